@@ -2,6 +2,9 @@ import { describe, expect, test } from "vitest";
 import type { Balancer, BalancerOptions } from "../src/index.ts";
 import { FakeService } from "./fake-service.ts";
 
+/** An instance that is critical, but that mass-failure protection keeps in use. */
+const PROTECTED = { status: 0, retained: true } as const;
+
 /** The ids of all instances that a balancer returns, each once. */
 function picked(balancer: Balancer): string {
   return [...new Set(Array.from({ length: 200 }, (_, at) => balancer.pick(`key ${at}`).id))].sort().join("");
@@ -30,6 +33,13 @@ describe.each(["weighted", "round-robin", "hash", "first"] as const)("a balancer
     await service.remove("b");
     expect(() => balancer.pick("k")).toThrow(`service 'orders' has no eligible instance: ${cause}`);
     await expect(client.fetch("http://orders/")).rejects.toThrow(cause);
+  });
+
+  test("uses and lists protected instances beside a passing instance, unless the policy is first", async () => {
+    const { service, balancer } = await opened("abc", { policy });
+    for (const id of "ab") await service.set(id, PROTECTED);
+    const expected = policy === "first" ? "c" : "abc";
+    expect([picked(balancer), balancer.instances.map(({ id }) => id).join("")]).toEqual([expected, expected]);
   });
 
   test("uses only instances with all tags and meta values", async () => {

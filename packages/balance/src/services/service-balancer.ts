@@ -1,4 +1,4 @@
-import { addressKey, isAvailable, isLastResort, SortedList, stateOf } from "@dister/model";
+import { addressKey, isAvailable, isHealthy, isLastResort, SortedList, stateOf } from "@dister/model";
 import { type BalancePolicy, DisterError, type InstanceChange } from "@dister/types/internal";
 import { type Balancer, type BalancerComponents, createBalancer } from "../balancer.ts";
 import { type Candidate, exclusionOf } from "../candidate.ts";
@@ -14,6 +14,8 @@ export interface Selection {
   readonly meta?: Readonly<Record<string, string>> | undefined;
   /** For policy `first`: tags in order of preference. It excludes no instance. */
   readonly prefer?: readonly string[] | undefined;
+  /** For policy `first`: protected instances stay eligible beside passing instances, as with the other policies. */
+  readonly keepsProtected?: boolean | undefined;
 }
 
 /** What one process has observed of the instances, by id. */
@@ -44,8 +46,9 @@ interface BalancedService {
 }
 
 /** Returns a key that is equal for selections that can share a balancer. */
-export function selectionKey({ policy, tags, meta, prefer }: Selection): string {
-  return (tags ?? meta ?? prefer) === undefined ? policy : `${policy} ${JSON.stringify([tags, meta, prefer])}`;
+export function selectionKey({ policy, tags, meta, prefer, keepsProtected }: Selection): string {
+  if ((tags ?? meta ?? prefer ?? keepsProtected) === undefined) return policy;
+  return `${policy} ${JSON.stringify([tags, meta, prefer, keepsProtected])}`;
 }
 
 /**
@@ -53,6 +56,8 @@ export function selectionKey({ policy, tags, meta, prefer }: Selection): string 
  * - An address counts once. Of the instances there that pass the filters, only the most preferred or else the last registered is
  *   eligible. The others describe a process that is gone, or another role of the same process.
  * - A local instance is eligible only for a caller on its machine.
+ * - A *protected* instance is critical, but mass-failure protection keeps it in use, to save the survivors from the whole load.
+ *   The policy `first` gives one instance the whole load anyway, so it uses protected instances only while no instance passes.
  * - If no instance is eligible, it chooses among the silent instances that serve as a last resort.
  */
 export class ServiceBalancer<T extends BalancedInstance> {
@@ -66,6 +71,9 @@ export class ServiceBalancer<T extends BalancedInstance> {
   readonly #byAddress = new Map<string, SortedList<T>>();
   /** The number of local instances by the address of their machine. */
   readonly #localCounts = new Map<string, number>();
+  readonly #prefersPassing: boolean;
+  /** With `#prefersPassing`: the ids of the passing instances that this caller can use. Otherwise empty. */
+  readonly #passing = new Set<string>();
   readonly #isCallerAt: ServiceBalancerComponents["isCallerAt"];
   /**
    * A second balancer, used only if no instance is eligible. It chooses among the last-resort instances, which have stopped
@@ -77,7 +85,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
   constructor(
     components: ServiceBalancerComponents,
     service: BalancedService,
-    { policy, tags, meta, prefer }: Selection,
+    { policy, tags, meta, prefer, keepsProtected }: Selection,
   ) {
     const slowStart = service.slowStartMs > 0 ? { durationMs: service.slowStartMs } : undefined;
     const idOf = ({ instance }: Choice<T>): string => instance.id;
@@ -85,6 +93,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
     this.#balancer = createBalancer(components, { policy, idOf, tagOrder: prefer, slowStart });
     this.#ofLastResorts = createBalancer(components, { policy, idOf, tagOrder: prefer });
     this.#isCallerAt = components.isCallerAt;
+    this.#prefersPassing = policy === "first" && !keepsProtected;
     this.#tags = new Set(tags);
     this.#prefer = prefer ?? [];
     this.#meta = Object.entries(meta ?? {});
@@ -116,6 +125,8 @@ export class ServiceBalancer<T extends BalancedInstance> {
     this.#byAddress.clear();
     this.#localCounts.clear();
     this.#choices.clear();
+    this.#passing.clear();
+    for (const instance of instances) this.#trackPassing(instance.id, instance);
     for (const instance of instances) this.#add(instance);
     this.#balancer.update(instances.map((instance) => this.#evaluate(instance, measures)));
   }
@@ -127,6 +138,8 @@ export class ServiceBalancer<T extends BalancedInstance> {
   change({ id, instance, previous }: InstanceChange<T>, measures: Measures): void {
     const newest = () => [previous, instance].flatMap((one) => (one && this.#atAddress(one)?.first) ?? []);
     const before = newest();
+    const usedProtected = this.#usesProtected;
+    this.#trackPassing(id, instance);
     this.#areLastResortsStale = true;
     if (previous !== null) this.#remove(previous);
     if (instance === null) {
@@ -137,6 +150,9 @@ export class ServiceBalancer<T extends BalancedInstance> {
     for (const one of instance === null ? others : [instance, ...others]) {
       this.#balancer.set(one.id, this.#evaluate(one, measures));
     }
+    if (this.#usesProtected === usedProtected) return;
+    const all = [...this.#choices.values()].map((choice) => choice.instance);
+    this.update(all, measures);
   }
 
   /** @throws DisterError `DISTER_ERR_NO_HEALTHY_NODE` with the cause. */
@@ -189,6 +205,24 @@ export class ServiceBalancer<T extends BalancedInstance> {
       : [];
   }
 
+  get #usesProtected(): boolean {
+    return this.#passing.size === 0;
+  }
+
+  #trackPassing(id: string, instance: T | null): void {
+    this.#passing.delete(id);
+    if (!this.#prefersPassing || instance === null || !isHealthy(instance)) return;
+    if (this.#canBeChosen(instance) && this.#matches(instance) && this.#isReachable(instance)) this.#passing.add(id);
+  }
+
+  #isInUse(instance: T): boolean {
+    return this.#usesProtected ? isAvailable(instance) : isHealthy(instance);
+  }
+
+  #canBeChosen(instance: T): boolean {
+    return this.#isInUse(instance) && Number(instance.priority) > 0;
+  }
+
   #isReachable({ local }: T): boolean {
     return local === undefined || this.#isCallerAt?.(local) === true;
   }
@@ -209,9 +243,9 @@ export class ServiceBalancer<T extends BalancedInstance> {
 
   #exclusion(instance: T): string | undefined {
     if (!this.#matches(instance)) return "filtered out";
-    if (!isAvailable(instance)) return stateOf(instance);
+    if (!this.#isInUse(instance)) return stateOf(instance);
     if (!this.#isReachable(instance)) return "loopback only";
-    const isDuplicate = canBeChosen(instance) && (this.#atAddress(instance)?.first ?? instance) !== instance;
+    const isDuplicate = this.#canBeChosen(instance) && (this.#atAddress(instance)?.first ?? instance) !== instance;
     return isDuplicate ? "duplicate" : undefined;
   }
 
@@ -241,7 +275,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
   #add(instance: T): void {
     this.#countLocal(instance, 1);
     const key = addressKey(instance);
-    if (key === "" || !canBeChosen(instance) || !this.#matches(instance)) return;
+    if (key === "" || !this.#canBeChosen(instance) || !this.#matches(instance)) return;
     const instances =
       this.#byAddress.get(key) ?? new SortedList<T>((a, b) => this.#rank(a) - this.#rank(b) || newestFirst(a, b));
     instances.set(instance);
@@ -267,8 +301,4 @@ const REASONS: Readonly<Record<string, string>> = {
 
 function newestFirst(a: BalancedInstance, b: BalancedInstance): number {
   return b.definedIndex - a.definedIndex || a.position - b.position;
-}
-
-function canBeChosen(instance: BalancedInstance): boolean {
-  return isAvailable(instance) && Number(instance.priority) > 0;
 }

@@ -162,7 +162,7 @@ export class ServiceTable {
    * because their requests have failed.
    */
   list(selection: Selection): FollowedInstance[] {
-    const ordered = { ...selection, policy: "first" } as const;
+    const ordered = { ...selection, policy: "first", keepsProtected: selection.policy !== "first" } as const;
     return this.#chooser(ordered, `list ${selectionKey(ordered)}`).list();
   }
 

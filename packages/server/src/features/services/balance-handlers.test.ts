@@ -43,12 +43,22 @@ it("GET /balance explanations mark critical instances that a protection keeps in
   const bench = new Bench();
   bench.change("a", { status: STATUS.dead, retained: true });
   bench.change("b", { status: STATUS.dead, retained: true, priority: "0" });
-  const { candidates } = (await bench.get("policy=first&explain=1")).data as { candidates: { summary: string }[] };
+  const { candidates } = (await bench.get("policy=round-robin&explain=1")).data as {
+    candidates: { summary: string }[];
+  };
   expect(candidates.map(({ summary }) => summary)).toEqual([
     "eligible with weight 100; chosen; critical, but its service is protected",
     "excluded: weight 0",
     "eligible with weight 100",
   ]);
+});
+
+it("GET /balance with the policy first chooses a protected instance only while no instance passes", async () => {
+  const bench = new Bench();
+  for (const id of ["a", "b"]) bench.change(id, { status: STATUS.dead, retained: true });
+  expect((await bench.get("policy=first&count=1")).data).toMatchObject([{ id: "c" }]);
+  bench.change("c", { status: STATUS.dead, retained: true });
+  expect((await bench.get("policy=first&count=1")).data).toMatchObject([{ id: "a" }]);
 });
 
 it.each([

@@ -1,0 +1,59 @@
+import { SeededRng } from "@dister/testing";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import type { BalancedInstance } from "./balanced-instance.ts";
+import { ServiceBalancer } from "./service-balancer.ts";
+
+const STATES = {
+  passing: { status: 1 },
+  protected: { retained: true },
+  "last resort": { lastResortUntilMs: 1 },
+  critical: {},
+  draining: { status: 1, mode: "draining" },
+  "without weight": { status: 1, priority: 0 },
+  "filtered out": { status: 1, tags: [] },
+  "local to another machine": { status: 1, local: "192.0.2.1" },
+} as const satisfies Record<string, Partial<BalancedInstance>>;
+type State = keyof typeof STATES;
+
+function instanceOf(position: number, state: State): BalancedInstance {
+  const definition = { id: String(position), host: "db.invalid", port: position, priority: 1, tags: ["db"] };
+  const critical = { mode: "active", status: 0, checked: true, retained: false, sinceMs: 0 } as const;
+  return { ...definition, ...critical, position, definedIndex: 1, ...STATES[state] };
+}
+
+function firstOf(instances: readonly BalancedInstance[]): ServiceBalancer<BalancedInstance> {
+  const selection = { policy: "first", tags: ["db"], prefer: ["eu"] } as const;
+  const balancer = new ServiceBalancer({ rng: new SeededRng(1) }, { name: "db", slowStartMs: 0 }, selection);
+  balancer.update(instances);
+  return balancer;
+}
+
+test("after any changes, the policy first chooses a passing instance, else a protected one, else a last resort", () => {
+  const change = fc.tuple(fc.nat(2), fc.constantFrom(...(Object.keys(STATES) as State[])));
+  fc.assert(
+    fc.property(fc.array(change, { minLength: 20 }), (changes) => {
+      const states: State[] = ["passing", "passing", "passing"];
+      const instances = states.map((state, at) => instanceOf(at, state));
+      const balancer = firstOf(instances);
+      for (const [at, state] of changes) {
+        const instance = instanceOf(at, state);
+        balancer.change({ id: instance.id, instance, previous: instances[at]! }, {});
+        states[at] = state;
+        instances[at] = instance;
+        const best = (["passing", "protected", "last resort"] as const).find((one) => states.includes(one));
+        for (const one of [balancer, firstOf(instances)]) {
+          expect(one.canPick ? one.pick().position : undefined).toBe(best && states.indexOf(best));
+        }
+      }
+    }),
+  );
+});
+
+test("neither a preferred tag nor the same address puts a protected instance before a passing instance", () => {
+  const passing = instanceOf(1, "passing");
+  const balancer = firstOf([{ ...instanceOf(0, "protected"), tags: ["db", "eu"], port: passing.port }, passing]);
+  expect(balancer.pick()).toBe(passing);
+  balancer.change({ id: passing.id, instance: null, previous: passing }, {});
+  expect(balancer.pick().position).toBe(0);
+});

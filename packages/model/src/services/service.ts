@@ -61,7 +61,7 @@ interface Checked extends Installable, Pick<ServiceInstance, "mode" | "checked" 
 
 /**
  * Whether an instance is still stored although its lease has ended. That happens if it was registered with `installed`, or is
- * kept for callers that find no other instance. Such an instance has status 0 and is not checked.
+ * kept as a last resort or for its mode. Such an instance has status 0 and is not checked.
  */
 export function isAbsent({ installed, expired, lease }: Installable): boolean {
   return (installed ?? expired) !== undefined && lease === undefined;
@@ -132,6 +132,20 @@ export function isLastResortOver({ lastResortUntilMs }: ServiceInstance, nowMs: 
  * Consul.
  */
 export const AWAY_FORGET_MS: number = 72 * 3_600_000;
+
+/** Milliseconds for which an operator's drain or maintenance outlasts the lease of its instance. */
+export const MODE_KEPT_MS: number = AWAY_FORGET_MS;
+
+/**
+ * Whether an instance whose lease has ended is to be removed, because it is no longer kept as a last resort or for its mode.
+ * @param nowMs - log time.
+ */
+export function isExpiredForGood(
+  { expired, modeKeptUntilMs, lastResortUntilMs }: ServiceInstance,
+  nowMs: number,
+): boolean {
+  return expired === true && (modeKeptUntilMs ?? lastResortUntilMs ?? 0) <= nowMs;
+}
 
 /** The status of an instance with these checks; unknown without any. */
 export function worstStatus(checks: readonly { readonly status: CheckStatus }[]): CheckStatus {
@@ -212,9 +226,13 @@ export function isForgotten(
   return nowMs - statusChangedAtMs >= Number(forget);
 }
 
-/** Whether {@link isForgotten} or {@link isLastResortOver} will become true for an instance if nothing but the time changes. */
+/**
+ * Whether {@link isForgotten}, {@link isLastResortOver}, or {@link isExpiredForGood} will become true for an instance if nothing but
+ * the time changes.
+ */
 export function hasDeadline(instance: ServiceInstance, service: Pick<Service, "forget">): boolean {
-  return instance.lastResortUntilMs !== undefined || isForgotten(instance, service, Number.POSITIVE_INFINITY);
+  if (instance.expired || instance.lastResortUntilMs !== undefined) return true;
+  return isForgotten(instance, service, Number.POSITIVE_INFINITY);
 }
 
 /** An instance as it was registered. */
@@ -239,6 +257,7 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     away: _away,
     lastResortUntilMs: _untilMs,
     expired: _expired,
+    modeKeptUntilMs: _modeKeptUntilMs,
     retained,
     warning: _warning,
     checkStates: _checkStates,

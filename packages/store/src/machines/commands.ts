@@ -142,11 +142,13 @@ function moveInstances(context: Context, { agent, address, keepsAddress }: Join,
       : [];
   });
   setInstances({ ...context, caller: undefined }, { services: moved });
-  if (!keepsAddress)
-    deleteInstances(
-      context,
-      names.filter((name) => services.instance(name)!.expired),
-    );
+  if (keepsAddress) return;
+  // A last resort at the lost address is useless, but an operator's mode belongs to the id of its instance.
+  const useless = names.filter((name) => {
+    const { expired, modeKeptUntilMs } = services.instance(name)!;
+    return expired && modeKeptUntilMs === undefined;
+  });
+  deleteInstances(context, useless);
 }
 
 function set({ name, address, meta }: Omit<MachineSetCommand, "type">, context: Context): number {

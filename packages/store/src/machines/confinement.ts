@@ -36,7 +36,9 @@ function foreignTargets(state: State, node: string, command: Command): string[] 
   const machine = state.machines.get(node);
   const instance = ({ service, id }: InstanceName, given?: InstanceConfig): string[] => {
     const stored = state.services.instance({ service, id });
-    const wasOwn = stored === undefined || isOfAgent(stored, machine);
+    // An instance that is kept only for its mode does not reserve its id for its former machine.
+    const isFree = stored === undefined || (given !== undefined && stored.modeKeptUntilMs !== undefined);
+    const wasOwn = isFree || isOfAgent(stored, machine);
     const staysOwn = given === undefined || (isOfAgent(given, machine) && namesOnly(node, service, given));
     return wasOwn && staysOwn ? [] : [`the instance ${id} of ${service}`];
   };

@@ -1,4 +1,4 @@
-import { isAbsent, isForgotten, isLastResort, isLastResortOver } from "@dister/model";
+import { isAbsent, isExpiredForGood, isForgotten, isLastResort, isLastResortOver } from "@dister/model";
 import {
   hasSettings,
   type InstanceName,
@@ -11,6 +11,7 @@ import { Rejection } from "../core/command.ts";
 import { clearCheckTimer } from "./check-deadlines.ts";
 import { stringifyDefinition } from "./definition.ts";
 import { asAbsent, withMode } from "./instance-changes.ts";
+import { withKeptMode } from "./kept-modes.ts";
 import { evaluateProtection } from "./protection.ts";
 import { type Context, causeOf, ServiceEdit } from "./service-edit.ts";
 import { afterResult, afterSilence, onItsMachine, withoutLastResort } from "./silence.ts";
@@ -25,9 +26,9 @@ export function deleteServices(context: Context, names: readonly string[]): numb
 
 /**
  * Deletes service instances.
- * @param leaseEnd - given if the cause is that their leases have ended. Two kinds of instances then stay listed, in the state
- * `absent`: those that were registered with `installed`, and those that may still work, which callers get if no other instance is
- * available.
+ * @param leaseEnd - given if the cause is that their leases have ended. Three kinds of instances then stay, in the state `absent`:
+ * those that were registered with `installed`, those that an operator has taken out of use, and those that may still work, which
+ * callers get if no other instance is available.
  */
 export function deleteInstances(
   context: Context,
@@ -54,15 +55,16 @@ export function deleteInstances(
 }
 
 /**
- * Returns the absent instance that remains when its lease ends. Returns undefined, to delete it, unless the instance is installed
- * or becomes a last resort.
+ * Returns the absent instance that remains when its lease ends. Returns undefined, to delete it, unless the instance is installed,
+ * keeps its mode, or becomes a last resort.
  */
 function afterLease(context: Context, service: ServiceRecord, old: ServiceInstance, isExpiry: boolean) {
   const absent = onItsMachine(context, service, asAbsent(old, causeOf(context)));
   // An instance that has drained itself was about to stop anyway, so the expiry of its lease does not make it a last resort.
   const isSilence = isExpiry && old.operatorMode === undefined;
   const next = isSilence ? afterSilence(context, service, old, absent) : withoutLastResort(absent);
-  return next.expired && next.lastResortUntilMs === undefined ? undefined : next;
+  const kept = withKeptMode(context, next);
+  return kept.expired && (kept.lastResortUntilMs ?? kept.modeKeptUntilMs) === undefined ? undefined : kept;
 }
 
 export function setModes(context: Context, changes: readonly ModeChange[]): number {
@@ -75,7 +77,8 @@ export function setModes(context: Context, changes: readonly ModeChange[]): numb
     const isLateDrain =
       change.lease !== undefined && change.mode !== "active" && isAbsent(instance) && isLastResort(instance);
     if (isLateDrain) return instance.expired ? { ...instance, mode: "draining" } : withoutLastResort(instance);
-    const next = withMode(instance, change, cause);
+    const changed = withMode(instance, change, cause);
+    const next = change.lease === undefined ? withKeptMode(context, changed) : changed;
     return next === instance ? next : onItsMachine(context, service, next);
   });
 }
@@ -120,11 +123,13 @@ export function changeInstances<Change extends InstanceName>(
   return changed;
 }
 
-/** Removes the instances that have been critical for too long, and ends the last-resort status of instances whose time is over. */
+/** Removes the instances that have been critical or expired for too long, and ends each last resort whose time is over. */
 function forgetInstances(context: Context): void {
   const { services, logTimeMs } = context.state;
   const isOver = (instance: ServiceInstance): boolean => isLastResortOver(instance, logTimeMs);
-  const forgotten = services.find((one, service) => (one.expired ? isOver(one) : isForgotten(one, service, logTimeMs)));
+  const forgotten = services.find((one, service) =>
+    one.expired ? isExpiredForGood(one, logTimeMs) : isForgotten(one, service, logTimeMs),
+  );
   deleteInstances(context, forgotten);
   changeInstances(context, services.find(isOver), withoutLastResort);
 }

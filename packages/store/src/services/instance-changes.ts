@@ -59,7 +59,7 @@ export function registered(
     checkStates: isSame ? checkStates : checkStates.map(withoutDeadline),
     position,
     definedIndex: isSame ? old.definedIndex : cause.index,
-    ...modes(old === undefined || old.expired ? "active" : operatorModeOf(old), isDrained),
+    ...modes(inheritedMode(old), isDrained),
     ...(isAway && { away: true }),
     ...writersAfter(old?.expired ? undefined : old, cause),
   };
@@ -139,8 +139,15 @@ export function withMachineDrain(old: ServiceInstance, isDrained: boolean): Serv
 }
 
 /** The mode that an operator has set for the instance itself. */
-function operatorModeOf({ operatorMode, machineDrained, mode }: ServiceInstance): InstanceMode {
+export function operatorModeOf({ operatorMode, machineDrained, mode }: ServiceInstance): InstanceMode {
   return operatorMode ?? (machineDrained ? "active" : mode);
+}
+
+/** The mode that a registration takes over from the instance with the same id. */
+function inheritedMode(old: ServiceInstance | undefined): InstanceMode {
+  // An expired instance whose mode is not kept may still show a late drain by its own process.
+  if (old === undefined || (old.expired && old.modeKeptUntilMs === undefined)) return "active";
+  return operatorModeOf(old);
 }
 
 function asUnchecked({ warning: _warning, ...instance }: ServiceInstance): ServiceInstance {

@@ -59,6 +59,7 @@ const INSTANCE_STATUS = struct<InstanceStatus>({
   away: optional(constant(true)),
   lastResortUntilMs: optional(uint()),
   expired: optional(constant(true)),
+  modeKeptUntilMs: optional(uint()),
 });
 
 export const SERVICE_TABLE: Table<ServicesState, ServiceRecord> = defineTable({

@@ -18,6 +18,7 @@ export const INSTANCE_STATE_FIELDS = Object.freeze([
   "away",
   "lastResortUntilMs",
   "expired",
+  "modeKeptUntilMs",
   "retained",
   "checkStates",
   "position",

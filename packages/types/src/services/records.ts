@@ -102,10 +102,15 @@ export interface ServiceInstance extends Readonly<Omit<InstanceConfig, "draining
    */
   readonly lastResortUntilMs?: number;
   /**
-   * Present if the instance's lease has expired, and the instance is kept only for callers that find no other instance. It counts
-   * as absent, and no list shows it.
+   * Present if the instance's lease has ended, and the instance is kept only for callers that find no other instance, or for its
+   * mode. It counts as absent, and no list shows it.
    */
   readonly expired?: true;
+  /**
+   * Present if an operator has drained an `expired` instance, or has put it into maintenance. Until this log time, an instance that
+   * registers with the same id gets that mode.
+   */
+  readonly modeKeptUntilMs?: number;
   /**
    * True if the instance is critical but stays in use, because so many instances of its service have failed at once that the
    * network is the likely cause.

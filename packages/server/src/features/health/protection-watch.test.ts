@@ -166,6 +166,17 @@ describe("ProtectionWatch", () => {
     expect(bench.written).toEqual([END]);
   });
 
+  it("removes an instance without a lease when its mode is no longer kept", async () => {
+    const bench = new Bench();
+    const kept = { expired: true, mode: "maintenance", modeKeptUntilMs: bench.clock.nowMs() + LIMIT_MS } as const;
+    bench.services = [serviceOf({ name: "web", type: "tcp", node: [{ host: "h", port: 1 }] }, kept)];
+    bench.watch();
+    await bench.pass(LIMIT_MS / 2);
+    expect(bench.written).toEqual([]);
+    await bench.pass(LIMIT_MS / 2);
+    expect(bench.written).toContainEqual(END);
+  });
+
   it("a stopped watch writes nothing", async () => {
     const bench = new Bench();
     bench.services = [bench.service(bench.clock.nowMs() + 1_000)];

@@ -2,6 +2,7 @@ import {
   hasDeadline,
   instanceKey,
   isAway,
+  isExpiredForGood,
   isForgotten,
   isLastResortOver,
   isMachineForgotten,
@@ -120,7 +121,7 @@ export class ProtectionWatch {
     const isDue =
       forgotten.length > 0 ||
       away.some((machine) => isMachineForgotten(machine, nowMs)) ||
-      waiting.some(({ instance }) => isLastResortOver(instance, nowMs)) ||
+      waiting.some(({ instance }) => isLastResortOver(instance, nowMs) || isExpiredForGood(instance, nowMs)) ||
       [...this.#protected.values()].some((service) => isOver(service, nowMs));
     if (isDue || (isWaiting && gateway.logClock.untilLoggingMs() <= 0)) {
       await gateway.writeAsLeader({ type: "serviceStatus", changes: [] }).catch((error: unknown) => {

@@ -63,6 +63,13 @@ export const DEPLOYMENT_RULES = [
 ] as const;
 
 /** The rules of the workload `machines`, which the same page explains. */
-export const MACHINE_RULES = ["healthy-instances", "true-catalog", "copies", "drained-machines"] as const;
+export const MACHINE_RULES = [
+  "healthy-instances",
+  "true-catalog",
+  "copies",
+  "drained-machines",
+  "operator-modes",
+  "failover",
+] as const;
 
 export type Rule = keyof typeof RULES | (typeof DEPLOYMENT_RULES | typeof MACHINE_RULES)[number];

@@ -1,8 +1,10 @@
 import { isHealthy } from "@dister/model";
+import type { InstanceMode } from "@dister/types/internal";
 import type { Rule } from "../applications/rules.ts";
 import type { World } from "../applications/world.ts";
 import type { Random } from "../simulation/random.ts";
 import { AgentMachine } from "./agent-machine.ts";
+import { failOver } from "./failover.ts";
 import { KINDS, type Planned, runCaller, runInstance } from "./programs.ts";
 
 const STORIES = 3;
@@ -58,6 +60,8 @@ export class MachineRun {
       "new addresses": (machine: AgentMachine) => this.#move(machine),
       clones: (machine: AgentMachine) => this.#clone(machine),
       "drained reboots": (machine: AgentMachine) => this.#drainAndReboot(machine),
+      "reboots in maintenance": (machine: AgentMachine) => this.#maintainAndReboot(machine),
+      failovers: (machine: AgentMachine) => failOver(this.#world, machine),
       "power losses": (machine: AgentMachine) => this.#losePower(machine),
     };
     for (const server of this.#world.cluster.servers) await server.start();
@@ -152,6 +156,24 @@ export class MachineRun {
     await this.#sleep(10_000);
     this.#forbidden.delete(machine.address);
     await client.nodes.resume(machine.name);
+    await client.close();
+  }
+
+  async #maintainAndReboot(machine: AgentMachine): Promise<void> {
+    const { client } = this.#machines.at(-1)!.startProgram("operator");
+    const own = this.#planned.filter((one) => one.machine === machine);
+    const changesTo = (mode: InstanceMode) => own.map(({ service }) => ({ name: service, id: machine.name, mode }));
+    this.#excused.add(machine.name);
+    await client.services.setMode(changesTo(this.#random.pick(["draining", "maintenance"] as const)), {
+      waitMs: 15_000,
+    });
+    this.#forbidden.set(machine.address, "operator-modes");
+    machine.powerOff();
+    await this.#sleep(this.#random.pick([2_000, 40_000, 150_000]));
+    await this.#boot(machine);
+    await this.#sleep(10_000);
+    this.#forbidden.delete(machine.address);
+    await client.services.setMode(changesTo("active"));
     await client.close();
   }
 

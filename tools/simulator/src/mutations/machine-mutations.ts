@@ -83,6 +83,22 @@ const BUGS: readonly PlantedBug[] = [
     find: "onItsMachine(this.#context, settings, instance)",
     replace: "instance",
   },
+  {
+    name: "mode-ends-with-lease",
+    bug: "an operator's drain or maintenance ends with the lease of its instance",
+    rule: "operator-modes",
+    file: "store/src/services/apply-services.ts",
+    find: "withKeptMode(context, next)",
+    replace: "next",
+  },
+  {
+    name: "protected-primary",
+    bug: "the policy `first` chooses a protected instance although another instance passes",
+    rule: "failover",
+    file: "balance/src/services/service-balancer.ts",
+    find: 'policy === "first" && !keepsProtected',
+    replace: "false",
+  },
 ];
 
 export const MACHINE_MUTATIONS: readonly Mutation[] = workloadMutations("machines", BUGS);

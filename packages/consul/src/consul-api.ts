@@ -20,6 +20,7 @@ import { Fields, parseJson } from "./base/fields.ts";
 import { decodedPath } from "./base/ids.ts";
 import { BlockingQueries } from "./calls/blocking-queries.ts";
 import { Catalog } from "./calls/catalog.ts";
+import { assertPathName } from "./calls/path-name.ts";
 import type { Call, Routes } from "./calls/route.ts";
 import { kvRoutes } from "./kv/kv-routes.ts";
 import { sessionRoutes } from "./kv/session-routes.ts";
@@ -111,6 +112,7 @@ export class ConsulApi implements HttpAdapter {
         OPEN.test(route) || (LISTS.test(route) && secret === undefined && request.caller.channel !== "tls");
       await request.admit(isOpen ? accountOrAnonymous(access) : access.identify(), effectOf(route));
       this.#assertSupported(query);
+      assertPathName(route, name);
       const body = async (bytesMax: number) => Buffer.from(await request.body(bytesMax));
       const fields = async () => new Fields(parseJson((await body(LIMITS.consulBodyBytesMax)).toString()));
       const node = () => this.#catalog.ownNode(request.node);

@@ -71,3 +71,17 @@ test("with legacyGet, a GET deregisters", async () => {
   await agent.json("GET agent/service/deregister/scope/member");
   expect(await agent.json("GET catalog/services")).toEqual({ consul: [] });
 });
+
+test.each([
+  ...["info", "node"].map((path) => `GET session/${path}/`),
+  ...["service", "health/service/id", "health/service/name"].map((path) => `GET agent/${path}/`),
+  ...["service", "node", "node-services"].map((path) => `GET catalog/${path}/`),
+  ...["service", "checks", "node", "state"].map((path) => `GET health/${path}/`),
+  ...["renew", "destroy"].map((path) => `PUT session/${path}/`),
+  ...["deregister", "maintenance"].map((path) => `PUT agent/service/${path}/?enable=true`),
+  ...["deregister", "pass", "warn", "fail", "update"].map((path) => `PUT agent/check/${path}/`),
+  "PUT kv/",
+])("%s without a name is refused", async (line) => {
+  const agent = await Agent.open();
+  expect(await agent.call(line)).toMatchObject({ status: 400, text: expect.stringContaining("Missing") });
+});

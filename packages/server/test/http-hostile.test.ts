@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { until } from "@dister/testing/internal";
-import { LIMITS, type Logger, NO_LOGGER } from "@dister/types/internal";
+import { LIMITS, type Logger, NO_LOGGER, operationsByRoute } from "@dister/types/internal";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
 import { exchange, exchangeAll, jsonOf, RawConnection, type RawReply } from "./raw-http.ts";
@@ -286,6 +286,30 @@ describe("unknown calls (X3, X14)", () => {
 
   it("a trailing slash in the path is ignored", async () => {
     expect((await raw("GET /health/ HTTP/1.1")).status).toBe(200);
+  });
+
+  it.each([...operationsByRoute().keys()].filter((route) => route.endsWith("*")))(
+    "%s with an empty key is refused, and does not act on other keys",
+    async (route) => {
+      const [method, path] = route.slice(0, -1).split(" ") as [string, string];
+      const body = { PUT: '{"other":"changed"}', DELETE: '["other"]' }[method] ?? "";
+      await request(node, "POST", "/kv", { other: "kept" });
+      expectError(await send(method, path, body), 400, "DISTER_ERR_INVALID");
+      expect((await request(node, "GET", "/kv?k=other")).body.data).toBe("kept");
+    },
+  );
+
+  it("a trailing slash is part of a key, so an empty last segment does not name the key above", async () => {
+    await send("PUT", "/kv/app", "above");
+    await send("PUT", "/kv/app/", "below");
+    expect((await request(node, "GET", "/kv/app/")).body.data).toBe("below");
+    await send("DELETE", "/kv/app/", "");
+    expect((await request(node, "GET", "/kv/app")).body.data).toBe("above");
+  });
+
+  it("/kv/ is /kv where no key can be missing from the path", async () => {
+    expect((await send("POST", "/kv/", '{"slash":"v"}')).status).toBe(200);
+    expect(jsonOf(await raw("GET /kv/?k=slash HTTP/1.1"))).toMatchObject({ data: "v" });
   });
 
   it("duplicate and unknown parameters are rejected", async () => {

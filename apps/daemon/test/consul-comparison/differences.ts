@@ -278,11 +278,11 @@ const ERRORS: Difference[] = [
     ],
   },
   {
-    subject: "an empty or malformed session id, or an empty node name",
-    consul: "400 or 500",
+    subject: "a malformed session id",
+    consul: "500",
     dister: "as for an unknown one",
-    reason: "no session or node has it",
-    lines: [/^\w+ (session\/\w+\/x?|(health|catalog)\/node\/) \| status \| [45]00 \| (200|404)$/],
+    reason: "no session has it",
+    lines: [/^\w+ session\/\w+\/x \| status \| 500 \| (200|404)$/],
   },
   {
     subject: "weight 0, names in `Meta` that start with `consul-`, a node `ID` that is no UUID",
@@ -305,7 +305,7 @@ const ERRORS: Difference[] = [
     reason: "an error of dister names the field, what came, and what is expected",
     lines: [
       / \| text \| "(Request decode failed|Failed to parse body|Conflicting flags|method \w+ not allowed)/,
-      / \| text \| "(Invalid (check|Service Meta|value for enable)|Status for checks|Missing check state)/,
+      / \| text \| "(Invalid (check|Service Meta|value for enable)|Status for checks)/,
       / \| text \| "(No service registered|unknown service ID)/,
       / \| text \| "rpc error making call: (missing session|Failed to create boolean|failed (session lookup|inserting check))/,
       /^PUT txn .*\.What \| "failed (to check|session check)/,

@@ -153,7 +153,6 @@ function healthRoutes(parts: RouteParts): Routes {
   const route =
     (by: "id" | "name") =>
     async ({ name, query, access, node: ownNode }: Call): Promise<AdapterReply> => {
-      if (name === "") throw new ConsulError(400, `Missing service ${by}`);
       await sync(parts);
       const node = ownNode().name;
       const entries =

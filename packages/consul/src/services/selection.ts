@@ -1,5 +1,4 @@
 import { type CatalogNode, NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model";
-import { ConsulError } from "../base/errors.ts";
 import { foldedName } from "../base/ids.ts";
 import type { Catalog } from "../calls/catalog.ts";
 import type { Call, Query, RouteParts } from "../calls/route.ts";
@@ -22,7 +21,6 @@ export function oneService(
   name: string,
   field: "definedIndex" | "modifyIndex",
 ): Omit<Query, "reply"> {
-  if (name === "") throw new ConsulError(400, "Missing service name");
   const services = [...new Set([foldedName(name), NODE_CHECKS_SERVICE])].map(
     (one) => ({ type: "service", name: one }) as const,
   );

@@ -192,7 +192,7 @@ function addOriginal(program: Command, session: Session): void {
   add("getkv color", "Same as kv get")
     .addArgument(filled("<key>"))
     .action((key: string) => session.read(({ client }) => getValue(client, key)));
-  add("addkv color blue", "Same as kv put, but @ and - have no special meaning")
+  add("addkv color blue", "Same as kv put, but the value is stored as it is")
     .addArgument(filled("<key>"))
     .argument("<value>")
     .action((key: string, value: string) =>

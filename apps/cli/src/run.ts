@@ -5,6 +5,7 @@ import { assertPlatform } from "./platforms.ts";
 import { buildProgram } from "./program.ts";
 import { Reach } from "./reach.ts";
 import type { GlobalOptions } from "./session/connection.ts";
+import { DASH_ADVICE, misplacedOption, withLiteralValue } from "./session/operands.ts";
 import { EXIT } from "./terminal/exit-code.ts";
 import { describeError, type RequestContext, withoutValues } from "./terminal/failure.ts";
 import type { Io } from "./terminal/io.ts";
@@ -109,29 +110,37 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
     await assertPlatform({ name, options: command.opts(), hosts: () => reach.hosts() });
   });
 
+  const words = withLiteralValue(program, argv);
   try {
-    await program.parseAsync(argv, { from: "user" });
+    await program.parseAsync(words, { from: "user" });
     return exitCode;
   } catch (error) {
     const request = { urls: reach.tried, change, command: commandPath(program) };
-    return showError(error, { argv, written, request }, io);
+    return showError(error, { argv: words, program, written, request }, io);
   }
 }
 
-/**
- * Prints why a command has ended early, and returns the exit code. Commander also throws after it has written the help.
- * @param outcome.written - what Commander wanted to print.
- */
-function showError(
-  error: unknown,
-  { argv, written, request }: { argv: readonly string[]; written: string; request: RequestContext },
-  io: Io,
-): number {
+interface EarlyEnd {
+  readonly argv: readonly string[];
+  readonly program: Command;
+  /** What Commander wanted to print. */
+  readonly written: string;
+  readonly request: RequestContext;
+}
+
+/** Prints why a command has ended early, and returns the exit code. Commander also throws after it has written the help. */
+function showError(error: unknown, { argv, program, written, request }: EarlyEnd, io: Io): number {
   // Look for `--json` directly in the arguments, because parsing may have failed before it reached that option.
   const json = argv.slice(0, endOfOptions(argv)).includes("--json");
   if (error instanceof CommanderError && error.exitCode === 0) {
-    showReply(io, json, { data: written.trimEnd(), text: written.trimEnd() });
-    return EXIT.done;
+    const problem = misplacedOption(error, reachedCommands(program).at(-1) ?? program, argv);
+    if (problem === undefined) {
+      showReply(io, json, { data: written.trimEnd(), text: written.trimEnd() });
+      return EXIT.done;
+    }
+    if (!json) io.stderr.write(written);
+    showFailure(io, json, describeError(new CommanderError(EXIT.usage, error.code, problem), request));
+    return EXIT.usage;
   }
   if (error instanceof CommanderError && written !== "" && !json) {
     // A command group without a subcommand: show the help of the group.
@@ -144,9 +153,15 @@ function showError(
 }
 
 /** The names of the commands that parsing has reached: `["kv", "put"]`. */
-function commandPath({ args: [first = ""], commands }: Command): string[] {
+function commandPath(program: Command): string[] {
+  return reachedCommands(program)
+    .map((command) => command.name())
+    .filter((name) => name !== "help");
+}
+
+function reachedCommands({ args: [first = ""], commands }: Command): Command[] {
   const next = commands.find((command) => command.name() === first || command.aliases().includes(first));
-  return next === undefined || next.name() === "help" ? [] : [next.name(), ...commandPath(next)];
+  return next === undefined ? [] : [next, ...reachedCommands(next)];
 }
 
 function endOfOptions(argv: readonly string[]): number {
@@ -162,9 +177,7 @@ function asUsageError(error: unknown): unknown {
   if (error.code === "commander.excessArguments") return saying(error.message.replace(/(got \d+):.*/s, "$1."));
   if (error.code === "commander.unknownOption" && !/^[^']*'(--[a-z-]+|-\w)'(?:\n|$)/.test(error.message)) {
     const option = /^[^']*'(--[a-z-]+)=/.exec(error.message)?.[1];
-    return saying(
-      option ? `unknown option '${option}'` : "unknown option. Put -- before a value that starts with a dash",
-    );
+    return saying(option ? `unknown option '${option}'` : `unknown option. ${DASH_ADVICE}`);
   }
   return error;
 }

@@ -99,9 +99,9 @@ describe("kvs", () => {
       [
         "K       : V",
         "a       : 1",
-        `longest : ${"x".repeat(100)}`,
+        `longest : ${"x".repeat(100)}…`,
         "line    : one\\ntwo",
-        `😀       : ${"😀".repeat(100)}`,
+        `😀       : ${"😀".repeat(100)}…`,
         "",
       ].join("\n"),
     );
@@ -139,6 +139,23 @@ describe("getkv, addkv and delkv", () => {
     expect(await dister("delkv", "name1,name2")).toBe(0);
     expect(io.out).toBe("ok\nok\n");
     expect(api.requests.map(({ body }) => body)).toEqual([{ name: "john, smith" }, ["name1", "name2"]]);
+  });
+
+  test.each(["-h", "--help", "--version", "--json", "--api", "-x", "-Xmx1g", "--"])(
+    "addkv stores the value %s",
+    async (value) => {
+      api.on("POST /kv", { logid: 10_001, changed: 1 });
+      expect(await dister("addkv", "name", value)).toBe(0);
+      expect(await dister("addkv", "name", "--", value)).toBe(0);
+      expect(await dister("addkv", "--", "name", value)).toBe(0);
+      expect(api.requests.map(({ body }) => body)).toEqual(Array(3).fill({ name: value }));
+    },
+  );
+
+  test("addkv takes global options before its key and after its value", async () => {
+    api.on("POST /kv", { logid: 10_001, changed: 1 });
+    expect(await dister("--request-id", "addkv", "addkv", "--timeout", "5s", "name", "-h", "--json")).toBe(0);
+    expect([api.requests[0]?.body, JSON.parse(io.out).data.changed]).toEqual([{ name: "-h" }, 1]);
   });
 
   test("a missing argument is wrong usage, and no request is sent", async () => {

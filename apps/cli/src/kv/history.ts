@@ -2,7 +2,7 @@ import type { Client, KeyHistory, KvRecord, SetOptions } from "@dister/client";
 import { DisterError } from "@dister/types/internal";
 import type { Io } from "../terminal/io.ts";
 import { done, type Reply } from "../terminal/output.ts";
-import { firstCharacters, formatTable } from "../terminal/table.ts";
+import { formatTable, shortened } from "../terminal/table.ts";
 import { sinceText } from "../terminal/units.ts";
 import { coloredDifference, shownDifference } from "./difference.ts";
 import { type ShowFlag, shownRecord, shownText } from "./hidden.ts";
@@ -32,8 +32,8 @@ export async function showHistory(client: Client, key: string, flag: ShowFlag): 
     .map((row) => [
       String(row.modifyIndex),
       sinceText(times.get(row.modifyIndex)),
-      ...fields.map((field) => shortened(row[field] ?? "-")),
-      shortened(row.value),
+      ...fields.map((field) => shortValue(row[field] ?? "-")),
+      shortValue(row.value),
     ]);
   const columns = ["index", "written", ...fields, "value"].map((title) => ({ title: title.toUpperCase() }));
   const shown = (record: KvRecord) => shownRecord(record, flag, records);
@@ -88,6 +88,6 @@ function versionAt(versions: KeyHistory["versions"], key: string, index: number 
   );
 }
 
-function shortened(text: string): string {
-  return firstCharacters(text, SHOWN_CHARACTERS);
+function shortValue(text: string): string {
+  return shortened(text, SHOWN_CHARACTERS);
 }

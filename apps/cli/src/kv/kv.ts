@@ -5,7 +5,7 @@ import { withMetadata } from "../session/with-metadata.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";
 import { done, indented, type Reply, removed, withMetadataText } from "../terminal/output.ts";
-import { displayLength, firstCharacters, formatTable, printable } from "../terminal/table.ts";
+import { displayLength, formatTable, printable, shortened } from "../terminal/table.ts";
 import { type ShowFlag, shownRecord, shownText } from "./hidden.ts";
 import { encoded } from "./value.ts";
 
@@ -93,7 +93,7 @@ export function pairText(pair: Pair, flag: ShowFlag): string {
 }
 
 function shortValue(pair: Pair, flag: ShowFlag): string {
-  return firstCharacters(shownText(pair, flag), SHOWN_CHARACTERS);
+  return shortened(shownText(pair, flag), SHOWN_CHARACTERS);
 }
 
 /** All pages of a list. */

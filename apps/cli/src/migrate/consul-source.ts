@@ -1,6 +1,6 @@
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
-import { firstCharacters, printable } from "../terminal/table.ts";
+import { printable, shortened } from "../terminal/table.ts";
 
 export interface ConsulKey {
   readonly Key: string;
@@ -71,7 +71,7 @@ export class ConsulSource {
   async #json(path: string, { query = "", emptyStatus = 0 } = {}): Promise<object> {
     const { status, text } = await this.#get(`${path}?consistent${query}`);
     if (status === emptyStatus) return [];
-    const excerpt = printable(firstCharacters(text.trim(), 200));
+    const excerpt = printable(shortened(text.trim(), 200));
     if (status === 403) {
       throw new CommandError(
         "DISTER_ERR_DENIED",

@@ -1,5 +1,5 @@
 import { countText } from "@dister/model";
-import { firstCharacters, printable } from "../terminal/table.ts";
+import { printable, shortened } from "../terminal/table.ts";
 
 /** How the keys of Consul differ from those of the cluster. */
 export interface Difference {
@@ -44,7 +44,7 @@ export function reportText({ keys, refused, notCopied }: Report): string {
 }
 
 function refusalText({ key, reason }: Refusal): string {
-  return printable(`key ${shortened(key)}: ${reason}`);
+  return printable(`key ${shortened(key, NAME_CHARS_MAX)}: ${reason}`);
 }
 
 function notCopiedLines({ services, sessions, lockedKeys, tokens, preparedQueries }: Report["notCopied"]): string[] {
@@ -67,10 +67,6 @@ function section(heading: string, lines: readonly string[]): string[] {
 }
 
 function namesText(names: readonly string[]): string {
-  return printable(names.slice(0, NAMES_MAX).map(shortened).join(", ")) + (names.length > NAMES_MAX ? ", …" : "");
-}
-
-function shortened(name: string): string {
-  const start = firstCharacters(name, NAME_CHARS_MAX);
-  return start === name ? name : `${start}…`;
+  const shown = names.slice(0, NAMES_MAX).map((name) => shortened(name, NAME_CHARS_MAX));
+  return printable(shown.join(", ")) + (names.length > NAMES_MAX ? ", …" : "");
 }

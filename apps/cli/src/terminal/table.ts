@@ -41,10 +41,11 @@ export function printable(text: string): string {
   });
 }
 
-/** The first `count` characters; never splits a surrogate pair. */
-export function firstCharacters(text: string, count: number): string {
+/** Cuts a text after `count` characters, and marks the cut with an ellipsis. It never splits a surrogate pair. */
+export function shortened(text: string, count: number): string {
   const units = text.slice(0, 2 * count);
-  return Array.from(units).slice(0, count).join("");
+  const start = Array.from(units).slice(0, count).join("");
+  return start === text ? text : `${start}…`;
 }
 
 /** Length in code points. */

@@ -23,8 +23,9 @@ async function main(): Promise<void> {
   keepDebuggerClosed();
   // SQLite crashes older versions of Node.js without a message.
   assertNodeVersion();
-  // A blocked disk occupies up to six threads of the pool, and name lookups need one. The default is four.
-  process.env["UV_THREADPOOL_SIZE"] ??= "12";
+  // A blocked disk occupies up to six threads of the pool, whose default size is four. Name lookups get at most half of the pool:
+  // six threads for DNS answers, and four more for health checks and peers.
+  process.env["UV_THREADPOOL_SIZE"] ??= "20";
   const line = parseCommandLine(argv);
   const { command, options, config: flags } = line;
   if (options.has("help")) return void process.stdout.write(helpText());

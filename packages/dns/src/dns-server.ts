@@ -1,6 +1,6 @@
-import { createSocket, type RemoteInfo, type Socket as UdpSocket } from "node:dgram";
+import type { RemoteInfo } from "node:dgram";
 import { once } from "node:events";
-import { type AddressInfo, createServer, isIPv6, type Server, type Socket } from "node:net";
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { pipeline } from "node:stream";
 import { isLoopback, TurnScheduler } from "@dister/model";
 import { type Clock, isDisterError, LIMITS, type Logger, type Rng, type Scheduler } from "@dister/types/internal";
@@ -8,6 +8,7 @@ import { systemClock } from "@dister/types/internal/system";
 import { decodeQuery, encodeReply, QUERY_BYTES_MAX, RCODE, TCP_BYTES, udpBytesOf } from "./message.ts";
 import { NameCache } from "./name-cache.ts";
 import { ReplyRates } from "./reply-rates.ts";
+import { type SendReply, UdpSockets } from "./udp-sockets.ts";
 import { Zone } from "./zone.ts";
 import type { DnsBackend, NameLookup, ZoneOptions } from "./zone-options.ts";
 
@@ -54,7 +55,7 @@ export class DnsServer {
   readonly #rates: ReplyRates;
   /** The open TCP connections with their remote addresses, oldest first. */
   readonly #connections = new Map<Socket, string>();
-  #udp: UdpSocket | undefined;
+  #udp: UdpSockets | undefined;
   #pending = 0;
 
   constructor(components: DnsComponents, options: DnsOptions) {
@@ -75,12 +76,11 @@ export class DnsServer {
   async listen(): Promise<number> {
     await once(this.#tcp.listen(this.#options.port, this.#options.host ?? "127.0.0.1"), "listening");
     const { address, port } = this.#tcp.address() as AddressInfo;
-    const udp = createSocket(isIPv6(address) ? "udp6" : "udp4", (bytes, from) => void this.#receive(bytes, from));
-    this.#udp = udp;
-    await once(udp.bind(port, address), "listening");
-    const report = (error: Error): void => this.#components.logger.warn("DNS socket failed", { error });
-    udp.on("error", report);
-    this.#tcp.on("error", report);
+    const onError = (error: Error): void => this.#components.logger.warn("DNS socket failed", { error });
+    this.#tcp.on("error", onError);
+    const onMessage = (bytes: Buffer, from: RemoteInfo, send: SendReply): void => void this.#receive(bytes, from, send);
+    this.#udp = new UdpSockets({ clock: this.#clock, onMessage, onError }, address, port);
+    await this.#udp.listen();
     return port;
   }
 
@@ -126,7 +126,7 @@ export class DnsServer {
     }
   }
 
-  async #receive(bytes: Buffer, { address, port }: RemoteInfo): Promise<void> {
+  async #receive(bytes: Buffer, { address, port }: RemoteInfo, send: SendReply): Promise<void> {
     // Drop a query from port 0, which only a forged sender has. Sending a reply there would throw.
     if (port === 0) return;
     if (this.#pending >= LIMITS.dnsPendingMax) return this.#components.onLimit?.("dnsPendingMax");
@@ -134,7 +134,7 @@ export class DnsServer {
     const reply = await this.answer(bytes, "udp", address);
     const done = (): void => void this.#pending--;
     if (reply === undefined) done();
-    else this.#udp?.send(reply, port, address, done);
+    else send(reply, done);
   }
 
   #accept(socket: Socket): void {

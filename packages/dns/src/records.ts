@@ -46,6 +46,17 @@ export function* hostItems({ name, ttl }: Asked, ...lists: Iterable<Host>[]): Ge
   }
 }
 
+/** Yields the items, and ends at the first address record beyond `count`. */
+export function* withAddressesMax(items: Iterable<Item>, count: number): Generator<Item> {
+  let addressCount = 0;
+  for (const item of items) {
+    const [{ type }] = item;
+    if (type === "A" || type === "AAAA") addressCount++;
+    if (addressCount > count) return;
+    yield item;
+  }
+}
+
 /** Yields an SRV record for each endpoint, in the given order. */
 export function* serviceItems(
   endpoints: Iterable<Endpoint>,

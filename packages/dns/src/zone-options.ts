@@ -20,6 +20,8 @@ export interface ZoneOptions {
   readonly datacenter?: string;
   /** The TTLs in seconds, by service, such as `web=5`, `db-*=10`, `*=1`. The first match counts; without a match, the TTL is 0. */
   readonly ttls?: readonly string[];
+  /** The most addresses in an answer; default 0, for no limit. With 1, a resolver that sorts addresses cannot defeat the weights. */
+  readonly addressesMax?: number;
   /**
    * If true, SRV records carry the weights as registered. By default they are scaled so that the largest is 65,535, as HAProxy
    * needs.

@@ -13,7 +13,16 @@ import { canBeAnswer, Endpoints } from "./endpoints.ts";
 import { type Host, HostSet, hostOf, hostOfHex, isDnsName, reverseHex } from "./host.ts";
 import { type Item, RCODE, type Resolution } from "./message.ts";
 import { NAME_BOUNDS, type NameCache } from "./name-cache.ts";
-import { type Asked, addressItems, addressTypes, hostItems, serviceItems, soaOf, textItems } from "./records.ts";
+import {
+  type Asked,
+  addressItems,
+  addressTypes,
+  hostItems,
+  serviceItems,
+  soaOf,
+  textItems,
+  withAddressesMax,
+} from "./records.ts";
 import type { DnsBackend, ZoneOptions } from "./zone-options.ts";
 
 export interface ZoneComponents {
@@ -38,6 +47,8 @@ interface Search {
 interface NamedHosts {
   readonly hosts: HostSet;
   readonly asked: Asked;
+  /** The service that has these hosts, or `NODES_SCOPE`. */
+  readonly service: string;
 }
 
 /** An answer from the local state. `named` is present if resolving host names would give a better answer than `items`. */
@@ -75,6 +86,7 @@ export class Zone {
       datacenter,
       ttls,
       plainWeights,
+      addressesMax: options.addressesMax ?? 0,
     };
     this.#index = new ServiceIndex(backend.state, (name, instance) =>
       name === NODE_CHECKS_SERVICE || !canBeAnswer(instance)
@@ -92,8 +104,11 @@ export class Zone {
   }
 
   /** @param isLocal - true if the question comes from this machine. */
-  resolve({ name, type }: Question, isLocal: boolean): Promise<Resolution> {
-    return this.#resolve({ name, type }, { seen: new Set([name.toLowerCase()]), isLocal });
+  async resolve({ name, type }: Question, isLocal: boolean): Promise<Resolution> {
+    const { addressesMax } = this.#options;
+    const resolution = await this.#resolve({ name, type }, { seen: new Set([name.toLowerCase()]), isLocal });
+    if (addressesMax === 0 || resolution.items === undefined) return resolution;
+    return { ...resolution, items: withAddressesMax(resolution.items, addressesMax) };
   }
 
   stop(): void {
@@ -113,14 +128,15 @@ export class Zone {
    * Answers a question for addresses if some hosts are names. It resolves the names, because a CNAME cannot stand beside other
    * records, and a resolver that only forwards, such as dnsmasq, does not follow one.
    */
-  async #withNames({ hosts, asked }: NamedHosts, search: Search): Promise<Iterable<Item>> {
+  async #withNames(named: NamedHosts, search: Search): Promise<Iterable<Item>> {
+    const { hosts, asked } = named;
     const types = addressTypes(asked);
     const first = hosts.draw([...types, "CNAME"], this.#rng)!;
     if (!hosts.hasAddresses && this.#domainOf(first.data) !== undefined) {
       return joined(hostItems(asked, [first]), await this.#itemsOf(first.data, asked.type, search));
     }
     const drawn = new Set([first, ...firstOf(hosts.shuffled(["CNAME"], this.#rng), ALIASES_MAX - 1)]);
-    const lists = await Promise.all([...drawn].map((host) => this.#addressesOf(host, asked.type, search)));
+    const lists = await Promise.all([...drawn].map((host) => this.#addressesOf(host, named, search)));
     const addresses = lists.flat();
     // The asker's own resolver may know a name that this node cannot resolve.
     if (addresses.length === 0 && !hosts.hasAddresses) return hostItems(asked, [first]);
@@ -128,13 +144,13 @@ export class Zone {
     return hostItems(asked, ofType, hosts.shuffled(types, this.#rng));
   }
 
-  async #addressesOf(host: Host, type: string, search: Search): Promise<readonly Host[]> {
+  async #addressesOf(host: Host, { asked, service }: NamedHosts, search: Search): Promise<readonly Host[]> {
     if (host.type !== "CNAME") return [host];
     if (this.#domainOf(host.data) !== undefined) {
-      const items = firstOf(await this.#itemsOf(host.data, type, search), NAME_BOUNDS.addressesMax);
+      const items = firstOf(await this.#itemsOf(host.data, asked.type, search), NAME_BOUNDS.addressesMax);
       return items.flatMap(([one]) => (one.type === "A" || one.type === "AAAA" ? hostOf(one.data)! : []));
     }
-    const addresses = (await this.#names?.addressesOf(host.data.toLowerCase())) ?? [];
+    const addresses = (await this.#names?.addressesOf(host.data.toLowerCase(), service)) ?? [];
     // Debian resolves a machine's own name to a loopback address, which would lead other machines to themselves.
     return addresses.filter(({ hex }) => search.isLocal || !LOOPBACK_HEX.test(hex));
   }
@@ -222,7 +238,7 @@ export class Zone {
     const { endpoints, hosts } = ofService.select(tag);
     if (endpoints.first === undefined) return MISSING;
     const asked = { ...question, ttl: this.#ttlOf(name) };
-    if (asked.type !== "SRV") return this.#hosts(hosts, asked);
+    if (asked.type !== "SRV") return this.#hosts(hosts, asked, name);
     return found(serviceItems(endpoints, asked, (one) => ofService.recordWeight(one, this.#options.plainWeights)));
   }
 
@@ -239,13 +255,13 @@ export class Zone {
     if (host === undefined) return MISSING;
     const hosts = new HostSet();
     hosts.add(host, 1);
-    return this.#hosts(hosts, asked);
+    return this.#hosts(hosts, asked, NODES_SCOPE);
   }
 
-  #hosts(hosts: HostSet, asked: Asked): Found {
+  #hosts(hosts: HostSet, asked: Asked, service: string): Found {
     const resolution = found(addressItems(hosts, asked, this.#rng));
     const hasNames = hosts.byType.CNAME.length > 0 && addressTypes(asked).length > 0;
-    return hasNames ? { ...resolution, named: { hosts, asked } } : resolution;
+    return hasNames ? { ...resolution, named: { hosts, asked, service } } : resolution;
   }
 
   /**

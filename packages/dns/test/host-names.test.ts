@@ -12,7 +12,7 @@ const ADDRESSES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** @param hosts - the weight of each host of the service `web`. The service `inner` has the host `one.invalid`. */
-function open(hosts: Readonly<Record<string, number>>) {
+function open(hosts: Readonly<Record<string, number>>, addressesMax = 0) {
   const services = Object.entries({ web: hosts, inner: { "one.invalid": 1 } }).map(([name, weights]) => {
     const node = Object.entries(weights).map(([host, weight], position) => {
       return { id: host, host, port: "80", priority: String(weight), position, status: 1, mode: "active" };
@@ -35,7 +35,10 @@ function open(hosts: Readonly<Record<string, number>>) {
     },
   };
   const lookup = async (name: string) => ADDRESSES[name]!.map((address) => ({ address }));
-  const server = new DnsServer({ backend, rng: new SeededRng(1), logger: NO_LOGGER, lookup }, { port: 0 });
+  const server = new DnsServer(
+    { backend, rng: new SeededRng(1), logger: NO_LOGGER, lookup },
+    { port: 0, addressesMax },
+  );
   onTestFinished(() => server.close());
   return async (type: "A" | "AAAA" = "A", sender = "192.0.2.9") => {
     const query = packet.encode({ type: "query", questions: [{ type, name: "web.service.dister" }] });
@@ -69,4 +72,18 @@ test.each(["one.invalid", "192.0.2.1"])("the host %s comes first in proportion t
   let firstCount = 0;
   for (let round = 0; round < 1_000; round++) if ((await ask())[0] === "192.0.2.1") firstCount++;
   expect(Math.abs(firstCount - 800)).toBeLessThan(50);
+});
+
+test.each(["one.invalid", "inner.service.dister", "192.0.2.1"])(
+  "with addressesMax 1, the host %s is the only address in proportion to its weight",
+  async (host) => {
+    const ask = open({ [host]: 80, "192.0.2.3": 20 }, 1);
+    const answers = (await Promise.all(Array.from({ length: 50 }, () => ask()))).flat();
+    expect(answers).toHaveLength(50);
+    expect(Math.abs(answers.filter((one) => one === "192.0.2.1").length - 40)).toBeLessThan(9);
+  },
+);
+
+test("an alias does not count toward addressesMax", async () => {
+  expect(await open({ "inner.service.dister": 1 }, 1)()).toEqual(["inner.service.dister", "192.0.2.1"]);
 });

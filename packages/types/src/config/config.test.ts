@@ -41,6 +41,7 @@ describe("the configuration", () => {
         domains: ["consul", "dister"],
         ttls: [],
         udpBytesMax: 0,
+        addressesMax: 0,
         plainWeights: false,
       },
     });

@@ -210,6 +210,14 @@ const DnsSchema = z.strictObject({
     .refine((bytes) => bytes === 0 || bytes >= 512, { error: "0, or at least 512" })
     .default(0)
     .describe("Largest reply over UDP, from 512; 0: 8192 over loopback, and 1232 to other addresses."),
+  addressesMax: z
+    .int()
+    .min(0)
+    .max(LIMITS.serviceNodesMax)
+    .default(0)
+    .describe(
+      "Most addresses in an answer; 0: all. With 1, the weights also hold for programs whose resolver sorts addresses, as glibc does.",
+    ),
   plainWeights: z
     .boolean()
     .default(false)

@@ -68,7 +68,8 @@ export function replaceAll({ newName, newAddress }: { newName: boolean; newAddre
     await machines.stop(CLIENT_NODE);
     machines.start(CLIENT_NODE, { ...config, Role: "client" });
     await untilReady(machines, CLIENT_NODE);
-    const stored = new Set((await Array.fromAsync(local.kv.list())).map(({ key }) => key));
+    const stored = new Set<string>();
+    for await (const { key } of local.kv.list()) stored.add(key);
     for (const { keys, errors } of results) {
       assert.ok(keys.length > 0);
       assert.deepEqual({ errors, lost: keys.filter((key) => !stored.has(key)) }, { errors: [], lost: [] });

@@ -3,6 +3,7 @@ import type { CoreStatus, RaftNode } from "@dister/raft/internal";
 import { answering, MembershipChanges, withMember, withoutMember } from "@dister/raft/internal";
 import {
   type Clock,
+  type Command,
   type CommandOutcome,
   DisterError,
   type Logger,
@@ -18,7 +19,6 @@ import {
   untilTick,
   voterIds,
 } from "@dister/types/internal";
-import type { Gateway } from "../../gateway/gateway.ts";
 import type { MembersView } from "../../peers/member-messages.ts";
 import type { Peers } from "../../peers/peers.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
@@ -56,7 +56,7 @@ const STEADY_RECONCILE_MS = 250;
 export class MembershipManager {
   readonly removal: RemovalCheck;
   readonly #state: NameRecords & Pick<StateMachine, "membership">;
-  readonly #gateway: Pick<Gateway, "write">;
+  readonly #gateway: { write(command: Command): Promise<unknown> };
   readonly #raft: RaftNode<CommandOutcome>;
   readonly #self: Self;
   readonly #directory: PeerDirectory;
@@ -87,7 +87,7 @@ export class MembershipManager {
       peers: Peers;
       duplicates: DuplicateIdentityCheck;
       state: NameRecords & Pick<StateMachine, "membership">;
-      gateway: Pick<Gateway, "write">;
+      gateway: { write(command: Command): Promise<unknown> };
       clock: Clock;
       logger: Logger;
     },

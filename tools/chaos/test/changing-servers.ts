@@ -86,16 +86,17 @@ export function replaceAll({ newName, newAddress }: { newName: boolean; newAddre
 /** Two servers return with empty directories. The third has the only data, and the operator recovers from it. */
 export async function emptyDirectories(machines: Machines): Promise<void> {
   const config = await startCluster(machines);
-  const read = "kv get color --consistency local";
+  const cached = async () =>
+    (await fetch(`${urlOf(machines.address(CLIENT_NODE))}/kv?k=color&consistency=local`)).text();
   await machines.run(CLIENT_NODE, "kv set color blue");
-  await machines.run(CLIENT_NODE, read);
+  await cached();
   await machines.run(2, "kv get color");
   for (const at of SERVERS) await machines.stop(at);
   for (const at of [0, 1]) machines.start(at, { ...config, SavePath: `empty${at}` });
   const silence = `no answer from ${machines.address(2)}:4166 in Peers`;
   for (const at of [0, 1])
     await machines.until(at, silence, ({ waitingFor }) => waitingFor?.includes(silence) === true);
-  assert.match(await machines.run(CLIENT_NODE, read), /blue/);
+  assert.match(await cached(), /blue/);
 
   await machines.run(2, "recover --yes --cfg n2.json");
   machines.start(2, config);

@@ -41,9 +41,15 @@ describe.each(TYPES)("a check of the type %s", (type) => {
     expect(await probe(type, "db.invalid", 1, { lookup })).toMatchObject({ answered: false, failure: "unreachable" });
   });
 
-  test("has no answer if this machine may not connect to the address", async () => {
-    const result = await probe(type, "127.0.0.1", 1, { allow: () => false });
-    expect(result).toMatchObject({ answered: false, failure: "unreachable" });
+  test.each(["127.0.0.1", "db.invalid"])("does not run if this machine may not connect to %s", async (host) => {
+    const lookup = async () => [{ address: "127.0.0.1", family: 4 }];
+    const result = await probe(type, host, 1, { allow: () => false, lookup });
+    expect(result).toMatchObject({ answered: false, failure: "notRun" });
+  });
+
+  test("does not run if this machine has no file descriptor left", async () => {
+    const lookup = () => Promise.reject(Object.assign(new Error("too many files"), { code: "EMFILE" }));
+    expect(await probe(type, "db.invalid", 1, { lookup })).toMatchObject({ answered: false, failure: "notRun" });
   });
 });
 

@@ -69,7 +69,11 @@ describe("X10 a script", () => {
       [[], "the executable is not in Checks.custom of the checking node"],
       [[`${path}x`, "/bin/sh"], "the executable is not in Checks.custom of the checking node"],
     ] as const) {
-      expect(await customProbe({ script: path, allowed, timeoutMs: 20_000 })).toMatchObject({ ok: false, output });
+      expect(await customProbe({ script: path, allowed, timeoutMs: 20_000 })).toMatchObject({
+        ok: false,
+        failure: "notRun",
+        output,
+      });
     }
     // Another notation of an allowed path, and names without a path, are not allowed.
     for (const other of [`${folder}/../${path.slice(tmpdir().length + 1)}`, "sh", "./check-0", "", "[1]", '["']) {

@@ -65,6 +65,7 @@ test("every redirect passes the filter of addresses", async () => {
   const { url, port } = await target();
   const allow = (address: string): boolean => address === "127.0.0.1";
   expect(await probe(`${url}302?http://127.0.0.2:${port}/`, {}, { allow })).toMatchObject({
+    failure: "unreachable",
     output: "address refused",
   });
 });

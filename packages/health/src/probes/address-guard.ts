@@ -1,6 +1,7 @@
 import { lookup } from "node:dns/promises";
 import { BlockList, isIP, type LookupFunction } from "node:net";
 import { isOwnMachine } from "@dister/types/internal";
+import { CannotRun } from "./cannot-run.ts";
 
 /** Decides whether a connection is allowed, by its resolved address and by the host in the definition of the check. */
 export type AllowAddress = (address: string, host: string) => boolean;
@@ -82,11 +83,6 @@ export function allowChecks(targets: readonly string[]): AllowAddress {
     (!isOwnMachine(address) || isOwnMachine(host) || address === DEBIAN_HOST || listed.has(host.toLowerCase()));
 }
 
-/** Error of a connection to a refused address. */
-class AddressRefused extends Error {
-  readonly code = "address refused";
-}
-
 /**
  * Guards a new connection to `host`.
  *
@@ -99,13 +95,13 @@ export function guardedLookup(
   allow: AllowAddress = allowAddress,
   lookup: NameLookup = systemLookup,
 ): LookupFunction {
-  if (isIP(host) !== 0 && !allow(host, host)) throw new AddressRefused();
+  if (isIP(host) !== 0 && !allow(host, host)) throw new CannotRun("address refused");
   const allowed = async (name: string) => (await lookup(name)).filter(({ address }) => allow(address, host));
   return (name, options, done) => {
     allowed(name).then(
       (addresses) => {
         const first = addresses[0];
-        if (first === undefined) done(new AddressRefused(), []);
+        if (first === undefined) done(new CannotRun("address refused"), []);
         else if (options.all === true) done(null, addresses);
         else done(null, first.address, first.family);
       },

@@ -17,7 +17,7 @@ export type CustomChecks = "off" | "any" | readonly string[];
 export interface CustomProbeOptions extends ProbeOptions {
   /** The executable and its arguments: words separated by blanks, or a JSON list of strings. No shell is used. */
   readonly script: string;
-  /** The executables that may run. Any other script is not started, and the result is the failure `unreachable`. */
+  /** The executables that may run. Any other script is not started, and the result is the failure `notRun`. */
   readonly allowed: CustomChecks;
   /**
    * If set, the script's exit code decides the result, as in Nagios and Consul: 0 is ok, and 1 is a warning. The output is
@@ -44,7 +44,7 @@ export function customProbe(options: CustomProbeOptions, components: ProbeCompon
     const argv = argvOf(options.script);
     const refused = argv === undefined ? "script: not a list of words" : notAllowedReason(argv[0], options.allowed);
     if (argv === undefined || refused !== undefined) {
-      finish("unreachable", refused ?? "");
+      finish("notRun", refused ?? "");
       return () => {};
     }
     const child: ChildProcess = spawn(argv[0]!, argv.slice(1), {
@@ -61,7 +61,7 @@ export function customProbe(options: CustomProbeOptions, components: ProbeCompon
       // Kill the group at once, because its id may be reused later. Output that is already in the pipe is still read.
       killGroup(child);
     });
-    child.on("error", (error) => finish("unreachable", reasonOf({ code: (error as { code?: unknown }).code })));
+    child.on("error", (error) => finish("notRun", reasonOf({ code: (error as { code?: unknown }).code })));
     if (options.result === undefined) readOutput(child, finish);
     else child.on("close", (code, signal) => finish(verdictOf(code), endOf(code, signal)));
     return () => {

@@ -2,6 +2,7 @@ import { isIP, Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect, type TLSSocket } from "node:tls";
 import { guardedLookup } from "./address-guard.ts";
+import { CannotRun } from "./cannot-run.ts";
 import { type Finish, failureOf, type ProbeComponents, type ProbeOptions, reasonOf } from "./probe.ts";
 
 /** Limit of the bytes that a target sends in one check; a login and the reply to `select 1` take less than 4 KiB. */
@@ -122,15 +123,6 @@ export async function driver<T>(name: string, load: () => Promise<T>): Promise<T
   } catch (cause) {
     const { code } = cause as { code?: unknown };
     if (code !== "ERR_MODULE_NOT_FOUND" && code !== "MODULE_NOT_FOUND") throw cause;
-    throw new DriverMissing(name, { cause });
-  }
-}
-
-class DriverMissing extends Error {
-  readonly code: string;
-
-  constructor(name: string, options: ErrorOptions) {
-    super(`the driver ${name} is missing`, options);
-    this.code = `the driver is not installed on the checking node: npm install ${name}`;
+    throw new CannotRun(`the driver is not installed on the checking node: npm install ${name}`);
   }
 }

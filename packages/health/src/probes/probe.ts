@@ -2,6 +2,7 @@ import type { SecureContext } from "node:tls";
 import { type Clock, DisterError } from "@dister/types/internal";
 import { systemClock } from "@dister/types/internal/system";
 import type { AllowAddress, NameLookup } from "./address-guard.ts";
+import { CannotRun } from "./cannot-run.ts";
 
 /**
  * Why a probe has failed:
@@ -9,9 +10,10 @@ import type { AllowAddress, NameLookup } from "./address-guard.ts";
  * - `refused`: the target's machine refused the connection.
  * - `broken`: the target closed the connection early, failed in TLS, or does not speak the protocol.
  * - `timeout`: there was no result in time.
- * - `unreachable`: the network or the lookup of the name failed, or this machine could not run the probe.
+ * - `unreachable`: the network or the lookup of the name failed, or a script broke off.
+ * - `notRun`: this machine may not or cannot start the probe, so the result says nothing about the target.
  */
-export type ProbeFailure = "rejected" | "refused" | "broken" | "timeout" | "unreachable";
+export type ProbeFailure = "rejected" | "refused" | "broken" | "timeout" | "unreachable" | "notRun";
 
 /** Result of a probe. */
 export interface ProbeResult {
@@ -109,7 +111,7 @@ export async function runProbe(
   try {
     cleanUp = begin(finish);
   } catch (error) {
-    finish("unreachable", reasonOf(error));
+    finish("notRun", reasonOf(error));
   }
   const result = await promise;
   timer.cancel();
@@ -121,15 +123,19 @@ export async function runProbe(
 function fieldsOf(verdict: Verdict): Omit<ProbeResult, "latencyMs" | "output"> {
   if (verdict === "passed") return { ok: true, answered: true };
   if (verdict === "warning") return { ok: true, answered: true, warning: true };
-  return { ok: false, answered: verdict !== "timeout" && verdict !== "unreachable", failure: verdict };
+  return { ok: false, answered: ["rejected", "refused", "broken"].includes(verdict), failure: verdict };
 }
 
 /** The codes with which the network, and not the target, ends an open connection. */
 const NETWORK_CODES: readonly unknown[] = ["ETIMEDOUT", "EHOSTUNREACH", "EHOSTDOWN", "ENETUNREACH", "ENETDOWN"];
 
+/** The codes with which this machine reports that it has run out of a resource. */
+const EXHAUSTION_CODES: readonly unknown[] = ["EMFILE", "ENFILE", "ENOBUFS", "ENOMEM"];
+
 /** Classifies an error of a connection. Once the target has accepted the connection, errors count as the target's. */
 export function failureOf(error: unknown, { hasConnected }: { readonly hasConnected: boolean }): ProbeFailure {
   const { code } = firstOf(error);
+  if (error instanceof CannotRun || EXHAUSTION_CODES.includes(code)) return "notRun";
   if (code === "ECONNREFUSED") return "refused";
   return code === "ECONNRESET" || (hasConnected && !NETWORK_CODES.includes(code)) ? "broken" : "unreachable";
 }

@@ -86,10 +86,14 @@ export async function webProbe(options: WebProbeOptions, components: ProbeCompon
         else if (closers.length > redirects) finish("rejected", `status ${status}, more than ${redirects} redirects`);
         else if (!isEnded) send(next);
       };
+      // After a redirect, the check has run, and the target has chosen the address that cannot be checked.
+      const isRedirected = closers.length > 0;
+      const end: Finish = (verdict, ...rest) =>
+        finish(isRedirected && verdict === "notRun" ? "unreachable" : verdict, ...rest);
       try {
-        closers.push(exchange(request, { options, components, expectation, finish, follow }));
+        closers.push(exchange(request, { options, components, expectation, finish: end, follow }));
       } catch (error) {
-        finish("unreachable", reasonOf(error));
+        end("notRun", reasonOf(error));
       }
     };
     const url = URL.parse(options.url);

@@ -28,6 +28,7 @@ import { type CheckSchedulerOptions, schedulerOptions } from "./scheduler-option
  * Requirements:
  * 1. It settles soon after `signal` is aborted; until then it counts as running.
  * 2. A failing target is a result with `ok: false`. A rejection also counts as a failure, but is logged as an error.
+ * 3. A check that could not run is a result with the failure `notRun`. The target then keeps its state.
  */
 export type Prober<T extends CheckTarget = CheckTarget> = (target: T, signal: AbortSignal) => Promise<ProbeResult>;
 
@@ -79,7 +80,7 @@ interface Check<T> {
 }
 
 /** Result of a check; without a latency if the check did not end by itself. */
-type CheckResult = Pick<ProbeResult, "ok" | "answered" | "output" | "warning"> &
+type CheckResult = Pick<ProbeResult, "ok" | "answered" | "failure" | "output" | "warning"> &
   Partial<Pick<ProbeResult, "latencyMs">>;
 
 /** A running probe. */
@@ -350,7 +351,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     if (ok && !warning && latencyMs !== undefined) check.latency.observe(latencyMs);
     const before = stateOf(check);
     if (ok) check.warning = warning;
-    const changed = check.riseFall.observe(ok);
+    const changed = result.failure === "notRun" ? undefined : check.riseFall.observe(ok);
     if (changed !== undefined) logger.debug("check status changed", { key, status: changed, output });
     try {
       if (stateOf(check) !== before || check.checks === 1) this.#components.onState?.(key);

@@ -467,7 +467,7 @@ function resultOf({ ok, failure, output, status }: ProbeResult): CheckResult {
   if (failure === "rejected") return { outcome: "failed", output, status };
   if (failure === "timeout") return { outcome: "timeout", output };
   // No network lies between this process and its program, so the trouble is that of this process.
-  if (failure === "unreachable") return { outcome: "unknown", output };
+  if (failure === "unreachable" || failure === "notRun") return { outcome: "unknown", output };
   return { outcome: "unreachable", output: failure === "refused" ? NOT_LISTENING : output };
 }
 

@@ -169,6 +169,7 @@ const TABLE: Record<string, (() => EdgeCall) | undefined> = {
   }),
   "TcpPeers#ports": NO_ARGUMENTS,
   "TcpPeers#connections": NO_ARGUMENTS,
+  "TcpPeers#blockedPorts": NO_ARGUMENTS,
   "TcpPeers#close": NO_ARGUMENTS,
 };
 

@@ -16,6 +16,9 @@ const REPL_UNANSWERED_MAX = 15;
  */
 const REPL_PING_BYTES = 2_048;
 
+/** Replies on the raft port without a repl connection, after which the repl port counts as blocked. A restart takes fewer. */
+const BLOCKED_PONGS = 3;
+
 /** Events of a peer. */
 export interface PeerEvents {
   observed(handshake: HandshakeResult): void;
@@ -41,6 +44,7 @@ export class Peer {
   readonly #events: PeerEvents;
   #up = false;
   #announced = false;
+  #pongsWithoutRepl = 0;
 
   constructor(id: NodeId, address: WireAddress, side: HandshakeSide, events: PeerEvents) {
     this.id = id;
@@ -86,6 +90,12 @@ export class Peer {
     return this.#announced;
   }
 
+  /** The peer's repl port, if it cannot be reached although the peer keeps answering on its raft port. */
+  get blockedPort(): { host: string; port: number } | undefined {
+    const { host, ports } = this.#address;
+    return this.#pongsWithoutRepl >= BLOCKED_PONGS ? { host, port: ports.repl } : undefined;
+  }
+
   isAt(address: WireAddress): boolean {
     const { host, ports } = this.#address;
     return host === address.host && ports.raft === address.ports.raft && ports.repl === address.ports.repl;
@@ -125,6 +135,7 @@ export class Peer {
 
   #markDown(): void {
     this.#up = false;
+    this.#pongsWithoutRepl = 0;
     if (!this.#announced) return;
     this.#announced = false;
     this.#events.down();
@@ -132,6 +143,7 @@ export class Peer {
 
   #raftFrame(frame: Frame): void {
     if (frame.kind !== FRAME_KIND.pong) throw badMessage(`unexpected kind ${frame.kind} on the raft port`);
+    this.#pongsWithoutRepl = this.repl.connection === undefined ? this.#pongsWithoutRepl + 1 : 0;
     if (!this.#up) this.#markUp();
   }
 

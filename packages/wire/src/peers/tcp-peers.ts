@@ -159,6 +159,14 @@ export class TcpPeers implements Transport, PeerRpc {
     return this.#peers.get(peer)?.up ?? false;
   }
 
+  /**
+   * Returns the repl ports that cannot be reached, although their peers keep answering on the raft port.
+   * @internal
+   */
+  blockedPorts(): { host: string; port: number }[] {
+    return [...this.#peers.values()].flatMap((peer) => peer.blockedPort ?? []);
+  }
+
   send(to: NodeId, messages: readonly RaftMessage[]): void {
     checkString("to", to);
     checkArray("messages", messages);

@@ -10,6 +10,7 @@ import {
 import type { ServiceListener, ServiceReads } from "../features/services/service-reads.ts";
 import type { Answer } from "../gateway/reads.ts";
 import { HEARTBEAT_SILENT_MS_MAX } from "../peers/client-messages.ts";
+import { AnswerHistory } from "./answer-history.ts";
 import type { CachedWatch, Copy } from "./cached-watch.ts";
 import type { ServicesCopy } from "./copies.ts";
 import type { WatchCache } from "./watch-cache.ts";
@@ -24,10 +25,11 @@ type Subject = "keys" | "services";
  * Answers the local reads of a client node from its cache.
  *
  * A watch answers a read only if its copy includes everything that this node has already returned or written. Readers therefore
- * never go back in time, and they see their own writes. Answers that are marked as stale are the exception: a stale service can
- * be older than any earlier answer, and a stale key can be older than other stale keys.
+ * never go back in time, and they see their own writes. Without a server, that holds for each key and each service by itself
+ * (see {@link AnswerHistory}): two stale answers about different records can show different moments.
  */
 export class ClientReads implements ServiceReads {
+  history = new AnswerHistory();
   readonly #cache: WatchCache;
   readonly #tally: { hit(): void; miss(): void };
   /** The highest log id of any read or write that this client node has answered, separately for keys and for services. */
@@ -48,6 +50,7 @@ export class ClientReads implements ServiceReads {
   reset(): void {
     this.#returned = { keys: 0, services: 0 };
     this.#staleKeysMin = 0;
+    this.history = new AnswerHistory();
     this.#cache.reset();
   }
 
@@ -75,17 +78,22 @@ export class ClientReads implements ServiceReads {
   async kv(key: string, { auth }: Call): Promise<Answer<KvRecord | undefined>> {
     const watch = this.#cache.key(auth.caller.secret, key);
     const answer = await this.#read(watch, "keys", ({ record }) => record);
+    if (!this.history.acceptKey(key, answer.value, answer.logId)) throw NOT_CACHED;
     return { ...answer, metadata: { cached: true, ageMs: watch!.ageMs, logid: answer.logId, ...answer.metadata } };
   }
 
-  services(_consistency: Consistency, { auth }: Call): Promise<Answer<readonly Service[]>> {
-    return this.#read(this.#cache.services(auth.caller.secret), "services", (copy) => copy.services());
+  async services(_consistency: Consistency, { auth }: Call): Promise<Answer<readonly Service[]>> {
+    const answer = await this.#read(this.#cache.services(auth.caller.secret), "services", (copy) => copy.services());
+    if (!this.history.acceptList(answer.value, answer.logId)) throw NOT_CACHED;
+    return answer;
   }
 
-  service(name: string, _consistency: Consistency, { auth }: Call): Promise<Answer<Service | undefined>> {
+  async service(name: string, _consistency: Consistency, { auth }: Call): Promise<Answer<Service | undefined>> {
     // The name `*` cannot be cached, because a watch takes it to mean all services.
     const watch = name === "*" ? undefined : this.#cache.services(auth.caller.secret, name);
-    return this.#read(watch, "services", (copy) => copy.service(name));
+    const answer = await this.#read(watch, "services", (copy) => copy.service(name));
+    if (!this.history.acceptService(name, answer.value, answer.logId)) throw NOT_CACHED;
+    return answer;
   }
 
   /** Resolves when the copy of a permanent watch (see `WatchCache.keep`) can be read. */

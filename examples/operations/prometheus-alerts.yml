@@ -9,20 +9,27 @@ groups:
         annotations:
           summary: "Cluster {{ $labels.cluster }} has no leader: writes fail"
           description: "`dister status` at any node lists the unreachable voters."
-      - alert: DisterSecondCluster
-        expr: max by (cluster) (dister_problems{type="otherCluster"}) > 0
+      # These two rules cover the list of problems; see docs/reference/problems.md.
+      - alert: DisterCriticalProblem
+        expr: max by (cluster, type, node, service) (dister_problems{severity="critical"}) > 0
         for: 1m
         labels: { severity: page }
         annotations:
-          summary: "The group of cluster {{ $labels.cluster }} has a second cluster: each misses the writes of the other"
-          description: "`dister status` names its nodes, and says what to do."
+          summary: "Problem in cluster {{ $labels.cluster }}: {{ $labels.type }} {{ $labels.node }}{{ $labels.service }}"
+          description: "`dister status` at any node says what to do."
       - alert: DisterProblem
-        expr: dister_problems{type!="otherCluster"} > 0
+        expr: max by (cluster, type, node, service) (dister_problems{severity="warning",type!="damagedLog"}) > 0
         for: 1m
         labels: { severity: ticket }
         annotations:
-          summary: "Node {{ $labels.instance }} reports a problem of the type {{ $labels.type }}"
-          description: "`dister status` on that node says what to do."
+          summary: "Problem in cluster {{ $labels.cluster }}: {{ $labels.type }} {{ $labels.node }}{{ $labels.service }}"
+          description: "`dister status` at any node says what to do."
+      # This rule does not wait, because the leader often repairs a log within seconds.
+      - alert: DisterDamagedLog
+        expr: max by (cluster, node) (dister_problems{type="damagedLog"}) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.node }} has a damaged log: check the disk"
       - alert: DisterNodeDown
         expr: up{job="dister"} == 0
         for: 1m
@@ -43,17 +50,6 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }} answers local reads from an old state"
           description: "Usual causes are a blocked repl port, dropped large packets, and a hanging disk."
-      - alert: DisterDamagedLog
-        expr: dister_raft_log_damaged > 0 or dister_raft_peers_damaged > 0
-        labels: { severity: ticket }
-        annotations:
-          summary: "{{ $labels.instance }} reports a damaged log: check the disk"
-      - alert: DisterLag
-        expr: dister_raft_peer_lag_entries > 1000 or dister_raft_peer_silent_seconds > 10
-        for: 2m
-        labels: { severity: ticket }
-        annotations:
-          summary: "Member {{ $labels.peer }} is down or falls behind: one more failure can cost the majority"
       - alert: DisterUnsteadyLeader
         expr: max by (cluster) (increase(dister_raft_terms_total[15m])) > 5
         labels: { severity: ticket }
@@ -72,50 +68,17 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "The event loop on {{ $labels.instance }} is delayed: too little CPU or memory"
-      - alert: DisterShareFull
-        expr: max by (cluster, owner, resource) (dister_owner_used{resource!~"version.*"} / dister_owner_share) > 0.8
-        for: 5m
-        labels: { severity: ticket }
-        annotations:
-          summary: "Owner {{ $labels.owner }} uses more than 80 % of its share of {{ $labels.resource }}"
-          description: "At the share, its writes are refused: see `dister owner ls`."
-      - alert: DisterBackupOld
-        expr: dister_backup_age_seconds > 1.5 * dister_backup_interval_seconds
-        for: 15m
-        labels: { severity: ticket }
-        annotations:
-          summary: "{{ $labels.instance }} has missed a backup"
-          description: "Its log has the reason, in `scheduled backup failed`."
-      - alert: DisterCertificateExpires
-        expr: (dister_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
-        labels: { severity: ticket }
-        annotations:
-          summary: "The certificate of {{ $labels.instance }} expires within 14 days"
-          description: "Without a new one, other nodes and clients will refuse this node."
       - alert: DisterDiskFull
-        expr: predict_linear(dister_disk_free_bytes[6h], 86400) < 0 or dister_disk_free_bytes < 1e9
+        expr: predict_linear(dister_disk_free_bytes[6h], 86400) < 0
         for: 15m
         labels: { severity: ticket }
         annotations:
-          summary: "The disk of {{ $labels.instance }} has less than 1 GB, or will be full within a day"
+          summary: "The disk of {{ $labels.instance }} will be full within a day"
           description: "A node with a full disk stops."
 
-  # Results of health checks, from nodes with a leader: others can be stale.
+  # Applications and checks, from nodes with a leader: others can be stale.
   - name: dister-checks
     rules:
-      - alert: DisterServiceDown
-        expr: max by (cluster, service) (dister_service_instances{state=~"passing|warning"} and on (instance) dister_raft_has_leader == 1) == 0
-        for: 1m
-        labels: { severity: page }
-        annotations:
-          summary: "No instance of service {{ $labels.service }} passes its checks"
-          description: "`GET /service/checks?name={{ $labels.service }}` has the results. All instances can also be draining."
-      - alert: DisterServiceProtected
-        expr: max by (cluster, service) (dister_service_protected and on (instance) dister_raft_has_leader == 1) == 1
-        labels: { severity: page }
-        annotations:
-          summary: "Most of service {{ $labels.service }} failed at once; its instances stay in use"
-          description: "Either the service or the network fails: see `GET /service/checks?name={{ $labels.service }}`."
       - alert: DisterInstanceAbsent
         expr: max by (cluster, service) (dister_service_instances{state="absent"} and on (instance) dister_raft_has_leader == 1) > 0
         for: 5m

@@ -115,7 +115,10 @@ describe("status", () => {
 
   test.each([
     [{}, "upgrade  state version 1; version 2 needs the new release on beta\n"],
-    [{ stateVersion: 2, status: 0 }, "upgrade  state version 1; version 2 needs the new release on beta\n"],
+    [
+      { stateVersion: 2, status: 0 },
+      "upgrade  state version 1; version 2 needs the new release on beta; if beta is gone for good, run `dister node rm 00000000000000BB`\n",
+    ],
     [{ stateVersion: 2 }, "upgrade  state version 1; `dister upgrade finish` raises it to 2\n"],
   ])("shows the next step of an upgrade with a member %j", async (beta, line) => {
     const members = [shown(A!, "alpha", { stateVersion: 2 }), shown(B!, "beta", beta)];
@@ -124,10 +127,19 @@ describe("status", () => {
     expect(io.out).toContain(line);
   });
 
-  test("exits with 13 for a dead member, and warns of two servers", async () => {
+  test.each([
+    ["critical", 13, "problem "],
+    ["warning", 13, "problem "],
+    ["info", 0, "info    "],
+  ])("for a problem of the severity %s, exits with %i", async (severity, code, label) => {
+    api.on("GET /cluster/status", { ...STATUS, nodeProblems: [{ severity, title: "It is wrong", advice: "Act." }] });
+    expect(await dister("status")).toBe(code);
+    expect(io.out).toContain(`\n${label} It is wrong. Act.\n`);
+  });
+
+  test("warns of two servers", async () => {
     api.on("GET /cluster/status", { ...STATUS, members: MEMBERS });
-    expect(await dister("status")).toBe(13);
-    expect(io.out).toMatch(/problem +The member gamma does not answer.*dister node rm gamma/);
+    await dister("status");
     expect(io.out).toContain("warning: two servers are less available than one");
   });
 

@@ -60,7 +60,7 @@ export function Shell({ isOffline }: { isOffline: boolean }) {
               <Icon name={icon} />
               {title}
               {path === "" && problemCount > 0 && (
-                <span class={`count ${cluster.problems[0]!.level}`}>{problemCount}</span>
+                <span class={`count ${cluster.problems[0]!.severity}`}>{problemCount}</span>
               )}
             </a>
           ))}

@@ -1,7 +1,6 @@
 import { execFileSync } from "node:child_process";
-import type { Instance, NodeView } from "@dister/client";
+import type { Instance } from "@dister/client";
 import { commandLine, grantedPrefixes } from "@dister/model";
-import { byResource } from "@dister/types/internal";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { hrefOf, parseAddress } from "../src/model/address.ts";
@@ -65,26 +64,20 @@ test("the state of a watch replaces the listed instances of its services", () =>
   expect(idsWith("web")).toEqual(["listed/1", "web/2"]);
 });
 
-test("problems include protection, disk, lag, and shares, with critical ones first", () => {
-  const status: Partial<Status> = {
-    node: { name: "a" } as Status["node"],
-    disk: { freeBytes: 1, totalBytes: 20 } as NonNullable<Status["disk"]>,
-    members: [{ name: "b", status: 1, lag: 5_000 } as NodeView],
-    owners: [10, 8, 7].map((used) => ({
-      owner: `o${used}`,
-      used: byResource(() => used),
-      share: byResource(() => 10),
-    })),
-  };
+test("the problems are those of the node, and a watched service has its present problem in place of the listed one", () => {
+  const nodeProblems = [
+    { type: "serviceDown", severity: "critical", service: "web", title: "web is down", advice: "" },
+    { type: "serviceDown", severity: "critical", service: "db", title: "db is down", advice: "" },
+    { type: "lag", severity: "warning", node: "b", title: "b lags", advice: "" },
+  ] as const;
+  const status: Partial<Status> = { nodeProblems };
   const problems = findProblems(undefined, status as Status, [
     { name: "web", instances: [{ ...instance("1", "critical"), status: 0, retained: true }] },
   ]);
   expect(problems.map(({ title }) => title)).toEqual([
+    "db is down",
     "web keeps using critical instances, because many failed at once",
-    "The disk of a is almost full",
     "b lags",
-    "The share of o10 is full",
-    "The share of o8 is almost full",
   ]);
 });
 
@@ -95,7 +88,7 @@ test.each([{ state: "critical" }, { state: "unknown" }, { state: "draining" }, {
       { name: "a", instances: [instance("1"), { ...instance("2", "critical"), status: 0 as const }] },
       { name: "z", instances: [{ ...instance("1"), status: 0 as const, ...fields }] },
     ];
-    expect(findProblems(undefined, undefined, services).map(({ level }) => level)).toEqual(["down", "critical"]);
+    expect(findProblems(undefined, undefined, services).map(({ severity }) => severity)).toEqual(["critical", "info"]);
     expect(filterServices(services, {}).map(({ name }) => name)).toEqual(["z", "a"]);
   },
 );

@@ -1,6 +1,6 @@
 import { SeededRng } from "@dister/testing";
 import { sampleOf, until } from "@dister/testing/internal";
-import { type KvRecord, logIdIndex } from "@dister/types/internal";
+import { DisterError, type KvRecord, logIdIndex } from "@dister/types/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { MemoryCluster, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 
@@ -128,6 +128,43 @@ describe("local reads through a client node during writes", () => {
     await race.run(() => until(() => race.violations.length > 0, "a stale read"));
     expect(race.violations.join()).toMatch(/b was of \d+ \(cached\) after/);
   });
+});
+
+it("a stale service is refused if it differs from a server's reply that the client node has passed on", {
+  tags: "slow",
+}, async () => {
+  const [server] = await cluster.found(1);
+  const client = await cluster.startClient(9, { peers: [1], holdMs: 500 });
+  await until(() => client.node.notReady === undefined);
+  const register = (name: string, port: number) => {
+    const node = [
+      {
+        id: "a",
+        host: "127.0.0.1",
+        port,
+        pass: "secret",
+        tags: ["t"],
+        fall: 10,
+        interval: 3_600_000,
+        start: "passing",
+      },
+    ];
+    return request(server!, "POST", "/service", [{ name, type: "redis", node }]);
+  };
+  const names = ["changed", "unchanged"];
+  const statuses = (query = "") =>
+    Promise.all(names.map(async (name) => (await request(client, "GET", `/service?name=${name}${query}`)).status));
+  for (const name of names) await register(name, 1);
+  expect(await statuses()).toEqual([200, 200]);
+  // From here on, the watches of the client node fail.
+  server!.state.changesSince = () => {
+    throw new DisterError("DISTER_ERR_NO_LEADER");
+  };
+  await register("changed", 2);
+  expect(await statuses("&consistency=linearizable")).toEqual([200, 200]);
+  await server!.stop();
+  await until(() => client.node.notReady !== undefined);
+  expect(await statuses()).toEqual([503, 200]);
 });
 
 /** Injects a bug: the servers omit the changes of one key. */

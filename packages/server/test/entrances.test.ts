@@ -261,7 +261,7 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
       for (const { secret, token, status, code } of operation === "token.self" ? callers.slice(0, 1) : callers) {
         for (const entrance of sampleOf(entrances, 1, seed + status)) {
           const cached = CACHED.test(operation) ? "GET /watch" : routes[0];
-          const atClient = VERIFIED_BY_READ.includes(operation) ? "GET /node" : cached;
+          const atClient = VERIFIED_BY_READ.includes(operation) ? "GET /cluster/status" : cached;
           const call = entrance.at === client ? atClient : routes[0];
           expect(await observe(entrance, sent(secret)), entrance.name).toMatchObject({
             received: { status, code, data: null, hasLogId: false },

@@ -1,5 +1,5 @@
 import { until } from "@dister/testing/internal";
-import { stateVersionOf } from "@dister/types/internal";
+import { ROLE, stateVersionOf } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryCluster, ready, request, type TestNode } from "./memory-cluster.ts";
 
@@ -50,7 +50,9 @@ describe("a second cluster of the group", () => {
     for (const node of [...cluster.nodes.values(), client]) {
       const status = () => request<{ nodeProblems: unknown[] }>(node, "GET", "/cluster/status");
       await expect.poll(async () => (await status()).body.data.nodeProblems).toMatchObject([{ type: "otherCluster" }]);
-      expect(await node.node.metrics.text()).toContain('dister_problems{type="otherCluster"} 1');
+      expect(await node.node.metrics.text()).toContain(
+        'dister_problems{type="otherCluster",severity="critical",node="",service=""} 1',
+      );
     }
   });
 });
@@ -147,6 +149,19 @@ describe("the state version", () => {
       "the cluster's state version is 2: it cannot be raised while node3 supports only 2",
     );
     expect(nodes.map(activeVersion)).toEqual([2, 2, 2]);
+  });
+
+  it("can be raised after the `node rm` that its refusal names for a member that is gone", async () => {
+    cluster = new MemoryCluster();
+    const first = await cluster.start(1, { minNode: 1 });
+    await ready(first);
+    const gone = await cluster.start(2, { minNode: 2, peers: [1], role: ROLE.monitor });
+    await ready(gone);
+    await gone.stop();
+    const upgrade = async () => (await request(first, "POST", "/cluster/upgrade")).body.message;
+    await expect.poll(upgrade).toContain(`\`dister node rm ${gone.id}\``);
+    await request(first, "DELETE", "/node", [gone.id]);
+    expect(await upgrade()).toBe("ok");
   });
 
   it("stops a server whose cluster is older than this release supports", async () => {

@@ -27,7 +27,8 @@ export {
   type Resource,
 } from "./access/shares.ts";
 export { newTokenSecret, tokenIdOf } from "./access/token-secret.ts";
-export { NODE_PROBLEMS } from "./admin/node-problems.ts";
+export type { Finding, ProblemType } from "./admin/node-problems.ts";
+export { NODE_PROBLEMS, QUOTA_WARNING_PART, SEVERITIES } from "./admin/node-problems.ts";
 export type { AccountUse, ClientStatus, MemberStatus, NodeProblem, NodeResource, NodeView } from "./admin/status.ts";
 export type { OperationBody, OperationInput, OperationQuery, OperationReply } from "./api/operations.ts";
 export {

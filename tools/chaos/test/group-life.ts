@@ -44,7 +44,9 @@ async function healedPartition(machines: Machines): Promise<void> {
   await machines.run(2, "kv set only-there saved");
   heal();
   for (const at of [0, 1, 2, 3]) {
-    await machines.until(at, "the report of the second cluster", ({ nodeProblems }) => nodeProblems.length === 1);
+    await machines.until(at, "the report of the second cluster", ({ nodeProblems }) =>
+      nodeProblems.some(({ type }) => type === "otherCluster"),
+    );
     assert.match(await machines.run(at, "status", 13), /problem +The group has a second cluster/);
     assert.match(machines.log(at), /found another cluster of this group/);
   }
@@ -115,7 +117,8 @@ async function restoreOnEveryServer(machines: Machines): Promise<void> {
       machines.until(
         at,
         "a twin",
-        (status) => isHeld(status) || (status.raft !== null && status.nodeProblems.length > 0),
+        (status) =>
+          isHeld(status) || (status.raft !== null && status.nodeProblems.some(({ type }) => type === "otherCluster")),
       ),
     ),
   );

@@ -1,13 +1,12 @@
 import type { Client, WriteOptions } from "@dister/client";
 import { type Problem, problemsOf } from "@dister/deploy/browser";
-import { commandLine } from "@dister/model";
-import { DisterError, isHexId, STATUS } from "@dister/types/internal";
+import { DisterError, isHexId } from "@dister/types/internal";
 import { readAllLocally } from "../service/applications.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 import { machineLines } from "./machines.ts";
-import { clientText, problemsText, statusText } from "./status-text.ts";
+import { clientText, statusText, withProblems } from "./status-text.ts";
 
 export const TWO_SERVERS =
   "two servers are less available than one, because the cluster stops if either of them fails. Add a third server";
@@ -15,24 +14,21 @@ export const TWO_SERVERS =
 /** Shows the leader, the members, and problems. The exit code tells whether the node is ready, and whether there is any problem. */
 export async function showStatus(client: Client): Promise<Reply> {
   const report = await client.status();
-  const { node, raft, waitingFor } = report;
+  const { node, raft, waitingFor, nodeProblems } = report;
   const leader = "client" in report ? report.client.leader : (raft?.leader ?? null);
-  const dead = report.members.filter(({ status }) => status !== STATUS.alive).map(({ name }) => deadMember(name));
-  const reported = [...report.nodeProblems, ...dead];
-  const whenReady = reported.length > 0 ? EXIT.problem : EXIT.done;
+  const whenReady = nodeProblems.some(({ severity }) => severity !== "info") ? EXIT.problem : EXIT.done;
   const exitCode = leader === null || waitingFor !== null ? EXIT.noLeader : whenReady;
   if (!("client" in report) && raft === null) {
     const state = report.cluster === null ? "belongs to no cluster yet" : "does not serve yet";
     const text = printable(`${node.name} (${node.id}) ${state}: ${waitingFor ?? "starting"}`);
-    return { data: report, text, exitCode };
+    return { data: report, text: withProblems(text, nodeProblems), exitCode };
   }
   const reply = {
     data: report,
-    text: "client" in report ? clientText(report) : statusText(report),
+    text: withProblems("client" in report ? clientText(report) : statusText(report), nodeProblems),
     hasStates: true,
     exitCode,
   };
-  if (reported.length > 0) reply.text += `\n\n${problemsText(reported)}`;
   if (report.members.filter(({ voter }) => voter).length === 2) reply.text += `\n\nwarning: ${TWO_SERVERS}`;
   // Skip machines and services if the node is not ready, because it would show outdated instances, or keep the command waiting.
   if (exitCode === EXIT.noLeader) return reply;
@@ -41,7 +37,7 @@ export async function showStatus(client: Client): Promise<Reply> {
   if (lines.length > 0) reply.text += `\n\n${lines.join("\n")}`;
   try {
     const problems = await readProblems(client);
-    const text = problems.length === 0 ? reply.text : `${reply.text}\n\n${problemsText(problems)}`;
+    const text = withProblems(reply.text, problems);
     return { ...reply, data: { ...report, problems }, text, exitCode: problems.length > 0 ? EXIT.problem : exitCode };
   } catch (error) {
     if (!(error instanceof DisterError)) throw error;
@@ -50,14 +46,6 @@ export async function showStatus(client: Client): Promise<Reply> {
       text: `${reply.text}\n\nCould not check the services for problems: ${printable(error.message)}`,
     };
   }
-}
-
-function deadMember(name: string): Pick<Problem, "title" | "advice"> {
-  const removal = commandLine("node rm", name);
-  return {
-    title: `The member ${name} does not answer`,
-    advice: `Start it. If it is gone for good, run \`${removal}\`.`,
-  };
 }
 
 async function readProblems(client: Client): Promise<Problem[]> {

@@ -1,6 +1,6 @@
 import type { Problem } from "@dister/deploy/browser";
 import { bytesText, countText, durationText, UNITS_MS } from "@dister/model";
-import { type ClientStatus, type MemberStatus, STATUS } from "@dister/types/internal";
+import { type ClientStatus, type MemberStatus, type NodeProblem, STATUS } from "@dister/types/internal";
 import { callersTable, ownersTable } from "../access/usage-table.ts";
 import { type Column, formatTable, printable } from "../terminal/table.ts";
 import { MEMBER_COLUMNS, memberRow } from "./members.ts";
@@ -49,11 +49,15 @@ export function clientText(report: ClientStatus): string {
   return [factLines(facts), table, callersTable(report.callers)].filter(Boolean).join("\n\n");
 }
 
-/** Formats problems, each with what to do about it. */
-export function problemsText(problems: readonly Pick<Problem, "title" | "advice">[]): string {
-  const texts = problems.slice(0, PROBLEMS_SHOWN).map(({ title, advice }) => `${title}. ${advice}`);
-  if (problems.length > PROBLEMS_SHOWN) texts.push(`${problems.length - PROBLEMS_SHOWN} more; --json lists all`);
-  return factLines(texts.map((text) => ["problem", text]));
+/** Appends problems to a text, each with what to do about it. */
+export function withProblems(text: string, problems: readonly (NodeProblem | Problem)[]): string {
+  if (problems.length === 0) return text;
+  const lines = problems.slice(0, PROBLEMS_SHOWN).map((one): [string, string] => {
+    return ["severity" in one && one.severity === "info" ? "info" : "problem", `${one.title}. ${one.advice}`];
+  });
+  if (problems.length > PROBLEMS_SHOWN)
+    lines.push(["problem", `${problems.length - PROBLEMS_SHOWN} more; --json lists all`]);
+  return `${text}\n\n${factLines(lines)}`;
 }
 
 function certificateFact({ certificateExpires }: MemberStatus | ClientStatus): [string, string][] {
@@ -106,7 +110,10 @@ function upgradeFacts({ members, raft }: MemberStatus): [string, string][] {
     behind.length === 0
       ? `\`dister upgrade finish\` raises it to ${newest}`
       : `version ${newest} needs the new release on ${behind.map(({ name }) => name).join(", ")}`;
-  return [["upgrade", `state version ${active}; ${next}`]];
+  const removals = behind
+    .filter(({ status }) => status !== STATUS.alive)
+    .map(({ id, name }) => `if ${name} is gone for good, run \`dister node rm ${id}\``);
+  return [["upgrade", [`state version ${active}`, next, ...removals].join("; ")]];
 }
 
 function leaderText({ leadership, leaderless }: MemberStatus): string {

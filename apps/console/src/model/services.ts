@@ -39,7 +39,12 @@ export function stateCounts(instances: readonly Instance[]) {
 
 /** Returns true if a service has instances, but a caller cannot choose any of them, and none is about to be ready. */
 export function isDown({ instances }: ShownService): boolean {
-  return instances.length > 0 && !instances.some((one) => one.isStarting || (isInUse(one) && one.weight !== 0));
+  return instances.length > 0 && !instances.some(isUsable);
+}
+
+/** Returns true if a caller can choose an instance, or if the instance is about to be ready. */
+export function isUsable(instance: ShownInstance): boolean {
+  return instance.isStarting || (isInUse(instance) && instance.weight !== 0);
 }
 
 /**

@@ -6,6 +6,7 @@ import { serviceTargets } from "../live/use-services.ts";
 import { hrefOf } from "../model/address.ts";
 import { clusterTimeline } from "../model/events.ts";
 import { visible } from "../model/format.ts";
+import { problemHref } from "../model/problems.ts";
 import { roleOf } from "../model/status.ts";
 import { Badge, MemberState } from "../parts/labels.tsx";
 import { Card, Loaded, Page } from "../parts/layout.tsx";
@@ -39,12 +40,12 @@ export function OverviewPage({ applications, problems, rollouts, services, statu
         <Loaded from={found}>
           {() => (
             <ul class="problems">
-              {problems.slice(0, PROBLEMS_MAX).map(({ level, title, detail, href }) => (
-                <li key={title}>
-                  <a href={href}>
-                    <Badge state={level} />
-                    <strong>{visible(title)}</strong>
-                    <span class="muted">{visible(detail)}</span>
+              {problems.slice(0, PROBLEMS_MAX).map((problem) => (
+                <li key={problem.title}>
+                  <a href={problemHref(problem)}>
+                    <Badge state={problem.severity} />
+                    <strong>{visible(problem.title)}</strong>
+                    <span class="muted">{visible(problem.advice)}</span>
                   </a>
                 </li>
               ))}

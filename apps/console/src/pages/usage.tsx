@@ -3,6 +3,7 @@ import {
   type AccountUse,
   type NodeResource,
   type OwnerUsage,
+  QUOTA_WARNING_PART,
   RESOURCE_NAMES,
   type Resource,
 } from "@dister/types/internal";
@@ -10,7 +11,6 @@ import { client, denied } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
 import { REFRESH_MS, useRead } from "../live/use-read.ts";
 import { visible } from "../model/format.ts";
-import { WARNING_PART } from "../model/problems.ts";
 import { Badge } from "../parts/labels.tsx";
 import { Card, Loaded, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
@@ -81,7 +81,7 @@ function UseTable({ subject, uses }: { subject: string; uses: readonly Use[] }) 
 }
 
 function Fullness({ part }: { part: number }) {
-  return <Badge state={part < WARNING_PART ? "passing" : "warning"} text={`${Math.floor(100 * part)} %`} />;
+  return <Badge state={part < QUOTA_WARNING_PART ? "passing" : "warning"} text={`${Math.floor(100 * part)} %`} />;
 }
 
 function Amount({ resource, used, allowed }: Use) {

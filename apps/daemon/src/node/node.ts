@@ -173,7 +173,11 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   });
   closers.push(() => peers.close());
   self.setPorts(peers.ports());
-  const host = { ...hostStats(folder, () => peers.connections()), certificateEndMs: () => tls?.current.validToMs };
+  const host = {
+    ...hostStats(folder, () => peers.connections()),
+    blockedPorts: () => peers.blockedPorts(),
+    certificateEndMs: () => tls?.current.validToMs,
+  };
   const scheduler = new TurnScheduler(clock);
   const network = machineNetwork;
   const parts = { identity, self, transport: peers, rpc: peers, network, clock, scheduler, rng, logger, host };

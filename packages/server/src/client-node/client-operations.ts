@@ -1,7 +1,8 @@
-import type { ClientStatus, NodeProblem } from "@dister/types/internal";
+import type { ClientStatus, Finding, NodeProblem } from "@dister/types/internal";
 import type { Self } from "../cluster/identity/self.ts";
 import type { Accounts } from "../dispatch/accounts.ts";
 import type { Health } from "../features/admin/node-handlers.ts";
+import { problemList, problemsOf } from "../features/problems/problem-list.ts";
 import { certificateExpires, type HostStats } from "../metrics/host-stats.ts";
 import type { Heartbeat } from "./heartbeat.ts";
 import type { Servers } from "./servers.ts";
@@ -15,15 +16,22 @@ interface ClientParts {
   readonly accounts: Pick<Accounts, "report">;
   readonly host?: HostStats | undefined;
   readonly isStopping: () => boolean;
-  readonly problems: () => readonly NodeProblem[];
+  readonly problems: () => readonly Finding[];
 }
 
 /** Health and status of a client node. */
 export class ClientOperations {
+  /** The list of problems from a server. Each request for the status or the metrics reads it again, with its own token. */
+  collected: readonly NodeProblem[] = [];
   readonly #parts: ClientParts;
 
   constructor(parts: ClientParts) {
     this.#parts = parts;
+  }
+
+  get problems(): NodeProblem[] {
+    const { problems, self } = this.#parts;
+    return problemList([...problemsOf(problems(), self.info().name), ...this.collected]);
   }
 
   health(): Health {
@@ -49,7 +57,7 @@ export class ClientOperations {
       node: self.info(),
       cluster: servers.cluster || null,
       waitingFor: this.health().reason,
-      nodeProblems: this.#parts.problems(),
+      nodeProblems: this.problems,
       raft: null,
       up: connected.map(({ id }) => id),
       appliedLogId: heartbeat.logId,

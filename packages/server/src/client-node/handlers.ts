@@ -19,8 +19,8 @@ import { type Forwarder, replyData } from "./forwarder.ts";
 import type { Heartbeat } from "./heartbeat.ts";
 import { SharedReads } from "./shared-requests.ts";
 
-/** How long a status request waits for the list of members, in milliseconds. After that, the status is returned without it. */
-const MEMBERS_HOLD_MS = 500;
+/** How long the status and the metrics wait for a server's status, in milliseconds. They are then returned without it. */
+const STATUS_HOLD_MS = 1_200;
 /** Operations that neither return nor change keys. */
 const OF_SERVICES = /^(?:service|machine|balance|follower)\./;
 
@@ -37,7 +37,7 @@ interface ClientParts extends BalanceParts {
 
 /** Returns the handlers of a client node. They answer questions about the node itself and cached reads, and forward the rest. */
 export function clientHandlers(parts: ClientParts) {
-  const { reads, forwarder, heartbeat, operations } = parts;
+  const { reads, heartbeat, operations } = parts;
 
   const forward = forwarding(parts);
 
@@ -58,15 +58,6 @@ export function clientHandlers(parts: ClientParts) {
       return answer as ReturnType<Handler<Name>>;
     };
 
-  /**
-   * Throws unless the caller has the right `observe`. A client node cannot check rights, so it sends a read that needs this
-   * right.
-   */
-  const assertObserver = async (call: Call): Promise<void> => {
-    const { secret } = call.auth.caller;
-    if (secret !== undefined || heartbeat.hasTokens) replyData(await forwarder.read("member.list", {}, { secret }));
-  };
-
   const readKey = async ({ k, maxStale }: OperationInput<"kv.get">["query"], call: Call) =>
     found(call.accept(await reads.kv(k, call), maxStale), k);
   const readValue = async ({ query }: Pick<OperationInput<"kv.get">, "query">, call: Call) =>
@@ -78,13 +69,12 @@ export function clientHandlers(parts: ClientParts) {
   const handlers: Partial<Handlers> = {
     ...node,
     "node.metrics": async (_input, call) => {
-      await assertObserver(call);
+      operations.collected = (await clusterStatus(parts, call)).nodeProblems;
       return parts.metrics.text();
     },
     "cluster.status": async (_input, call) => {
-      await assertObserver(call);
-      const listing = forwarder.read("member.list", {}, { secret: call.auth.caller.secret, holdMs: MEMBERS_HOLD_MS });
-      const members = await listing.then(replyData).catch(() => []);
+      const { members, nodeProblems } = await clusterStatus(parts, call);
+      operations.collected = nodeProblems;
       return { ...operations.view, members };
     },
     "kv.get": cached<"kv.get">(readValue),
@@ -101,6 +91,18 @@ export function clientHandlers(parts: ClientParts) {
   return { handlers, forward };
 }
 
+/**
+ * Reads the members and the problems at a server. In a cluster without tokens, both are empty if no server answers.
+ * @throws DisterError unless a server confirms that the caller has the right `observe`, which a client node cannot check.
+ */
+async function clusterStatus({ forwarder, heartbeat }: ClientParts, call: Call) {
+  const { secret } = call.auth.caller;
+  if (secret !== undefined || heartbeat.hasTokens)
+    return replyData(await forwarder.read("cluster.status", {}, { secret }));
+  const reading = forwarder.read("cluster.status", {}, { secret, holdMs: STATUS_HOLD_MS });
+  return reading.then(replyData).catch(() => ({ members: [], nodeProblems: [] }));
+}
+
 /** Returns the handler that forwards an operation to a server. Equal long polls share one request, and the bytes of its reply. */
 function forwarding({ reads, forwarder, clock }: ClientParts) {
   const polls = new SharedReads<Reply>();
@@ -109,14 +111,21 @@ function forwarding({ reads, forwarder, clock }: ClientParts) {
     const body = bodyBytes(sent, operationNamed(operation).body?.limits ?? SMALL_BODY);
     const request = { operation, route, query, body, secret: caller.secret, requestId: call.requestId };
     const endMs = clock.nowMs() + call.waitMs;
+    const send = async (wait: { ms: number; signal: AbortSignal } | undefined): Promise<Reply> => {
+      const reply = await forwarder.send({ ...request, wait });
+      const name = wholeServiceOf(call);
+      if (name !== undefined && reply.status === 200)
+        reads.history.forwardedService(name, reply.body.data, reply.logId ?? 0);
+      return reply;
+    };
     const poll = async (signal: AbortSignal): Promise<Reply> => {
-      const reply = await forwarder.send({ ...request, wait: { ms: Math.max(1, endMs - clock.nowMs()), signal } });
+      const reply = await send({ ms: Math.max(1, endMs - clock.nowMs()), signal });
       return { ...reply, body: { ...reply.body, data: share(reply.body.data) } };
     };
     const wait = call.waitMs > 0 ? { ms: call.waitMs, signal: call.signal } : undefined;
     const reply = await (wait !== undefined && ROUTES[operation].effect === "read"
       ? polls.read(JSON.stringify([operation, query, caller.secret]), call.signal, poll)
-      : forwarder.send({ ...request, wait }));
+      : send(wait));
     const { result: _result, message: _message, data, ...metadata } = reply.body;
     if (data instanceof Shared) {
       data.addReply();
@@ -127,4 +136,11 @@ function forwarding({ reads, forwarder, clock }: ClientParts) {
     call.metadata = metadata;
     return replyData(reply);
   };
+}
+
+/** Returns the name of the service that a call reads without a filter; undefined for any other call. */
+function wholeServiceOf({ request: { operation, query } }: Call): string | undefined {
+  if (operation !== "service.get") return undefined;
+  const { name, passing, tag } = query as Partial<Record<string, string>>;
+  return (passing ?? tag) === undefined ? name : undefined;
 }

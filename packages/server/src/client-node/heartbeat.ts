@@ -1,5 +1,6 @@
-import type { Clock, Logger, LogId, NodeId, NodeProblem, Timer } from "@dister/types/internal";
+import type { Clock, Finding, Logger, LogId, NodeId, Timer } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal";
+import { boundedReport } from "../features/problems/problem-list.ts";
 import { HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply } from "../peers/client-messages.ts";
 import type { Servers } from "./servers.ts";
 
@@ -17,6 +18,8 @@ export interface HeartbeatParts {
   readonly onFollowing: () => void;
   /** Called when tokens or roles have changed. */
   readonly onRules: () => void;
+  /** The problems of this node, which each heartbeat reports. */
+  readonly problems: () => readonly Finding[];
   /** If true, the cluster is assumed to have tokens, even before a server has answered. */
   readonly requiresTokens?: boolean | undefined;
 }
@@ -78,11 +81,6 @@ export class Heartbeat {
   /** The log id of the last change of tokens or roles. Undefined while no server is followed. */
   get rulesLogId(): LogId | undefined {
     return this.#following === null ? undefined : this.#last!.rulesLogId;
-  }
-
-  /** The problems of the cluster, as the followed server last reported them. */
-  get problems(): readonly NodeProblem[] {
-    return this.#following === null ? [] : this.#last!.problems;
   }
 
   get hasTokens(): boolean {
@@ -147,7 +145,8 @@ export class Heartbeat {
   async #beat(server: NodeId): Promise<void> {
     const { servers, clock, logger, onFollowing, onRules } = this.#parts;
     const sentMs = clock.nowMs();
-    const reply = await servers.call(server, "client.heartbeat", { waits: this.isFresh });
+    const problems = boundedReport(this.#parts.problems());
+    const reply = await servers.call(server, "client.heartbeat", { waits: this.isFresh, problems });
     const wasFresh = this.isFresh;
     const rulesLogId = this.#last?.rulesLogId;
     if (this.#following === null) logger.info("following a server", { server, logId: reply.logId });

@@ -121,7 +121,9 @@ export class Servers {
         "Start or restore that cluster. To move this node to the other cluster instead, stop it, run `dister node reset`, and start it again"
       );
     }
-    return clusters.size > 0 ? "no server answers" : (this.#discovery.refusal ?? "no server of the group is reachable");
+    if (clusters.size === 0) return this.#discovery.refusal ?? "no server of the group is reachable";
+    const ports = new Set(this.connected.map(({ ports }) => ports.repl));
+    return `no server answers: the servers have no leader, or port ${[...ports].join(", ")} is blocked`;
   }
 
   /**

@@ -49,6 +49,7 @@ class Bench {
       clock,
       logger,
       servers: { stopped: false, ranked: () => (this.isCutOff ? [] : ["S"]), avoid: ignore, call: this.#heartbeat },
+      problems: () => [],
       onFollowing: () => this.cache.connect(),
       onRules: () => this.cache.verify(),
     });
@@ -121,7 +122,9 @@ class Bench {
     if (this.isCutOff || this.isFailing) throw NO_SERVER;
     if (this.revoked.has(secret)) throw new DisterError("DISTER_ERR_TOKEN", { got: "a revoked token" });
     const name = query["k"] ?? query["service"];
-    const own = this.#history.filter((event) => ("key" in event ? event.key : "name" in event && event.name) === name);
+    const own = this.#history.filter(
+      (event) => name === "*" || ("key" in event ? event.key : "name" in event && event.name) === name,
+    );
     const changed = own.at(-1)?.logid ?? 0;
     const events = own.filter(({ logid }) => logid > Number(query["from"] ?? changed - 1));
     const logid = operation === "follower.acknowledge" ? changed : this.logId;
@@ -328,5 +331,36 @@ describe("the cache of a client node", () => {
     bench.reads.answered(bench.put("a", "1"));
     await bench.cutOff();
     await expect(bench.value("a")).rejects.toBe(NOT_CACHED);
+  });
+});
+
+describe("a client node whose server was lost after it delivered a change to only one of two copies", () => {
+  const READS = {
+    key: (bench: Bench, secret: string) => bench.value("a", secret),
+    service: (bench: Bench, secret: string) => bench.service("a", secret).then(({ value }) => value),
+    list: (bench: Bench, secret: string) => bench.reads.services("local", callOf(secret)).then(({ value }) => value),
+  };
+  const PAIRS = [
+    ["key", "key"],
+    ["service", "service"],
+    ["service", "list"],
+    ["list", "service"],
+    ["list", "list"],
+  ] as const;
+
+  it.each(PAIRS)("serves the newer %s, and from then on refuses the older %s", async (newer, older) => {
+    const bench = await Bench.start();
+    await READS[newer](bench, "one");
+    await READS[older](bench, "two");
+    await bench.service("unchanged");
+    if (newer === "key") bench.put("a", "1");
+    else bench.register("a", "active");
+    [...bench.waiting].find(({ operation }) => operation === "watch.changes")!.answer();
+    await bench.pass(1);
+    await bench.cutOff();
+    const before = await READS[older](bench, "two");
+    expect(await READS[newer](bench, "one")).not.toEqual(before);
+    await expect(READS[older](bench, "two")).rejects.toBe(NOT_CACHED);
+    expect(await bench.service("unchanged")).toMatchObject({ metadata: { stale: true } });
   });
 });

@@ -1,11 +1,5 @@
 import type { CoreStatus, PeerProgress } from "@dister/raft/internal";
-import {
-  type AccountUse,
-  NODE_PROBLEMS,
-  type NodeProblem,
-  type OwnerUsage,
-  RESOURCE_NAMES,
-} from "@dister/types/internal";
+import { type AccountUse, type NodeProblem, type OwnerUsage, RESOURCE_NAMES } from "@dister/types/internal";
 import { Counter, Gauge, type Registry } from "prom-client";
 import type { DiskUsage, HostStats } from "./host-stats.ts";
 
@@ -15,7 +9,7 @@ export interface MetricsSource {
   notReady(): string | undefined;
   /** Upper bound for the age of the state, in milliseconds; infinity if it is unknown. */
   ageMs(): number;
-  problems(): readonly NodeProblem[];
+  problems(): readonly NodeProblem[] | Promise<readonly NodeProblem[]>;
   keyCount(): number;
   /** Approximate memory of keys, services, leases, and locks. */
   stateBytes(): number;
@@ -52,16 +46,17 @@ export function gauge(registry: Registry, name: string, help: string, read: Read
   });
 }
 
-/** Registers one series for each type of problem, so that an alert also sees when a problem has ended. */
+/** Registers the list of problems as a gauge. A series exists only while its problem lasts. */
 export function problemGauge(registry: Registry, source: MetricsSource): void {
   new Gauge({
     name: "dister_problems",
     help: "Problems that the status of this node lists.",
-    labelNames: ["type"],
+    labelNames: ["type", "severity", "node", "service"],
     registers: [registry],
-    collect() {
-      const problems = source.problems();
-      for (const type of NODE_PROBLEMS) this.set({ type }, problems.filter((one) => one.type === type).length);
+    async collect() {
+      const problems = await source.problems();
+      this.reset();
+      for (const { type, severity, node = "", service = "" } of problems) this.inc({ type, severity, node, service });
     },
   });
 }

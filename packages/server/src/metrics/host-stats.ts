@@ -20,6 +20,8 @@ export interface HostStats {
   readonly backups?: () =>
     | { readonly ageMs: number; readonly everyMs: number; readonly failure?: string | undefined }
     | undefined;
+  /** The repl ports that this node cannot reach, although their nodes answer on the raft port. */
+  readonly blockedPorts?: () => readonly { readonly host: string; readonly port: number }[];
   /** When the certificate of the node expires, in milliseconds since 1970; undefined without one. */
   readonly certificateEndMs?: () => number | undefined;
 }

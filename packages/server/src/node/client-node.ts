@@ -3,9 +3,9 @@ import {
   ANONYMOUS,
   DisterError,
   drawHexId,
+  type Finding,
   LIMITS,
   type NodeInfo,
-  type NodeProblem,
   type ObservedAddress,
   type Timer,
 } from "@dister/types/internal";
@@ -31,6 +31,7 @@ import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
 import { Agent } from "../features/agents/agent.ts";
 import { type AgentWrite, agentWrite } from "../features/agents/agent-write.ts";
 import { CHECKER_DEFAULTS } from "../features/health/checker.ts";
+import { hostProblems } from "../features/problems/node-problems.ts";
 import { Metrics } from "../metrics/metrics.ts";
 import { SlownessMonitor } from "../metrics/slowness-monitor.ts";
 import type { ClientNodeCall } from "../peers/peer-calls.ts";
@@ -97,8 +98,8 @@ export class ClientNode {
     // Limit the waiting calls, because each one occupies a call to a server, and other requests need those calls too.
     const accounts = new Accounts(clock, { ...options.api, waitBytesMax: (LIMITS.peerCallsMax / 2) * CALL_BYTES });
     this.accounts = accounts;
-    const problems = (): NodeProblem[] => [...this.#heartbeat.problems, ...this.agent.problems];
-    this.metrics = this.#makeMetrics(components, problems);
+    const problems = (): Finding[] => [...hostProblems(components.host, clock.wallMs()), ...this.agent.problems];
+    this.metrics = this.#makeMetrics(components);
     this.#slowness = new SlownessMonitor({ clock, logger, onDelay: (ms) => this.metrics.eventLoopDelayed(ms / 1_000) });
     const peers = new Peers({
       rpc: components.rpc,
@@ -127,7 +128,11 @@ export class ClientNode {
       },
     );
     const servers = this.#servers;
-    const { heartbeat, forwarder, cache, reads } = clientCache(components, { servers, metrics: this.metrics }, options);
+    const { heartbeat, forwarder, cache, reads } = clientCache(
+      components,
+      { servers, metrics: this.metrics, problems },
+      options,
+    );
     this.#heartbeat = heartbeat;
     this.#cache = cache;
     const isStopping = (): boolean => this.#stopping;
@@ -174,13 +179,13 @@ export class ClientNode {
     this.#api = components.createApi?.(httpParts) ?? new HttpApi(httpParts, options.api);
   }
 
-  #makeMetrics({ host, scheduler }: ClientComponents, problems: () => NodeProblem[]): Metrics {
+  #makeMetrics({ host, scheduler }: ClientComponents): Metrics {
     return new Metrics(
       {
         status: () => null,
         notReady: () => this.notReady,
         ageMs: () => this.#heartbeat.ageMs ?? Number.POSITIVE_INFINITY,
-        problems,
+        problems: () => this.operations.problems,
         keyCount: () => this.#cache.keyCount,
         stateBytes: () => this.#cache.bytes,
         peersUp: () => this.#servers.connected.length,
@@ -278,7 +283,7 @@ export class ClientNode {
 /** Creates the heartbeat, the forwarder that sends requests to the servers, and the cache in front of it. */
 function clientCache(
   { self, clock, rng, logger }: ClientComponents,
-  { servers, metrics }: { servers: Servers; metrics: Metrics },
+  { servers, metrics, problems }: { servers: Servers; metrics: Metrics; problems: () => Finding[] },
   { cacheBytes: bytesMax, api }: ClientNodeOptions,
 ) {
   const heartbeat: Heartbeat = new Heartbeat({
@@ -286,6 +291,7 @@ function clientCache(
     self: self.id,
     clock,
     logger,
+    problems,
     requiresTokens: api.requiresTokens,
     onFollowing: () => cache.connect(),
     onRules: () => cache.verify(),

@@ -1,4 +1,4 @@
-import { type CommandOutcome, logIdIndex, type NodeId, type NodeProblem } from "@dister/types/internal";
+import { type CommandOutcome, logIdIndex, type NodeId } from "@dister/types/internal";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { OtherClusters } from "../cluster/discovery/other-clusters.ts";
 import type { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
@@ -29,6 +29,7 @@ import { leaseHandlers } from "../features/leases/handlers.ts";
 import type { LeaseKeeper } from "../features/leases/lease-keeper.ts";
 import { LockClaims } from "../features/leases/lock-claims.ts";
 import { ownerHandlers } from "../features/owners/handlers.ts";
+import type { ProblemCollector } from "../features/problems/problem-collector.ts";
 import { serviceHandlers } from "../features/services/handlers.ts";
 import { memberServiceReads } from "../features/services/service-reads.ts";
 import { tokenHandlers } from "../features/tokens/handlers.ts";
@@ -70,7 +71,7 @@ interface ClusterParts {
   readonly directory: PeerDirectory;
   readonly discovery: Discovery;
   readonly otherClusters: OtherClusters;
-  readonly problems: { all(): readonly NodeProblem[]; ofCluster(): readonly NodeProblem[] };
+  readonly problems: ProblemCollector;
 }
 
 export type MemberApi = ReturnType<typeof memberApi>;
@@ -149,7 +150,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     "client.heartbeat": async (call, from, closed) => ({
       ...(await clients.heartbeat(call, from, closed)),
       memberIds: members().map(({ id }) => id),
-      problems: cluster.problems.ofCluster(),
+      problems: [] as const,
     }),
     "members.remove": async (names) => {
       await removeNodes(names, { membership: member.services.membership, members, state, writes });
@@ -168,7 +169,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     await http.close();
     agents.stop();
   };
-  return { dispatcher, http, peerHandlers, backend, agents, backups, writes, close };
+  return { dispatcher, http, peerHandlers, backend, agents, backups, clients, writes, close };
 }
 
 function memberControl(

@@ -9,6 +9,7 @@ import {
   checkNumber,
   DisterError,
   drawHexId,
+  type Finding,
   type Member,
   type NodeInfo,
   type NodeProblem,
@@ -34,9 +35,11 @@ import { TransferTarget } from "../cluster/membership/transfer-target.ts";
 import { Accounts } from "../dispatch/accounts.ts";
 import { ClusterEventReporter } from "../features/admin/cluster-event-reporter.ts";
 import { leaderView } from "../features/admin/members-report.ts";
-import { clusterProblems, memberProblems } from "../features/admin/node-problems.ts";
 import { HealthMonitor } from "../features/health/health-monitor.ts";
 import { LeaseKeeper } from "../features/leases/lease-keeper.ts";
+import type { ClusterFacts } from "../features/problems/cluster-problems.ts";
+import { hostProblems, memberProblems } from "../features/problems/node-problems.ts";
+import { ProblemCollector } from "../features/problems/problem-collector.ts";
 import { Gateway } from "../gateway/gateway.ts";
 import { InstrumentedLog } from "../metrics/instrumented-log.ts";
 import { Metrics } from "../metrics/metrics.ts";
@@ -97,6 +100,7 @@ export class MemberNode {
   readonly #otherClusters: OtherClusters;
   readonly #twins: TwinSearch;
   readonly #api: MemberApi;
+  readonly #problems: ProblemCollector;
   readonly #events: ClusterEventReporter;
   readonly #slowness: SlownessMonitor;
   readonly #log: InstrumentedLog;
@@ -155,7 +159,15 @@ export class MemberNode {
     });
     this.#events = new ClusterEventReporter({ self: self.id, clock, logger, peers, metrics });
     const { history } = this.#events;
-    const problems = { all: () => this.problems, ofCluster: () => this.#clusterProblems() };
+    const problems = new ProblemCollector({
+      self,
+      peers,
+      host: components.host,
+      own: () => this.#ownProblems(),
+      ofClients: () => this.#api.clients.problems,
+      facts: () => this.#clusterFacts(),
+    });
+    this.#problems = problems;
     this.#api = memberApi(
       components,
       { member, peers, metrics, accounts: this.accounts, history, directory, discovery, otherClusters, problems },
@@ -211,6 +223,7 @@ export class MemberNode {
     return {
       peers: (_request, from) => this.#discovery.peersFor(from),
       "node.info": () => self.info(),
+      "node.problems": () => this.#problems.report(),
       "address.seen": (_request, from) => ({ host: this.#directory.connectedHost(from.id) }),
       "identity.duplicate": (_request, from) => this.#duplicates.findDuplicate(from),
       "founding.state": () => this.#formation.state,
@@ -219,6 +232,7 @@ export class MemberNode {
 
       "cluster.join": (info, from) => member.services.membership.join(info, from),
       "cluster.leader": () => leaderView(member.services.raft.status(), clock),
+      "cluster.problems": () => this.#problems.collect(),
       "cluster.transfer": ({ to }) => member.services.raft.transferLeadership(to ?? undefined),
       "cluster.upgrade": () => member.services.membership.raiseStateVersion(),
       "cluster.others": (nodes) => this.#otherClusters.takeShared(nodes),
@@ -256,24 +270,36 @@ export class MemberNode {
     for (const { id } of reachable) this.#peers.call(id, "cluster.others", [...nodes]).catch(() => undefined);
   }
 
-  /** What is wrong with this node or its cluster, although the node may be ready. */
+  /** The problems that this node knows without asking other nodes. `GET /cluster/status` lists those of all nodes. */
   get problems(): NodeProblem[] {
-    const { self, host } = this.components;
-    // An invited node adds every server that it has ever known to its peers.
-    const silentPeers = this.#options.isInvited ? [] : this.#discovery.silentPeers;
-    const backupFailure = host?.backups?.()?.failure;
-    const own = memberProblems({ self, members: this.#members(), silentPeers, backupFailure });
-    return [...this.#clusterProblems(), ...own, ...this.#api.agents.own.problems];
+    return this.#problems.known;
   }
 
-  #clusterProblems(): NodeProblem[] {
+  #ownProblems(): Finding[] {
+    const { self, host, clock } = this.components;
+    // An invited node adds every server that it has ever known to its peers.
+    const silentPeers = this.#options.isInvited ? [] : this.#discovery.silentPeers;
+    return [
+      ...memberProblems({ self, members: this.#members(), silentPeers, isLogDamaged: this.status?.damaged ?? false }),
+      ...hostProblems(host, clock.wallMs()),
+      ...(this.#member.current?.health.problems ?? []),
+      ...this.#api.agents.own.problems,
+    ];
+  }
+
+  #clusterFacts(): ClusterFacts {
     const { self, state, transport } = this.components;
-    return clusterProblems({
+    return {
       others: this.#otherClusters.all,
-      connected: this.#members().filter(({ id }) => id === self.id || transport.isUp(id)),
+      members: this.#members(),
+      isUp: (id) => id === self.id || transport.isUp(id),
+      raft: this.status,
       stateBytes: state.stateBytes(),
       stateBytesMax: this.#options.gateway?.stateBytesMax ?? Number.POSITIVE_INFINITY,
-    });
+      owners: fullestOwners(state),
+      // A stale state is left out, because it would raise alerts for services that have recovered.
+      services: this.isRemoved || this.#member.freshness.isStale ? [] : state.services(),
+    };
   }
 
   #makeMetrics(parts: NodeComponents): Metrics {
@@ -282,7 +308,7 @@ export class MemberNode {
         status: () => this.#member.status,
         notReady: () => this.notReady,
         ageMs: () => this.#member.freshness.ageMs,
-        problems: () => this.problems,
+        problems: () => this.#problems.list(),
         keyCount: () => parts.state.kvCount(),
         stateBytes: () => parts.state.stateBytes(),
         owners: () => fullestOwners(parts.state),

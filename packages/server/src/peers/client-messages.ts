@@ -1,6 +1,6 @@
 /** Requests, replies, and time limits of the calls from client nodes to servers. */
 
-import type { LogId, NodeId, NodeProblem } from "@dister/types/internal";
+import type { LogId, NodeId } from "@dister/types/internal";
 
 /**
  * How long a server may take for a call of a client node, in milliseconds. It is short so that the client node can retry at
@@ -23,6 +23,10 @@ export const HEARTBEAT_MS = 1_000;
  */
 export const HEARTBEAT_SILENT_MS_MAX = 3 * HEARTBEAT_MS;
 
+/** The number of problems in a heartbeat, and the length of their texts. Both are small, because a heartbeat needs no token. */
+export const REPORTED_PROBLEMS_MAX = 10;
+export const REPORTED_CHARS_MAX = 400;
+
 /** What a heartbeat tells a client node about its cluster. No token is needed to get it. */
 export interface HeartbeatReply {
   readonly leader: NodeId;
@@ -35,6 +39,6 @@ export interface HeartbeatReply {
   readonly confirmedMs: number;
   /** The ids of all members. */
   readonly memberIds: readonly NodeId[];
-  /** What is wrong with the cluster. */
-  readonly problems: readonly NodeProblem[];
+  /** Always empty. Client nodes of 0.3.0 need the field. */
+  readonly problems: readonly [];
 }

@@ -6,6 +6,7 @@ import {
   type Membership,
   type NodeId,
   type NodeInfo,
+  type NodeProblem,
   type PeerAddress,
   type ServiceChecks,
   type StateDigest,
@@ -24,7 +25,13 @@ import {
   AgentSyncSchema,
   AgentVotesSchema,
 } from "./agent-messages.ts";
-import { CLIENT_ATTEMPT_MS, HEARTBEAT_MS, type HeartbeatReply } from "./client-messages.ts";
+import {
+  CLIENT_ATTEMPT_MS,
+  HEARTBEAT_MS,
+  type HeartbeatReply,
+  REPORTED_CHARS_MAX,
+  REPORTED_PROBLEMS_MAX,
+} from "./client-messages.ts";
 import {
   type Acknowledgments,
   type FounderState,
@@ -61,6 +68,9 @@ interface Reply<T> {
 
 const reply = <T>(): Reply<T> => ({});
 
+const reportedText = z.string().max(REPORTED_CHARS_MAX);
+const ReportedProblemSchema = z.object({ type: reportedText, title: reportedText, advice: reportedText });
+
 /**
  * Declares every remote call between nodes, and who can make it. Raft messages and snapshots are not calls; `MemberCheck` decides
  * who can send those.
@@ -96,7 +106,10 @@ export const PEER_CALLS = Object.freeze({
    */
   "client.heartbeat": {
     from: "node",
-    request: z.object({ waits: z.boolean() }),
+    request: z.object({
+      waits: z.boolean(),
+      problems: z.array(ReportedProblemSchema).max(REPORTED_PROBLEMS_MAX).optional(),
+    }),
     reply: reply<HeartbeatReply>(),
     timeoutMs: HEARTBEAT_MS + CLIENT_ATTEMPT_MS,
   },
@@ -131,6 +144,8 @@ export const PEER_CALLS = Object.freeze({
   propose: { from: "member", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: 5_000 },
   /** Tells a member about nodes that belong to another cluster of the group. */
   "cluster.others": { from: "member", request: z.array(NodeInfoSchema), reply: reply<void>(), timeoutMs: 1_000 },
+  /** Returns the problems of the called member and of its client nodes. */
+  "node.problems": { from: "member", request: z.null(), reply: reply<readonly NodeProblem[]>(), timeoutMs: 300 },
   "state.digests": { from: "member", request: z.null(), reply: reply<readonly StateDigest[]>(), timeoutMs: 1_000 },
   /** Returns which subscribers of some services have acknowledged a log id. The member first waits up to `waitMs` to apply it. */
   "followers.acknowledged": {
@@ -162,6 +177,14 @@ export const PEER_CALLS = Object.freeze({
   /** Removes nodes. Replies with the log id of a state that no longer contains them. */
   "members.remove": { from: "member", at: "leader", request: NamesSchema, reply: reply<LogId>(), timeoutMs: 5_000 },
   "cluster.leader": { from: "member", at: "leader", request: z.null(), reply: reply<LeaderView>(), timeoutMs: 1_000 },
+  /** Collects the problems of the cluster and of all its nodes. The time limit includes that of `node.problems`. */
+  "cluster.problems": {
+    from: "member",
+    at: "leader",
+    request: z.null(),
+    reply: reply<readonly NodeProblem[]>(),
+    timeoutMs: 500,
+  },
   "cluster.transfer": {
     from: "member",
     at: "leader",

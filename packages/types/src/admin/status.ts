@@ -2,7 +2,7 @@ import * as z from "zod";
 import { OwnerUsageSchema } from "../access/share-schemas.ts";
 import { NodeInfoSchema } from "../cluster/schemas.ts";
 import { count, listOf } from "../schema/reply.ts";
-import { NODE_PROBLEMS } from "./node-problems.ts";
+import { SEVERITIES } from "./node-problems.ts";
 
 const id = z.string();
 const time = z.string().describe("ISO 8601 in UTC.");
@@ -93,7 +93,10 @@ export type NodeResource = AccountUse["resource"];
 
 const NodeProblemSchema = z
   .object({
-    type: z.enum(NODE_PROBLEMS),
+    type: z.string().describe("The kind of problem, such as `serviceDown`. New versions may add types."),
+    severity: z.enum(SEVERITIES).describe("`critical`: callers are harmed now. `warning`: an operator must act."),
+    node: z.string().optional().describe("The name of the node that has the problem."),
+    service: z.string().optional().describe("The service that has the problem."),
     title: z.string().describe("What is wrong, without a final period."),
     advice: z.string().describe("What the operator should do, in whole sentences."),
   })
@@ -105,7 +108,9 @@ const ofEveryNode = {
   node: NodeInfoSchema,
   cluster: id.nullable(),
   waitingFor: z.string().nullable().describe("Why the node is not ready."),
-  nodeProblems: listOf(NodeProblemSchema).describe("What is wrong with this node or its cluster."),
+  nodeProblems: listOf(NodeProblemSchema).describe(
+    "What is wrong with the cluster, its nodes, and its services, most urgent first.",
+  ),
   members: listOf(NodeViewSchema),
   up: listOf(id).describe("Connected members."),
   appliedLogId: count,

@@ -235,7 +235,7 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     await see("3 of 3 members alive");
     await shop.releaseLocks();
     await shop.stop(2);
-    await follow("node3 is dead");
+    await follow("node3: The member does not answer");
     // It may have been the leader.
     await shop.client.kv.set("has-leader", "");
     await act("Remove", page.locator(".members .card", { hasText: "node3" }).getByRole("button", { name: "Remove" }));

@@ -1,8 +1,8 @@
 // Mistakes of a hurried operator, each of which once passed without a word.
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { reservePort, until } from "@dister/testing/internal";
+import { until } from "@dister/testing/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { run } from "../../../../apps/cli/src/index.ts";
 import { Capture } from "../../../../apps/cli/test/capture.ts";
@@ -28,59 +28,16 @@ async function start(data: string, options: CreateNodeOptions = {}): Promise<Run
   return node;
 }
 
-const peersOf = ({ ports }: RunningNode): string[] => [`127.0.0.1:${ports.raft}`];
-
 async function dister({ url }: RunningNode, ...argv: string[]): Promise<string> {
   const io = new Capture({ DISTER_URL: url });
   const code = await run(argv, io);
   return `exit ${code}\n${io.out}${io.err}`;
 }
 
-async function expectProblem(node: RunningNode, title: string): Promise<void> {
-  await expect.poll(() => dister(node, "status")).toMatch(new RegExp(`^exit 13\\n.*\\nproblem +${title}`, "s"));
-}
-
-it("a server that has founded a cluster alone, because its Peers are misspelled, reports that", async () => {
-  const { port } = await reservePort();
-  await expectProblem(
-    await start("a", { MinNode: 1, Peers: [`127.0.0.1:${port}`] }),
-    "This server is a cluster by itself",
-  );
-});
-
-it("the last server that is restarted as a monitor reports that it keeps its vote", async () => {
-  await (await start("a")).stop();
-  await expectProblem(await start("a", { Role: "monitor" }), "This node is configured as a monitor");
-});
-
-it("two members with one name on different machines are reported", async () => {
-  const first = await start("a", { Listen: "127.0.0.1" });
-  await start("b", { Name: "a", Listen: "127.0.0.2", Ip: "127.0.0.2", Peers: peersOf(first) });
-  await expectProblem(first, "The members at .* are both named a");
-});
-
-it("a failing backup is reported, and backups inside the data folder are refused", async () => {
-  writeFileSync(join(folder, "file"), "");
-  await expectProblem(
-    await start("a", { Backups: { folder: join(folder, "file/below") } }),
-    "The scheduled backup .*ENOTDIR",
-  );
+it("backups inside the data folder are refused", async () => {
   await expect(start("b", { Backups: { folder: join(folder, "b/dister.db/backups") } })).rejects.toThrow(
     "inside the data folder",
   );
-});
-
-it("a client node reports a name that is taken, and a broken service file until it is mended", async () => {
-  const Agent = { folder: join(folder, "services") };
-  mkdirSync(Agent.folder);
-  writeFileSync(join(Agent.folder, "api.json"), "{");
-  const options = { Role: "client", Name: "app", Peers: peersOf(await start("a")), Agent } as const;
-  const first = await start("b", options);
-  await expectProblem(first, "The service file api.json is not in effect");
-  await expectProblem(await start("c", options), "The servers refuse the agent .*set another Name");
-  rmSync(join(Agent.folder, "api.json"));
-  first.reload();
-  await expect.poll(() => dister(first, "status")).toMatch(/^exit 0/);
 });
 
 it("commands that miss or replace something say so", async () => {

@@ -103,9 +103,9 @@ async function useCommands(): Promise<void> {
   await dister(0, "kv", "export", "--prefix", "app/", `exported${sep}`);
   await dister(0, "kv", "import", "--prefix", "copy/", "exported", "--yes");
   assert.equal(await dister(LAST, "kv", "get", "copy/color"), "blue");
+  assert.match(await dister(0, "status"), /node0/);
   await dister(0, "service", "add", "web", `127.0.0.1:${portOf(0) + 2}`);
   assert.match(await dister(LAST, "service", "ls"), /web/);
-  assert.match(await dister(0, "status"), /node0/);
   assert.equal(await dister(0, "lock", "job", "--", process.execPath, "-p", "6 * 7"), "42");
   if (process.platform !== "linux") await assert.rejects(dister(0, "init"), /needs Linux/);
 }

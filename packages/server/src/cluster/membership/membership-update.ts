@@ -152,7 +152,8 @@ export function withNewestVersion(membership: Membership, infoOf: (id: NodeId) =
   const newest = Math.max(required, ...membership.members.map(({ id }) => infoOf(id)?.stateVersion ?? 0));
   const obstacles = membership.members.flatMap(({ id, name }) => {
     const info = infoOf(id);
-    if (info === undefined) return [`${name} is not connected`];
+    if (info === undefined)
+      return [`${name} is not connected (start it, or run \`dister node rm ${id}\` if it is gone for good)`];
     return info.stateVersion < newest ? [`${name} supports only ${info.stateVersion}`] : [];
   });
   if (obstacles.length === 0) return newest === required ? membership : membershipOf(membership.members, newest);

@@ -25,7 +25,7 @@ export interface StatusReportParts extends MembersReportParts {
   readonly host?: HostStats | undefined;
   readonly clock: Clock;
   readonly otherClusters: OtherClusters;
-  readonly problems: { all(): readonly NodeProblem[] };
+  readonly problems: { list(): Promise<readonly NodeProblem[]> };
   readonly history: LeaderHistory;
   readonly clients: Pick<ClientNodes, "connected">;
   readonly accounts: Pick<Accounts, "report">;
@@ -37,15 +37,16 @@ export async function statusReport(parts: StatusReportParts): Promise<MemberStat
   const { status } = member;
   const isUp = (id: string): boolean => id === self.id || transport.isUp(id);
   const ids = (status?.membership.members ?? []).map(({ id }) => id);
-  const [members, disk] = await Promise.all([
+  const [members, disk, nodeProblems] = await Promise.all([
     status === null || member.isRemoved ? [] : membersReport(parts),
     host?.disk().catch(() => null) ?? null,
+    parts.problems.list(),
   ]);
   return {
     node: self.info(),
     cluster: identity.current.clusterId || null,
     waitingFor: waitingFor(member, isUp),
-    nodeProblems: parts.problems.all(),
+    nodeProblems,
     otherClusters: parts.otherClusters.all,
     raft: status === null ? null : raftReport(status, clock.nowMs()),
     ...leaderReport(parts),

@@ -4,10 +4,10 @@ import {
   type AgentPlace,
   type Clock,
   DisterError,
+  type Finding,
   isDisterError,
   type Logger,
   type NodeInfo,
-  type NodeProblem,
   type Rng,
   sleep,
 } from "@dister/types/internal";
@@ -192,9 +192,9 @@ export class Agent {
   }
 
   /** What keeps this agent from registering and checking the instances of its machine. */
-  get problems(): NodeProblem[] {
-    if (!this.#isRefusedForGood) return this.#folder?.problems ?? [];
-    const title = `The servers refuse the agent of this machine (${this.#problem})`;
+  get problems(): Finding[] {
+    if (!this.#isRefusedForGood) return [...this.#checker.problems, ...(this.#folder?.problems ?? [])];
+    const title = `The servers refuse the agent (${this.#problem})`;
     return [
       { type: "agent", title, advice: "Its services are neither registered nor checked until you correct that." },
     ];

@@ -2,11 +2,11 @@ import { type CatalogNode, retry } from "@dister/model";
 import {
   type Clock,
   checksOf,
+  type Finding,
   type FolderContent,
   isDisterError,
   type LogFields,
   type Logger,
-  type NodeProblem,
   type Rng,
   type ServiceConfig,
 } from "@dister/types/internal";
@@ -63,7 +63,7 @@ export class ServiceFolder {
   }
 
   /** The files, or the whole folder, whose services are not registered as they are written. */
-  get problems(): NodeProblem[] {
+  get problems(): Finding[] {
     const titles = Array.from(
       this.#refusals,
       ([file, reason]) => `The service file ${file} is not in effect (${reason})`,

@@ -6,13 +6,21 @@ import {
   type LogId,
   type NodeId,
   type NodeInfo,
+  type NodeProblem,
   type StateReader,
   sleep,
 } from "@dister/types/internal";
 import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply } from "../../peers/client-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
+import { boundedReport, problemsOf } from "../problems/problem-list.ts";
 
 type ConnectedClient = Pick<NodeInfo, "id" | "name" | "ip" | "version">;
+
+interface LastHeartbeat {
+  readonly client: ConnectedClient;
+  readonly seenMs: number;
+  readonly problems: readonly NodeProblem[];
+}
 
 interface ClientNodesParts {
   readonly state: Pick<StateReader, "appliedLogId" | "access">;
@@ -24,7 +32,7 @@ interface ClientNodesParts {
 export class ClientNodes {
   readonly #parts: ClientNodesParts;
   /** The client nodes by their connection. The id is no safe key, because a client node can claim the id of another one. */
-  readonly #clients = new Map<AbortSignal, { readonly client: ConnectedClient; readonly seenMs: number }>();
+  readonly #clients = new Map<AbortSignal, LastHeartbeat>();
   readonly #stopped = new AbortController();
   /** The current tokens and roles, and the log id at which a heartbeat first saw them. */
   #rules: { readonly access: Access; readonly logId: LogId } | undefined;
@@ -39,12 +47,18 @@ export class ClientNodes {
     return [...this.#clients.values()].map(({ client }) => client).sort((a, b) => (a.id < b.id ? -1 : 1));
   }
 
+  /** The problems that the connected client nodes have reported about themselves. */
+  get problems(): NodeProblem[] {
+    this.#removeGone();
+    return [...this.#clients.values()].flatMap(({ problems }) => problems);
+  }
+
   /**
    * Handles `client.heartbeat`.
    * @throws DisterError if this server may lack changes: `DISTER_ERR_NO_LEADER`, `DISTER_ERR_BEHIND`, `DISTER_ERR_STOPPED`.
    */
   async heartbeat(
-    { waits }: PeerRequest<"client.heartbeat">,
+    { waits, problems = [] }: PeerRequest<"client.heartbeat">,
     { id, name, ip, version }: ConnectedClient,
     closed: AbortSignal,
   ): Promise<Omit<HeartbeatReply, "memberIds" | "problems">> {
@@ -52,7 +66,11 @@ export class ClientNodes {
     const seenMs = clock.nowMs();
     this.#leader();
     if (!this.#clients.has(closed)) this.#removeGone();
-    this.#clients.set(closed, { client: { id, name, ip, version }, seenMs });
+    this.#clients.set(closed, {
+      client: { id, name, ip, version },
+      seenMs,
+      problems: problemsOf(boundedReport(problems), name),
+    });
     if (waits) await sleep(clock, HEARTBEAT_MS, this.#stopped.signal);
     // Compare the objects, not `rulesIndex`, because revoking a token does not change `rulesIndex`.
     if (this.#rules?.access !== state.access()) this.#rules = { access: state.access(), logId: state.appliedLogId() };

@@ -1,7 +1,18 @@
 import type { SecureContext } from "node:tls";
 import { CheckScheduler, type CheckTarget, type CustomChecks, type ProbeResult, sharedLookup } from "@dister/health";
 import { allowChecks, type ProbeSettings, probeFor } from "@dister/health/internal";
-import { type Check, type Clock, invariant, LIMITS, type Logger, type Rng, type Status } from "@dister/types/internal";
+import { countText } from "@dister/model";
+import {
+  CHECK_TYPE_NAMES,
+  type Check,
+  type Clock,
+  type Finding,
+  invariant,
+  LIMITS,
+  type Logger,
+  type Rng,
+  type Status,
+} from "@dister/types/internal";
 import type { AssignedCheck } from "../../peers/agent-messages.ts";
 import type { ObserverReport } from "./observer-reports.ts";
 
@@ -45,6 +56,8 @@ export class Checker {
   readonly #scheduler: CheckScheduler<Target>;
   readonly #isOwnScript: IsOwnScript | undefined;
   readonly #targets = new Map<string, Target>();
+  /** For each check that could not run the last time, the reason. */
+  readonly #notRun = new Map<string, string>();
 
   /**
    * @param parts.onState - called when the result of a check has changed.
@@ -67,8 +80,12 @@ export class Checker {
       allow: allowChecks(targets),
       secureContext: secureContext ?? undefined,
     };
-    const prober = (target: Target, signal: AbortSignal) =>
-      probe?.(target.known.definition) ?? this.#check(target, signal);
+    const prober = async (target: Target, signal: AbortSignal): Promise<ProbeResult> => {
+      const result = await (probe?.(target.known.definition) ?? this.#check(target, signal));
+      if (result.failure === "notRun" && !signal.aborted) this.#notRun.set(target.key, result.output);
+      else this.#notRun.delete(target.key);
+      return result;
+    };
     this.#scheduler = new CheckScheduler<Target>(
       { clock, rng, logger, prober, onState },
       { jitter, checksOpenMax: openMax },
@@ -87,7 +104,25 @@ export class Checker {
     this.#scheduler.setCurrentStatus(known.key, target.status);
   }
 
+  /** One problem for each reason that keeps checks from running on this node. */
+  get problems(): Finding[] {
+    return Array.from(
+      Map.groupBy(this.#notRun, ([, reason]) => reason),
+      ([reason, checks]) => {
+        const [key] = checks[0]!;
+        const [service] = key.split("/", 1);
+        return {
+          type: "check",
+          title: `${countText(checks.length, "check")} cannot run, the first in the service ${service} (${reason})`,
+          advice:
+            "The instances keep their last result. Correct the check, or the cause on that node: Checks.custom allows a script, and Checks.targets an address, after a restart.",
+        };
+      },
+    );
+  }
+
   delete(key: string): void {
+    this.#notRun.delete(key);
     if (this.#targets.delete(key)) this.#scheduler.update([], [key]);
   }
 
@@ -119,6 +154,9 @@ export class Checker {
   async #check({ known }: Target, signal: AbortSignal): Promise<ProbeResult> {
     const { type, definition } = known;
     invariant(type !== "ttl", "a ttl check has no observers");
+    if (!CHECK_TYPE_NAMES.includes(type)) {
+      return { ok: false, answered: false, failure: "notRun", latencyMs: 0, output: "this type needs a newer release" };
+    }
     const isOwn = type === "custom" && (await this.#isOwnScript?.(known));
     return probeFor(type, definition, isOwn ? { ...this.#settings, custom: "any" } : this.#settings)(signal);
   }

@@ -4,6 +4,7 @@ import {
   type CheckResults,
   type Clock,
   DisterError,
+  type Finding,
   type InstanceChecks,
   type Logger,
   NO_MEMBERSHIP,
@@ -215,6 +216,11 @@ export class HealthMonitor {
       };
     });
     return { name, type, protected: protectedMs > 0, instances: checks };
+  }
+
+  /** The checks that cannot run on this member. */
+  get problems(): Finding[] {
+    return this.#checker.problems;
   }
 
   /** Statistics of this node's checks. */

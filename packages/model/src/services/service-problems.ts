@@ -1,0 +1,31 @@
+import type { Finding, InstanceState } from "@dister/types/internal";
+import { commandLine } from "../text/command-line.ts";
+import { countText } from "../text/units.ts";
+
+/** What the problems of a service depend on, for each of its instances. */
+export interface InstanceHealth {
+  readonly state: InstanceState | "starting";
+  /** Whether load balancing can choose the instance. */
+  readonly isUsable: boolean;
+  /** Whether only mass-failure protection keeps the instance in use. */
+  readonly retained?: boolean | undefined;
+}
+
+/** Returns the worst problem of a service, if it has any. */
+export function serviceProblems(service: string, instances: readonly InstanceHealth[]): Finding[] {
+  const usableCount = instances.filter(({ isUsable }) => isUsable).length;
+  const advice =
+    instances.length === 0
+      ? `Register an instance, or run \`${commandLine("service rm", service)}\`.`
+      : `${usableCount} of ${countText(instances.length, "instance")} in use. Run \`${commandLine("service checks", service)}\` to see why.`;
+  const found = (type: Finding["type"], text: string) => [{ type, service, title: `${service} ${text}`, advice }];
+  if (usableCount === 0) return found("serviceDown", "is down");
+  if (instances.some(({ retained }) => retained)) {
+    return found("serviceProtected", "keeps using critical instances, because many failed at once");
+  }
+  const countOf = (wanted: InstanceState): number => instances.filter(({ state }) => state === wanted).length;
+  const criticalCount = countOf("critical");
+  if (criticalCount > 0) return found("serviceDegraded", `has ${countText(criticalCount, "critical instance")}`);
+  const warningCount = countOf("warning");
+  return warningCount > 0 ? found("serviceDegraded", `has ${countText(warningCount, "warning")}`) : [];
+}

@@ -1,0 +1,112 @@
+// The problems that a member can find for the whole cluster. Each problem says what the operator should do.
+import { bytesText, isAvailable, listed, serviceProblems, stateOf } from "@dister/model";
+import type { CoreStatus } from "@dister/raft/internal";
+import {
+  type Finding,
+  fullness,
+  type Member,
+  type NodeId,
+  type OwnerUsage,
+  QUOTA_WARNING_PART,
+  type Service,
+  writtenAddress,
+} from "@dister/types/internal";
+import type { OtherCluster } from "../../cluster/discovery/other-clusters.ts";
+
+/** The number of nodes that the description of another cluster names. */
+const NODES_SHOWN = 5;
+const LAG_ENTRIES_MAX = 1_000;
+
+export interface ClusterFacts {
+  readonly others: readonly OtherCluster[];
+  readonly members: readonly Member[];
+  /** True for this node, and for the members that are connected. */
+  readonly isUp: (id: NodeId) => boolean;
+  /** Only the leader knows the progress of the members. */
+  readonly raft: Pick<CoreStatus, "leader" | "lastIndex" | "progress"> | null;
+  /** The memory of the state, and the limit beyond which keys can only be deleted. */
+  readonly stateBytes: number;
+  readonly stateBytesMax: number;
+  readonly owners: readonly OwnerUsage[];
+  readonly services: readonly Service[];
+}
+
+export function clusterProblems(facts: ClusterFacts): Finding[] {
+  const { others, members, isUp, owners, services } = facts;
+  return [
+    ...others.map(otherClusterProblem),
+    ...members.flatMap((member) => replicationProblems(member, facts)),
+    ...sameNameProblems(members.filter(({ id }) => isUp(id))),
+    ...stateProblems(facts),
+    ...owners.flatMap(quotaProblems),
+    ...services.flatMap(storedServiceProblems),
+  ];
+}
+
+/** The advice names the member by its id, because its replacement may have the same name or address. */
+function replicationProblems({ id, name: node }: Member, { isUp, raft }: ClusterFacts): Finding[] {
+  if (!isUp(id)) {
+    // Without a leader, no member can be removed, and this node may be the one that is cut off.
+    const advice = raft?.leader
+      ? `Start it. If it was replaced or is gone for good, run \`dister node rm ${id}\`.`
+      : "Start it, or repair the network.";
+    return [{ type: "memberDown", node, title: "The member does not answer", advice }];
+  }
+  const progress = raft?.progress.find((peer) => peer.id === id);
+  if (raft === null || progress === undefined) return [];
+  if (progress.lostData) {
+    const advice = "It no longer counts toward the majority. Find out whether its data was replaced by an old copy.";
+    return [{ type: "lostData", node, title: "The member has lost log entries that it had acknowledged", advice }];
+  }
+  const lag = raft.lastIndex - progress.match;
+  if (lag <= LAG_ENTRIES_MAX) return [];
+  const advice = "If it does not catch up, check its disk and its network.";
+  return [{ type: "lag", node, title: `The member is ${lag} log entries behind the leader`, advice }];
+}
+
+function stateProblems({ stateBytes, stateBytesMax }: ClusterFacts): Finding[] {
+  if (stateBytes <= stateBytesMax) return [];
+  const title = `The state is full: it uses ${bytesText(stateBytes)}, and State.bytesMax allows ${bytesText(stateBytesMax)}`;
+  const advice = "Keys can only be deleted. Delete some, or raise State.bytesMax on all servers.";
+  return [{ type: "stateFull", title, advice }];
+}
+
+function quotaProblems(usage: OwnerUsage): Finding[] {
+  const part = fullness(usage);
+  if (part < QUOTA_WARNING_PART) return [];
+  const title = `The share of ${usage.owner ?? "records without an owner"} is ${Math.floor(100 * part)} % full`;
+  const advice = "Writes beyond it are refused. Run `dister owner ls` to see what fills it, and delete some of that.";
+  return [{ type: "quota", title, advice }];
+}
+
+function storedServiceProblems(stored: Service): Finding[] {
+  const instances = listed(stored)?.node.map((instance) => ({
+    state: stateOf(instance),
+    isUsable: isAvailable(instance) && Number(instance.priority) > 0,
+    retained: instance.retained,
+  }));
+  return instances === undefined ? [] : serviceProblems(stored.name, instances);
+}
+
+function otherClusterProblem({ cluster, nodes }: OtherCluster): Finding {
+  const shown = nodes
+    .slice(0, NODES_SHOWN)
+    .map(({ name, host, raftPort }) => `${name} at ${writtenAddress(host, raftPort)}`);
+  return {
+    type: "otherCluster",
+    title: `The group has a second cluster, ${cluster} (${shown.join(", ")})`,
+    advice:
+      "Clusters never merge. Choose one, save the keys of the other with `dister kv export`, and run `dister node reset` on its nodes. " +
+      'See "Two clusters of one group" in docs/guides/members.md.',
+  };
+}
+
+/** Nodes on one machine may share a name, because the default name is that of the machine. */
+function sameNameProblems(members: readonly Member[]): Finding[] {
+  return [...Map.groupBy(members, ({ name }) => name.toLowerCase())].flatMap(([name, namesakes]): Finding[] => {
+    const hosts = [...new Set(namesakes.map(({ address }) => address.host))];
+    if (hosts.length === 1) return [];
+    const advice = "A drain or a replacement could hit the wrong one. Give each its own Name, and restart it.";
+    return [{ type: "sameName", title: `The members at ${hosts.join(" and ")} are both named ${name}`, advice }];
+  });
+}

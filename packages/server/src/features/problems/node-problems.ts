@@ -1,0 +1,75 @@
+// The problems that only a node itself can find. Each problem says what the operator should do.
+import { bytesText, UNITS_MS } from "@dister/model";
+import { type Finding, type Member, type NodeInfo, ROLE } from "@dister/types/internal";
+import type { DiskUsage, HostStats } from "../../metrics/host-stats.ts";
+
+/** A disk is almost full when its free space is below both limits. */
+const DISK_FREE_BYTES_MIN = 2 ** 30;
+const DISK_FREE_PART_MIN = 0.1;
+const CERTIFICATE_LEFT_MS_MIN = 14 * UNITS_MS.d;
+/** The age of the newest backup, in intervals, from which the next backup is overdue. */
+const BACKUP_INTERVALS_MAX = 1.5;
+
+interface MemberFacts {
+  readonly self: Pick<NodeInfo, "id" | "role">;
+  readonly members: readonly Member[];
+  /** The entries of `Peers` at which no node is connected. */
+  readonly silentPeers: readonly string[];
+  readonly isLogDamaged: boolean;
+}
+
+/** Finds the problems that only a server or a monitor can have. */
+export function* memberProblems({ self, members, silentPeers, isLogDamaged }: MemberFacts): Generator<Finding> {
+  if (members.length === 1 && silentPeers.length > 0) {
+    yield {
+      type: "alone",
+      title: `The server is a cluster by itself, and ${silentPeers.join(", ")} in Peers does not answer`,
+      advice:
+        "Start the other servers, or correct Peers. If this server should have joined a cluster, also run `dister node reset`.",
+    };
+  }
+  if (self.role === ROLE.monitor && members.some(({ id, voter }) => id === self.id && voter)) {
+    yield {
+      type: "role",
+      title: "The node is configured as a monitor, but keeps its vote",
+      advice: "The other servers would have no majority. Add a server, or set Role to server.",
+    };
+  }
+  if (isLogDamaged) {
+    yield { type: "damagedLog", title: "The log is damaged", advice: "The leader repairs it. Check the disk." };
+  }
+}
+
+/** Finds the problems that a node of any role can have with its machine. */
+export function* hostProblems(host: HostStats | undefined, wallMs: number): Generator<Finding> {
+  for (const { host: peer, port } of host?.blockedPorts?.() ?? []) {
+    yield {
+      type: "blockedPort",
+      title: `Port ${port} of ${peer} cannot be reached, although the node there answers on its raft port`,
+      advice: `Allow TCP port ${port} (Ports.repl) in the firewalls between the two machines.`,
+    };
+  }
+  const backups = host?.backups?.();
+  if (backups && (backups.failure !== undefined || backups.ageMs > BACKUP_INTERVALS_MAX * backups.everyMs)) {
+    yield {
+      type: "backup",
+      title: `The scheduled backup ${backups.failure === undefined ? "is overdue" : `fails (${backups.failure})`}`,
+      advice: "Check Backups.folder. The node tries again every minute.",
+    };
+  }
+  const endMs = host?.certificateEndMs?.();
+  if (endMs !== undefined && endMs - wallMs < CERTIFICATE_LEFT_MS_MIN) {
+    yield {
+      type: "certificate",
+      title: `The certificate is valid only until ${new Date(endMs).toISOString()}`,
+      advice:
+        "Other nodes refuse it after that. Renew it. If it should renew itself, the node's log says why it has not.",
+    };
+  }
+}
+
+export function diskProblems({ folder, freeBytes, totalBytes }: DiskUsage): Finding[] {
+  if (freeBytes >= Math.min(DISK_FREE_BYTES_MIN, DISK_FREE_PART_MIN * totalBytes)) return [];
+  const title = `The disk of ${folder} is almost full: ${bytesText(freeBytes)} of ${bytesText(totalBytes)} free`;
+  return [{ type: "disk", title, advice: "Free some space, because a node with a full disk stops." }];
+}

@@ -1,0 +1,90 @@
+import { readFileSync } from "node:fs";
+import { byResource, type Member, NODE_PROBLEMS, ROLE } from "@dister/types/internal";
+import { expect, test } from "vitest";
+import { serviceOf } from "../../../test/service-of.ts";
+import type { HostStats } from "../../metrics/host-stats.ts";
+import { type ClusterFacts, clusterProblems } from "./cluster-problems.ts";
+import { diskProblems, hostProblems, memberProblems } from "./node-problems.ts";
+import { boundedReport, problemList, problemsOf } from "./problem-list.ts";
+
+const address = { host: "10.0.0.2", ports: { raft: 4166, repl: 4167, api: 4168 } };
+const LEARNER: Member = { id: "B", name: "b", role: ROLE.server, voter: false, address };
+const PROGRESS = { id: "B", match: 1, next: 2, state: "probe", silentMs: 0, damaged: false, lostData: false } as const;
+const RAFT = { leader: "A", lastIndex: 1_001, progress: [PROGRESS] };
+const HEALTHY: ClusterFacts = {
+  others: [],
+  members: [LEARNER],
+  isUp: () => true,
+  raft: RAFT,
+  stateBytes: 1,
+  stateBytesMax: 1,
+  owners: [],
+  services: [],
+};
+
+const typesOf = (problems: Iterable<{ type: string }>): string => Array.from(problems, ({ type }) => type).join();
+const using = (used: number) => ({
+  owners: [{ owner: "o", used: byResource(() => used), share: byResource(() => 10) }],
+});
+const web = (state: Parameters<typeof serviceOf>[1], priority = 1) => ({
+  services: [
+    serviceOf(
+      { name: "web", type: "tcp", node: [{ host: "h", port: 1, priority }] },
+      { checked: true, status: 1, ...state },
+    ),
+  ],
+});
+
+test.each<[string, Partial<ClusterFacts>, string]>([
+  ["a member that lags", { raft: { ...RAFT, lastIndex: 1_002 } }, "lag"],
+  ["a member that has lost data", { raft: { ...RAFT, progress: [{ ...PROGRESS, lostData: true }] } }, "lostData"],
+  ["a quota at 70 percent", using(7), ""],
+  ["a quota at 80 percent", using(8), "quota"],
+  ["a passing instance", web({}), ""],
+  ["an instance with a warning", web({ warning: true }), "serviceDegraded"],
+  ["only a critical instance", web({ status: 0 }), "serviceDown"],
+  ["only a draining instance", web({ mode: "draining" }), "serviceDown"],
+  ["only an instance without weight", web({}, 0), "serviceDown"],
+  ["a retained instance", web({ status: 0, retained: true }), "serviceProtected"],
+])("the list has the right problem for %s", (_what, facts, type) => {
+  expect(typesOf(clusterProblems({ ...HEALTHY, ...facts }))).toBe(type);
+});
+
+test("the advice for an unreachable learner is `node rm` with its id, but only while there is a leader", () => {
+  const adviceWith = (leader: string | null) =>
+    clusterProblems({ ...HEALTHY, isUp: () => false, raft: { ...RAFT, leader } })[0]!.advice;
+  expect(adviceWith("A")).toContain("`dister node rm B`");
+  expect(adviceWith(null)).not.toContain("node rm");
+});
+
+test("a node finds a damaged log, an overdue backup, an expiring certificate, and a full disk", () => {
+  expect(typesOf(memberProblems({ self: LEARNER, members: [], silentPeers: [], isLogDamaged: true }))).toBe(
+    "damagedLog",
+  );
+  const ofHost = (ageMs: number, days: number) =>
+    typesOf(
+      hostProblems(
+        { backups: () => ({ ageMs, everyMs: 10 }), certificateEndMs: () => days * 86_400_000 } as HostStats,
+        0,
+      ),
+    );
+  expect([ofHost(15, 14), ofHost(16, 13)]).toEqual(["", "backup,certificate"]);
+  const ofDisk = (freeBytes: number, totalBytes: number) =>
+    typesOf(diskProblems({ folder: "/d", logBytes: 0, stateBytes: 0, freeBytes, totalBytes }));
+  expect([ofDisk(2e9, 1e12), ofDisk(5e8, 1e9), ofDisk(5e8, 1e10)]).toEqual(["", "", "disk"]);
+});
+
+test("a client node can report only a few short warnings, and only about itself", () => {
+  const types = ["serviceDown", "constructor", ...Array<string>(20).fill("check")];
+  const report = boundedReport(types.map((type) => ({ type, node: "other", title: "x", advice: "y".repeat(999) })));
+  expect(report).toHaveLength(10);
+  expect(problemList(problemsOf(report, "c"))).toEqual([
+    { type: "check", severity: "warning", node: "c", title: "c: x", advice: "y".repeat(400) },
+  ]);
+});
+
+test("the reference lists each type of problem with its severity", () => {
+  const text = readFileSync(new URL("../../../../../docs/reference/problems.md", import.meta.url), "utf8");
+  const rows = [...text.matchAll(/^\| `(\w+)` \| (critical|warning|info) \|/gm)];
+  expect(Object.fromEntries(rows.map((row) => row.slice(1)))).toEqual(NODE_PROBLEMS);
+});

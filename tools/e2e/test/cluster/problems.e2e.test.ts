@@ -1,0 +1,225 @@
+// Each test causes a problem, does what `dister status` advises, and sees the problem end with the data intact.
+
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import type { Socket } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { reservePort, until } from "@dister/testing/internal";
+import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
+import { run } from "../../../../apps/cli/src/index.ts";
+import { Capture } from "../../../../apps/cli/test/capture.ts";
+import { type CreateNodeOptions, createNode, type RunningNode } from "../../../../apps/daemon/src/index.ts";
+
+const Ports = { raft: 0, repl: 0, api: 0 };
+const nodes: RunningNode[] = [];
+let folder: string;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "dister-problems-"));
+});
+
+afterEach(async () => {
+  for (const node of nodes.splice(0).reverse()) await node.stop();
+  rmSync(folder, { recursive: true });
+});
+
+/** Starts a node. The first node of a test stores the key that must survive. */
+async function start(data: string, options: CreateNodeOptions = {}): Promise<RunningNode> {
+  const node = await createNode({ Name: data, SavePath: join(folder, data), Ports, ...options });
+  nodes.push(node);
+  await until(() => node.node.notReady === undefined, `${data} is ready`);
+  if (nodes.length === 1) await dister(node, "kv", "put", "kept", "intact");
+  return node;
+}
+
+const peersOf = ({ ports }: RunningNode): string[] => [`127.0.0.1:${ports.raft}`];
+
+async function dister({ url }: RunningNode, ...argv: string[]): Promise<string> {
+  const io = new Capture({ DISTER_URL: url });
+  const code = await run(argv, io);
+  return `exit ${code}\n${io.out}${io.err}`;
+}
+
+/** Waits for a problem, and returns its line. */
+async function expectProblem(node: RunningNode, text: string): Promise<string> {
+  const pattern = new RegExp(`^exit 13\\n[^]*\\nproblem +(${text}.*)`);
+  let output = "";
+  await expect.poll(async () => (output = await dister(node, "status"))).toMatch(pattern);
+  return pattern.exec(output)![1]!;
+}
+
+async function expectMended(node: RunningNode): Promise<void> {
+  await expect.poll(() => dister(node, "status")).toMatch(/^exit 0/);
+  expect(await dister(node, "kv", "get", "kept")).toBe("exit 0\nintact\n");
+}
+
+/** Runs the first command that a problem names. */
+async function follow(node: RunningNode, problem: string): Promise<string> {
+  const output = await dister(node, ...problem.split("`")[1]!.split(" ").slice(1));
+  expect(output).toMatch(/^exit 0/);
+  return output;
+}
+
+async function reset(node: RunningNode, data: string): Promise<void> {
+  await node.stop();
+  expect(await dister(node, "node", "reset", `--SavePath=${join(folder, data)}`, "--yes")).toMatch(/^exit 0/);
+}
+
+async function register({ url }: RunningNode, service: object): Promise<void> {
+  const headers = { "content-type": "application/json" };
+  const reply = await fetch(`${url}/service`, { method: "POST", headers, body: JSON.stringify([service]) });
+  expect(await reply.json()).toMatchObject({ result: 1 });
+}
+
+it("alone: a server with misspelled Peers joins after their correction and `node reset`", async () => {
+  const first = await start("a");
+  const alone = await start("b", { MinNode: 1, Peers: [`127.0.0.1:${(await reservePort()).port}`] });
+  await expectProblem(alone, "b: The server is a cluster by itself");
+  await reset(alone, "b");
+  await expectMended(await start("b", { MinNode: 1, Peers: peersOf(first) }));
+});
+
+it("otherCluster: two clusters become one with `kv export` and `node reset`", async () => {
+  const first = await start("a");
+  const second = await start("b");
+  await dister(second, "kv", "put", "other", "saved");
+  await dister(first, "node", "add", ...peersOf(second));
+  await expectProblem(first, "The group has a second cluster");
+  const file = join(folder, "keys.jsonl");
+  await dister(second, "kv", "export", file);
+  await reset(second, "b");
+  await expectMended(await start("b", { Ports: second.ports, Peers: peersOf(first) }));
+  await dister(first, "kv", "import", file);
+  expect(await dister(first, "kv", "get", "other")).toBe("exit 0\nsaved\n");
+});
+
+it.each(["another server", "the Role server"])("role: a monitor keeps its vote until it gets %s", async (remedy) => {
+  await (await start("a")).stop();
+  const monitor = await start("a", { Role: "monitor" });
+  await expectProblem(monitor, "a: The node is configured as a monitor");
+  if (remedy === "another server") return expectMended(await start("b", { Peers: peersOf(monitor) }));
+  await monitor.stop();
+  await expectMended(await start("a", { Role: "server" }));
+});
+
+it("sameName: two members with one name on different machines get their own Name", async () => {
+  const first = await start("a", { Listen: "127.0.0.1" });
+  const options = { Listen: "127.0.0.2", Ip: "127.0.0.2", Peers: peersOf(first) };
+  const second = await start("b", { ...options, Name: "a" });
+  await expectProblem(first, "The members at .* are both named a");
+  await second.stop();
+  await expectMended(await start("b", options));
+});
+
+it("memberDown: a member is started again, or removed with `node rm`", async () => {
+  const first = await start("a");
+  const options = { Peers: peersOf(first) };
+  await start("b", options);
+  await (await start("c", options)).stop();
+  await expectProblem(first, "c: The member does not answer");
+  const returned = await start("c", options);
+  await expectMended(first);
+  await returned.stop();
+  await follow(first, await expectProblem(first, `c: The member does not answer.*node rm ${returned.id}`));
+  await expectMended(first);
+});
+
+it("stateFull: the state gets room from a higher State.bytesMax", async () => {
+  const node = await start("a", { State: { bytesMax: 1_048_576 } });
+  for (const key of "abc") await dister(node, "kv", "put", key, "x".repeat(400_000));
+  await expectProblem(node, "The state is full");
+  await node.stop();
+  await expectMended(await start("a", { State: { bytesMax: 8_388_608 } }));
+});
+
+it("backup: a failing backup works with another Backups.folder", async () => {
+  writeFileSync(join(folder, "file"), "");
+  const node = await start("a", { Backups: { folder: join(folder, "file/below") } });
+  await expectProblem(node, "a: The scheduled backup .*ENOTDIR");
+  await node.stop();
+  await expectMended(await start("a", { Backups: { folder: join(folder, "backups") } }));
+});
+
+it("serviceFile, agent: a client node's broken file is mended and reloaded, and a taken Name is changed", async () => {
+  const Agent = { folder: join(folder, "services") };
+  mkdirSync(Agent.folder);
+  writeFileSync(join(Agent.folder, "api.json"), "{");
+  const server = await start("a");
+  const options = { Role: "client", Name: "app", Peers: peersOf(server), Agent } as const;
+  const first = await start("b", options);
+  for (const node of [first, server]) await expectProblem(node, "app: The service file api.json is not in effect");
+  rmSync(join(Agent.folder, "api.json"));
+  first.reload();
+  await expectMended(first);
+
+  const second = await start("c", options);
+  for (const node of [second, server, first])
+    await expectProblem(node, "app: The servers refuse the agent .*set another Name");
+  await second.stop();
+  await expectMended(await start("c", { ...options, Name: "c" }));
+});
+
+it.each([
+  ["Checks.custom", "custom", { custom: ["/bin/echo"] }, {}],
+  ["Checks.targets", "tcp", { targets: ["127.0.0.1"] }, { targets: ["127.0.0.2"] }],
+])(
+  "check: a check keeps its result at a new leader until %s allows it there",
+  async (_setting, type, Checks, wrong) => {
+    const first = await start("a", { Checks });
+    const second = await start("b", { Checks: wrong, Peers: peersOf(first) });
+    const lead = () => expect.poll(() => dister(first, "leader", "transfer", "b")).toMatch(/^exit 0/);
+    const target = { host: "127.0.0.1", port: first.ports.api, ...(type === "custom" && { script: "/bin/echo 1" }) };
+    await register(first, { name: "web", type, protect: "off", node: [{ ...target, interval: 100, fall: 1 }] });
+    await expectMended(first);
+    const resultAtSecond = async () => {
+      const { data } = JSON.parse(await (await fetch(`${first.url}/service/checks?name=web`)).text());
+      const observer = data?.instances[0].observers[0];
+      return observer?.node === second.id && observer.checks > 5 ? observer.state : undefined;
+    };
+
+    await lead();
+    await expectProblem(first, "b: 1 check cannot run, the first in the service web");
+    await expect.poll(resultAtSecond).toBe("unknown");
+    expect(await dister(first, "balance", "web")).toMatch(/^exit 0/);
+
+    await second.stop();
+    const mended = await start("b", { Checks, Peers: peersOf(first) });
+    if (!(await dister(mended, "status")).includes("\nleader   b ")) await lead();
+    await expect.poll(resultAtSecond).toBe("passing");
+    await expectMended(first);
+  },
+);
+
+it("serviceDown: `service checks` shows the cause, and `service rm` removes a service without instances", async () => {
+  const node = await start("a");
+  const web = (port: number) => ({ name: "web", type: "tcp", node: [{ host: "127.0.0.1", port, interval: 100 }] });
+  await register(node, web((await reservePort()).port));
+  const problem = await expectProblem(node, "web is down");
+  await expect.poll(() => follow(node, problem)).toContain("ECONNREFUSED");
+  await register(node, web(node.ports.api));
+  await expectMended(node);
+
+  await register(node, { name: "web", type: "tcp", protect: "off", node: [] });
+  await follow(node, await expectProblem(node, "web is down. Register"));
+  await expectMended(node);
+});
+
+it("blockedPort: a new server and a client node name the repl port, and join when it is opened", async () => {
+  const first = await start("a");
+  const { repl } = first.ports;
+  const firewall = (message: unknown): void => {
+    const { socket } = message as { socket: Socket };
+    if (socket.localPort === repl) socket.destroy();
+  };
+  const open = (): void => void unsubscribe("net.server.socket", firewall);
+  subscribe("net.server.socket", firewall);
+  onTestFinished(open);
+  for (const Role of ["server", "client"] as const) {
+    nodes.push(await createNode({ Name: Role, Role, SavePath: join(folder, Role), Ports, Peers: peersOf(first) }));
+  }
+  for (const node of nodes.slice(1))
+    await expect.poll(() => dister(node, "status")).toContain(`Allow TCP port ${repl} (Ports.repl)`);
+  open();
+  for (const node of nodes) await expectMended(node);
+});

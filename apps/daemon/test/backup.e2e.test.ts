@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -153,6 +153,9 @@ describe("a backup of three nodes", () => {
     expect(refused).toMatchObject({ code: 1 });
     expect(refused.stderr).toContain("the backup is of the group one, but the configured Group is two");
     expect(existsSync(cluster.slots[0]!.folder) && readdirSync(cluster.slots[0]!.folder)).toEqual([]);
+    // A start that fails early leaves only a lock.
+    mkdirSync(cluster.dataFolder(0));
+    writeFileSync(join(cluster.dataFolder(0), "lock"), "");
     const restored = await cluster.offline(0, "restore", "--from", file, "--other-group", "--json");
     expect(restored.code).toBe(0);
     expect(JSON.parse(restored.stdout).data).toMatchObject({ passwords: "restored" });
@@ -171,6 +174,10 @@ describe("the only survivor of three nodes", () => {
     const keys = await keysOf(2);
     expect((await cluster.offline(2, "recover", "--yes")).stderr).toContain("is in use by process");
     await Promise.all([0, 1, 2].map((i) => cluster.kill(i)));
+    const log = join(cluster.dataFolder(1), "log");
+    for (const name of readdirSync(log)) rmSync(join(log, name));
+    expect((await cluster.offline(1, "recover", "--yes")).stderr).toContain("missing or empty: recover another node");
+    expect(readdirSync(log)).toEqual([]);
     rmSync(cluster.dataFolder(1), { recursive: true });
 
     const unconfirmed = await cluster.offline(2, "recover");

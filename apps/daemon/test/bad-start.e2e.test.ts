@@ -144,7 +144,7 @@ describe("a start on an unusable data folder exits with 65 and a one-line error"
     await api(`http://127.0.0.1:${ports[2]}`, "POST", "/kv", { some: "thing" });
     await daemon.signal("SIGTERM");
     const log = join(folder, "data/dister.db/log");
-    for (const name of readdirSync(log)) rmSync(join(log, name));
+    for (const name of readdirSync(log)) if (name !== "lock") rmSync(join(log, name));
     const ended = await refused(start());
     expect(ended.code).toBe(65);
     expect(ended.stderr).toMatch(/log is missing, including the votes.*disterd reset.*dister\.db/);

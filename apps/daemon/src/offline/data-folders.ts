@@ -1,7 +1,5 @@
-import { rmdirSync } from "node:fs";
 import { join } from "node:path";
 import { DisterError, type FileSystem, isDisterError } from "@dister/types/internal";
-import { onDisk } from "@dister/types/internal/system";
 import type { OfflineParts } from "./offline-parts.ts";
 
 /** The data folder of a node, and the temporary folders of offline commands next to it. */
@@ -77,17 +75,41 @@ export function allowMove(unlock: () => void): void {
   if (process.platform === "win32") unlock();
 }
 
-/** Renames a folder durably, including its empty lock file. It replaces an empty folder. See {@link allowMove}. */
+/** Renames a folder durably, including its empty lock file. See {@link allowMove}. */
 export function moveFolder(
   fileSystem: FileSystem,
   { savePath }: DataFolders,
   names: { from: string; to: string },
 ): void {
-  // On Windows, a rename does not replace an empty folder.
-  if (process.platform === "win32" && fileSystem.exists(names.to))
-    onDisk("remove", names.to, () => rmdirSync(names.to));
   fileSystem.rename(names.from, names.to);
   fileSystem.syncDirectory(savePath);
+}
+
+/**
+ * Makes a complete folder the data folder. A start that has failed early leaves a data folder with only a lock, which is replaced.
+ * @throws DisterError `DISTER_ERR_LOCKED` if a node holds that lock.
+ */
+export function putInPlace(
+  { fileSystem, removeTree }: Pick<OfflineParts, "fileSystem" | "removeTree">,
+  place: DataFolders,
+  from: string,
+): void {
+  if (fileSystem.exists(place.folder)) {
+    const unlock = fileSystem.lock(join(place.folder, LOCK_NAME));
+    try {
+      assertNoData(fileSystem, place);
+      allowMove(unlock);
+      removeTree(place.folder);
+    } finally {
+      unlock();
+    }
+  }
+  moveFolder(fileSystem, place, { from, to: place.folder });
+}
+
+export function assertNoData(fileSystem: FileSystem, { folder }: DataFolders): void {
+  if (hasData(fileSystem, folder))
+    throw unusable(`${folder} already contains data: run disterd reset to move it aside`);
 }
 
 /** An unused name next to the data folder, such as `dister.db.reset-20261122T173416Z`. */

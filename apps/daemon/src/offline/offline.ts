@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { pipeline } from "node:stream/promises";
 import { inspectBackup } from "@dister/store/internal";
 import { DisterError, isDisterError, type LogId, NO_LOGGER } from "@dister/types/internal";
@@ -7,6 +8,7 @@ import { assertNoDash, loadConfig } from "../config/config.ts";
 import { withSecretFiles } from "../config/secrets.ts";
 import { backupKeys } from "./backup-keys.ts";
 import { isDamage } from "./damaged-start.ts";
+import { handOverData, INSTALLED_CONFIG, meansInstalledNode } from "./installed-node.ts";
 import { offlineParts } from "./offline-parts.ts";
 import { assertNoCluster } from "./old-cluster.ts";
 import { recover } from "./recover.ts";
@@ -51,9 +53,8 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
       if (error.code !== "EPIPE") throw error;
     });
   },
-  async restore(line, terminal) {
+  restore: onNode(async (line, terminal, config) => {
     const from = backupOf(line);
-    const config = configOf(line);
     const otherGroup = line.options.has("othergroup");
     const withoutPasswords = line.options.has("withoutpasswords");
     const restored = await restore(offlineParts(), {
@@ -69,9 +70,8 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
       { ...cluster, logid: head.logid, keys: head.keys, services: head.services },
       restoredLines(restored),
     );
-  },
-  async recover(line, terminal) {
-    const config = configOf(line);
+  }),
+  recover: onNode(async (line, terminal, config) => {
     const done = await recover(offlineParts(), {
       config,
       acceptDamage: line.options.has("acceptdamage"),
@@ -83,9 +83,8 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
       },
     });
     terminal.reply(done, recoveredLines(done));
-  },
-  async reset(line, terminal) {
-    const config = configOf(line);
+  }),
+  reset: onNode(async (line, terminal, config) => {
     const remove = line.options.has("delete");
     const done = await reset(offlineParts(), {
       savePath: config.SavePath,
@@ -96,12 +95,12 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
       },
     });
     terminal.reply(done, resetDoneLines(done));
-  },
-  async "token-reset"(line, terminal) {
-    const token = resetToken(offlineParts(), configOf(line).SavePath);
+  }),
+  "token-reset": onNode(async (_line, terminal, config) => {
+    const token = resetToken(offlineParts(), config.SavePath);
     terminal.print([`created token ${token.id}; it becomes valid once this node runs again and has a leader`]);
     terminal.reply(token, [token.secret]);
-  },
+  }),
 };
 
 function backupOf({ options }: CommandLine): string {
@@ -122,7 +121,20 @@ function aboveOf({ options }: CommandLine): LogId | undefined {
   throw new DisterError("DISTER_ERR_CONFIG", { key: "--above", got: JSON.stringify(above), allowed: "a log id" });
 }
 
-/** Loads the configuration like a node, so that the command uses the same data folder. */
-function configOf({ options, config }: CommandLine): Config {
-  return withSecretFiles(loadConfig({ cfg: options.get("cfg"), env: process.env, flags: config }), NO_LOGGER);
+/** Returns a command that loads the configuration like a node, so that it uses the same data folder. */
+function onNode(run: (line: CommandLine, terminal: Terminal, config: Config) => Promise<void>): Run {
+  return async (line, terminal) => {
+    const sources = { cfg: line.options.get("cfg"), env: process.env, flags: line.config };
+    const isInstalled = meansInstalledNode(sources, existsSync);
+    const config = withSecretFiles(
+      loadConfig(isInstalled ? { ...sources, cfg: INSTALLED_CONFIG } : sources),
+      NO_LOGGER,
+    );
+    try {
+      await run(line, terminal, config);
+    } finally {
+      // Even a command that was canceled has opened the log and the database, which can create files.
+      if (isInstalled) handOverData(config.SavePath);
+    }
+  };
 }

@@ -25,6 +25,7 @@ import {
   LOCK_NAME,
   moveFolder,
   prepareFolder,
+  putInPlace,
   unusable,
 } from "./data-folders.ts";
 import { forceConfiguration, onlyVoter } from "./forced-configuration.ts";
@@ -107,9 +108,9 @@ export async function recover(parts: OfflineParts, options: RecoverOptions): Pro
   }
 }
 
-function finish({ fileSystem }: OfflineParts, place: DataFolders, before: string | null): Recovered {
-  const { clusterId: cluster, nodeId: node } = IdentityFile.read(fileSystem, place.recovering);
-  moveFolder(fileSystem, place, { from: place.recovering, to: place.folder });
+function finish(parts: OfflineParts, place: DataFolders, before: string | null): Recovered {
+  const { clusterId: cluster, nodeId: node } = IdentityFile.read(parts.fileSystem, place.recovering);
+  putInPlace(parts, place, place.recovering);
   return { cluster, node, folder: place.folder, before };
 }
 
@@ -152,8 +153,8 @@ function openOldLog(
   { logMade }: Identity,
 ): Promise<DiskLog> {
   const directory = join(folder, "log");
-  if (logMade && !parts.fileSystem.exists(directory)) {
-    throw unusable(`${directory} is missing: recover another node, or restore a backup`);
+  if (logMade && !hasData(parts.fileSystem, directory)) {
+    throw unusable(`${directory} is missing or empty: recover another node, or restore a backup`);
   }
   return parts.openLog(directory, id);
 }

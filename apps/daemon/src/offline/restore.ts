@@ -18,7 +18,7 @@ import {
 } from "@dister/types/internal";
 import type { BackupHead, Config } from "@dister/types/internal/schemas";
 import { secretList } from "../config/secrets.ts";
-import { allowMove, dataFolders, hasData, moveFolder, prepareFolder, unusable } from "./data-folders.ts";
+import { allowMove, assertNoData, dataFolders, prepareFolder, putInPlace, unusable } from "./data-folders.ts";
 import { forceConfiguration, onlyVoter } from "./forced-configuration.ts";
 import type { OfflineParts } from "./offline-parts.ts";
 
@@ -96,7 +96,7 @@ export async function restore(parts: OfflineParts, options: RestoreOptions): Pro
     await build(parts, place.restoring, restored, options);
     fileSystem.syncDirectory(place.restoring);
     allowMove(unlock);
-    moveFolder(fileSystem, place, { from: place.restoring, to: place.folder });
+    putInPlace(parts, place, place.restoring);
     return restored;
   } catch (error) {
     allowMove(unlock);
@@ -108,9 +108,7 @@ export async function restore(parts: OfflineParts, options: RestoreOptions): Pro
 }
 
 function assertEmptyPlace({ fileSystem }: OfflineParts, place: ReturnType<typeof dataFolders>): void {
-  if (hasData(fileSystem, place.folder)) {
-    throw unusable(`${place.folder} already contains data: run disterd reset to move it aside`);
-  }
+  assertNoData(fileSystem, place);
   if (fileSystem.exists(place.recovering)) {
     throw unusable(`a recovery was interrupted (${place.recovering}): run disterd recover again to complete it`);
   }

@@ -35,7 +35,7 @@ export function restoredLines({ head, cluster, node, group, folder, passwords, s
     ...(passwords === "omitted"
       ? ["The passwords and headers of checks are omitted: register the services that need them again."]
       : []),
-    "Start disterd with the same configuration, then the other nodes with empty data folders and this node in their Peers.",
+    "Start disterd with the same configuration. Then reset the other members (disterd reset), and start them with this node in their Peers.",
     "Do not restore the backup on the other servers: they copy the data from this node.",
   ];
 }
@@ -78,7 +78,7 @@ export function recoverLines({ identity, plan, logId, keys, services, start }: R
 export function recoveredLines({ cluster, node, folder, before }: Recovered): string[] {
   return [
     `recovered ${folder}: new cluster ${cluster} with node ${node} as its only member`,
-    ...(before === null ? [] : [`The old data is in ${before}. Delete it when the new cluster works.`]),
+    ...(before === null ? [] : [`The old data is in ${before}, and contains secrets.`]),
     "Start disterd. Then reset the other nodes (disterd reset), and start them with this node in their Peers.",
   ];
 }
@@ -95,7 +95,7 @@ export function resetLines({ folder, identity, problem }: ResetFound, remove: bo
     ]),
     "",
     "The node will start as a new one and keep only its configuration.",
-    "If its cluster continues, remove the node there first: dister node rm.",
+    "If its cluster continues, the node joins it again. If the node will not start again, run dister node rm there.",
     remove ? "All data in the folder will be DELETED." : "The folder will be renamed, so that you can restore it.",
     "",
   ];

@@ -221,7 +221,8 @@ export class IdentityFile {
     checkFunction("open", open);
     const { group, nodeId, clusterId, logMade } = this.#identity;
     const directory = join(this.#folder, "log");
-    if (logMade && !(this.#fileSystem.exists(directory) && this.#fileSystem.list(directory).length > 0)) {
+    const names = this.#fileSystem.exists(directory) ? this.#fileSystem.list(directory) : [];
+    if (logMade && names.every((name) => name === "lock")) {
       const reason = `${directory} is missing, including the votes of this node`;
       throw new DisterError("DISTER_ERR_DAMAGED", { path: this.#folder, reason });
     }

@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -19,7 +19,8 @@ const NETWORK = `127.41.${Number(process.env["VITEST_POOL_ID"] ?? 0) % 250}`;
 export class TestMachine {
   readonly name: string;
   readonly dir: string;
-  readonly address: string;
+  /** The `--address` of the next `init` or `join`. */
+  address: string;
   readonly #site: Site;
   #pid: number | undefined;
   /** The command that has worked, and starts it again. */
@@ -51,6 +52,11 @@ export class TestMachine {
 
   read(file: string): string {
     return readFileSync(join(this.dir, file), "utf8").trim();
+  }
+
+  /** Changes the configuration, as an operator does with an editor. */
+  configure(settings: object): void {
+    writeFileSync(join(this.dir, "dister.json"), JSON.stringify({ ...this.#config, ...settings }));
   }
 
   has(file: string): boolean {

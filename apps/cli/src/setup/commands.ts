@@ -28,7 +28,7 @@ export function addSetup(program: Command, session: Session): void {
   const { io } = session;
   withMachine(program.command("init"), "its only address")
     .description("Make this machine the first server of a cluster with TLS and tokens")
-    .option("--group <name>", "Name of the cluster", readGroup, DEFAULT_GROUP)
+    .option("--group <name>", `Name of the cluster (default: ${DEFAULT_GROUP})`, readGroup)
     .addHelpText("after", examples("dister init", "dister init --dir ./node1 --address 127.0.0.1"))
     .action(async (options: InitOptions) => {
       const { init } = await import("./init.ts");
@@ -71,23 +71,24 @@ export function addSetup(program: Command, session: Session): void {
     .description("Make this machine a node of the cluster that has issued the token")
     .argument(
       "[token]",
-      "Join token from dister init or dister invite (default: read from standard input, where other users cannot see it)",
+      "Join token from dister init or dister invite (default: read from standard input, where other users cannot see it). An existing node needs none",
     )
     .addOption(roleOption("Fail unless the token is for this role (default: any)"))
-    .addHelpText("after", examples("dister join < join.token"))
+    .addHelpText("after", examples("dister join < join.token", "dister join --address 10.0.0.7"))
     .action(async (given: string | undefined, options: Omit<JoinOptions, "token">) => {
-      const { join } = await import("./join.ts");
+      const { hasNode, join } = await import("./join.ts");
       const isArgument = given !== undefined && given !== "-";
       if (isArgument)
         io.stderr.write("warning: other users can see this token; next time, pass it on standard input\n");
-      const line = isArgument ? given : await readSecretInput("the join token", io);
+      const isOptional = given === undefined && hasNode(options, io);
+      const line = isArgument ? given : await readSecretInput("the join token", io, { isOptional });
       const token = line.trim().replace(/^dister join (<<< )?/, "");
       session.show(await join({ ...options, token }, io, session.daemonScript()));
     });
   withWait(program.command("leave"))
     .description("Drain this machine, take it out of its cluster, and delete its node")
     .option("--dir <folder>", "The folder that was given to init or join", readPath)
-    .option("--force", "Only delete the node, without a drain and without telling the cluster")
+    .option("--force", "Neither drain nor tell the cluster, and move a member's data aside")
     .option("-y, --yes", "Do not ask for confirmation")
     .addHelpText("after", examples("dister leave"))
     .action(async ({ wait: waitMs, minWait: minWaitMs, ...options }: WaitFlags & Omit<LeaveOptions, "drain">) => {
@@ -119,9 +120,8 @@ function withMachine(command: Command, defaultAddress: string): Command {
     .option("--address <host>", `Address of this machine for other nodes (default: ${defaultAddress})`, readAddress)
     .option(
       "--base-port <port>",
-      "First of the node's three consecutive ports",
+      `First of the node's three consecutive ports (default: ${DEFAULT_PORTS.raft})`,
       (port) => readInteger(port, 1, 65_533),
-      DEFAULT_PORTS.raft,
     )
     .option(
       "--dir <folder>",

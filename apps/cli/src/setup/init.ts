@@ -12,22 +12,31 @@ import {
 } from "@dister/certificates";
 import { firstAuthority } from "@dister/certificates/signing";
 import type { Client } from "@dister/client";
-import { isDisterError, NODE_ROLE, newTokenSecret, nodeTokenName, tokenIdOf } from "@dister/types/internal";
+import {
+  DEFAULT_PORTS,
+  isDisterError,
+  NODE_ROLE,
+  newTokenSecret,
+  nodeTokenName,
+  tokenIdOf,
+} from "@dister/types/internal";
 import { systemRng } from "@dister/types/internal/system";
 import { exists, readText } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
+import { portsFrom } from "./config-changes.ts";
 import { DEFAULT_GROUP } from "./default-group.ts";
 import { hasValidToken, JOINED_MIN_NODE } from "./join.ts";
 import { joinLine } from "./join-line.ts";
 import { Machine, type MachineOptions, setupError } from "./machine.ts";
+import { reconfigure } from "./reconfigure.ts";
 import { Service } from "./service.ts";
 
 const OTHER_CA =
   "it cannot use the CA of the cluster. After a restore, its secret file must also contain the Secret of that backup";
 
 export interface InitOptions extends MachineOptions {
-  readonly group: string;
+  readonly group?: string;
 }
 
 /** Makes this machine the first server of a cluster with TLS and tokens. Each step is skipped if an earlier attempt has done it. */
@@ -37,15 +46,19 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
   const service = await Service.open(machine, script, io);
   if (isNew) {
     const address = machine.address!;
+    const { group = DEFAULT_GROUP, basePort = DEFAULT_PORTS.raft } = options;
     await machine.prepare("server", address);
-    await writeSecrets(machine, options.group);
+    await writeSecrets(machine, group);
     await service.handOverFiles();
-    const servers = [{ host: address, raft: options.basePort, api: options.basePort + 2 }];
-    await machine.writeConfig({ group: options.group, role: "server", minNode: 1, servers });
-  } else machine.keepConfig({ Role: "server", Group: options.group === DEFAULT_GROUP ? undefined : options.group });
+    const servers = [{ host: address, ...portsFrom(basePort) }];
+    await machine.writeConfig({ group, role: "server", minNode: 1, servers });
+  } else {
+    machine.assertSameNode({ Role: "server", Group: options.group });
+    await reconfigure(machine, service);
+  }
   await service.start();
   // Raise `MinNode`, so that this server does not found a second cluster by itself if it ever loses its data.
-  if (machine.config?.MinNode === 1) await machine.setConfig("MinNode", JOINED_MIN_NODE);
+  if (machine.config?.MinNode === 1) await machine.setConfig({ MinNode: JOINED_MIN_NODE });
 
   const { rootToken, configFolder, ca } = machine.paths;
   if (!exists(rootToken)) {
@@ -54,6 +67,7 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
   }
   await using admin = service.connect(readText(rootToken).trim());
   if (!(await hasValidToken(machine.paths.nodeToken, service))) await joinItself(admin, machine, service);
+  await service.waitFor(() => unrecordedAddress(admin, machine));
   const invitations = [];
   for (const role of ["server", "server", "client"] as const) invitations.push(await admin.nodes.invite({ role }));
   const [second, third, client] = invitations.map(({ token }) => `  ${joinLine(token)}`);
@@ -79,6 +93,15 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
   };
 }
 
+/** Invitations contain the addresses in the membership. Returns a reason to wait while this node has an old address there. */
+async function unrecordedAddress(admin: Client, { config }: Machine): Promise<string | undefined> {
+  const { node, raft } = await admin.status();
+  const recorded = raft?.membership.members.find(({ id }) => id === node.id)?.address;
+  const hasHost = !config?.Ip || recorded?.host === config.Ip;
+  const hasPort = recorded?.ports.api === node.ports.api;
+  return hasHost && hasPort ? undefined : "the cluster has not recorded its new address yet";
+}
+
 /**
  * Writes the secrets, the tokens, the private key, and the CA of a new cluster. From these files, the node signs its own
  * certificate and adds the root token to the cluster at its first start.
@@ -90,7 +113,8 @@ async function writeSecrets(machine: Machine, group: string): Promise<void> {
   await machine.ensure(paths.clientSecret, randomSecret);
   await machine.ensure(paths.nodeToken, newNodeToken);
   const root = await machine.ensure(paths.rootToken, () => newTokenSecret(systemRng));
-  if (tokenIdOf(root) === undefined) throw setupError(`${paths.rootToken} does not contain a token: remove that file`);
+  if (tokenIdOf(root) === undefined)
+    throw setupError(`${paths.rootToken} does not contain a token: move that file away`);
   await machine.write(paths.firstToken, `${tokenIdOf(root)} ${hash("sha256", root)}`);
   await machine.ensure(paths.key, createKey);
   const authority = await firstAuthority({ group, secrets, wallMs: Date.now() });

@@ -14,10 +14,13 @@ import { TWO_SERVERS } from "../cluster/cluster.ts";
 import { exists, readText } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
+import type { ServerAddress } from "./config-changes.ts";
 import { Machine, type MachineOptions, setupError } from "./machine.ts";
+import { reconfigure } from "./reconfigure.ts";
 import { Service } from "./service.ts";
 
 export interface JoinOptions extends MachineOptions {
+  /** Can be empty on a machine that already has a node. */
   readonly token: string;
   /** The role of the new node. Default: the role for which the join token was issued. */
   readonly role?: RoleName;
@@ -29,36 +32,75 @@ export interface JoinOptions extends MachineOptions {
  */
 export const JOINED_MIN_NODE = 3;
 
-/** Makes this machine a node of the cluster that has issued the join token. The command can be repeated after any failure. */
+/**
+ * Makes this machine a node of the cluster that has issued the join token. The command can be repeated after any failure, and to
+ * give the node another address or other ports.
+ */
 export async function join(options: JoinOptions, io: Io, script: string): Promise<Reply> {
-  const token = parseJoinToken(options.token);
-  const { config, paths } = new Machine(options, io);
-  const nodeToken = exists(paths.nodeToken) ? readText(paths.nodeToken).trim() : newNodeToken();
-  // End a generated name with a part of the node's token id, and not with the host name, which machines from one image can share.
-  // The token id stays the same when a join is repeated.
-  const generated = token.prefix && (config?.Name ?? token.prefix + tokenIdOf(nodeToken)?.slice(-8).toLowerCase());
-  const machine = new Machine({ ...options, name: options.name ?? token.name ?? generated }, io);
-  const service = await Service.open(machine, script, io);
-  const { name } = machine;
-  const role = options.role ?? token.role;
-  const startOver = machine.howToStartOver;
-  if (config === undefined) {
-    await machine.prepare(role, new URL(`https://${token.servers[0]}`).hostname.replace(/^\[|\]$/g, ""));
-    const { group, servers } = await getCredentials(machine, { ...token, role }, nodeToken);
-    await service.handOverFiles();
-    await machine.writeConfig({ group, role, minNode: JOINED_MIN_NODE, servers });
-  } else if (fingerprintOf(readText(paths.ca)) === token.authority) machine.keepConfig({ Role: role });
-  else
-    throw setupError(
-      `this machine already has a node, and its CA is not the one that the token names; nothing was changed\n${startOver}`,
-    );
+  const setUp = hasNode(options, io) ? updateNode : createNode;
+  const { machine, service } = await setUp(options, io, script);
+  const { name, paths } = machine;
+  const role = machine.config?.Role ?? "server";
   await service.start();
-  if (!(await hasValidToken(paths.nodeToken, service)))
-    throw setupError(`${name} was removed from its cluster\n${startOver}`);
+  if (!(await hasValidToken(paths.nodeToken, service))) throw machine.removedError();
   if (role === "server" && !exists(paths.rootToken)) await makeAdministrator(machine, service);
   const variables = machine.clientVariables.join(" ");
   if (variables !== "") machine.report(`programs that use this node need: export ${variables}`);
   return { data: { name, role, url: `https://${machine.api}` }, text: `${name} has joined as a ${role}` };
+}
+
+export function hasNode(options: MachineOptions, io: Io): boolean {
+  return new Machine(options, io).config !== undefined;
+}
+
+async function createNode(options: JoinOptions, io: Io, script: string) {
+  const token = parseJoinToken(options.token);
+  const { paths } = new Machine(options, io);
+  const nodeToken = exists(paths.nodeToken) ? readText(paths.nodeToken).trim() : newNodeToken();
+  // End a generated name with a part of the node's token id, and not with the host name, which machines from one image can share.
+  // The token id stays the same when a join is repeated.
+  const generated = token.prefix && token.prefix + tokenIdOf(nodeToken)?.slice(-8).toLowerCase();
+  const machine = new Machine({ ...options, name: options.name ?? token.name ?? generated }, io);
+  const service = await Service.open(machine, script, io);
+  const role = options.role ?? token.role;
+  await machine.prepare(role, new URL(`https://${token.servers[0]}`).hostname.replace(/^\[|\]$/g, ""));
+  const { group, servers } = await getCredentials(machine, { ...token, role }, nodeToken);
+  await service.handOverFiles();
+  await machine.writeConfig({ group, role, minNode: JOINED_MIN_NODE, servers });
+  return { machine, service };
+}
+
+async function updateNode(options: JoinOptions, io: Io, script: string) {
+  const token = options.token === "" ? undefined : parseJoinToken(options.token);
+  const machine = new Machine({ ...options, name: options.name ?? token?.name }, io);
+  const service = await Service.open(machine, script, io);
+  if (token !== undefined && fingerprintOf(readText(machine.paths.ca)) !== token.authority) {
+    throw setupError(
+      `this machine already has a node, and its CA is not the one that the token names; nothing was changed\n${machine.howToStartOver}`,
+    );
+  }
+  machine.assertSameNode({ Role: options.role ?? token?.role });
+  if (token !== undefined) machine.report(`kept ${machine.paths.nodeToken}, with the rights of its first invitation`);
+  // A node that is ready learns of new servers by itself, and needs no restart for them.
+  const needsServers = token !== undefined && !(await service.isReady());
+  await reconfigure(machine, service, needsServers ? await presentServers(machine, token) : []);
+  return { machine, service };
+}
+
+/** If the token names a server that the configuration lacks, asks that server for the addresses and ports of all servers. */
+async function presentServers(machine: Machine, token: JoinToken): Promise<readonly ServerAddress[]> {
+  const { paths, config } = machine;
+  const servers = token.servers.filter((server) => !config?.Tls?.issuers?.includes(server));
+  if (servers.length === 0) return [];
+  const node = { token: readText(paths.nodeToken).trim(), key: readText(paths.key) };
+  try {
+    return (await requestCertificate({ servers, ca: readText(paths.ca) }, node)).servers;
+  } catch (error) {
+    if (!isDisterError(error)) throw error;
+    // The node may still reach the servers that it knows.
+    machine.report(`warning: the servers in the token were not added: ${error.message}`);
+    return [];
+  }
 }
 
 /** Gives root a token with all rights, so that the cluster can be managed while its first server is dead. */

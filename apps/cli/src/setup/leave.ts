@@ -2,7 +2,7 @@
 
 import { renameSync } from "node:fs";
 import type { Client } from "@dister/client";
-import { DEFAULT_PORTS, isDisterError, nodeTokenName, REMOVED_REASON } from "@dister/types/internal";
+import { isDisterError, nodeTokenName, REMOVED_REASON } from "@dister/types/internal";
 import { onDisk } from "@dister/types/internal/system";
 import { confirmDrain, type DrainRequest, drainMachine } from "../cluster/machines.ts";
 import { exists, readText } from "../files/files.ts";
@@ -16,7 +16,7 @@ import { hasSystemd, System } from "./system.ts";
 
 export interface LeaveOptions {
   readonly dir?: string;
-  /** Deletes the node without draining the machine and without telling the cluster. */
+  /** Removes the node without draining the machine and without telling the cluster. A member's data is only moved aside. */
   readonly force?: boolean;
   readonly yes?: boolean;
   readonly drain: DrainRequest;
@@ -27,12 +27,15 @@ export interface LeaveOptions {
  * token file is renamed once the node has left, and the configuration file is among the last files to be deleted.
  */
 export async function leave(options: LeaveOptions, io: Io): Promise<Reply> {
-  const machine = new Machine({ ...options, basePort: DEFAULT_PORTS.raft }, io);
+  const machine = new Machine(options, io);
   const { paths, name } = machine;
   if (machine.config === undefined)
     return { data: null, text: `there is no node here: ${paths.config} does not exist` };
+  const suffix =
+    options.force && machine.isMember ? `.left-${new Date().toISOString().replace(/[-:.]/g, "")}` : undefined;
+  const action = suffix === undefined ? "delete" : "move aside";
   if (!options.yes)
-    await confirm(`Take ${name} out of its cluster, and delete its data, its secrets, and its configuration?`, io);
+    await confirm(`Take ${name} out of its cluster, and ${action} its data, its secrets, and its configuration?`, io);
   const service = new Service(machine, "", io.env);
   const hasLeft = exists(paths.revokedToken) && !exists(paths.nodeToken);
   if (!hasLeft && !options.force) {
@@ -44,13 +47,21 @@ export async function leave(options: LeaveOptions, io: Io): Promise<Reply> {
   }
   await disableRunUnits(machine, io);
   await service.remove();
-  machine.removeFiles();
+  machine.removeFiles(suffix);
   machine.report("stop the programs that you have started here yourself, or they will register again at the servers");
   const isKnown = !hasLeft && options.force === true;
   const text = isKnown
-    ? `${name} is deleted here, but its cluster was not told. Unless this machine was a copy of another one, run this in the cluster: dister node rm ${name}`
+    ? `${name} is removed here, but its cluster was not told. Unless this machine was a copy of another one, run this in the cluster: dister node rm ${name}`
     : `${name} has left its cluster`;
-  return { data: { name, hasLeft: !isKnown }, text };
+  const aside = suffix === undefined ? [] : asideLines(machine, suffix);
+  return { data: { name, hasLeft: !isKnown, suffix: suffix ?? null }, text: [text, ...aside].join("\n") };
+}
+
+function asideLines({ paths, dirOption }: Machine, suffix: string): string[] {
+  return [
+    `Its data and its configuration were moved aside, and contain secrets: ${paths.data}/*${suffix} ${paths.configFolder}/*${suffix}`,
+    `To undo this instead, remove ${suffix} from those names, and run dister join${dirOption} without a token.`,
+  ];
 }
 
 async function leaveCluster(client: Client, machine: Machine, options: LeaveOptions, io: Io): Promise<void> {
@@ -85,7 +96,7 @@ function explained(error: unknown, name: string): unknown {
   const lines = [
     `${name} cannot leave, and no file was deleted: ${error.message}`,
     remedies[error.code] ?? "Repeat this command when the node is running and reaches its cluster.",
-    "To delete the node and its data without the cluster, add --force.",
+    "To remove the node without the cluster, add --force, which moves the data of a member aside.",
   ];
   return setupError(lines.join("\n"));
 }

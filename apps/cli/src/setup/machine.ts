@@ -1,7 +1,7 @@
 import { createPublicKey } from "node:crypto";
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
-import { chmodSync, mkdirSync, readdirSync, rmdirSync, rmSync } from "node:fs";
+import { chmodSync, chownSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, statSync } from "node:fs";
 import { createServer, isIPv6 } from "node:net";
 import { hostname } from "node:os";
 import { join, resolve } from "node:path";
@@ -21,13 +21,15 @@ import { applyEdits, modify, parse } from "jsonc-parser";
 import { exists, readText } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
 import { printableLines } from "../terminal/output.ts";
+import { type ConfigChanges, portsFrom, type ServerAddress, WILDCARDS, type WrittenConfig } from "./config-changes.ts";
 
 /** Options of `init` and `join`. */
 export interface MachineOptions {
   readonly name?: string | undefined;
   /** The address at which other nodes reach this machine. */
   readonly address?: string;
-  readonly basePort: number;
+  /** The first of the node's three ports. */
+  readonly basePort?: number;
   /** If set, the node keeps all its files in this folder and runs as the current user, instead of as a system service. */
   readonly dir?: string;
 }
@@ -38,22 +40,7 @@ interface NodeSettings {
   readonly role: RoleName;
   readonly minNode: number;
   /** The servers that the node contacts first. */
-  readonly servers: readonly { readonly host: string; readonly raft: number; readonly api: number }[];
-}
-
-/**
- * The settings that the setup commands read from an existing configuration file. All are optional, because an operator may have
- * edited the file.
- */
-interface WrittenConfig {
-  readonly Group?: string;
-  readonly Name?: string;
-  readonly Ip?: string;
-  readonly Role?: string;
-  readonly MinNode?: number;
-  readonly Ports?: Partial<Ports>;
-  readonly Api?: { readonly host?: string; readonly loopback?: boolean };
-  readonly Tls?: { readonly issuers?: readonly string[]; readonly fallbackFile?: string };
+  readonly servers: readonly ServerAddress[];
 }
 
 /**
@@ -103,10 +90,14 @@ export class Machine {
     return this.#options.address;
   }
 
+  get basePort(): number | undefined {
+    return this.#options.basePort;
+  }
+
   /** The address of the node's API, as `host:port`. */
   get api(): string {
     const { host = "127.0.0.1", loopback } = this.config?.Api ?? {};
-    return writtenAddress(loopback || ["0.0.0.0", "::"].includes(host) ? "127.0.0.1" : host, this.#apiPort);
+    return writtenAddress(loopback || WILDCARDS.includes(host) ? "127.0.0.1" : host, this.#apiPort);
   }
 
   /** The variables that a client needs to find and verify this node, as `NAME=value`. */
@@ -128,6 +119,11 @@ export class Machine {
     }
   }
 
+  /** Removes the public key for the API port that the node gives up. The key for the default port always stays. */
+  withdrawNodeKey(): void {
+    if (this.isSystem && this.#apiPort !== DEFAULT_PORTS.api) this.remove(localNodeKeyPath(this.#apiPort));
+  }
+
   /** Prints a line of progress on standard error. */
   report(text: string): void {
     this.#io.stderr.write(`${printableLines(text)}\n`);
@@ -143,7 +139,10 @@ export class Machine {
     const old = join(data, "dister.db");
     if (!NODE_NAME.test(this.name))
       throw setupError(`the host name ${this.name} is not a valid node name: choose one with --name`);
-    if (exists(old)) throw setupError(`${old} contains the data of an earlier node: remove it, or move it away`);
+    if (exists(old))
+      throw setupError(
+        `${old} contains the data of an earlier node: move it aside with dister node reset --SavePath=${data}`,
+      );
     if (this.address !== undefined) await assertOwn(this.address);
     const listen = this.#listenHost(role, serverHost);
     for (const port of Object.values(this.#ports)) await assertFree(listen, port);
@@ -153,6 +152,16 @@ export class Machine {
     assertPrivatePath(configFolder);
     for (const folder of [data, certificates]) makeFolder(folder, 0o700);
     makeFolder(this.paths.cache, 0o755);
+  }
+
+  /** Checks the new address and the new ports of an existing node, which may still be running. */
+  async assertCanMove(): Promise<void> {
+    if (this.address !== undefined) await assertOwn(this.address);
+    if (this.basePort === undefined) return;
+    const { Role, Listen = "127.0.0.1", Ports = {} } = this.config ?? {};
+    const listen = Role === "client" ? Listen : (this.address ?? Listen);
+    const held = Object.values(Ports);
+    for (const port of Object.values(this.#ports)) if (!held.includes(port)) await assertFree(listen, port);
   }
 
   async write(path: string, text: string, mode = 0o600): Promise<void> {
@@ -196,12 +205,11 @@ export class Machine {
   }
 
   /**
-   * Checks that the existing configuration has the role, group, name, and address that a repeated `init` or `join` asks for.
+   * Checks that the existing configuration has the role, group, and name that a repeated `init` or `join` asks for.
    * @throws DisterError `DISTER_ERR_CONFIG` if one of them differs.
    */
-  keepConfig(wanted: { readonly Role: RoleName; readonly Group?: string | undefined }): void {
-    const { name: Name, address: Ip } = this.#options;
-    for (const [key, value] of Object.entries({ ...wanted, Name, Ip })) {
+  assertSameNode(wanted: { readonly Role: RoleName | undefined; readonly Group?: string | undefined }): void {
+    for (const [key, value] of Object.entries({ ...wanted, Name: this.#options.name })) {
       const found = this.config?.[key as keyof WrittenConfig];
       if (value === undefined || value === found) continue;
       const difference = `${key} ${JSON.stringify(found ?? "")}, not "${value}"`;
@@ -209,37 +217,50 @@ export class Machine {
         `this machine already has a node with ${difference}; nothing was changed\n${this.howToStartOver}`,
       );
     }
-    this.report(`kept ${this.paths.config}`);
   }
 
   get howToStartOver(): string {
-    return `To set it up again, first run dister leave${this.isSystem ? "" : ` --dir ${this.paths.configFolder}`}.`;
+    return `To set it up again, first run dister leave${this.dirOption}.`;
   }
 
-  /** Removes what `init`, `join`, and the node have written. The root token stays, because it may be the only copy. */
-  removeFiles(): void {
+  /** What a command in a message needs after its name to mean this node. */
+  get dirOption(): string {
+    return this.isSystem ? "" : ` --dir ${this.paths.configFolder}`;
+  }
+
+  /** Returns the error for a node that its cluster no longer accepts. */
+  removedError(): DisterError {
+    return setupError(`${this.name} was removed from its cluster\n${this.howToStartOver}`);
+  }
+
+  /** True for a server or monitor, and for a node that still has the data of one. */
+  get isMember(): boolean {
+    return this.config?.Role !== "client" || exists(join(this.paths.data, "dister.db", "state.db"));
+  }
+
+  /**
+   * Removes what `init`, `join`, and the node have written. The root token stays, because it may be the only copy.
+   * @param suffix - if given, the data and all files that are needed to use it get this suffix, and are not deleted.
+   */
+  removeFiles(suffix?: string): void {
     const { paths } = this;
     const keys = this.isSystem ? [this.#apiPort, DEFAULT_PORTS.api].map(localNodeKeyPath) : [];
-    const written = [
-      ...[
-        join(paths.data, "dister.db"),
-        paths.certificates,
-        paths.firstToken,
-        join(paths.cache, "fallback"),
-        paths.log,
-      ],
-      ...[
-        paths.secret,
-        paths.clientSecret,
-        paths.publicKey,
-        ...keys,
-        paths.serverToken,
-        paths.nodeToken,
-        paths.config,
-        paths.revokedToken,
-      ],
+    for (const path of [join(paths.cache, "fallback"), paths.log, paths.publicKey, ...keys]) this.remove(path);
+    const needed = [
+      join(paths.data, "dister.db"),
+      paths.certificates,
+      paths.firstToken,
+      paths.secret,
+      paths.clientSecret,
+      paths.serverToken,
+      paths.nodeToken,
+      paths.config,
     ];
-    for (const path of written) this.remove(path);
+    for (const path of needed) {
+      if (suffix === undefined) this.remove(path);
+      else this.#move(path, path + suffix);
+    }
+    this.remove(paths.revokedToken);
     for (const folder of [...new Set([paths.cache, paths.data, paths.configFolder])].filter(exists)) {
       try {
         rmdirSync(folder);
@@ -256,15 +277,27 @@ export class Machine {
     this.report(`removed ${path}`);
   }
 
-  /** Changes one key of the configuration, and keeps its comments. */
-  async setConfig(key: keyof WrittenConfig, value: unknown): Promise<void> {
-    const text = readText(this.paths.config);
-    await replaceFile(this.paths.config, applyEdits(text, modify(text, [key], value, {})), 0o644);
+  /** Changes settings of the configuration atomically, and keeps its comments. */
+  async setConfig(changes: ConfigChanges): Promise<void> {
+    const formattingOptions = { insertSpaces: true, tabSize: 2 };
+    let text = readText(this.paths.config);
+    for (const [key, value] of Object.entries(changes)) {
+      text = applyEdits(text, modify(text, key.split("."), value, { formattingOptions }));
+    }
+    // The operator may have hidden the file from other users.
+    const { mode, uid, gid } = statSync(this.paths.config);
+    await replaceFile(this.paths.config, text, mode & 0o777);
+    if (this.isSystem) onDisk("write", this.paths.config, () => chownSync(this.paths.config, uid, gid));
+  }
+
+  #move(from: string, to: string): void {
+    if (!exists(from)) return;
+    onDisk("write", to, () => renameSync(from, to));
+    this.report(`moved ${from} to ${to}`);
   }
 
   get #ports(): Ports {
-    const raft = this.#options.basePort;
-    return { raft, repl: raft + 1, api: raft + 2 };
+    return portsFrom(this.basePort ?? DEFAULT_PORTS.raft);
   }
 
   get #apiPort(): number {

@@ -4,7 +4,6 @@ import { mkdirSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Client } from "@dister/client";
 import { serviceOfProcess, WEB } from "@dister/model";
-import { DEFAULT_PORTS } from "@dister/types/internal";
 import { onDisk } from "@dister/types/internal/system";
 import { exists, readText } from "../files/files.ts";
 import { apiUrls, connect, type GlobalOptions } from "../session/connection.ts";
@@ -69,7 +68,7 @@ export class RunService {
   private constructor(name: ServiceName, globals: GlobalOptions, io: Io) {
     this.#tokenPath = unitPaths({ service: name.service, name: name.name }).token;
     this.system = new System(io.env);
-    this.machine = new Machine({ basePort: DEFAULT_PORTS.raft }, io);
+    this.machine = new Machine({}, io);
     this.earlier = readEarlier(name);
 
     const { ca, rootToken, serverToken } = this.machine.paths;

@@ -1,7 +1,9 @@
 import { spawn } from "node:child_process";
-import { closeSync, openSync } from "node:fs";
+import { closeSync, createReadStream, fstatSync, openSync } from "node:fs";
+import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@dister/client";
+import { REMOVED_REASON } from "@dister/types/internal";
 import { onDisk } from "@dister/types/internal/system";
 import { exists } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
@@ -13,8 +15,16 @@ import { hasSystemd, System } from "./system.ts";
 import { DAEMON_SETTINGS, USER, unitText } from "./unit.ts";
 
 const UNIT_PATH = "/etc/systemd/system/disterd.service";
-/** Time limit for a node to start and catch up with its cluster. */
-const READY_MS = 60_000;
+/**
+ * Time limit for a node to start and catch up with its cluster. A new server can wait a minute for its vote, while another voter
+ * is unreachable.
+ */
+const READY_MS = 180_000;
+const STOP_MS = 60_000;
+/** The start of the line in which `disterd` says why it ends. */
+const FATAL_PREFIX = "disterd: ";
+/** How many lines at the end of the journal are searched for that line. */
+const JOURNAL_LINES = 20;
 const REPORT_MS = 10_000;
 const POLL_MS = 100;
 
@@ -27,6 +37,9 @@ export class Service {
   #account: Account | undefined;
   /** Why the background process has ended; undefined unless it was started here and has ended. */
   #end: string | undefined;
+  /** The size of the log file before the background process was started here. */
+  #earlierLogBytes = 0;
+  readonly #createdMs = Date.now();
 
   /**
    * For a system service, creates the user that runs `disterd`, unless that user exists.
@@ -74,28 +87,38 @@ export class Service {
     }
     if (this.#hasSystemd) {
       await this.#system.run("systemctl", ["daemon-reload"]);
-      await this.#system.run("systemctl", ["enable", "--now", "disterd"]);
+      await this.#system.run("systemctl", ["enable", "--now", "disterd"]).catch(async ({ message }: Error) => {
+        throw await this.#startError(message);
+      });
       machine.report("enabled and started disterd.service");
     } else if (await this.#answers()) machine.report("the node is running");
     else this.#startInBackground(command);
     await using client = this.connect();
     await this.waitFor(async () => {
-      return (await client.health().catch((error: Error) => ({ reason: error.message }))).reason ?? undefined;
+      const { reason } = await client.health().catch((error: Error) => ({ reason: error.message }));
+      if (reason === REMOVED_REASON) throw machine.removedError();
+      return reason ?? undefined;
     });
   }
 
-  /** Stops the node, and removes its unit. @throws DisterError `DISTER_ERR_CONFIG` if the node keeps running. */
-  async remove(): Promise<void> {
+  /** Stops the node. @throws DisterError `DISTER_ERR_CONFIG` if the node keeps running. */
+  async stop(): Promise<void> {
     const machine = this.#machine;
-    if (this.#hasSystemd && exists(UNIT_PATH)) await this.#system.run("systemctl", ["disable", "--now", "disterd"]);
+    if (this.#hasSystemd && exists(UNIT_PATH)) await this.#system.run("systemctl", ["stop", "disterd"]);
     const running = () => processesWith(["--cfg", machine.paths.config]);
     for (const pid of running()) process.kill(pid, "SIGTERM");
-    const endMs = performance.now() + READY_MS;
+    const endMs = performance.now() + STOP_MS;
     while (running().length > 0 && performance.now() < endMs) await sleep(POLL_MS);
-    if (running().length > 0 || (exists(machine.paths.publicKey) && (await this.#answers()))) {
+    if (running().length > 0 || (await this.#answers())) {
       throw setupError("the node is still running: stop it, and repeat this command");
     }
-    if (machine.isSystem) machine.remove(UNIT_PATH);
+  }
+
+  /** Stops the node, and removes its unit. @throws DisterError as {@link stop}. */
+  async remove(): Promise<void> {
+    if (this.#hasSystemd && exists(UNIT_PATH)) await this.#system.run("systemctl", ["disable", "disterd"]);
+    await this.stop();
+    if (this.#machine.isSystem) this.#machine.remove(UNIT_PATH);
     if (this.#hasSystemd) await this.#system.run("systemctl", ["daemon-reload"]);
   }
 
@@ -111,32 +134,73 @@ export class Service {
    */
   async waitFor(problem: () => Promise<string | undefined>): Promise<void> {
     const endMs = performance.now() + READY_MS;
+    let hasAdvised = false;
     let reportMs = performance.now() + REPORT_MS;
     for (let missing = await problem(); missing !== undefined; missing = await problem()) {
+      if (this.#end !== undefined) throw await this.#startError(this.#end);
+      if (performance.now() > endMs) {
+        if (!(await this.#answers())) throw await this.#startError(missing);
+        throw setupError(
+          `the node is not ready: ${missing}\nIt keeps trying. Repeat this command to finish the setup.`,
+        );
+      }
       if (performance.now() > reportMs) {
         this.#machine.report(`waiting for the node: ${missing}`);
+        if (!hasAdvised) this.#machine.report(this.#waitingAdvice);
+        hasAdvised = true;
         reportMs = performance.now() + REPORT_MS;
-      }
-      if (this.#end !== undefined || performance.now() > endMs) {
-        const log = this.#hasSystemd ? "journalctl -u disterd" : this.#machine.paths.log;
-        const help = `See ${log}, check that no firewall blocks the three ports of a server, and repeat this command.`;
-        const reason = `the node is not ready: ${this.#end ?? missing}`;
-        throw setupError(
-          `${reason}\n${help}\nA node that was removed cannot come back. ${this.#machine.howToStartOver}`,
-        );
       }
       await sleep(POLL_MS);
     }
   }
 
+  async isReady(): Promise<boolean> {
+    return (await this.#health())?.reason === null;
+  }
+
   async #answers(): Promise<boolean> {
+    return (await this.#health()) !== undefined;
+  }
+
+  async #health() {
+    if (!exists(this.#machine.paths.publicKey)) return undefined;
     await using client = this.connect();
-    return (await client.health().catch(() => undefined)) !== undefined;
+    return await client.health().catch(() => undefined);
+  }
+
+  get #logName(): string {
+    return this.#hasSystemd ? "journalctl -u disterd" : this.#machine.paths.log;
+  }
+
+  get #waitingAdvice(): string {
+    const remedy = this.#machine.isMember
+      ? `list them under Peers in ${this.#machine.paths.config} on one server, and restart that node`
+      : "run a new line of dister invite --role client here";
+    return (
+      `If that lasts, see ${this.#logName}, and check that no firewall blocks the three ports of a server.\n` +
+      `If all servers have new addresses, ${remedy}.`
+    );
+  }
+
+  /** Returns the error for a node that has ended or does not answer, with the node's own reason if it has given one. */
+  async #startError(symptom: string): Promise<Error> {
+    const lines = (await this.#recentLog().catch(() => "")).trim().split("\n");
+    const fatal = lines.findLast((line) => line.startsWith(FATAL_PREFIX))?.slice(FATAL_PREFIX.length);
+    const reason = fatal ?? `${symptom}\n${lines.at(-1)}`.trim();
+    return setupError(`the node has not started: ${reason}\nFor its log, see ${this.#logName}.`);
+  }
+
+  async #recentLog(): Promise<string> {
+    if (!this.#hasSystemd) return text(createReadStream(this.#machine.paths.log, { start: this.#earlierLogBytes }));
+    await this.#system.run("journalctl", ["--sync"]);
+    const since = `--since=@${this.#createdMs / 1_000}`;
+    return this.#system.run("journalctl", ["--unit=disterd", "--output=cat", `--lines=${JOURNAL_LINES}`, since]);
   }
 
   #startInBackground(command: readonly string[]): void {
     const { log, data } = this.#machine.paths;
     const output = onDisk("write", log, () => openSync(log, "a", 0o600));
+    this.#earlierLogBytes = fstatSync(output).size;
     const env = { ...DAEMON_SETTINGS.environment, ...this.#system.env };
     const options = { uid: this.#account?.uid, gid: this.#account?.gid, env, cwd: data, detached: true };
     const child = spawn(command[0]!, command.slice(1), { ...options, stdio: ["ignore", output, output] });

@@ -13,11 +13,17 @@ const PASTE_MS = 500;
 /**
  * Returns all of standard input, without one final line break. On a terminal, it asks for one line, and does not show what is typed.
  * @param what - names the secret in the question and in errors, such as `the join token`.
+ * @param options.isOptional - allows empty input. A terminal is then not asked.
  * @throws CommandError if the input is empty, or is not text.
  */
-export async function readSecretInput(what: string, io: Pick<Io, "stdin" | "stderr">): Promise<string> {
+export async function readSecretInput(
+  what: string,
+  io: Pick<Io, "stdin" | "stderr">,
+  { isOptional = false } = {},
+): Promise<string> {
+  if (isOptional && io.stdin.isTTY) return "";
   const text = io.stdin.isTTY ? await askHidden(what, io) : (await buffer(io.stdin)).toString().replace(/\r?\n$/, "");
-  if (text === "") throw usageError(`standard input is empty; it must contain ${what}`);
+  if (text === "" && !isOptional) throw usageError(`standard input is empty; it must contain ${what}`);
   if (/[\0\uFFFD]/.test(text))
     throw usageError(`${what} must be UTF-8 text; encode other bytes, for example as base64`);
   return text;

@@ -2,7 +2,7 @@ import { isIP, isIPv4, isIPv6 } from "node:net";
 import { isLoopback } from "@dister/model";
 import type { HostNetwork } from "@dister/server";
 import { parsePeerAddress } from "@dister/server/internal/any-role";
-import { DisterError, type Logger, ROLE } from "@dister/types/internal";
+import { DisterError, isDisterError, type Logger, ROLE } from "@dister/types/internal";
 import { CONFIG_DEFAULTS, type Config } from "@dister/types/internal/schemas";
 import { requiresCredentials } from "./secrets.ts";
 
@@ -94,4 +94,24 @@ function refuse(got: string, allowed: string, message: string): DisterError {
 export function advertisedIp({ Ip, Listen, Role }: Config): string {
   const isChosen = isIP(Listen) !== 0 && !["0.0.0.0", "::", CONFIG_DEFAULTS.Listen].includes(Listen);
   return Ip || (isChosen && Role !== ROLE.client ? Listen : "");
+}
+
+/**
+ * If a port could not be opened because the machine lacks a configured address, returns an error that says how to move the node.
+ * Returns any other error unchanged.
+ */
+export function explainLostAddress(error: unknown, config: Config): unknown {
+  if (!isDisterError(error)) return error;
+  const { code, address } = (error.cause ?? {}) as { code?: string; address?: string };
+  const { Ip, Listen, Api, Consul, Dns, Tls } = config;
+  const hosts = { Ip, Listen, "Api.host": Api.host, "Consul.host": Consul.host, "Dns.host": Dns.host };
+  const keys = Object.entries(hosts).flatMap(([key, host]) => (host === address ? [key] : []));
+  if (code !== "EADDRNOTAVAIL" || keys.length === 0) return error;
+  const remedy =
+    Tls.issuers.length > 0 && keys.includes("Listen")
+      ? "repeat dister init or dister join with --address and the new address. That needs no token, and keeps all data"
+      : `set ${keys.join(" and ")} to the new address`;
+  const message = `cannot listen on ${address}, because this machine does not have that address. If its address has changed, ${remedy}`;
+  const details = { key: keys.join(", "), got: address, allowed: "an address of this machine" };
+  return new DisterError("DISTER_ERR_CONFIG", details, { cause: error.cause, message });
 }

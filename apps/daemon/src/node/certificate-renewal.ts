@@ -296,7 +296,7 @@ function refused({ Tls }: Config, cause: DisterError): DisterError {
       allowed: "a node that joins again: dister join",
     },
     {
-      message: `the certificate ${Tls.cert} is expired or not yet valid, and the cluster did not renew it (${cause.message}). Join this node again with dister join`,
+      message: `the certificate ${Tls.cert} is expired or not yet valid, and the cluster did not renew it (${cause.message}). Run dister leave --force, and join again with a new line of dister invite`,
     },
   );
 }

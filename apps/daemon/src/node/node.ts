@@ -17,7 +17,7 @@ import {
 import { TcpPeers } from "@dister/wire";
 import { checkOptions } from "../config/check-options.ts";
 import { assertPossible } from "../config/config.ts";
-import { advertisedIp, dialsUnencrypted, warnIfNoIpv4 } from "../config/listen-rules.ts";
+import { advertisedIp, dialsUnencrypted, explainLostAddress, warnIfNoIpv4 } from "../config/listen-rules.ts";
 import { peerCredentials, secretList, withSecretFiles } from "../config/secrets.ts";
 import { warnInsecureConfig, warnOpenPaths } from "../config/security-warnings.ts";
 import { readServiceFiles } from "../config/service-files.ts";
@@ -122,7 +122,7 @@ export async function openNode(config: Config, outputs: Outputs): Promise<Runnin
     return await compose(withSecretFiles(config, logger), { ...outputs, logger }, closers);
   } catch (error) {
     await closeAll(closers);
-    throw error;
+    throw explainLostAddress(error, config);
   }
 }
 
@@ -145,6 +145,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   fileSystem.makeDirectory(folder);
   closers.push(fileSystem.lock(join(folder, LOCK_NAME)));
 
+  if (config.Role === ROLE.client) assertNotMember(fileSystem, config);
   const name = config.Name || hostname();
   const { tls, renewal } = await openCertificates(config, name, outputs, closers);
   const Peers = [...new Set([...config.Peers, ...(renewal?.servers.peers ?? [])])];
@@ -153,7 +154,6 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   followChangedGroup(fileSystem, folder, config.Group);
   const identity = IdentityFile.open({ fileSystem, rng, folder, group: config.Group });
   const { nodeId, clusterId } = identity.current;
-  if (config.Role === ROLE.client) assertNotMember(identity, fileSystem, folder);
   warnInsecureConfig(config, logger);
   warnOpenPaths(config, logger);
   warnIfNoIpv4(config, machineNetwork, logger);
@@ -301,11 +301,15 @@ function apiOptions({ Api, Ports, Insecure, Tls }: Config): ApiOptions {
 }
 
 /** Refuses to start a client node on the data of a member, which would forget its votes and its acknowledged entries. */
-function assertNotMember(identity: IdentityFile, fileSystem: FileSystem, folder: string): void {
-  const { clusterId, accepted, logMade, nodeId } = identity.current;
+function assertNotMember(fileSystem: FileSystem, { SavePath, Tls }: Config): void {
+  const { folder } = dataFolders(SavePath);
+  const identity = fileSystem.exists(join(folder, "identity.json")) ? IdentityFile.read(fileSystem, folder) : undefined;
+  const { clusterId = "", accepted = null, logMade = false, nodeId = "NAME" } = identity ?? {};
   const isMember = clusterId !== "" || accepted !== null || logMade || fileSystem.exists(join(folder, "state.db"));
   if (!isMember) return;
-  throw new DisterError("DISTER_ERR_IDENTITY", {
-    reason: `it contains the data of a member: remove node ${nodeId} from its cluster, then start the client node with an empty folder`,
-  });
+  const remedy =
+    Tls.issuers.length > 0
+      ? "set Role back, start the node, run dister leave, and join with an invitation for a client"
+      : `run dister node rm ${nodeId} in its cluster, and then dister node reset here`;
+  throw new DisterError("DISTER_ERR_IDENTITY", { reason: `it contains the data of a member: ${remedy}` });
 }

@@ -94,8 +94,8 @@ export function joinConflict(
   }
   if (agent !== claim.agent || !(isHeld || claim.isCopy) || isSameAgent(claim, machine)) return undefined;
   return (
-    `this node has a copy of the data folder of ${name}, which runs at ${address}. Delete the copy (dister leave --force), ` +
-    "and join under another name. If it is meant to replace the other one, stop that node and restart this one"
+    `this node has a copy of the data folder of ${name}, which runs at ${address}. Run dister leave --force, ` +
+    "and join under another name; without dister join, run dister node reset, and set another Name. If it is meant to replace the other one, stop that node and restart this one"
   );
 }
 

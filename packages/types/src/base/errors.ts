@@ -119,7 +119,7 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_DISK_FULL: kind("unknown", "later")(507, "no space left for {path}; free some space on that disk"),
   DISTER_ERR_STATE_FULL: unavailable(
     507,
-    "the state is full: it uses {bytes} bytes, and State.bytesMax allows {allowed}. Delete keys first",
+    "the state is full: it uses {bytes} bytes, and State.bytesMax allows {allowed}. Raise it on all servers, or delete keys",
   ),
   DISTER_ERR_DISK: fault(500, "{operation} of {path} failed: {reason}"),
   DISTER_ERR_DAMAGED: fault(500, "{path} is damaged: {reason}"),

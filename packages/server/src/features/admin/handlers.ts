@@ -74,14 +74,14 @@ async function obstacleOf(
   const isMember = (): boolean => member.services.raft.membership.members.some(({ id }) => id === info.id);
   if (info.role === ROLE.client || isMember()) return undefined;
   if (info.cluster !== "" && info.cluster !== self.cluster) {
-    return `${node} belongs to cluster ${info.cluster} of this group, but this node belongs to ${self.cluster}: run \`dister node reset\` there first`;
+    return `${node} belongs to cluster ${info.cluster} of this group, but this node belongs to ${self.cluster}: stop it, run \`dister node reset\` there, and start it with this node in its Peers`;
   }
   if (info.cluster !== "") {
     // The node may have joined a moment ago, at a leader that is ahead of this node.
     await reads.ready("linearizable");
     return isMember()
       ? undefined
-      : `${node} was removed from this cluster: stop it, run \`dister node reset\` there, and start it again`;
+      : `${node} was removed from this cluster: stop it, run \`dister node reset\` there, and start it again. If it had an invitation, run \`dister leave\` there instead, and invite it again`;
   }
   const endMs = clock.nowMs() + JOIN_MS;
   while (!isMember() && clock.nowMs() < endMs) await sleep(clock, JOIN_LOOK_MS);

@@ -181,3 +181,38 @@ test("the copy of a client node joins under another name after dister leave --fo
   await expectToJoin(copy, await invite("client"));
   await expectToJoin(two, "");
 });
+
+test("a node gets the right for a service through a new invitation", async () => {
+  const folder = join(site.folder, "services");
+  mkdirSync(folder);
+  writeFileSync(join(folder, "web.json"), JSON.stringify({ service: { name: "web" } }));
+  const joinWithFiles = async (...options: string[]): Promise<void> => {
+    await expectToJoin(two, await site.invite(one, "--role", "client", ...options));
+    await two.stop();
+    two.configure({ Agent: { folder, tokenFile: join(two.dir, "node.token") } });
+    await done(two.start());
+  };
+  await joinWithFiles();
+  await expect.poll(() => two.read("disterd.log")).toContain("run dister leave, and join with a new invitation");
+  await done(leave(two));
+  await joinWithFiles("--service", "web");
+  await expect.poll(() => done(site.admin(one, "service", "ls"))).toContain("web");
+});
+
+test("a restored server needs the secret of its backup, and init ends once it has that", async () => {
+  const backup = join(site.folder, "last.backup");
+  await done(site.admin(one, "snapshot", "save", backup));
+  await one.stop();
+  await done(two.setUp("init"));
+  await two.stop();
+  await done(offline(two, "node", "reset", "--yes"));
+  await done(offline(two, "snapshot", "restore", backup));
+  writeFileSync(join(two.dir, "root.token"), one.read("root.token"));
+  expect((await two.setUp("init")).err).toContain(
+    "add the Secret of that backup to its secret file, and restart the node",
+  );
+  await two.stop();
+  writeFileSync(join(two.dir, "secret"), `${two.read("secret")}\n${one.read("secret")}`);
+  await done(two.setUp("init"));
+  await expectToJoin(two, "");
+});

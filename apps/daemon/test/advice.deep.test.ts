@@ -163,3 +163,22 @@ test("an agent registers a corrected service file, and its copy does so after a 
   await expectStart(copy);
   await expect.poll(web).toMatch(/web@node2.*web@node3/);
 });
+
+test("a node with nothing to recover is reset, or gets a backup", async () => {
+  const backup = await found(2);
+  // Only a leader is certain to have its own removal in its log.
+  const removed = await cluster.leader();
+  expect(await api(cluster.url(removed), "DELETE", "/node", [cluster.slots[removed]!.name])).toMatchObject({
+    status: 200,
+  });
+  await expect.poll(async () => JSON.stringify(await api(cluster.url(removed), "GET", "/health"))).toContain("removed");
+  await stopAll();
+  expect(await refusal(removed, "recover")).toContain("restore a backup instead");
+  await follow(removed, "reset", "--yes");
+  await cluster.run(removed).prints(/node started/);
+  await stopAll();
+  expect(await refusal(removed, "recover")).toContain("run disterd reset to start over");
+  await follow(removed, "reset", "--yes");
+  await follow(removed, "restore", backup);
+  await expectStart(removed);
+});

@@ -33,7 +33,7 @@ import { reconfigure } from "./reconfigure.ts";
 import { Service } from "./service.ts";
 
 const OTHER_CA =
-  "it cannot use the CA of the cluster. After a restore, its secret file must also contain the Secret of that backup";
+  "it cannot use the CA of the cluster. After a restore, add the Secret of that backup to its secret file, and restart the node";
 
 export interface InitOptions extends MachineOptions {
   readonly group?: string;

@@ -20,7 +20,8 @@ const UNIT_PATH = "/etc/systemd/system/disterd.service";
  * is unreachable.
  */
 const READY_MS = 180_000;
-const STOP_MS = 60_000;
+/** Time limit for any other wait. */
+const WAIT_MS = 60_000;
 /** The start of the line in which `disterd` says why it ends. */
 const FATAL_PREFIX = "disterd: ";
 /** How many lines at the end of the journal are searched for that line. */
@@ -98,7 +99,7 @@ export class Service {
       const { reason } = await client.health().catch((error: Error) => ({ reason: error.message }));
       if (reason === REMOVED_REASON) throw machine.removedError();
       return reason ?? undefined;
-    });
+    }, READY_MS);
   }
 
   /** Stops the node. @throws DisterError `DISTER_ERR_CONFIG` if the node keeps running. */
@@ -107,7 +108,7 @@ export class Service {
     if (this.#hasSystemd && exists(UNIT_PATH)) await this.#system.run("systemctl", ["stop", "disterd"]);
     const running = () => processesWith(["--cfg", machine.paths.config]);
     for (const pid of running()) process.kill(pid, "SIGTERM");
-    const endMs = performance.now() + STOP_MS;
+    const endMs = performance.now() + WAIT_MS;
     while (running().length > 0 && performance.now() < endMs) await sleep(POLL_MS);
     if (running().length > 0 || (await this.#answers())) {
       throw setupError("the node is still running: stop it, and repeat this command");
@@ -132,8 +133,8 @@ export class Service {
    * Polls until `problem` returns undefined. Throws if that takes too long, or if the node's process ends.
    * @param problem - returns a description of what is still missing.
    */
-  async waitFor(problem: () => Promise<string | undefined>): Promise<void> {
-    const endMs = performance.now() + READY_MS;
+  async waitFor(problem: () => Promise<string | undefined>, limitMs = WAIT_MS): Promise<void> {
+    const endMs = performance.now() + limitMs;
     let hasAdvised = false;
     let reportMs = performance.now() + REPORT_MS;
     for (let missing = await problem(); missing !== undefined; missing = await problem()) {

@@ -38,7 +38,7 @@ interface ClientAuthorizerParts {
 }
 
 const NODE_LIMIT =
-  ". A node has that right only for its own instances, and only for the services that dister invite --service listed";
+  ". A node has that right only for its own instances, and only for the services that dister invite --service listed. For other services, run dister leave, and join with a new invitation";
 
 /** How many token names a client node caches. This is more than the number of tokens that a cluster can have. */
 const NAMES_MAX = 10_000;

@@ -1,0 +1,18 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+
+const FOLDER = join(import.meta.dirname, "../../../docs/internals");
+const read = (path: string): string => readFileSync(join(FOLDER, path), "utf8");
+
+const rows = read("advice.md")
+  .split("\n")
+  .filter((line) => /^\| (?!problem |--- )/.test(line))
+  .map((line) => line.split(" | "))
+  .map(([problem = "", , tests = ""]) => ({ problem: problem.slice(2), tests }));
+
+it.each(rows)("the advice for $problem names tests that exist, or says that there is none", ({ tests }) => {
+  const links = [...tests.matchAll(/\[([^[\]]+)\]\(([^()]+\.test\.ts)\)/g)];
+  if (links.length === 0) expect(tests).toMatch(/^(By hand|Not followed: \w)/);
+  for (const [, words, path] of links) expect(read(path!).includes(words!), `${path}: ${words}`).toBe(true);
+});

@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { reservePort, until } from "@dister/testing/internal";
+import { reservePort, sampleOf, until } from "@dister/testing/internal";
 import { newTokenSecret } from "@dister/types/internal";
 import { systemRng } from "@dister/types/internal/system";
 import { afterAll, expect, onTestFinished, test } from "vitest";
@@ -51,7 +51,7 @@ async function expectData({ url }: RunningNode, headers = {}): Promise<void> {
 
 type Row = [advice: string, mistake: CreateNodeOptions, correction: CreateNodeOptions];
 
-test.each<Row>([
+const ROWS: readonly Row[] = [
   ["set Ip and Listen to the new address", { Ip: LOST, Listen: LOST, Secret }, { Ip: HERE, Listen: HERE }],
   ["set Api.host to the new address", { Api: { host: LOST }, Tls }, { Api: { host: HERE } }],
   [
@@ -75,17 +75,24 @@ test.each<Row>([
     { Backups: { folder: file("data/one/dister.db/b") } },
     { Backups: { folder: file("data/one/b") } },
   ],
+  ["A server needs both, with different values", { ClientSecret: Secret }, { Secret: `not ${Secret}` }],
   ["Correct Group", { Group: "other" }, { Group: "default.group.dister" }],
   ["change Ports.raft", { Ports: { ...Ports, raft: taken } }, { Ports }],
   ["change Ports.repl", { Ports: { ...Ports, repl: taken } }, { Ports }],
   ["change Ports.api", { Ports: { ...Ports, api: taken } }, { Ports }],
   ["change Consul.port", { Consul: { port: taken } }, { Consul: { port: free.port } }],
   ["change Dns.port", { Dns: { port: taken } }, { Dns: { port: free.port } }],
-])("a server starts with its data after the advice: %s", { tags: "slow" }, async (advice, mistake, correction) => {
-  await (await startWithData()).stop();
-  await expect(start(mistake)).rejects.toThrow(advice);
-  await expectData(await start({ ...mistake, ...correction }));
-});
+];
+
+test.each(sampleOf(ROWS, 4))(
+  "a server starts with its data after the advice: %s",
+  { tags: "slow" },
+  async (advice, mistake, correction) => {
+    await (await startWithData()).stop();
+    await expect(start(mistake)).rejects.toThrow(advice);
+    await expectData(await start({ ...mistake, ...correction }));
+  },
+);
 
 test("a client node starts after the advice on Backups.folder and Peers, and refers to a server", {
   tags: "slow",

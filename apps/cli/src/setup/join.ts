@@ -15,7 +15,7 @@ import { exists, readText } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import type { ServerAddress } from "./config-changes.ts";
-import { Machine, type MachineOptions, setupError } from "./machine.ts";
+import { asideSuffix, Machine, type MachineOptions, setupError } from "./machine.ts";
 import { reconfigure } from "./reconfigure.ts";
 import { Service } from "./service.ts";
 
@@ -43,6 +43,9 @@ export async function join(options: JoinOptions, io: Io, script: string): Promis
   const role = machine.config?.Role ?? "server";
   await service.start();
   if (!(await hasValidToken(paths.nodeToken, service))) throw machine.removedError();
+  // `leave` keeps the root token, and commands would go on sending it, although it belongs to another cluster.
+  if (exists(paths.rootToken) && !(await hasValidToken(paths.rootToken, service)))
+    machine.moveAside(paths.rootToken, asideSuffix());
   if (role === "server" && !exists(paths.rootToken)) await makeAdministrator(machine, service);
   const variables = machine.clientVariables.join(" ");
   if (variables !== "") machine.report(`programs that use this node need: export ${variables}`);

@@ -10,7 +10,7 @@ import { confirm } from "../terminal/confirm.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { installedUnits } from "./installed-units.ts";
-import { Machine, setupError } from "./machine.ts";
+import { asideSuffix, Machine, setupError } from "./machine.ts";
 import { Service } from "./service.ts";
 import { hasSystemd, System } from "./system.ts";
 
@@ -31,8 +31,7 @@ export async function leave(options: LeaveOptions, io: Io): Promise<Reply> {
   const { paths, name } = machine;
   if (machine.config === undefined)
     return { data: null, text: `there is no node here: ${paths.config} does not exist` };
-  const suffix =
-    options.force && machine.isMember ? `.left-${new Date().toISOString().replace(/[-:.]/g, "")}` : undefined;
+  const suffix = options.force && machine.isMember ? asideSuffix() : undefined;
   const action = suffix === undefined ? "delete" : "move aside";
   if (!options.yes)
     await confirm(`Take ${name} out of its cluster, and ${action} its data, its secrets, and its configuration?`, io);

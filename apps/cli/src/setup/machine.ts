@@ -258,7 +258,7 @@ export class Machine {
     ];
     for (const path of needed) {
       if (suffix === undefined) this.remove(path);
-      else this.#move(path, path + suffix);
+      else this.moveAside(path, suffix);
     }
     this.remove(paths.revokedToken);
     for (const folder of [...new Set([paths.cache, paths.data, paths.configFolder])].filter(exists)) {
@@ -290,8 +290,9 @@ export class Machine {
     if (this.isSystem) onDisk("write", this.paths.config, () => chownSync(this.paths.config, uid, gid));
   }
 
-  #move(from: string, to: string): void {
+  moveAside(from: string, suffix: string): void {
     if (!exists(from)) return;
+    const to = from + suffix;
     onDisk("write", to, () => renameSync(from, to));
     this.report(`moved ${from} to ${to}`);
   }
@@ -311,6 +312,11 @@ export class Machine {
     if (isLoopback(serverHost)) return "127.0.0.1";
     return isIPv6(serverHost) ? "::" : "0.0.0.0";
   }
+}
+
+/** Returns a suffix for files of a cluster that this machine has left, such as `.left-20261122T173416250Z`. */
+export function asideSuffix(): string {
+  return `.left-${new Date().toISOString().replace(/[-:.]/g, "")}`;
 }
 
 function pathsOf(dir: string | undefined) {

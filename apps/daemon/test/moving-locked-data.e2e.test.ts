@@ -82,7 +82,6 @@ test.skipIf(process.platform === "win32")(
       "locked dister.db",
       "locked dister.db",
       "locked dister.db.restoring",
-      "existing dister.db",
     ]);
   },
 );

@@ -105,18 +105,20 @@ describe.skipIf(!canBootMachines())("under systemd", () => {
     await expectData(vm1, vm2, vm3, web);
   });
 
-  test("three servers that get new addresses at once find each other through the Peers of one", async () => {
+  test("three servers that get new addresses at once find each other through Peers", async () => {
     const servers = [vm1, vm2, vm3];
     for (const machine of servers) await machine.sh("systemctl stop disterd");
     for (const [index, machine] of servers.entries()) await renumber(machine, `10.41.0.2${index + 1}`);
     const joins = servers.map((machine, index) => machine.start(`dister join --address 10.41.0.2${index + 1}`));
     for (const waiting of joins) await waiting.prints(/waiting for the node: no leader.*list them under Peers/s);
-    const config = JSON.parse(await vm1.sh("cat /etc/dister/dister.json"));
-    vm1.write("/etc/dister/dister.json", JSON.stringify({ ...config, Peers: ["10.41.0.22", "10.41.0.23"] }));
-    await vm1.sh("systemctl restart disterd");
+    for (const machine of servers) {
+      const config = JSON.parse(await machine.sh("cat /etc/dister/dister.json"));
+      const Peers = ["10.41.0.21", "10.41.0.22", "10.41.0.23"];
+      machine.write("/etc/dister/dister.json", JSON.stringify({ ...config, Peers }));
+    }
+    await Promise.all(servers.map((machine) => machine.sh("systemctl restart disterd")));
     for (const waiting of joins) expect(await waiting.ended).toMatchObject({ code: 0 });
-    await expect.poll(() => vm1.sh("dister status --json || true")).toContain('"host":"10.41.0.21"');
-    await web.sh(await invite("client"));
+    await web.sh((await vm1.sh("dister init")).match(/dister join <<< \S+/g)![2]!);
     await expectData(vm1, vm2, vm3, web);
     await expectShopAt("10.41.0.21");
   });

@@ -15,6 +15,7 @@ import type { Client } from "@dister/client";
 import {
   DEFAULT_PORTS,
   isDisterError,
+  type Membership,
   NODE_ROLE,
   newTokenSecret,
   nodeTokenName,
@@ -96,7 +97,9 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
 /** Invitations contain the addresses in the membership. Returns a reason to wait while this node has an old address there. */
 async function unrecordedAddress(admin: Client, { config }: Machine): Promise<string | undefined> {
   const { node, raft } = await admin.status();
-  const recorded = raft?.membership.members.find(({ id }) => id === node.id)?.address;
+  // The reply contains the whole status of Raft, although its public type names only a part.
+  const { membership } = (raft ?? {}) as { membership?: Membership };
+  const recorded = membership?.members.find(({ id }) => id === node.id)?.address;
   const hasHost = !config?.Ip || recorded?.host === config.Ip;
   const hasPort = recorded?.ports.api === node.ports.api;
   return hasHost && hasPort ? undefined : "the cluster has not recorded its new address yet";

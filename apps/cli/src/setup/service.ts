@@ -175,7 +175,7 @@ export class Service {
 
   get #waitingAdvice(): string {
     const remedy = this.#machine.isMember
-      ? `list them under Peers in ${this.#machine.paths.config} on one server, and restart that node`
+      ? `list them under Peers in ${this.#machine.paths.config} on each server, and restart its node`
       : "run a new line of dister invite --role client here";
     return (
       `If that lasts, see ${this.#logName}, and check that no firewall blocks the three ports of a server.\n` +

@@ -112,6 +112,6 @@ export function explainLostAddress(error: unknown, config: Config): unknown {
       ? "repeat dister init or dister join with --address and the new address. That needs no token, and keeps all data"
       : `set ${keys.join(" and ")} to the new address`;
   const message = `cannot listen on ${address}, because this machine does not have that address. If its address has changed, ${remedy}`;
-  const details = { key: keys.join(", "), got: address, allowed: "an address of this machine" };
+  const details = { key: keys.join(", "), got: address!, allowed: "an address of this machine" };
   return new DisterError("DISTER_ERR_CONFIG", details, { cause: error.cause, message });
 }

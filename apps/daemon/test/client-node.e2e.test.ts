@@ -63,6 +63,8 @@ describe("a client node of three servers", () => {
     cluster.slots[2]!.daemon = null;
     expect(ended.code).toBe(65);
     expect(ended.stderr).toMatch(/^disterd: unusable data directory: it contains the data of a member: [^\n]+\n$/);
+    cluster.slots[2]!.config.Role = "server";
+    cluster.run(2);
 
     const client = await cluster.add({ Role: "client" });
     expect(await put(client, { a: "1" })).toMatchObject({ status: 200 });

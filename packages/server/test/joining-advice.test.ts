@@ -164,3 +164,44 @@ it("a client node finds its cluster after a restart, although the server in its 
   await first.stop();
   await expectData(await cluster.startClient(9, { peers: [1] }));
 });
+
+it.each(["server", "client node"])(
+  "a %s keeps its name until `node rm` frees the new one",
+  { tags: "slow" },
+  async (role) => {
+    const [first, , third] = await withData();
+    const gone = await cluster.startClient(8, { peers, name: "taken" });
+    await gone.node.agent.join();
+    await gone.stop();
+    const start = (name: string) =>
+      role === "server" ? cluster.start(3, { name }) : cluster.startClient(9, { peers, name });
+    const old = role === "server" ? third : await start("client9");
+    const oldName = role === "server" ? "node3" : "client9";
+    await until(
+      async () => (await request(first, "POST", "/machine/mode", { name: oldName, mode: "draining" })).status === 200,
+    );
+    await old.stop();
+    const refused = await start("taken");
+    const status = async () => JSON.stringify((await request(first, "GET", "/cluster/status")).body);
+    await expect.poll(status).toContain("`dister node rm taken`");
+
+    await request(first, "DELETE", "/node", ["taken"]);
+    await refused.stop();
+    await expectData(await start("taken"));
+    await expect.poll(() => first.state.machines()).toMatchObject([{ name: "taken", mode: "draining" }]);
+    await expect.poll(status).not.toContain("keeps the name");
+  },
+);
+
+it("a drained server of an older cluster is renamed after `upgrade finish`", { tags: "slow" }, async () => {
+  const old = await cluster.start(1, { minNode: 1, stateVersion: 2 });
+  await ready(old);
+  await request(old, "POST", "/machine/mode", { name: "node1", mode: "draining" });
+  await old.stop();
+  const renamed = await cluster.start(1, { name: "renamed" });
+  await ready(renamed);
+  expect(JSON.stringify(renamed.node.problems)).toContain("`dister upgrade finish`");
+  await request(renamed, "POST", "/cluster/upgrade");
+  await expect.poll(() => renamed.state.machines()).toMatchObject([{ name: "renamed", mode: "draining" }]);
+  await expect.poll(() => renamed.node.problems).toEqual([]);
+});

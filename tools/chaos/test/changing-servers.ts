@@ -137,3 +137,37 @@ export async function scanWithoutMinNode(machines: Machines): Promise<void> {
   await machines.untilOneCluster(SERVERS);
   await untilReady(machines, CLIENT_NODE);
 }
+
+/** All servers return with new addresses, and only the last one to start knows where the others are. It cannot become the leader. */
+export async function movedWithOneList(machines: Machines): Promise<void> {
+  await startCluster(machines);
+  await machines.stop(2);
+  await machines.run(0, "kv set color blue");
+  for (const at of [0, 1]) await machines.stop(at);
+  for (const at of SERVERS) machines.network.readdress(at, MOVED_TO + at);
+  for (const at of SERVERS) machines.start(at, { Peers: at === 2 ? machines.addresses(SERVERS) : [] });
+  await machines.untilOneCluster(SERVERS);
+}
+
+/** Four servers scan in one /22, two in each of two /24. They follow the advice of their problem. */
+export async function largeNetwork(machines: Machines): Promise<void> {
+  const hosts = ["10.77.0.1", "10.77.0.2", "10.77.1.1", "10.77.1.2"];
+  for (const [at, host] of hosts.entries()) machines.network.replaceAddress(at, `${host}/22`);
+  for (const at of hosts.keys()) machines.start(at, { Scan: true });
+  for (const at of hosts.keys()) {
+    await machines.until(at, "the end of the scan", ({ waitingFor }) => /set MinNode/.test(waitingFor ?? ""));
+    assert.match(await machines.run(at, "status", 6), /The scan covers only a \/24/);
+  }
+  for (const at of hosts.keys()) await machines.stop(at);
+  for (const at of hosts.keys()) machines.start(at, { Scan: true, Peers: [hosts[0], hosts[2]] });
+  await machines.untilOneCluster([...hosts.keys()]);
+  await machines.until(0, "the end of the problem", ({ nodeProblems }) => nodeProblems.length === 0);
+}
+
+/** Servers with `Scan` have only addresses that are not private. */
+export async function nothingToScan(machines: Machines): Promise<void> {
+  const Peers = SERVERS.map((at) => `192.0.2.${at + 1}`);
+  for (const at of SERVERS) machines.network.replaceAddress(at, `${Peers[at]}/24`);
+  for (const at of SERVERS) machines.start(at, { Scan: true, Peers });
+  await machines.untilOneCluster(SERVERS);
+}

@@ -25,6 +25,9 @@ it.for<[string, Scenario]>([
     "no write fails or is lost while all servers get empty disks, new names, and new addresses",
     "replaceWithNewMachines",
   ],
+  ["servers that have all moved find each other if one of them lists the others", "movedWithOneList"],
+  ["servers in a network that is larger than the scan report it, and form one cluster with Peers", "largeNetwork"],
+  ["servers without a private address to scan from form a cluster when all Peers answer", "nothingToScan"],
 ])("%s", async ([, scenario], test) => {
   const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", LIFE, scenario]);
   test.skip(stdout === "", "this machine allows no network namespaces");

@@ -4,7 +4,15 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { between } from "../src/network/link.ts";
 import { isInSandbox, runInSandbox } from "../src/sandbox.ts";
-import { emptyDirectories, renamedClones, replaceAll, scanWithoutMinNode } from "./changing-servers.ts";
+import {
+  emptyDirectories,
+  largeNetwork,
+  movedWithOneList,
+  nothingToScan,
+  renamedClones,
+  replaceAll,
+  scanWithoutMinNode,
+} from "./changing-servers.ts";
 import { Machines } from "./group-machines.ts";
 
 /** The original system scans by default, and its sample configuration has this `MinNode`. */
@@ -147,6 +155,9 @@ const SCENARIOS = {
   emptyDirectories,
   renamedClones,
   scanWithoutMinNode,
+  movedWithOneList,
+  largeNetwork,
+  nothingToScan,
   replaceInPlace: replaceAll({ newName: false, newAddress: false }),
   replaceWithNewNames: replaceAll({ newName: true, newAddress: false }),
   replaceAtNewAddresses: replaceAll({ newName: false, newAddress: true }),

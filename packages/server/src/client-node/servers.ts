@@ -118,7 +118,7 @@ export class Servers {
     if (clusters.size > 0 && ![...clusters].some((cluster) => isSameLineage(cluster, this.#cluster))) {
       return (
         `the servers found belong to cluster ${[...clusters].join(", ")}, which does not have the data of this node's cluster, ${this.#cluster}. ` +
-        "Start or restore that cluster. To move this node to the other cluster instead, stop it, run `dister node reset`, and start it again"
+        "Start or restore that cluster. To move this node to the other cluster instead, stop it, run `dister node reset`, and start it again. An invited node needs `dister leave --force` and a new invitation instead"
       );
     }
     if (clusters.size === 0) return this.#discovery.refusal ?? "no server of the group is reachable";

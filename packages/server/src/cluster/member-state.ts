@@ -35,7 +35,7 @@ export class MemberState<More extends object = object> {
   get services(): ClusterServices & More {
     if (this.#services !== null && !this.isRemoved) return this.#services;
     const reason = this.isRemoved
-      ? "it was removed. To let it join again, stop it and run `dister node reset`"
+      ? "it was removed. To let it join again, stop it and run `dister node reset`. An invited node needs `dister leave` and a new invitation instead"
       : this.#waitingFor();
     throw new DisterError("DISTER_ERR_NOT_FORMED", { reason });
   }

@@ -31,7 +31,7 @@ import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
 import { Agent } from "../features/agents/agent.ts";
 import { type AgentWrite, agentWrite } from "../features/agents/agent-write.ts";
 import { CHECKER_DEFAULTS } from "../features/health/checker.ts";
-import { hostProblems } from "../features/problems/node-problems.ts";
+import { hostProblems, nameProblems, scanProblems } from "../features/problems/node-problems.ts";
 import { Metrics } from "../metrics/metrics.ts";
 import { SlownessMonitor } from "../metrics/slowness-monitor.ts";
 import type { ClientNodeCall } from "../peers/peer-calls.ts";
@@ -98,7 +98,7 @@ export class ClientNode {
     // Limit the waiting calls, because each one occupies a call to a server, and other requests need those calls too.
     const accounts = new Accounts(clock, { ...options.api, waitBytesMax: (LIMITS.peerCallsMax / 2) * CALL_BYTES });
     this.accounts = accounts;
-    const problems = (): Finding[] => [...hostProblems(components.host, clock.wallMs()), ...this.agent.problems];
+    const problems = (): Finding[] => this.#ownProblems();
     this.metrics = this.#makeMetrics(components);
     this.#slowness = new SlownessMonitor({ clock, logger, onDelay: (ms) => this.metrics.eventLoopDelayed(ms / 1_000) });
     const peers = new Peers({
@@ -177,6 +177,16 @@ export class ClientNode {
     });
     const httpParts = { dispatcher: this.#dispatcher, accounts, scheduler, clock, logger };
     this.#api = components.createApi?.(httpParts) ?? new HttpApi(httpParts, options.api);
+  }
+
+  #ownProblems(): Finding[] {
+    const { self, host, clock } = this.#components;
+    return [
+      ...nameProblems(self.info().name, this.agent.keptName),
+      ...scanProblems(this.servers.length === 0 ? this.discovery.partlyScanned : []),
+      ...hostProblems(host, clock.wallMs()),
+      ...this.agent.problems,
+    ];
   }
 
   #makeMetrics({ host, scheduler }: ClientComponents): Metrics {

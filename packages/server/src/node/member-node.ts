@@ -38,7 +38,7 @@ import { leaderView } from "../features/admin/members-report.ts";
 import { HealthMonitor } from "../features/health/health-monitor.ts";
 import { LeaseKeeper } from "../features/leases/lease-keeper.ts";
 import type { ClusterFacts } from "../features/problems/cluster-problems.ts";
-import { hostProblems, memberProblems } from "../features/problems/node-problems.ts";
+import { hostProblems, memberProblems, nameProblems, scanProblems } from "../features/problems/node-problems.ts";
 import { ProblemCollector } from "../features/problems/problem-collector.ts";
 import { Gateway } from "../gateway/gateway.ts";
 import { InstrumentedLog } from "../metrics/instrumented-log.ts";
@@ -281,6 +281,8 @@ export class MemberNode {
     const silentPeers = this.#options.isInvited ? [] : this.#discovery.silentPeers;
     return [
       ...memberProblems({ self, members: this.#members(), silentPeers, isLogDamaged: this.status?.damaged ?? false }),
+      ...nameProblems(self.info().name, this.#member.current?.membership.keptName),
+      ...scanProblems(this.#discovery.partlyScanned),
       ...hostProblems(host, clock.wallMs()),
       ...(this.#member.current?.health.problems ?? []),
       ...this.#api.agents.own.problems,

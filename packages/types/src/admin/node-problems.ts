@@ -21,6 +21,8 @@ export const NODE_PROBLEMS = Object.freeze({
 
   alone: "warning",
   role: "warning",
+  name: "warning",
+  scan: "warning",
   blockedPort: "warning",
   damagedLog: "warning",
   disk: "warning",

@@ -107,6 +107,11 @@ export class NamespaceNetwork implements PeerNetwork {
       ]);
   }
 
+  /** Moves a node into another network on the same bridge, such as `10.77.0.1/22`. The run can then neither reach it nor cut its links. */
+  replaceAddress(position: number, withPrefix: string): void {
+    this.#ipOf(position, [`addr del ${this.real(position)}/24 dev eth0`, `addr add ${withPrefix} dev eth0`]);
+  }
+
   commandBefore(position: number): readonly string[] {
     return ["nsenter", `--net=/proc/${this.#keepers[position]!.pid}/ns/net`, "--"];
   }

@@ -1,4 +1,5 @@
 import type { MemberNode } from "@dister/server";
+import { ROLE } from "@dister/types/internal";
 import type { GroupMachine } from "../founding/group-machine.ts";
 import type { Random } from "../simulation/random.ts";
 import type { Simulation } from "../simulation/simulation.ts";
@@ -110,7 +111,11 @@ export class LifecycleInvariants {
       if (member === undefined) return `${machine.config.name} is not listed`;
       if (member.voter !== voters.includes(machine)) return `${member.name} has ${member.voter ? "a" : "no"} vote`;
     }
-    const leftover = members.find(({ id }) => expected.every((machine) => machine.id !== id));
+    // A monitor is ready at once, so it can be removed or renamed before it has replaced its namesake.
+    const monitorNames = this.#fleet.withRole("monitor").map((machine) => this.#fleet.names.get(machine));
+    const leftover = members
+      .filter(({ role, name }) => role === ROLE.server || monitorNames.includes(name))
+      .find(({ id }) => expected.every((machine) => machine.id !== id));
     return leftover && `${leftover.name} (${leftover.id}) is still listed`;
   }
 

@@ -1,6 +1,14 @@
-import { type Clock, type Logger, type Member, type NodeInfo, type Timer, untilTick } from "@dister/types/internal";
+import {
+  type Clock,
+  type Logger,
+  type Member,
+  type NodeId,
+  type NodeInfo,
+  type Timer,
+  untilTick,
+} from "@dister/types/internal";
 import { NodeInfosSchema, parseOrThrow } from "@dister/types/internal/schemas";
-import type { Peers } from "../../peers/peers.ts";
+import { type Peers, replies } from "../../peers/peers.ts";
 import type { Self } from "../identity/self.ts";
 import { HelloRound } from "./hello-round.ts";
 import type { HostNetwork } from "./host-network.ts";
@@ -8,10 +16,13 @@ import { LanScan } from "./lan-scan.ts";
 import { addressKey, type HelloAddress } from "./peer-address.ts";
 import type { KnownPeer, PeerDirectory } from "./peer-directory.ts";
 import { PeerNames } from "./peer-names.ts";
+import { partlyScanned } from "./scan-targets.ts";
 
 /** Milliseconds between two searches while the node has no cluster. `SEARCH_MS_FORMED` applies once it has one. */
 const SEARCH_MS = 100;
 const SEARCH_MS_FORMED = 250;
+/** While a member is unreachable, the connected members are asked for its address this often, in milliseconds. */
+const ASK_MS = 2_000;
 
 export interface DiscoveryParts {
   readonly self: Self;
@@ -48,6 +59,7 @@ export class Discovery {
   readonly #scan: LanScan | null;
   readonly #hasCluster: () => boolean;
   #timer: Timer | null = null;
+  #askedMs = Number.NEGATIVE_INFINITY;
   #stopped = false;
 
   /**
@@ -102,6 +114,13 @@ export class Discovery {
     return null;
   }
 
+  /** The networks of which this node scans only a part, unless `Peers` leads to the rest. See {@link partlyScanned}. */
+  get partlyScanned(): string[] {
+    const { self, member, network } = this.#parts;
+    const host = member?.members().find(({ id }) => id === self.id)?.address.host ?? self.info().ip;
+    return this.onlyScans ? partlyScanned(network.interfaces(), host) : [];
+  }
+
   /** The entries of `Peers` that do not answer. */
   get silentPeers(): string[] {
     return this.#names.silent((address) => this.#hellos.hasAnswered(address));
@@ -149,9 +168,24 @@ export class Discovery {
     if (isScanNeeded) this.#scan?.start();
     else this.#scan?.stop();
     this.#sendHellos();
+    void this.#askForUnreachable();
     this.#parts.directory.refresh();
     const { clock } = this.#parts;
     this.#timer = clock.setTimer(isFormed ? untilTick(clock, SEARCH_MS_FORMED) : SEARCH_MS, () => this.#search());
+  }
+
+  /** A member that has moved may have reached only some of the others, and not the leader, which records its address. */
+  async #askForUnreachable(): Promise<void> {
+    const { member, directory, peers, clock } = this.#parts;
+    if (clock.nowMs() - this.#askedMs < ASK_MS || this.#unreachableMembers().length === 0) return;
+    this.#askedMs = clock.nowMs();
+    const ids = member!.members().map(({ id }) => id);
+    const ask = async (id: NodeId) => parseOrThrow(NodeInfosSchema, await peers.call(id, "peers", null), "peers");
+    const known = await replies(ids.filter((id) => directory.isUp(id)).map(ask));
+    if (this.#stopped) return;
+    for (const info of known.flat()) {
+      if (ids.includes(info.id) && !directory.isUp(info.id)) directory.observeIndirectly(info);
+    }
   }
 
   #sendHellos(): void {

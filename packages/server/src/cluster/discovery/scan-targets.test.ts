@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { InterfaceAddress } from "./host-network.ts";
-import { scanNetworks, scanTargets } from "./scan-targets.ts";
+import { partlyScanned, scanNetworks, scanTargets } from "./scan-targets.ts";
 
 const on = (address: string, prefixLength: number, internal = false): InterfaceAddress => {
   return { address, prefixLength, internal };
@@ -111,4 +111,12 @@ describe("scanTargets", () => {
     expect(targets).toHaveLength(254 - 3);
     expect(targets).not.toContain("10.0.0.200");
   });
+});
+
+it("a network that is larger than the scan is reported, unless the node is known in another network", () => {
+  const lan = { address: "10.0.1.7", prefixLength: 24, internal: false };
+  const containers = { address: "172.17.0.1", prefixLength: 16, internal: false };
+  expect(partlyScanned([lan, containers], lan.address)).toEqual([]);
+  expect(partlyScanned([lan, containers], "")).toEqual(["172.17.0.1/16"]);
+  expect(partlyScanned([{ ...lan, prefixLength: 22 }, containers], lan.address)).toEqual(["10.0.1.7/22"]);
 });

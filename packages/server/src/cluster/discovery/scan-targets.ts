@@ -38,6 +38,17 @@ export function scanNetworks(interfaces: readonly InterfaceAddress[]): ScanNetwo
   return [...networks.values()];
 }
 
+/**
+ * Returns the private networks that are larger than their scan, such as `10.0.1.7/22`.
+ * @param host - the address at which the node is known. If an interface has it, other networks do not count, such as those of containers.
+ */
+export function partlyScanned(interfaces: readonly InterfaceAddress[], host: string): string[] {
+  const own = interfaces.filter(({ address, internal }) => !internal && address === host);
+  return (own.length > 0 ? own : interfaces)
+    .filter(({ address, prefixLength }) => isPrivate(address) && prefixLength < PREFIX_LENGTH_MIN)
+    .map(({ address, prefixLength }) => `${address}/${prefixLength}`);
+}
+
 /** The distinct addresses to scan, without those of this machine. */
 export function* scanTargets(
   networks: readonly ScanNetwork[],

@@ -35,7 +35,7 @@ import {
 } from "./membership-update.ts";
 import { Newcomers } from "./newcomers.ts";
 import { RemovalCheck } from "./removal-check.ts";
-import type { NameRecords } from "./renaming.ts";
+import { type KeptName, type NameRecords, renameObstacle } from "./renaming.ts";
 import { withoutVoteReason } from "./replacement.ts";
 import { RoleReconciler } from "./role-reconciler.ts";
 
@@ -139,6 +139,15 @@ export class MembershipManager {
     const own = this.#invited.accepted(this.#self.info(), membership.members);
     if (own.role !== ROLE.server) return undefined;
     return withoutVoteReason(memberOf(own, false), membership, (peer) => this.#transport.isUp(peer));
+  }
+
+  /** Undefined unless the leader will not give this member its configured name. */
+  get keptName(): KeptName | undefined {
+    const { membership } = this.#raft;
+    const { id, name: to } = this.#self.info();
+    const name = membership.members.find((member) => member.id === id)?.name ?? to;
+    const reason = name === to ? undefined : renameObstacle({ id, from: name, to }, membership, this.#state);
+    return reason === undefined ? undefined : { name, reason };
   }
 
   view(): MembersView {

@@ -15,6 +15,12 @@ export interface Rename {
   readonly to: string;
 }
 
+/** The name that a node keeps in the cluster although its `Name` differs, and why. */
+export interface KeptName {
+  readonly name: string;
+  readonly reason: string;
+}
+
 /** Returns why a node must keep its name, and what the operator can do. Returns undefined if the node can be renamed. */
 export function renameObstacle(
   { id, from, to }: Rename,

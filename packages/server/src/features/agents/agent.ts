@@ -13,6 +13,7 @@ import {
 } from "@dister/types/internal";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
+import type { KeptName } from "../../cluster/membership/renaming.ts";
 import { classifyError, retryUntilKnown } from "../../gateway/retry.ts";
 import { AGENT_ADDRESSES_MAX, type AgentCredentials, type AssignedCheck } from "../../peers/agent-messages.ts";
 import { type AgentCall, PEER_CALLS, type PeerReply, type PeerRequest } from "../../peers/peer-calls.ts";
@@ -113,7 +114,7 @@ export class Agent {
   /** For how long the servers have refused this agent, since its last renewal, because its name is taken. */
   #refusedMs = 0;
   /** The name that this node keeps in the cluster, and why, if that is not the configured name. */
-  #keptName: { readonly name: string; readonly reason: string } | undefined;
+  #keptName: KeptName | undefined;
 
   constructor(parts: AgentParts, options: AgentOptions & { readonly checks: CheckerOptions }) {
     const { link, write, clock, rng, logger } = parts;
@@ -200,7 +201,7 @@ export class Agent {
     ];
   }
 
-  get keptName(): { readonly name: string; readonly reason: string } | undefined {
+  get keptName(): KeptName | undefined {
     return this.#keptName;
   }
 

@@ -1,6 +1,7 @@
 // The problems that only a node itself can find. Each problem says what the operator should do.
 import { bytesText, UNITS_MS } from "@dister/model";
 import { type Finding, type Member, type NodeInfo, ROLE } from "@dister/types/internal";
+import type { KeptName } from "../../cluster/membership/renaming.ts";
 import type { DiskUsage, HostStats } from "../../metrics/host-stats.ts";
 
 /** A disk is almost full when its free space is below both limits. */
@@ -72,4 +73,18 @@ export function diskProblems({ folder, freeBytes, totalBytes }: DiskUsage): Find
   if (freeBytes >= Math.min(DISK_FREE_BYTES_MIN, DISK_FREE_PART_MIN * totalBytes)) return [];
   const title = `The disk of ${folder} is almost full: ${bytesText(freeBytes)} of ${bytesText(totalBytes)} free`;
   return [{ type: "disk", title, advice: "Free some space, because a node with a full disk stops." }];
+}
+
+/** @param kept - the name that a node keeps in place of the configured name, and why. */
+export function nameProblems(configured: string, kept: KeptName | undefined): Finding[] {
+  if (kept === undefined) return [];
+  const title = `The node is configured as ${configured}, but keeps the name ${kept.name}`;
+  return [{ type: "name", title, advice: `The reason is that ${kept.reason}. Then restart the node.` }];
+}
+
+/** @param networks - the networks of which a node scans only a part. */
+export function scanProblems(networks: readonly string[]): Finding[] {
+  if (networks.length === 0) return [];
+  const title = `The scan covers only a /24 of the network ${networks.join(" and ")}, so it can miss servers, or a second cluster`;
+  return [{ type: "scan", title, advice: "List a server of each /24 that has one in Peers, and restart the node." }];
 }

@@ -28,6 +28,8 @@ const member = (id: NodeId, more: Partial<Member> = {}): Member => ({
   ...more,
 });
 
+const FAILING = async () => ({ ok: false, answered: false, latencyMs: 0, output: "unreachable" });
+
 const PROGRESS = { match: 0, next: 1, state: "replicate", damaged: false, lostData: false } as const;
 
 /** The monitor of node A; tests use only its list of checks. */
@@ -72,7 +74,7 @@ class Bench extends OneService {
         rng: new SeededRng(1),
         logger: NO_LOGGER,
       },
-      { observers: 3, jitter: 0, ...options },
+      { observers: 3, jitter: 0, probe: FAILING, ...options },
     );
     stop = () => this.monitor.stop();
     this.monitor.start();
@@ -232,7 +234,7 @@ describe("check assignment", () => {
 });
 
 describe("published results", () => {
-  /** Scripts are disabled here: every check fails without running anything. */
+  /** Every check fails without running anything. */
   const script = { id: "a", script: "/bin/true", interval: 10_000 };
   const scripts = (more: object = {}) =>
     serviceOf({ name: "job", type: "custom", node: [{ ...script, ...more }] }, { checked: true, status: 1 });

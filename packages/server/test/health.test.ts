@@ -76,13 +76,15 @@ async function lead(node: TestNode): Promise<void> {
 }
 
 describe("three observers", () => {
-  /** A script that only two of three nodes can run. On the third every check fails, as in a network partition. */
+  const FAILING = async () => ({ ok: false, answered: false, latencyMs: 0, output: "unreachable" });
+  /** Two of three nodes run the script. On the third every check fails, as in a network partition. */
   const checksOf =
     (broken: number) =>
     (number: number): NodeOptions["checks"] => ({
       observers: 3,
       dampingMs: 0,
-      custom: number === broken ? "off" : ["/usr/bin/printf"],
+      custom: ["/usr/bin/printf"],
+      ...(number === broken && { probe: FAILING }),
     });
   const scripts = {
     name: "scripts",
@@ -119,7 +121,8 @@ describe("three observers", () => {
     const nodes = await cluster.found(3, (number) => ({
       observers: 3,
       dampingMs: 0,
-      custom: number === 1 ? ["/usr/bin/printf"] : "off",
+      custom: ["/usr/bin/printf"],
+      ...(number !== 1 && { probe: FAILING }),
     }));
     await register(nodes[0]!, scripts);
     await everywhere("scripts", "0");

@@ -112,7 +112,7 @@ describe("Discovery", () => {
     const discovery = discover({ scan: true });
     discovery.start();
     expect(discovery.searching).toBe("searching for other servers");
-    await wait(1_500);
+    await wait(1_000);
     expect(discovery.searching).toBeNull();
     expect(asked).toHaveLength(13);
     expect(asked.every((address) => /^10\.0\.0\.\d+:5166$/.test(address))).toBe(true);

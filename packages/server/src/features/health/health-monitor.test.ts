@@ -119,22 +119,28 @@ describe("HealthMonitor", () => {
     expect(bench.written).toEqual([]);
   });
 
+  const withScript = (status: 0 | 1): Bench => {
+    const node = [{ id: "a", script: "/usr/bin/printf 1", interval: 100, fall: 1, rise: 1 }];
+    return new Bench(serviceOf({ name: "gone", type: "custom", node }, { status, checked: true, definedIndex: 5 }));
+  };
+
+  it("the script of a service runs if the configuration of the node allows it (X10)", async () => {
+    const bench = withScript(STATUS.dead);
+    bench.monitor(async () => done, { custom: ["/usr/bin/printf"] });
+    await eventually(() => expect(bench.written.length).toBeGreaterThan(0));
+    expect(bench.written[0]).toEqual({ ...DEAD, changes: [{ ...DEAD.changes[0], status: "passing" }] });
+  });
+
   it.each([
-    ["off", "off", STATUS.alive, STATUS.dead],
-    ["allowed", ["/usr/bin/printf"], STATUS.dead, STATUS.alive],
-    ["allowed for another executable", ["/bin/printf"], STATUS.alive, STATUS.dead],
+    ["off", STATUS.alive],
+    [["/bin/printf"], STATUS.dead],
   ] as const)(
-    "the configuration of the node decides whether the script of a service runs: %s (X10)",
-    async (_what, custom, before, after) => {
-      const node = [{ id: "a", script: "/usr/bin/printf 1", interval: 100, fall: 1 }];
-      const state = { status: before, checked: true, definedIndex: 5 };
-      const bench = new Bench(serviceOf({ name: "gone", type: "custom", node }, state));
-      bench.monitor(async () => done, { custom });
-      await eventually(() => expect(bench.written.length).toBeGreaterThan(0));
-      expect(bench.written[0]).toEqual({
-        ...DEAD,
-        changes: [{ ...DEAD.changes[0], status: after === STATUS.alive ? "passing" : "critical" }],
-      });
+    "with the scripts %j, another script does not run, and keeps the status %i (X10)",
+    async (custom, status) => {
+      const bench = withScript(status);
+      const monitor = bench.monitor(async () => done, { custom });
+      await eventually(() => expect(monitor.problems).toMatchObject([{ type: "check" }]));
+      expect(bench.written).toEqual([]);
     },
   );
 });

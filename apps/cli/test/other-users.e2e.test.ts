@@ -206,7 +206,7 @@ describe.skipIf(!CAN_SWITCH_USER)("another user on the port of a stopped node", 
       for (const command of [["status"], ["kv", "put", "a", "1"], ["snapshot", "save", join(one.dir, "backup")]]) {
         expect((await site.admin(one, ...command)).err).toContain(UNVERIFIED);
       }
-      expect((await one.setUp("init")).err).toContain("the node is not ready");
+      expect((await one.setUp("init")).err).toMatch(/the node has not started: .*in use/);
       expect((await stranger.signal("SIGKILL")).stdout).not.toMatch(/HTTP|dister_/);
     }
   });

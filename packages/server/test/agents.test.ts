@@ -209,3 +209,14 @@ it("with tokens, an agent needs the right for its name, and loses its lease with
   expect((await asRoot("DELETE", "/token", [id])).status).toBe(200);
   await until(() => statuses() === "0");
 });
+
+it("a client node stays drained when a server with its name is removed", async () => {
+  cluster = new MemoryCluster({ ipOf: (number) => `127.0.0.${number}` });
+  const [server] = await cluster.found(3);
+  await (await startAgent(9, { leaseMs: 3_600_000 })).node.agent.join();
+  await request(server!, "POST", "/machine/mode", { name: "client9", mode: "draining" });
+  const misnamed = await cluster.start(4, { peers: [1], name: "client9" });
+  await ready(misnamed);
+  expect((await request(server!, "DELETE", "/node", [misnamed.id])).status).toBe(200);
+  expect(cluster.state.machine("client9")?.mode).toBe("draining");
+});

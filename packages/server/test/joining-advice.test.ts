@@ -205,3 +205,23 @@ it("a drained server of an older cluster is renamed after `upgrade finish`", { t
   await expect.poll(() => renamed.state.machines()).toMatchObject([{ name: "renamed", mode: "draining" }]);
   await expect.poll(() => renamed.node.problems).toEqual([]);
 });
+
+it.each(["is restored", "is given up"])(
+  "empty servers that have met a cluster wait until it %s",
+  { tags: "slow" },
+  async (fate) => {
+    const [survivor, ...lost] = await withData();
+    for (const node of lost) await node.stop();
+    const empty: TestNode[] = [];
+    for (const { number } of lost) {
+      cluster.wipe(number);
+      empty.push(await cluster.start(number, { peers, minNode: 2 }));
+    }
+    for (const node of empty) await says(node, "cannot join cluster");
+    await survivor.stop();
+    for (const node of empty) await says(node, "no longer answers");
+    if (fate === "is restored") return ready(await cluster.restoreEmpty(survivor), ...empty);
+    for (const node of empty) await node.stop();
+    await ready(await cluster.start(2, { peers, minNode: 2 }), await cluster.start(3, { peers, minNode: 2 }));
+  },
+);

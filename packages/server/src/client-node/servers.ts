@@ -122,6 +122,7 @@ export class Servers {
       );
     }
     if (clusters.size === 0) return this.#discovery.refusal ?? "no server of the group is reachable";
+    if (this.connected.length === 0) return "the restored or recovered cluster has no leader yet, or there are several";
     const ports = new Set(this.connected.map(({ ports }) => ports.repl));
     return `no server answers: the servers have no leader, or port ${[...ports].join(", ")} is blocked`;
   }

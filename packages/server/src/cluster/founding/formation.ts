@@ -63,6 +63,7 @@ export class Formation {
   #hasSearchedAgain = false;
   /** The largest `MinNode` of the other waiting servers. It applies if this server has none, so one server can set it for all. */
   #minNodeOfOthers: number | undefined;
+  #metCluster: string | undefined;
 
   /** @param formed - called once, after the membership in a cluster is durable in the identity file. */
   constructor(
@@ -182,6 +183,7 @@ export class Formation {
 
   #facts(): FoundingFacts {
     const searching = this.#searching();
+    this.#metCluster ??= this.#directory.formed()[0]?.info.cluster;
     const { refusal, silentPeers, onlyScans } = this.#discovery;
     return {
       self: this.#self.info(),
@@ -193,6 +195,7 @@ export class Formation {
       refusal,
       silentPeers,
       onlyScans,
+      metCluster: this.#metCluster,
     };
   }
 

@@ -23,6 +23,8 @@ export interface FoundingFacts {
   readonly refusal: string | null;
   /** The entries of `Peers` that do not answer. */
   readonly silentPeers: readonly string[];
+  /** A cluster that the server has met since its start. */
+  readonly metCluster?: ClusterId | undefined;
   /** True if the server has `Scan`, but no `Peers`. */
   readonly onlyScans: boolean;
 }
@@ -52,15 +54,18 @@ export function decideFounding(parts: FoundingFacts): FoundingStep {
 
 /**
  * Returns why a cluster may exist although the server has found none. Silence is not absence: a silent server may have the only
- * data. Only an explicit `MinNode` allows a new cluster without it.
+ * data. Only an explicit `MinNode` allows a new cluster without it, and only to a server that has never met a cluster.
  */
 export function possibleCluster(facts: FoundingFacts): string | undefined {
-  const { refusal, searching, minNode, isInvited, silentPeers, onlyScans } = facts;
+  const { refusal, searching, minNode, isInvited, silentPeers, onlyScans, metCluster } = facts;
   const unfinished = refusal ?? searching;
   if (unfinished !== null) return unfinished;
   // `dister init` starts the first server with a `MinNode` of 1.
   if (isInvited && minNode !== 1) {
     return "no server of its cluster has answered yet: check that the servers in Peers are running and reachable";
+  }
+  if (metCluster !== undefined) {
+    return `cluster ${metCluster} no longer answers: start, recover, or restore one of its servers. To give it up for a new cluster, restart this node`;
   }
   if (minNode !== undefined) return undefined;
   const forNewCluster = 'For a new cluster, set MinNode to the number of its servers, such as "MinNode": 3';

@@ -49,7 +49,7 @@ function replicationProblems({ id, name: node }: Member, { isUp, raft }: Cluster
     // Without a leader, no member can be removed, and this node may be the one that is cut off.
     const advice = raft?.leader
       ? `Start it. If it was replaced or is gone for good, run \`dister node rm ${id}\`.`
-      : "Start it, or repair the network.";
+      : "Start it, or repair the network. If most servers have lost their data for good, see `dister recover` in docs/guides/backup.md.";
     return [{ type: "memberDown", node, title: "The member does not answer", advice }];
   }
   const progress = raft?.progress.find((peer) => peer.id === id);

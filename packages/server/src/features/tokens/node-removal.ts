@@ -57,18 +57,26 @@ export async function removeNodes(names: readonly string[], parts: RemovalParts)
   // Revoke a member's token before removing the member, because a leader that has removed itself can no longer write.
   await membership.remove(
     names.filter((name) => !others.includes(name)),
-    async ({ id, name }) => {
+    async ({ id, name, address }) => {
       const hasSuccessor = members().some((member) => member.name === name && member.id !== id);
-      if (!hasSuccessor) await forget(name, parts);
+      if (hasSuccessor) return;
+      // The record with the member's name can belong to a client node, which must keep its drain and its instances.
+      const record = state.machine(name);
+      const isOfOtherMachine = record?.lease !== undefined && record.address !== address.host;
+      await (isOfOtherMachine ? revokeTokens(name, parts) : forget(name, parts));
     },
   );
   for (const name of others) await forget(name, parts);
 }
 
 /** Deletes the tokens and the machine of a node. The tokens go first, so that the agent of a client node cannot join again. */
-async function forget(name: string, { state, writes }: Pick<RemovalParts, "state" | "writes">): Promise<void> {
+async function forget(name: string, parts: Pick<RemovalParts, "state" | "writes">): Promise<void> {
+  await revokeTokens(name, parts);
+  if (parts.state.machine(name) !== undefined) await parts.writes.write({ type: "machineDelete", name });
+}
+
+async function revokeTokens(name: string, { state, writes }: Pick<RemovalParts, "state" | "writes">): Promise<void> {
   const token = tokenOfNode(name, state.access());
   const ids = token === undefined ? [] : [token.id, ...serverRootIds(name, state.access())];
   if (ids.length > 0) await writes.write({ type: "tokenDelete", ids });
-  if (state.machine(name) !== undefined) await writes.write({ type: "machineDelete", name });
 }

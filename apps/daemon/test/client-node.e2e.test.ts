@@ -27,7 +27,10 @@ describe("a client node of three servers", () => {
     const servers = ["--Secret=what servers have", own];
     cluster = await DaemonCluster.start(3, (name) => (name === "node4" ? [own] : servers));
     const client = await cluster.add({ Role: "client" });
-    expect(readdirSync(join(cluster.slots[client]!.folder, "dister.db")).sort()).toEqual(["identity.json", "lock"]);
+    // The node may still be saving its cluster, through a temporary file.
+    await expect
+      .poll(() => readdirSync(join(cluster.slots[client]!.folder, "dister.db")).sort())
+      .toEqual(["identity.json", "lock"]);
     expect(await put(client, { a: "1" })).toMatchObject({ status: 200 });
     // The only instance is the client node itself, which remains reachable.
     const web = { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port: cluster.slots[client]!.ports.api }] };

@@ -144,8 +144,7 @@ export class Discovery {
   async refresh(): Promise<void> {
     const { directory } = this.#parts;
     const refresh = async ({ info, address }: KnownPeer): Promise<void> => {
-      const reply = await this.#parts.peers.call(info.id, "peers", null);
-      for (const other of parseOrThrow(NodeInfosSchema, reply, "peers")) {
+      for (const other of await this.#peersOf(info.id)) {
         if (other.id === info.id) directory.observe(other, { host: address.host, named: other.ip !== "" });
         else directory.observeIndirectly(other);
       }
@@ -176,16 +175,19 @@ export class Discovery {
 
   /** A member that has moved may have reached only some of the others, and not the leader, which records its address. */
   async #askForUnreachable(): Promise<void> {
-    const { member, directory, peers, clock } = this.#parts;
+    const { member, directory, clock } = this.#parts;
     if (clock.nowMs() - this.#askedMs < ASK_MS || this.#unreachableMembers().length === 0) return;
     this.#askedMs = clock.nowMs();
     const ids = member!.members().map(({ id }) => id);
-    const ask = async (id: NodeId) => parseOrThrow(NodeInfosSchema, await peers.call(id, "peers", null), "peers");
-    const known = await replies(ids.filter((id) => directory.isUp(id)).map(ask));
+    const known = await replies(ids.filter((id) => directory.isUp(id)).map((id) => this.#peersOf(id)));
     if (this.#stopped) return;
     for (const info of known.flat()) {
       if (ids.includes(info.id) && !directory.isUp(info.id)) directory.observeIndirectly(info);
     }
+  }
+
+  async #peersOf(id: NodeId): Promise<NodeInfo[]> {
+    return parseOrThrow(NodeInfosSchema, await this.#parts.peers.call(id, "peers", null), "peers");
   }
 
   #sendHellos(): void {

@@ -183,14 +183,15 @@ export class Formation {
 
   #facts(): FoundingFacts {
     const searching = this.#searching();
-    this.#metCluster ??= this.#directory.formed()[0]?.info.cluster;
+    const formed = this.#directory.formed().map(({ info }) => info);
+    this.#metCluster ??= formed[0]?.cluster;
     const { refusal, silentPeers, onlyScans } = this.#discovery;
     return {
       self: this.#self.info(),
       minNode: this.#minNode ?? this.#minNodeOfOthers,
       isInvited: this.#isInvited,
       free: this.#directory.freeServers().map(({ info }) => info),
-      formed: this.#directory.formed().map(({ info }) => info),
+      formed,
       searching,
       refusal,
       silentPeers,

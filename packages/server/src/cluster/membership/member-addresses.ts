@@ -1,5 +1,5 @@
 import type { Clock, Logger, Member, Membership, NodeId, PeerAddress, Ports } from "@dister/types/internal";
-import type { Peers } from "../../peers/peers.ts";
+import { type Peers, replies } from "../../peers/peers.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import type { Self } from "../identity/self.ts";
 import { isSameAddress } from "./replacement.ts";
@@ -115,9 +115,9 @@ export class MemberAddresses {
     const peers = this.#directory.all().filter(({ info }) => this.#directory.isUp(info.id));
     const asked = peers.map(({ info }) => this.#peers.call(info.id, "address.seen", null));
     const votes = new Map<string, number>();
-    for (const answer of await Promise.allSettled(asked)) {
-      if (answer.status === "rejected" || answer.value.host === "") continue;
-      votes.set(answer.value.host, (votes.get(answer.value.host) ?? 0) + 1);
+    for (const answer of await replies(asked)) {
+      if (answer.host === "") continue;
+      votes.set(answer.host, (votes.get(answer.host) ?? 0) + 1);
     }
     const [most] = [...votes].sort(([a, x], [b, y]) => y - x || (a < b ? -1 : 1));
     return { isRight: most === undefined || votes.has(host), better: most?.[0] ?? "" };

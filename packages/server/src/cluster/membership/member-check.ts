@@ -1,5 +1,5 @@
 import type { Clock, Logger, Membership, NodeId } from "@dister/types/internal";
-import type { Peers } from "../../peers/peers.ts";
+import { type Peers, replies } from "../../peers/peers.ts";
 
 /** Time for which a result is valid, in milliseconds. */
 const HOLDS_MS = 10_000;
@@ -54,9 +54,9 @@ export class MemberCheck {
 
   async #queryMembers(id: NodeId, known: Membership): Promise<boolean> {
     const up = known.members.filter((member) => this.#isUp(member.id));
-    const views = await Promise.allSettled(up.map((member) => this.#peers.call(member.id, "members.view", null)));
+    const views = await replies(up.map((member) => this.#peers.call(member.id, "members.view", null)));
     // If all other members were replaced while this node was down, none of them can confirm the new ones, and this node
     // must be reset to join again. Credentials alone are no proof: a stolen machine has them, too.
-    return views.some((view) => view.status === "fulfilled" && view.value.ids.includes(id));
+    return views.some((view) => view.ids.includes(id));
   }
 }

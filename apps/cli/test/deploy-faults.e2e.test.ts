@@ -3,7 +3,7 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { abortRollout, readWithLists, restart } from "@dister/deploy";
-import { until } from "@dister/testing/internal";
+import { hasProc, until } from "@dister/testing/internal";
 import { describe, test } from "vitest";
 import { ask, SOAK, supervisedServices } from "./supervised.ts";
 
@@ -96,6 +96,8 @@ describe.concurrent("a rollout", () => {
     mkdirSync(join(folder, "r1"));
     await store("single", "RELEASE=r1");
     startRun("single", ["--exclusive", "--cwd", `${folder}/$RELEASE`]);
+    // The first measurement of the memory would otherwise arrive between the two reports that are compared.
+    if (hasProc()) await until(async () => (await settled("single", 1, "#1"))[0]!.memoryBytes !== undefined);
     const before = await settled("single", 1, "#1");
     const deploy = dister(["deploy", "single", "r2", ...SOAK]);
     expect([await deploy.ended, deploy.out]).toEqual([10, expect.stringMatching(/fetch: failed.*does not exist/s)]);

@@ -220,3 +220,25 @@ it("a client node stays drained when a server with its name is removed", async (
   expect((await request(server!, "DELETE", "/node", [misnamed.id])).status).toBe(200);
   expect(cluster.state.machine("client9")?.mode).toBe("draining");
 });
+
+it("the refusal of a client node with the name of a member gives the client node's address", async () => {
+  cluster = new MemoryCluster({ ipOf: (number) => `127.0.0.${number}` });
+  const [server] = await cluster.found(3);
+  await startAgent(9, { name: "node1" });
+  const status = async () => JSON.stringify((await request(server!, "GET", "/cluster/status")).body);
+  await expect.poll(status).toContain("the client node at 127.0.0.9");
+});
+
+it("a drain is refused while two running members on different machines have its name", async () => {
+  cluster = new MemoryCluster({ ipOf: (number) => `127.0.0.${number}` });
+  const [server] = await cluster.found(3);
+  const clone = await cluster.start(4, { peers: [1], name: "node1" });
+  await ready(clone);
+  const drain = () => request(server!, "POST", "/machine/mode", { name: "node1", mode: "draining" });
+  expect((await drain()).body.message).toContain("127.0.0.1 and 127.0.0.4");
+  expect(cluster.state.machine("node1")).toBeUndefined();
+  await clone.stop();
+  await ready(await cluster.start(4, { name: "node4" }));
+  await until(() => server!.node.status!.membership.members.some(({ name }) => name === "node4"));
+  expect((await drain()).status).toBe(200);
+});

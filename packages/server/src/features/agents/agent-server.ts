@@ -235,7 +235,7 @@ export class AgentServer {
     const { state, membership } = this.#parts;
     const hasName = ({ name }: Member): boolean => name.toLowerCase() === claim.name.toLowerCase();
     if (!claim.isMember && membership().members.some(hasName))
-      return `a member already has the name ${claim.name}: set another Name in the configuration of this node`;
+      return `a member already has the name ${claim.name}: set another Name in the configuration of the client node at ${claim.address}`;
     const machine = state.machine(claim.name);
     return joinConflict(claim, machine, this.#leaseOf(machine));
   }

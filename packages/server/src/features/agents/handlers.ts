@@ -3,6 +3,7 @@
 import { isIP } from "node:net";
 import { compareText, isAvailable, isAway, machineKeyOf, machineKeys, memberMachine, nodeOfToken } from "@dister/model";
 import {
+  DisterError,
   type Machine,
   type Member,
   type NodeId,
@@ -62,6 +63,7 @@ export function machineHandlers(parts: MachineParts): Omit<Handlers<"machine">, 
       return call.accept(reads.answer(views, "local"));
     },
     "machine.setMode": async ({ query, body: { name, mode, reason } }, call) => {
+      if (mode !== "active") assertOneMachine(name, parts);
       const found = members().find((member) => isSameName(member.name, name));
       const member = found && (await resolvedMachine(found, parts));
       const written = await call.writeAndReply({
@@ -80,6 +82,15 @@ export function machineHandlers(parts: MachineParts): Omit<Handlers<"machine">, 
       return withPropagation(parts.propagation, call, { written, changes, minWaitMs: query.minWait });
     },
   };
+}
+
+/** Throws if running members on different machines have the name, because a drain could then hit the wrong machine. */
+function assertOneMachine(name: string, { self, members, transport }: MachineParts): void {
+  const running = members().filter((one) => isSameName(one.name, name) && (one.id === self || transport.isUp(one.id)));
+  const hosts = [...new Set(running.map(({ address }) => address.host))];
+  if (hosts.length <= 1) return;
+  const reason = `the members at ${hosts.join(" and ")} have the name ${name}: give each its own Name, and restart it`;
+  throw new DisterError("DISTER_ERR_CONFLICT", { reason });
 }
 
 /** Returns all machines that are known from tokens, the table of machines, or the membership, sorted by name. */

@@ -105,6 +105,20 @@ export async function emptyDirectories(machines: Machines): Promise<void> {
   assert.match(await machines.run(CLIENT_NODE, "kv get color"), /blue/);
 }
 
+/** The operator recovers from one server, while another one still runs without a leader. The client node must not stay with that one. */
+export async function leftoverServer(machines: Machines): Promise<void> {
+  const config = await startCluster(machines);
+  await machines.run(CLIENT_NODE, "kv set color blue");
+  await machines.run(2, "kv get color");
+  for (const at of [1, 2]) await machines.stop(at);
+  await machines.run(2, "recover --yes --cfg n2.json");
+  machines.start(2, config);
+  await untilReady(machines, 2);
+  await machines.run(2, "kv set color green");
+  const color = async () => (await fetch(`${urlOf(machines.address(CLIENT_NODE))}/kv?k=color`)).text();
+  assert.ok(await waitFor(async () => (await color()).includes("green"), 60_000));
+}
+
 /** Three clones with one name and a service file are renamed, as `status` advises. */
 export async function renamedClones(machines: Machines): Promise<void> {
   machines.writeFile("services/web.json", JSON.stringify({ service: { name: "web", port: 80 } }));

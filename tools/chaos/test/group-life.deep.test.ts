@@ -16,6 +16,7 @@ it.for<[string, Scenario]>([
   ["servers that all restart with new addresses find each other", "newAddresses"],
   ["of three servers with the same restored backup, at most one serves", "restoreOnEveryServer"],
   ["two servers with empty directories make no cluster, and the client node follows the recovery", "emptyDirectories"],
+  ["a client node follows a recovery while a server of the old cluster still runs", "leftoverServer"],
   ["three clones with a service file get their own names and instances", "renamedClones"],
   ["servers with only a scan are told to set MinNode, and an early client node finds them", "scanWithoutMinNode"],
   ["no write fails or is lost while all servers get empty disks", "replaceInPlace"],

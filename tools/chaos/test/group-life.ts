@@ -7,6 +7,7 @@ import { isInSandbox, runInSandbox } from "../src/sandbox.ts";
 import {
   emptyDirectories,
   largeNetwork,
+  leftoverServer,
   movedWithOneList,
   nothingToScan,
   renamedClones,
@@ -153,6 +154,7 @@ const SCENARIOS = {
   newAddresses,
   restoreOnEveryServer,
   emptyDirectories,
+  leftoverServer,
   renamedClones,
   scanWithoutMinNode,
   movedWithOneList,

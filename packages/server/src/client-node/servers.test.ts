@@ -18,13 +18,15 @@ function server(cluster: string, role: "leader" | "follower" = "leader"): KnownP
 }
 
 /** Returns the cluster that a client node of `OWN` follows when it is connected to some servers, and how often it has changed. */
-function followed(connected: KnownPeer[], isBusy = false): [string, number] {
+function followed(connected: KnownPeer[], { isBusy = false, leaderlessMs = 9_999 } = {}): [string, number] {
   let replaced = 0;
   const directory = { formed: () => connected };
   const discovery = { refusal: null, isBusy };
   const parts = { directory, discovery, peers: peersOver({}), clock: new ManualClock(), logger: NO_LOGGER };
   const servers = new Servers(parts, { cluster: OWN, holdMs: 1_000, replaced: () => replaced++ });
-  servers.refresh();
+  servers.refresh(false);
+  parts.clock.advance(leaderlessMs);
+  servers.refresh(false);
   return [servers.cluster, replaced];
 }
 
@@ -36,7 +38,7 @@ it.each([RESTORED, RESTORED_AGAIN])(
 );
 
 it.each<[string, KnownPeer[]]>([
-  ["one of its servers is connected", [server(OWN, "follower"), server(RESTORED)]],
+  ["its servers hold an election", [server(OWN, "follower"), server(RESTORED)]],
   ["the other cluster has other data", [server(FOREIGN)]],
   ["the other cluster has no leader", [server(RESTORED, "follower")]],
   ["two clusters were restored", [server(RESTORED), server(RESTORED_AGAIN)]],
@@ -45,5 +47,15 @@ it.each<[string, KnownPeer[]]>([
 });
 
 it("a client node tries all addresses before it leaves its cluster", () => {
-  expect(followed([server(RESTORED)], true)).toEqual([OWN, 0]);
+  expect(followed([server(RESTORED)], { isBusy: true })).toEqual([OWN, 0]);
+});
+
+it("a client node leaves a leftover server of its cluster after ten seconds without a leader", () => {
+  expect(followed([server(OWN, "follower"), server(RESTORED)], { leaderlessMs: 10_000 })).toEqual([RESTORED, 1]);
+});
+
+it("a client node stays with a leader that does not answer its heartbeats", () => {
+  for (const others of [[], [server(RESTORED)]]) {
+    expect(followed([server(OWN), ...others], { leaderlessMs: 10_000 })).toEqual([OWN, 0]);
+  }
 });

@@ -19,6 +19,8 @@ import type { Peers } from "../peers/peers.ts";
 
 /** Time for which a failed server is ranked last, in milliseconds. */
 const AVOID_MS = 2_000;
+/** Time without a leader after which a cluster counts as lost, in milliseconds. It is far longer than an election. */
+const LEADERLESS_MS = 10_000;
 
 /**
  * Tracks the servers to which a client node is connected, ranks them, and calls them.
@@ -37,6 +39,8 @@ export class Servers {
   /** For each server that has failed, the time until which it is ranked last. */
   readonly #avoidUntilMs = new Map<NodeId, number>();
   #cluster: ClusterId;
+  /** Since when the followed cluster has had no leader; null while it has one. */
+  #leaderlessSinceMs: number | null = null;
   #stopped = false;
 
   /**
@@ -89,22 +93,32 @@ export class Servers {
     return servers.sort((a, b) => (a.id < b.id ? -1 : 1));
   }
 
+  /** True if no server of the followed cluster is connected, or the connected ones have had no leader for ten seconds. */
+  get isLost(): boolean {
+    const nowMs = this.#clock.nowMs();
+    return this.connected.length === 0 || nowMs - (this.#leaderlessSinceMs ?? nowMs) >= LEADERLESS_MS;
+  }
+
   /**
-   * Switches to a cluster that was restored or recovered from the same data, if no server of the followed cluster is connected. The
-   * other cluster must have a leader, because a leftover server of an earlier cluster belongs to the lineage too. Call this periodically.
+   * Switches to a cluster that was restored or recovered from the same data, if the followed cluster is lost. The other cluster
+   * must have a leader, because a leftover server of an earlier cluster belongs to the lineage too. Call this periodically.
+   * @param hasLeader - whether the followed cluster has a leader, according to the last heartbeat.
    */
-  refresh(): void {
-    if (this.cluster === "" || this.connected.length > 0) return;
+  refresh(hasLeader: boolean): void {
+    this.#leaderlessSinceMs = hasLeader ? null : (this.#leaderlessSinceMs ?? this.#clock.nowMs());
+    if (this.cluster === "" || !this.isLost) return;
     const leaders = this.#found().filter(
       ({ info }) => info.raft === RAFT_ROLE.leader && isSameLineage(info.cluster, this.#cluster),
     );
     if (leaders.length !== 1 || this.#discovery.isBusy) return;
     const { cluster } = leaders[0]!.info;
+    if (cluster === this.#cluster) return;
     this.#logger.warn("the followed cluster was replaced by another one", {
       cluster,
       former: this.#cluster,
     });
     this.#cluster = cluster;
+    this.#leaderlessSinceMs = null;
     this.#avoidUntilMs.clear();
     this.#replaced();
   }

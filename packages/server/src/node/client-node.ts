@@ -110,7 +110,7 @@ export class ClientNode {
     // Accept nodes of any cluster. A client node belongs to none, and `Servers` selects the cluster to follow.
     this.directory = new PeerDirectory({ self: self.id, transport, others: { take: () => false }, clock });
     const { directory } = this;
-    const hasCluster = (): boolean => this.servers.length > 0;
+    const hasCluster = (): boolean => this.servers.length > 0 && !this.#servers.isLost;
     const watched = () => (this.#heartbeat.following === null && identity.current.followed?.addresses) || [];
     this.discovery = new Discovery(
       { self, directory, peers, network, clock, logger, watched },
@@ -281,7 +281,7 @@ export class ClientNode {
     const known = this.directory.all().length;
     void this.discovery.refresh().finally(() => {
       if (this.#stopping) return;
-      this.#servers.refresh();
+      this.#servers.refresh(this.#heartbeat.leader !== null);
       this.#saving ??= this.#saveCluster();
       const isSettled = this.#servers.connected.length > 0 && this.directory.all().length === known;
       const restMs = isSettled ? REFRESH_MS : SEARCH_MS;

@@ -1,5 +1,5 @@
 import type { MemberNode } from "@dister/server";
-import { ROLE } from "@dister/types/internal";
+import { type Member, ROLE } from "@dister/types/internal";
 import type { GroupMachine } from "../founding/group-machine.ts";
 import type { Random } from "../simulation/random.ts";
 import type { Simulation } from "../simulation/simulation.ts";
@@ -111,10 +111,13 @@ export class LifecycleInvariants {
       if (member === undefined) return `${machine.config.name} is not listed`;
       if (member.voter !== voters.includes(machine)) return `${member.name} has ${member.voter ? "a" : "no"} vote`;
     }
-    // A monitor is ready at once, so it can be removed or renamed before it has replaced its namesake.
-    const monitorNames = this.#fleet.withRole("monitor").map((machine) => this.#fleet.names.get(machine));
+    // A monitor stays listed unless another one has both its name and its address.
+    const hasSuccessor = ({ name, address }: Member): boolean =>
+      this.#fleet
+        .withRole("monitor")
+        .some((one) => this.#fleet.names.get(one) === name && one.address === address.host);
     const leftover = members
-      .filter(({ role, name }) => role === ROLE.server || monitorNames.includes(name))
+      .filter((member) => member.role === ROLE.server || hasSuccessor(member))
       .find(({ id }) => expected.every((machine) => machine.id !== id));
     return leftover && `${leftover.name} (${leftover.id}) is still listed`;
   }

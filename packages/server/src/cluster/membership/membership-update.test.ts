@@ -29,6 +29,7 @@ class Scene {
   membership: Membership;
   readonly peers = new Map<string, Partial<Progress>>();
   readonly away = new Set<string>();
+  readonly connectedToOthers = new Set<string>();
   readonly addresses = new Map<string, Member["address"]>();
   /** Where the leader reaches a member, if that is not the address that the member claims. */
   readonly connectedHosts = new Map<string, string>();
@@ -63,6 +64,7 @@ class Scene {
         connectedHost: (id) =>
           this.connectedHosts.get(id) ?? this.membership.members.find((one) => one.id === id)!.address.host,
         silentMs: (id) => this.peers.get(id)?.silentMs ?? 10,
+        isConnectedToOthers: (id) => this.connectedToOthers.has(id),
       },
       cleanup: this.cleanup,
     };
@@ -135,15 +137,26 @@ describe("promotion of learners", () => {
     expect(scene.next()).toBeNull();
   });
 
-  it("a monitor replaces only a monitor with its name", () => {
+  it("a voter that only the leader cannot reach delays a learner for a minute, and keeps its vote", () => {
+    const scene = new Scene(member(1), member(2), member(3), member(4, { voter: false }));
+    scene.away.add(idOf(3));
+    scene.connectedToOthers.add(idOf(3));
+    scene.peers.set(idOf(3), { silentMs: 59_999 });
+    expect(scene.next()).toBeNull();
+    scene.peers.set(idOf(3), { silentMs: 60_000 });
+    expect(voters(scene.next()?.to)).toEqual([1, 2, 3, 4]);
+  });
+
+  it("a monitor replaces only a monitor with its name and its address", () => {
     const monitor = { role: ROLE.monitor, voter: false, name: "n3" };
-    const scene = new Scene(member(1), member(2), member(3), member(4, monitor), member(5, monitor));
-    for (const n of [3, 4]) {
+    const successor = member(5, { ...monitor, address: member(4).address });
+    const scene = new Scene(member(1), member(2), member(3), member(4, monitor), successor, member(6, monitor));
+    for (const n of [3, 4, 6]) {
       scene.away.add(idOf(n));
       scene.peers.set(idOf(n), { silentMs: 60_000 });
     }
     scene.membership = scene.next()!.to;
-    expect(scene.membership.members.map(({ id }) => id)).toEqual([1, 2, 3, 5].map(idOf));
+    expect(scene.membership.members.map(({ id }) => id)).toEqual([1, 2, 3, 5, 6].map(idOf));
     expect(scene.next()).toBeNull();
   });
 

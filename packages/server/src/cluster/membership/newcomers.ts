@@ -4,7 +4,6 @@ import {
   LIMITS,
   type Logger,
   type Membership,
-  type NodeId,
   type NodeInfo,
   ROLE,
   stateVersionOf,
@@ -82,11 +81,11 @@ export class Newcomers {
     const asked = isNeeded ? membership.members.filter(({ id }) => id !== self.id && directory.isUp(id)) : [];
     const views = await Promise.all(asked.map(({ id }) => peers.call(id, "members.view", null).catch(() => undefined)));
     const answered = asked.filter((_member, at) => views[at] !== undefined);
-    const isConnectedToOthers = (id: NodeId): boolean => views.some((view) => view?.connected.includes(id));
     return {
       isLive: (id) => id === self.id || answered.some((member) => member.id === id),
       connectedHost: (id) => directory.connectedHost(id),
-      silentMs: (id) => (isConnectedToOthers(id) ? 0 : (progress.find((peer) => peer.id === id)?.silentMs ?? 0)),
+      silentMs: (id) => progress.find((peer) => peer.id === id)?.silentMs ?? 0,
+      isConnectedToOthers: (id) => views.some((view) => view?.connected.includes(id)),
     };
   }
 }

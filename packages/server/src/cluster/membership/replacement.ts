@@ -11,8 +11,9 @@ export interface Liveness {
   readonly isLive: (id: NodeId) => boolean;
   /** The host at which the leader is connected to a member; empty if it is not connected. */
   readonly connectedHost: (id: NodeId) => string;
-  /** Milliseconds since a member last answered the leader. It is 0 while another member is connected to it. */
+  /** Milliseconds since a member last answered the leader. */
   readonly silentMs: (id: NodeId) => number;
+  readonly isConnectedToOthers: (id: NodeId) => boolean;
 }
 
 /** What the leader does for a newcomer: a member without a vote that has caught up. */
@@ -21,24 +22,29 @@ export type Admission =
   | { readonly do: "add" }
   | { readonly do: "replace"; readonly member: Member };
 
-/** Returns the members that a newcomer can replace: its namesakes and, if it is a server, the voters. */
+/**
+ * Returns the members that a newcomer can replace. For a server, those are its namesakes and the voters. A monitor never stops
+ * being a newcomer, so it can replace only the namesake whose address it has.
+ */
 export function replaceableMembers(newcomer: Member, { members }: Membership): Member[] {
-  const needsVote = newcomer.role === ROLE.server;
-  return members.filter((member) => isNamesake(member, newcomer) || (needsVote && member.voter));
+  if (newcomer.role === ROLE.server) return members.filter((member) => member.voter || isNamesake(member, newcomer));
+  return members.filter((member) => isNamesake(member, newcomer) && isSameAddress(member.address, newcomer.address));
 }
 
 /**
  * A newcomer replaces a member that is gone: the newcomer answers at its address, or no member has heard from it for a minute. An
- * address that the newcomer only claims proves nothing. While a member is unreachable but not yet gone, the newcomer waits.
+ * address that the newcomer only claims proves nothing. While the leader cannot reach a member, the newcomer waits for at most
+ * that minute. A member that is still connected to others then is alive, and keeps its vote.
  */
 export function decideAdmission(newcomer: Member, membership: Membership, liveness: Liveness): Admission {
-  const { isLive, connectedHost, silentMs } = liveness;
+  const { isLive, connectedHost, silentMs, isConnectedToOthers } = liveness;
   const answersAt = { ...newcomer.address, host: connectedHost(newcomer.id) };
   const hadItsAddress = ({ address }: Member): boolean => isSameAddress(address, answersAt);
-  const isGone = (member: Member): boolean => hadItsAddress(member) || silentMs(member.id) >= SILENT_MS;
+  const isDecided = (member: Member): boolean => hadItsAddress(member) || silentMs(member.id) >= SILENT_MS;
   const unreachable = replaceableMembers(newcomer, membership).filter(({ id }) => !isLive(id));
-  if (!isLive(newcomer.id) || !unreachable.every(isGone)) return { do: "wait" };
-  const [member] = unreachable.sort(
+  if (!isLive(newcomer.id) || !unreachable.every(isDecided)) return { do: "wait" };
+  const gone = unreachable.filter((member) => hadItsAddress(member) || !isConnectedToOthers(member.id));
+  const [member] = gone.sort(
     (a, b) =>
       Number(isNamesake(b, newcomer)) - Number(isNamesake(a, newcomer)) ||
       Number(hadItsAddress(b)) - Number(hadItsAddress(a)) ||
@@ -60,7 +66,7 @@ export function isSameAddress(a: PeerAddress, b: PeerAddress): boolean {
 export function withoutVoteReason(self: Member, membership: Membership, isUp: (id: NodeId) => boolean): string {
   const unreachable = replaceableMembers(self, membership).filter(({ id }) => id !== self.id && !isUp(id));
   if (unreachable.length === 0)
-    return "waiting for a vote, which it gets when it has caught up and the leader reaches every voter";
+    return "waiting for a vote, which it gets when it has caught up, or a minute later if the leader cannot reach a voter";
   const names = unreachable.map(({ name }) => name).join(" and ");
   const ids = unreachable.map(({ id }) => id).join(" ");
   return `waiting for a vote until ${names} answers again, or has been silent for a minute. If ${names} will not return, \`dister node rm ${ids}\` ends the wait`;

@@ -56,7 +56,7 @@ import type { NodeOptions } from "./node-options.ts";
 const OWN_MACHINE: ReadonlySet<string> = new Set(["127.0.0.1", "::1", "::ffff:127.0.0.1"]);
 
 /** The parts of a member that exist without its API. */
-interface ClusterParts {
+export interface ClusterParts {
   readonly member: MemberState<{
     readonly gateway: Gateway;
     readonly membership: MembershipManager;

@@ -9,7 +9,6 @@ import {
   checkNumber,
   DisterError,
   drawHexId,
-  type Finding,
   type Member,
   type NodeInfo,
   type NodeProblem,
@@ -37,9 +36,7 @@ import { ClusterEventReporter } from "../features/admin/cluster-event-reporter.t
 import { leaderView } from "../features/admin/members-report.ts";
 import { HealthMonitor } from "../features/health/health-monitor.ts";
 import { LeaseKeeper } from "../features/leases/lease-keeper.ts";
-import type { ClusterFacts } from "../features/problems/cluster-problems.ts";
-import { hostProblems, memberProblems, nameProblems, scanProblems } from "../features/problems/node-problems.ts";
-import { ProblemCollector } from "../features/problems/problem-collector.ts";
+import type { ProblemCollector } from "../features/problems/problem-collector.ts";
 import { Gateway } from "../gateway/gateway.ts";
 import { InstrumentedLog } from "../metrics/instrumented-log.ts";
 import { Metrics } from "../metrics/metrics.ts";
@@ -49,6 +46,7 @@ import { Peers } from "../peers/peers.ts";
 import { checkCommand } from "./command-check.ts";
 import type { MemberAgents } from "./member-agents.ts";
 import { type MemberApi, memberApi } from "./member-api.ts";
+import { memberProblemCollector } from "./member-problems.ts";
 import { checkObserved, type GivenComponents, type GivenOptions, memberArguments } from "./node-arguments.ts";
 import type { NodeComponents } from "./node-components.ts";
 import type { NodeOptions } from "./node-options.ts";
@@ -159,14 +157,11 @@ export class MemberNode {
     });
     this.#events = new ClusterEventReporter({ self: self.id, clock, logger, peers, metrics });
     const { history } = this.#events;
-    const problems = new ProblemCollector({
-      self,
-      peers,
-      host: components.host,
-      own: () => this.#ownProblems(),
-      ofClients: () => this.#api.clients.problems,
-      facts: () => this.#clusterFacts(),
-    });
+    const problems = memberProblemCollector(
+      components,
+      { member, peers, discovery, otherClusters, members: asMember.members, api: () => this.#api },
+      options,
+    );
     this.#problems = problems;
     this.#api = memberApi(
       components,
@@ -273,35 +268,6 @@ export class MemberNode {
   /** The problems that this node knows without asking other nodes. `GET /cluster/status` lists those of all nodes. */
   get problems(): NodeProblem[] {
     return this.#problems.known;
-  }
-
-  #ownProblems(): Finding[] {
-    const { self, host, clock } = this.components;
-    // An invited node adds every server that it has ever known to its peers.
-    const silentPeers = this.#options.isInvited ? [] : this.#discovery.silentPeers;
-    return [
-      ...memberProblems({ self, members: this.#members(), silentPeers, isLogDamaged: this.status?.damaged ?? false }),
-      ...nameProblems(self.info().name, this.#member.current?.membership.keptName),
-      ...scanProblems(this.#discovery.partlyScanned),
-      ...hostProblems(host, clock.wallMs()),
-      ...(this.#member.current?.health.problems ?? []),
-      ...this.#api.agents.own.problems,
-    ];
-  }
-
-  #clusterFacts(): ClusterFacts {
-    const { self, state, transport } = this.components;
-    return {
-      others: this.#otherClusters.all,
-      members: this.#members(),
-      isUp: (id) => id === self.id || transport.isUp(id),
-      raft: this.status,
-      stateBytes: state.stateBytes(),
-      stateBytesMax: this.#options.gateway?.stateBytesMax ?? Number.POSITIVE_INFINITY,
-      owners: fullestOwners(state),
-      // A stale state is left out, because it would raise alerts for services that have recovered.
-      services: this.isRemoved || this.#member.freshness.isStale ? [] : state.services(),
-    };
   }
 
   #makeMetrics(parts: NodeComponents): Metrics {

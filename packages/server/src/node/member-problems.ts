@@ -1,0 +1,46 @@
+import { fullestOwners } from "@dister/model";
+import type { Finding, Member } from "@dister/types/internal";
+import type { ClusterFacts } from "../features/problems/cluster-problems.ts";
+import { hostProblems, memberProblems, nameProblems, scanProblems } from "../features/problems/node-problems.ts";
+import { ProblemCollector } from "../features/problems/problem-collector.ts";
+import type { ClusterParts, MemberApi } from "./member-api.ts";
+import type { NodeComponents } from "./node-components.ts";
+import type { NodeOptions } from "./node-options.ts";
+
+interface ProblemSources extends Pick<ClusterParts, "member" | "peers" | "discovery" | "otherClusters"> {
+  readonly members: () => readonly Member[];
+  /** A function, because the API is assembled after the collector. */
+  readonly api: () => MemberApi;
+}
+
+/** Connects the list of problems to each part of a member that can find one. */
+export function memberProblemCollector(
+  { self, state, transport, host, clock }: NodeComponents,
+  { member, peers, discovery, otherClusters, members, api }: ProblemSources,
+  options: NodeOptions,
+): ProblemCollector {
+  const own = (): Finding[] => {
+    // An invited node adds every server that it has ever known to its peers.
+    const silentPeers = options.isInvited ? [] : discovery.silentPeers;
+    return [
+      ...memberProblems({ self, members: members(), silentPeers, isLogDamaged: member.status?.damaged ?? false }),
+      ...nameProblems(self.info().name, member.current?.membership.keptName),
+      ...scanProblems(discovery.partlyScanned),
+      ...hostProblems(host, clock.wallMs()),
+      ...(member.current?.health.problems ?? []),
+      ...api().agents.own.problems,
+    ];
+  };
+  const facts = (): ClusterFacts => ({
+    others: otherClusters.all,
+    members: members(),
+    isUp: (id) => id === self.id || transport.isUp(id),
+    raft: member.status,
+    stateBytes: state.stateBytes(),
+    stateBytesMax: options.gateway?.stateBytesMax ?? Number.POSITIVE_INFINITY,
+    owners: fullestOwners(state),
+    // A stale state is left out, because it would raise alerts for services that have recovered.
+    services: member.isRemoved || member.freshness.isStale ? [] : state.services(),
+  });
+  return new ProblemCollector({ self, peers, host, own, facts, ofClients: () => api().clients.problems });
+}

@@ -21,6 +21,8 @@ export class RemovalCheck {
   readonly #parts: RemovalParts;
   /** The value of `isRemoved` at the last check. It ensures that the removal is logged only once. */
   #wasRemoved = false;
+  /** Whether the log has listed this node at any time since its start. */
+  #wasInLog = false;
   /** The log index of a committed membership that lacks this node, as other members reported it. 0 if none was reported. */
   #removedAt = 0;
   #askedMs = Number.NEGATIVE_INFINITY;
@@ -35,9 +37,12 @@ export class RemovalCheck {
   get isRemoved(): boolean {
     const { raft, self } = this.#parts;
     const isInLog = raft.membership.members.some(({ id }) => id === self.id);
+    this.#wasInLog ||= isInLog;
     if (isInLog && this.#removedAt === 0) return false; // Called for every read: avoid Raft's full status.
-    const { membership, membershipIndex, commitIndex } = raft.status();
+    const { membership, membershipIndex, commitIndex, leader } = raft.status();
     if (isInLog) return this.#removedAt > membershipIndex;
+    // A newcomer first copies the memberships from before its arrival.
+    if (!this.#wasInLog && leader !== null) return false;
     // The leader may have stopped sending before this node received the commit of its own removal.
     return membership.members.length > 0 && Math.max(commitIndex, this.#removedAt) >= membershipIndex;
   }

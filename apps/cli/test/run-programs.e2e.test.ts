@@ -5,8 +5,8 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Child, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { waitForUnit } from "../src/setup/install-wait.ts";
-import type { Installation } from "../src/setup/run-unit.ts";
+import { waitForUnit } from "../src/units/install-wait.ts";
+import type { Installation } from "../src/units/run-unit.ts";
 import { ask, MAIN, supervisedServices } from "./supervised.ts";
 
 const { node, folder, program, store, startRun, startService, instancesOf, rollOut } = await supervisedServices();

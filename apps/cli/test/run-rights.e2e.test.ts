@@ -2,7 +2,7 @@ import { type Client, connect } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { run } from "../src/index.ts";
-import { chooseToken, type TokenSources } from "../src/setup/run-token.ts";
+import { chooseToken, type TokenSources } from "../src/units/run-token.ts";
 import { Capture } from "./capture.ts";
 
 const node = await startTestNode();

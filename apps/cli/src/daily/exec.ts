@@ -12,6 +12,13 @@ import { readCurrent } from "../deploy/environment.ts";
 import { stateFolder } from "../files/state-folder.ts";
 import { connect, inheritedVariables } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
+import { askRemote, attachRemote, endWithCaller, failureLine, type HostFailure, noHost } from "../ssh/ssh.ts";
+import { repeatWithSudo } from "../ssh/sudo.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { refused } from "../terminal/failure.ts";
+import { type Io, PASSED_SIGNALS } from "../terminal/io.ts";
+import { warn } from "../terminal/output.ts";
+import { printable } from "../terminal/table.ts";
 import {
   clusterVariables,
   type InstalledUnit,
@@ -20,15 +27,8 @@ import {
   repeatAsUserOf,
   stateFolderOf,
   unitsOf,
-} from "../setup/installed-units.ts";
-import { credentialPath } from "../setup/run-unit.ts";
-import { askRemote, attachRemote, endWithCaller, failureLine, type HostFailure, noHost } from "../ssh/ssh.ts";
-import { repeatWithSudo } from "../ssh/sudo.ts";
-import { EXIT } from "../terminal/exit-code.ts";
-import { refused } from "../terminal/failure.ts";
-import { type Io, PASSED_SIGNALS } from "../terminal/io.ts";
-import { warn } from "../terminal/output.ts";
-import { printable } from "../terminal/table.ts";
+} from "../units/installed-units.ts";
+import { credentialPath } from "../units/run-unit.ts";
 
 export interface ExecFlags {
   /** The length of a period in milliseconds. */

@@ -6,9 +6,9 @@ import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { versionOfIdentifier } from "../run/journal-sinks.ts";
-import type { InstalledUnit } from "../setup/installed-units.ts";
 import { documentOf } from "../ssh/ssh.ts";
 import { refused } from "../terminal/failure.ts";
+import type { InstalledUnit } from "../units/installed-units.ts";
 
 export interface LogQuery {
   readonly service: string;

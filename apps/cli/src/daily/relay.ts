@@ -11,12 +11,12 @@ import tls from "node:tls";
 import { isLoopback, localNodeKeyPath } from "@dister/model";
 import { apiUrls, ownToken } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
-import { isRoot } from "../setup/installed-units.ts";
 import { socketFor } from "../ssh/socket-for.ts";
 import { repeatWithSudo } from "../ssh/sudo.ts";
 import type { Greeting } from "../ssh/tunnel.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
+import { isRoot } from "../units/installed-units.ts";
 
 const CONNECT_MS = 5_000;
 

@@ -4,10 +4,10 @@ import { existsSync } from "node:fs";
 import { type DeployFile, parseDeployFile } from "@dister/deploy/file";
 import { isDisterError } from "@dister/types/internal";
 import type { Project } from "../session/session.ts";
-import { isRoot } from "../setup/installed-units.ts";
 import { usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
+import { isRoot } from "../units/installed-units.ts";
 import { DEFAULT_FILE, fileName, writerProblem } from "./project.ts";
 
 /**

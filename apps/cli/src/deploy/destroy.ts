@@ -7,7 +7,6 @@ import { DisterError } from "@dister/types/internal";
 import { deployRule, runRule } from "../access/run-rules.ts";
 import { deletePrefix } from "../kv/delete-prefix.ts";
 import type { Session } from "../session/session.ts";
-import { isRoot, unitsOf } from "../setup/installed-units.ts";
 import { askRemote, failureLine } from "../ssh/ssh.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { EXIT } from "../terminal/exit-code.ts";
@@ -15,6 +14,7 @@ import { refused, usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { type Reply, warn } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
+import { isRoot, unitsOf } from "../units/installed-units.ts";
 import { DRY_RUN } from "./change-text.ts";
 
 export interface DestroyRequest {
@@ -128,7 +128,7 @@ async function uninstallEverywhere(service: string, hosts: readonly string[], { 
     if (result.exitCode !== EXIT.done) warn(io, `not uninstalled on ${failureLine(result)}`);
   if (hosts.length > 0) return;
   const units = unitsOf(service);
-  const { uninstall } = await import("../setup/install.ts");
+  const { uninstall } = await import("../units/install.ts");
   for (const name of new Set(units.map((unit) => unit.name)))
     await uninstall({ service, name, instance: units.find((unit) => unit.name === name)!.instance }, {}, io);
 }

@@ -6,10 +6,10 @@ import { dirname } from "node:path";
 import { pathProblem } from "@dister/types/internal/system";
 import { readValue } from "../kv/value.ts";
 import type { Project } from "../session/session.ts";
-import { installedUnits, isRoot, unitsOf } from "../setup/installed-units.ts";
 import { usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
+import { installedUnits, isRoot, unitsOf } from "../units/installed-units.ts";
 
 export const DEFAULT_FILE = "dister.yaml";
 

@@ -14,11 +14,11 @@ import {
 import { commandLine, shellQuoted } from "@dister/model";
 import { stateFolder } from "../files/state-folder.ts";
 import type { Session } from "../session/session.ts";
-import { isRoot, repeatAsUserOf, stateFolderOf, unitsOf } from "../setup/installed-units.ts";
 import { repeatWithSudo } from "../ssh/sudo.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { type Reply, warn } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
+import { isRoot, repeatAsUserOf, stateFolderOf, unitsOf } from "../units/installed-units.ts";
 import { type DecisionFlags, showChanges, watching } from "./change.ts";
 import { changeLines, DRY_RUN, followedReply, shownVersion } from "./change-text.ts";
 import { localRollbackWords, rollBackHosts } from "./rollback-everywhere.ts";

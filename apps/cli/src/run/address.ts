@@ -15,8 +15,8 @@ import {
 } from "@dister/supervisor";
 import { DisterError, isDisterError, writtenAddress } from "@dister/types/internal";
 import { systemClock, systemRng } from "@dister/types/internal/system";
-import { LOOPBACK, OWN_ADDRESS, type RunRequest } from "../setup/run-request.ts";
-import { FAILING_MS_MAX } from "../setup/socket-unit.ts";
+import { LOOPBACK, OWN_ADDRESS, type RunRequest } from "../units/run-request.ts";
+import { FAILING_MS_MAX } from "../units/socket-unit.ts";
 import type { SystemdPort } from "./held-port.ts";
 
 /** The options of `dister run`, and what its port speaks. */

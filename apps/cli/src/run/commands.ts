@@ -16,10 +16,10 @@ import {
 import { clientName } from "../session/connection.ts";
 import { examples } from "../session/help.ts";
 import type { CallDefaults, Session } from "../session/session.ts";
-import { addInstallOptions } from "../setup/install-options.ts";
-import { assertNotInPlaceOfUser, isRoot } from "../setup/installed-units.ts";
-import { instanceId, type Listen, OWN_ADDRESS, type RunOptions, runRequest } from "../setup/run-request.ts";
 import { repeatWithSudo } from "../ssh/sudo.ts";
+import { addInstallOptions } from "../units/install-options.ts";
+import { assertNotInPlaceOfUser, isRoot } from "../units/installed-units.ts";
+import { instanceId, type Listen, OWN_ADDRESS, type RunOptions, runRequest } from "../units/run-request.ts";
 
 const WEIGHT_MAX = 1_000_000;
 

@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
-import { STARTED_STATUS } from "../setup/socket-unit.ts";
 import type { Io } from "../terminal/io.ts";
+import { STARTED_STATUS } from "../units/socket-unit.ts";
 
 /** The number of messages within the time limit of the watchdog, so that a single lost message does no harm. */
 const MESSAGES_PER_LIMIT = 4;

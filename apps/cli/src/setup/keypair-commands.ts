@@ -143,5 +143,5 @@ function noKeypair(keypair: string): never {
 }
 
 async function keysChanged({ env }: Io): Promise<void> {
-  if (keyFolders(env)[0] === SYSTEM_KEY_FOLDER) await (await import("./unit-keys.ts")).updateUnitKeys(env);
+  if (keyFolders(env)[0] === SYSTEM_KEY_FOLDER) await (await import("../units/unit-keys.ts")).updateUnitKeys(env);
 }

@@ -9,7 +9,7 @@ import { exists, readText } from "../files/files.ts";
 import { confirm } from "../terminal/confirm.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
-import { installedUnits } from "./installed-units.ts";
+import { installedUnits } from "../units/installed-units.ts";
 import { asideSuffix, Machine, setupError } from "./machine.ts";
 import { Service } from "./service.ts";
 import { hasSystemd, System } from "./system.ts";

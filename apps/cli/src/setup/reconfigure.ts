@@ -1,5 +1,5 @@
+import { installedUnits } from "../units/installed-units.ts";
 import { configChanges, type ServerAddress } from "./config-changes.ts";
-import { installedUnits } from "./installed-units.ts";
 import { type Machine, setupError } from "./machine.ts";
 import type { Service } from "./service.ts";
 

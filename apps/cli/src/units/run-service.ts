@@ -7,9 +7,10 @@ import { serviceOfProcess, WEB } from "@dister/model";
 import { onDisk } from "@dister/types/internal/system";
 import { exists, readText } from "../files/files.ts";
 import { apiUrls, connect, type GlobalOptions } from "../session/connection.ts";
+import { Machine, setupError } from "../setup/machine.ts";
+import { hasSystemd, System } from "../setup/system.ts";
 import type { Io } from "../terminal/io.ts";
 import { type InstalledUnit, installedUnits, isRoot } from "./installed-units.ts";
-import { Machine, setupError } from "./machine.ts";
 import type { TokenSources, UnitToken } from "./run-token.ts";
 import {
   DRAIN_UNIT,
@@ -24,7 +25,6 @@ import {
   unitPaths,
 } from "./run-unit.ts";
 import { listenLines, MARKS, markPaths, PORT_UNIT, PORT_UNIT_TEXT, socketUnitText } from "./socket-unit.ts";
-import { hasSystemd, System } from "./system.ts";
 import { updateUnitKeys } from "./unit-keys.ts";
 import { removeUserFolder } from "./user-folders.ts";
 

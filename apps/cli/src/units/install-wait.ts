@@ -5,13 +5,13 @@ import type { Client } from "@dister/client";
 import { awaitsJob, isOutage, jobText, readApplication, releaseJobOf } from "@dister/deploy/browser";
 import { commandLine, serviceOfProcess } from "@dister/model";
 import type { StartHint } from "@dister/supervisor/reports";
+import { isInUnit } from "../setup/linux-process.ts";
+import { setupError } from "../setup/machine.ts";
+import type { System } from "../setup/system.ts";
 import { hintLines, outputLines } from "../terminal/hint-lines.ts";
 import { JobLines } from "../terminal/job-lines.ts";
 import { printable } from "../terminal/table.ts";
-import { isInUnit } from "./linux-process.ts";
-import { setupError } from "./machine.ts";
 import { type Installation, unitName } from "./run-unit.ts";
-import type { System } from "./system.ts";
 
 /** A unit is idle if it has no process to run, as before the first release. */
 export type UnitState = "passing" | "idle";

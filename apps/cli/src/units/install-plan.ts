@@ -12,8 +12,8 @@ import {
   settingChanges,
 } from "@dister/deploy/browser";
 import { commandLine, WEB } from "@dister/model";
+import { setupError } from "../setup/machine.ts";
 import { printable } from "../terminal/table.ts";
-import { setupError } from "./machine.ts";
 
 /** What root has typed. */
 export interface Typed {

@@ -8,10 +8,10 @@ import { keyFileName, SYSTEM_KEY_FOLDER } from "@dister/secrets";
 import { onDisk } from "@dister/types/internal/system";
 import { exists, readText } from "../files/files.ts";
 import { ownKeys, type PrivateKey, storeKey } from "../secrets/key-line.ts";
+import { setupError } from "../setup/machine.ts";
+import { System } from "../setup/system.ts";
 import type { Io } from "../terminal/io.ts";
 import { installedUnits } from "./installed-units.ts";
-import { setupError } from "./machine.ts";
-import { System } from "./system.ts";
 
 const KEY_FILE_BYTES_MAX = 1_024;
 

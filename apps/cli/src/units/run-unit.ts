@@ -2,9 +2,9 @@
 
 import { PROCESS_TYPE } from "@dister/deploy/browser";
 import { serviceOfProcess, WEB } from "@dister/model";
-import { setupError } from "./machine.ts";
+import { setupError } from "../setup/machine.ts";
+import { commandLine, quoted, shellLine } from "../setup/unit.ts";
 import { RESTART_PAUSE_MS, socketSettings } from "./socket-unit.ts";
-import { commandLine, quoted, shellLine } from "./unit.ts";
 
 /**
  * All that a unit is made of. It is also stored in the unit file, in a setting that systemd ignores, for later commands of root.

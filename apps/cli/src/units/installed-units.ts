@@ -4,12 +4,12 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { onDisk } from "@dister/types/internal/system";
 import { exists, readText } from "../files/files.ts";
+import { runAsUser, runOnTerminal } from "../setup/as-user.ts";
+import { System } from "../setup/system.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError, refused } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
-import { runAsUser, runOnTerminal } from "./as-user.ts";
 import { type Installation, readInstallation, UNIT_FOLDER, unitPaths } from "./run-unit.ts";
-import { System } from "./system.ts";
 
 export interface InstalledUnit extends Installation {
   /** The name of the systemd unit, without `.service`. */

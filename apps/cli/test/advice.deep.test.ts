@@ -130,7 +130,7 @@ test("an invited member with a damaged identity keeps its token through a reset"
   await until(async () => (await site.voters(one)) === 3);
   await two.stop();
   writeFileSync(join(two.dir, "data/dister.db/identity.json"), "{");
-  expect((await two.start()).err).toContain("`disterd reset`");
+  expect((await two.start()).err).toContain("`dister node reset`");
   expect((await offline(two, "node", "reset", "--yes")).err).toContain("the node joins it again");
   await expectToJoin(two, "");
   await eventually(() => done(site.admin(one, "status")));

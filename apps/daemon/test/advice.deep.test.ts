@@ -42,9 +42,9 @@ test("the only server gets from a lost log to its backup, one message at a time"
   expect(await refusal(0, "reset")).toContain("stop the node first");
   await stopAll();
   rmSync(join(cluster.dataFolder(0), "log"), { recursive: true });
-  expect(await refusedStart(0)).toContain("or `disterd restore`");
+  expect(await refusedStart(0)).toContain("or `dister snapshot restore`");
   expect((await cluster.offline(0, "restore")).stderr).toContain("Add --from FILE");
-  expect(await refusal(0, "restore", backup)).toContain("run disterd reset to move it aside");
+  expect(await refusal(0, "restore", backup)).toContain("run dister node reset to move it aside");
   expect((await cluster.offline(0, "reset")).stderr).toContain("or add --yes");
   await follow(0, "reset", "--yes");
   cluster.slots[0]!.config = {};
@@ -61,7 +61,7 @@ test("an interrupted restore or recovery is completed by the command that the no
   renameSync(folder, `${folder}.recovering`);
   mkdirSync(folder);
   writeFileSync(join(folder, "lock"), "");
-  expect(await refusedStart(0)).toContain("run disterd recover again");
+  expect(await refusedStart(0)).toContain("run dister recover again");
   await follow(0, "recover");
   await expectStart(0);
   await stopAll();
@@ -102,7 +102,7 @@ test("a member with a damaged identity joins again after a reset", async () => {
   await found(3);
   await cluster.kill(2);
   writeFileSync(join(cluster.dataFolder(2), "identity.json"), "{");
-  expect(await refusedStart(2)).toContain("`disterd reset`");
+  expect(await refusedStart(2)).toContain("`dister node reset`");
   await follow(2, "reset", "--yes");
   await expectStart(2);
 });
@@ -177,7 +177,7 @@ test("a node with nothing to recover is reset, or gets a backup", async () => {
   await follow(removed, "reset", "--yes");
   await cluster.run(removed).prints(/node started/);
   await stopAll();
-  expect(await refusal(removed, "recover")).toContain("run disterd reset to start over");
+  expect(await refusal(removed, "recover")).toContain("run dister node reset to start over");
   await follow(removed, "reset", "--yes");
   await follow(removed, "restore", backup);
   await expectStart(removed);

@@ -147,7 +147,7 @@ describe("a start on an unusable data folder exits with 65 and a one-line error"
     for (const name of readdirSync(log)) if (name !== "lock") rmSync(join(log, name));
     const ended = await refused(start());
     expect(ended.code).toBe(65);
-    expect(ended.stderr).toMatch(/log is missing, including the votes.*disterd reset.*dister\.db/);
+    expect(ended.stderr).toMatch(/log is missing, including the votes.*dister node reset.*dister\.db/);
     expect(ended.stdout).not.toContain("node started");
   });
 

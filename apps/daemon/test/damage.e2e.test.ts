@@ -189,7 +189,7 @@ describe("a member whose data is too damaged to start", () => {
     for (const i of [0, 1]) await three.kill(i, "SIGTERM");
     rmSync(join(three.dataFolder(0), "log"), { recursive: true });
     const { code, stderr } = await three.run(0).ended;
-    expect([code, stderr]).toEqual([65, expect.stringMatching(/dister\.db is damaged.*disterd reset/)]);
+    expect([code, stderr]).toEqual([65, expect.stringMatching(/dister\.db is damaged.*dister node reset/)]);
 
     three.run(1);
     await three.ready([1, 2]);

@@ -117,7 +117,7 @@ test.each(Object.entries(NEWER_FOLDERS))(
     expect(namesIn(savePath)).toEqual(before);
     for (const { stdout, stderr } of [start, recovery]) {
       expect(stdout + stderr).toMatch(REFUSAL);
-      expect(stdout + stderr).not.toMatch(/damaged|disterd reset/);
+      expect(stdout + stderr).not.toMatch(/damaged|dister node reset/);
     }
   },
 );

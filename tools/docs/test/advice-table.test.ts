@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 
@@ -15,4 +15,10 @@ it.each(rows)("the advice for $problem names tests that exist, or says that ther
   const links = [...tests.matchAll(/\[([^[\]]+)\]\(([^()]+\.test\.ts)\)/g)];
   if (links.length === 0) expect(tests).toMatch(/^(By hand|Not followed: \w)/);
   for (const [, words, path] of links) expect(read(path!).includes(words!), `${path}: ${words}`).toBe(true);
+});
+
+it("no message spells a command as only disterd does", () => {
+  const sources = globSync("../../{apps,packages}/*/src/**/*.ts", { cwd: FOLDER });
+  expect(sources).not.toEqual([]);
+  expect(sources.filter((path) => /disterd (reset|recover|restore|token-reset)/.test(read(path)))).toEqual([]);
 });

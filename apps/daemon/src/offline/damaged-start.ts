@@ -46,8 +46,8 @@ export class DamagedStart {
   ): Promise<DisterError> {
     await sleep(parts.clock, SETTLE_MS);
     const leader = await this.#findLeader(parts.rpc);
-    const rejoin = `If a majority of the other members runs, \`disterd reset\` moves ${parts.folder} aside, and this node joins again`;
-    const message = `${error.message}. ${rejoin}; otherwise use \`disterd recover\` on another member, or \`disterd restore\``;
+    const rejoin = `If a majority of the other members runs, \`dister node reset\` moves ${parts.folder} aside, and this node joins again`;
+    const message = `${error.message}. ${rejoin}; otherwise use \`dister recover\` on another member, or \`dister snapshot restore\``;
     return new DisterError(
       error.code,
       { ...error.details, ...(leader && { leader }) },

@@ -39,10 +39,12 @@ export function hasData(fileSystem: FileSystem, folder: string): boolean {
 export function assertFinished(fileSystem: FileSystem, place: DataFolders): void {
   if (hasData(fileSystem, place.folder)) return;
   if (fileSystem.exists(place.recovering)) {
-    throw unusable(`a recovery was interrupted (${place.recovering}): run disterd recover again to complete it`);
+    throw unusable(`a recovery was interrupted (${place.recovering}): run dister recover again to complete it`);
   }
   if (fileSystem.exists(place.restoring)) {
-    throw unusable(`a restore was interrupted (${place.restoring}): run it again, or run disterd reset to cancel it`);
+    throw unusable(
+      `a restore was interrupted (${place.restoring}): run it again, or run dister node reset to cancel it`,
+    );
   }
 }
 
@@ -109,7 +111,7 @@ export function putInPlace(
 
 export function assertNoData(fileSystem: FileSystem, { folder }: DataFolders): void {
   if (hasData(fileSystem, folder))
-    throw unusable(`${folder} already contains data: run disterd reset to move it aside`);
+    throw unusable(`${folder} already contains data: run dister node reset to move it aside`);
 }
 
 /** An unused name next to the data folder, such as `dister.db.reset-20261122T173416Z`. */

@@ -36,7 +36,7 @@ export async function runOffline(command: OfflineCommand, line: CommandLine): Pr
 }
 
 const DAMAGE_HINT =
-  ". Starting the node repairs this if its log is complete; otherwise use another member, or `disterd restore`";
+  ". Starting the node repairs this if its log is complete; otherwise use another member, or `dister snapshot restore`";
 
 type Run = (line: CommandLine, terminal: Terminal) => Promise<void>;
 

@@ -120,7 +120,7 @@ function identityIn({ fileSystem }: OfflineParts, { folder }: DataFolders, confi
     throw unusable(`this node belongs to the group ${identity.group}, but the configured Group is ${config.Group}`);
   }
   if (identity.clusterId === "") {
-    throw unusable("nothing to recover: the node belongs to no cluster; run disterd reset to start over");
+    throw unusable("nothing to recover: the node belongs to no cluster; run dister node reset to start over");
   }
   return identity;
 }

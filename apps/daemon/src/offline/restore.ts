@@ -110,7 +110,7 @@ export async function restore(parts: OfflineParts, options: RestoreOptions): Pro
 function assertEmptyPlace({ fileSystem }: OfflineParts, place: ReturnType<typeof dataFolders>): void {
   assertNoData(fileSystem, place);
   if (fileSystem.exists(place.recovering)) {
-    throw unusable(`a recovery was interrupted (${place.recovering}): run disterd recover again to complete it`);
+    throw unusable(`a recovery was interrupted (${place.recovering}): run dister recover again to complete it`);
   }
 }
 

@@ -35,7 +35,7 @@ export function restoredLines({ head, cluster, node, group, folder, passwords, s
     ...(passwords === "omitted"
       ? ["The passwords and headers of checks are omitted: register the services that need them again."]
       : []),
-    "Start disterd with the same configuration. Then reset the other members (disterd reset), and start them with this node in their Peers.",
+    "Start disterd with the same configuration. Then reset the other members (dister node reset), and start them with this node in their Peers.",
     "Do not restore the backup on the other servers: they copy the data from this node.",
   ];
 }
@@ -79,7 +79,7 @@ export function recoveredLines({ cluster, node, folder, before }: Recovered): st
   return [
     `recovered ${folder}: new cluster ${cluster} with node ${node} as its only member`,
     ...(before === null ? [] : [`The old data is in ${before}, and contains secrets.`]),
-    "Start disterd. Then reset the other nodes (disterd reset), and start them with this node in their Peers.",
+    "Start disterd. Then reset the other nodes (dister node reset), and start them with this node in their Peers.",
   ];
 }
 

@@ -322,7 +322,7 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
   } catch (cause) {
     if (isDisterError(cause, "DISTER_ERR_NEWER")) throw cause;
     const wayOut =
-      "if it is damaged, move the data aside (the daemon has `disterd reset` for that), and let the node join as a new member";
+      "if it is damaged, move the data aside (`dister node reset` does that for a node of dister), and let the node join as a new member";
     throw new DisterError(
       "DISTER_ERR_IDENTITY",
       { reason: `${path}: ${(cause as Error).message}; ${wayOut}` },

@@ -352,6 +352,14 @@ describe("/cluster and /metrics", () => {
     expect((await request(leader, "POST", "/kv", { after: "1" })).status).toBe(200);
   });
 
+  it("POST /cluster/transfer says why it refuses", async () => {
+    const { leader } = await found(1);
+    const refusal = async (to?: string) => (await request(leader, "POST", "/cluster/transfer", { to })).body.message;
+    expect(await refusal(leader.id)).toBe(`cannot transfer leadership: ${leader.id} is already the leader`);
+    expect(await refusal("unknown")).toContain("unknown is not a voter of this cluster");
+    expect(await refusal()).toContain("the leader is the only voter");
+  });
+
   it("POST /cluster/transfer rejects nodes without a vote and invalid bodies", async () => {
     const { leader } = await found(2);
     const { term } = leader.node.status!;

@@ -85,10 +85,12 @@ export function transferLeadership(s: CoreState, to: NodeId | undefined): NodeId
   requireLeader(s);
   const target = to ?? bestTransferTarget(s);
   const reject = (reason: string): never => {
-    throw new DisterError("DISTER_ERR_INVALID", { field: "to", got: target ?? "none", allowed: reason });
+    const details = { field: "to", got: target ?? "none", allowed: "a voter other than the leader" };
+    throw new DisterError("DISTER_ERR_INVALID", details, { message: `cannot transfer leadership: ${reason}` });
   };
-  if (target === undefined || !s.configurations.isVoter(target)) return reject("a voter other than the leader");
-  if (target === s.id) return reject("a voter other than the leader");
+  if (target === undefined) return reject("the leader is the only voter");
+  if (target === s.id) return reject(`${target} is already the leader`);
+  if (!s.configurations.isVoter(target)) return reject(`${target} is not a voter of this cluster`);
   s.transfer = { to: target, deadlineMs: s.nowMs + s.options.electionTimeoutMs };
   s.replicate = true;
   sendTimeoutNow(s);

@@ -2,6 +2,7 @@ import {
   createKey,
   fetchAuthority,
   fingerprintOf,
+  isNodeToken,
   type JoinToken,
   newNodeToken,
   parseJoinToken,
@@ -58,8 +59,7 @@ export function hasNode(options: MachineOptions, io: Io): boolean {
 
 async function createNode(options: JoinOptions, io: Io, script: string) {
   const token = parseJoinToken(options.token);
-  const { paths } = new Machine(options, io);
-  const nodeToken = exists(paths.nodeToken) ? readText(paths.nodeToken).trim() : newNodeToken();
+  const nodeToken = earlierNodeToken(new Machine(options, io)) ?? newNodeToken();
   // End a generated name with a part of the node's token id, and not with the host name, which machines from one image can share.
   // The token id stays the same when a join is repeated.
   const generated = token.prefix && token.prefix + tokenIdOf(nodeToken)?.slice(-8).toLowerCase();
@@ -71,6 +71,16 @@ async function createNode(options: JoinOptions, io: Io, script: string) {
   await service.handOverFiles();
   await machine.writeConfig({ group, role, minNode: JOINED_MIN_NODE, servers });
   return { machine, service };
+}
+
+/** Returns the token of an earlier attempt to join. A token that servers refuse, such as that of an older release, is moved aside. */
+function earlierNodeToken(machine: Machine): string | undefined {
+  const path = machine.paths.nodeToken;
+  if (!exists(path)) return undefined;
+  const token = readText(path).trim();
+  if (isNodeToken(token)) return token;
+  machine.moveAside(path, asideSuffix());
+  return undefined;
 }
 
 async function updateNode(options: JoinOptions, io: Io, script: string) {

@@ -114,6 +114,10 @@ const TABLE: Record<string, (() => EdgeCall) | undefined> = {
   "IdentityFile#accept": () => changeOfIdentity(PROPOSAL, (identity, proposal) => identity.accept(proposal)),
   "IdentityFile#setCluster": () => changeOfIdentity(ID, (identity, id) => identity.setCluster(id)),
   "IdentityFile#setAgentKey": () => changeOfIdentity("key", (identity, key) => identity.setAgentKey(key)),
+  "IdentityFile#setOwnIp": () => ({
+    ...changeOfIdentity("10.0.0.1", (identity, ip) => identity.setOwnIp(ip)),
+    alsoRight: /= undefined/,
+  }),
   "IdentityFile#forgetOrigin": NO_ARGUMENTS,
   "IdentityFile#setAddress": () => changeOfIdentity("a:1", (identity, address) => identity.setAddress(address)),
   "IdentityFile#setFollowed": () =>

@@ -69,6 +69,12 @@ export interface Identity {
    * @internal
    */
   readonly followed?: KnownCluster;
+  /**
+   * The configured `Ip`, once an interface of the machine has had it. An `Ip` that the machine has never had is that of a NAT. The
+   * checksum leaves it out, like `followed`.
+   * @internal
+   */
+  readonly ownIp?: string | undefined;
 }
 
 /**
@@ -198,6 +204,12 @@ export class IdentityFile {
   }
 
   /** @internal */
+  async setOwnIp(ownIp: string | undefined): Promise<void> {
+    if (ownIp !== undefined) checkString("ownIp", ownIp);
+    return this.#update((identity) => ({ ...identity, ownIp }));
+  }
+
+  /** @internal */
   forgetOrigin(): Promise<void> {
     return this.#update(({ origin: _origin, ...identity }) => identity);
   }
@@ -298,7 +310,7 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
   try {
     const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
     const read = JSON.parse(text) as Identity & { format: number; check: string };
-    const { nodeId, group, clusterId, accepted, logMade, agentKey, origin, address, followed } = read;
+    const { nodeId, group, clusterId, accepted, logMade, agentKey, origin, address, followed, ownIp } = read;
     assertNotNewer(`the format of ${path}`, { got: read.format, supported: FORMAT });
     if (read.format !== FORMAT) throw new Error(`format ${read.format}, this version reads ${FORMAT}`);
     if (!isHexId(nodeId) || typeof group !== "string" || typeof logMade !== "boolean")
@@ -315,6 +327,7 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
       ...(origin !== undefined && { origin }),
       ...(address !== undefined && { address }),
       ...(followed !== undefined && { followed }),
+      ...(typeof ownIp === "string" && { ownIp }),
     };
     // An id with a wrong digit is still valid, so only the checksum detects it.
     if (read.check !== checkOf(identity)) throw new Error("damaged file: wrong checksum");

@@ -22,6 +22,7 @@ export const NODE_PROBLEMS = Object.freeze({
   alone: "warning",
   role: "warning",
   name: "warning",
+  address: "warning",
   scan: "warning",
   blockedPort: "warning",
   damagedLog: "warning",

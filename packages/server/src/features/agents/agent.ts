@@ -72,7 +72,7 @@ export interface AgentParts {
   readonly link: AgentLink;
   readonly write: AgentWrite;
   readonly self: { info(): Pick<NodeInfo, "name" | "ip"> };
-  readonly identity: Pick<IdentityFile, "current" | "setAgentKey">;
+  readonly identity: Pick<IdentityFile, "current" | "setAgentKey" | "setOwnIp">;
   readonly network: Pick<HostNetwork, "interfaces">;
   readonly clock: Clock;
   readonly rng: Rng;
@@ -108,7 +108,7 @@ export class Agent {
   /** The addresses of this machine, read before each renewal. */
   #addresses: string[] = [];
   /** True if an interface of the machine has ever had the configured `Ip`. If none has, the machine is behind NAT. */
-  #hasHadIp = false;
+  #hasHadIp: boolean;
   /** The address that the cluster had recorded for this machine when the agent last renewed its lease. */
   #knownAddress: string | undefined;
   /** For how long the servers have refused this agent, since its last renewal, because its name is taken. */
@@ -120,6 +120,7 @@ export class Agent {
     const { link, write, clock, rng, logger } = parts;
     this.#parts = parts;
     this.#options = options;
+    this.#hasHadIp = parts.identity.current.ownIp === parts.self.info().ip;
     this.#readAddresses();
     this.#folder =
       options.folder &&
@@ -178,14 +179,13 @@ export class Agent {
     const { name, ip } = self.info();
     if (identity.current.agentKey === undefined) await identity.setAgentKey(Buffer.from(rng.bytes(32)).toString("hex"));
     const { token: secret, place = { folder: "", boot: "" } } = this.#options;
-    const hasLostIp = this.#hasHadIp && !this.#addresses.includes(ip);
     return {
       key: identity.current.agentKey!,
       name: this.#keptName?.name ?? name,
       secret,
       place,
       leaseMs: this.#leaseMs,
-      ip: hasLostIp ? "" : ip,
+      ip: this.#hasLostIp ? "" : ip,
       addresses: this.#addresses,
       knownAddress: this.#knownAddress,
       isCopy: this.#refusedMs > COPY_LEASES * this.#leaseMs,
@@ -194,7 +194,8 @@ export class Agent {
 
   /** What keeps this agent from registering and checking the instances of its machine. */
   get problems(): Finding[] {
-    if (!this.#isRefusedForGood) return [...this.#checker.problems, ...(this.#folder?.problems ?? [])];
+    if (!this.#isRefusedForGood)
+      return [...this.#addressProblems, ...this.#checker.problems, ...(this.#folder?.problems ?? [])];
     const title = `The servers refuse the agent (${this.#problem})`;
     return [
       { type: "agent", title, advice: "Its services are neither registered nor checked until you correct that." },
@@ -212,6 +213,26 @@ export class Agent {
 
   get #leaseMs(): number {
     return this.#options.leaseMs ?? CONFIG_DEFAULTS.Agent.leaseMs;
+  }
+
+  get #hasLostIp(): boolean {
+    return this.#hasHadIp && !this.#addresses.includes(this.#parts.self.info().ip);
+  }
+
+  get #addressProblems(): Finding[] {
+    if (!this.#hasLostIp) return [];
+    const title = `The machine no longer has the address ${this.#parts.self.info().ip}, which is the node's Ip`;
+    const advice =
+      "Set Ip to the new address, and restart the node. If `dister init` or `dister join` has set it up, repeat that command with `--address` and the new address instead.";
+    return [{ type: "address", title, advice }];
+  }
+
+  /** Stores whether the machine has had the configured `Ip`, so that a restarted node does not take a lost address for that of a NAT. */
+  async #rememberIp(): Promise<void> {
+    const { identity, self } = this.#parts;
+    const ownIp = this.#hasHadIp ? self.info().ip : undefined;
+    // A full disk must not cost the lease. The next renewal tries again.
+    if (ownIp !== identity.current.ownIp) await identity.setOwnIp(ownIp).catch(() => undefined);
   }
 
   #readAddresses(): void {
@@ -265,6 +286,7 @@ export class Agent {
     while (!signal.aborted) {
       try {
         this.#readAddresses();
+        await this.#rememberIp();
         await this.#joinOnce();
         await this.#sync(received, wasConnected ? periodMs : 0);
         this.#report(undefined);

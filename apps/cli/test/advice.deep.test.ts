@@ -3,6 +3,8 @@
 import { cpSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually, until } from "@dister/testing/internal";
+import { newTokenSecret } from "@dister/types/internal";
+import { systemRng } from "@dister/types/internal/system";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { freeBase } from "./free-base.ts";
 import { Site, type TestMachine } from "./machines.ts";
@@ -215,4 +217,40 @@ test("a restored server needs the secret of its backup, and init ends once it ha
   writeFileSync(join(two.dir, "secret"), `${two.read("secret")}\n${one.read("secret")}`);
   await done(two.setUp("init"));
   await expectToJoin(two, "");
+});
+
+test.each(["monitor", "client"])("an invited %s with another Name is told to set it back", async (role) => {
+  await expectToJoin(two, await invite(role));
+  await two.stop();
+  two.configure({ Name: "other" });
+  await two.setUp("join", "", "--name", "other");
+  await expect.poll(async () => (await site.admin(two, "status")).out).toContain("set Name to two again");
+  await two.stop();
+  two.configure({ Name: "two" });
+  await expectToJoin(two, "");
+  await eventually(() => done(site.admin(two, "status")));
+});
+
+test("an invited client node moves to another lineage with dister leave --force and a new invitation", async () => {
+  await expectToJoin(two, await invite("client"));
+  await expect.poll(() => two.read("data/dister.db/identity.json")).toContain("followed");
+  await one.stop();
+  await done(offline(one, "node", "reset", "--yes"));
+  one.configure({ MinNode: 1 });
+  expect((await one.start()).err).toContain("run dister token reset");
+  await one.stop();
+  writeFileSync(join(one.dir, "root.token"), await done(offline(one, "token", "reset")));
+  await done(one.start());
+  await site.expectWorking(one);
+  await expect
+    .poll(async () => (await fetch(`${two.url}/health`)).text())
+    .toContain("An invited node needs `dister leave --force` and a new invitation");
+  await done(leave(two, "--force"));
+  await expectToJoin(two, await invite("client"));
+});
+
+test("a join succeeds where an older release has left a token with a random id", async () => {
+  mkdirSync(two.dir, { mode: 0o700 });
+  writeFileSync(join(two.dir, "node.token"), newTokenSecret(systemRng), { mode: 0o600 });
+  await expectToJoin(two, await invite("client"));
 });

@@ -128,6 +128,33 @@ describe("a founding that is interrupted", () => {
     await expectOneCluster(...nodes);
   });
 
+  async function resetAll(nodes: TestNode[], peers: number[]): Promise<TestNode[]> {
+    for (const node of nodes) await node.stop();
+    for (const { number } of nodes) cluster.wipe(number);
+    return Promise.all(nodes.map(({ number }) => cluster.start(number, { minNode: 3, peers })));
+  }
+
+  it("starts over after a founder is lost and the others are reset", async () => {
+    const { nodes, held } = await halfDone();
+    const waiting = nodes.filter((node) => node !== held);
+    await held.kill();
+    const substitute = await cluster.start(4, { minNode: 3, peers: [1, 2] });
+    for (const node of waiting) await waitsFor(node, /if it is lost, run `dister node reset` on every waiting founder/);
+    await expectOneCluster(substitute, ...(await resetAll(waiting, [1, 2, 4])));
+  });
+
+  it("lets reset founders join the cluster that another founder has accepted", async () => {
+    const { nodes, held, free } = await halfDone();
+    for (const node of nodes) await node.kill();
+    free();
+    const other = await cluster.start(held.number, { minNode: 1 });
+    await expectOneCluster(other);
+    const waiting = await Promise.all([1, 2].map((number) => cluster.start(number, { minNode: 3 })));
+    for (const node of waiting)
+      await waitsFor(node, /accepted another founding proposal: run `dister node reset` here/);
+    await expectOneCluster(other, ...(await resetAll(waiting, [1, 2, 3])));
+  });
+
   it("continues without the proposer and completes after its restart", async () => {
     const { nodes, proposer, held, free } = await halfDone();
     const accepted = proposer.node.components.identity.current.accepted!;

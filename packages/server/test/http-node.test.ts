@@ -356,7 +356,7 @@ describe("/cluster and /metrics", () => {
     const { leader } = await found(1);
     const refusal = async (to?: string) => (await request(leader, "POST", "/cluster/transfer", { to })).body.message;
     expect(await refusal(leader.id)).toBe(`cannot transfer leadership: ${leader.id} is already the leader`);
-    expect(await refusal("unknown")).toContain("unknown is not a voter of this cluster");
+    expect(await refusal("00000000000000A1")).toContain("00000000000000A1 is not a voter of this cluster");
     expect(await refusal()).toContain("the leader is the only voter");
   });
 

@@ -57,6 +57,16 @@ for (const role of ["member", "client node"]) {
       expect([state, progress, others]).toMatchObject([{ events: [{ value: "2" }] }, { events: { length: 1 } }, []]);
     });
 
+    it("refuses the id of an open call, and answers under another id", async () => {
+      const call = { method: "GET", path: "/health/live" };
+      socket.send({ id: "open", method: "GET", path: "/watch?k=quiet" });
+      await socket.of("open");
+      socket.send({ id: "open", ...call });
+      await expect.poll(() => JSON.stringify(socket.messages)).toContain("Use another id");
+      socket.send({ id: "another", ...call });
+      expect(await socket.of("another")).toMatchObject([{ status: 200 }]);
+    });
+
     it("watches over HTTP work as well", async () => {
       const url = role === "member" ? nodes[2]!.url : client.url;
       const response = await fetch(`${url}/watch?members=1`);

@@ -182,6 +182,9 @@ export async function largeNetwork(machines: Machines): Promise<void> {
 export async function nothingToScan(machines: Machines): Promise<void> {
   const Peers = SERVERS.map((at) => `192.0.2.${at + 1}`);
   for (const at of SERVERS) machines.network.replaceAddress(at, `${Peers[at]}/24`);
+  machines.start(0, { Scan: true });
+  await machines.untilLogged(0, "no private IPv4 network to scan: list other nodes in Peers");
+  await machines.stop(0);
   for (const at of SERVERS) machines.start(at, { Scan: true, Peers });
   await machines.untilOneCluster(SERVERS);
 }

@@ -29,6 +29,9 @@ it.for<[string, Scenario]>([
   ["servers that have all moved find each other if one of them lists the others", "movedWithOneList"],
   ["servers in a network that is larger than the scan report it, and form one cluster with Peers", "largeNetwork"],
   ["servers without a private address to scan from form a cluster when all Peers answer", "nothingToScan"],
+  ["a server with only IPv6 addresses is warned, and is reached with another Listen", "onlyIpv6"],
+  ["a server with too many networks to scan joins through Peers", "tooManyNetworks"],
+  ["a client node that has lost its Ip is a problem until Ip is corrected", "movedClientNode"],
 ])("%s", async ([, scenario], test) => {
   const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", LIFE, scenario]);
   test.skip(stdout === "", "this machine allows no network namespaces");

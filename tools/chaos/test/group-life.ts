@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { between } from "../src/network/link.ts";
 import { isInSandbox, runInSandbox } from "../src/sandbox.ts";
+import { movedClientNode, onlyIpv6, tooManyNetworks } from "./address-advice.ts";
 import {
   emptyDirectories,
   largeNetwork,
@@ -160,6 +161,9 @@ const SCENARIOS = {
   movedWithOneList,
   largeNetwork,
   nothingToScan,
+  onlyIpv6,
+  tooManyNetworks,
+  movedClientNode,
   replaceInPlace: replaceAll({ newName: false, newAddress: false }),
   replaceWithNewNames: replaceAll({ newName: true, newAddress: false }),
   replaceAtNewAddresses: replaceAll({ newName: false, newAddress: true }),

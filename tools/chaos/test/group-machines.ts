@@ -86,16 +86,24 @@ export class Machines {
   }
 
   /** Waits until the status of a node meets a condition, and returns that status. */
-  async until(at: number, what: string, condition: (status: MemberStatus) => boolean): Promise<MemberStatus> {
+  async until(
+    at: number,
+    what: string,
+    condition: (status: MemberStatus) => boolean | Promise<boolean>,
+  ): Promise<MemberStatus> {
     const endMs = performance.now() + WITHIN_MS;
     for (;;) {
       const { stdout } = await this.#dister(at, "status --json");
       const { data: status } = JSON.parse(stdout) as { data?: MemberStatus };
-      if (status !== undefined && condition(status)) return status;
+      if (status !== undefined && (await condition(status))) return status;
       const isWorthWaiting = performance.now() < endMs && this.#nodes.get(at)!.exitCode === null;
       assert.ok(isWorthWaiting, `n${at} has waited in vain for ${what}:\n${stdout}\n${this.log(at)}`);
       await sleep(LOOK_MS);
     }
+  }
+
+  async untilLogged(at: number, message: string): Promise<void> {
+    await this.until(at, message, () => this.log(at).includes(message));
   }
 
   /** Waits until the machines are ready, and are all the voters of one cluster. Returns the status of the last machine. */

@@ -13,7 +13,7 @@ const rows = read("advice.md")
 
 it.each(rows)("the advice for $problem names tests that exist, or says that there is none", ({ tests }) => {
   const links = [...tests.matchAll(/\[([^[\]]+)\]\(([^()]+\.test\.ts)\)/g)];
-  if (links.length === 0) expect(tests).toMatch(/^(By hand|Not followed: \w)/);
+  if (links.length === 0) expect(tests).toMatch(/^By hand/);
   for (const [, words, path] of links) expect(read(path!).includes(words!), `${path}: ${words}`).toBe(true);
 });
 

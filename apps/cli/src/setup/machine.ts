@@ -356,7 +356,7 @@ function makeFolder(path: string, mode: number): void {
 async function assertOwn(address: string): Promise<void> {
   await assertFree(address, 0).catch(() => {
     throw setupError(
-      `${address} is not an address of this machine; behind a NAT, change Ip in the configuration later`,
+      `${address} is not an address of this machine. Behind a NAT, use the machine's own address. Then set Ip in the configuration to that of the NAT, and restart the node`,
     );
   });
   // Debian maps the name of a machine to 127.0.1.1, where no other node could reach this one.

@@ -112,6 +112,11 @@ export class NamespaceNetwork implements PeerNetwork {
     this.#ipOf(position, [`addr del ${this.real(position)}/24 dev eth0`, `addr add ${withPrefix} dev eth0`]);
   }
 
+  /** Gives a node a further address, such as `10.77.0.1/22`. */
+  addAddress(position: number, withPrefix: string): void {
+    this.#ipOf(position, [`addr add ${withPrefix} dev eth0`]);
+  }
+
   commandBefore(position: number): readonly string[] {
     return ["nsenter", `--net=/proc/${this.#keepers[position]!.pid}/ns/net`, "--"];
   }

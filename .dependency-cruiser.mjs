@@ -162,6 +162,8 @@ const LAYERS = {
     "backup",
     "access",
     "cluster",
+    "machine",
+    "units",
     "setup",
     "deploy",
     "run",

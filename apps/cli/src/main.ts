@@ -1,8 +1,8 @@
 import { fstatSync, writeFileSync } from "node:fs";
 import { basename, relative } from "node:path";
 import { keepDebuggerClosed } from "@dister/daemon/internal";
+import { becomeUser, HELPER_ARGUMENT } from "./machine/as-user.ts";
 import { run } from "./run.ts";
-import { becomeUser, HELPER_ARGUMENT } from "./setup/as-user.ts";
 import { FROM_SSH, startPulse } from "./ssh/ssh.ts";
 import { EXIT } from "./terminal/exit-code.ts";
 import { ENDING_SIGNALS, type Io } from "./terminal/io.ts";

@@ -21,7 +21,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Child } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { System } from "../src/setup/system.ts";
+import { System } from "../src/machine/system.ts";
 import { chosenOwner, createUserFolder, removeUserFolder } from "../src/units/user-folders.ts";
 import { Site, type TestMachine } from "./machines.ts";
 import { asOtherUser, CAN_SWITCH_USER, OTHER_UID } from "./other-user.ts";

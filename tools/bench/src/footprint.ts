@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { Child, reservePorts, until } from "@dister/testing/internal";
-import { DAEMON_SETTINGS } from "../../../apps/cli/src/setup/unit.ts";
+import { DAEMON_SETTINGS } from "../../../apps/cli/src/machine/unit.ts";
 import { withMemory } from "../../../apps/daemon/test/small-machine.ts";
 import { consulLibrary } from "./libraries.ts";
 import { alternate, fill, load, median, tableRow } from "./load.ts";

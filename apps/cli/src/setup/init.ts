@@ -23,13 +23,13 @@ import {
 } from "@dister/types/internal";
 import { systemRng } from "@dister/types/internal/system";
 import { exists, readText } from "../files/files.ts";
+import { portsFrom } from "../machine/config-changes.ts";
+import { Machine, type MachineOptions, setupError } from "../machine/machine.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
-import { portsFrom } from "./config-changes.ts";
 import { DEFAULT_GROUP } from "./default-group.ts";
 import { hasValidToken, JOINED_MIN_NODE } from "./join.ts";
 import { joinLine } from "./join-line.ts";
-import { Machine, type MachineOptions, setupError } from "./machine.ts";
 import { reconfigure } from "./reconfigure.ts";
 import { Service } from "./service.ts";
 

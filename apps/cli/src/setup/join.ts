@@ -13,10 +13,10 @@ import {
 import { DisterError, isDisterError, ROLE, type RoleName, tokenIdOf } from "@dister/types/internal";
 import { TWO_SERVERS } from "../cluster/cluster.ts";
 import { exists, readText } from "../files/files.ts";
+import type { ServerAddress } from "../machine/config-changes.ts";
+import { asideSuffix, Machine, type MachineOptions, setupError } from "../machine/machine.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
-import type { ServerAddress } from "./config-changes.ts";
-import { asideSuffix, Machine, type MachineOptions, setupError } from "./machine.ts";
 import { reconfigure } from "./reconfigure.ts";
 import { Service } from "./service.ts";
 

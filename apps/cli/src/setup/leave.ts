@@ -6,13 +6,13 @@ import { isDisterError, nodeTokenName, REMOVED_REASON } from "@dister/types/inte
 import { onDisk } from "@dister/types/internal/system";
 import { confirmDrain, type DrainRequest, drainMachine } from "../cluster/machines.ts";
 import { exists, readText } from "../files/files.ts";
+import { asideSuffix, Machine, setupError } from "../machine/machine.ts";
+import { hasSystemd, System } from "../machine/system.ts";
 import { confirm } from "../terminal/confirm.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { installedUnits } from "../units/installed-units.ts";
-import { asideSuffix, Machine, setupError } from "./machine.ts";
 import { Service } from "./service.ts";
-import { hasSystemd, System } from "./system.ts";
 
 export interface LeaveOptions {
   readonly dir?: string;

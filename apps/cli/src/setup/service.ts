@@ -6,13 +6,13 @@ import { type Client, connect } from "@dister/client";
 import { REMOVED_REASON } from "@dister/types/internal";
 import { onDisk } from "@dister/types/internal/system";
 import { exists } from "../files/files.ts";
+import type { Account } from "../machine/as-user.ts";
+import { lastingPath } from "../machine/lasting-path.ts";
+import { processesWith } from "../machine/linux-process.ts";
+import { type Machine, setupError } from "../machine/machine.ts";
+import { hasSystemd, System } from "../machine/system.ts";
+import { DAEMON_SETTINGS, USER, unitText } from "../machine/unit.ts";
 import type { Io } from "../terminal/io.ts";
-import type { Account } from "./as-user.ts";
-import { lastingPath } from "./lasting-path.ts";
-import { processesWith } from "./linux-process.ts";
-import { type Machine, setupError } from "./machine.ts";
-import { hasSystemd, System } from "./system.ts";
-import { DAEMON_SETTINGS, USER, unitText } from "./unit.ts";
 
 const UNIT_PATH = "/etc/systemd/system/disterd.service";
 /**

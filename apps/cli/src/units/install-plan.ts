@@ -12,7 +12,7 @@ import {
   settingChanges,
 } from "@dister/deploy/browser";
 import { commandLine, WEB } from "@dister/model";
-import { setupError } from "../setup/machine.ts";
+import { setupError } from "../machine/machine.ts";
 import { printable } from "../terminal/table.ts";
 
 /** What root has typed. */

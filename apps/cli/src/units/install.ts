@@ -14,12 +14,12 @@ import {
 import { commandLine, durationText, isLoopback, serviceOfProcess } from "@dister/model";
 import { keyFiles, SYSTEM_KEY_FOLDER } from "@dister/secrets";
 import { isDisterError } from "@dister/types/internal";
+import type { Account } from "../machine/as-user.ts";
+import { lastingPath } from "../machine/lasting-path.ts";
+import { assertUsable, currentFolder } from "../machine/linux-process.ts";
+import { listenFailure, setupError } from "../machine/machine.ts";
 import { ownKeys, readKeyLine } from "../secrets/key-line.ts";
 import { clientName, type GlobalOptions } from "../session/connection.ts";
-import type { Account } from "../setup/as-user.ts";
-import { lastingPath } from "../setup/lasting-path.ts";
-import { assertUsable, currentFolder } from "../setup/linux-process.ts";
-import { listenFailure, setupError } from "../setup/machine.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";

@@ -2,8 +2,8 @@
 
 import { PROCESS_TYPE } from "@dister/deploy/browser";
 import { serviceOfProcess, WEB } from "@dister/model";
-import { setupError } from "../setup/machine.ts";
-import { commandLine, quoted, shellLine } from "../setup/unit.ts";
+import { setupError } from "../machine/machine.ts";
+import { commandLine, quoted, shellLine } from "../machine/unit.ts";
 import { RESTART_PAUSE_MS, socketSettings } from "./socket-unit.ts";
 
 /**

@@ -1,7 +1,7 @@
 // The systemd units that hold the port of `--listen` while `dister run` restarts. See docs/internals/systemd.md.
 
 import { writtenAddress } from "@dister/types/internal";
-import { shellLine } from "../setup/unit.ts";
+import { shellLine } from "../machine/unit.ts";
 
 /** The time for which connections wait for a `dister run` that does not get started. Then the port refuses them. */
 export const FAILING_MS_MAX = 10_000;

@@ -7,9 +7,9 @@ import { parseSealed, type Variables } from "@dister/model";
 import { keyFileName, SYSTEM_KEY_FOLDER } from "@dister/secrets";
 import { onDisk } from "@dister/types/internal/system";
 import { exists, readText } from "../files/files.ts";
+import { setupError } from "../machine/machine.ts";
+import { System } from "../machine/system.ts";
 import { ownKeys, type PrivateKey, storeKey } from "../secrets/key-line.ts";
-import { setupError } from "../setup/machine.ts";
-import { System } from "../setup/system.ts";
 import type { Io } from "../terminal/io.ts";
 import { installedUnits } from "./installed-units.ts";
 

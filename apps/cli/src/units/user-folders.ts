@@ -4,8 +4,8 @@
 import { chmodSync, lchownSync, lstatSync, mkdirSync, rmdirSync, type Stats } from "node:fs";
 import { dirname } from "node:path";
 import { onDisk, pathProblem } from "@dister/types/internal/system";
-import type { Account } from "../setup/as-user.ts";
-import type { System } from "../setup/system.ts";
+import type { Account } from "../machine/as-user.ts";
+import type { System } from "../machine/system.ts";
 
 /**
  * Creates a folder for a user, with its parents, unless it exists. Returns true if the folder was created.

@@ -30,12 +30,18 @@ export async function tooManyNetworks(machines: Machines): Promise<void> {
 export async function movedClientNode(machines: Machines): Promise<void> {
   const old = machines.address(1);
   const config = { Role: "client", Peers: [machines.address(0)], Ip: old, Agent: { leaseMs: 4_000 } };
+  const untilListedAt = (address: string) =>
+    machines.until(0, `an agent at ${address}`, async () => (await machines.run(0, "node ls")).includes(address));
   const restartWith = async (Ip: string): Promise<void> => {
     await machines.stop(1);
     machines.start(1, { ...config, Ip });
+    await untilListedAt(Ip);
+    await machines.until(
+      1,
+      "a node without problems",
+      ({ waitingFor, nodeProblems }) => waitingFor === null && nodeProblems.length === 0,
+    );
   };
-  const untilListedAt = (address: string) =>
-    machines.until(0, `an agent at ${address}`, async () => (await machines.run(0, "node ls")).includes(address));
   const untilProblems = (types: string) =>
     machines.until(
       0,
@@ -56,8 +62,7 @@ export async function movedClientNode(machines: Machines): Promise<void> {
   await restartWith(machines.address(1));
   await untilProblems("");
 
-  // After a start with another `Ip`, the old address counts as that of a NAT.
+  // An address that the machine has never had is that of a NAT. After a start with another `Ip`, so is the old address.
+  await restartWith("192.0.2.1");
   await restartWith(old);
-  await untilListedAt(old);
-  await untilProblems("");
 }

@@ -1,12 +1,15 @@
 import { hash } from "node:crypto";
 import { listed, viewService } from "@dister/model";
-import { type KvRecord, LIMITS, type LogId, type Service } from "@dister/types/internal";
+import { type KvRecord, LIMITS, type LogId, type Service, type WatchEvent } from "@dister/types/internal";
 
 /** The newest answer about a key or a service. */
 interface LastAnswer {
   readonly logId: LogId;
-  /** The `modifyIndex`, or undefined if there was no record. A server's reply about a service has no index, so this is its digest. */
-  readonly version: number | string | undefined;
+  /**
+   * The `modifyIndex`, or undefined if there was no record. A server's reply about a service has no index, so this is its digest.
+   * It is null after the event of a watch, because every older copy lacks that change.
+   */
+  readonly version: number | string | undefined | null;
 }
 
 /**
@@ -49,6 +52,15 @@ export class AnswerHistory {
   /** Records a server's reply with a whole service. */
   forwardedService(name: string, view: unknown, logId: LogId): void {
     remember(this.#services, name, { logId, version: digestOf(view) });
+  }
+
+  /** Records a change that a watch has shown. */
+  watched(event: WatchEvent): void {
+    const answer = { logId: event.logid, version: null };
+    if ("key" in event) remember(this.#keys, event.key, answer);
+    if (event.type === "instance" || event.type === "settings" || event.type === "record") {
+      remember(this.#services, event.name, answer);
+    }
   }
 
   #isSuperseded(name: string, service: Service | undefined, logId: LogId): boolean {

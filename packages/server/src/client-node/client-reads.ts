@@ -6,6 +6,7 @@ import {
   LIMITS,
   type LogId,
   type Service,
+  type WatchEvent,
 } from "@dister/types/internal";
 import type { ServiceListener, ServiceReads } from "../features/services/service-reads.ts";
 import type { Answer } from "../gateway/reads.ts";
@@ -40,6 +41,8 @@ export class ClientReads implements ServiceReads {
    * that were cached earlier unreadable.
    */
   #staleKeysMin: LogId = 0;
+  /** The log id of the newest event that a caller's watch has shown. */
+  #watchedLogId: LogId = 0;
 
   constructor(parts: { cache: WatchCache; tally: { hit(): void; miss(): void } }) {
     this.#cache = parts.cache;
@@ -50,6 +53,7 @@ export class ClientReads implements ServiceReads {
   reset(): void {
     this.#returned = { keys: 0, services: 0 };
     this.#staleKeysMin = 0;
+    this.#watchedLogId = 0;
     this.history = new AnswerHistory();
     this.#cache.reset();
   }
@@ -59,7 +63,7 @@ export class ClientReads implements ServiceReads {
    * than an earlier one.
    */
   get minLogId(): LogId {
-    return Math.max(this.#returned.keys, this.#returned.services);
+    return Math.max(this.#returned.keys, this.#returned.services, this.#watchedLogId);
   }
 
   /**
@@ -69,6 +73,14 @@ export class ClientReads implements ServiceReads {
   answered(logId: LogId, subjects: readonly Subject[] = ["keys", "services"]): void {
     for (const subject of subjects) this.#returned[subject] = Math.max(this.#returned[subject], logId);
     if (subjects.includes("keys")) this.#staleKeysMin = Math.max(this.#staleKeysMin, logId);
+  }
+
+  /** Records the changes that a caller's watch shows. Later reads of the changed keys and services include them. */
+  watched(events: readonly WatchEvent[]): void {
+    for (const event of events) {
+      this.history.watched(event);
+      this.#watchedLogId = Math.max(this.#watchedLogId, event.logid);
+    }
   }
 
   /**
@@ -83,7 +95,7 @@ export class ClientReads implements ServiceReads {
   }
 
   async services(_consistency: Consistency, { auth }: Call): Promise<Answer<readonly Service[]>> {
-    const answer = await this.#read(this.#cache.services(auth.caller.secret), "services", (copy) => copy.services());
+    const answer = await this.#readServices(this.#cache.services(auth.caller.secret), (copy) => copy.services());
     if (!this.history.acceptList(answer.value, answer.logId)) throw NOT_CACHED;
     return answer;
   }
@@ -91,7 +103,7 @@ export class ClientReads implements ServiceReads {
   async service(name: string, _consistency: Consistency, { auth }: Call): Promise<Answer<Service | undefined>> {
     // The name `*` cannot be cached, because a watch takes it to mean all services.
     const watch = name === "*" ? undefined : this.#cache.services(auth.caller.secret, name);
-    const answer = await this.#read(watch, "services", (copy) => copy.service(name));
+    const answer = await this.#readServices(watch, (copy) => copy.service(name));
     if (!this.history.acceptService(name, answer.value, answer.logId)) throw NOT_CACHED;
     return answer;
   }
@@ -103,6 +115,19 @@ export class ClientReads implements ServiceReads {
 
   onServiceChanged(listener: ServiceListener): void {
     this.#cache.onServiceChanged(listener);
+  }
+
+  /** A stale answer comes from the copy of DNS if that is newer. The caller's own watch has proved its right to the data. */
+  async #readServices<T>(
+    watch: CachedWatch<ServicesCopy> | undefined,
+    read: (copy: ServicesCopy) => T,
+  ): Promise<Answer<T>> {
+    const answer = await this.#read(watch, "services", read);
+    const { kept } = this.#cache;
+    if (!answer.metadata?.stale || kept?.logId === undefined || kept.logId <= answer.logId) return answer;
+    const { copy, logId, changedLogId } = kept;
+    this.answered(changedLogId, ["services"]);
+    return { value: read(copy), logId, metadata: { ...answer.metadata, logid: logId } };
   }
 
   async #read<C extends Copy, T>(

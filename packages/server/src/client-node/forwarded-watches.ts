@@ -7,6 +7,7 @@ import {
   type WatchState,
   watchParameters,
 } from "@dister/types/internal";
+import type { ClientReads } from "./client-reads.ts";
 import { type Forwarder, replyData } from "./forwarder.ts";
 import { SharedReads, SharedRequest } from "./shared-requests.ts";
 
@@ -19,6 +20,7 @@ interface Poll {
 
 interface ForwardedWatchesParts {
   readonly forwarder: Pick<Forwarder, "read">;
+  readonly reads: Pick<ClientReads, "watched">;
   readonly clock: Pick<Clock, "nowMs">;
 }
 
@@ -55,7 +57,7 @@ export class ForwardedWatches {
   }
 
   async #changes({ secret, signal }: Watcher, query: WatchQuery, from: LogId, waitMs: number): Promise<WatchChanges> {
-    const { forwarder, clock } = this.#parts;
+    const { forwarder, reads, clock } = this.#parts;
     const parameters = sharedParameters(query);
     const name = JSON.stringify([secret, parameters]);
     const endMs = clock.nowMs() + waitMs;
@@ -68,7 +70,13 @@ export class ForwardedWatches {
     const ms = Math.min(waitMs, Math.max(0, Math.ceil(endMs - clock.nowMs())));
     const position = { ...parameters, from: String(from), wait: String(ms) };
     const request: Poll["request"] = new SharedRequest(
-      (ended) => forwarder.read("watch.changes", position, { secret, wait: { ms, signal: ended } }).then(replyData),
+      async (ended) => {
+        const changes = replyData(
+          await forwarder.read("watch.changes", position, { secret, wait: { ms, signal: ended } }),
+        );
+        if (!changes.compacted) reads.watched(changes.events);
+        return changes;
+      },
       () => this.#polls.get(name)?.request === request && this.#polls.delete(name),
     );
     if (waitMs > 0) this.#polls.set(name, { from, endMs, request });

@@ -14,6 +14,7 @@ import type { Reply } from "../dispatch/request.ts";
 import { serviceEvents } from "../features/watches/watch-events.ts";
 import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX } from "../peers/client-messages.ts";
 import { ClientReads, NOT_CACHED } from "./client-reads.ts";
+import { ForwardedWatches } from "./forwarded-watches.ts";
 import type { Forwarder } from "./forwarder.ts";
 import { Heartbeat } from "./heartbeat.ts";
 import { WatchCache } from "./watch-cache.ts";
@@ -66,6 +67,10 @@ class Bench {
     const bench = new Bench(bytesMax);
     await bench.pass(1);
     return bench;
+  }
+
+  get forwarder() {
+    return { read: this.#read };
   }
 
   put(key: string, value: string): LogId {
@@ -347,6 +352,41 @@ describe("a client node whose server was lost after it delivered a change to onl
     ["list", "service"],
     ["list", "list"],
   ] as const;
+
+  it.each(["service", "list"] as const)(
+    "serves the %s from the copy of DNS if that is the newer one",
+    async (older) => {
+      const bench = await Bench.start();
+      await bench.reads.ready(bench.cache.keep("dns", () => undefined));
+      await READS[older](bench, "two");
+      bench.register("a", "active");
+      [...bench.waiting].find(({ operation }) => operation === "watch.changes")!.answer();
+      await bench.pass(1);
+      await bench.cutOff();
+      expect([await READS[older](bench, "two")].flat()).toMatchObject([{ name: "a" }]);
+      await expect(READS[older](bench, "stranger")).rejects.toBe(NOT_CACHED);
+    },
+  );
+
+  it.each(["key", "service", "list"] as const)(
+    "refuses a %s that lacks a change that a watch has shown",
+    async (older) => {
+      const bench = await Bench.start();
+      await READS[older](bench, "one");
+      await bench.service("unchanged");
+      const logId = older === "key" ? bench.put("a", "1") : bench.register("a", "active");
+      const watches = new ForwardedWatches(bench).of({ secret: "two", signal: new AbortController().signal });
+      await watches.changes(
+        { target: { type: older === "key" ? "key" : "service", name: "a" }, previous: false },
+        1,
+        0,
+      );
+      await bench.cutOff();
+      await expect(READS[older](bench, "one")).rejects.toBe(NOT_CACHED);
+      expect(bench.reads.minLogId).toBe(logId);
+      expect(await bench.service("unchanged")).toMatchObject({ metadata: { stale: true } });
+    },
+  );
 
   it.each(PAIRS)("serves the newer %s, and from then on refuses the older %s", async (newer, older) => {
     const bench = await Bench.start();

@@ -42,6 +42,7 @@ export class WatchCache {
   readonly #keys = new Map<string, Entry<KeyCopy>>();
   readonly #services = new Map<string, Entry<ServicesCopy>>();
   readonly #listeners: ServiceListener[] = [];
+  #kept: CachedWatch<ServicesCopy> | undefined;
   #bytes = 0;
   #lastId = 0;
   #timer: Timer | undefined;
@@ -54,6 +55,11 @@ export class WatchCache {
 
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** The watch that {@link keep} has opened. */
+  get kept(): CachedWatch<ServicesCopy> | undefined {
+    return this.#kept;
   }
 
   get watchCount(): number {
@@ -91,7 +97,8 @@ export class WatchCache {
   keep(secret: string | undefined, keeper: (error: unknown) => void): CachedWatch<ServicesCopy> {
     const known = this.#services.get(entryName(secret, ALL));
     if (known !== undefined) void this.#remove(known);
-    return this.#open(this.#services, { secret, target: ALL, copy: this.#servicesCopy(), keeper });
+    this.#kept = this.#open(this.#services, { secret, target: ALL, copy: this.#servicesCopy(), keeper });
+    return this.#kept;
   }
 
   /** Adds a listener for service changes. It is called for every watch, so it can receive the same change several times. */

@@ -151,3 +151,25 @@ check("at state version 2, a mode ends with the lease", async (store, make) => {
   await setMode("maintenance");
   expect(await start()).toBe("active");
 });
+
+for (const [stateVersion, keptMs] of [
+  [2, 60_000],
+  [3, MODE_KEPT_MS],
+] as const) {
+  check(
+    `at state version ${stateVersion}, forget removes a drained instance after ${keptMs} ms`,
+    async (store, make) => {
+      const { setMode, pass } = await started(store, make, stateVersion);
+      const node = [{ ...someNode(1), forget: "60000" }];
+      await store.apply([make.command({ type: "instanceSet", services: [{ name: "web", type: "tcp", node }] })]);
+      await setMode("draining");
+      const { definedIndex, checkStates } = store.instance(NAME)!;
+      const failure = { ...NAME, definedIndex, check: checkStates[0]!.id, status: "critical" } as const;
+      await store.apply([make.command({ type: "serviceStatus", changes: [failure] })]);
+      await pass(keptMs - 1_000);
+      expect(store.instance(NAME)?.mode).toBe("draining");
+      await pass(1_000);
+      expect(store.instance(NAME)).toBeUndefined();
+    },
+  );
+}

@@ -5,6 +5,7 @@ import {
   hasSettings,
   INSTANCE_STATE_FIELDS,
   type InstanceConfig,
+  type InstanceMode,
   type InstanceName,
   type InstanceState,
   type InstanceView,
@@ -136,6 +137,14 @@ export const AWAY_FORGET_MS: number = 72 * 3_600_000;
 /** Milliseconds for which an operator's drain or maintenance outlasts the lease of its instance. */
 export const MODE_KEPT_MS: number = AWAY_FORGET_MS;
 
+/** The first state version in which {@link MODE_KEPT_MS} applies. */
+export const MODE_KEPT_SINCE = 3;
+
+/** The mode that an operator has set for the instance itself. */
+export function operatorModeOf({ operatorMode, machineDrained, mode }: ServiceInstance): InstanceMode {
+  return operatorMode ?? (machineDrained ? "active" : mode);
+}
+
 /**
  * Whether an instance whose lease has ended is to be removed, because it is no longer kept as a last resort or for its mode.
  * @param nowMs - log time.
@@ -210,20 +219,22 @@ export function isProtectionOver(service: Service, settings: Protection, nowMs: 
 
 /**
  * Whether an instance is to be removed, because it has been critical for as long as the setting `forget` allows. An instance in
- * maintenance is never removed.
- * @param nowMs - log time, in milliseconds since the cluster was founded.
+ * maintenance is never removed, and one that an operator has drained stays for at least {@link MODE_KEPT_MS}.
+ * `nowMs` is the log time, in milliseconds since the cluster was founded.
  */
 export function isForgotten(
-  { checked, status, mode, statusChangedAtMs, away, machineDrained, forget: own }: ServiceInstance,
+  instance: ServiceInstance,
   { forget: ofService }: Pick<Service, "forget">,
-  nowMs: number,
+  { nowMs, stateVersion }: { nowMs: number; stateVersion: number },
 ): boolean {
+  const { checked, status, mode, statusChangedAtMs, away, machineDrained, forget: own } = instance;
   // A drained machine is expected back, with its instances.
   if (away && machineDrained) return false;
   // If only the agent is away, the program may be healthy and will not register again, so keep the instance longer.
   const forget = away ? AWAY_FORGET_MS : (own ?? ofService);
   if (forget === undefined || !checked || status === 1 || mode === "maintenance") return false;
-  return nowMs - statusChangedAtMs >= Number(forget);
+  const keepsDrain = stateVersion >= MODE_KEPT_SINCE && operatorModeOf(instance) === "draining";
+  return nowMs - statusChangedAtMs >= Math.max(Number(forget), keepsDrain ? MODE_KEPT_MS : 0);
 }
 
 /**
@@ -232,7 +243,7 @@ export function isForgotten(
  */
 export function hasDeadline(instance: ServiceInstance, service: Pick<Service, "forget">): boolean {
   if (instance.expired || instance.lastResortUntilMs !== undefined) return true;
-  return isForgotten(instance, service, Number.POSITIVE_INFINITY);
+  return isForgotten(instance, service, { nowMs: Number.POSITIVE_INFINITY, stateVersion: MODE_KEPT_SINCE });
 }
 
 /** An instance as it was registered. */

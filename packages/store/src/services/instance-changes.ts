@@ -1,4 +1,12 @@
-import { isAbsent, isRedacted, nodeIdentity, SECRET_NODE_FIELDS, secretAudience, worstStatus } from "@dister/model";
+import {
+  isAbsent,
+  isRedacted,
+  nodeIdentity,
+  operatorModeOf,
+  SECRET_NODE_FIELDS,
+  secretAudience,
+  worstStatus,
+} from "@dister/model";
 import {
   type Check,
   type CheckState,
@@ -136,11 +144,6 @@ export function withMachineDrain(old: ServiceInstance, isDrained: boolean): Serv
   if (!old.machineDrained) return old;
   const { machineDrained: _drained, ...instance } = old;
   return { ...instance, mode: "active" };
-}
-
-/** The mode that an operator has set for the instance itself. */
-export function operatorModeOf({ operatorMode, machineDrained, mode }: ServiceInstance): InstanceMode {
-  return operatorMode ?? (machineDrained ? "active" : mode);
 }
 
 /** The mode that a registration takes over from the instance with the same id. */

@@ -116,6 +116,7 @@ const TABLE: Record<string, (() => EdgeCall) | undefined> = {
   "IdentityFile#setAgentKey": () => changeOfIdentity("key", (identity, key) => identity.setAgentKey(key)),
   "IdentityFile#forgetOrigin": NO_ARGUMENTS,
   "IdentityFile#setAddress": () => changeOfIdentity("a:1", (identity, address) => identity.setAddress(address)),
+  "IdentityFile#setAgentName": () => changeOfIdentity("name", (identity, name) => identity.setAgentName(name)),
   "IdentityFile#setFollowed": () =>
     changeOfIdentity({ cluster: "00000000000000C1", addresses: [{ host: "a", raftPort: 1 }] }, (identity, followed) =>
       identity.setFollowed(followed),

@@ -45,6 +45,7 @@ export const checkMakeParts = accepts.fields({
     },
     logMade: checkBoolean,
     agentKey: optional(checkString),
+    agentName: optional(checkString),
     origin: optional(checkKnownCluster),
   }),
 });

@@ -59,6 +59,11 @@ export interface Identity {
    */
   readonly agentKey?: string;
   /**
+   * The name under which the agent has last joined. The checksum leaves it out, so that release 0.3.0 can still read the file.
+   * @internal
+   */
+  readonly agentName?: string;
+  /**
    * The cluster whose data `restore` or `recover` has put into this folder, with the addresses of its members. It is present only
    * until the node has made sure that no other cluster of the group runs.
    * @internal
@@ -192,6 +197,12 @@ export class IdentityFile {
   }
 
   /** @internal */
+  async setAgentName(agentName: string): Promise<void> {
+    checkString("agentName", agentName);
+    return this.#update((identity) => (identity.agentName === agentName ? identity : { ...identity, agentName }));
+  }
+
+  /** @internal */
   async setFollowed(followed: KnownCluster): Promise<void> {
     checkKnownCluster("followed", followed);
     return this.#update((identity) => ({ ...identity, followed }));
@@ -298,12 +309,13 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
   try {
     const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
     const read = JSON.parse(text) as Identity & { format: number; check: string };
-    const { nodeId, group, clusterId, accepted, logMade, agentKey, origin, address, followed } = read;
+    const { nodeId, group, clusterId, accepted, logMade, agentKey, agentName, origin, address, followed } = read;
     assertNotNewer(`the format of ${path}`, { got: read.format, supported: FORMAT });
     if (read.format !== FORMAT) throw new Error(`format ${read.format}, this version reads ${FORMAT}`);
     if (!isHexId(nodeId) || typeof group !== "string" || typeof logMade !== "boolean")
       throw new Error("missing or invalid field");
     if (clusterId !== "" && !isHexId(clusterId)) throw new Error("invalid cluster id");
+    if (agentName !== undefined) checkString("agentName", agentName);
     if (followed !== undefined) checkKnownCluster("followed", followed);
     const identity = {
       nodeId,
@@ -312,6 +324,7 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
       accepted: accepted ?? null,
       logMade,
       ...(agentKey !== undefined && { agentKey }),
+      ...(agentName !== undefined && { agentName }),
       ...(origin !== undefined && { origin }),
       ...(address !== undefined && { address }),
       ...(followed !== undefined && { followed }),

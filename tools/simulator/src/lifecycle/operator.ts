@@ -127,9 +127,6 @@ export class Operator {
     this.steps.push(`restart ${describe(machine)} as ${name} at ${address}`);
     await fleet.stop(machine);
     if (!config.isInvited) fleet.names.set(machine, name);
-    // A client node with another name and another address cannot be told from a clone, and so gets a new record.
-    const isNewMachine = config.role === "client" && name !== config.name && address !== machine.address;
-    if (isNewMachine && !config.isInvited) fleet.drained.delete(machine);
     machine.config = { ...config, name, ip: config.ip && address };
     machine.address = address;
     await this.#boot(machine);

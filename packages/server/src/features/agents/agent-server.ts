@@ -102,15 +102,19 @@ export class AgentServer {
     if (reason !== undefined) throw new DisterError("DISTER_ERR_CONFLICT", { reason });
     const old = state.machine(name);
     const lease = this.#leaseOf(old);
-    if (isRecordOf(request, claim, old) && lease?.ttlMs === request.leaseMs && !lease.isInherited) return agent;
-    // Called only to validate: the name and the address become part of instances, so they must be valid there.
-    checksInstance(claim, undefined);
-    const keepsAddress = !hasLost(request, previousAddress(claim, old));
-    await writes.write(
-      { type: "machineJoin", ...claim, leaseMs: request.leaseMs, keepsAddress },
-      { address: from.ip, auth },
-    );
-    logger.info("agent joined", { name, address, agent });
+    const writer = { address: from.ip, auth };
+    const hasJoined = isRecordOf(request, claim, old) && lease?.ttlMs === request.leaseMs && !lease.isInherited;
+    if (!hasJoined) {
+      // Called only to validate: the name and the address become part of instances, so they must be valid there.
+      checksInstance(claim, undefined);
+      const keepsAddress = !hasLost(request, previousAddress(claim, old));
+      await writes.write({ type: "machineJoin", ...claim, leaseMs: request.leaseMs, keepsAddress }, writer);
+      logger.info("agent joined", { name, address, agent });
+    }
+    const drained = claim.isMember ? undefined : drainedOrigin(request, state);
+    if (drained !== undefined) {
+      await writes.write({ type: "machineMode", name, mode: "draining", reason: drained.reason }, writer);
+    }
     return agent;
   }
 
@@ -287,6 +291,16 @@ export class AgentServer {
   #wakeAll(): void {
     for (const wake of this.#waiting.values()) wake();
   }
+}
+
+/**
+ * Returns the drained machine whose data an agent has brought to a record that is not drained. The agent may be that machine under
+ * another name and at another address, or its clone. Nothing tells the two apart, so both records get the drain.
+ */
+function drainedOrigin({ key, name, lastName }: AgentCredentials, state: NameRecords): Machine | undefined {
+  if (lastName === undefined || state.machine(name)?.mode === "draining") return undefined;
+  const origin = state.machine(lastName);
+  return origin?.mode === "draining" && origin.agent === agentIdOf({ key, name: lastName }) ? origin : undefined;
 }
 
 function keptName(recordedName: string, reason: string): DisterError {

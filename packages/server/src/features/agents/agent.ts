@@ -72,7 +72,7 @@ export interface AgentParts {
   readonly link: AgentLink;
   readonly write: AgentWrite;
   readonly self: { info(): Pick<NodeInfo, "name" | "ip"> };
-  readonly identity: Pick<IdentityFile, "current" | "setAgentKey">;
+  readonly identity: Pick<IdentityFile, "current" | "setAgentKey" | "setAgentName">;
   readonly network: Pick<HostNetwork, "interfaces">;
   readonly clock: Clock;
   readonly rng: Rng;
@@ -81,7 +81,7 @@ export interface AgentParts {
 
 /**
  * The agent of a machine, on a node of any role. It keeps a lease, runs the checks of its instances, and reports their results.
- * It stores only its key; its instances are stored in the cluster.
+ * It stores only its key and its name; its instances are stored in the cluster.
  *
  * The agent is *idle* until it first joins, or until {@link start} finds that it is needed. It then runs a loop that is either
  * *joining* or *joined* (renewing its lease and receiving its checks), until it is *stopped*. Every call carries the agent's
@@ -182,6 +182,7 @@ export class Agent {
     return {
       key: identity.current.agentKey!,
       name: this.#keptName?.name ?? name,
+      lastName: identity.current.agentName,
       secret,
       place,
       leaseMs: this.#leaseMs,
@@ -197,7 +198,7 @@ export class Agent {
     if (!this.#isRefusedForGood) return [...this.#checker.problems, ...(this.#folder?.problems ?? [])];
     const title = `The servers refuse the agent (${this.#problem})`;
     return [
-      { type: "agent", title, advice: "Its services are neither registered nor checked until you correct that." },
+      { type: "agent", title, advice: "Its services are neither registered nor checked until the servers accept it." },
     ];
   }
 
@@ -223,7 +224,10 @@ export class Agent {
 
   #joinOnce(): Promise<string> {
     if (this.#joined !== undefined) return this.#joined;
-    const joined = this.#joinAsRecorded();
+    const joined = this.#joinAsRecorded().then(async (id) => {
+      await this.#saveName();
+      return id;
+    });
     this.#joined = joined;
     joined.catch(() => {
       if (this.#joined === joined) this.#joined = undefined;
@@ -244,6 +248,15 @@ export class Agent {
       this.#keptName = { name, reason: String(reason) };
       return link.call("agent.join", await this.credentials());
     }
+  }
+
+  /** A full disk must not keep the agent from working, so a failure is only logged. */
+  async #saveName(): Promise<void> {
+    const { identity, self, logger } = this.#parts;
+    if (this.#stopped.signal.aborted) return;
+    await identity.setAgentName(this.#keptName?.name ?? self.info().name).catch((error: Error) => {
+      logger.warn("the name of the agent was not saved", { reason: error.message });
+    });
   }
 
   async #run(): Promise<void> {

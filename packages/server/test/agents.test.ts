@@ -78,7 +78,9 @@ it("the name of an agent is taken during its lease, and then goes to a new one w
   const first = await startAgent(8, { name: "Web", leaseMs: 3_600_000 });
   await register(first, [{ checks: [] }]);
   const second = await startAgent(9, { name: "web" });
-  await expect(second.node.agent.join()).rejects.toThrow("has the name Web: set another Name");
+  await expect(second.node.agent.join()).rejects.toThrow(
+    /If it has stopped, .* within 3600 s. If it still runs, set another Name/,
+  );
   await expect((await startAgent(7, { name: "node1" })).node.agent.join()).rejects.toThrow(
     "a member already has the name",
   );
@@ -227,6 +229,7 @@ it("the refusal of a client node with the name of a member gives the client node
   await startAgent(9, { name: "node1" });
   const status = async () => JSON.stringify((await request(server!, "GET", "/cluster/status")).body);
   await expect.poll(status).toContain("the client node at 127.0.0.9");
+  expect(await status()).toContain('"title":"client node node1: ');
 });
 
 it("a drain is refused while two running members on different machines have its name", async () => {
@@ -237,8 +240,46 @@ it("a drain is refused while two running members on different machines have its 
   const drain = () => request(server!, "POST", "/machine/mode", { name: "node1", mode: "draining" });
   expect((await drain()).body.message).toContain("127.0.0.1 and 127.0.0.4");
   expect(cluster.state.machine("node1")).toBeUndefined();
+  const { data: listed } = (await request(server!, "GET", "/machine?name=node1")).body;
+  expect(listed).toMatchObject([{ address: "127.0.0.1" }, { address: "127.0.0.4" }]);
   await clone.stop();
   await ready(await cluster.start(4, { name: "node4" }));
   await until(() => server!.node.status!.membership.members.some(({ name }) => name === "node4"));
   expect((await drain()).status).toBe(200);
+});
+
+it("a drain follows the data of a client node to another name and address, but not to other clones of its image", async () => {
+  let host = 10;
+  cluster = new MemoryCluster({ ipOf: (number) => (number === 9 ? `10.0.0.${host}` : "127.0.0.1") });
+  const [server] = await cluster.found(3);
+  const setMode = (name: string, mode: string) => request(server!, "POST", "/machine/mode", { name, mode });
+  const modeAfterStart = async (name: string) => {
+    const client = await startAgent(9, { name });
+    await client.node.agent.join();
+    await client.stop();
+    return cluster.state.machine(name)?.mode;
+  };
+  await modeAfterStart("old");
+  await setMode("old", "draining");
+  host++;
+  expect(await modeAfterStart("new")).toBe("draining");
+  await setMode("new", "active");
+  expect(await modeAfterStart("new")).toBe("active");
+  host++;
+  // This node has the same key as `old`, but its data comes from `new`.
+  expect([await modeAfterStart("clone"), cluster.state.machine("old")?.mode]).toEqual(["active", "draining"]);
+});
+
+it("a client node that would join again is removed only after it has stopped", { tags: "slow" }, async () => {
+  cluster = new MemoryCluster();
+  const [server] = await cluster.found(3);
+  const client = await startAgent(9, { leaseMs: 3_000 });
+  await client.node.agent.join();
+  const refused = await request(server!, "DELETE", "/node", ["node3", "client9"]);
+  expect([refused.status, refused.body.message]).toEqual([409, expect.stringContaining("Stop it")]);
+  expect(server!.node.status!.membership.members).toHaveLength(3);
+  await client.stop();
+  await until(() => cluster.state.machine("client9")!.lease === undefined);
+  expect((await request(server!, "DELETE", "/node", ["client9"])).status).toBe(200);
+  expect(cluster.state.machine("client9")).toBeUndefined();
 });

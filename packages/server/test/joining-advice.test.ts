@@ -170,7 +170,7 @@ it.each(["server", "client node"])(
   { tags: "slow" },
   async (role) => {
     const [first, , third] = await withData();
-    const gone = await cluster.startClient(8, { peers, name: "taken" });
+    const gone = await cluster.startClient(8, { peers, name: "taken", agent: { leaseMs: 1_000 } });
     await gone.node.agent.join();
     await gone.stop();
     const start = (name: string) =>
@@ -185,6 +185,7 @@ it.each(["server", "client node"])(
     const status = async () => JSON.stringify((await request(first, "GET", "/cluster/status")).body);
     await expect.poll(status).toContain("`dister node rm taken`");
 
+    await until(() => first.state.machine("taken")!.lease === undefined);
     await request(first, "DELETE", "/node", ["taken"]);
     await refused.stop();
     await expectData(await start("taken"));

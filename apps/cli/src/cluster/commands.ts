@@ -36,9 +36,9 @@ export function addNode(program: Command, session: Session): Command {
         session.write(async ({ client, write }) => {
           await confirmDrain(client, name, session.io, yes);
           const reply = await drainMachine(client, name, { ...write, waitMs, minWaitMs, reason });
-          const [machine] = await client.nodes.machines({ name }).catch(() => []);
+          const machines = await client.nodes.machines({ name }).catch(() => []);
           const isDrained = ({ id, host, local }: RunningInstance): boolean =>
-            id === name || (machine !== undefined && (local ?? host) === machine.address);
+            id === name || machines.some(({ address }) => address === (local ?? host));
           return withArrivals(reply, client, { isDrained, waitMs });
         }),
     );

@@ -43,7 +43,7 @@ export function machineLines(machines: readonly MachineView[]): string[] {
 /** Warns if a drain would leave a service without instances, and asks on a terminal unless `yes` is set. */
 export async function confirmDrain(client: Client, name: string, io: Io, yes = false): Promise<void> {
   const warning = await client.nodes.machines({ name }).then(
-    ([machine]) => machine && lastInstancesWarning(machine),
+    (machines) => machines.map(lastInstancesWarning).find((text) => text !== undefined),
     (error: unknown) => {
       if (!isDisterError(error, "DISTER_ERR_DENIED")) throw error;
       return `cannot check whether ${name} runs the last instance of a service, because this token lacks the observe right`;

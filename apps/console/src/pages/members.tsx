@@ -65,7 +65,7 @@ function Machines() {
       <Table
         label="Machines"
         isWide
-        idOf={({ name }) => name}
+        idOf={({ name, address }) => name + address}
         rows={machines.data ?? []}
         empty={machines.error?.message ?? "Loading…"}
         columns={[

@@ -84,7 +84,10 @@ export function joinConflict(
   const { name, address, agent, owner } = machine;
   const isHeld = lease !== undefined && !lease.isInherited;
   if (agent !== claim.agent && isHeld) {
-    return `the agent at ${address} has the name ${name}: set another Name, or wait for the end of its lease`;
+    return (
+      `an earlier agent at ${address} still has the lease for the name ${name}. If it has stopped, this node takes over by itself ` +
+      `when that lease ends, normally within ${Math.ceil(lease.ttlMs / 1_000)} s. If it still runs, set another Name`
+    );
   }
   if (claim.isMember) return undefined;
   const remedy = `set another Name, or first run dister node rm ${name}`;

@@ -2,7 +2,7 @@ import type { ClientStatus, Finding, NodeProblem } from "@dister/types/internal"
 import type { Self } from "../cluster/identity/self.ts";
 import type { Accounts } from "../dispatch/accounts.ts";
 import type { Health } from "../features/admin/node-handlers.ts";
-import { problemList, problemsOf } from "../features/problems/problem-list.ts";
+import { clientProblemsOf, problemList } from "../features/problems/problem-list.ts";
 import { certificateExpires, type HostStats } from "../metrics/host-stats.ts";
 import type { Heartbeat } from "./heartbeat.ts";
 import type { Servers } from "./servers.ts";
@@ -31,7 +31,7 @@ export class ClientOperations {
 
   get problems(): NodeProblem[] {
     const { problems, self } = this.#parts;
-    return problemList([...problemsOf(problems(), self.info().name), ...this.collected]);
+    return problemList([...clientProblemsOf(problems(), self.info().name), ...this.collected]);
   }
 
   health(): Health {

@@ -105,20 +105,28 @@ async function knownMachines(parts: MachineParts): Promise<KnownMachine[]> {
     byName.set(name, { name, address: "", role, state: "away", mode: "active", owner, keys: [] });
   }
   for (const machine of state.machines()) byName.set(machine.name.toLowerCase(), knownMachine(machine));
+  // Members on one host may share a name, and are then one machine.
+  const ofMembers = new Map<string, KnownMachine>();
   for (const member of members()) {
     const { id, name, role } = member;
     const { address, aliases } = await resolvedMachine(member, parts);
-    byName.set(name.toLowerCase(), {
+    const record = state.machine(name);
+    const isAgentElsewhere =
+      record?.address !== address &&
+      members().some((one) => isSameName(one.name, name) && one.address.host === record?.address);
+    ofMembers.set(`${name.toLowerCase()} ${address}`, {
       mode: "active",
       ...byName.get(name.toLowerCase()),
       name,
       address,
       role: roleName(role) as RoleName,
       state: id === self || transport.isUp(id) ? "alive" : "away",
-      keys: machineKeys({ ...state.machine(name), name, aliases }),
+      keys: machineKeys({ ...(!isAgentElsewhere && record), name, aliases }),
     });
   }
-  return [...byName.values()].sort((a, b) => compareText(a.name, b.name));
+  for (const { name } of ofMembers.values()) byName.delete(name.toLowerCase());
+  const machines = [...byName.values(), ...ofMembers.values()];
+  return machines.sort((a, b) => compareText(a.name, b.name) || compareText(a.address, b.address));
 }
 
 function knownMachine(machine: Machine): KnownMachine {

@@ -12,7 +12,7 @@ import {
 } from "@dister/types/internal";
 import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply } from "../../peers/client-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
-import { boundedReport, problemsOf } from "../problems/problem-list.ts";
+import { boundedReport, clientProblemsOf } from "../problems/problem-list.ts";
 
 type ConnectedClient = Pick<NodeInfo, "id" | "name" | "ip" | "version">;
 
@@ -69,7 +69,7 @@ export class ClientNodes {
     this.#clients.set(closed, {
       client: { id, name, ip, version },
       seenMs,
-      problems: problemsOf(boundedReport(problems), name),
+      problems: clientProblemsOf(boundedReport(problems), name),
     });
     if (waits) await sleep(clock, HEARTBEAT_MS, this.#stopped.signal);
     // Compare the objects, not `rulesIndex`, because revoking a token does not change `rulesIndex`.

@@ -19,6 +19,11 @@ export function problemsOf(findings: readonly Finding[], reporter?: string): Nod
   }));
 }
 
+/** As {@link problemsOf}, for a client node. The titles name the role, because a member can have the same name. */
+export function clientProblemsOf(findings: readonly Finding[], name: string): NodeProblem[] {
+  return problemsOf(findings, name).map((problem) => ({ ...problem, title: `client node ${problem.title}` }));
+}
+
 /** Returns what a server accepts of the report of a client node: a few short warnings about the client node itself. */
 export function boundedReport(reported: readonly Pick<NodeProblem, "type" | "title" | "advice">[]): Finding[] {
   return reported

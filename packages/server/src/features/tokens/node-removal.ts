@@ -1,6 +1,6 @@
 import { nodeOfToken, tokenOfNode } from "@dister/model";
 import { assertQuorum } from "@dister/raft/internal";
-import { type Member, type NodeId, ROLE, type StateReader, type Transport } from "@dister/types/internal";
+import { DisterError, type Member, type NodeId, ROLE, type StateReader, type Transport } from "@dister/types/internal";
 import type { MembershipManager } from "../../cluster/membership/membership-manager.ts";
 import type { Handler, Writes } from "../../dispatch/call.ts";
 import { serverRootIds } from "../../dispatch/token-secret.ts";
@@ -10,7 +10,7 @@ import { wrongKind } from "./node-handlers.ts";
 interface RemovalParts {
   readonly membership: Pick<MembershipManager, "remove">;
   readonly members: () => readonly Member[];
-  readonly state: Pick<StateReader, "access" | "machine">;
+  readonly state: Pick<StateReader, "access" | "machine" | "lease">;
   readonly writes: Writes;
 }
 
@@ -48,12 +48,13 @@ export function leaveHandler(parts: LeaveParts): Handler<"machine.leave"> {
 /**
  * On the leader, removes nodes from the cluster, deletes the records of their machines, and revokes the tokens that the nodes got
  * when they joined.
- * @throws DisterError as {@link MembershipManager.remove}.
+ * @throws DisterError as {@link MembershipManager.remove}, or `DISTER_ERR_CONFLICT` for a client node that would join again.
  */
 export async function removeNodes(names: readonly string[], parts: RemovalParts): Promise<void> {
   const { membership, members, state } = parts;
   const isMember = (name: string): boolean => members().some((one) => one.name.toLowerCase() === name.toLowerCase());
   const others = names.filter((name) => (tokenOfNode(name, state.access()) ?? state.machine(name)) && !isMember(name));
+  for (const name of others) assertStaysAway(name, state);
   // Revoke a member's token before removing the member, because a leader that has removed itself can no longer write.
   await membership.remove(
     names.filter((name) => !others.includes(name)),
@@ -67,6 +68,17 @@ export async function removeNodes(names: readonly string[], parts: RemovalParts)
     },
   );
   for (const name of others) await forget(name, parts);
+}
+
+/** A running agent joins again at once, unless the removal revokes its token. Only an invited node has a token of its own. */
+function assertStaysAway(name: string, state: RemovalParts["state"]): void {
+  const machine = state.machine(name);
+  if (machine?.lease === undefined || tokenOfNode(name, state.access()) !== undefined) return;
+  const seconds = Math.ceil(state.lease(machine.lease)!.ttlMs / 1_000);
+  const reason =
+    `the node ${name} at ${machine.address} still has its lease, and would join again if it runs. ` +
+    `Stop it, and repeat this when dister node ls shows it as away, about ${seconds} s later`;
+  throw new DisterError("DISTER_ERR_CONFLICT", { reason });
 }
 
 /** Deletes the tokens and the machine of a node. The tokens go first, so that the agent of a client node cannot join again. */

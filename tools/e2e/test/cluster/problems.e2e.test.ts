@@ -148,14 +148,15 @@ it("serviceFile, agent: a client node's broken file is mended and reloaded, and 
   const server = await start("a");
   const options = { Role: "client", Name: "app", Peers: peersOf(server), Agent } as const;
   const first = await start("b", options);
-  for (const node of [first, server]) await expectProblem(node, "app: The service file api.json is not in effect");
+  for (const node of [first, server])
+    await expectProblem(node, "client node app: The service file api.json is not in effect");
   rmSync(join(Agent.folder, "api.json"));
   first.reload();
   await expectMended(first);
 
   const second = await start("c", options);
   for (const node of [second, server, first])
-    await expectProblem(node, "app: The servers refuse the agent .*set another Name");
+    await expectProblem(node, "client node app: The servers refuse the agent .*set another Name");
   await second.stop();
   await expectMended(await start("c", { ...options, Name: "c" }));
 });

@@ -100,8 +100,8 @@ groups:
         annotations:
           summary: "An instance of service {{ $labels.service }} cannot run the current version"
           description: "`dister ps {{ $labels.service }}` shows on which machine, and why."
-      - alert: DisterVersionDisagreement
-        expr: max by (cluster, service) (dister_service_problems{type="disagreement"} and on (instance) dister_raft_has_leader == 1) > 0
+      - alert: DisterVersionDrift
+        expr: max by (cluster, service) (dister_service_problems{type="drift"} and on (instance) dister_raft_has_leader == 1) > 0
         for: 1m
         labels: { severity: ticket }
         annotations:
@@ -127,8 +127,8 @@ groups:
         annotations:
           summary: "A version of service {{ $labels.service }} has harmed its visitors, and was undone"
           description: "`dister rollout status` names the route. Deploy a repair, or dismiss this with `dister rollout accept`."
-      - alert: DisterProbationAlarm
-        expr: max by (cluster, service) (dister_service_problems{type="alarm"} and on (instance) dister_raft_has_leader == 1) > 0
+      - alert: DisterBakeAlert
+        expr: max by (cluster, service) (dister_service_problems{type="alert"} and on (instance) dister_raft_has_leader == 1) > 0
         labels: { severity: page }
         annotations:
           summary: "The new version of service {{ $labels.service }} may be broken, and was not undone"

@@ -37,7 +37,7 @@ describe.concurrent("deploy", () => {
   test("runs a good release, which a rollback reverts", async ({ expect }) => {
     const { port } = await startService("good", 2);
     expect(await outputOf("deploy", "good", "r2", "NAME=b", ...SOAK)).toMatch(
-      /^exit 0.*\nnew +0 +0\n.*good runs r2 \(#2\) on 1 instance.*\nwarning: the change got no requests.*\nr2 \(#2\) is on probation/s,
+      /^exit 0.*\nnew +0 +0\n.*good runs r2 \(#2\) on 1 instance.*\nwarning: the change got no requests.*\nr2 \(#2\) is baking/s,
     );
     expect((await ask(port)).env).toMatchObject({ RELEASE: "r2", NAME: "b" });
     expect(await outputOf("deploy", "good", "r2")).toMatch(/^exit 0\nunchanged/);

@@ -209,17 +209,17 @@ describe.each(ENTRANCES)("at a %s", (entrance) => {
   });
 });
 
-describe.each(ENTRANCES)("the probation of an application, at a %s", (entrance) => {
-  const { probation, verdict, head } = deployKeys("shop");
+describe.each(ENTRANCES)("the bake of an application, at a %s", (entrance) => {
+  const { bake, verdict, head } = deployKeys("shop");
   const put = (key: string, fields: object = {}) => ({ op: "put", key, value: "x", ...fields }) as const;
-  const END = [{ op: "delete", key: probation }, put(verdict)] as const;
+  const END = [{ op: "delete", key: bake }, put(verdict)] as const;
 
-  /** Begins a probation, and returns the index of its key. */
+  /** Begins a bake, and returns the index of its key. */
   async function begin(): Promise<number> {
-    await admin.kv.delete([probation, verdict]);
-    onTestFinished(async () => void (await admin.kv.delete([probation, verdict])));
-    await admin.kv.set(probation, "running");
-    return (await admin.kv.page(probation)).items[0]!.modifyIndex;
+    await admin.kv.delete([bake, verdict]);
+    onTestFinished(async () => void (await admin.kv.delete([bake, verdict])));
+    await admin.kv.set(bake, "running");
+    return (await admin.kv.page(bake)).items[0]!.modifyIndex;
   }
 
   /** Expects a denial of each transaction, which the client puts into the form of the API. */
@@ -235,48 +235,48 @@ describe.each(ENTRANCES)("the probation of an application, at a %s", (entrance) 
   test("can be updated by a machine, and replaced with a verdict, which is final", async () => {
     const { client } = await pair.caller("vm2", ["run shop"], entrance);
     const write = async (modifyIndex: number, then: NonNullable<Parameters<typeof client.txn>[0]["then"]>) =>
-      (await client.txn({ compare: [{ key: probation, modifyIndex }], then })).succeeded;
+      (await client.txn({ compare: [{ key: bake, modifyIndex }], then })).succeeded;
     const first = await begin();
-    expect(await write(first, [put(probation)])).toBe(true);
-    const second = (await admin.kv.page(probation)).items[0]!.modifyIndex;
+    expect(await write(first, [put(bake)])).toBe(true);
+    const second = (await admin.kv.page(bake)).items[0]!.modifyIndex;
     expect([await write(first, END), await write(second, END)]).toEqual([false, true]);
-    expect([await write(second, END), await write(second, [put(probation)])]).toEqual([false, false]);
-    expect([await admin.kv.get(probation), await admin.kv.get(verdict)]).toEqual([undefined, "x"]);
+    expect([await write(second, END), await write(second, [put(bake)])]).toEqual([false, false]);
+    expect([await admin.kv.get(bake), await admin.kv.get(verdict)]).toEqual([undefined, "x"]);
   });
 
   test("cannot be changed by a machine with any other transaction", async () => {
     const machine = await pair.caller("vm2", ["run shop"], entrance);
     const lease = await newLease(machine);
     const modifyIndex = await begin();
-    const guard = [{ key: probation, modifyIndex }];
+    const guard = [{ key: bake, modifyIndex }];
     const other = deployKeys("shopx");
     const wrongGuards = [
       [],
-      [{ key: probation, modifyIndex: 0 }],
+      [{ key: bake, modifyIndex: 0 }],
       [{ key: verdict, modifyIndex: 0 }],
       [{ key: head, modifyIndex }],
-      [{ key: probation, createIndex: modifyIndex }],
-      ...["!=", "<", ">"].map((is) => [{ key: probation, modifyIndex: 1, is }]),
+      [{ key: bake, createIndex: modifyIndex }],
+      ...["!=", "<", ">"].map((is) => [{ key: bake, modifyIndex: 1, is }]),
     ];
     const wrongOperations = [
       [put(verdict)],
       [END[0]],
       [{ op: "delete", key: verdict }],
       [END[1], END[0]],
-      [put(probation), put(verdict)],
-      [...END, put(probation)],
+      [put(bake), put(verdict)],
+      [...END, put(bake)],
       [...END, put(head)],
       [END[0], put(head)],
       [END[0], put(other.verdict)],
-      [put(probation, { lease })],
+      [put(bake, { lease })],
       [END[0], put(verdict, { lease })],
-      [{ op: "deletePrefix", prefix: probation }, put(verdict)],
+      [{ op: "deletePrefix", prefix: bake }, put(verdict)],
     ];
     await expectDenied(machine, [
-      ...wrongGuards.flatMap((compare) => [END, [put(probation)]].map((then) => ({ compare, then }))),
+      ...wrongGuards.flatMap((compare) => [END, [put(bake)]].map((then) => ({ compare, then }))),
       ...wrongOperations.map((then) => ({ compare: guard, then })),
-      ...[END, [put(probation)]].map((operations) => ({ compare: guard, then: END, else: operations })),
-      { compare: [{ key: other.probation, modifyIndex }], then: [put(other.probation)] },
+      ...[END, [put(bake)]].map((operations) => ({ compare: guard, then: END, else: operations })),
+      { compare: [{ key: other.bake, modifyIndex }], then: [put(other.bake)] },
     ]);
   });
 
@@ -287,7 +287,7 @@ describe.each(ENTRANCES)("the probation of an application, at a %s", (entrance) 
     if (state === "ended") await admin.txn({ then: [END[0], put(verdict, { value: "passed" })] });
     const { items } = await admin.kv.page(deployKeys("shop").now);
     // Consul's API answers a false condition without a write, so each condition here is true. A write that requires the index of a
-    // running probation is an update, which is allowed.
+    // running bake is an update, which is allowed.
     const withIndex = (key: string): Request[] => {
       const Index = items.find((record) => record.key === key)?.modifyIndex ?? 0;
       const puts: Request[] = [
@@ -298,7 +298,7 @@ describe.each(ENTRANCES)("the probation of an application, at a %s", (entrance) 
         [`DELETE /v1/kv/${key}?cas=${Index}`],
         consulTxn({ Verb: "delete-cas", Key: key, Index }),
       ];
-      return Index === 0 ? puts : key === probation ? deletions : [...puts, ...deletions];
+      return Index === 0 ? puts : key === bake ? deletions : [...puts, ...deletions];
     };
     const session = JSON.parse((await pair.root.send("PUT /v1/session/create", {})).text).ID;
     const attacksOn = (key: string): Request[] => [
@@ -316,7 +316,7 @@ describe.each(ENTRANCES)("the probation of an application, at a %s", (entrance) 
       ...["lock", "unlock"].map((Verb) => consulTxn({ Verb, Key: key, Session: session })),
       ...withIndex(key),
     ];
-    await expectRefused(machine, [probation, verdict].flatMap(attacksOn));
+    await expectRefused(machine, [bake, verdict].flatMap(attacksOn));
   });
 });
 

@@ -1,7 +1,7 @@
 /** Reads applications, and rolls them back. This entry also works in a browser, and loads nothing large. */
 
 export type { ProcessReport, Totals, TrafficReport, TrialStep } from "@dister/supervisor/reports";
-export { type AcceptOptions, accept, awaitProbation, type WaitOptions } from "./changes/accept.ts";
+export { type AcceptOptions, accept, awaitBake, type WaitOptions } from "./changes/accept.ts";
 export { claimPeriod, type PeriodClaim } from "./changes/once.ts";
 export { type PurgeOptions, purge } from "./changes/purge.ts";
 export {
@@ -18,22 +18,23 @@ export {
   type RollbackResult,
   rollback,
 } from "./changes/rollback.ts";
+export type { Destination } from "./changes/rollback-target.ts";
 export { type ScaleResult, scale } from "./changes/scale.ts";
-export type { Destination } from "./changes/way-back.ts";
-export { DOUBT_MS } from "./judge/judge.ts";
-export { partText, type RouteSummary, type Summary, summaryOf } from "./judge/summary.ts";
+export { INCONCLUSIVE_MS } from "./judge/judge.ts";
+export { proportionText, type RouteSummary, type Summary, summaryOf } from "./judge/summary.ts";
 export {
   type Application,
   applicationOf,
   applicationProblem,
   awaitsJob,
+  type DeployState,
+  deployStateOf,
   isSupervised,
-  type Now,
-  nowOf,
   type RunningInstance,
   readApplication,
   releaseJobOf,
 } from "./records/application.ts";
+export { BAKE, type Bake, bakeMode, OLD_PAGES_MS, type Verdict } from "./records/bake.ts";
 export {
   type HistoryEntry,
   historyOf,
@@ -42,7 +43,7 @@ export {
   listsOf,
   readWithLists,
 } from "./records/history.ts";
-export { OLD_PAGES_MS, PROBATION, type Probation, probationMode, type Verdict } from "./records/probation.ts";
+export type { BakePolicy } from "./records/policy.ts";
 export { namesText, type Problem, problemsOf } from "./records/problems.ts";
 export { DEFAULT_RELEASE_TIMEOUT_MS, jobText, type ReleaseJob } from "./records/release-job.ts";
 export {
@@ -63,7 +64,6 @@ export {
   type Stage,
   type Trial,
 } from "./records/rollout.ts";
-export type { ProbationTerms } from "./records/terms.ts";
 export {
   type Changes,
   type Content,
@@ -75,9 +75,9 @@ export {
   type Version,
   versionText,
 } from "./records/version.ts";
-export type { Following, FollowOptions } from "./rollout/followers.ts";
+export { bakeSummary } from "./rollout/bake.ts";
+export type { Following, FollowOptions } from "./rollout/convergence.ts";
 export { isOutage, type OperationOptions } from "./rollout/operation.ts";
-export { probationSummary } from "./rollout/probation.ts";
 export { HOSTS_RULE, isSshHost } from "./settings/hosts.ts";
 export {
   type Overrides,

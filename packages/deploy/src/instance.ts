@@ -1,14 +1,14 @@
 /** The instance's side of a deploy: what `dister run` and `dister rollback --local` are made of. */
 export { type LocalRollbackOptions, planLocalRollback, rollbackLocally } from "./instance/local-rollback.ts";
-export type { Memory, Order } from "./instance/memory.ts";
+export type { LocalState, Order } from "./instance/local-state.ts";
 export {
   DEFAULT_DRAIN_TIMEOUT_MS,
   likelyProtocol,
   type Protocol,
-  proposalOf,
   protocolOf,
   type Role,
-} from "./instance/proposals.ts";
+  specOf,
+} from "./instance/process-spec.ts";
 export { readSavedVersion, type SavedVersion } from "./instance/saved-version.ts";
 export { openState, type RunName, statePath } from "./instance/state-files.ts";
 export { parseRunState, type RunState, type StateDisk, StateKeeper } from "./instance/state-keeper.ts";

@@ -17,7 +17,7 @@ test.for(["deploy", "rollback", "scale", "purge"] as const)(
   "%s changes nothing while a machine disagrees",
   async (name) => {
     const shop = new WrittenShop(version(1), version(2));
-    shop.listDissenter("vm1");
+    shop.listDrifted("vm1");
     const operation = shop.finish<unknown>(OPERATIONS[name](shop, shop.parts));
     await expect(operation).rejects.toMatchObject(refusal("CONFLICT", "dister reconcile shop"));
     expect(shop.writes).toEqual([]);
@@ -26,7 +26,7 @@ test.for(["deploy", "rollback", "scale", "purge"] as const)(
 
 test.for(Object.entries(OPERATIONS))("the signal of %s can cancel each of its reads", async ([name, operation]) => {
   const shop = new WrittenShop(version(1), version(2));
-  if (name === "reconcile") shop.listDissenter("vm1");
+  if (name === "reconcile") shop.listDrifted("vm1");
   if (name === "abort") shop.startRollout(3);
   const { signal } = new AbortController();
   await shop.finish<unknown>(operation(shop, { ...shop.parts, signal }));

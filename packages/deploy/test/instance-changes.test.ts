@@ -27,13 +27,13 @@ async function store(site: Site, number: number, settings: Settings = SETTINGS):
 async function offer(site: Site, step: TrialStep): Promise<void> {
   const { headIndex } = await site.read();
   const judging = {
-    replyTimeoutMs: 1_000,
+    responseTimeoutMs: 1_000,
     failOn: [],
     expect: [],
     hasCookies: true,
     pages: "none",
     hasPreview: false,
-    suspicions: [],
+    anomalies: [],
   };
   const value = JSON.stringify({
     version: version(2, { settings: SETTINGS }),
@@ -174,8 +174,8 @@ test("an instance saves each version that has worked, even if the head has moved
   launcher.scripts["v2"] = { fetchMs: 600_000 };
   await open();
   await store(site, 2);
-  await site.until(() => keeper.memory.worked.length > 0);
-  expect(keeper.memory.worked[0]!.version.release).toBe("v1");
+  await site.until(() => keeper.localState.worked.length > 0);
+  expect(keeper.localState.worked[0]!.version.release).toBe("v1");
 });
 
 test("an instance keeps the opened variables of a version only while that is in use", async () => {

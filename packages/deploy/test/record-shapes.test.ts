@@ -2,14 +2,14 @@
 
 import { describe, expect, test } from "vitest";
 import { summaryOf } from "../src/judge/summary.ts";
-import { parseProbation, parseVerdict } from "../src/records/probation.ts";
+import { parseBake, parseVerdict } from "../src/records/bake.ts";
 import { parseReport } from "../src/records/report.ts";
 import { parseRollout, parseTrial } from "../src/records/rollout.ts";
 import { parseCounts, parseHead, parseVersion } from "../src/records/version.ts";
 import { counts, SUSPECT_ROWS, sample, traffic } from "./rollout-samples.ts";
 import { head, report, rollout, version } from "./written-shop.ts";
 
-const SUSPICION = {
+const ANOMALY = {
   id: 1,
   type: "web",
   route: "GET /",
@@ -19,7 +19,7 @@ const SUSPICION = {
 } as const;
 const STREAK = { way: "ended", count: 1 } as const;
 const OPEN = {
-  ...SUSPICION,
+  ...ANOMALY,
   raised: { hits: 2, callers: 2 },
   ageMs: 0,
   freshHits: 0,
@@ -27,8 +27,8 @@ const OPEN = {
   requestsAtHit: 0,
   last: STREAK,
 };
-const FAILURE = { instance: "vm1", reason: "crashed", route: "GET /", isDoubt: true, output: ["line"] } as const;
-const TERMS = { replyTimeoutMs: 1, failOn: ["429"], expect: ["/old"], hasCookies: true, pages: "most" } as const;
+const FAILURE = { instance: "vm1", reason: "crashed", route: "GET /", isInconclusive: true, output: ["line"] } as const;
+const POLICY = { responseTimeoutMs: 1, failOn: ["429"], expect: ["/old"], hasCookies: true, pages: "most" } as const;
 const VERSION = version(2, { message: "why", restores: 1, isRejection: true, isPurged: true });
 const supersedes = [{ history: "old", revision: 0 }];
 const HEAD = head(VERSION, {
@@ -36,9 +36,9 @@ const HEAD = head(VERSION, {
   previous: version(1),
   isUndone: true,
   purgedBelow: 2,
-  probation: { ...TERMS, mode: "undo", formerId: "run 1", notify: "page-me" },
+  bake: { ...POLICY, mode: "rollback", formerId: "run 1", notify: "page-me" },
 });
-const judging = { ...TERMS, hasPreview: true, suspicions: [SUSPICION] };
+const judging = { ...POLICY, hasPreview: true, anomalies: [ANOMALY] };
 const evidence = [{ id: 1, fresh: sample(1, 1), new: sample(1, 1), old: sample(0, 1) }];
 
 /** Each record with all of its fields. */
@@ -62,21 +62,21 @@ const RECORDS = {
       warnings: ["few requests"],
     }),
   },
-  probation: {
-    read: parseProbation,
+  bake: {
+    read: parseBake,
     full: {
       runId: "run 2",
       elapsedMs: 0,
       requests: 0,
       formerUntilMs: 0,
-      inquiry: { count: 1, open: [OPEN], dismissed: [{ ...SUSPICION, ...STREAK, ageMs: 0 }] },
+      analysis: { count: 1, open: [OPEN], dismissed: [{ ...ANOMALY, ...STREAK, ageMs: 0 }] },
       isFormerBroken: true,
-      alarms: [FAILURE],
+      alerts: [FAILURE],
     },
   },
   verdict: {
     read: parseVerdict,
-    full: { runId: "run 2", status: "rejected", at: VERSION.at, failure: FAILURE, alarms: [FAILURE] },
+    full: { runId: "run 2", status: "rejected", at: VERSION.at, failure: FAILURE, alerts: [FAILURE] },
   },
   report: {
     read: parseReport,
@@ -85,7 +85,7 @@ const RECORDS = {
       running: "run 2",
       type: "web",
       traffic: traffic({
-        rows: [{ route: "GET /", unit: "visitors", past: { callers: 1 }, recent: { callers: 1 } }],
+        rows: [{ route: "GET /", unit: "visitors", baseline: { callers: 1 }, recent: { callers: 1 } }],
         evidence,
         output: ["line"],
       }),
@@ -180,7 +180,7 @@ test.each<[Name, string, unknown]>([
   ["counts", "Web", 1],
   ["counts", "web", 257],
   ["trial", "steps.b", "other"],
-  ["trial", "judging.replyTimeoutMs", 0],
+  ["trial", "judging.responseTimeoutMs", 0],
   ["rollout", "kind", "other"],
   ["rollout", "status", "other"],
   ["rollout", "phase", "other"],

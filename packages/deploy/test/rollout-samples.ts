@@ -2,7 +2,7 @@
 
 import type { JudgedCounts, Sample, TrafficReport } from "@dister/supervisor/reports";
 import { ManualClock, SeededRng } from "@dister/testing";
-import type { Order } from "../src/instance/memory.ts";
+import type { Order } from "../src/instance/local-state.ts";
 import type { StateDisk } from "../src/instance/state-keeper.ts";
 import type { RunningInstance } from "../src/records/application.ts";
 import type { InstanceReport } from "../src/records/report.ts";
@@ -54,7 +54,7 @@ export function instance(
 /** The application `shop`, of which nothing is stored. */
 export function stored(fields: Partial<Stored> = {}): Stored {
   const now = { head: undefined, headIndex: 0, isRestored: false, counts: {}, scaleIndex: 0, trialIndex: 0 };
-  const unjudged = { probation: undefined, probationIndex: 0, verdict: undefined, verdictIndex: 0 };
+  const unjudged = { bake: undefined, bakeIndex: 0, verdict: undefined, verdictIndex: 0 };
   const noJob = { jobRecord: undefined, jobIndex: 0, isHeld: false };
   const lists = { versions: [], rollouts: [], keys: [] };
   return {
@@ -90,7 +90,7 @@ export function sample(hits: number, callers: number, firstAddress = 1): Sample 
 
 export const CHECKOUT = { route: "POST /checkout", unit: "visitors" } as const;
 /** A table in which the checkout has failed for its three latest visitors, and never before. */
-export const SUSPECT_ROWS = [{ ...CHECKOUT, past: { callers: 100 }, recent: { callers: 3, failure: 3 } }];
+export const SUSPECT_ROWS = [{ ...CHECKOUT, baseline: { callers: 100 }, recent: { callers: 3, failure: 3 } }];
 
 /** A manual clock, random numbers, and a log that is kept in `lines`. */
 export function surroundings() {

@@ -146,7 +146,7 @@ describe("a chosen instance", () => {
     scene.play(5);
     const processes = [{ number: 1, state: "failing", restarts: 0 }] as const;
     scene.actors["a"] = { trial: { step: "fetch" }, report: { isHealthy: false, processes } };
-    expect([scene.play(), scene.failure]).toMatchObject([61, { isDoubt: true }]);
+    expect([scene.play(), scene.failure]).toMatchObject([61, { isInconclusive: true }]);
   });
 
   test("whose old version kept crashing before may stay unhealthy beside its canary", () => {
@@ -330,14 +330,14 @@ describe("the visitors", () => {
   ])("must send the least number of requests to %s", ([, actors, text]) => {
     const scene = new Scene(CANARIES, actors, { minRequests: 600 });
     scene.play();
-    expect(scene.failure).toEqual(text && { ...reason(text), isDoubt: true });
+    expect(scene.failure).toEqual(text && { ...reason(text), isInconclusive: true });
   });
 
   test("must send the least number of requests even if the canaries were skipped", () => {
     const actors = { a: { report: { canCompare: false, traffic: traffic({ new: { requests: 1, errors: 0 } }) } } };
     const scene = new Scene(`${CANARIES}, switch 100%`, actors, { minRequests: 600 });
     scene.play();
-    expect(scene.failure).toEqual({ ...reason("and at least 600 are required"), isDoubt: true });
+    expect(scene.failure).toEqual({ ...reason("and at least 600 are required"), isInconclusive: true });
   });
 
   test("extend the soak of the canaries while a request may still turn out to hang", () => {
@@ -345,18 +345,18 @@ describe("the visitors", () => {
     expect(new Scene(CANARIES, { a: overdue, b: counted(500, "api") }).play()).toBe(134);
   });
 
-  test("hold up the canaries and the commit with a suspicion, but no stage between them", () => {
+  test("hold up the canaries and the commit with an anomaly, but no stage between them", () => {
     const scene = new Scene(`${CANARIES}, switch 1, switch 100%`, { a: {}, b: {} });
     suspected(scene, {});
     expect([scene.play(), scene.state.outcome?.status]).toEqual([133 + 11 + 131, "passed"]);
-    expect(scene.state.inquiry.open).toMatchObject([{ route: "POST /checkout" }]);
+    expect(scene.state.analysis.open).toMatchObject([{ route: "POST /checkout" }]);
   });
 
   test("leave a version not deployed if the route has failed for most of them, and nothing was decided in time", () => {
     const scene = new Scene(CANARIES, { a: {} });
     suspected(scene, { fresh: sample(3, 4), new: sample(2, 2), old: sample(0, 1) });
     const reason = "POST /checkout failed for 3 of 4 visitors with v2, and for 0 of 100 before";
-    expect([scene.play(), scene.failure]).toEqual([133, { reason, route: "POST /checkout", isDoubt: true }]);
+    expect([scene.play(), scene.failure]).toEqual([133, { reason, route: "POST /checkout", isInconclusive: true }]);
   });
 
   test("end a rollout at once with proof of harm, and the output of the instance with the most errors is shown", () => {

@@ -1,7 +1,7 @@
 // The application `shop` on a few machines: the real code of this package and of the supervisor, with scripted processes.
 
 import type { Variables } from "@dister/model";
-import { type Proposal, type RoutedRequest, Router, type Task, type Visit } from "@dister/supervisor";
+import { type ProcessSpec, type RoutedRequest, Router, type Task, type Visit } from "@dister/supervisor";
 import { ScriptedLauncher } from "@dister/supervisor/testing";
 import { ManualClock, SeededRng } from "@dister/testing";
 import type { Clock, Rng } from "@dister/types/internal";
@@ -66,7 +66,7 @@ export class Machine {
 
   /** The release of each run of the release command. */
   get released(): string[] {
-    return this.#tasksNamed("release").map(({ proposal }) => proposal.variables["RELEASE"]!);
+    return this.#tasksNamed("release").map(({ spec }) => spec.variables["RELEASE"]!);
   }
 
   #tasksNamed(name: string): Task[] {
@@ -105,13 +105,13 @@ export class Machine {
       },
     };
     const releases = {
-      async pinRelease({ variables }: Proposal) {
+      async pinRelease({ variables }: ProcessSpec) {
         held.pinned = variables["RELEASE"];
       },
-      async linkRelease({ variables }: Proposal) {
+      async linkRelease({ variables }: ProcessSpec) {
         held.linked = variables["RELEASE"];
       },
-      async keepRelease({ variables }: Proposal) {
+      async keepRelease({ variables }: ProcessSpec) {
         held.kept = variables["RELEASE"];
       },
     };
@@ -150,7 +150,7 @@ export class Machine {
   /** Does what `dister rollback --local` does before it waits. */
   rollBackLocally(destination: Destination = {}): api.RollbackPlan {
     const stamp = { id: `local ${this.#site.rng.next()}`, author: "alice", at: new Date(0).toISOString() };
-    const { plan, order } = planLocalRollback("shop", parseRunState(this.disk.text)!.memory!, destination, stamp);
+    const { plan, order } = planLocalRollback("shop", parseRunState(this.disk.text)!.localState!, destination, stamp);
     this.disk.order = order;
     return plan;
   }

@@ -1,7 +1,7 @@
 // Records of the application `shop` that a test writes by hand, for states that real machines reach slowly or only briefly.
 
 import type { KvRecord, ReadOptions, Transaction } from "@dister/client";
-import { serviceOfProcess } from "@dister/model";
+import { parseRecord, serviceOfProcess } from "@dister/model";
 import { expect } from "vitest";
 import type { Application, RunningInstance } from "../src/records/application.ts";
 import { listKey } from "../src/records/history.ts";
@@ -85,7 +85,7 @@ export function instance(name: string, fields: Partial<RunningInstance> = {}): R
 
 export function application(fields: Partial<Application> = {}): Application {
   const now = { head: head(version(1)), headIndex: HEAD_INDEX, isRestored: false, counts: {}, scaleIndex: 0 };
-  const unjudged = { probation: undefined, probationIndex: 0, verdict: undefined, verdictIndex: 0 };
+  const unjudged = { bake: undefined, bakeIndex: 0, verdict: undefined, verdictIndex: 0 };
   const noJob = { jobRecord: undefined, jobIndex: 0, isHeld: false };
   return {
     service: "shop",
@@ -144,7 +144,7 @@ export class WrittenShop extends Site {
   }
 
   get<Value>(name: string): Value | undefined {
-    return JSON.parse(String(this.cluster.records.get(PREFIX + name)?.value ?? "null")) ?? undefined;
+    return parseRecord((record) => record, this.cluster.records.get(PREFIX + name)?.value);
   }
 
   store(current: Version, fields: Partial<Head> = {}): void {
@@ -173,7 +173,7 @@ export class WrittenShop extends Site {
   }
 
   /** Lists an instance that keeps another version than the cluster's. */
-  listDissenter(name: string, kept = head(version(9), { history: name }), counts = {}): void {
+  listDrifted(name: string, kept = head(version(9), { history: name }), counts = {}): void {
     this.list(name, { kept: { head: kept, counts } });
   }
 

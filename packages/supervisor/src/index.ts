@@ -9,14 +9,14 @@ export type {
   RunningTask,
   Task,
 } from "./core/launcher.ts";
-export type { ProcessCheck, Program, Proposal, ReleaseRules, Timing } from "./core/program.ts";
+export type { ProcessCheck, ProcessSpec, Program, ReleaseRules, Timing } from "./core/program.ts";
 export type { SupervisorStatus, TrialStatus } from "./core/status.ts";
 export { Supervisor, type SupervisorComponents } from "./core/supervisor.ts";
 export type { Counting, Judging, Observed, Pair, Routing, Side, Traffic } from "./core/traffic.ts";
-export type { Refusal, TrialStep, Wanted } from "./core/versions.ts";
+export type { DesiredState, Refusal, TrialStep } from "./core/versions.ts";
 export { CapturedOutput, type LineSink, lossySink } from "./processes/output.ts";
 export { claimPort, PROXY_PORTS } from "./processes/ports.ts";
-export { writeDurably } from "./processes/release-folder.ts";
+export { writeDurably } from "./processes/release-directory.ts";
 export { type LauncherOptions, SystemLauncher } from "./processes/system-launcher.ts";
 export type { CapacityLimits } from "./proxy/capacity.ts";
 export type { HeldPort } from "./proxy/listener.ts";

@@ -1,6 +1,9 @@
 /** The types of what a supervisor reports, with their validators. This entry also works in a browser. */
 export {
   ALL_ROUTES,
+  ANOMALIES_MAX,
+  ANOMALY_FIELDS,
+  type Anomaly,
   addressOf,
   addTallies,
   CONTROLS,
@@ -10,9 +13,6 @@ export {
   ROUTE,
   type Row,
   type Sample,
-  SUSPICION_FIELDS,
-  SUSPICIONS_MAX,
-  type Suspicion,
   SYMPTOMS,
   type Symptom,
   type Tally,

@@ -13,7 +13,7 @@ import type {
   RunningTask,
   Task,
 } from "./core/launcher.ts";
-import type { Proposal } from "./core/program.ts";
+import type { ProcessSpec } from "./core/program.ts";
 
 /** What a scripted process does: it passes its check, answers it with an error, answers nothing, or has ended with code 1 or 0. */
 export type Behavior = "works" | "fails" | "hangs" | "exits" | "finishes";
@@ -45,7 +45,7 @@ export class ScriptedLauncher implements Launcher {
   /** All tasks that were ever started, the oldest first. */
   readonly tasks: Task[] = [];
   /** What a link in the working directory points to at present. */
-  folder = "/srv/first";
+  directory = "/srv/first";
   /** The highest number of processes that have existed at once. */
   peakCount = 0;
   readonly #clock: Clock;
@@ -64,7 +64,7 @@ export class ScriptedLauncher implements Launcher {
     return this.running.map(({ release }) => release).join(" ");
   }
 
-  fetch({ variables }: Proposal, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
+  fetch({ variables }: ProcessSpec, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
     const { fetchMs, fetchFails } = this.scripts[variables[RELEASE_VARIABLE]!] ?? {};
     if (fetchMs === undefined && !fetchFails) return undefined;
     const failure = fetchFails ? { reason: "the fetch exited with code 1", output: ["no such tag"] } : undefined;
@@ -72,7 +72,7 @@ export class ScriptedLauncher implements Launcher {
   }
 
   run(task: Task): RunningTask {
-    const { taskMs = 0, taskFails } = this.scripts[task.proposal.variables[RELEASE_VARIABLE]!] ?? {};
+    const { taskMs = 0, taskFails } = this.scripts[task.spec.variables[RELEASE_VARIABLE]!] ?? {};
     const output = [`${task.command} begins`];
     this.tasks.push(task);
     const failure = sleep(this.#clock, taskMs).then(() => {
@@ -82,12 +82,12 @@ export class ScriptedLauncher implements Launcher {
     return { failure, output: () => ({ output: [...output], lineCount: output.length }) };
   }
 
-  resolveFolder(): string {
-    return this.folder;
+  resolveDirectory(): string {
+    return this.directory;
   }
 
   async start(launch: Launch): Promise<ScriptedProcess> {
-    const script = this.scripts[launch.proposal.variables[RELEASE_VARIABLE]!] ?? {};
+    const script = this.scripts[launch.spec.variables[RELEASE_VARIABLE]!] ?? {};
     const process = new ScriptedProcess(this.#clock, launch, { ...script, pid: this.started.length + 1 });
     this.started.push(process);
     this.peakCount = Math.max(this.peakCount, this.running.length);
@@ -119,14 +119,14 @@ export class ScriptedProcess implements RunningProcess {
     this.pid = pid;
     this.usedBytes = memoryBytes;
     if (memoryBytes !== undefined) this.memoryBytes = async () => this.usedBytes;
-    this.port = launch.proposal.program.port === "none" ? undefined : pid;
+    this.port = launch.spec.program.port === "none" ? undefined : pid;
     this.launch = launch;
     this.exited = new Promise((resolve) => (this.#exit = resolve));
     clock.setTimer(startMs, () => this.#behavior === "starts" && this.become(behavior));
   }
 
   get release(): string | undefined {
-    return this.launch.proposal.variables[RELEASE_VARIABLE];
+    return this.launch.spec.variables[RELEASE_VARIABLE];
   }
 
   become(behavior: Behavior): void {
@@ -139,7 +139,7 @@ export class ScriptedProcess implements RunningProcess {
     if (this.#behavior === "works") return { outcome: "passed", output: "" };
     if (this.#behavior === "fails") return { outcome: "failed", output: "status 503" };
     if (this.#behavior !== "hangs") return { outcome: "unreachable", output: "nothing listens" };
-    await sleep(this.#clock, this.launch.proposal.program.checkTimeoutMs, signal);
+    await sleep(this.#clock, this.launch.spec.program.checkTimeoutMs, signal);
     return { outcome: "timeout", output: "no answer" };
   }
 

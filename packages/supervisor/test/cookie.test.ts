@@ -95,7 +95,7 @@ test.for<[string, Partial<Pair>, string, string[], string]>([
   ["a part of a page", {}, "/part", CALL, "text/html"],
   ["a caller of an API", {}, "/", [], "application/json"],
   ["a page when the cookie is turned off", { hasCookies: false }, "/", ENTRY, "text/html"],
-  ["a page late in a probation", { isMarking: false }, "/", ENTRY, "text/html"],
+  ["a page late in a bake", { isMarking: false }, "/", ENTRY, "text/html"],
 ])("the reply for %s is left as it is", async ([, change, path, lines, type]) => {
   const { ask } = await setUpVersions(change, { ...CACHED, "content-type": type });
   const reply = await ask(path, lines);

@@ -118,9 +118,9 @@ describe("votes", () => {
   });
 });
 
-test("evidence has only the callers after the pause, and a dismissed suspicion loses its counts", () => {
-  const suspicions = [{ id: 1, route: "POST /cart", unit: "requests", symptom: "failure" }] as const;
-  const { clock, chance, send, judge, judged, recent, router } = switched({ suspicions });
+test("evidence has only the callers after the pause, and a dismissed anomaly loses its counts", () => {
+  const anomalies = [{ id: 1, route: "POST /cart", unit: "requests", symptom: "failure" }] as const;
+  const { clock, chance, send, judge, judged, recent, router } = switched({ anomalies });
   send("POST /cart", [], 500);
   clock.advance(3_000);
   send("POST /cart", [], 500);
@@ -135,12 +135,12 @@ test("evidence has only the callers after the pause, and a dismissed suspicion l
 });
 
 test("a comparison counts nobody while one version has no process, as in an outage that fails the checks", () => {
-  const suspicions = [{ id: 1, route: "POST /cart", unit: "visitors", symptom: "failure" }] as const;
-  const { clock, send, judge, judged } = switched({ suspicions });
+  const anomalies = [{ id: 1, route: "POST /cart", unit: "visitors", symptom: "failure" }] as const;
+  const { clock, send, judge, judged } = switched({ anomalies });
   const drawnPage = [...CALL, cookieOf("new", { round: 1 })];
   clock.advance(3_000);
   send("POST /cart", [...drawnPage, from(1)], 500);
-  judge({ share: 1, suspicions, oldPorts: [] });
+  judge({ share: 1, anomalies, oldPorts: [] });
   send("POST /cart", [...drawnPage, from(2)], 500);
   expect(judged().evidence[0]).toMatchObject({ fresh: { callers: 2 }, new: { callers: 1 } });
 });
@@ -207,7 +207,7 @@ describe("the table", () => {
     expect(routesOf(stage)).toEqual(["*", "GET /*"]);
   });
 
-  test("outlasts a restart in the middle of a probation, also if it is saved after the proxy has stopped", async () => {
+  test("outlasts a restart in the middle of a bake, also if it is saved after the proxy has stopped", async () => {
     const before = switched();
     before.send("POST /cart", NEW_PAGE, 500);
     const { rows } = before.judged();
@@ -221,13 +221,13 @@ describe("the table", () => {
     expect(after.recent("GET /cart")).toEqual({ callers: 1, refusal: 1 });
   });
 
-  test("adds the counts of a version to the past, unless they were worse", () => {
+  test("adds the counts of a version to the baseline, unless they were worse", () => {
     const { send, judge, judged } = switched();
     send("GET /cart", NEW_PAGE);
     send("POST /cart", NEW_PAGE, 500);
     judge({ id: "v3" });
     const rows = judged().rows.filter(({ route }) => route !== "*");
-    expect(rows.map(({ past }) => past)).toEqual([{ callers: 9 }, { callers: 8 }]);
+    expect(rows.map(({ baseline }) => baseline)).toEqual([{ callers: 9 }, { callers: 8 }]);
   });
 
   test("keeps a rare checkout among the pages of many users, and beside other routes without a coarser form", () => {

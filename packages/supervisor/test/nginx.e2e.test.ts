@@ -65,19 +65,19 @@ const CASES: readonly (readonly [name: string, bytes: string, difference?: reado
 
 /** Returns the function that stops nginx. */
 async function startNginx(port: number, location: string): Promise<() => Promise<void>> {
-  const folder = mkdtempSync(join(tmpdir(), "dister-nginx-"));
+  const directory = mkdtempSync(join(tmpdir(), "dister-nginx-"));
   const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) => `${kind}_temp_path ${kind};`);
   writeFileSync(
-    join(folder, "nginx.conf"),
+    join(directory, "nginx.conf"),
     `daemon off; master_process off; pid pid; error_log stderr; events {}
     http { access_log off; ${paths.join(" ")} proxy_cache_path cache keys_zone=pages:1m;
       server { listen 127.0.0.1:${port}; location / { ${location} } } }`,
   );
-  const nginx = new Child([NGINX, "-p", folder, "-c", "nginx.conf"]);
-  await until(() => existsSync(join(folder, "pid")));
+  const nginx = new Child([NGINX, "-p", directory, "-c", "nginx.conf"]);
+  await until(() => existsSync(join(directory, "pid")));
   return async () => {
     await nginx.signal("SIGKILL");
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   };
 }
 

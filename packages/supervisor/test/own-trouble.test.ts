@@ -1,4 +1,4 @@
-// Runs the code for processes and folders in a child that lacks descriptors or rights, or that has mounts of its own.
+// Runs the code for processes and directories in a child that lacks descriptors or rights, or that has mounts of its own.
 
 import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, linkSync, mkdirSync, readdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
@@ -14,8 +14,8 @@ async function outputOf(wrapper: readonly string[], script: string, cwd: string)
   const imports = `import fs from "node:fs";
     import { setTimeout as delay } from "node:timers/promises";
     import { startTree } from ${from("process-tree")};
-    import { ReleaseFolder } from ${from("release-folder")};
-    const folder = new ReleaseFolder(process.cwd() + "/v1");
+    import { ReleaseDirectory } from ${from("release-directory")};
+    const directory = new ReleaseDirectory(process.cwd() + "/v1");
     const held = [];
     const exhaust = () => { try { for (;;) held.push(fs.openSync("/dev/null")); } catch {} };
     const free = (count) => held.splice(0, count).forEach((descriptor) => fs.closeSync(descriptor));`;
@@ -66,16 +66,16 @@ describe.runIf(hasProc())("the removal of a release", () => {
     return path;
   }
 
-  test("deletes read-only folders, and changes nothing behind a link", async () => {
+  test("deletes read-only directories, and changes nothing behind a link", async () => {
     const path = setUp();
     const asOwner = process.geteuid?.() === 0 ? ["setpriv", "--bounding-set=-all"] : [];
-    await outputOf([], "await folder.create()", path());
+    await outputOf([], "await directory.create()", path());
     mkdirSync(path("v1", "cache", "closed", "module"), { recursive: true });
     linkSync(path("shared", "photo"), path("v1", "cache", "closed", "module", "file"));
     symlinkSync(path("shared"), path("v1", "cache", "link"));
     for (const name of ["v1/cache/closed/module", "v1/cache", "shared"]) chmodSync(path(name), 0o555);
     chmodSync(path("v1/cache/closed"), 0);
-    expect(await outputOf(asOwner, "await folder.remove()", path())).toBe("");
+    expect(await outputOf(asOwner, "await directory.remove()", path())).toBe("");
     const modes = ["shared", "shared/photo"].map((name) => statSync(path(name)).mode & 0o777);
     chmodSync(path("shared"), 0o755);
     expect([existsSync(path("v1")), modes]).toEqual([false, [0o555, 0o444]]);
@@ -84,12 +84,12 @@ describe.runIf(hasProc())("the removal of a release", () => {
   test.runIf(canMount)("leaves a bind mount alone, deletes the rest, and is completed after the unmount", async () => {
     const path = setUp();
     const script = `const { execSync } = await import("node:child_process");
-      await folder.create();
+      await directory.create();
       execSync("mkdir -p 'v1/public/up loads' v1/lib; touch v1/public/a v1/b; mount --bind shared 'v1/public/up loads'");
-      await folder.remove().catch(({ message }) => console.log(message));
+      await directory.remove().catch(({ message }) => console.log(message));
       console.log(fs.readdirSync("v1", { recursive: true }).sort().join());
       execSync("umount 'v1/public/up loads'");
-      await folder.remove();`;
+      await directory.remove();`;
     expect((await outputOf(["unshare", "--mount"], script, path())).split("\n")).toEqual([
       expect.stringContaining("up loads is mounted"),
       "public,public/up loads,public/up loads/photo",

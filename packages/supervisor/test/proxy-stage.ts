@@ -79,7 +79,7 @@ export async function setUpCanary(handle: RequestListener) {
   const parts = await setUp((_request, response) => response.end("from the old version"));
   const canary = await setUp(handle);
   const [oldPorts, newPorts] = [[parts.programPort], [canary.programPort]];
-  const rules = { ...JUDGING, replyTimeoutMs: 1_000, hasPreview: true };
+  const rules = { ...JUDGING, responseTimeoutMs: 1_000, hasPreview: true };
   const pair = { ...rules, oldPorts, newPorts, judgedPorts: newPorts, share: 1 };
   parts.proxy.route({ kind: "forward", ports: newPorts, pair });
   return { ...parts, canary, judged: () => parts.proxy.report().judged! };

@@ -30,6 +30,6 @@ test.for([
     const { routes } = visitorStage(SAVED_TABLE(JSON.parse(saved))).router.save();
     expect(routes.length).toBeLessThanOrEqual(ROUTES_MAX + 1);
     expect(saved.length).toBeLessThan(40_000);
-    expect(routes.find(({ route }) => route === "POST /checkout")?.visitors.past).toEqual({ callers: 8 });
+    expect(routes.find(({ route }) => route === "POST /checkout")?.visitors.baseline).toEqual({ callers: 8 });
   },
 );

@@ -8,11 +8,11 @@ import { CALL, cookieOf, ENTRY, from, LINK, NEW, OLD, visitorStage } from "./vis
 type Stage = ReturnType<typeof visitorStage>;
 type Request = ReturnType<Stage["submit"]>;
 
-const SUSPICION = { id: 1, route: "*", unit: "visitors", symptom: "failure" } as const;
+const ANOMALY = { id: 1, route: "*", unit: "visitors", symptom: "failure" } as const;
 const PHASES: readonly Partial<Pair>[] = [
   { share: 0.25 },
   { share: 1 },
-  { share: 1, suspicions: [SUSPICION], isMarking: false, unmarkedPages: "new" },
+  { share: 1, anomalies: [ANOMALY], isMarking: false, unmarkedPages: "new" },
 ];
 const HTML = "Accept: text/html,*/*";
 const REFERER = "Referer: http://shop.example/cart";
@@ -68,7 +68,7 @@ test.for<[string, Partial<Pair>, string[], string]>([
   ["if the pages come from elsewhere, their calls are drawn", { unmarkedPages: undefined }, CALL, "drawn"],
   ["a canary without a share gets no visitor", { share: 0 }, ENTRY, "old"],
   ["an old page without an old process gets the new version", { share: 1, oldPorts: [] }, CALL, "new"],
-  ["a suspicion that may not compare draws nobody", { ...PHASES[2], canCompare: false }, ENTRY, "new"],
+  ["an anomaly that may not compare draws nobody", { ...PHASES[2], canCompare: false }, ENTRY, "new"],
 ])("%s", ([, pair, headers, version]) => {
   expect(versionFor(pair, "GET /", headers)).toBe(version);
 });

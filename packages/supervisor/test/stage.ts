@@ -2,14 +2,14 @@
 
 import { ManualClock } from "@dister/testing";
 import {
+  type DesiredState,
   type Judging,
+  type ProcessSpec,
   type Program,
-  type Proposal,
   Router,
   type Routing,
   Supervisor,
   type Traffic,
-  type Wanted,
 } from "../src/index.ts";
 import { ScriptedLauncher } from "../src/testing.ts";
 
@@ -34,7 +34,7 @@ export const PROGRAM: Program = {
 /** The rules for the trial of `v2`. */
 export const JUDGING: Judging = {
   id: "v2",
-  replyTimeoutMs: 10_000,
+  responseTimeoutMs: 10_000,
   failOn: [],
   expect: [],
   hasPreview: false,
@@ -42,15 +42,15 @@ export const JUDGING: Judging = {
   hasCookies: true,
   isMarking: true,
   unmarkedPages: "old",
-  suspicions: [],
+  anomalies: [],
 };
 
 /** @param shared - applies to the program of every version. */
-export function stage(shared: Partial<Program> = {}, saved?: Proposal) {
+export function stage(shared: Partial<Program> = {}, saved?: ProcessSpec) {
   const clock = new ManualClock();
   const launcher = new ScriptedLauncher(clock);
   const router = new Router(clock, { holdMs: 60_000, atDrainLimit: "cut", rng: { next: () => 0.5 } });
-  const proven: Proposal[] = [];
+  const proven: ProcessSpec[] = [];
   const turns: { readonly over: AbortSignal; readonly grant: () => void }[] = [];
   const logged: string[] = [];
   let route: Routing = { kind: "hold" };
@@ -70,13 +70,13 @@ export function stage(shared: Partial<Program> = {}, saved?: Proposal) {
       clock,
       launcher,
       log: (line) => logged.push(line),
-      onProven: (proposal) => proven.push(proposal),
+      onProven: (spec) => proven.push(spec),
       takeTurn: (over) => new Promise((grant) => turns.push({ over, grant })),
       ...(shared.port !== "none" && { traffic }),
     },
     saved,
   );
-  const version = (release: string, own: Partial<Program> = {}): Proposal => ({
+  const version = (release: string, own: Partial<Program> = {}): ProcessSpec => ({
     id: release,
     label: release,
     program: { ...PROGRAM, ...shared, ...own },
@@ -101,7 +101,7 @@ export function stage(shared: Partial<Program> = {}, saved?: Proposal) {
     overflow: (): string => (route.kind === "forward" ? releasesAt(route.overflow) : ""),
     pids: () => launcher.running.map(({ pid }) => pid),
     /** Asks for something, and lets some seconds pass. */
-    async want(this: void, wanted: Wanted, seconds = 10): Promise<void> {
+    async want(this: void, wanted: DesiredState, seconds = 10): Promise<void> {
       supervisor.want(wanted);
       await pass(seconds);
     },

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { Writable } from "node:stream";
 import { eventually, hasProc, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { lossySink, type Program, type Proposal, type ReleaseRules } from "../src/index.ts";
-import { launcherOf, NEVER, proposalOf } from "./launching.ts";
+import { lossySink, type ProcessSpec, type Program, type ReleaseRules } from "../src/index.ts";
+import { launcherOf, NEVER, specOf } from "./launching.ts";
 
 describe("a process", () => {
   const SERVER = `require("node:http").createServer(({ url, headers }, response) => {
@@ -13,8 +13,8 @@ describe("a process", () => {
     response.writeHead(url === "/up" && headers.host === "shop.invalid" ? 200 : 503).end();
   }).listen(process.env.PORT, process.env.HOST, () => console.log(...process.argv.slice(1), process.env.DISTER_PROCESS));`;
 
-  async function start(program: Partial<Program>, variables: Proposal["variables"] = {}) {
-    const running = await launcherOf().start({ number: 3, proposal: proposalOf(program, variables), folder: "/" });
+  async function start(program: Partial<Program>, variables: ProcessSpec["variables"] = {}) {
+    const running = await launcherOf().start({ number: 3, spec: specOf(program, variables), directory: "/" });
     onTestFinished(() => running.stop());
     return running;
   }
@@ -57,20 +57,20 @@ describe("a process", () => {
   });
 
   test("gets the opened values, and a fetch fails without them", async () => {
-    const proposal = proposalOf({ command: ["sh", "-c", 'test "$DB" = opened'] }, { DB: "sealed:0123abcd:AAAA" });
-    expect((await launcherOf().fetch(proposal, NEVER))?.reason).toContain("DB is sealed");
+    const spec = specOf({ command: ["sh", "-c", 'test "$DB" = opened'] }, { DB: "sealed:0123abcd:AAAA" });
+    expect((await launcherOf().fetch(spec, NEVER))?.reason).toContain("DB is sealed");
     const launcher = launcherOf({ open: async () => ({ DB: "opened" }) });
-    const running = await launcher.start({ number: 1, proposal, folder: "/" });
+    const running = await launcher.start({ number: 1, spec, directory: "/" });
     onTestFinished(() => running.stop());
     expect(await running.exited).toEqual({ isClean: true, reason: "exited with code 0" });
   });
 
   test.for(["..", "/etc", "/usr-other", "bin/../../etc", "$UP"])(
-    "cannot leave the base folder through the cwd %s",
+    "cannot leave the base directory through the cwd %s",
     (cwd) => {
-      const launcher = launcherOf({ folder: "/usr", isConfined: true });
-      expect(launcher.resolveFolder(proposalOf({ cwd: "bin" }))).toBe("/usr/bin");
-      expect(() => launcher.resolveFolder(proposalOf({ cwd }, { UP: ".." }))).toThrow("does not lie below /usr");
+      const launcher = launcherOf({ directory: "/usr", isConfined: true });
+      expect(launcher.resolveDirectory(specOf({ cwd: "bin" }))).toBe("/usr/bin");
+      expect(() => launcher.resolveDirectory(specOf({ cwd }, { UP: ".." }))).toThrow("does not lie below /usr");
     },
   );
 });
@@ -84,8 +84,8 @@ describe("output", () => {
     const launcher = launcherOf({ sinksFor: () => [sinkOf("out"), sinkOf("err")] });
     const running = await launcher.start({
       number: 2,
-      proposal: proposalOf({ command: ["sh", "-c", script] }, { SECRET: "hunter2" }),
-      folder: "/",
+      spec: specOf({ command: ["sh", "-c", script] }, { SECRET: "hunter2" }),
+      directory: "/",
     });
     onTestFinished(() => running.stop());
     await running.exited;
@@ -126,7 +126,7 @@ describe("output", () => {
 });
 
 describe("releases", () => {
-  /** A folder for releases. Each fetch adds a line to a log, and then runs the shell command in its variable `THEN`. */
+  /** A directory for releases. Each fetch adds a line to a log, and then runs the shell command in its variable `THEN`. */
   function machine() {
     const root = mkdtempSync(join(tmpdir(), "dister-releases-"));
     onTestFinished(() => rmSync(root, { recursive: true, maxRetries: 5 }));
@@ -136,13 +136,13 @@ describe("releases", () => {
       const releases = { fetch: command, fetchTimeoutMs: 600_000, keepCount: 2, ...rules };
       const launcher = launcherOf({ owner });
       const version = (RELEASE: string, THEN = "") =>
-        proposalOf({ cwd: path("$RELEASE", "app"), releases }, { RELEASE, THEN });
+        specOf({ cwd: path("$RELEASE", "app"), releases }, { RELEASE, THEN });
       const fetch = (release: string, then = "", signal = NEVER) => launcher.fetch(version(release, then), signal);
       const start = async (release: string) =>
         await launcher.start({
           number: 1,
-          proposal: version(release),
-          folder: launcher.resolveFolder(version(release)),
+          spec: version(release),
+          directory: launcher.resolveDirectory(version(release)),
         });
       const deploy = async (...names: string[]): Promise<void> => {
         for (const release of names) {
@@ -152,8 +152,8 @@ describe("releases", () => {
       };
       return { launcher, version, fetch, start, deploy };
     };
-    const folders = () => readdirSync(path()).filter((name) => name !== ".dister");
-    return { path, instance, folders, fetched: () => readFileSync(join(root, "log"), "utf8") };
+    const directories = () => readdirSync(path()).filter((name) => name !== ".dister");
+    return { path, instance, directories, fetched: () => readFileSync(join(root, "log"), "utf8") };
   }
 
   test("are fetched once for all instances, and are ready at once after a restart", async () => {
@@ -163,14 +163,14 @@ describe("releases", () => {
   });
 
   test.runIf(hasProc())(
-    "are fetched at a low priority and without a token, and a failure leaves no folder",
+    "are fetched at a low priority and without a token, and a failure leaves no directory",
     async () => {
-      const { instance, folders } = machine();
+      const { instance, directories } = machine();
       expect(await instance("web").fetch("v1", 'nice; echo "token: $DISTER_TOKEN"; exit 3')).toEqual({
         reason: "the fetch of v1 exited with code 3",
         output: [String(Math.min(19, getPriority() + 10)), "token:"],
       });
-      expect(folders()).toEqual([]);
+      expect(directories()).toEqual([]);
     },
   );
 
@@ -223,35 +223,35 @@ describe("releases", () => {
   test.runIf(hasProc())(
     "can have the names of Git tags, and a pinned one outlasts any number of later ones",
     async () => {
-      const { instance, folders, fetched } = machine();
+      const { instance, directories, fetched } = machine();
       const web = instance("web");
       await web.deploy("release/1.2");
       await web.launcher.pinRelease(web.version("release/1.2"));
       await web.deploy("v2", "shop@1.2.0", "v1.2.0+7");
-      expect(folders()).toEqual(["release~1.2", "shop@1.2.0", "v1.2.0+7"]);
+      expect(directories()).toEqual(["release~1.2", "shop@1.2.0", "v1.2.0+7"]);
       expect(fetched()).toContain("release/1.2\n");
     },
   );
 
   test.runIf(hasProc())("that were saved outlast any number of failed trials", async () => {
-    const { instance, folders } = machine();
+    const { instance, directories } = machine();
     const web = instance("web");
     await web.deploy("v1", "v2", "v3");
     for (const name of ["x1", "x2", "x3"]) await web.fetch(name);
-    expect(folders()).toEqual(["v2", "v3", "x2", "x3"]);
+    expect(directories()).toEqual(["v2", "v3", "x2", "x3"]);
   });
 
   test.runIf(hasProc())("stay while another instance has saved them, or a process runs in them", async () => {
-    const { instance, folders } = machine();
+    const { instance, directories } = machine();
     const web = instance("web");
     await web.deploy("v1", "v2");
     await instance("worker", { fetch: undefined }).deploy("v1");
     const running = await web.start("v2");
     await web.deploy("v3", "v4", "v5");
-    expect(folders()).toEqual(["v1", "v2", "v4", "v5"]);
+    expect(directories()).toEqual(["v1", "v2", "v4", "v5"]);
     await running.stop();
     await web.deploy("v5");
-    await eventually(() => expect(folders()).toEqual(["v1", "v4", "v5"]));
+    await eventually(() => expect(directories()).toEqual(["v1", "v4", "v5"]));
   });
 
   test("that somebody else has made are never emptied or removed, even in the place of a fetched one", async () => {

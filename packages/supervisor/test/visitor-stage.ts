@@ -58,7 +58,7 @@ export function visitorStage(table?: SavedTable) {
     router.finish(request);
     return request.ports;
   };
-  /** Lets some visitors use a route with success, which gives it a row and a past. */
+  /** Lets some visitors use a route with success, which gives it a row and a baseline. */
   const warm = (line: string, headers: readonly string[] = CALL): void => {
     for (let host = 1_000; host < 1_010; host++) send(line, [...headers, from(host)]);
   };

@@ -1,4 +1,4 @@
-// Measures what a deploy, a probation, and a rollback cost with many instances of one application. The three servers, the clients,
+// Measures what a deploy, a bake, and a rollback cost with many instances of one application. The three servers, the clients,
 // the instances, and their tables of routes are real. The processes and their requests are stand-ins, all in this process.
 
 import { readFileSync } from "node:fs";
@@ -15,7 +15,7 @@ import { System } from "./systems.ts";
 const { values } = parseArgs({
   options: {
     instances: { type: "string", default: "10,100,300" },
-    /** How long the idle fleet and the probation are measured. */
+    /** How long the idle fleet and the bake are measured. */
     seconds: { type: "string", default: "30" },
     "soak-seconds": { type: "string", default: "30" },
   },
@@ -123,8 +123,8 @@ async function measureFleet(count: number): Promise<void> {
     await wait();
     await fleet.measure("idle", wait);
     await fleet.measure("deploy", () => deploy(operator, { service: SERVICE, release: "v2" }));
-    await fleet.measure("probation", wait);
-    if ((await readApplication(operator, SERVICE)).probation === undefined) throw new Error("There was no probation.");
+    await fleet.measure("bake", wait);
+    if ((await readApplication(operator, SERVICE)).bake === undefined) throw new Error("There was no bake.");
     await fleet.measure("rollback", async () => {
       const { following } = await rollback(operator, SERVICE);
       if (following?.followed.length !== count)

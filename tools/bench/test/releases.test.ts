@@ -4,7 +4,7 @@ import { parseLoad, type RunPlan } from "../src/releases/run.ts";
 import { simulate } from "../src/releases/simulated-run.ts";
 
 function shortPlan(name: string, seed = 1): RunPlan {
-  const times = { pastRequests: 600, watchMs: 20_000, marginMs: 5_000 };
+  const times = { baselineRequests: 600, watchMs: 20_000, marginMs: 5_000 };
   return { case: selectCases(name)[0]!, load: parseLoad("1x20"), seed, ...times, skipsChecks: false, isVerbose: false };
 }
 

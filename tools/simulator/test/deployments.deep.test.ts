@@ -29,10 +29,10 @@ test("20 runs of dister run violate no rule, and have every kind of change", asy
   expect(expected.filter((name) => !happened.has(name))).toEqual([]);
 });
 
-test("20 runs with probations violate no rule, and many versions are rejected", async () => {
+test("20 runs with bakes violate no rule, and many versions are rejected", async () => {
   const totals = new Map<string, number>();
   for (let seed = 1; seed <= 20; seed++) {
-    const { violation, counts } = await runClients(seed, { workload: "probations" });
+    const { violation, counts } = await runClients(seed, { workload: "bakes" });
     expect([seed, violation]).toEqual([seed, null]);
     for (const [name, count] of Object.entries(counts)) totals.set(name, (totals.get(name) ?? 0) + count);
   }
@@ -43,8 +43,8 @@ test("20 runs with probations violate no rule, and many versions are rejected", 
     "writes of the thief that were denied",
     "changes after a rejection",
     "disturbed verdicts",
-    "probations ended by accept or purge",
-    "probations with warn",
+    "bakes ended by accept or purge",
+    "bakes with warn",
     "processes for a comparison",
     "requests of old pages after the commit",
   ];

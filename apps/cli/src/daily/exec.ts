@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { hostname, userInfo } from "node:os";
 import { claimPeriod, isOutage, type Version, versionText } from "@dister/deploy/browser";
-import { proposalOf, readSavedVersion, type SavedVersion } from "@dister/deploy/instance";
+import { readSavedVersion, type SavedVersion, specOf } from "@dister/deploy/instance";
 import { formatDuration, type Variables, WEB } from "@dister/model";
 import { keyFolders, openVariables } from "@dister/secrets";
 import { SystemLauncher } from "@dister/supervisor";
@@ -45,8 +45,8 @@ export interface ExecRequest extends ExecFlags {
 /** Where a command runs. */
 interface Place {
   readonly version: Version;
-  /** Undefined for the present folder. */
-  readonly folder: string | undefined;
+  /** Undefined for the present directory. */
+  readonly directory: string | undefined;
   /** The variables of this machine. Those of the version go on top. */
   readonly env: Io["env"];
   /** Runs a call with the client through which this user reaches the cluster. */
@@ -117,10 +117,10 @@ async function installedPlace(units: readonly InstalledUnit[], { io }: Session):
   };
   const saved = readSavedVersion(service, units.map(stateFolderOf));
   const version = saved?.version ?? (await ask((client) => readCurrent(client, service)));
-  const launcher = new SystemLauncher({ env, folder: baseDir, isConfined: true, owner: service }, () => {});
+  const launcher = new SystemLauncher({ env, directory: baseDir, isConfined: true, owner: service }, () => {});
   try {
-    const proposal = proposalOf(version, { type: saved?.type ?? type, overrides: {} });
-    return { version, folder: saved?.folder ?? launcher.resolveFolder(proposal), env, ask };
+    const spec = specOf(version, { type: saved?.type ?? type, overrides: {} });
+    return { version, directory: saved?.directory ?? launcher.resolveDirectory(spec), env, ask };
   } catch (error) {
     throw refused(`${versionText(version)} of ${service} is not on this machine: ${(error as Error).message}`);
   }
@@ -142,8 +142,8 @@ async function callersPlace(service: string, session: Session): Promise<Place> {
   const version = await session
     .call((client) => readCurrent(client, service))
     .catch((error: unknown) => (saved !== undefined && isOutage(error) ? useSaved(saved, io) : Promise.reject(error)));
-  const folder = saved?.version.runId === version.runId ? saved.folder : undefined;
-  return { version, folder, env: io.env, ask: (work) => session.call(work) };
+  const directory = saved?.version.runId === version.runId ? saved.directory : undefined;
+  return { version, directory, env: io.env, ask: (work) => session.call(work) };
 }
 
 function useSaved({ version }: SavedVersion, io: Io): Version {
@@ -155,17 +155,17 @@ function useSaved({ version }: SavedVersion, io: Io): Version {
 }
 
 async function executeAt(
-  { version, folder, env, ask }: Place,
+  { version, directory, env, ask }: Place,
   request: ExecRequest,
   session: Session,
 ): Promise<number> {
   const { service, command, once: periodMs } = request;
   const { io } = session;
-  const { variables: stored } = proposalOf(version, { type: WEB, overrides: {} });
+  const { variables: stored } = specOf(version, { type: WEB, overrides: {} });
   const variables = await openVariables(service, stored, { folders: keyFolders(env) });
   if (request.dryRun) {
-    const data = { service, user: userInfo().username, folder: folder ?? process.cwd(), version: version.number };
-    const text = `The command would run as ${data.user} in ${data.folder}, with the variables of ${versionText(version)}.`;
+    const data = { service, user: userInfo().username, directory: directory ?? process.cwd(), version: version.number };
+    const text = `The command would run as ${data.user} in ${data.directory}, with the variables of ${versionText(version)}.`;
     session.show({ data, text: printable(text) });
     return EXIT.done;
   }
@@ -182,19 +182,23 @@ async function executeAt(
     if (other !== undefined) return EXIT.done;
   }
   const inherited = Object.fromEntries(inheritedVariables(env, request));
-  return await runCommand(command, { folder, env: { ...inherited, ...(folder && { PWD: folder }), ...variables } }, io);
+  return await runCommand(
+    command,
+    { directory, env: { ...inherited, ...(directory && { PWD: directory }), ...variables } },
+    io,
+  );
 }
 
 async function runCommand(
   command: readonly string[],
-  { folder, env }: { readonly folder: string | undefined; readonly env: Io["env"] | Variables },
+  { directory, env }: { readonly directory: string | undefined; readonly env: Io["env"] | Variables },
   io: Io,
 ): Promise<number> {
   let tree: ProcessTree | undefined;
   // The listener comes first, so that no signal ends this process while the command already runs.
   const endListening = io.onSignal((signal) => tree?.signal(signal), PASSED_SIGNALS);
   try {
-    tree = await startTree(command, { env, ...(folder && { cwd: folder }), stdin: "inherit", graceMs: GRACE_MS });
+    tree = await startTree(command, { env, ...(directory && { cwd: directory }), stdin: "inherit", graceMs: GRACE_MS });
     await tree.exited;
     return await tree.stop();
   } finally {

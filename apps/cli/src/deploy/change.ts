@@ -30,10 +30,10 @@ import { CommandError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { type Reply, warn } from "../terminal/output.ts";
 import { plainLine } from "../terminal/table.ts";
+import { bakeStartLines, policyText } from "./bake-text.ts";
+import { replyAfterBake } from "./bake-wait.ts";
 import { changeLines, DRY_RUN, followedReply, shownVersion } from "./change-text.ts";
 import { RolloutDisplay } from "./display.ts";
-import { probationStartLines, termsText } from "./probation-text.ts";
-import { replyAfterProbation } from "./probation-wait.ts";
 import { outcomeText, planText, verdictText } from "./rollout-text.ts";
 import { settingWords } from "./setting-options.ts";
 import { addressWarnings } from "./traffic-text.ts";
@@ -52,7 +52,7 @@ export interface ChangeFlags extends DecisionFlags, RolloutSettings {
   readonly rerunReleaseCommand?: boolean;
   readonly verify?: string | undefined;
   readonly wait?: boolean;
-  /** A purge follows the change, and ends its probation. */
+  /** A purge follows the change, and ends its bake. */
   readonly purge?: boolean;
   /** The command that makes the change again; see {@link repeatedCommand}. */
   readonly command?: string | undefined;
@@ -162,7 +162,7 @@ export async function runChange(
       planned = plan;
       for (const warning of plan.warnings) warn(io, warning);
       showChanges(plan.before ?? NO_VERSION, plan.version, flags, session);
-      if (!session.json && plan.version !== (plan.before ?? NO_VERSION)) io.stdout.write(`${termsText(plan)}\n\n`);
+      if (!session.json && plan.version !== (plan.before ?? NO_VERSION)) io.stdout.write(`${policyText(plan)}\n\n`);
     },
   };
   const retryOf = ({ version }: Plan): Retry => ({
@@ -175,8 +175,8 @@ export async function runChange(
     const reply = replyTo(result, flags);
     if (!flags.wait || reply.exitCode || (status !== "done" && status !== "unchanged")) return reply;
     display.conclude(reply.text);
-    const waiting = { signal: options.signal, onWait, onProbation: display.showProbation.bind(display) };
-    return await replyAfterProbation(client, { plan, data: reply.data as object, retry: retryOf(plan) }, waiting);
+    const waiting = { signal: options.signal, onWait, onBake: display.showBake.bind(display) };
+    return await replyAfterBake(client, { plan, data: reply.data as object, retry: retryOf(plan) }, waiting);
   } catch (error) {
     if (error instanceof RolloutError) {
       const { rollout, following } = error;
@@ -199,11 +199,11 @@ export async function runChange(
 }
 
 function replyTo({ status, plan, rollout, following }: DeployResult, { wait = false, purge }: ChangeFlags): Reply {
-  const { service, version, changes, stages, probation } = plan;
-  const data = { service, status, version: shownVersion(version), changes, probation };
+  const { service, version, changes, stages, bake } = plan;
+  const data = { service, status, version: shownVersion(version), changes, bake };
   const name = versionText(version);
   if (rollout !== undefined) {
-    const next = purge && !wait ? [] : probationStartLines(plan, rollout.traffic, { isAwaited: wait });
+    const next = purge && !wait ? [] : bakeStartLines(plan, rollout.traffic, { isAwaited: wait });
     const text = ["", outcomeText(service, rollout), ...(next.length > 0 ? ["", ...next] : [])].join("\n");
     return { data: { ...data, ...rollout }, text, hasStates: true };
   }

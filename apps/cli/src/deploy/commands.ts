@@ -128,11 +128,9 @@ function addRollback(program: Command, session: Session): void {
 
 /** Adds `rollout`, `reconcile`, and `destroy`. */
 export function addRareCommands(program: Command, session: Session): void {
-  const rollout = program
-    .command("rollout")
-    .description("Show or abort the rollout of a service, or end its probation");
+  const rollout = program.command("rollout").description("Show or abort the rollout of a service, or end its bake");
   forService(rollout.command("status"))
-    .description("Show the latest rollout of a service, its probation, and what each instance runs")
+    .description("Show the latest rollout of a service, its bake, and what each instance runs")
     .addHelpText("after", examples("dister rollout status shop"))
     .action(withService(session, (service) => session.read(({ client }) => showRollout(client, service))));
   forService(rollout.command("abort"))
@@ -142,7 +140,7 @@ export function addRareCommands(program: Command, session: Session): void {
       withService(session, (service) => session.write(({ client }) => abortRollout(client, service, session.io))),
     );
   forService(rollout.command("accept"))
-    .description("End the probation and stop the old processes at once, or dismiss an alarm or a rejection")
+    .description("End the bake and stop the old processes at once, or dismiss an alert or a rejection")
     .addHelpText("after", examples("dister rollout accept shop"))
     .action(
       withService(session, (service) => session.write(({ client }) => acceptVersion(client, service, session.io))),
@@ -180,7 +178,7 @@ export function deciding(command: Command): Command {
 /** Adds the first argument and the options of a command that makes a version with a rollout. */
 export function changing(command: Command): Command {
   deciding(command)
-    .option("--force", "Store the version untried: no canary, no old process afterwards, and no probation")
+    .option("--force", "Store the version untried: no canary, no old process afterwards, and no bake")
     .option("--skip-release-command", "Do not run the release command")
     .addOption(
       new Option(
@@ -188,14 +186,11 @@ export function changing(command: Command): Command {
         "Run the release command although the outcome of the last one is unknown",
       ).conflicts("skipReleaseCommand"),
     )
-    .option("--wait", "Stay until the probation has ended, and fail after a rejection or an alarm")
+    .option("--wait", "Stay until the bake has ended, and fail after a rejection or an alert")
     .option(...SHOW_VALUES)
     .option("--verify <command>", "Shell command that must succeed during and after each soak", readNonEmpty);
   return addSettings(command, ROLLOUT_SETTINGS)
-    .option(
-      "--no-canary",
-      "For versions that must not overlap: no canary, cookie, old process afterwards, or probation",
-    )
+    .option("--no-canary", "For versions that must not overlap: no canary, cookie, old process afterwards, or bake")
     .option("--no-skew-protection", "Set no cookie, so a page of one version can call the other version");
 }
 

@@ -1,13 +1,13 @@
 import type { RolloutProgress } from "@dister/deploy";
-import { type Application, type Following, probationSummary } from "@dister/deploy/browser";
+import { type Application, bakeSummary, type Following } from "@dister/deploy/browser";
 import { colored } from "../terminal/colors.ts";
 import { hintLines } from "../terminal/hint-lines.ts";
 import type { Io, TextOutput } from "../terminal/io.ts";
 import { JobLines } from "../terminal/job-lines.ts";
 import { printable } from "../terminal/table.ts";
-import { alarmText, probationLine } from "./probation-text.ts";
+import { alertText, bakeLine } from "./bake-text.ts";
 import { type StageRow, stageRows } from "./rollout-text.ts";
-import { countsText, suspicionLines, totalsLines, worseLines } from "./traffic-text.ts";
+import { anomalyLines, countsText, totalsLines, worseLines } from "./traffic-text.ts";
 
 /** The escape sequence that erases the terminal from the cursor to the end of the screen. */
 const TO_SCREEN_END = "\u001b[J";
@@ -67,14 +67,14 @@ export class RolloutDisplay {
     this.#output.write(`${colored(text, this.#output, this.#io.env)}\n`);
   }
 
-  /** Shows a running probation, and prints each of its alarms once. */
-  showProbation(application: Application): void {
-    const { alarms } = application.probation!;
-    for (const alarm of alarms) this.note([alarmText(alarm)]);
-    const traffic = probationSummary(application);
-    const suspicions = traffic ? suspicionLines(traffic) : [];
-    if (this.#canDraw) return this.#draw([probationLine(application)!, ...suspicions]);
-    this.#printOnce(suspicions);
+  /** Shows a running bake, and prints each of its alerts once. */
+  showBake(application: Application): void {
+    const { alerts } = application.bake!;
+    for (const alert of alerts) this.note([alertText(alert)]);
+    const traffic = bakeSummary(application);
+    const anomalies = traffic ? anomalyLines(traffic) : [];
+    if (this.#canDraw) return this.#draw([bakeLine(application)!, ...anomalies]);
+    this.#printOnce(anomalies);
   }
 
   /**
@@ -112,7 +112,7 @@ export class RolloutDisplay {
         this.#output.write(`${title}: ${countsText(traffic)}\n`);
       }
     }
-    if (status === "running" && traffic) this.#printOnce(suspicionLines(traffic));
+    if (status === "running" && traffic) this.#printOnce(anomalyLines(traffic));
   }
 
   #printOnce(lines: readonly string[]): void {
@@ -133,6 +133,6 @@ function blockOf(rows: readonly StageRow[], { rollout: { status, traffic } }: Ro
   );
   // At the end the counts are left out here, because the final summary prints them.
   return status === "running" && traffic
-    ? [...lines, "", ...totalsLines(traffic), ...suspicionLines(traffic), ...worseLines(traffic)]
+    ? [...lines, "", ...totalsLines(traffic), ...anomalyLines(traffic), ...worseLines(traffic)]
     : lines;
 }

@@ -45,7 +45,7 @@ export async function setVariables(
   if (request.purge)
     warn(
       session.io,
-      "--purge erases the variables of all earlier versions, so no rollback or probation can undo this change",
+      "--purge erases the variables of all earlier versions, so no rollback or bake can undo this change",
     );
   const reply = await runChange(client, { service, variables, secret, prune }, request, session);
   if (!request.purge || request.dryRun) return reply;

@@ -7,7 +7,7 @@ import { plainLine, printable } from "../terminal/table.ts";
 export function retryLines(failure: RolloutFailure, retry: Retry): string[] {
   const force = "As a last resort, --force stores the version untried, and nothing undoes it then.";
   const advice = expectAdvice(failure, retry);
-  if (advice === undefined) return failure.route === undefined && !failure.isDoubt ? [] : [force];
+  if (advice === undefined) return failure.route === undefined && !failure.isInconclusive ? [] : [force];
   return [`${advice.sentence}:`, `  ${advice.typed}`, force].map(printable);
 }
 

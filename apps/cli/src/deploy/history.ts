@@ -24,7 +24,7 @@ export async function showHistory(client: Client, service: string): Promise<Repl
       number && `#${number}`,
       sinceText(at),
       token ? `${author} (${token})` : author,
-      failure?.isDoubt ? "not deployed" : status,
+      failure?.isInconclusive ? "not deployed" : status,
       changeCell(entry),
       note,
     ];
@@ -39,7 +39,7 @@ export async function showRollout(client: Client, service: string): Promise<Repl
   if (rollout === undefined)
     throw new CommandError("DISTER_ERR_KEY_NOT_FOUND", `${service} has had no rollout`, EXIT.notFound);
   return {
-    data: { service, ...rollout, probation: probationData(stored) },
+    data: { service, ...rollout, bake: bakeData(stored) },
     text: statusText(rollout, stored),
     hasStates: true,
   };
@@ -51,29 +51,29 @@ export async function abortRollout(client: Client, service: string, io: Io): Pro
 }
 
 export async function acceptVersion(client: Client, service: string, io: Io): Promise<Reply> {
-  const { version, wasOnProbation } = await deploy.accept(client, service, { author: authorOf(io) });
+  const { version, wasBaking } = await deploy.accept(client, service, { author: authorOf(io) });
   const name = deploy.versionText(version);
-  const text = wasOnProbation
-    ? `accepted ${name} of ${service}: its probation has ended, and the old processes stop`
-    : `dismissed the result of the last probation; ${service} stays at ${name}`;
-  return { data: { service, version: shownVersion(version), wasOnProbation }, text: printable(text) };
+  const text = wasBaking
+    ? `accepted ${name} of ${service}: its bake has ended, and the old processes stop`
+    : `dismissed the result of the last bake; ${service} stays at ${name}`;
+  return { data: { service, version: shownVersion(version), wasBaking }, text: printable(text) };
 }
 
-/** Returns the running probation, or the verdict of the last one, for `--json`. It contains no variables. */
-function probationData(application: deploy.Application): object | undefined {
-  const { head, probation, verdict } = application;
+/** Returns the running bake, or the verdict of the last one, for `--json`. It contains no variables. */
+function bakeData(application: deploy.Application): object | undefined {
+  const { head, bake, verdict } = application;
   if (verdict !== undefined) return { ...verdict, version: shownVersion(verdict.version) };
-  if (probation === undefined) return undefined;
-  const { elapsedMs, requests, alarms } = probation;
-  const traffic = deploy.probationSummary(application);
+  if (bake === undefined) return undefined;
+  const { elapsedMs, requests, alerts } = bake;
+  const traffic = deploy.bakeSummary(application);
   const version = shownVersion(head!.current);
   return {
     status: "running",
     version,
-    mode: deploy.probationMode(head!.probation!, probation),
+    mode: deploy.bakeMode(head!.bake!, bake),
     elapsedMs,
     requests,
-    alarms,
+    alerts,
     traffic,
   };
 }

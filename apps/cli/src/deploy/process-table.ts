@@ -18,7 +18,7 @@ import { readAllLocally, readLocally } from "../service/applications.ts";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
 import { tableReply } from "../terminal/table-reply.ts";
-import { probationLine } from "./probation-text.ts";
+import { bakeLine } from "./bake-text.ts";
 import { addressWarnings } from "./traffic-text.ts";
 
 const COLUMNS: readonly Column[] = [
@@ -48,8 +48,8 @@ interface InstanceProcesses extends Pick<RunningInstance, "type" | "id" | "state
   /** The requests and errors of the last five minutes. Absent unless the program speaks HTTP. */
   readonly lately: Totals | undefined;
   readonly lacksAddresses: boolean;
-  /** The number of the service's version that is on probation. */
-  readonly onProbation: number | undefined;
+  /** The number of the service's version that is baking. */
+  readonly onBake: number | undefined;
 }
 
 /**
@@ -67,7 +67,7 @@ export async function processTable(client: Client, name: string | undefined): Pr
   if (name !== undefined && !applications.some(isKnown))
     throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
   const { metadata = {} } = read.find((one) => one.metadata.stale) ?? read[0] ?? {};
-  const data = applications.flatMap(({ service, instances, head, probation }) =>
+  const data = applications.flatMap(({ service, instances, head, bake }) =>
     instances.map(({ type, id, state, since, report }): InstanceProcesses => {
       const { processes = [], overrides = [], traffic } = report ?? {};
       // Without a leader, nobody notices that a machine has died.
@@ -81,7 +81,7 @@ export async function processTable(client: Client, name: string | undefined): Pr
         overrides,
         lately: traffic?.lately,
         lacksAddresses: traffic?.lacksAddresses ?? false,
-        onProbation: probation && head!.probation!.mode !== "off" ? head!.current.number : undefined,
+        onBake: bake && head!.bake!.mode !== "off" ? head!.current.number : undefined,
       };
     }),
   );
@@ -94,7 +94,7 @@ export async function processTable(client: Client, name: string | undefined): Pr
     below: [
       ...(data.some(({ lately }) => lately) ? ["Requests and errors are those of the last five minutes."] : []),
       ...data.flatMap(noteLines),
-      ...applications.flatMap((application) => probationLine(application) ?? []),
+      ...applications.flatMap((application) => bakeLine(application) ?? []),
       ...applications.flatMap(({ service, instances }) => addressWarnings(service, instances)),
       ...applications.flatMap(scaleLines),
       ...applications.flatMap(jobLines),
@@ -122,7 +122,7 @@ function processCells({
   pid,
   version,
   release,
-  folder,
+  directory,
   role,
   state,
   startedAt,
@@ -131,8 +131,8 @@ function processCells({
   lastEnd,
 }: ProcessReport) {
   const end = lastEnd && `${lastEnd.reason} (${ageText(lastEnd.at)} ago)`;
-  // Without a release, show the name of the folder. It tells versions apart if `--cwd` is a link such as `current`.
-  const code = release ?? (folder && `${basename(folder)}/`);
+  // Without a release, show the name of the directory. It tells versions apart if `--cwd` is a link such as `current`.
+  const code = release ?? (directory && `${basename(directory)}/`);
   return [
     number,
     pid,

@@ -25,7 +25,7 @@ interface Result {
 }
 
 /** The version to which a host would go back by itself. */
-interface Proposal {
+interface ProcessSpec {
   readonly host: string;
   readonly version: Result["version"];
 }
@@ -49,9 +49,9 @@ export async function rollBackHosts(hosts: readonly string[], request: LocalRoll
   const ask = (host: string, { release, to }: Destination, { dryRun = false } = {}) =>
     askRemote<Result>(host, localRollbackWords({ ...request, release, to, dryRun }), io);
   const plans = await Promise.all(hosts.map((host) => ask(host, request, { dryRun: true })));
-  const proposals = plans.flatMap(({ host, data }) => (data?.version ? { host, version: data.version } : []));
-  if (proposals.length === 0) throw noHost(plans);
-  const goal = chooseGoal(proposals, request);
+  const specs = plans.flatMap(({ host, data }) => (data?.version ? { host, version: data.version } : []));
+  if (specs.length === 0) throw noHost(plans);
+  const goal = chooseGoal(specs, request);
   const name = request.release ?? nameOf(goal);
   const concerned = plans.filter(({ exitCode }) => exitCode !== EXIT.notFound);
   const data = { service, version: goal };
@@ -89,14 +89,14 @@ export async function rollBackHosts(hosts: readonly string[], request: LocalRoll
 }
 
 /**
- * A host that has missed the last deploy would go back too far, so the latest proposal wins. But one host must not outvote the
+ * A host that has missed the last deploy would go back too far, so the latest spec wins. But one host must not outvote the
  * others, because the program that it runs can write its saved versions.
  * @throws CommandError if more hosts propose another version.
  */
-function chooseGoal(proposals: readonly Proposal[], { service, release }: LocalRollback): Result["version"] {
-  const names = new Set(proposals.map(({ version }) => nameOf(version)));
-  const groups = [...names].map((name) => proposals.filter(({ version }) => nameOf(version) === name));
-  const numberIn = ([first]: Proposal[]): number => numberOf(first!.version);
+function chooseGoal(specs: readonly ProcessSpec[], { service, release }: LocalRollback): Result["version"] {
+  const names = new Set(specs.map(({ version }) => nameOf(version)));
+  const groups = [...names].map((name) => specs.filter(({ version }) => nameOf(version) === name));
+  const numberIn = ([first]: ProcessSpec[]): number => numberOf(first!.version);
   groups.sort((a, b) => numberIn(b) - numberIn(a) || b.length - a.length);
   const latest = groups[0]!;
   if (release !== undefined || groups.every((group) => group.length <= latest.length)) return latest[0]!.version;

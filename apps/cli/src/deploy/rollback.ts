@@ -43,7 +43,7 @@ export async function rollBack(client: Client, request: RollbackRequest, session
   return rollbackReply(await deploy.rollback(client, service, options), service);
 }
 
-/** Root leaves this to the user of the installed units, because that user controls the saved versions and their folders. */
+/** Root leaves this to the user of the installed units, because that user controls the saved versions and their directories. */
 export async function rollBackLocally(request: RollbackRequest, session: Session): Promise<void> {
   const { service } = request;
   const { io } = session;
@@ -83,14 +83,14 @@ export async function rollBackLocally(request: RollbackRequest, session: Session
 
 async function rollBackOwnStates(request: RollbackRequest, session: Session): Promise<Reply> {
   const { rollbackLocally } = await import("@dister/deploy/instance");
-  const { service, release, to, stateDir: folders = [stateFolder(session.io.env)] } = request;
+  const { service, release, to, stateDir: directories = [stateFolder(session.io.env)] } = request;
   using watch = watching(session, request);
   const result = await rollbackLocally(service, {
     ...watch.options,
     ...announcing(request, session),
     release,
     to,
-    folders,
+    directories,
   });
   const reply = rollbackReply(result, `${service} on this machine`);
   if (result.plan.version === undefined || request.dryRun) return reply;

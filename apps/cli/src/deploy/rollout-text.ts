@@ -21,9 +21,9 @@ import { countText, durationText, formatDuration } from "@dister/model";
 import { writtenAddress } from "@dister/types/internal";
 import { printable, simpleTable } from "../terminal/table.ts";
 import { timeText } from "../terminal/units.ts";
+import { bakeText } from "./bake-text.ts";
 import { lastOutputLines, retryLines } from "./failure-text.ts";
-import { probationText } from "./probation-text.ts";
-import { routeTable, suspicionLines, totalsLines, worseLines } from "./traffic-text.ts";
+import { anomalyLines, routeTable, totalsLines, worseLines } from "./traffic-text.ts";
 
 /** One stage of a rollout, as a row of the progress display. */
 export interface StageRow {
@@ -72,8 +72,8 @@ function runningState(
   const soaked = `${Math.floor(soakedMs / 1_000)}s`;
   if (phase === "verifying") return { state: phase, detail: added };
   if (phase === "soaking") {
-    const why = traffic?.suspicions.length
-      ? ", until further visitors confirm or dismiss a suspicion"
+    const why = traffic?.anomalies.length
+      ? ", until further visitors confirm or dismiss an anomaly"
       : ", because it waits for further requests, or for their replies";
     if (soakedMs > soakMs + CONFIRM_MS) return { state: "extended", detail: `to ${soaked}${why}`, logged: why };
     const bar = "█".repeat(Math.round(BAR_CELLS * Math.min(1, soakedMs / soakMs))).padEnd(BAR_CELLS, "░");
@@ -102,7 +102,7 @@ export function verdictText(service: string, rollout: Rollout): string {
   const { status, phase, failure, stages, startedAt, updatedAt } = rollout;
   const stage = stages[Math.max(0, currentStage(rollout))];
   if (status === "running") return `running: ${stage ? `${stageTitle(stage)}, ` : ""}${phase}`;
-  const word = failure?.isDoubt ? "not deployed" : status;
+  const word = failure?.isInconclusive ? "not deployed" : status;
   if (status !== "done") return [word, failure?.instance, failure?.reason].filter(Boolean).join(": ");
   const switched = new Set(stages.flatMap(({ step, instances = [] }) => (step === "switch" ? instances : [])));
   if (stage?.step === "release")
@@ -124,7 +124,7 @@ export function outcomeText(
   const { kind, status, failure, traffic, changes, warnings = [] } = rollout;
   const { following, retry = { command: recordedCommand(service, rollout, changes) } } = known;
   const returning = following?.behind.map(({ name }) => name) ?? [];
-  const doubt = failure?.isDoubt ? "The version was not shown to be harmful, but neither to be safe. " : "";
+  const doubt = failure?.isInconclusive ? "The version was not shown to be harmful, but neither to be safe. " : "";
   const link = " If you have moved a link, move it back, or the next change will use its new target.";
   const effect = `${doubt}No version was stored.${kind === "restart" ? link : ""}`;
   const unconfirmed = `the change may still run on ${returning.join(", ")}. An instance returns to the stored version once it reaches the cluster; check with "dister ps ${service}"`;
@@ -132,12 +132,7 @@ export function outcomeText(
   const hasFailedUnvisited = failure !== undefined && traffic?.new.requests === 0 && traffic.old.requests === 0;
   const lines = [
     ...(traffic && !hasFailedUnvisited
-      ? [
-          ...totalsLines(traffic),
-          ...(isOpen ? suspicionLines(traffic) : []),
-          ...worseLines(traffic, failure?.route),
-          "",
-        ]
+      ? [...totalsLines(traffic), ...(isOpen ? anomalyLines(traffic) : []), ...worseLines(traffic, failure?.route), ""]
       : []),
     // The command of the rollout has already printed the output of the release command.
     ...(failure && !(following && isReleasing(rollout)) ? lastOutputLines(failure) : []),
@@ -192,32 +187,32 @@ export function statusText(rollout: Rollout, application: Application): string {
     ...stateTexts(rollout, application),
     simpleTable(["INSTANCE", "ADDRESS", "STATE", "STAGE", "PROCESSES"], rows) ?? "no instances",
     ...problemsOf(application)
-      .filter(({ type }) => type !== "rejected" && type !== "alarm")
+      .filter(({ type }) => type !== "rejected" && type !== "alert")
       .map(({ title }) => printable(title)),
   ].join("\n\n");
 }
 
-/** Returns the outcome of a rollout, and what has followed. A later rollout that has failed does not end a probation. */
+/** Returns the outcome of a rollout, and what has followed. A later rollout that has failed does not end a bake. */
 function stateTexts(rollout: Rollout, application: Application): string[] {
   const { runId, status } = rollout;
-  const { service, probation, verdict } = application;
-  const isJudgedSince = (probation ?? verdict)?.runId === runId;
+  const { service, bake, verdict } = application;
+  const isJudgedSince = (bake ?? verdict)?.runId === runId;
   const traffic =
     status === "running" ? liveTraffic(rollout, application) : isJudgedSince ? undefined : rollout.traffic;
   const isRejected = isJudgedSince && verdict?.status === "rejected";
   const texts = [
     traffic && routeTable(traffic),
     isRejected ? undefined : outcomeText(service, { ...rollout, traffic }),
-    probationText(application),
+    bakeText(application),
   ];
   return texts.filter((text) => text !== undefined);
 }
 
-/** The record of a running rollout has its suspicions, but is written too rarely to have the present counts. */
+/** The record of a running rollout has its anomalies, but is written too rarely to have the present counts. */
 function liveTraffic({ runId, traffic }: Rollout, { instances }: Application): Summary | undefined {
   const live = summaryOf(judgedCounts(instances, runId), { open: [] });
-  if (live === undefined || !traffic?.suspicions.length) return live ?? traffic;
-  return { ...live, routes: traffic.routes, suspicions: traffic.suspicions };
+  if (live === undefined || !traffic?.anomalies.length) return live ?? traffic;
+  return { ...live, routes: traffic.routes, anomalies: traffic.anomalies };
 }
 
 function processText({ role, state, release, version }: ProcessReport): string {

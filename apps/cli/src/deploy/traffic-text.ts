@@ -1,8 +1,8 @@
-// The texts of what the proxies have counted for a version. Routes and suspicions come from other machines, so they are escaped.
+// The texts of what the proxies have counted for a version. Routes and anomalies come from other machines, so they are escaped.
 
 import {
   namesText,
-  partText,
+  proportionText,
   type RouteSummary,
   type RunningInstance,
   type Summary,
@@ -11,7 +11,7 @@ import {
 import { countText, numberText } from "@dister/model";
 import { formatTable, printable } from "../terminal/table.ts";
 
-/** The most routes or suspicions in one list. */
+/** The most routes or anomalies in one list. */
 const ITEMS_SHOWN = 5;
 const ROUTES_LEGEND = `HARMED counts the visitors whose request went wrong, even if the old version then answered it.
 A verdict has other numbers, because it counts only the visitors of its comparison.`;
@@ -30,17 +30,17 @@ export function countsText({ new: fresh, old }: Summary): string {
   return `so far ${fresh.errors} of ${fresh.requests} requests failed with the change, ${old.errors} of ${old.requests} without it`;
 }
 
-export function suspicionLines({ suspicions }: Summary): string[] {
-  return shortList(suspicions).map((text) => printable(`suspected: ${text}`));
+export function anomalyLines({ anomalies }: Summary): string[] {
+  return shortList(anomalies).map((text) => printable(`suspected: ${text}`));
 }
 
 /** @param except - the route of the verdict, whose counts are those of the comparison alone, and would seem to disagree. */
 export function worseLines({ routes }: Summary, except?: string): string[] {
   const worse = routes
     .filter(({ route, state }) => state === "worse" && route !== except)
-    .map(({ route, recent, past }) => {
-      const before = past.callers === 0 ? "" : `, and for ${partText(past)} before`;
-      return `${route} went wrong for ${partText(recent)} visitors${before}`;
+    .map(({ route, recent, baseline }) => {
+      const before = baseline.callers === 0 ? "" : `, and for ${proportionText(baseline)} before`;
+      return `${route} went wrong for ${proportionText(recent)} visitors${before}`;
     });
   return shortList(worse).map((text) => printable(`worse: ${text}`));
 }
@@ -59,10 +59,10 @@ export function routeTable({ routes }: Summary): string | undefined {
   const counts = ["VISITORS", "HARMED", "VISITORS BEFORE", "HARMED BEFORE"];
   const table = formatTable(
     [{ title: "ROUTE" }, { title: "STATE" }, ...counts.map((title) => ({ title, align: "right" as const }))],
-    routes.map(({ route, state, recent, past }) => [
+    routes.map(({ route, state, recent, baseline }) => [
       route,
       state === "broken" ? "broken before too" : state,
-      ...[recent.callers, recent.hits, past.callers, past.hits].map(numberText),
+      ...[recent.callers, recent.hits, baseline.callers, baseline.hits].map(numberText),
     ]),
   );
   return `${table}\n${ROUTES_LEGEND}`;

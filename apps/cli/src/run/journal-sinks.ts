@@ -4,7 +4,7 @@
 import { connect } from "node:net";
 import { isJournalStream } from "@dister/daemon/internal";
 import { RELEASE_VARIABLE } from "@dister/model";
-import { type LauncherOptions, type LineSink, lossySink, type Proposal } from "@dister/supervisor";
+import { type LauncherOptions, type LineSink, lossySink, type ProcessSpec } from "@dister/supervisor";
 import type { Io } from "../terminal/io.ts";
 
 const SOCKET = "/run/systemd/journal/stdout";
@@ -23,10 +23,10 @@ export function journalSinks(
   env: Io["env"],
 ): NonNullable<LauncherOptions["sinksFor"]> {
   if (!isJournalStream(1, env) || !isJournalStream(2, env)) return () => usual;
-  return (proposal, ended) => {
+  return (spec, ended) => {
     // The journal closes its own direction at once.
     const socket = connect({ path: SOCKET, allowHalfOpen: true }).unref();
-    socket.on("error", () => {}).write(identifierOf(name, proposal) + HEADER_END);
+    socket.on("error", () => {}).write(identifierOf(name, spec) + HEADER_END);
     void ended.then(() => setTimeout(() => socket.end(), LAST_WORDS_MS).unref());
     const own = lossySink(socket);
     const sink: LineSink = (lines) => (socket.writable ? own : usual[0])(lines);
@@ -35,7 +35,7 @@ export function journalSinks(
 }
 
 /** Such as `shop/v18#12`. */
-function identifierOf(name: string, { variables, label }: Proposal): string {
+function identifierOf(name: string, { variables, label }: ProcessSpec): string {
   return `${name}/${variables[RELEASE_VARIABLE] ?? ""}${label}`;
 }
 

@@ -110,7 +110,7 @@ export async function supervise(given: RunRequest, { client, urls }: Connection,
   const keeper = openState(statePath(request.stateDir ?? stateFolder(io.env), request), log);
   const { env } = options;
   const lasting = { client, keeper, launcher, env, startId: randomUUID(), held, open, signal: ending.signal, log };
-  const current = keeper.memory.head?.current ?? NO_VERSION;
+  const current = keeper.localState.head?.current ?? NO_VERSION;
   let protocol: Protocol | undefined =
     protocolOf(current, request) ?? likelyProtocol(request, request.listen !== undefined);
   try {
@@ -153,7 +153,7 @@ async function runInstance(
   // A failed first start ends `dister run` only if the user is there to mend the command line. In all other cases it stays, so
   // that `dister ps` shows the cause, and a deploy can fix it.
   const isTyped = overrides.command !== undefined && !installed && releasePart(overrides.cwd ?? "") === undefined;
-  const first = watchFirstStart(launcher, { hasWorked: keeper.memory.worked.length > 0 });
+  const first = watchFirstStart(launcher, { hasWorked: keeper.localState.worked.length > 0 });
   const mistakes = isTyped ? [first.failed] : [];
   const instance = new SupervisedInstance(
     {
@@ -216,7 +216,7 @@ function launcherOptions(request: RunRequest, io: Io): LauncherOptions {
   const inherited = inheritedVariables(io.env, request).filter(([variable]) => !UNIT_VARIABLES.includes(variable));
   return {
     env: { ...Object.fromEntries(inherited), DISTER_INSTANCE: request.instance },
-    folder: resolve(currentFolder(io), baseDir ?? "."),
+    directory: resolve(currentFolder(io), baseDir ?? "."),
     isConfined: baseDir !== undefined && overrides.cwd === undefined,
     owner: serviceOfProcess(service, type) + (name === undefined ? "" : `+${name}`),
     open: (variables) => openVariables(service, variables, { folders: keyFolders(io.env) }),
@@ -274,11 +274,11 @@ function watchFirstStart(
     throw error;
   };
   const launcher: Launcher = {
-    fetch: (proposal, signal) => inner.fetch(proposal, signal),
+    fetch: (spec, signal) => inner.fetch(spec, signal),
     run: (task) => inner.run(task),
-    resolveFolder(proposal) {
+    resolveDirectory(spec) {
       try {
-        return inner.resolveFolder(proposal);
+        return inner.resolveDirectory(spec);
       } catch (error) {
         return fail(error as Error);
       }

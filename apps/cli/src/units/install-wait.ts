@@ -25,7 +25,7 @@ interface Observation {
   /** True if no process can start, as after a failed fetch. */
   readonly lacksCode?: boolean;
   /** True if the machine and the cluster disagree about the version. A deploy is refused then. */
-  readonly isDisagreement?: boolean;
+  readonly isDrift?: boolean;
   readonly hint?: StartHint | undefined;
 }
 
@@ -103,7 +103,7 @@ export async function waitForUnit(
       const lines = [`${name} is not healthy on ${instance}: ${problem}`, ...outputLines(hint?.output ?? [])];
       if (port !== undefined && !seen.lacksCode)
         lines.push(`dister itself listens on port ${port}. The program must listen on the port in $PORT.`);
-      const cure = seen.isDisagreement
+      const cure = seen.isDrift
         ? `To decide which version runs, run: ${commandLine("reconcile", service)}`
         : `If the release or dister.yaml is wrong, correct it, and run: ${commandLine("deploy", service, "RELEASE")}`;
       lines.push(help, cure);
@@ -125,10 +125,10 @@ async function observe(client: Client, installation: Installation): Promise<Obse
   if (report?.headIndex !== headIndex) return silent;
   const { processes, problems, count, hint } = report;
   // A machine that disagrees with the cluster is fine as long as it runs something.
-  const lasting = problems.find(({ type }) => type === "outdated" || (type === "disagreement" && count === 0));
+  const lasting = problems.find(({ type }) => type === "outdated" || (type === "drift" && count === 0));
   if (lasting !== undefined) {
-    const isDisagreement = lasting.type === "disagreement";
-    return { problem: `it ${lasting.text}`, isFinal: true, lacksCode: count === 0, isDisagreement, hint };
+    const isDrift = lasting.type === "drift";
+    return { problem: `it ${lasting.text}`, isFinal: true, lacksCode: count === 0, isDrift, hint };
   }
   if (report.isFetching) return { problem: "it is still fetching the release" };
   const unready = processes.find(({ state }) => state !== "serving");

@@ -1,4 +1,4 @@
-// The abort of a rollout, the end of a probation, and the rollback of an application. Each is one write, so it needs no open tab.
+// The abort of a rollout, the end of a bake, and the rollback of an application. Each is one write, so it needs no open tab.
 
 import * as deploy from "@dister/deploy/browser";
 import { commandLine, deployKeys } from "@dister/model";
@@ -32,21 +32,21 @@ export function abortRollout({ service, runId }: ServiceRollout): Action {
   };
 }
 
-/** Ends the running probation, or dismisses the rejection or the alarms of the last one. */
-export function acceptVersion({ service, head, probation }: deploy.Application): Action {
+/** Ends the running bake, or dismisses the rejection or the alerts of the last one. */
+export function acceptVersion({ service, head, bake }: deploy.Application): Action {
   const name = deploy.versionText(head!.current);
   return {
-    verb: probation ? "Accept" : "Dismiss",
-    title: probation ? `Accept ${name} of ${service}?` : `Dismiss the result of the probation of ${service}?`,
-    effect: probation
-      ? "The probation ends, so nothing undoes this version any more. The processes of the version before it stop at once."
+    verb: bake ? "Accept" : "Dismiss",
+    title: bake ? `Accept ${name} of ${service}?` : `Dismiss the result of the bake of ${service}?`,
+    effect: bake
+      ? "The bake ends, so nothing undoes this version any more. The processes of the version before it stop at once."
       : `The problem is no longer shown, and ${service} stays at ${name}.`,
     disabledReason: changeDenial(service),
     command: () => commandLine("rollout accept", service),
     async run() {
       // Another version, or a verdict, may have come while the confirmation was open.
       await deploy.accept(client, service, { author: author(), runId: head!.current.runId });
-      return probation ? `Accepted ${name} of ${service}` : `Dismissed the result of the probation of ${service}`;
+      return bake ? `Accepted ${name} of ${service}` : `Dismissed the result of the bake of ${service}`;
     },
   };
 }

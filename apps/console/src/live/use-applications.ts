@@ -1,5 +1,5 @@
 import type { KvRecord, Service, Watched } from "@dister/client";
-import { applicationOf, type Lists, listsOf, nowOf } from "@dister/deploy/browser";
+import { applicationOf, deployStateOf, type Lists, listsOf } from "@dister/deploy/browser";
 import { deployKeys, serviceOfProcess } from "@dister/model";
 import { signal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
@@ -56,7 +56,7 @@ function mirrorSet() {
         if (changes?.length === 0) continue;
         const puts = [...entries.values()].filter((event) => event.type === "put");
         const records = new Map(puts.map((record) => [record.key, record]));
-        const now = nowOf(service, (key) => records.get(key));
+        const now = deployStateOf(service, (key) => records.get(key));
         mirrors.set(prefix, { records, lists: listsOf(service, now, puts) });
         publish();
       }

@@ -42,21 +42,21 @@ export function rolloutTitle({ kind, release }: Pick<Rollout, "kind" | "release"
 /** Returns the status of a rollout for people. A rollout that has failed is shown as `undone`, or after mere doubt as `not deployed`. */
 export function statusText({ status, failure }: Pick<Rollout, "status" | "failure">): string {
   if (status !== "failed") return status;
-  return failure?.isDoubt ? "not deployed" : "undone";
+  return failure?.isInconclusive ? "not deployed" : "undone";
 }
 
 export function rolloutTone({ status, failure }: Pick<Rollout, "status" | "failure">): string {
-  return failure?.isDoubt ? "warning" : TONES[status];
+  return failure?.isInconclusive ? "warning" : TONES[status];
 }
 
-/** Returns the counts of a rollout. While it runs, its record has the suspicions, and the reports have the present counts. */
+/** Returns the counts of a rollout. While it runs, its record has the anomalies, and the reports have the present counts. */
 export function trafficOf(
   { runId, status, traffic }: Rollout,
   instances: readonly RunningInstance[],
 ): Summary | undefined {
   const live = status === "running" ? summaryOf(judgedCounts(instances, runId), { open: [] }) : undefined;
-  if (live === undefined || !traffic?.suspicions.length) return live ?? traffic;
-  return { ...live, routes: traffic.routes, suspicions: traffic.suspicions };
+  if (live === undefined || !traffic?.anomalies.length) return live ?? traffic;
+  return { ...live, routes: traffic.routes, anomalies: traffic.anomalies };
 }
 
 export function isRecent({ status, updatedAt }: Rollout, nowMs: number): boolean {

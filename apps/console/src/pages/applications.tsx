@@ -1,4 +1,4 @@
-import { probationMode, versionText } from "@dister/deploy/browser";
+import { bakeMode, versionText } from "@dister/deploy/browser";
 import { countText } from "@dister/model";
 import { hrefOf } from "../model/address.ts";
 import { isStarting, latelyOf, type WatchedApplication } from "../model/applications.ts";
@@ -44,20 +44,20 @@ function Machines({ application: { instances } }: { application: WatchedApplicat
 }
 
 function LastChange({ application }: { application: WatchedApplication }) {
-  const { head, probation, verdict } = application;
+  const { head, bake, verdict } = application;
   const rollout = latestRollout(application);
   const isLater = rollout !== undefined && rollout.status !== "done" && rollout.number > (head?.current.number ?? 0);
   const change = isLater ? { ...rollout, at: rollout.updatedAt } : (verdict?.version ?? head?.current);
   if (change === undefined) return null;
-  const mode = probation && probationMode(head!.probation!, probation);
-  const hasAlarms = Boolean((probation ?? verdict)?.alarms.length);
+  const mode = bake && bakeMode(head!.bake!, bake);
+  const hasAlerts = Boolean((bake ?? verdict)?.alerts.length);
   return (
     <div>
       <span class="row">
         {isLater && <Badge state={rolloutTone(rollout)} text={statusText(rollout)} />}
         {!isLater && verdict?.status === "rejected" && <Badge state="critical" text="rejected" />}
-        {hasAlarms && <Badge state="critical" text="alarm" />}
-        {!isLater && mode !== undefined && mode !== "off" && <Badge state="trial" text={`probation: ${mode}`} />}
+        {hasAlerts && <Badge state="critical" text="alert" />}
+        {!isLater && mode !== undefined && mode !== "off" && <Badge state="trial" text={`bake: ${mode}`} />}
         <span>{visible(`${rolloutTitle(change)} by ${change.author}`)}</span>
         <Ago time={change.at} />
       </span>

@@ -32,9 +32,9 @@ interface Row {
 /** The problems of an application, and the processes of all its types, as `dister ps` shows them. */
 export function Processes({ application }: { application: WatchedApplication }) {
   const { service, instances, hasRecords } = application;
-  // The card of the probation shows its problems.
+  // The card of the bake shows its problems.
   const problems = problemsOf(application)
-    .filter(({ type }) => type !== "rejected" && type !== "alarm")
+    .filter(({ type }) => type !== "rejected" && type !== "alert")
     .slice(0, NOTICES_MAX);
   const rows = instances.flatMap((instance): Row[] => {
     const { processes = [] } = instance.report ?? {};

@@ -26,7 +26,7 @@ import {
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Ago, Badge, nowMs } from "../parts/labels.tsx";
 import { Card, Notice } from "../parts/layout.tsx";
-import { Evidence, Retry, Suspicions } from "./traffic.tsx";
+import { Anomalies, Evidence, Retry } from "./traffic.tsx";
 
 /** The maximum number of instances that are listed for one stage. */
 const INSTANCES_SHOWN_MAX = 8;
@@ -77,8 +77,8 @@ export function RolloutCard({ application }: { application: WatchedApplication }
   const { all, stages, others } = participants(rollout, application.instances);
   const returningCount = all.filter((instance) => isReturning(rollout, instance)).length;
   const hasStages = returningCount > 0 || isRecent(rollout, Date.now());
-  // The card of the probation has the later counts of the same version.
-  const traffic = application.probation?.runId === rollout.runId ? undefined : trafficOf(rollout, all);
+  // The card of the bake has the later counts of the same version.
+  const traffic = application.bake?.runId === rollout.runId ? undefined : trafficOf(rollout, all);
   const tools = status === "running" && <ActionButton action={abortRollout(rollout)} />;
   return (
     <Card title={rolloutTitle(rollout)} note={<Status of={rollout} />} tools={tools}>
@@ -96,7 +96,7 @@ export function RolloutCard({ application }: { application: WatchedApplication }
         {warnings?.map((text) => (
           <Notice key={text} level="warning" text={`Warning: ${text}`} />
         ))}
-        {status === "running" && <Suspicions traffic={traffic} />}
+        {status === "running" && <Anomalies traffic={traffic} />}
         <Evidence traffic={traffic} failure={failure} />
         <Retry service={application.service} change={rollout} failure={failure} />
         {hasStages && (
@@ -124,7 +124,9 @@ function Outcome({ rollout, returningCount }: { rollout: Rollout; returningCount
   const place = status === "done" || stage === 0 ? "" : ` in stage ${stage} of ${stages.length}`;
   const instances =
     returningCount === 0 ? "no listed instance runs it" : `still returning: ${countText(returningCount, "instance")}`;
-  const doubt = rollout.failure?.isDoubt ? "The version was not shown to be harmful, but neither to be safe. " : "";
+  const doubt = rollout.failure?.isInconclusive
+    ? "The version was not shown to be harmful, but neither to be safe. "
+    : "";
   const effect =
     status === "done"
       ? `All stages have passed, and ${versionText(rollout)} was stored.`

@@ -19,10 +19,10 @@ import { InstanceFilters } from "../parts/filters.tsx";
 import { Badge, Tags } from "../parts/labels.tsx";
 import { Loaded, Notice, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
+import { BakeCard } from "./bake.tsx";
 import { Balancing } from "./balancing.tsx";
 import { Callers } from "./callers.tsx";
 import { InstanceCard } from "./instance-card.tsx";
-import { ProbationCard } from "./probation.tsx";
 import { Processes } from "./processes.tsx";
 import { RolloutCard, Version } from "./rollout.tsx";
 import { ServiceHistory } from "./service-history.tsx";
@@ -72,10 +72,10 @@ function isManaged(application: WatchedApplication | undefined): boolean {
   return application !== undefined && application.instances.length > 0 && application.others.length === 0;
 }
 
-/** The latest rollout and the probation, with the later one first. A rollout that is running or has failed came after the probation. */
+/** The latest rollout and the bake, with the later one first. A rollout that is running or has failed came after the bake. */
 function Changes({ application }: { application: WatchedApplication }) {
   const cards = [
-    <ProbationCard key="probation" application={application} />,
+    <BakeCard key="bake" application={application} />,
     <RolloutCard key="rollout" application={application} />,
   ];
   return <>{latestRollout(application)?.status === "done" ? cards : cards.toReversed()}</>;

@@ -3,7 +3,7 @@
 import {
   type Changes,
   expectAdvice,
-  partText,
+  proportionText,
   type RolloutFailure,
   type RouteSummary,
   recordedCommand,
@@ -17,8 +17,8 @@ import { Code, Copyable } from "../parts/code.tsx";
 import { Badge } from "../parts/labels.tsx";
 import { Notice } from "../parts/layout.tsx";
 
-/** At most this many suspicions get a notice. */
-const SUSPICIONS_SHOWN = 3;
+/** At most this many anomalies get a notice. */
+const ANOMALIES_SHOWN = 3;
 const ROUTE_STATES: Readonly<Record<RouteSummary["state"], { state: string; text: string }>> = {
   works: { state: "passing", text: "works" },
   unseen: { state: "unknown", text: "still to come" },
@@ -26,10 +26,10 @@ const ROUTE_STATES: Readonly<Record<RouteSummary["state"], { state: string; text
   worse: { state: "critical", text: "worse" },
 };
 
-export function Suspicions({ traffic }: { traffic: Summary | undefined }) {
+export function Anomalies({ traffic }: { traffic: Summary | undefined }) {
   return (
     <>
-      {traffic?.suspicions.slice(0, SUSPICIONS_SHOWN).map((text) => (
+      {traffic?.anomalies.slice(0, ANOMALIES_SHOWN).map((text) => (
         <Notice
           key={text}
           level="warning"
@@ -97,7 +97,7 @@ function Comparison({ traffic: { new: fresh, old, repeated } }: { traffic: Summa
 }
 
 function Routes({ routes }: { routes: readonly RouteSummary[] }) {
-  const cellText = (part: RouteSummary["past"]) => (part.callers === 0 ? "–" : partText(part));
+  const cellText = (part: RouteSummary["baseline"]) => (part.callers === 0 ? "–" : proportionText(part));
   return (
     <section class="routes" aria-label="Routes" tabIndex={0}>
       <table class="comparison">
@@ -110,7 +110,7 @@ function Routes({ routes }: { routes: readonly RouteSummary[] }) {
           </tr>
         </thead>
         <tbody>
-          {routes.map(({ route, state, recent, past }) => (
+          {routes.map(({ route, state, recent, baseline }) => (
             <tr key={route}>
               <th scope="row" title={visible(route)}>
                 {visible(route)}
@@ -119,7 +119,7 @@ function Routes({ routes }: { routes: readonly RouteSummary[] }) {
                 <Badge {...ROUTE_STATES[state]} />
               </td>
               <td class={state === "worse" ? "critical" : ""}>{cellText(recent)}</td>
-              <td>{cellText(past)}</td>
+              <td>{cellText(baseline)}</td>
             </tr>
           ))}
         </tbody>

@@ -1,4 +1,4 @@
-// Ends a probation early, or waits for its end.
+// Ends a bake early, or waits for its end.
 
 import type { Client } from "@dister/client";
 import { DisterError } from "@dister/types/internal";
@@ -10,8 +10,8 @@ import { Context, type OperationOptions } from "../rollout/operation.ts";
 import { nextPosition, storeHead, unchanged } from "../rollout/writes.ts";
 
 export interface WaitOptions extends OperationOptions {
-  /** Called about once a second while the probation lasts. */
-  readonly onProbation?: ((application: Application) => void) | undefined;
+  /** Called about once a second while the bake lasts. */
+  readonly onBake?: ((application: Application) => void) | undefined;
 }
 
 export interface AcceptOptions extends OperationOptions {
@@ -22,9 +22,9 @@ export interface AcceptOptions extends OperationOptions {
 const POLL_MS = 1_000;
 
 /**
- * Ends the probation of the current version, which stops the processes of the version before it at once. It also dismisses the
- * alarms, or the rejection, that the last probation has left.
- * @returns the current version, and whether it was on probation.
+ * Ends the bake of the current version, which stops the processes of the version before it at once. It also dismisses the
+ * alerts, or the rejection, that the last bake has left.
+ * @returns the current version, and whether it was baking.
  * @throws DisterError `DISTER_ERR_CONFLICT` if there is nothing to accept, if `runId` is not current, or while a machine and the cluster disagree;
  * `DISTER_ERR_LOCK_HELD` during a rollout; and the errors of the client.
  */
@@ -32,11 +32,11 @@ export async function accept(
   client: Client,
   service: string,
   options: AcceptOptions = {},
-): Promise<{ readonly version: Version; readonly wasOnProbation: boolean }> {
+): Promise<{ readonly version: Version; readonly wasBaking: boolean }> {
   const context = new Context(client, service, options, ["runId"]);
   for (;;) {
     const stored = await readWithLists(client, service, { signal: options.signal });
-    const { head, probation, verdict, trial } = stored;
+    const { head, bake, verdict, trial } = stored;
     assertAgreement(stored);
     if (trial !== undefined) {
       const message = `a rollout of ${service} is running, and only its stored version can be accepted. Wait until it has ended`;
@@ -44,10 +44,10 @@ export async function accept(
     }
     if (options.runId !== undefined && options.runId !== head?.current.runId)
       throw new DisterError("DISTER_ERR_CONFLICT", { reason: `${service} has got another version in the meantime` });
-    const hasProblem = verdict !== undefined && (verdict.status === "rejected" || verdict.alarms.length > 0);
-    if (head === undefined || (probation === undefined && !hasProblem))
-      throw new DisterError("DISTER_ERR_CONFLICT", { reason: `no version of ${service} is on probation` });
-    const result = { version: head.current, wasOnProbation: probation !== undefined };
+    const hasProblem = verdict !== undefined && (verdict.status === "rejected" || verdict.alerts.length > 0);
+    if (head === undefined || (bake === undefined && !hasProblem))
+      throw new DisterError("DISTER_ERR_CONFLICT", { reason: `no version of ${service} is baking` });
+    const result = { version: head.current, wasBaking: bake !== undefined };
     const next = { ...head, ...nextPosition(stored, context.newId()) };
     if (options.dryRun || (await context.write(unchanged(stored), storeHead(stored, next))) !== undefined)
       return result;
@@ -55,19 +55,19 @@ export async function accept(
 }
 
 /**
- * Waits until a version is no longer on probation, and returns the application as it is then. Its `verdict` is missing if a
- * person or a later change has ended the probation.
+ * Waits until a version is no longer baking, and returns the application as it is then. Its `verdict` is missing if a
+ * person or a later change has ended the bake.
  * @throws the reason of the signal, and the errors of the client after an outage of two minutes.
  */
-export async function awaitProbation(
+export async function awaitBake(
   client: Client,
   { service, runId }: { readonly service: string; readonly runId: string },
   options: WaitOptions = {},
 ): Promise<Application> {
-  const context = new Context(client, service, options, ["onProbation"]);
+  const context = new Context(client, service, options, ["onBake"]);
   for (; ; await context.pause(POLL_MS)) {
     const application = await context.persist((call) => readApplication(client, service, call));
-    if (application.probation?.runId !== runId) return application;
-    options.onProbation?.(application);
+    if (application.bake?.runId !== runId) return application;
+    options.onBake?.(application);
   }
 }

@@ -99,7 +99,7 @@ describe("the plan of a deploy", () => {
     { change: V2, overrides: ["count"], isWarned: true },
     { change: V2, overrides: ["cwd"], isWarned: false },
     { change: { variables: { A: "2" } }, overrides: [], isWarned: false },
-  ])("warns of a folder without the release only if a new release would stay there (%#)", async (row) => {
+  ])("warns of a directory without the release only if a new release would stay there (%#)", async (row) => {
     const shop = new WrittenShop(version(1, { settings: { processes: SETTINGS.processes } }));
     shop.list("vm1", { overrides: row.overrides });
     shop.list("vm2/mailer", { overrides: ["check"] });
@@ -107,7 +107,7 @@ describe("the plan of a deploy", () => {
     expect(warnings.some((one) => one.includes("$RELEASE"))).toBe(row.isWarned);
   });
 
-  test("seals a variable that the newest versions had sealed, and passes on the warning about its plain past", async () => {
+  test("seals a variable that the newest versions had sealed, and passes on the warning about its plain baseline", async () => {
     const history = [{}, { DB: "sealed:0123abcd:AAAA" }, { DB: "password" }, {}];
     const shop = new WrittenShop(...history.map((variables, at) => version(at + 1, { variables })));
     // The list can be ahead of the head, because it is read later.

@@ -6,13 +6,13 @@ import { checkFields, checkFunction, DisterError, isDisterError } from "@dister/
 import type { Application, RunningInstance } from "../records/application.ts";
 import { awaitsJob, checkApplication, readApplication, releaseJobOf } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
+import type { BakePolicy } from "../records/policy.ts";
 import { assertAgreement, namesText } from "../records/problems.ts";
 import { jobText } from "../records/release-job.ts";
 import type { Rollout, Stage } from "../records/rollout.ts";
-import type { ProbationTerms } from "../records/terms.ts";
 import { type Changes, changesBetween, isSameContent, NO_VERSION, type Version } from "../records/version.ts";
+import { awaitConvergence, type Following, type FollowOptions } from "../rollout/convergence.ts";
 import { RolloutDriver, type RolloutOptions, TRIAL_TTL_MS } from "../rollout/driver.ts";
-import { awaitFollowers, type Following, type FollowOptions } from "../rollout/followers.ts";
 import { Context, isOutage, type OperationOptions, refused } from "../rollout/operation.ts";
 import {
   activeInstances,
@@ -63,7 +63,7 @@ export interface DeployOptions
     RolloutOptions,
     ReleaseCommandOptions,
     FollowOptions {
-  /** Stores the version as soon as its release command has succeeded, without a canary, an old process afterwards, or a probation. Nothing undoes it then. */
+  /** Stores the version as soon as its release command has succeeded, without a canary, an old process afterwards, or a bake. Nothing undoes it then. */
   readonly force?: boolean | undefined;
   /** Called before anything is changed. If it throws, nothing is. */
   readonly onPlan?: ((plan: Plan) => void) | undefined;
@@ -78,14 +78,12 @@ export interface Plan {
   readonly changes: Changes;
   /** The stages with the instances that each would add. Empty if the version is stored without a rollout, or nothing changes. */
   readonly stages: readonly Stage[];
-  /** The time that the stages wait in all, in milliseconds, unless a suspicion extends it. */
+  /** The time that the stages wait in all, in milliseconds, unless an anomaly extends it. */
   readonly soakMs: number;
   /** True if the release command runs. Without stages, it runs on the first machine that reports, and all others wait for it. */
   readonly runsReleaseCommand: boolean;
-  /** What happens after the commit; absent if the rollout has no canaries. `reason` says why the mode is `warn` and not `undo`. */
-  readonly probation?:
-    | (Pick<ProbationTerms, "mode" | "isFormerFinal"> & { readonly reason?: string | undefined })
-    | undefined;
+  /** What happens after the commit; absent if the rollout has no canaries. `reason` says why the mode is `warn` and not `rollback`. */
+  readonly bake?: (Pick<BakePolicy, "mode" | "isFormerFinal"> & { readonly reason?: string | undefined }) | undefined;
   readonly warnings: readonly string[];
 }
 
@@ -336,9 +334,9 @@ async function planChange(
   const { previous } = headWith(stored, version, runId);
   const rules = rulesFor({ version, before, previous }, given, instances);
   const stages = previewStages(rules, instances);
-  const { terms, warnReason: reason } = rules;
-  const probation = terms && { mode: terms.mode, isFormerFinal: terms.isFormerFinal, reason };
-  return { stored, job, rules, plan: { ...plan, stages, soakMs: totalSoakMs(rules, stages), probation } };
+  const { policy, warnReason: reason } = rules;
+  const bake = policy && { mode: policy.mode, isFormerFinal: policy.isFormerFinal, reason };
+  return { stored, job, rules, plan: { ...plan, stages, soakMs: totalSoakMs(rules, stages), bake } };
 }
 
 /** @throws DisterError `DISTER_ERR_INVALID` if a rollout would pass although it has not shown that the site still works. */
@@ -391,7 +389,7 @@ function planWarnings(
     releasePart(settings.cwd ?? "") || overriding.some(({ report }) => report!.overrides.includes("cwd"));
   if (changes.release !== undefined && !mayUseRelease)
     warnings.push(
-      "cwd does not contain $RELEASE, so only that variable changes, and the code stays in the same folder",
+      "cwd does not contain $RELEASE, so only that variable changes, and the code stays in the same directory",
     );
   return warnings;
 }
@@ -417,14 +415,14 @@ async function store(
   return {
     status: isNew ? "stored" : "unchanged",
     plan,
-    following: await followersOf(context, { stored, plan }, options),
+    following: await convergenceOf(context, { stored, plan }, options),
   };
 }
 
-function followersOf(context: Context, { stored, plan }: Pick<Planned, "stored" | "plan">, options: DeployOptions) {
+function convergenceOf(context: Context, { stored, plan }: Pick<Planned, "stored" | "plan">, options: DeployOptions) {
   const { runId, settings } = plan.version;
   const goal = { runId, expected: stored.instances.map(({ name }) => name) };
-  return awaitFollowers(context, goal, { ...options, ...timeLimitsOf(settings, options) });
+  return awaitConvergence(context, goal, { ...options, ...timeLimitsOf(settings, options) });
 }
 
 /** Returns undefined if the application has changed since it was read. */
@@ -438,7 +436,7 @@ async function tryOut(
   const rollout = await driver.run();
   if (rollout === undefined) return undefined;
   if (rollout.status === "done" && rules.isForced)
-    return { status: "stored", plan, following: await followersOf(context, { stored, plan }, options) };
+    return { status: "stored", plan, following: await convergenceOf(context, { stored, plan }, options) };
   if (rollout.status === "done") return { status: "done", plan, rollout };
   // After an abort by the caller, or without the cluster, look only briefly.
   const brief = new AbortController();
@@ -448,7 +446,7 @@ async function tryOut(
     ? new Context(client, service, { clock, rng: options.rng, signal: brief.signal }, [])
     : context;
   const goal = { runId: plan.version.runId, returning: driver.involved };
-  const following = await awaitFollowers(watching, goal, { ...rules, onFollowing: options.onFollowing });
+  const following = await awaitConvergence(watching, goal, { ...rules, onFollowing: options.onFollowing });
   timer?.cancel();
   throw new RolloutError(service, rollout, following);
 }

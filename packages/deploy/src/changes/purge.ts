@@ -1,5 +1,5 @@
 import type { Client, Operation } from "@dister/client";
-import { deployKeys } from "@dister/model";
+import { deployKeys, recordText } from "@dister/model";
 import { DisterError } from "@dister/types/internal";
 import { listKey, readWithLists } from "../records/history.ts";
 import { assertAgreement } from "../records/problems.ts";
@@ -43,7 +43,7 @@ export async function purge(client: Client, service: string, options: PurgeOptio
     if (options.dryRun) return lost;
     // A write without `autoPurge` erases the earlier values of a key that had it.
     const rewrites = lost.map((version): Operation => {
-      return { op: "put", key: listKey(deployKeys(service).versions, version.number), value: JSON.stringify(version) };
+      return { op: "put", key: listKey(deployKeys(service).versions, version.number), value: recordText(version) };
     });
     const next = {
       ...head,

@@ -34,11 +34,11 @@ test("the differences say what would change in the cluster, and who has been sil
   expect(machine?.changes.variables.added).toEqual(["A"]);
 });
 
-test("taking a machine's version stores it with its counts and its way back, and overrules all dissenters", async () => {
+test("taking a machine's version stores it with its counts and its way back, and overrules all driftedInstances", async () => {
   const shop = new WrittenShop(version(1));
   const own = { previous: version(6), purgedBelow: 3 };
-  shop.listDissenter("vm1", head(version(7), { history: "of vm1", revision: 8, ...own }), { web: 4 });
-  shop.listDissenter("vm2", head(version(3), { history: "of vm2", revision: 4 }));
+  shop.listDrifted("vm1", head(version(7), { history: "of vm1", revision: 8, ...own }), { web: 4 });
+  shop.listDrifted("vm2", head(version(3), { history: "of vm2", revision: 4 }));
   const taken = version(7, {
     number: 8,
     kind: "reconcile",
@@ -63,7 +63,7 @@ test("taking a machine's version stores it with its counts and its way back, and
 
 test("a machine's rollback stays a rollback, under a number that the cluster has not used, with the given message", async () => {
   const shop = new WrittenShop(version(5));
-  shop.listDissenter("vm1", head(version(2, { kind: "rollback", restores: 1 })));
+  shop.listDrifted("vm1", head(version(2, { kind: "rollback", restores: 1 })));
   const { version: taken } = await decide(shop, { machine: "vm1" }, { message: "checked" });
   expect(taken).toMatchObject({ number: 6, kind: "rollback", restores: 1, message: "checked" });
 });
@@ -76,9 +76,9 @@ test.for([
   "a name goes before an id, so a dry run for %s takes %s, and stores nothing",
   async ([machine, release]) => {
     const shop = new WrittenShop(version(1));
-    shop.listDissenter("vm1", head(version(2)));
-    shop.listDissenter("vm1/mailer", head(version(3)));
-    shop.listDissenter("vm2/mailer", head(version(4)));
+    shop.listDrifted("vm1", head(version(2)));
+    shop.listDrifted("vm1/mailer", head(version(3)));
+    shop.listDrifted("vm2/mailer", head(version(4)));
     const result = await decide(shop, { machine }, { dryRun: true });
     expect([result.version.release, result.following, shop.writes]).toEqual([release, undefined, []]);
   },
@@ -87,7 +87,7 @@ test.for([
 test("taking the version of a cluster that has none stores an empty version under a new number and id", async () => {
   const shop = new WrittenShop();
   shop.put("versions/000000003", version(3));
-  shop.listDissenter("vm1");
+  shop.listDrifted("vm1");
   shop.loseInstancesAtWrite();
   const stamp = { author: "alice", at: shop.today, runId: NEW_ID };
   expect((await decide(shop, "cluster")).version).toEqual({ ...NO_VERSION, number: 4, kind: "reconcile", ...stamp });
@@ -97,7 +97,7 @@ test("a decision for the cluster keeps its counts, and ends a running rollout", 
   const shop = new WrittenShop(version(1));
   shop.put("now/scale", { web: 2 });
   shop.startRollout(2);
-  shop.listDissenter("vm1");
+  shop.listDrifted("vm1");
   const updatedAt = shop.today;
   await decide(shop, "cluster");
   expect(await shop.read()).toMatchObject({
@@ -109,10 +109,10 @@ test("a decision for the cluster keeps its counts, and ends a running rollout", 
 
 test("a decision is made again if the head changes meanwhile", async () => {
   const shop = new WrittenShop(version(1));
-  shop.listDissenter("vm1");
+  shop.listDrifted("vm1");
   shop.beforeFirstWrite = () => {
     shop.store(version(2));
-    shop.listDissenter("vm1");
+    shop.listDrifted("vm1");
   };
   expect((await decide(shop, "cluster")).version).toEqual(version(2));
   expect(shop.get("now/head")).toMatchObject({ revision: 2, current: version(2) });
@@ -120,7 +120,7 @@ test("a decision is made again if the head changes meanwhile", async () => {
 
 test("a decision waits for the chosen version as long as its settings say, and shows its progress", async () => {
   const shop = new WrittenShop(version(1));
-  shop.listDissenter("vm1", head(version(2, { settings: { ...SETTINGS, stageTimeout: 2_000 } })));
+  shop.listDrifted("vm1", head(version(2, { settings: { ...SETTINGS, stageTimeout: 2_000 } })));
   shop.onTick = () => shop.writes.length > 0 && shop.list("vm1", { running: "run 1" });
   const onFollowing = vi.fn();
   expect((await decide(shop, { machine: "vm1" }, { onFollowing })).following?.behind).toEqual([stalled("vm1", 2)]);
@@ -133,6 +133,6 @@ test("a decision is refused if all agree, or if the named machine offers no vers
   await expect(decide(shop, "cluster")).rejects.toMatchObject(refusal("INVALID", "nothing to decide"));
   shop.put("now/head", head(version(1)), { createIndex: 1 });
   await expect(decide(shop, { machine: "vm1" })).rejects.toMatchObject(refusal("INVALID", "No machine has offered"));
-  shop.listDissenter("vm2/mailer");
+  shop.listDrifted("vm2/mailer");
   await expect(decide(shop, { machine: "vm1" })).rejects.toThrow(/one of: vm2\/mailer$/);
 });

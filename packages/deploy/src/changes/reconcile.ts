@@ -1,12 +1,12 @@
-// Ends a disagreement between the machines and the cluster, as a person has decided.
+// Ends drift between the machines and the cluster, as a person has decided.
 
 import type { Client, Operation } from "@dister/client";
 import { deployKeys } from "@dister/model";
 import type { Application } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
-import { disagreementText, dissenters, unconfirmed } from "../records/problems.ts";
+import { driftedInstances, driftText, unconfirmed } from "../records/problems.ts";
 import { type Changes, changesBetween, type Head, NO_VERSION, type Version } from "../records/version.ts";
-import { awaitFollowers, type Following, type FollowOptions } from "../rollout/followers.ts";
+import { awaitConvergence, type Following, type FollowOptions } from "../rollout/convergence.ts";
 import { Context, type OperationOptions, refused } from "../rollout/operation.ts";
 import { timeLimitsOf } from "../rollout/plan.ts";
 import { closeRollout, nextPosition, nextVersionNumber, type Stored, storeHead, unchanged } from "../rollout/writes.ts";
@@ -34,12 +34,12 @@ export interface ReconcileResult {
 
 export function differencesOf(application: Application): Differences {
   const cluster = application.head?.current;
-  const machines = dissenters(application).map(({ name, report }) => {
+  const machines = driftedInstances(application).map(({ name, report }) => {
     const { current: version } = report!.kept!.head;
     return { name, version, changes: changesBetween(cluster ?? NO_VERSION, version) };
   });
   const silent = unconfirmed(application).map(({ name }) => name);
-  return { summary: disagreementText(application), cluster, machines, silent };
+  return { summary: driftText(application), cluster, machines, silent };
 }
 
 /**
@@ -56,11 +56,11 @@ export async function reconcile(
   const context = new Context(client, service, options, ["onFollowing"]);
   for (;;) {
     const stored = await readWithLists(client, service, { signal: options.signal });
-    if (disagreementText(stored) === undefined)
+    if (driftText(stored) === undefined)
       throw refused(`the machines and the cluster agree about ${service}, so there is nothing to decide`);
     const { head, more } =
       decision === "cluster" ? clustersHead(context, stored) : machinesHead(context, stored, decision.machine);
-    const overruled = dissenters(stored).map(({ report }) => report!.kept!.head);
+    const overruled = driftedInstances(stored).map(({ report }) => report!.kept!.head);
     const next: Head = { ...head, ...nextPosition(stored, context.newId(), overruled) };
     const { current: version } = next;
     if (options.dryRun) return { version };
@@ -72,7 +72,7 @@ export async function reconcile(
     ];
     if ((await context.write(unchanged(stored), operations)) === undefined) continue;
     const limits = timeLimitsOf(version.settings, {});
-    return { version, following: await awaitFollowers(context, { runId: version.runId }, { ...options, ...limits }) };
+    return { version, following: await awaitConvergence(context, { runId: version.runId }, { ...options, ...limits }) };
   }
 }
 
@@ -89,7 +89,7 @@ function clustersHead(context: Context, stored: Stored): Chosen {
 }
 
 function machinesHead(context: Context, stored: Stored, machine: string): Chosen {
-  const all = dissenters(stored);
+  const all = driftedInstances(stored);
   const chosen = all.find(({ name }) => name === machine) ?? all.find(({ id }) => id === machine);
   if (chosen === undefined) {
     const choices =

@@ -47,7 +47,7 @@ describe("a rollback", () => {
     const shop = twoVersions();
     shop.putRollout(rollout(2, { status: "done" }));
     shop.startRollout(3, { kind });
-    shop.listDissenter("vm1");
+    shop.listDrifted("vm1");
     const updatedAt = shop.today;
     const { plan } = await shop.rollback({ wait: false });
     const further = { version: { number: 1 } };
@@ -59,7 +59,7 @@ describe("a rollback", () => {
   test.for([{ to: 1 }, { release: "v1" }])("with %j also aborts a rollout, unless a machine disagrees", async (way) => {
     const shop = twoVersions();
     shop.startRollout(3);
-    shop.listDissenter("vm1");
+    shop.listDrifted("vm1");
     await expect(shop.rollback(way)).rejects.toMatchObject(refusal("CONFLICT"));
     shop.cluster.instances.clear();
     expect((await shop.rollback(way)).plan).toMatchObject({ aborts: { number: 3 }, version: { restores: 1 } });

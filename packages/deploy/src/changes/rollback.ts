@@ -6,11 +6,11 @@ import { readWithLists } from "../records/history.ts";
 import { assertAgreement } from "../records/problems.ts";
 import type { Rollout } from "../records/rollout.ts";
 import { type Changes, changesBetween, NO_VERSION, type Version } from "../records/version.ts";
-import { awaitFollowers, type Following, type FollowOptions } from "../rollout/followers.ts";
+import { awaitConvergence, type Following, type FollowOptions } from "../rollout/convergence.ts";
 import { Context, type OperationOptions } from "../rollout/operation.ts";
 import { timeLimitsOf } from "../rollout/plan.ts";
 import { closeRollout, headWith, nextVersionNumber, type Stored, storeHead, unchanged } from "../rollout/writes.ts";
-import { type Destination, furtherBack, restoredVersion } from "./way-back.ts";
+import { type Destination, furtherBack, restoredVersion } from "./rollback-target.ts";
 
 export interface RollbackOptions extends OperationOptions, Destination, FollowOptions {
   /** Called before anything is changed. If it throws, nothing is. */
@@ -75,7 +75,7 @@ export async function rollback(
       const expected = stored.instances.map(({ name }) => name);
       const hasNothingToRun = before === NO_VERSION && plan.aborts !== undefined;
       const goal = hasNothingToRun ? { runId: plan.aborts.runId, returning: expected } : { runId, expected };
-      return { plan, following: await awaitFollowers(context, goal, { ...options, ...timeLimitsOf(settings, {}) }) };
+      return { plan, following: await awaitConvergence(context, goal, { ...options, ...timeLimitsOf(settings, {}) }) };
     }
     stored = await context.persist((call) => readWithLists(client, service, call));
   }
@@ -86,7 +86,7 @@ function planRollback(context: Context, stored: Stored, destination: Destination
   const latest = rollouts.at(-1)?.rollout;
   const aborts = latest?.status === "running" ? latest : undefined;
   if (head === undefined && aborts !== undefined) return { service, before: NO_VERSION, aborts };
-  // Aborting a rollout is right whoever wins a disagreement.
+  // Aborting a rollout is right whoever wins drift.
   const isNamed = (destination.release ?? destination.to) !== undefined;
   if (aborts === undefined || isNamed) assertAgreement(stored);
   if (head === undefined) {

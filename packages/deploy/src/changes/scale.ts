@@ -4,7 +4,7 @@ import { checkInteger, checkObject, DisterError } from "@dister/types/internal";
 import { type Application, readApplication } from "../records/application.ts";
 import { assertAgreement, namesText } from "../records/problems.ts";
 import { type Counts, NO_VERSION } from "../records/version.ts";
-import { awaitFollowers, type Following, type FollowOptions } from "../rollout/followers.ts";
+import { awaitConvergence, type Following, type FollowOptions } from "../rollout/convergence.ts";
 import { Context, type OperationOptions, refused } from "../rollout/operation.ts";
 import { timeLimitsOf } from "../rollout/plan.ts";
 import { isExclusive, PROCESS_TYPE, processSettings } from "../settings/settings.ts";
@@ -51,7 +51,7 @@ export async function scale(
     if ((await context.write([{ key, modifyIndex: application.scaleIndex }], [put])) === undefined) continue;
     const goal = { types: Object.keys(changes), expected: concerned.map(({ name }) => name) };
     const limits = timeLimitsOf((application.head?.current ?? NO_VERSION).settings, {});
-    return { counts, warnings, following: await awaitFollowers(context, goal, { ...options, ...limits }) };
+    return { counts, warnings, following: await awaitConvergence(context, goal, { ...options, ...limits }) };
   }
 }
 

@@ -60,10 +60,13 @@ test("a sealed variable can be removed", async () => {
 
 test("a secret is sealed with the current key, for this service and this name", async () => {
   const { variables, warnings } = await edit([{}], { variables: { DB: "password" }, secret: ["DB"] });
-  const folder = await mkdtemp(join(tmpdir(), "dister-keys-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  await writeFile(join(folder, keyFileName("shop", keyIdOf(publicKey))), privateKey, { mode: 0o600 });
-  expect([await openVariables("shop", variables, { folders: [folder] }), warnings]).toEqual([{ DB: "password" }, []]);
+  const directory = await mkdtemp(join(tmpdir(), "dister-keys-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  await writeFile(join(directory, keyFileName("shop", keyIdOf(publicKey))), privateKey, { mode: 0o600 });
+  expect([await openVariables("shop", variables, { folders: [directory] }), warnings]).toEqual([
+    { DB: "password" },
+    [],
+  ]);
 });
 
 test.for([

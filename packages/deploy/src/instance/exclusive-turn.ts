@@ -1,6 +1,6 @@
 import type { Lock, ModeOptions } from "@dister/client";
 import { deployKeys, retry, serviceOfProcess } from "@dister/model";
-import type { ClusterParts } from "./follower.ts";
+import type { ClusterParts } from "./reconciler.ts";
 
 export interface TurnOptions {
   readonly service: string;

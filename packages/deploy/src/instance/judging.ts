@@ -1,11 +1,11 @@
-// Turns a trial or a probation into what the supervisor and the proxy of one process type need. All pure.
+// Turns a trial or a bake into what the supervisor and the proxy of one process type need. All pure.
 
 import type { Judging } from "@dister/supervisor";
-import type { Suspicion, TrialStep } from "@dister/supervisor/reports";
-import { suspicionsOf, type TypedSuspicion } from "../judge/inquiry.ts";
-import { OLD_PAGES_MS, type Probation, probationMode } from "../records/probation.ts";
+import type { Anomaly, TrialStep } from "@dister/supervisor/reports";
+import { anomaliesOf, type TypedAnomaly } from "../judge/analysis.ts";
+import { type Bake, bakeMode, OLD_PAGES_MS } from "../records/bake.ts";
+import type { AnalysisPolicy, BakePolicy } from "../records/policy.ts";
 import type { Trial } from "../records/rollout.ts";
-import type { ProbationTerms, Terms } from "../records/terms.ts";
 
 /** Returns undefined if the trial has no canaries. */
 export function trialJudging({ version, judging }: Trial, step: TrialStep, type: string): Judging | undefined {
@@ -17,39 +17,39 @@ export function trialJudging({ version, judging }: Trial, step: TrialStep, type:
     canCompare: true,
     isMarking: step !== "fetch",
     unmarkedPages: judging.pages === "most" ? "old" : undefined,
-    suspicions: ownSuspicions(judging.suspicions, type),
+    anomalies: ownAnomalies(judging.anomalies, type),
   };
 }
 
 /** @returns also what the former version is needed for: `pages` that it has served, a `comparison`, which may start it, or nothing. */
-export function probationJudging(
-  terms: ProbationTerms,
-  { runId, elapsedMs, formerUntilMs, inquiry, isFormerBroken }: Probation,
+export function bakeJudging(
+  policy: BakePolicy,
+  { runId, elapsedMs, formerUntilMs, analysis, isFormerBroken }: Bake,
   type: string,
 ): { judging: Judging; need: "pages" | "comparison" | undefined } {
-  const suspicions = ownSuspicions(suspicionsOf(inquiry), type);
-  const canCompare = probationMode(terms, { elapsedMs, formerUntilMs }) === "undo" && !isFormerBroken;
+  const anomalies = ownAnomalies(anomaliesOf(analysis), type);
+  const canCompare = bakeMode(policy, { elapsedMs, formerUntilMs }) === "rollback" && !isFormerBroken;
   const hasOldPages = elapsedMs < Math.min(OLD_PAGES_MS, formerUntilMs);
   const judging: Judging = {
-    ...rulesOf(terms),
+    ...rulesOf(policy),
     id: runId,
     hasPreview: false,
     canCompare,
     isMarking: hasOldPages,
-    unmarkedPages: terms.pages !== "most" ? undefined : hasOldPages ? "old" : "new",
-    suspicions,
+    unmarkedPages: policy.pages !== "most" ? undefined : hasOldPages ? "old" : "new",
+    anomalies,
   };
-  const isCompared = canCompare && suspicions.some(({ isUnconfirmed }) => !isUnconfirmed);
+  const isCompared = canCompare && anomalies.some(({ isUnconfirmed }) => !isUnconfirmed);
   return {
     judging,
-    need: isCompared && !terms.isFormerFinal ? "comparison" : elapsedMs < formerUntilMs ? "pages" : undefined,
+    need: isCompared && !policy.isFormerFinal ? "comparison" : elapsedMs < formerUntilMs ? "pages" : undefined,
   };
 }
 
-function rulesOf({ replyTimeoutMs, failOn, expect, hasCookies }: Terms) {
-  return { replyTimeoutMs, failOn, expect, hasCookies };
+function rulesOf({ responseTimeoutMs, failOn, expect, hasCookies }: AnalysisPolicy) {
+  return { responseTimeoutMs, failOn, expect, hasCookies };
 }
 
-function ownSuspicions(all: readonly TypedSuspicion[], type: string): Suspicion[] {
+function ownAnomalies(all: readonly TypedAnomaly[], type: string): Anomaly[] {
   return all.filter((one) => one.type === type);
 }

@@ -10,7 +10,7 @@ import { head as headAt } from "../../test/rollout-samples.ts";
 import type { RollbackResult } from "../changes/rollback.ts";
 import { NO_VERSION } from "../records/version.ts";
 import { planLocalRollback, rollbackLocally } from "./local-rollback.ts";
-import { afterOrder, type Memory, NO_MEMORY } from "./memory.ts";
+import { afterOrder, type LocalState, NO_LOCAL_STATE } from "./local-state.ts";
 import { openState, readState, statePath } from "./state-files.ts";
 import type { Outcome } from "./state-keeper.ts";
 
@@ -23,11 +23,11 @@ const version = (number: number) => ({
 });
 
 function machine() {
-  const folder = mkdtempSync(join(tmpdir(), "dister-state-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(join(tmpdir(), "dister-state-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   /** Saves the state of a `dister run` whose current version has a number. */
   const save = async (service: string, type: string, number: number, name?: string) => {
-    const path = statePath(folder, { service, type, name });
+    const path = statePath(directory, { service, type, name });
     const keeper = openState(path, () => {});
     const head = {
       history: "h",
@@ -36,27 +36,30 @@ function machine() {
       current: version(number),
       previous: version(number - 1),
     };
-    keeper.update({ memory: { ...NO_MEMORY, head } });
+    keeper.update({ localState: { ...NO_LOCAL_STATE, head } });
     await until(() => keeper.isSaved);
     const obey = async (result: string): Promise<void> => {
       await until(async () => (await keeper.disk.readOrder()) !== undefined);
       const order = (await keeper.disk.readOrder())!;
-      keeper.update({ memory: afterOrder(keeper.memory, order), outcome: { runId: order.version.runId, result } });
+      keeper.update({
+        localState: afterOrder(keeper.localState, order),
+        outcome: { runId: order.version.runId, result },
+      });
       await keeper.close();
       await keeper.disk.removeOrder(order.id);
     };
     return { path, keeper, obey };
   };
-  return { folder, save };
+  return { directory, save };
 }
 
 test("all process types go to the version that the best informed one chooses, and no other service does", async () => {
-  const { folder, save } = machine();
+  const { directory, save } = machine();
   const web = await save("shop", "web", 2);
   const mailer = await save("shop", "mailer", 3);
   const other = await save("shop-db", "web", 9);
   const [{ plan, following }] = await Promise.all([
-    rollbackLocally("shop", { folders: [folder] }),
+    rollbackLocally("shop", { directories: [directory] }),
     web.obey("done"),
     mailer.obey("cannot run v2"),
   ]);
@@ -67,11 +70,11 @@ test("all process types go to the version that the best informed one chooses, an
 });
 
 test("an order that nobody has taken yet counts, so that a repeated command goes no further", async () => {
-  const { folder, save } = machine();
+  const { directory, save } = machine();
   await save("shop", "web", 3);
-  const options = { folders: [folder], signal: AbortSignal.abort() };
+  const options = { directories: [directory], signal: AbortSignal.abort() };
   expect((await rollbackLocally("shop", { ...options, dryRun: true })).following).toBeUndefined();
-  expect(readdirSync(folder)).toEqual(["shop.json"]);
+  expect(readdirSync(directory)).toEqual(["shop.json"]);
   expect((await rollbackLocally("shop", options)).following?.behind).toHaveLength(1);
   expect((await rollbackLocally("shop", options)).plan).toEqual({
     service: "shop",
@@ -80,36 +83,36 @@ test("an order that nobody has taken yet counts, so that a repeated command goes
 });
 
 test("a version that the machine has not saved is refused with those that it has", async () => {
-  const { folder, save } = machine();
-  await expect(rollbackLocally("shop", { folders: [folder, join(folder, "missing")] })).rejects.toThrow(
+  const { directory, save } = machine();
+  await expect(rollbackLocally("shop", { directories: [directory, join(directory, "missing")] })).rejects.toThrow(
     "no dister run has saved",
   );
   await save("shop", "web", 3);
-  await expect(rollbackLocally("shop", { folders: [folder], to: 1 })).rejects.toThrow(
+  await expect(rollbackLocally("shop", { directories: [directory], to: 1 })).rejects.toThrow(
     "this machine has saved v2 (#2), v3 (#3)",
   );
 });
 
 test("a damaged state counts as empty, and neither a state nor an order that others can write is used", async () => {
-  const { folder, save } = machine();
+  const { directory, save } = machine();
   const { path, keeper } = await save("shop", "web", 3);
-  await rollbackLocally("shop", { folders: [folder], signal: AbortSignal.abort() });
+  await rollbackLocally("shop", { directories: [directory], signal: AbortSignal.abort() });
   await keeper.disk.removeOrder("an earlier order");
   expect(await keeper.disk.readOrder()).toBeDefined();
   const lines: string[] = [];
-  writeFileSync(path, '{"memory":{"worked":1}}');
+  writeFileSync(path, '{"localState":{"worked":1}}');
   expect([readState(path, (line) => lines.push(line)), lines]).toEqual([
     {},
     [expect.stringContaining("it is damaged")],
   ]);
-  chmodSync(folder, 0o777);
+  chmodSync(directory, 0o777);
   expect(() => readState(path, () => {})).toThrow("every user can write");
   expect(await keeper.disk.readOrder()).toBeUndefined();
 });
 
 const STAMP = { id: "order", author: "alice", message: "why", at: new Date(9).toISOString() };
 
-function savedMemory(fields: Partial<Memory> = {}): Memory {
+function savedLocalState(fields: Partial<LocalState> = {}): LocalState {
   const worked = [version(3), version(1), NO_VERSION].map((one) => ({ version: one, cwd: "." }));
   return { counts: {}, head: headAt(4, { current: version(4), previous: version(2) }), worked, ...fields };
 }
@@ -117,7 +120,7 @@ function savedMemory(fields: Partial<Memory> = {}): Memory {
 test("a machine can go back to each version that it has saved, in the name of whoever asks", () => {
   const { id, ...stamp } = STAMP;
   const restored = { ...version(1), ...stamp, kind: "rollback", restores: 1 };
-  expect(planLocalRollback("shop", savedMemory(), { to: 1 }, STAMP)).toMatchObject({
+  expect(planLocalRollback("shop", savedLocalState(), { to: 1 }, STAMP)).toMatchObject({
     plan: {
       service: "shop",
       before: version(4),
@@ -126,19 +129,19 @@ test("a machine can go back to each version that it has saved, in the name of wh
     },
     order: { id, version: restored },
   });
-  expect(() => planLocalRollback("shop", savedMemory(), { to: 0 }, STAMP)).toThrow(
+  expect(() => planLocalRollback("shop", savedLocalState(), { to: 0 }, STAMP)).toThrow(
     "saved v1 (#1), v2 (#2), v3 (#3), v4 (#4)",
   );
-  expect(() => planLocalRollback("shop", NO_MEMORY, {}, STAMP)).toThrow("has saved no version");
+  expect(() => planLocalRollback("shop", NO_LOCAL_STATE, {}, STAMP)).toThrow("has saved no version");
 });
 
 test("an earlier release with today's variables runs under the id of the order", () => {
-  const memory = savedMemory({ head: headAt(4) });
-  expect(planLocalRollback("shop", memory, { release: "v1" }, STAMP).order.version.runId).toBe("order");
+  const localState = savedLocalState({ head: headAt(4) });
+  expect(planLocalRollback("shop", localState, { release: "v1" }, STAMP).order.version.runId).toBe("order");
 });
 
 test("after an attempt, a machine stays on its version, and says how to go further", () => {
-  expect(planLocalRollback("shop", savedMemory({ attempt: { runId: "run5", number: 5 } }), {}, STAMP)).toEqual({
+  expect(planLocalRollback("shop", savedLocalState({ attempt: { runId: "run5", number: 5 } }), {}, STAMP)).toEqual({
     plan: {
       service: "shop",
       before: version(4),
@@ -149,14 +152,20 @@ test("after an attempt, a machine stays on its version, and says how to go furth
 });
 
 test("web decides among equally informed types, and the plan is told before and after the orders are saved", async () => {
-  const { folder, save } = machine();
+  const { directory, save } = machine();
   const api = await save("shop", "api", 3);
-  api.keeper.update({ memory: { ...api.keeper.memory, attempt: { runId: "run4", number: 4 } } });
+  api.keeper.update({ localState: { ...api.keeper.localState, attempt: { runId: "run4", number: 4 } } });
   await api.keeper.close();
   await save("shop", "web", 3, "second");
   const fileCounts: number[] = [];
-  const count = () => fileCounts.push(readdirSync(folder).length);
-  const options = { folders: [folder], message: "why", signal: AbortSignal.abort(), onPlan: count, onStored: count };
+  const count = () => fileCounts.push(readdirSync(directory).length);
+  const options = {
+    directories: [directory],
+    message: "why",
+    signal: AbortSignal.abort(),
+    onPlan: count,
+    onStored: count,
+  };
   const { plan, following } = await rollbackLocally("shop", options);
   expect(plan.version).toMatchObject({ release: "v2", author: "a program", message: "why" });
   expect([fileCounts, following?.behind.map(({ name }) => name)]).toEqual([
@@ -166,18 +175,18 @@ test("web decides among equally informed types, and the plan is told before and 
 });
 
 test("a process type that has saved no version does not decide", async () => {
-  const { folder, save } = machine();
-  writeFileSync(statePath(folder, { service: "shop", type: "api" }), "{}", { mode: 0o600 });
+  const { directory, save } = machine();
+  writeFileSync(statePath(directory, { service: "shop", type: "api" }), "{}", { mode: 0o600 });
   await save("shop", "mailer", 3);
-  const { plan } = await rollbackLocally("shop", { folders: [folder], dryRun: true });
+  const { plan } = await rollbackLocally("shop", { directories: [directory], dryRun: true });
   expect(plan.version?.release).toBe("v2");
 });
 
 test("an order that cannot be saved fails the command", async () => {
-  const { folder, save } = machine();
+  const { directory, save } = machine();
   await save("shop", "web", 3);
-  mkdirSync(join(folder, "shop.rollback"));
-  const rollback = rollbackLocally("shop", { folders: [folder], signal: AbortSignal.abort() });
+  mkdirSync(join(directory, "shop.rollback"));
+  const rollback = rollbackLocally("shop", { directories: [directory], signal: AbortSignal.abort() });
   await expect(rollback).rejects.toMatchObject({
     code: "DISTER_ERR_DISK",
     message: expect.stringContaining("shop.json"),
@@ -190,7 +199,7 @@ test.for<[string, number, boolean, Outcome, string]>([
   ["is done with another version", 721, true, { runId: "run3", result: "done" }, "has not finished"],
   ["is still on its way", 721, true, { runId: "run2" }, "has not finished"],
 ])("a dister run that %s is given up after %i s", async ([, seconds, isTaken, outcome, reason]) => {
-  const { folder, save } = machine();
+  const { directory, save } = machine();
   const { keeper } = await save("shop", "web", 3);
   keeper.update({ outcome });
   await keeper.close();
@@ -209,9 +218,9 @@ test.for<[string, number, boolean, Outcome, string]>([
     globalThis.setTimeout = fakeTimeout;
     vi.useRealTimers();
   });
-  const onStored = () => isTaken && rmSync(join(folder, "shop.rollback"));
+  const onStored = () => isTaken && rmSync(join(directory, "shop.rollback"));
   let result: RollbackResult | undefined;
-  const rollback = inRollback.run(true, () => rollbackLocally("shop", { folders: [folder], onStored }));
+  const rollback = inRollback.run(true, () => rollbackLocally("shop", { directories: [directory], onStored }));
   void rollback.then((ended) => (result = ended));
   const afterLook = async (laterMs: number) => {
     const countBefore = sleepCount;

@@ -5,20 +5,20 @@ import { durationText, WEB } from "@dister/model";
 import { DisterError, sleep } from "@dister/types/internal";
 import { systemClock } from "@dister/types/internal/system";
 import type { RollbackPlan, RollbackResult } from "../changes/rollback.ts";
-import { type Destination, furtherBack, restoredVersion } from "../changes/way-back.ts";
+import { type Destination, furtherBack, restoredVersion } from "../changes/rollback-target.ts";
 import { changesBetween, NO_VERSION, type Version } from "../records/version.ts";
-import type { Following } from "../rollout/followers.ts";
+import type { Following } from "../rollout/convergence.ts";
 import { type OperationOptions, refused } from "../rollout/operation.ts";
 import { timeLimitsOf } from "../rollout/plan.ts";
-import { afterOrder, type Memory, NO_MEMORY, type Order } from "./memory.ts";
+import { afterOrder, type LocalState, NO_LOCAL_STATE, type Order } from "./local-state.ts";
 import { findStateFiles, readOrder, readState, writeOrder } from "./state-files.ts";
 import { DONE } from "./state-keeper.ts";
 
 export interface LocalRollbackOptions
   extends Destination,
     Pick<OperationOptions, "author" | "message" | "dryRun" | "signal"> {
-  /** The folders with the state files of `dister run`. */
-  readonly folders: readonly string[];
+  /** The directories with the state files of `dister run`. */
+  readonly directories: readonly string[];
   /** Called before anything is changed. */
   readonly onPlan?: ((plan: RollbackPlan) => void) | undefined;
   /** Called once the order is on disk. From then on, it holds across restarts of `dister run` and of the machine. */
@@ -36,7 +36,7 @@ const POLL_MS = 100;
  */
 export function planLocalRollback(
   service: string,
-  { head, worked, attempt }: Memory,
+  { head, worked, attempt }: LocalState,
   destination: Destination,
   { id, ...stamp }: Pick<Version, "author" | "at" | "message"> & { readonly id: string },
 ): { plan: RollbackPlan; order: Order } {
@@ -61,28 +61,28 @@ export function planLocalRollback(
 /**
  * Returns all process types of an application on this machine to a saved version, and waits until they run it. The machine then
  * disagrees with the cluster, until `reconcile` decides. Call it as the user of the service, and never as root in its place.
- * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND` if the folders have no state of the application; `DISTER_ERR_INVALID` if
+ * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND` if the directories have no state of the application; `DISTER_ERR_INVALID` if
  * there is no such version; `DISTER_ERR_DISK`.
  */
 export async function rollbackLocally(service: string, options: LocalRollbackOptions): Promise<RollbackResult> {
-  const { folders, author = "a program", message } = options;
-  const files = findStateFiles(folders, service).map((file) => ({
+  const { directories, author = "a program", message } = options;
+  const files = findStateFiles(directories, service).map((file) => ({
     ...file,
     name: [file.type, file.name].filter(Boolean).join("+"),
   }));
   if (files.length === 0) {
-    const text = `no dister run has saved a state of ${service} in ${folders.join(" or ")}. Run this on a machine of the service, with sudo if it is installed`;
+    const text = `no dister run has saved a state of ${service} in ${directories.join(" or ")}. Run this on a machine of the service, with sudo if it is installed`;
     throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service }, { message: text });
   }
-  const memories = await Promise.all(
-    files.map(async ({ path, type }) => ({ type, memory: await pendingMemory(path) })),
+  const localStates = await Promise.all(
+    files.map(async ({ path, type }) => ({ type, localState: await pendingLocalState(path) })),
   );
   // A type that has been stopped for a while knows less than the others.
-  const rank = ({ memory: { head }, type }: (typeof memories)[number]): number =>
+  const rank = ({ localState: { head }, type }: (typeof localStates)[number]): number =>
     2 * Date.parse(head?.current.at ?? NO_VERSION.at) + Number(type === WEB);
-  const { memory } = memories.reduce((best, one) => (rank(one) > rank(best) ? one : best));
+  const { localState } = localStates.reduce((best, one) => (rank(one) > rank(best) ? one : best));
   const stamp = { id: randomUUID(), author, message, at: new Date().toISOString() };
-  const { plan, order } = planLocalRollback(service, memory, options, stamp);
+  const { plan, order } = planLocalRollback(service, localState, options, stamp);
   options.onPlan?.(plan);
   if (options.dryRun) return { plan };
   for (const { path } of files) {
@@ -103,11 +103,11 @@ export async function rollbackLocally(service: string, options: LocalRollbackOpt
   return { plan, following };
 }
 
-/** Returns the memory of a state file, with the order that its `dister run` has not taken yet. */
-async function pendingMemory(path: string): Promise<Memory> {
+/** Returns the local state of a state file, with the order that its `dister run` has not taken yet. */
+async function pendingLocalState(path: string): Promise<LocalState> {
   const order = await readOrder(path);
-  const { memory = NO_MEMORY } = readState(path, () => {});
-  return order === undefined ? memory : afterOrder(memory, order);
+  const { localState = NO_LOCAL_STATE } = readState(path, () => {});
+  return order === undefined ? localState : afterOrder(localState, order);
 }
 
 async function awaitOutcome(path: string, { version }: Order, signal: AbortSignal | undefined): Promise<string> {

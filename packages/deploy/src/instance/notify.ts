@@ -1,30 +1,30 @@
-import type { Launcher, Proposal } from "@dister/supervisor";
+import type { Launcher, ProcessSpec } from "@dister/supervisor";
 import { sleep } from "@dister/types/internal";
 import { versionText } from "../records/version.ts";
-import type { ClusterParts } from "./follower.ts";
-import type { Notice } from "./probation-judge.ts";
+import type { Notice } from "./bake-judge.ts";
+import type { ClusterParts } from "./reconciler.ts";
 
 /** The waits before the attempts to run `notify`, in milliseconds. */
 const ATTEMPT_WAITS_MS = [0, 10_000, 60_000];
 const TIMEOUT_MS = 60_000;
 
 /**
- * Logs a rejection or an alarm, and runs the service's `notify` command until it succeeds, at most three times. Never rejects.
- * @param place - the version whose folder and variables the command gets.
+ * Logs a rejection or an alert, and runs the service's `notify` command until it succeeds, at most three times. Never rejects.
+ * @param place - the version whose directory and variables the command gets.
  */
 export async function notify(
   { clock, log, launcher }: ClusterParts & { readonly launcher: Launcher },
   { event, head, reason, route }: Notice,
-  place: { readonly service: string; readonly proposal: Proposal; readonly signal: AbortSignal },
+  place: { readonly service: string; readonly spec: ProcessSpec; readonly signal: AbortSignal },
 ): Promise<void> {
-  const { service, proposal, signal } = place;
+  const { service, spec, signal } = place;
   const version = versionText(head.current);
   const message =
     event === "rejected"
       ? `${service}: ${version} was rejected, and ${versionText(head.previous!)} is restored: ${reason}`
       : `${service}: ${version} may be broken: ${reason}`;
   log(message);
-  const command = head.probation?.notify;
+  const command = head.bake?.notify;
   if (command === undefined) return;
   const variables = {
     DISTER_EVENT: event,
@@ -35,7 +35,7 @@ export async function notify(
   };
   for (const waitMs of ATTEMPT_WAITS_MS) {
     if (waitMs > 0) await sleep(clock, waitMs, signal);
-    const failure = await launcher.run({ name: "notify", command, proposal, variables, timeoutMs: TIMEOUT_MS }).failure;
+    const failure = await launcher.run({ name: "notify", command, spec, variables, timeoutMs: TIMEOUT_MS }).failure;
     if (failure !== undefined) log(`the command of notify ${failure}`);
     if (failure === undefined || signal.aborted) return;
   }

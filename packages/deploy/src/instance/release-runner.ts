@@ -3,12 +3,12 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Condition, Operation } from "@dister/client";
 import { deployKeys } from "@dister/model";
-import type { Launcher, Proposal, RunningTask } from "@dister/supervisor";
+import type { Launcher, ProcessSpec, RunningTask } from "@dister/supervisor";
 import { sleep } from "@dister/types/internal";
-import type { Now } from "../records/application.ts";
+import type { DeployState } from "../records/application.ts";
 import { DEFAULT_RELEASE_TIMEOUT_MS, JOB_LINES_MAX, jobText, type ReleaseJob } from "../records/release-job.ts";
 import type { Version } from "../records/version.ts";
-import type { ClusterParts } from "./follower.ts";
+import type { ClusterParts } from "./reconciler.ts";
 
 export interface RunnerOptions {
   readonly service: string;
@@ -16,7 +16,7 @@ export interface RunnerOptions {
   readonly name: string;
   readonly startId: string;
   /** Returns how this instance would run a version, or undefined if it cannot take that version's job at present. */
-  readonly proposalOf: (version: Version) => Proposal | undefined;
+  readonly specOf: (version: Version) => ProcessSpec | undefined;
 }
 
 /** The last job that this instance has tried to claim. */
@@ -24,7 +24,7 @@ interface Attempt {
   /** The record as it should be in the cluster, apart from the output of a running command. */
   job: ReleaseJob;
   readonly version: Version;
-  readonly proposal: Proposal;
+  readonly spec: ProcessSpec;
   /** Present once the claim is known to have succeeded. Resolves when the command has ended. */
   ended?: Promise<void>;
   task?: RunningTask;
@@ -44,7 +44,7 @@ export class ReleaseRunner {
   readonly #parts: ClusterParts & { readonly launcher: Launcher };
   readonly #options: RunnerOptions;
   readonly #ended = new AbortController();
-  #now: Now | undefined;
+  #now: DeployState | undefined;
   #attempt: Attempt | undefined;
   #isClosing = false;
   /** Present while there is something to write, or a command is running. */
@@ -55,7 +55,7 @@ export class ReleaseRunner {
     this.#options = options;
   }
 
-  see(now: Now | undefined): void {
+  see(now: DeployState | undefined): void {
     this.#now = now;
     if (this.#isOwn(now?.jobRecord)) this.#start(now!.jobRecord!);
     if (this.#working === undefined && this.#hasWork) this.#working = this.#work();
@@ -89,7 +89,7 @@ export class ReleaseRunner {
 
   /** Returns the attempt with which this instance could claim the pending job. */
   #claimable(): Attempt | undefined {
-    const { name: instance, startId, proposalOf } = this.#options;
+    const { name: instance, startId, specOf } = this.#options;
     const { jobRecord: job, trial, head, isHeld, isRestored } = this.#now ?? {};
     if (job?.status !== "pending" || this.#isClosing || this.#isRunning) return undefined;
     // A restore can bring back the pending record of a job that has run here.
@@ -97,8 +97,8 @@ export class ReleaseRunner {
     const isAsked = trial?.isReleasing === true && Object.hasOwn(trial.steps, startId);
     const version = isAsked ? trial.version : isHeld && !isRestored ? head!.current : undefined;
     const isWanted = version?.runId === job.runId && version.settings.releaseCommand !== undefined;
-    const proposal = isWanted ? proposalOf(version) : undefined;
-    return proposal && { job: { ...job, status: "running", instance, startId }, version: version!, proposal };
+    const spec = isWanted ? specOf(version) : undefined;
+    return spec && { job: { ...job, status: "running", instance, startId }, version: version!, spec };
   }
 
   async #work(): Promise<void> {
@@ -148,12 +148,12 @@ export class ReleaseRunner {
 
   async #run(attempt: Attempt): Promise<void> {
     const { launcher, log } = this.#parts;
-    const { proposal, version } = attempt;
+    const { spec, version } = attempt;
     const { releaseCommand, releaseTimeout: timeoutMs = DEFAULT_RELEASE_TIMEOUT_MS } = version.settings;
     log(`running the release command of ${version.release}`);
-    const unfetched = await launcher.fetch?.(proposal, this.#ended.signal);
+    const unfetched = await launcher.fetch?.(spec, this.#ended.signal);
     if (unfetched === undefined) {
-      const task = { name: "release", command: releaseCommand!, proposal, timeoutMs, keptLineCount: JOB_LINES_MAX };
+      const task = { name: "release", command: releaseCommand!, spec, timeoutMs, keptLineCount: JOB_LINES_MAX };
       attempt.task = launcher.run(task);
       const reason = await attempt.task.failure;
       attempt.job = {

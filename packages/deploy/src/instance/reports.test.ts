@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { version } from "../../test/rollout-samples.ts";
 import { healthOf, outcomeOf, problemsOf } from "./reports.ts";
 
-const SITUATION = { current: version(2), disagreement: "keeps v2", unsaved: "no space" };
+const SITUATION = { current: version(2), drift: "keeps v2", unsaved: "no space" };
 const REFUSAL = { refusal: { reason: "no such tag" } };
 const CRASHED = { state: "waiting", lastEnd: { reason: "exited with code 1" } };
 const STARTING = { state: "starting" };
@@ -17,10 +17,10 @@ test("each problem of an instance is reported with its cause", () => {
   expect(problemsOf(status({ ...CRASH_LOOP, ...REFUSAL }), SITUATION)).toEqual([
     { type: "crashLoop", text: expect.stringContaining("exited with code 1") },
     { type: "outdated", text: expect.stringContaining("v2 (#2): no such tag") },
-    { type: "disagreement", text: "keeps v2" },
+    { type: "drift", text: "keeps v2" },
     { type: "unsaved", text: expect.stringContaining("no space") },
   ]);
-  const untroubled = { ...SITUATION, disagreement: undefined, unsaved: undefined };
+  const untroubled = { ...SITUATION, drift: undefined, unsaved: undefined };
   expect(problemsOf(status({ processes: [CRASHED] }), untroubled)).toEqual([]);
 });
 

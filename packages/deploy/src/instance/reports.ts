@@ -11,21 +11,21 @@ import { DONE, type Outcome } from "./state-keeper.ts";
 export interface Situation {
   /** The version that the machine takes for current. */
   readonly current: Version;
-  readonly disagreement: string | undefined;
+  readonly drift: string | undefined;
   /** Why the state cannot be saved. */
   readonly unsaved: string | undefined;
 }
 
 export function problemsOf(
   status: SupervisorStatus,
-  { current, disagreement, unsaved }: Situation,
+  { current, drift, unsaved }: Situation,
 ): InstanceReport["problems"] {
   const { refusal, isCrashLooping, processes } = status;
   const lastEnd = processes.find((process) => process.lastEnd)?.lastEnd;
   const texts = {
     crashLoop: isCrashLooping ? `keeps crashing: the last process ${lastEnd?.reason}` : undefined,
     outdated: refusal && `cannot run ${versionText(current)}: ${refusal.reason}`,
-    disagreement,
+    drift,
     unsaved: unsaved && `cannot save its state: ${unsaved}`,
   };
   return Object.entries(texts).flatMap(([type, text]) => (text ? { type: type as keyof typeof texts, text } : []));

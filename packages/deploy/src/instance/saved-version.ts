@@ -7,23 +7,23 @@ export interface SavedVersion {
   readonly version: Version;
   /** The process type that has saved it. */
   readonly type: string;
-  /** The folder in which its processes run, if it has worked here. */
-  readonly folder: string | undefined;
+  /** The directory in which its processes run, if it has worked here. */
+  readonly directory: string | undefined;
 }
 
 /**
- * Returns the version that an application runs on this machine, or undefined if none is saved in these folders. Call it as the
+ * Returns the version that an application runs on this machine, or undefined if none is saved in these directories. Call it as the
  * user of the service, and never as root in its place.
  * @throws DisterError `DISTER_ERR_CONFIG` if another user can change a state file.
  */
-export function readSavedVersion(service: string, folders: readonly string[]): SavedVersion | undefined {
-  const files = findStateFiles(folders, service).sort((a, b) => Number(b.type === WEB) - Number(a.type === WEB));
+export function readSavedVersion(service: string, directories: readonly string[]): SavedVersion | undefined {
+  const files = findStateFiles(directories, service).sort((a, b) => Number(b.type === WEB) - Number(a.type === WEB));
   const saved = files.flatMap(({ path, type }) => {
     const state = readState(path, () => {});
     const running = runningVersion(state);
-    const version = running === undefined || running.isPurged ? state.memory?.head?.current : running;
-    const folder = state.memory?.worked.find((one) => one.version.runId === version?.runId)?.folder;
-    return version === undefined ? [] : { version, type, folder };
+    const version = running === undefined || running.isPurged ? state.localState?.head?.current : running;
+    const directory = state.localState?.worked.find((one) => one.version.runId === version?.runId)?.directory;
+    return version === undefined ? [] : { version, type, directory };
   });
-  return saved.find(({ folder }) => folder !== undefined) ?? saved[0];
+  return saved.find(({ directory }) => directory !== undefined) ?? saved[0];
 }

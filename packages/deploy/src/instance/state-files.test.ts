@@ -8,23 +8,27 @@ import { findStateFiles, openState, readOrder, readState, statePath, writeOrder 
 const ORDER = { id: "later", version: version(2) };
 
 function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "dister-state-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  return folder;
+  const directory = mkdtempSync(join(tmpdir(), "dister-state-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
 }
 
 test("the state files of an application are found in order, whatever its instances are named, and no other file", () => {
-  const folder = temporaryFolder();
+  const directory = temporaryFolder();
   const names = [{ type: "api", name: "a+b/c.json" }, { type: "web", name: "b" }, { type: "web" }];
-  const files = names.map((one) => ({ service: "shop", ...one, path: statePath(folder, { service: "shop", ...one }) }));
-  const foreign = ["shop.rollback", "shop2.json", "shop.json.tmp", "%.json"].map((file) => join(folder, file));
+  const files = names.map((one) => ({
+    service: "shop",
+    ...one,
+    path: statePath(directory, { service: "shop", ...one }),
+  }));
+  const foreign = ["shop.rollback", "shop2.json", "shop.json.tmp", "%.json"].map((file) => join(directory, file));
   for (const path of [...foreign, ...files.map((file) => file.path).reverse()]) writeFileSync(path, "{}");
   expect(basename(files[0]!.path)).toBe("shop%3Aapi+a%2Bb%2Fc.json.json");
-  expect(findStateFiles([join(folder, "missing"), folder], "shop")).toEqual(files);
+  expect(findStateFiles([join(directory, "missing"), directory], "shop")).toEqual(files);
   expect(() => findStateFiles([foreign[0]!], "shop")).toThrow("ENOTDIR");
 });
 
-test("an order lies beside its state, in a private folder, and only its own id removes it", async () => {
+test("an order lies beside its state, in a private directory, and only its own id removes it", async () => {
   const path = join(temporaryFolder(), "new", "run", "shop.json+b.json");
   await writeOrder(path, ORDER);
   expect([readdirSync(dirname(path)), statSync(dirname(path)).mode & 0o777]).toEqual([["shop.json+b.rollback"], 0o700]);
@@ -35,35 +39,38 @@ test("an order lies beside its state, in a private folder, and only its own id r
   expect(await readOrder(path)).toBeUndefined();
 });
 
-test("nothing is written into a folder that others can write", async () => {
-  const folder = temporaryFolder();
-  chmodSync(folder, 0o777);
-  await expect(writeOrder(join(folder, "shop.json"), ORDER)).rejects.toThrow("every user can write");
-  expect(readdirSync(folder)).toEqual([]);
+test("nothing is written into a directory that others can write", async () => {
+  const directory = temporaryFolder();
+  chmodSync(directory, 0o777);
+  await expect(writeOrder(join(directory, "shop.json"), ORDER)).rejects.toThrow("every user can write");
+  expect(readdirSync(directory)).toEqual([]);
 });
 
 test("a state is opened as it was saved, and only one that exists and cannot be read is worth a line in the log", () => {
-  const folder = temporaryFolder();
+  const directory = temporaryFolder();
   const { log, lines } = surroundings();
-  writeFileSync(join(folder, "saved.json"), '{"port":80}', { mode: 0o600 });
-  mkdirSync(join(folder, "folder.json"), { mode: 0o700 });
-  expect(openState(join(folder, "saved.json"), log).state).toEqual({ port: 80 });
-  expect([readState(join(folder, "missing.json"), log), lines]).toEqual([{}, []]);
-  expect([openState(join(folder, "folder.json"), log).state, lines]).toEqual([{}, [expect.stringContaining("EISDIR")]]);
+  writeFileSync(join(directory, "saved.json"), '{"port":80}', { mode: 0o600 });
+  mkdirSync(join(directory, "directory.json"), { mode: 0o700 });
+  expect(openState(join(directory, "saved.json"), log).state).toEqual({ port: 80 });
+  expect([readState(join(directory, "missing.json"), log), lines]).toEqual([{}, []]);
+  expect([openState(join(directory, "directory.json"), log).state, lines]).toEqual([
+    {},
+    [expect.stringContaining("EISDIR")],
+  ]);
 });
 
 test("an order that others can write is ignored", async () => {
-  const folder = temporaryFolder();
-  await writeOrder(join(folder, "shop.json"), ORDER);
-  chmodSync(folder, 0o777);
-  expect(await readOrder(join(folder, "shop.json"))).toBeUndefined();
+  const directory = temporaryFolder();
+  await writeOrder(join(directory, "shop.json"), ORDER);
+  chmodSync(directory, 0o777);
+  expect(await readOrder(join(directory, "shop.json"))).toBeUndefined();
 });
 
 test("a state that cannot be written is reported in the log", async () => {
-  const folder = temporaryFolder();
+  const directory = temporaryFolder();
   const { log, lines } = surroundings();
-  const keeper = openState(join(folder, "shop.json"), log);
-  chmodSync(folder, 0o777);
+  const keeper = openState(join(directory, "shop.json"), log);
+  chmodSync(directory, 0o777);
   keeper.update({ port: 80 });
   await keeper.close();
   expect(lines).toEqual([expect.stringContaining("cannot save")]);

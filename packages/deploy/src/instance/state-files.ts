@@ -4,12 +4,11 @@ import { readdirSync } from "node:fs";
 import { mkdir, readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { unescape as decodePercents } from "node:querystring";
-import { processOfService, serviceOfProcess } from "@dister/model";
-import { parse } from "@dister/model/shape";
+import { parseRecord, processOfService, recordText, serviceOfProcess } from "@dister/model";
 import { writeDurably } from "@dister/supervisor";
 import { isDisterError } from "@dister/types/internal";
 import { assertPrivatePath, readPrivateFile, systemClock } from "@dister/types/internal/system";
-import { ORDER, type Order } from "./memory.ts";
+import { ORDER, type Order } from "./local-state.ts";
 import { parseRunState, type RunState, StateKeeper } from "./state-keeper.ts";
 
 /** Identifies one `dister run` on a machine. */
@@ -20,21 +19,24 @@ export interface RunName {
   readonly name?: string | undefined;
 }
 
-export function statePath(folder: string, { service, type, name }: RunName): string {
+export function statePath(directory: string, { service, type, name }: RunName): string {
   const parts = [serviceOfProcess(service, type), ...(name === undefined ? [] : [name])];
-  return join(folder, `${parts.map(encodeURIComponent).join("+")}.json`);
+  return join(directory, `${parts.map(encodeURIComponent).join("+")}.json`);
 }
 
 /** Returns the state files of all process types and instances of an application. */
-export function findStateFiles(folders: readonly string[], service: string): (RunName & { readonly path: string })[] {
-  return folders.flatMap((folder) =>
-    namesIn(folder).flatMap((file) => {
+export function findStateFiles(
+  directories: readonly string[],
+  service: string,
+): (RunName & { readonly path: string })[] {
+  return directories.flatMap((directory) =>
+    namesIn(directory).flatMap((file) => {
       const [registered = "", name] = file
         .replace(/\.json$/, "")
         .split("+")
         .map((part) => decodePercents(part));
       const found = { service, type: processOfService(registered).type, name };
-      return statePath(folder, found) === join(folder, file) ? [{ ...found, path: join(folder, file) }] : [];
+      return statePath(directory, found) === join(directory, file) ? [{ ...found, path: join(directory, file) }] : [];
     }),
   );
 }
@@ -69,7 +71,7 @@ export function readState(path: string, log: (line: string) => void): RunState {
 }
 
 export function writeOrder(path: string, order: Order): Promise<void> {
-  return writePrivately(orderPath(path), JSON.stringify(order));
+  return writePrivately(orderPath(path), recordText(order));
 }
 
 /** Returns the order beside a state file. An order that another user could have written is ignored. */
@@ -77,7 +79,7 @@ export async function readOrder(path: string): Promise<Order | undefined> {
   try {
     const text = await readFile(orderPath(path), "utf8");
     assertPrivatePath(orderPath(path));
-    return parse(ORDER, text);
+    return parseRecord(ORDER, text);
   } catch {
     return undefined;
   }
@@ -93,9 +95,9 @@ async function writePrivately(path: string, text: string): Promise<void> {
   await writeDurably(path, text, 0o600);
 }
 
-function namesIn(folder: string): string[] {
+function namesIn(directory: string): string[] {
   try {
-    return readdirSync(folder).sort();
+    return readdirSync(directory).sort();
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
     throw error;

@@ -1,9 +1,10 @@
-import { integer, object, optional, orNothing, parse, text } from "@dister/model/shape";
+import { parseRecord, recordText } from "@dister/model";
+import { integer, object, optional, orNothing, text } from "@dister/model/shape";
 import { SAVED_TABLE, type SavedTable } from "@dister/supervisor";
 import type { Clock } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal";
 import type { Version } from "../records/version.ts";
-import { MEMORY, type Memory, NO_MEMORY, type Order } from "./memory.ts";
+import { LOCAL_STATE, type LocalState, NO_LOCAL_STATE, type Order } from "./local-state.ts";
 
 /** What `dister run` remembers between its starts. */
 export interface RunState {
@@ -11,7 +12,7 @@ export interface RunState {
   readonly host?: string | undefined;
   /** The port that `dister run` chose for its proxy. */
   readonly port?: number | undefined;
-  readonly memory?: Memory | undefined;
+  readonly localState?: LocalState | undefined;
   /** How the processes are doing with the current version, for `dister rollback --local`. */
   readonly outcome?: Outcome | undefined;
   /** The proxy's table of routes. */
@@ -41,19 +42,19 @@ const RETRY_MS = 1_000;
 const STATE = object<RunState>({
   host: optional(text),
   port: optional(integer(1, 65_535)),
-  memory: optional(MEMORY),
+  localState: optional(LOCAL_STATE),
   outcome: optional(object<Outcome>({ runId: text, result: optional(text) })),
   table: orNothing(SAVED_TABLE),
 });
 
 export function parseRunState(json: string): RunState | undefined {
-  return parse(STATE, json);
+  return parseRecord(STATE, json);
 }
 
 /** Returns the stored version that the processes run: the current one once they all do, and otherwise the last that has worked. */
-export function runningVersion({ memory, outcome }: RunState): Version | undefined {
-  const current = memory?.head?.current;
-  return outcome?.result === DONE && outcome.runId === current?.runId ? current : memory?.worked[0]?.version;
+export function runningVersion({ localState, outcome }: RunState): Version | undefined {
+  const current = localState?.head?.current;
+  return outcome?.result === DONE && outcome.runId === current?.runId ? current : localState?.worked[0]?.version;
 }
 
 /** Keeps the state of one `dister run` on its disk. A write that fails is tried again every second, until the keeper closes. */
@@ -82,15 +83,15 @@ export class StateKeeper {
     this.#clock = parts.clock;
     this.#log = parts.log;
     this.#state = state;
-    this.#written = JSON.stringify(state);
+    this.#written = recordText(state);
   }
 
   get state(): RunState {
     return this.#state;
   }
 
-  get memory(): Memory {
-    return this.#state.memory ?? NO_MEMORY;
+  get localState(): LocalState {
+    return this.#state.localState ?? NO_LOCAL_STATE;
   }
 
   /** Whether the disk has the present state. */
@@ -104,7 +105,7 @@ export class StateKeeper {
       JSON.stringify(value) === JSON.stringify(Reflect.get(this.#state, name));
     if (Object.entries(change).every(isSame)) return;
     this.#state = { ...this.#state, ...change };
-    if (this.#writing === undefined && JSON.stringify(this.#state) !== this.#written) this.#writing = this.#catchUp();
+    if (this.#writing === undefined && recordText(this.#state) !== this.#written) this.#writing = this.#catchUp();
   }
 
   /** Resolves when the state is on disk, or one more attempt has failed. */
@@ -126,13 +127,13 @@ export class StateKeeper {
       }
       if (failure !== undefined && isLastAttempt) break;
       if (failure !== undefined) await sleep(this.#clock, RETRY_MS, this.#closed.signal);
-    } while (this.failure !== undefined || JSON.stringify(this.#state) !== this.#written);
+    } while (this.failure !== undefined || recordText(this.#state) !== this.#written);
     this.#writing = undefined;
   }
 
   async #write(): Promise<string | undefined> {
     const state = this.#state;
-    const text = JSON.stringify(state);
+    const text = recordText(state);
     try {
       await this.disk.write(text);
       await this.afterWrite(state);

@@ -3,13 +3,15 @@ import { describe, expect, test, vi } from "vitest";
 import { ready, rig } from "../../test/instance-rig.ts";
 import { head, version } from "../../test/rollout-samples.ts";
 import { SETTINGS, Site } from "../../test/site.ts";
-import { NO_MEMORY } from "./memory.ts";
+import { NO_LOCAL_STATE } from "./local-state.ts";
 import type { RunState } from "./state-keeper.ts";
 import type { InstanceOptions, OwnMachine } from "./supervised-instance.ts";
 
 const DENIED = new DisterError("DISTER_ERR_FORBIDDEN", { reason: "no right" });
 const OUTAGE = new DisterError("DISTER_ERR_NO_LEADER");
-const SAVED: RunState = { memory: { ...NO_MEMORY, head: head(1, { current: version(1, { settings: SETTINGS }) }) } };
+const SAVED: RunState = {
+  localState: { ...NO_LOCAL_STATE, head: head(1, { current: version(1, { settings: SETTINGS }) }) },
+};
 
 /** A machine that has the address 10.0.0.1, until the test sets `address`. */
 function movable() {
@@ -166,10 +168,10 @@ describe("the report of an instance", () => {
     expect(logged("as warning")).toBe(1);
   });
 
-  test("with a version that the machine keeps leaves no history, and the disagreement is logged once", async () => {
-    const { open, report, txn, logged } = await ready({ memory: { ...SAVED.memory!, counts: { web: 1 } } });
+  test("with a version that the machine keeps leaves no history, and the drift is logged once", async () => {
+    const { open, report, txn, logged } = await ready({ localState: { ...SAVED.localState!, counts: { web: 1 } } });
     await open();
-    expect(await report()).toMatchObject({ scale: 1, kept: { head: SAVED.memory!.head, counts: { web: 1 } } });
+    expect(await report()).toMatchObject({ scale: 1, kept: { head: SAVED.localState!.head, counts: { web: 1 } } });
     expect(txn.mock.lastCall![0].then![0]).toMatchObject({ autoPurge: true });
     expect(logged("dister reconcile shop")).toBe(1);
   });
@@ -177,10 +179,10 @@ describe("the report of an instance", () => {
   test("names no kept version if the machine has only rejected the cluster's", async () => {
     const site = await Site.running(0);
     const rejected = (await site.read()).head!.current.runId;
-    const { open, txn } = rig(site, { memory: { ...NO_MEMORY, rejected } });
+    const { open, txn } = rig(site, { localState: { ...NO_LOCAL_STATE, rejected } });
     await open();
     const { value } = txn.mock.lastCall![0].then![0] as { value: string };
-    expect([value.includes("disagreement"), value.includes("kept")]).toEqual([true, false]);
+    expect([value.includes("drift"), value.includes("kept")]).toEqual([true, false]);
   });
 
   test.for([{ protocol: "tcp" }, { exclusive: true }] as const)("offers no canary with %j", async (overrides) => {

@@ -1,10 +1,10 @@
 import { setMaxListeners } from "node:events";
 import type { CheckDefinition, RegisterOptions, Registration } from "@dister/client";
-import { backoffMs, instanceReportKey, retry, serviceOfProcess } from "@dister/model";
+import { backoffMs, instanceReportKey, recordText, retry, serviceOfProcess } from "@dister/model";
 import {
   type Counting,
   type Judging,
-  type Proposal,
+  type ProcessSpec,
   type SavedTable,
   Supervisor,
   type SupervisorComponents,
@@ -12,16 +12,16 @@ import {
 } from "@dister/supervisor";
 import { isDisterError, LIMITS, type LogId, sleep, type Timer } from "@dister/types/internal";
 import { instanceName } from "../records/application.ts";
-import { probationProblems } from "../records/problems.ts";
+import { bakeProblems } from "../records/problems.ts";
 import { type InstanceReport, PROCESSES_CHECK } from "../records/report.ts";
 import { scaledCount } from "../records/version.ts";
 import { writtenName } from "../settings/table.ts";
+import { BakeJudge, type Notice } from "./bake-judge.ts";
 import { holdTurn } from "./exclusive-turn.ts";
-import { type ClusterParts, Follower, type FollowerOptions } from "./follower.ts";
 import { watchListing } from "./listing.ts";
 import { notify } from "./notify.ts";
-import { type Notice, ProbationJudge } from "./probation-judge.ts";
-import { lacksRelease, type Protocol, proposalOf, protocolOf } from "./proposals.ts";
+import { lacksRelease, type Protocol, protocolOf, specOf } from "./process-spec.ts";
+import { type ClusterParts, Reconciler, type ReconcilerOptions } from "./reconciler.ts";
 import { ReleaseRunner } from "./release-runner.ts";
 import { healthOf, hintOf, outcomeOf, problemsOf, type Situation, trafficProblems } from "./reports.ts";
 import { type RunState, runningVersion, type StateKeeper } from "./state-keeper.ts";
@@ -32,8 +32,8 @@ export interface InstanceComponents extends ClusterParts, Pick<SupervisorCompone
   /** The proxy. Absent for workers, which get no requests. */
   readonly traffic?: (Traffic & Counting<SavedTable>) | undefined;
   readonly keeper: StateKeeper;
-  /** Keeps the folders of releases, as the methods of `SystemLauncher` with these names do. A rejection is tried again. */
-  readonly releases?: Record<"keepRelease" | "pinRelease" | "linkRelease", (proposal: Proposal) => Promise<void>>;
+  /** Keeps the directories of releases, as the methods of `SystemLauncher` with these names do. A rejection is tried again. */
+  readonly releases?: Record<"keepRelease" | "pinRelease" | "linkRelease", (spec: ProcessSpec) => Promise<void>>;
   /** Tracks the address of this machine. Default: the address never changes. */
   readonly machine?: OwnMachine;
 }
@@ -55,7 +55,7 @@ export interface OwnMachine {
 
 /** An instance of a service, and its processes. All times are in milliseconds. */
 export interface InstanceOptions
-  extends Pick<FollowerOptions, "service" | "type" | "overrides" | "startId" | "protocol">,
+  extends Pick<ReconcilerOptions, "service" | "type" | "overrides" | "startId" | "protocol">,
     Pick<RegisterOptions, "tags" | "local" | "installed"> {
   /** The weight of each process for balancing. */
   readonly weight: number;
@@ -100,7 +100,7 @@ const REFUSED_BACKOFF = { firstMs: 50, maxMs: 10_000 };
 const LISTENERS_MAX = 200;
 
 /**
- * Connects a {@link Supervisor} to a cluster. It runs what its {@link Follower} wants, registers one instance, and publishes its
+ * Connects a {@link Supervisor} to a cluster. It runs what its {@link Reconciler} wants, registers one instance, and publishes its
  * report and its health (as the check `processes`). The processes keep running if any of this fails.
  *
  * The instance is *running* until `drain` or `stop` aborts `#final`. It is then *draining* for good, and has *ended* once all
@@ -119,11 +119,11 @@ export class SupervisedInstance {
   isOutOfUse = false;
   readonly #parts: InstanceComponents;
   #options: InstanceOptions;
-  readonly #follower: Follower;
+  readonly #reconciler: Reconciler;
   readonly #runner: ReleaseRunner;
   /** Both are present if the program speaks HTTP. */
   readonly #reporter: TrafficReporter | undefined;
-  readonly #judge: ProbationJudge | undefined;
+  readonly #judge: BakeJudge | undefined;
   #judging: Judging | undefined;
   readonly #wasFresh: boolean;
   /** Aborts when the instance begins to shut down, which takes it out of use for good. */
@@ -161,30 +161,30 @@ export class SupervisedInstance {
     this.#options = options;
     this.refused = new Promise((resolve) => (this.#refuse = resolve));
     this.outgrown = new Promise((resolve) => (this.#outgrow = resolve));
-    this.#follower = new Follower(parts, parts.keeper, {
+    this.#reconciler = new Reconciler(parts, parts.keeper, {
       ...options,
       signal,
       onChange: () => this.#follow(),
-      onRefusal: (error) => this.#follower.isFresh && this.#refuse(error),
+      onRefusal: (error) => this.#reconciler.isFresh && this.#refuse(error),
     });
-    this.#wasFresh = this.#follower.isFresh;
+    this.#wasFresh = this.#reconciler.isFresh;
     this.#runner = new ReleaseRunner(parts, {
       ...options,
       name: instanceName(options),
       // Others tell from the report of an instance that its job is still running.
-      proposalOf: (version) => (this.#isAccepted ? this.#follower.runnable(version) : undefined),
+      specOf: (version) => (this.#isAccepted ? this.#reconciler.runnable(version) : undefined),
     });
     if (options.protocol === "http" && parts.traffic !== undefined) {
       const onNotice = (notice: Notice): void => this.#notify(notice);
       this.#reporter = new TrafficReporter(parts.traffic);
-      this.#judge = new ProbationJudge(parts, { ...options, signal: this.#final.signal, onNotice });
+      this.#judge = new BakeJudge(parts, { ...options, signal: this.#final.signal, onNotice });
     }
     const hooks = {
       onChange: () => this.#changed(),
-      onProven: (proposal: Proposal) => this.#follower.noteProven(proposal),
+      onProven: (spec: ProcessSpec) => this.#reconciler.noteProven(spec),
       takeTurn: (over: AbortSignal) => this.#takeTurn(over),
     };
-    this.supervisor = new Supervisor({ ...parts, ...hooks }, this.#follower.saved);
+    this.supervisor = new Supervisor({ ...parts, ...hooks }, this.#reconciler.saved);
     parts.keeper.onChange = () => this.#change.abort();
     parts.keeper.afterWrite = (state) => this.#keepReleases(state);
     if (parts.machine) void this.#watchAddress(parts.machine);
@@ -226,24 +226,21 @@ export class SupervisedInstance {
   }
 
   get #situation(): Situation {
-    const { current, disagreement } = this.#follower;
-    return { current, disagreement, unsaved: this.#parts.keeper.failure };
+    const { current, drift } = this.#reconciler;
+    return { current, drift, unsaved: this.#parts.keeper.failure };
   }
 
   #follow(): void {
     if (this.#ending.signal.aborted) return;
     const { service, type } = this.#options;
-    const { wanted, otherProtocol, current, disagreement } = this.#follower;
-    this.#runner.see(this.#follower.now);
+    const { wanted, otherProtocol, current, drift } = this.#reconciler;
+    this.#runner.see(this.#reconciler.now);
     if (otherProtocol !== undefined) return this.#outgrow(otherProtocol);
-    this.#note(
-      "disagreement",
-      disagreement && `this machine ${disagreement}. Decide with: dister reconcile ${service}`,
-    );
+    this.#note("drift", drift && `this machine ${drift}. Decide with: dister reconcile ${service}`);
     if (wanted === undefined) return this.#change.abort();
     const lacksType = protocolOf(current, this.#options) === undefined;
     const missing = lacksType && current.number > 0 ? `a version with the process type ${type}` : "the first release";
-    const isIdle = (lacksType || lacksRelease(current, this.#options)) && !this.#follower.now?.isHeld;
+    const isIdle = (lacksType || lacksRelease(current, this.#options)) && !this.#reconciler.now?.isHeld;
     this.#note(
       "idle",
       isIdle ? `waiting for ${missing}. Deploy one with: dister deploy ${service} RELEASE` : undefined,
@@ -251,15 +248,15 @@ export class SupervisedInstance {
     if (wanted.trial !== undefined && this.#silence === undefined) this.#restartSilence();
     this.#judging = wanted.judging;
     this.supervisor.want(wanted);
-    this.#judge?.see(this.#follower.followed);
-    const { worked } = this.#parts.keeper.memory;
-    const inUse = [wanted.stored, wanted.trial, wanted.former?.proposal, this.supervisor.status.target];
-    this.#follower.forgetExcept([...inUse.map((proposal) => proposal?.id), worked[0]?.version.runId]);
+    this.#judge?.see(this.#reconciler.followed);
+    const { worked } = this.#parts.keeper.localState;
+    const inUse = [wanted.stored, wanted.trial, wanted.former?.spec, this.supervisor.status.target];
+    this.#reconciler.forgetExcept([...inUse.map((spec) => spec?.id), worked[0]?.version.runId]);
   }
 
   #notify(notice: Notice): void {
-    const proposal = proposalOf(notice.head.current, this.#options, this.#parts.keeper.memory.worked);
-    void notify(this.#parts, notice, { service: this.#options.service, proposal, signal: this.#ending.signal });
+    const spec = specOf(notice.head.current, this.#options, this.#parts.keeper.localState.worked);
+    void notify(this.#parts, notice, { service: this.#options.service, spec, signal: this.#ending.signal });
   }
 
   #changed(): void {
@@ -272,23 +269,23 @@ export class SupervisedInstance {
   /** Moves the link `current`, protects the release that a rollback would need, and then removes the releases that are too old. */
   async #keepReleases(state: RunState): Promise<void> {
     const { releases } = this.#parts;
-    const { memory } = state;
+    const { localState } = state;
     // The link is for a web server, so a worker, which can be at another version, leaves it alone.
     const serving = this.#options.port === null ? undefined : runningVersion(state);
-    await (serving && releases?.linkRelease(proposalOf(serving, this.#options)))?.catch(({ message }: Error) =>
+    await (serving && releases?.linkRelease(specOf(serving, this.#options)))?.catch(({ message }: Error) =>
       this.#note("link", `cannot move the link to the current release: ${message}`),
     );
-    const previous = memory?.head?.previous;
-    const worked = memory?.worked[0]?.version;
-    if (previous !== undefined) await releases?.pinRelease(proposalOf(previous, this.#options));
-    if (worked !== undefined) await releases?.keepRelease(proposalOf(worked, this.#options));
+    const previous = localState?.head?.previous;
+    const worked = localState?.worked[0]?.version;
+    if (previous !== undefined) await releases?.pinRelease(specOf(previous, this.#options));
+    if (worked !== undefined) await releases?.keepRelease(specOf(worked, this.#options));
   }
 
   /** Notes that the cluster was reached. After `ttlMs` without that, a canary stops until the cluster is back. */
   #restartSilence(): void {
     this.#silence?.cancel();
-    this.#silence = this.#parts.clock.setTimer(this.#options.ttlMs, () => (this.#follower.isCutOff = true));
-    this.#follower.isCutOff = false;
+    this.#silence = this.#parts.clock.setTimer(this.#options.ttlMs, () => (this.#reconciler.isCutOff = true));
+    this.#reconciler.isCutOff = false;
   }
 
   #drainLimits() {
@@ -308,16 +305,16 @@ export class SupervisedInstance {
     const { startId, type, overrides, protocol } = this.#options;
     const { status } = this.supervisor;
     const { target, trial, processes, count, readyCount, isHealthy, isFetching, detectionMs } = status;
-    const { head, counts } = keeper.memory;
+    const { head, counts } = keeper.localState;
     const situation = this.#situation;
     const state = { judging: this.#judging, isTrial: trial !== undefined, isOutOfUse: this.isOutOfUse };
     const traffic = this.#reporter?.report(state, () => this.supervisor.suspectOutput, clock.nowMs());
-    const { followed } = this.#follower;
-    const ofProbation = followed === undefined ? [] : probationProblems(followed).slice(0, 1);
+    const { followed } = this.#reconciler;
+    const ofBake = followed === undefined ? [] : bakeProblems(followed).slice(0, 1);
     return {
       startId,
       type,
-      headIndex: this.#follower.headIndex,
+      headIndex: this.#reconciler.headIndex,
       wanted: situation.current.runId,
       running: target?.id,
       scale: scaledCount(counts, type),
@@ -330,11 +327,11 @@ export class SupervisedInstance {
       canCompare: protocol === "http" && target?.program.isExclusive === false,
       detectionMs,
       overrides: Object.keys(overrides).map(writtenName),
-      problems: [...problemsOf(status, situation), ...trafficProblems(traffic), ...ofProbation],
+      problems: [...problemsOf(status, situation), ...trafficProblems(traffic), ...ofBake],
       hint: hintOf(status),
       traffic,
       trial: trial && { ...trial, beat: Math.floor(clock.nowMs() / TRIAL_REPORT_MS) },
-      kept: situation.disagreement !== undefined && head !== undefined ? { head, counts } : undefined,
+      kept: situation.drift !== undefined && head !== undefined ? { head, counts } : undefined,
     };
   }
 
@@ -355,7 +352,7 @@ export class SupervisedInstance {
         this.#registration ??= await this.#register();
         const dueMs = await this.#send(this.#registration, sent);
         this.#isAccepted = true;
-        this.#runner.see(this.#follower.now);
+        this.#runner.see(this.#reconciler.now);
         failures = 0;
         await sleep(clock, Math.max(0, dueMs - clock.nowMs()), change.signal);
       } catch (error) {
@@ -459,7 +456,7 @@ export class SupervisedInstance {
     const text = `${lease} ${JSON.stringify({ ...report, traffic: undefined })}`;
     if (sent.report === text && sent.traffic === report.traffic) return;
     sent.report = "";
-    const value = JSON.stringify(report);
+    const value = recordText(report);
     const key = instanceReportKey(this.#options.service, lease);
     // A report with a version contains its variables, which must not stay in the history of the key.
     const put = { op: "put", key, value, lease, ...(report.kept && { autoPurge: true as const }) } as const;

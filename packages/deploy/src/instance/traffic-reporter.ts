@@ -26,8 +26,8 @@ export class TrafficReporter {
     nowMs: number,
   ): TrafficReport {
     const last = this.#last;
-    const isSuspected = (judging?.suspicions.length ?? 0) > 0;
-    const question = `${judging?.id} ${judging?.suspicions.map(({ id }) => id).join()}`;
+    const isSuspected = (judging?.anomalies.length ?? 0) > 0;
+    const question = `${judging?.id} ${judging?.anomalies.map(({ id }) => id).join()}`;
     const isUrgent = isOutOfUse || (judging !== undefined && (isTrial || isSuspected || this.#proxy.hasNews()));
     const periodMs = isUrgent || last?.report.total.requests === 0 ? REFRESH_MS.urgent : REFRESH_MS.usual;
     // The periods are aligned with the beats of a trial, so that both need only one write.

@@ -1,7 +1,7 @@
 import type { Symptom, Tally } from "@dister/supervisor/reports";
 
 /** Some callers, and how many of them have met a symptom. */
-export interface Part {
+export interface Proportion {
   readonly hits: number;
   readonly callers: number;
 }
@@ -9,11 +9,11 @@ export interface Part {
 /** The terms of the sum stop mattering below this fraction of it. */
 const NEGLIGIBLE = 1e-9;
 
-export function partOf(tally: Tally, symptom: Symptom): Part {
+export function proportionOf(tally: Tally, symptom: Symptom): Proportion {
   return { hits: tally[symptom] ?? 0, callers: tally.callers };
 }
 
-export function rateOf({ hits, callers }: Part): number {
+export function rateOf({ hits, callers }: Proportion): number {
   return callers === 0 ? 0 : hits / callers;
 }
 
@@ -21,7 +21,7 @@ export function rateOf({ hits, callers }: Part): number {
  * Fisher's exact test, one-sided: the probability that `a` has at least so many of all the hits, if it is no worse than `b`.
  * @see Fisher, On the Interpretation of χ² from Contingency Tables, 1922.
  */
-export function chanceOf(a: Part, b: Part): number {
+export function pValue(a: Proportion, b: Proportion): number {
   // The exact value is then above a third, which no caller needs.
   if (rateOf(a) <= rateOf(b) || b.callers === 0) return 1;
   const hits = a.hits + b.hits;

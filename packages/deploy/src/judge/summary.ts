@@ -2,10 +2,10 @@
 
 import { numberText, WEB } from "@dister/model";
 import { integer, list, object, text } from "@dister/model/shape";
-import { ALL_ROUTES, SUSPICIONS_MAX, SYMPTOMS, type Symptom, TOTALS, type Totals } from "@dister/supervisor/reports";
-import type { Inquiry } from "./inquiry.ts";
+import { ALL_ROUTES, ANOMALIES_MAX, SYMPTOMS, type Symptom, TOTALS, type Totals } from "@dister/supervisor/reports";
+import type { AnalysisState } from "./analysis.ts";
 import type { Finding } from "./judge.ts";
-import { type Part, partOf, rateOf } from "./statistics.ts";
+import { type Proportion, proportionOf, rateOf } from "./statistics.ts";
 import { sumRows, type TypedCounts, type TypedRow } from "./sums.ts";
 
 /** What the proxies of all machines have counted for a version. */
@@ -18,15 +18,15 @@ export interface Summary {
   /** The routes with the most visitors, the suspected ones first. */
   readonly routes: readonly RouteSummary[];
   /** What is being examined, such as `POST /checkout failed for 3 of 3 visitors`. */
-  readonly suspicions: readonly string[];
+  readonly anomalies: readonly string[];
 }
 
 export interface RouteSummary {
   /** The route, after its process type unless that is `web`. */
   readonly route: string;
   /** Its visitors with earlier versions, and its latest visitors with the new version. A hit is the commonest symptom. */
-  readonly past: Part;
-  readonly recent: Part;
+  readonly baseline: Proportion;
+  readonly recent: Proportion;
   /**
    * - `works`: the new version has served it about as well as the old one.
    * - `unseen`: nobody has used it with the new version yet.
@@ -57,7 +57,7 @@ const VERBS: Readonly<Record<Symptom, string>> = {
   slow: "took much longer than before",
 };
 
-const PART = object<Part>({ hits: integer(), callers: integer() });
+const PROPORTION = object<Proportion>({ hits: integer(), callers: integer() });
 const STATES = ["worse", "broken", "unseen", "works"] as const;
 
 export const SUMMARY = object<Summary>({
@@ -67,17 +67,17 @@ export const SUMMARY = object<Summary>({
   routes: list(
     object<RouteSummary>({
       route: text,
-      past: PART,
-      recent: PART,
+      baseline: PROPORTION,
+      recent: PROPORTION,
       state: (value) => STATES.find((state) => state === value) ?? "unseen",
     }),
     ROUTES_SHOWN,
   ),
-  suspicions: list(text, SUSPICIONS_MAX),
+  anomalies: list(text, ANOMALIES_MAX),
 });
 
 /** Returns undefined if no proxy has reported counts. */
-export function summaryOf(all: readonly TypedCounts[], { open }: Pick<Inquiry, "open">): Summary | undefined {
+export function summaryOf(all: readonly TypedCounts[], { open }: Pick<AnalysisState, "open">): Summary | undefined {
   if (all.length === 0) return undefined;
   const sum = (read: (counts: TypedCounts["counts"]) => number): number =>
     all.reduce((total, { counts }) => total + read(counts), 0);
@@ -90,17 +90,18 @@ export function summaryOf(all: readonly TypedCounts[], { open }: Pick<Inquiry, "
   const routes = [...sumRows(all).values()]
     .filter(({ route, unit }) => unit === "visitors" && route !== ALL_ROUTES)
     .filter(
-      ({ route, past, recent }) => recent.callers > 0 || (past.callers >= USUAL_VISITORS && !NAMELESS.test(route)),
+      ({ route, baseline, recent }) =>
+        recent.callers > 0 || (baseline.callers >= USUAL_VISITORS && !NAMELESS.test(route)),
     )
     .map((row) => routeSummary(row, isSuspected(row)));
-  const weight = ({ state, past, recent }: RouteSummary): number =>
-    state === "worse" ? Number.MAX_SAFE_INTEGER : past.callers + recent.callers;
+  const weight = ({ state, baseline, recent }: RouteSummary): number =>
+    state === "worse" ? Number.MAX_SAFE_INTEGER : baseline.callers + recent.callers;
   return {
     new: totals("new"),
     old: totals("old"),
     repeated: sum((counts) => counts.repeated),
     routes: routes.sort((a, b) => weight(b) - weight(a)).slice(0, ROUTES_SHOWN),
-    suspicions: open.map((one) => claimText({ ...one, new: one.raised })),
+    anomalies: open.map((one) => claimText({ ...one, new: one.raised })),
   };
 }
 
@@ -108,7 +109,7 @@ export function summaryOf(all: readonly TypedCounts[], { open }: Pick<Inquiry, "
 export function findingText(finding: Finding, names: Names): string {
   const { unit, old, isCompared, worst } = finding;
   const other = isCompared ? `with ${names.old}` : "before";
-  const count = unit === "checks" ? timesText(old) : `for ${partText(old)}`;
+  const count = unit === "checks" ? timesText(old) : `for ${proportionText(old)}`;
   const contrast = old.callers === 0 ? "" : `, and ${count} ${other}`;
   return `${claimText(finding)} with ${names.new}${contrast}${worst ? `; most often ${worst.route}` : ""}`;
 }
@@ -117,17 +118,22 @@ function claimText(finding: Pick<Finding, "type" | "route" | "unit" | "symptom" 
   const { type, route, unit, symptom, new: part } = finding;
   if (unit === "checks") return typed(type, `a process crashed or failed its check ${timesText(part)}`);
   const subject = route === ALL_ROUTES ? "the site" : route;
-  return typed(type, `${subject} ${VERBS[symptom]} for ${partText(part)} ${unit}`);
+  return typed(type, `${subject} ${VERBS[symptom]} for ${proportionText(part)} ${unit}`);
 }
 
-function routeSummary({ type, route, past, recent }: TypedRow, isSuspected: boolean): RouteSummary {
+function routeSummary({ type, route, baseline, recent }: TypedRow, isSuspected: boolean): RouteSummary {
   const symptom = SYMPTOMS.reduce((worst, one) => ((recent[one] ?? 0) > (recent[worst] ?? 0) ? one : worst));
-  const before = partOf(past, symptom);
-  const now = partOf(recent, symptom);
-  return { route: typed(type, route), past: before, recent: now, state: isSuspected ? "worse" : stateOf(now, before) };
+  const before = proportionOf(baseline, symptom);
+  const now = proportionOf(recent, symptom);
+  return {
+    route: typed(type, route),
+    baseline: before,
+    recent: now,
+    state: isSuspected ? "worse" : stateOf(now, before),
+  };
 }
 
-function stateOf(now: Part, before: Part): RouteSummary["state"] {
+function stateOf(now: Proportion, before: Proportion): RouteSummary["state"] {
   if (now.callers === 0) return "unseen";
   if (rateOf(now) <= 0.5) return "works";
   return rateOf(now) > 2 * rateOf(before) ? "worse" : "broken";
@@ -138,10 +144,10 @@ function typed(type: string, sentence: string): string {
 }
 
 /** Returns a text such as `9 of 1,200`. */
-export function partText({ hits, callers }: Part): string {
+export function proportionText({ hits, callers }: Proportion): string {
   return `${numberText(hits)} of ${numberText(callers)}`;
 }
 
-function timesText({ hits }: Part): string {
+function timesText({ hits }: Proportion): string {
   return hits === 0 ? "never" : hits === 1 ? "once" : `${numberText(hits)} times`;
 }

@@ -2,8 +2,8 @@
 
 import { groupsOf } from "@dister/model";
 import { addressOf, addTallies, type Hit, type JudgedCounts, type Row, type Sample } from "@dister/supervisor/reports";
-import type { TypedSuspicion } from "./inquiry.ts";
-import type { Part } from "./statistics.ts";
+import type { TypedAnomaly } from "./analysis.ts";
+import type { Proportion } from "./statistics.ts";
 
 /** The counts of one instance. */
 export interface TypedCounts {
@@ -16,7 +16,7 @@ export interface TypedRow extends Omit<Row, "firstHits"> {
 }
 
 /** The sample of all machines, in which each voter counts once. */
-export interface Pooled extends Part {
+export interface Pooled extends Proportion {
   readonly list: readonly Hit[];
 }
 
@@ -34,7 +34,7 @@ export function sumRows(all: readonly TypedCounts[]): Map<string, TypedRow> {
   const sums = new Map<string, TypedRow>();
   const machineCounts = new Map<string, number>();
   for (const { type, counts } of all) {
-    for (const { route, unit, past, recent: reported, firstHits = [] } of counts.rows) {
+    for (const { route, unit, baseline, recent: reported, firstHits = [] } of counts.rows) {
       const key = rowKey({ type, route, unit });
       const sum = sums.get(key);
       let recent = reported;
@@ -48,7 +48,7 @@ export function sumRows(all: readonly TypedCounts[]): Map<string, TypedRow> {
         type,
         route,
         unit,
-        past: sum === undefined ? past : addTallies(sum.past, past),
+        baseline: sum === undefined ? baseline : addTallies(sum.baseline, baseline),
         recent: sum === undefined ? recent : addTallies(sum.recent, recent),
       });
     }
@@ -62,7 +62,7 @@ export function rowKey({ type, route, unit }: Pick<TypedRow, "type" | "route" | 
 
 export function poolEvidence(
   all: readonly TypedCounts[],
-  { id, type, unit }: Pick<TypedSuspicion, "id" | "type" | "unit">,
+  { id, type, unit }: Pick<TypedAnomaly, "id" | "type" | "unit">,
 ): Record<"fresh" | "new" | "old", Pooled> {
   const files = all.flatMap((one) => (one.type === type && one.counts.evidence.find((file) => file.id === id)) || []);
   const pool = (name: "fresh" | "new" | "old"): Pooled => {
@@ -73,7 +73,7 @@ export function poolEvidence(
 }
 
 /** Returns a sample of visitors without the hits of the address that has the most. */
-export function withoutWorstAddress({ list, callers }: Pooled): Part {
+export function withoutWorstAddress({ list, callers }: Pooled): Proportion {
   const groups = [...groupsOf(list, (hit) => [addressOfHit(hit)]).values()];
   const worst = Math.max(0, ...groups.map(({ length }) => length));
   return { hits: list.length - worst, callers: callers - worst };
@@ -84,7 +84,7 @@ export function secondCount({ list }: Pooled): number {
 }
 
 /** Returns a sample without the hits that a few bursts, or the worst address, have beyond the others. */
-export function trimmed({ list, callers }: Pooled): Part {
+export function trimmed({ list, callers }: Pooled): Proportion {
   const steady = capped(list, ({ second }) => second, BURST_RANK);
   const hasVoters = list[0]?.voter !== undefined;
   const kept = hasVoters ? capped(steady, addressOfHit, 2) : steady;

@@ -3,7 +3,7 @@
 import type { KvRecord, ReadOptions, Service } from "@dister/client";
 import { expect, test, vi } from "vitest";
 import { record, WrittenShop } from "../../test/written-shop.ts";
-import { applicationOf, applicationProblem, nowOf, readApplication } from "./application.ts";
+import { applicationOf, applicationProblem, deployStateOf, readApplication } from "./application.ts";
 import { NO_VERSION } from "./version.ts";
 
 const REPORT = {
@@ -108,14 +108,14 @@ test("the indexes are those of the last writes, or 0, and a head that was writte
     headIndex: 0,
     scaleIndex: 0,
     trialIndex: 0,
-    probationIndex: 0,
+    bakeIndex: 0,
     verdictIndex: 0,
     jobIndex: 0,
     isHeld: false,
     isRestored: false,
     counts: {},
   };
-  expect(nowOf("shop", () => undefined)).toEqual(nothing);
+  expect(deployStateOf("shop", () => undefined)).toEqual(nothing);
   const later = { modifyIndex: 9 };
   expect(read("now/head", {}, later)).toMatchObject({ ...nothing, headIndex: 9, isRestored: true });
   expect(read("now/scale", {}, later)).toMatchObject({ ...nothing, scaleIndex: 9 });

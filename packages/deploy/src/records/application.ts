@@ -3,14 +3,14 @@
 import type { Client, Instance, KvRecord, ReadOptions, Service } from "@dister/client";
 import { deployKeys, instanceReportKey, processOfService, serviceOfProcess, WEB } from "@dister/model";
 import { DisterError, SERVICE_NAME } from "@dister/types/internal";
-import { headAfterRejection, type Probation, parseProbation, parseVerdict, type Verdict } from "./probation.ts";
+import { type Bake, headAfterRejection, parseBake, parseVerdict, type Verdict } from "./bake.ts";
 import { parseReleaseJob, type ReleaseJob } from "./release-job.ts";
 import { type InstanceReport, PROCESSES_CHECK, parseReport } from "./report.ts";
 import { parseTrial, type Trial } from "./rollout.ts";
 import { type Counts, type Head, parseCounts, parseHead, type Version } from "./version.ts";
 
 /** What the keys below `now/` say. */
-export interface Now {
+export interface DeployState {
   /** Undefined if nothing is stored, or the record is malformed. After a rejection, it is the head that this amounts to. */
   readonly head: Head | undefined;
   /** The `modifyIndex` of the head's key; 0 if it does not exist. */
@@ -22,10 +22,10 @@ export interface Now {
   /** The version that a rollout is trying, unless the trial is void. */
   readonly trial: Trial | undefined;
   readonly trialIndex: number;
-  /** Present while the current version is on probation. Its terms are in the head. */
-  readonly probation: Probation | undefined;
-  readonly probationIndex: number;
-  /** How the last probation has ended, unless a head was written since. `version` is the version that it was about. */
+  /** Present while the current version is baking. Its policy is in the head. */
+  readonly bake: Bake | undefined;
+  readonly bakeIndex: number;
+  /** How the last bake has ended, unless a head was written since. `version` is the version that it was about. */
   readonly verdict: (Verdict & { readonly version: Version }) | undefined;
   readonly verdictIndex: number;
   /** The latest release job as it is stored. `releaseJobOf` says what has really become of it. */
@@ -51,7 +51,7 @@ export interface RunningInstance extends Pick<Instance, "id" | "state"> {
 }
 
 /** An application: a service whose process types run under `dister run`. */
-export interface Application extends Now {
+export interface Application extends DeployState {
   readonly service: string;
   readonly instances: readonly RunningInstance[];
   /** The names of the instances that something other than `dister run` has registered. No change reaches them. */
@@ -77,7 +77,7 @@ export function checkApplication(name: string): void {
 /** Returns the record of a key, or undefined. */
 export type RecordAt = (key: string) => KvRecord | undefined;
 
-export function nowOf(service: string, recordAt: RecordAt): Now {
+export function deployStateOf(service: string, recordAt: RecordAt): DeployState {
   const keys = deployKeys(service);
   const head = recordAt(keys.head);
   const scale = recordAt(keys.scale);
@@ -86,7 +86,7 @@ export function nowOf(service: string, recordAt: RecordAt): Now {
   const trial = trialRecord?.lease === undefined ? undefined : parseTrial(trialRecord.value);
   // Each write creates the head's key anew. A restore gives every key a new `modifyIndex`, and keeps its `createIndex`.
   const isRestored = head !== undefined && head.createIndex !== head.modifyIndex;
-  const records = { probation: recordAt(keys.probation), verdict: recordAt(keys.verdict) };
+  const records = { bake: recordAt(keys.bake), verdict: recordAt(keys.verdict) };
   const judged = judgedHead(parseHead(head?.value), records, isRestored);
   const job = recordAt(keys.job);
   return {
@@ -95,7 +95,7 @@ export function nowOf(service: string, recordAt: RecordAt): Now {
     jobIndex: job?.modifyIndex ?? 0,
     isHeld: judged.head !== undefined && recordAt(keys.hold)?.value === judged.head.current.runId,
     headIndex,
-    probationIndex: records.probation?.modifyIndex ?? 0,
+    bakeIndex: records.bake?.modifyIndex ?? 0,
     verdictIndex: records.verdict?.modifyIndex ?? 0,
     isRestored,
     counts: parseCounts(scale?.value) ?? {},
@@ -105,18 +105,18 @@ export function nowOf(service: string, recordAt: RecordAt): Now {
   };
 }
 
-/** No probation from a backup goes on, so only a verdict that was in the backup counts then. */
+/** No bake from a backup goes on, so only a verdict that was in the backup counts then. */
 function judgedHead(
   head: Head | undefined,
-  records: { readonly probation: KvRecord | undefined; readonly verdict: KvRecord | undefined },
+  records: { readonly bake: KvRecord | undefined; readonly verdict: KvRecord | undefined },
   isRestored: boolean,
-): Pick<Now, "head" | "probation" | "verdict"> {
-  const unjudged = { head, probation: undefined, verdict: undefined };
-  if (head?.probation === undefined) return unjudged;
+): Pick<DeployState, "head" | "bake" | "verdict"> {
+  const unjudged = { head, bake: undefined, verdict: undefined };
+  if (head?.bake === undefined) return unjudged;
   const { current: version } = head;
   if (records.verdict === undefined) {
-    const probation = isRestored ? undefined : parseProbation(records.probation?.value);
-    return probation?.runId === version.runId ? { ...unjudged, probation } : unjudged;
+    const bake = isRestored ? undefined : parseBake(records.bake?.value);
+    return bake?.runId === version.runId ? { ...unjudged, bake } : unjudged;
   }
   const verdict = parseVerdict(records.verdict.value);
   const isLate = isRestored && records.verdict.createIndex === records.verdict.modifyIndex;
@@ -141,7 +141,7 @@ export function applicationOf(service: string, recordAt: RecordAt, services: rea
       else others.push(name);
     }
   }
-  return { service, ...nowOf(service, recordAt), instances, others };
+  return { service, ...deployStateOf(service, recordAt), instances, others };
 }
 
 /** Returns {@link RunningInstance.name}. */

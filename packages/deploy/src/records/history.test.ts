@@ -78,10 +78,10 @@ describe("the history", () => {
   test("describes a version and an attempt, without the values of variables", () => {
     const failure = { reason: "crashed" };
     const attempt = rollout(4, { kind: "env", status: "failed", message: "try", failure });
-    const undoing = version(3, { kind: "rollback", restores: 1, message: "undo" });
+    const undoing = version(3, { kind: "rollback", restores: 1, message: "rollback" });
     const shared = { author: "bob", at: EARLIER };
     const changes = { release: { before: "v2", after: "v3" }, variables: attempt.changes.variables, settings: [] };
-    const stored = { number: 3, kind: "rollback", release: "v3", restores: 1, message: "undo", token: "ci" };
+    const stored = { number: 3, kind: "rollback", release: "v3", restores: 1, message: "rollback", token: "ci" };
     expect(historyWith([version(2), undoing], [attempt]).slice(0, 2)).toEqual([
       { ...shared, status: "failed", kind: "env", release: "v4", message: "try", failure, changes: attempt.changes },
       { ...shared, ...stored, status: "current", changes },

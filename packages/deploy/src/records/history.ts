@@ -2,7 +2,7 @@
 
 import type { Client, KvRecord, Operation, ReadOptions } from "@dister/client";
 import { deployKeys } from "@dister/model";
-import { type Application, type Now, readApplication, readRecords } from "./application.ts";
+import { type Application, type DeployState, readApplication, readRecords } from "./application.ts";
 import { interrupted, parseRollout, type Rollout } from "./rollout.ts";
 import { type Changes, changesBetween, NO_VERSION, parseVersion, type Version } from "./version.ts";
 
@@ -57,7 +57,7 @@ export async function readWithLists(
 /** @param records - any records; only those of the two lists count. */
 export function listsOf(
   service: string,
-  { trial, head }: Pick<Now, "trial" | "head">,
+  { trial, head }: Pick<DeployState, "trial" | "head">,
   records: readonly KvRecord[],
 ): Lists {
   const keys = deployKeys(service);
@@ -110,7 +110,7 @@ export function wasRolledBack({ number }: Version, versions: readonly Version[])
 }
 
 /** Returns the versions and the attempts that were undone or are running, newest first. */
-export function historyOf({ head, versions, rollouts }: Pick<Now, "head"> & Lists): HistoryEntry[] {
+export function historyOf({ head, versions, rollouts }: Pick<DeployState, "head"> & Lists): HistoryEntry[] {
   const stored = versions.map((version, at) => {
     const { number, kind, release, author, at: time, message, restores, token, isPurged } = version;
     const before = versions[at - 1] ?? (number === 1 ? NO_VERSION : undefined);

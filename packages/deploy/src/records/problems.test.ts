@@ -1,28 +1,28 @@
 import { expect, test } from "vitest";
 import { application, HEAD_INDEX, head, instance, refusal, report, version } from "../../test/written-shop.ts";
 import type { Application } from "./application.ts";
-import { assertAgreement, disagreementText, namesText, problemsOf } from "./problems.ts";
+import { assertAgreement, driftText, namesText, problemsOf } from "./problems.ts";
 
 const kept = { head: head(version(2)), counts: {} };
-const DISSENTER = instance("vm1", { report: report({ kept }) });
+const DRIFTED = instance("vm1", { report: report({ kept }) });
 const LATE = instance("vm2", { report: report({ kept, headIndex: HEAD_INDEX - 1 }) });
 const SILENT = instance("vm3", { report: undefined });
 const CONTENT = instance("vm4");
 const containing = (text: string) => expect.stringContaining(text);
 
 test.each<[string, Partial<Application>, string | undefined]>([
-  ["an instance keeps another version", { instances: [DISSENTER, LATE, CONTENT] }, "and vm1 disagree"],
+  ["an instance keeps another version", { instances: [DRIFTED, LATE, CONTENT] }, "and vm1 disagree"],
   ["instances have not seen the present head", { instances: [LATE, SILENT] }, undefined],
   ["the same after a restore", { instances: [LATE, SILENT, CONTENT], isRestored: true }, "vm2, vm3 did not confirm"],
   ["all have confirmed a restored head", { instances: [CONTENT], isRestored: true }, undefined],
-  ["one dissents and one is silent", { instances: [DISSENTER, SILENT], isRestored: true }, "and vm1 disagree"],
+  ["one dissents and one is silent", { instances: [DRIFTED, SILENT], isRestored: true }, "and vm1 disagree"],
 ])("whether machines and cluster disagree if %s", (_name, fields, text) => {
-  expect(disagreementText(application(fields))).toEqual(text && containing(text));
+  expect(driftText(application(fields))).toEqual(text && containing(text));
 });
 
-test("a disagreement is a conflict with its reason and advice", () => {
+test("drift is a conflict with its reason and advice", () => {
   const expected = { ...refusal("CONFLICT", "dister reconcile shop"), details: { reason: containing("vm1 disagree") } };
-  expect(() => assertAgreement(application({ instances: [DISSENTER] }))).toThrow(expect.objectContaining(expected));
+  expect(() => assertAgreement(application({ instances: [DRIFTED] }))).toThrow(expect.objectContaining(expected));
 });
 
 test("a restore is a problem of its own only while somebody is silent and nobody dissents", () => {
@@ -30,7 +30,7 @@ test("a restore is a problem of its own only while somebody is silent and nobody
   expect(after(SILENT)).toEqual([
     { type: "restored", service: "shop", title: containing("vm3"), advice: containing("dister reconcile shop") },
   ]);
-  expect([after(SILENT, DISSENTER), after(CONTENT)]).toEqual([[], []]);
+  expect([after(SILENT, DRIFTED), after(CONTENT)]).toEqual([[], []]);
 });
 
 test("an absent instance is a problem, with a command that is safe to paste", () => {
@@ -44,7 +44,7 @@ test("an absent instance is a problem, with a command that is safe to paste", ()
 test.for([
   ["crashLoop", "dister ps shop"],
   ["outdated", "dister logs shop"],
-  ["disagreement", "dister reconcile shop"],
+  ["drift", "dister reconcile shop"],
   ["unsaved", "may run an older version"],
 ] as const)("the reported problem %s has its own advice", ([type, advice]) => {
   const instances = [CONTENT, instance("vm1/mailer", { report: report({ problems: [{ type, text: "is ill" }] }) })];

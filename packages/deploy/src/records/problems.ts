@@ -2,7 +2,7 @@
 
 import { commandLine, type ReportedProblem, serviceOfProcess, shellQuoted } from "@dister/model";
 import { DisterError } from "@dister/types/internal";
-import type { Application, Now, RunningInstance } from "./application.ts";
+import type { Application, DeployState, RunningInstance } from "./application.ts";
 import { awaitsJob, releaseJobOf } from "./application.ts";
 import { jobText } from "./release-job.ts";
 import { scaledCount, versionText } from "./version.ts";
@@ -28,7 +28,7 @@ export const UNKNOWN_JOB_ADVICE =
 const NAMES_MAX = 10;
 
 /** Returns the instances that keep another version than the present head's. */
-export function dissenters({ instances, headIndex }: Application): RunningInstance[] {
+export function driftedInstances({ instances, headIndex }: Application): RunningInstance[] {
   return instances.filter(({ report }) => report?.kept !== undefined && report.headIndex === headIndex);
 }
 
@@ -38,10 +38,10 @@ export function unconfirmed({ instances, headIndex, isRestored }: Application): 
 }
 
 /** Says how the machines and the cluster disagree, or returns undefined if they agree. */
-export function disagreementText(application: Application): string | undefined {
+export function driftText(application: Application): string | undefined {
   const { service } = application;
-  const dissenting = dissenters(application);
-  if (dissenting.length > 0) return `the cluster and ${namesText(dissenting)} disagree about the version of ${service}`;
+  const drifted = driftedInstances(application);
+  if (drifted.length > 0) return `the cluster and ${namesText(drifted)} disagree about the version of ${service}`;
   const silent = unconfirmed(application);
   if (silent.length === 0) return undefined;
   return `the cluster was restored from old data, and ${namesText(silent)} did not confirm its version of ${service}`;
@@ -49,7 +49,7 @@ export function disagreementText(application: Application): string | undefined {
 
 /** @throws DisterError `DISTER_ERR_CONFLICT` if the machines and the cluster disagree. */
 export function assertAgreement(application: Application): void {
-  const text = disagreementText(application);
+  const text = driftText(application);
   if (text === undefined) return;
   const message = `${text}, so nothing was changed. ${reconcileAdvice(application.service)}`;
   throw new DisterError("DISTER_ERR_CONFLICT", { reason: text }, { message });
@@ -63,18 +63,18 @@ export function problemsOf(application: Application): Problem[] {
   ];
   const accept = `\`${commandLine("rollout accept", service)}\``;
   const details = `Run \`${commandLine("rollout status", service)}\` for the details.`;
-  for (const { type, text } of probationProblems(application)) {
+  for (const { type, text } of bakeProblems(application)) {
     const advice =
       type === "rejected"
         ? `${details} Deploy a repair, or dismiss this with ${accept}.`
         : `${details} Undo the version with \`${commandLine("rollback", service)}\`, or keep it with ${accept}.`;
     problems.push({ type, service, title: `${service} ${text}`, advice });
   }
-  if (unconfirmed(application).length > 0 && dissenters(application).length === 0) {
+  if (unconfirmed(application).length > 0 && driftedInstances(application).length === 0) {
     problems.push({
       type: "restored",
       service,
-      title: disagreementText(application)!,
+      title: driftText(application)!,
       advice: reconcileAdvice(service),
     });
   }
@@ -99,19 +99,19 @@ export function jobProblems(application: Application): Problem[] {
   return [{ type, service, title, advice: "The database may have changed. Mend the cause, and deploy again." }];
 }
 
-/** Returns the rejection or the alarms of the last probation. Each text completes a sentence that starts with the service. */
-export function probationProblems({
+/** Returns the rejection or the alerts of the last bake. Each text completes a sentence that starts with the service. */
+export function bakeProblems({
   head,
-  probation,
+  bake,
   verdict,
-}: Pick<Now, "head" | "probation" | "verdict">): { type: "rejected" | "alarm"; text: string }[] {
+}: Pick<DeployState, "head" | "bake" | "verdict">): { type: "rejected" | "alert"; text: string }[] {
   if (verdict?.status === "rejected") {
     const reason = verdict.failure?.reason ?? "no reason is known";
     return [{ type: "rejected", text: `has rejected ${versionText(verdict.version)}: ${reason}` }];
   }
-  const { alarms = [] } = probation ?? verdict ?? {};
-  return alarms.map(({ reason }) => ({
-    type: "alarm",
+  const { alerts = [] } = bake ?? verdict ?? {};
+  return alerts.map(({ reason }) => ({
+    type: "alert",
     text: `may be broken in ${versionText(head!.current)}: ${reason}`,
   }));
 }
@@ -131,13 +131,13 @@ function instanceProblems(service: string, { type, id, name, state, report }: Ru
   const advice = {
     crashLoop: `Run \`${commandLine("ps", service)}\` to see why, and \`${commandLine("logs", service)}\` for the program's output.`,
     outdated: `It keeps trying. Run \`${commandLine("logs", service)}\` for the details.`,
-    disagreement: reconcileAdvice(service),
+    drift: reconcileAdvice(service),
     unsaved: "It keeps trying. Until that works, a start without the cluster may run an older version.",
     failing: `Run \`${commandLine("logs", service)}\` for the program's output. If the last change is the cause, run \`${commandLine("rollback", service)}\`.`,
   };
-  // Each instance repeats the problems of a probation, for the metrics.
+  // Each instance repeats the problems of a bake, for the metrics.
   return (report?.problems ?? []).flatMap(({ type: problem, text }) =>
-    problem === "rejected" || problem === "alarm"
+    problem === "rejected" || problem === "alert"
       ? []
       : { type: problem, service, id: name, title: `${service} on ${name} ${text}`, advice: advice[problem] },
   );

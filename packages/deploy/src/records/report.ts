@@ -1,7 +1,7 @@
 // What an instance of `dister run` says about itself. The report is a key that ends with the instance's lease.
 
-import { REPORTED_PROBLEMS, type ReportedProblem, WEB } from "@dister/model";
-import { boolean, integer, list, matching, object, oneOf, optional, orNothing, parse, text } from "@dister/model/shape";
+import { parseRecord, REPORTED_PROBLEMS, type ReportedProblem, WEB } from "@dister/model";
+import { boolean, integer, list, matching, object, oneOf, optional, orNothing, text } from "@dister/model/shape";
 import {
   OUTPUT,
   PROCESSES,
@@ -115,7 +115,7 @@ const REPORT = object<InstanceReport>({
 
 /** Returns a report with bounded texts and lists, or undefined if it is malformed. A compromised program can write anything. */
 export function parseReport(json: unknown): InstanceReport | undefined {
-  return parse(REPORT, json);
+  return parseRecord(REPORT, json);
 }
 
 /** Returns what the proxies of some instances have counted for the version with this `runId`. */

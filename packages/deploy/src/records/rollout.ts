@@ -1,24 +1,13 @@
 // The records of a rollout: the trial, which instances act on, and the record of its progress, which people read.
 
-import {
-  integer,
-  list,
-  matching,
-  object,
-  oneOf,
-  optional,
-  orNothing,
-  parse,
-  text,
-  time,
-  when,
-} from "@dister/model/shape";
-import { OUTPUT, ROUTE, SUSPICIONS_MAX, type TrialStep } from "@dister/supervisor/reports";
+import { parseRecord } from "@dister/model";
+import { integer, list, matching, object, oneOf, optional, orNothing, text, time, when } from "@dister/model/shape";
+import { ANOMALIES_MAX, OUTPUT, ROUTE, type TrialStep } from "@dister/supervisor/reports";
 import { LIMITS } from "@dister/types/internal";
-import { TYPED_SUSPICION, type TypedSuspicion } from "../judge/inquiry.ts";
+import { TYPED_ANOMALY, type TypedAnomaly } from "../judge/analysis.ts";
 import { SUMMARY, type Summary } from "../judge/summary.ts";
 import type { SettingChange } from "../settings/settings.ts";
-import { TERMS_FIELDS, type Terms } from "./terms.ts";
+import { type AnalysisPolicy, POLICY_FIELDS } from "./policy.ts";
 import { type Changes, KIND, RELEASE, VERSION, type Version } from "./version.ts";
 
 /** A version that a rollout is trying. Its key ends with the rollout's lease, and no other rollout starts while it exists. */
@@ -31,12 +20,12 @@ export interface Trial {
   /** True while any chosen instance may claim the release job. */
   readonly isReleasing?: true | undefined;
   /** What the proxies need to judge the version. Absent if the rollout has no canaries. */
-  readonly judging?: TrialTerms | undefined;
+  readonly judging?: TrialPolicy | undefined;
 }
 
-export interface TrialTerms extends Terms {
+export interface TrialPolicy extends AnalysisPolicy {
   readonly hasPreview: boolean;
-  readonly suspicions: readonly TypedSuspicion[];
+  readonly anomalies: readonly TypedAnomaly[];
 }
 
 /**
@@ -82,7 +71,7 @@ export interface RolloutFailure {
   /** The route at which the visitors have met the harm, if there is one, such as `POST /checkout`. */
   readonly route?: string | undefined;
   /** True if the version was not shown to be harmful, and is only not deployed because it may be. */
-  readonly isDoubt?: true | undefined;
+  readonly isInconclusive?: true | undefined;
   /** The last lines that the failing process or fetch has printed, with the values of the variables masked. */
   readonly output?: readonly string[] | undefined;
 }
@@ -99,7 +88,7 @@ const TRIAL = object<Trial>({
   steps: when((steps) => Object.values(steps).every(STEP)),
   isReleasing: optional(oneOf(true)),
   judging: optional(
-    object<TrialTerms>({ ...TERMS_FIELDS, hasPreview: Boolean, suspicions: list(TYPED_SUSPICION, SUSPICIONS_MAX) }),
+    object<TrialPolicy>({ ...POLICY_FIELDS, hasPreview: Boolean, anomalies: list(TYPED_ANOMALY, ANOMALIES_MAX) }),
   ),
 });
 
@@ -107,7 +96,7 @@ export const FAILURE = object<RolloutFailure>({
   instance: optional(text),
   reason: text,
   route: optional(ROUTE),
-  isDoubt: optional(oneOf(true)),
+  isInconclusive: optional(oneOf(true)),
   output: optional(OUTPUT),
 });
 
@@ -143,8 +132,8 @@ const ROLLOUT = object<Rollout>({
   warnings: optional(TEXTS),
 });
 
-export const parseTrial = (json: unknown): Trial | undefined => parse(TRIAL, json);
-export const parseRollout = (json: unknown): Rollout | undefined => parse(ROLLOUT, json);
+export const parseTrial = (json: unknown): Trial | undefined => parseRecord(TRIAL, json);
+export const parseRollout = (json: unknown): Rollout | undefined => parseRecord(ROLLOUT, json);
 
 /** Whether `present` is the given step, or a later one. */
 export function hasReached(present: TrialStep | undefined, step: TrialStep): boolean {

@@ -3,6 +3,7 @@
 import {
   type EnvironmentChanges,
   environmentChanges,
+  parseRecord,
   releaseProblem,
   type Variables,
   variableProblem,
@@ -17,7 +18,7 @@ import {
   settingsProblem,
 } from "../settings/settings.ts";
 import { PROCESS_SETTINGS } from "../settings/table.ts";
-import { PROBATION_TERMS, type ProbationTerms } from "./terms.ts";
+import { BAKE_POLICY, type BakePolicy } from "./policy.ts";
 
 /** What a version consists of. */
 export interface Content {
@@ -45,7 +46,7 @@ export interface Version extends Content {
   readonly message?: string | undefined;
   /** For a rollback: the number of the version that it restores. */
   readonly restores?: number | undefined;
-  /** True for a rollback that a probation has made. Its message says why. */
+  /** True for a rollback that a bake has made. Its message says why. */
   readonly isRejection?: true | undefined;
   readonly isPurged?: true | undefined;
 }
@@ -69,8 +70,8 @@ export interface Head extends Position {
   readonly isUndone?: true | undefined;
   /** The variables of all versions with a lower number were erased. */
   readonly purgedBelow?: number | undefined;
-  /** The terms of the probation that has begun with this head. */
-  readonly probation?: ProbationTerms | undefined;
+  /** The policy of the bake that has begun with this head. */
+  readonly bake?: BakePolicy | undefined;
 }
 
 /** The counts that `scale` has set, by process type. */
@@ -131,7 +132,7 @@ export const HEAD = object<Head>({
   previous: optional(VERSION),
   isUndone: TRUE,
   purgedBelow: optional(integer()),
-  probation: optional(PROBATION_TERMS),
+  bake: optional(BAKE_POLICY),
 });
 
 export const COUNTS = when<Counts>((counts) =>
@@ -141,8 +142,8 @@ export const COUNTS = when<Counts>((counts) =>
 );
 
 /** Each of these returns undefined for a malformed record. Whoever may deploy can write any text there. */
-export const parseVersion = (json: unknown): Version | undefined => parse(VERSION, json);
-export const parseHead = (json: unknown): Head | undefined => parse(HEAD, json);
+export const parseVersion = (json: unknown): Version | undefined => parseRecord(VERSION, json);
+export const parseHead = (json: unknown): Head | undefined => parseRecord(HEAD, json);
 export const parseCounts = (json: unknown): Counts | undefined => parse(COUNTS, json);
 
 /** Returns the count that `scale` has set for a process type, if any. */

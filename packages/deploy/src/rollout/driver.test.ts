@@ -1,4 +1,5 @@
 import type { Operation, Transaction } from "@dister/client";
+import { parseRecord } from "@dister/model";
 import { DisterError, sleep } from "@dister/types/internal";
 import { describe, expect, test, vi } from "vitest";
 import { version } from "../../test/rollout-samples.ts";
@@ -54,23 +55,23 @@ test("a rollout first offers its version to nobody, and its record tells all but
   const { run, txn, lease, shown, driver, stop } = await driving(site, {
     soak: 6_000,
     failOn: ["429"],
-    replyTimeout: 900,
+    responseTimeout: 900,
   });
   const rollout = (await run())!;
   const offer = txn.mock.calls[0]![0].then![0] as Operation & { value: string };
   expect(offer).toMatchObject({ key: TRIAL, autoPurge: true, lease: expect.any(Number) });
-  expect(JSON.parse(offer.value)).toEqual({
+  expect(parseRecord((trial) => trial, offer.value)).toEqual({
     version: VERSION,
     headIndex: expect.any(Number),
     steps: {},
     judging: {
-      replyTimeoutMs: 900,
+      responseTimeoutMs: 900,
       failOn: ["429"],
       expect: [],
       hasCookies: true,
       pages: "none",
       hasPreview: false,
-      suspicions: [],
+      anomalies: [],
     },
   });
   expect(rollout).toMatchObject({

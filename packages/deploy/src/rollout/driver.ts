@@ -1,17 +1,17 @@
 // Runs a rollout against the cluster: it looks, calls `step`, and writes what has changed.
 
 import type { Condition, Lease, Operation } from "@dister/client";
-import { deployKeys } from "@dister/model";
+import { deployKeys, recordText } from "@dister/model";
 import { DisterError, HOST_NAME, isDisterError, logIdIndex, writtenAddress } from "@dister/types/internal";
-import { suspicionsOf } from "../judge/inquiry.ts";
+import { anomaliesOf } from "../judge/analysis.ts";
 import { type RunningInstance, readApplication, releaseJobOf } from "../records/application.ts";
 import { listKey, makeRoom, nextNumber } from "../records/history.ts";
 import type { ReleaseJob } from "../records/release-job.ts";
 import { hasReached, interrupted, parseRollout, type Rollout, type Trial } from "../records/rollout.ts";
 import { changesBetween, NO_VERSION, type Version } from "../records/version.ts";
+import { startBake } from "./bake.ts";
 import { type Context, isOutage, PAUSE_MS_MAX } from "./operation.ts";
 import { type RolloutRules, soakOf } from "./plan.ts";
-import { startProbation } from "./probation.ts";
 import { type Observation, type RolloutState, STEP_MS_MAX, startState, step } from "./step.ts";
 import { closeRollout, headWith, type JobWrites, NO_JOB, type Stored, storeHead, unchanged } from "./writes.ts";
 
@@ -48,7 +48,7 @@ export interface RolloutProgress {
   readonly instances: readonly RunningInstance[];
   /** The release command of this rollout, with its last lines. */
   readonly job?: ReleaseJob | undefined;
-  /** Milliseconds for which the changed instances have stayed healthy in this stage. A suspicion extends the soak. */
+  /** Milliseconds for which the changed instances have stayed healthy in this stage. An anomaly extends the soak. */
   readonly soakedMs: number;
 }
 
@@ -178,8 +178,8 @@ export class RolloutDriver {
     if (next.outcome !== undefined) this.#state = next;
     if (next.outcome?.status === "failed") return await this.#end({ status: "failed", failure: next.outcome.failure });
     if (next.outcome !== undefined) return await this.#commit(next.outcome.warnings);
-    const visible = ({ stages, phase, dropped, pages, inquiry }: RolloutState): string =>
-      JSON.stringify([stages, phase, dropped, pages, suspicionsOf(inquiry)]);
+    const visible = ({ stages, phase, dropped, pages, analysis }: RolloutState): string =>
+      JSON.stringify([stages, phase, dropped, pages, anomaliesOf(analysis)]);
     const isNew = visible(next) !== visible(before) || this.#lease!.signal.aborted;
     if (isNew && !(await this.#offer(next, this.#guard()))) return await this.#endedByOthers();
     this.#state = next;
@@ -232,14 +232,14 @@ export class RolloutDriver {
       headIndex: this.#stored.headIndex,
       steps: Object.fromEntries(state.chosen.map((choice) => [choice.startId, choice.step])),
       isReleasing: state.stages[state.at]!.step === "release" ? true : undefined,
-      judging: trialTerms(state),
+      judging: trialPolicy(state),
     };
     for (;;) {
       // The client gives a lease up when it cannot renew it. The trial usually outlasts the outage, and moves to a new lease.
       if (this.#lease?.signal.aborted !== false)
         this.#lease = await context.persist((call) => context.client.lease({ ...call, ttlMs: TRIAL_TTL_MS }));
       const { trial: key } = deployKeys(context.service);
-      const put: Operation = { op: "put", key, value: JSON.stringify(trial), lease: this.#lease.id, autoPurge: true };
+      const put: Operation = { op: "put", key, value: recordText(trial), lease: this.#lease.id, autoPurge: true };
       try {
         const logId = await context.write(compare, [...before, put, this.#putRecord(this.#recordOf(state))]);
         if (logId !== undefined) this.#written = { record: logIdIndex(logId), trial: logIdIndex(logId) };
@@ -254,17 +254,17 @@ export class RolloutDriver {
   async #commit(warnings: readonly string[]): Promise<Rollout | undefined> {
     const context = this.#context;
     const done: Rollout = { ...this.#recordOf(this.#state), status: "done", warnings };
-    const { rules, pages, inquiry } = this.#state;
+    const { rules, pages, analysis } = this.#state;
     // After a change of variables alone, the code of all pages is the same. An old process would only keep using an old password.
-    const terms = rules.terms && { ...rules.terms, pages: this.#version.kind === "env" ? "none" : pages };
-    const probation = terms && startProbation(this.#version.runId, terms, inquiry);
+    const policy = rules.policy && { ...rules.policy, pages: this.#version.kind === "env" ? "none" : pages };
+    const bake = policy && startBake(this.#version.runId, policy, analysis);
     const head = {
       ...headWith(this.#stored, { ...this.#version, at: done.updatedAt }, context.newId()),
-      probation: terms,
+      bake: policy,
     };
     const trial: Operation = { op: "delete", key: deployKeys(context.service).trial };
     const logId = await context.write(this.#guard(), [
-      ...storeHead(this.#stored, head, probation),
+      ...storeHead(this.#stored, head, bake),
       trial,
       this.#putRecord(done),
     ]);
@@ -303,7 +303,7 @@ export class RolloutDriver {
   }
 
   #putRecord(rollout: Rollout): Operation {
-    return { op: "put", key: this.#recordKey, value: JSON.stringify(rollout) };
+    return { op: "put", key: this.#recordKey, value: recordText(rollout) };
   }
 
   async #verify({ verification: { round }, at, chosen }: RolloutState): Promise<void> {
@@ -325,11 +325,11 @@ export class RolloutDriver {
   }
 }
 
-function trialTerms({ rules, pages, inquiry }: RolloutState): Trial["judging"] {
-  if (rules.terms === undefined) return undefined;
-  const { replyTimeoutMs, failOn, expect, hasCookies } = rules.terms;
-  const suspicions = suspicionsOf(inquiry);
-  return { replyTimeoutMs, failOn, expect, hasCookies, pages, hasPreview: rules.hasVerification, suspicions };
+function trialPolicy({ rules, pages, analysis }: RolloutState): Trial["judging"] {
+  if (rules.policy === undefined) return undefined;
+  const { responseTimeoutMs, failOn, expect, hasCookies } = rules.policy;
+  const anomalies = anomaliesOf(analysis);
+  return { responseTimeoutMs, failOn, expect, hasCookies, pages, hasPreview: rules.hasVerification, anomalies };
 }
 
 /** @throws Error if a command could mistake the instance's host for an option or for code. */

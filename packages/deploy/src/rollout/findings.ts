@@ -2,8 +2,8 @@ import { ALL_ROUTES } from "@dister/supervisor/reports";
 import type { Finding } from "../judge/judge.ts";
 import { findingText, type Names } from "../judge/summary.ts";
 import type { TypedCounts } from "../judge/sums.ts";
+import type { AnalysisPolicy } from "../records/policy.ts";
 import type { RolloutFailure } from "../records/rollout.ts";
-import type { Terms } from "../records/terms.ts";
 
 /** The program counts as the source of the site's pages if at least this fraction of the browsers that call it have loaded one. */
 const PAGE_SHARE = 0.25;
@@ -20,7 +20,7 @@ export function failureOf(finding: Finding, all: readonly TypedCounts[], names: 
 }
 
 /** Returns how many of the browsers that call a program have got their page from it. */
-export function pagesOf(all: readonly TypedCounts[]): Terms["pages"] {
+export function pagesOf(all: readonly TypedCounts[]): AnalysisPolicy["pages"] {
   const loading = all.reduce((sum, { counts }) => sum + counts.pageVisitors, 0);
   const calling = all.reduce((sum, { counts }) => sum + counts.callingVisitors, 0);
   return loading === 0 ? "none" : loading >= PAGE_SHARE * calling ? "most" : "some";

@@ -106,8 +106,8 @@ export class Context {
         return await call({ signal: this.signal });
       } catch (error) {
         if (!isOutage(error) || this.clock.nowMs() > endMs) throw error;
-        const wayBack = `To roll back without it, run "${commandLine("rollback --local", this.service)}" on each machine`;
-        if (failures === 0) this.onWait(`waiting for the cluster: ${(error as Error).message}. ${wayBack}`);
+        const advice = `To roll back without it, run "${commandLine("rollback --local", this.service)}" on each machine`;
+        if (failures === 0) this.onWait(`waiting for the cluster: ${(error as Error).message}. ${advice}`);
       }
       await this.pause(backoffMs(failures, this.#rng));
     }

@@ -36,7 +36,14 @@ describe("the rules of a rollout", () => {
   test("have the documented defaults", () => {
     expect(rules({})).toMatchObject({
       soakMs: { compare: 30_000, switch: 30_000 },
-      terms: { replyTimeoutMs: 10_000, failOn: [], expect: [], hasCookies: true, mode: "undo", formerId: "run1" },
+      policy: {
+        responseTimeoutMs: 10_000,
+        failOn: [],
+        expect: [],
+        hasCookies: true,
+        mode: "rollback",
+        formerId: "run1",
+      },
       hasVerification: false,
     });
     expect(stagesOf({}).join(", ")).toBe(
@@ -45,12 +52,12 @@ describe("the rules of a rollout", () => {
   });
 
   test("take each setting from the options, and otherwise from the version", () => {
-    const terms = { failOn: ["429"], expect: ["/old"], notify: "page-me" };
-    const saved = { ...terms, minRequests: 5, soak: 5_000, replyTimeout: 3_000, skewProtection: false };
-    expect(rules({ soak: 8_000, stageTimeout: 4_000, probation: "warn" }, undefined, saved)).toMatchObject({
+    const policy = { failOn: ["429"], expect: ["/old"], notify: "page-me" };
+    const saved = { ...policy, minRequests: 5, soak: 5_000, responseTimeout: 3_000, skewProtection: false };
+    expect(rules({ soak: 8_000, stageTimeout: 4_000, bake: "warn" }, undefined, saved)).toMatchObject({
       minRequests: 5,
       soakMs: { compare: 8_000 },
-      terms: { ...terms, replyTimeoutMs: 3_000, hasCookies: false, mode: "warn" },
+      policy: { ...policy, responseTimeoutMs: 3_000, hasCookies: false, mode: "warn" },
       stageTimeoutMs: 4_000,
     });
   });
@@ -96,9 +103,11 @@ describe("the rules of a rollout", () => {
       { version: version(3), before: version(2), previous: version(1) },
       "could not run",
     ],
-  ])("decide whether the probation can undo %s", ([, change, reason]) => {
-    const { terms, warnReason } = rulesFor(change, { hasVerification: false }, [instance("a")]);
-    expect([terms?.mode, warnReason]).toEqual(reason ? ["warn", expect.stringContaining(reason)] : ["undo", undefined]);
+  ])("decide whether the bake can undo %s", ([, change, reason]) => {
+    const { policy, warnReason } = rulesFor(change, { hasVerification: false }, [instance("a")]);
+    expect([policy?.mode, warnReason]).toEqual(
+      reason ? ["warn", expect.stringContaining(reason)] : ["rollback", undefined],
+    );
   });
 
   test("always end with a stage of all instances", () => {
@@ -118,8 +127,8 @@ describe("the rules of a rollout", () => {
   });
 
   test("refuse a reply timeout that outlasts the longest soak", () => {
-    expect(rules({ replyTimeout: 150_000 }).terms?.replyTimeoutMs).toBe(150_000);
-    expect(() => rules({ replyTimeout: 150_001 })).toThrow(`at most ${durationText(150_000)}`);
+    expect(rules({ responseTimeout: 150_000 }).policy?.responseTimeoutMs).toBe(150_000);
+    expect(() => rules({ responseTimeout: 150_001 })).toThrow(`at most ${durationText(150_000)}`);
   });
 
   test("without canaries refuse a least number of requests as an option only", () => {

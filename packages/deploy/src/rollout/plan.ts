@@ -3,12 +3,12 @@
 import { durationText, isSealed } from "@dister/model";
 import type { TrialStep } from "@dister/supervisor/reports";
 import { DisterError } from "@dister/types/internal";
-import { DOUBT_MS } from "../judge/judge.ts";
+import { INCONCLUSIVE_MS } from "../judge/judge.ts";
 import type { Names } from "../judge/summary.ts";
 import type { RunningInstance } from "../records/application.ts";
+import type { BakePolicy } from "../records/policy.ts";
 import { problemText } from "../records/report.ts";
 import { hasReached, type Stage } from "../records/rollout.ts";
-import type { ProbationTerms } from "../records/terms.ts";
 import { isSameContent, NO_VERSION, shortNames, type Version } from "../records/version.ts";
 import { isExclusive, processSettings, type RolloutSettings, type Settings } from "../settings/settings.ts";
 
@@ -21,8 +21,8 @@ export interface RolloutRules extends TimeLimits {
   readonly soakMs: { readonly compare: number; readonly switch: number };
   readonly names: Names;
   /** How the visitors judge the version. Absent if the rollout has no canaries. */
-  readonly terms?: Omit<ProbationTerms, "pages"> | undefined;
-  /** Why the probation cannot undo the version, although the settings ask for that. */
+  readonly policy?: Omit<BakePolicy, "pages"> | undefined;
+  /** Why the bake cannot undo the version, although the settings ask for that. */
   readonly warnReason?: string | undefined;
   /** The rollout fails if its canaries get fewer requests than this, even after it has waited beyond the soak for more. */
   readonly minRequests?: number | undefined;
@@ -43,7 +43,7 @@ export interface TimeLimits {
 /** The step that each instance has been asked to reach, by its `startId`. */
 export type StepOf = (startId: string) => TrialStep | undefined;
 
-const DEFAULTS = { stages: ["1", "50%", "100%"], soakMs: 30_000, stageTimeoutMs: 120_000, replyTimeoutMs: 10_000 };
+const DEFAULTS = { stages: ["1", "50%", "100%"], soakMs: 30_000, stageTimeoutMs: 120_000, responseTimeoutMs: 10_000 };
 const RELEASE_STAGE: Stage = { step: "release", size: "1" };
 export const DEFAULT_FETCH_TIMEOUT_MS = 600_000;
 export const DEFAULT_START_TIMEOUT_MS = 60_000;
@@ -73,8 +73,8 @@ export function rulesFor(
   const { version, before = NO_VERSION } = change;
   const settings = { ...version.settings, ...given };
   const { soak: soakMs = DEFAULTS.soakMs, canary = true, minRequests, failOn = [], expect = [] } = settings;
-  const { skewProtection: hasCookies = true, probation = "undo", notify } = settings;
-  const { stages: sizes = DEFAULTS.stages, replyTimeout: replyTimeoutMs = DEFAULTS.replyTimeoutMs } = settings;
+  const { skewProtection: hasCookies = true, bake = "rollback", notify } = settings;
+  const { stages: sizes = DEFAULTS.stages, responseTimeout: responseTimeoutMs = DEFAULTS.responseTimeoutMs } = settings;
   const refused = (message: string) => new DisterError("DISTER_ERR_INVALID", {}, { message });
   const active = activeInstances(instances);
   // An instance without processes has no check, and reports only the defaults.
@@ -83,8 +83,8 @@ export function rulesFor(
   if (soakMs > 0 && soakMs < neededMs) {
     throw refused(`the soak must be 0, or at least ${durationText(neededMs)}, which a check needs to detect a failure`);
   }
-  if (replyTimeoutMs > soakMs + DOUBT_MS) {
-    throw refused(`reply-timeout can be at most ${durationText(soakMs + DOUBT_MS)} with this soak`);
+  if (responseTimeoutMs > soakMs + INCONCLUSIVE_MS) {
+    throw refused(`response-timeout can be at most ${durationText(soakMs + INCONCLUSIVE_MS)} with this soak`);
   }
   const hasCanaries = canary && soakMs > 0 && active.some((instance) => canRunCanary(instance, version));
   if (!hasCanaries && given.minRequests) {
@@ -98,10 +98,10 @@ export function rulesFor(
   const soaking = previewStages({ stages, version }, instances).filter(
     ({ step, instances: added }) => step === "switch" && added!.length > 0,
   );
-  const warnReason = hasCanaries && probation === "undo" ? obstacleToUndo(change) : undefined;
-  const mode = warnReason === undefined ? probation : "warn";
+  const warnReason = hasCanaries && bake === "rollback" ? obstacleToUndo(change) : undefined;
+  const mode = warnReason === undefined ? bake : "warn";
   // Old code can damage migrated data without failing a request.
-  const isFormerFinal = given.hasJob && mode === "undo" && settings.probation === undefined ? true : undefined;
+  const isFormerFinal = given.hasJob && mode === "rollback" && settings.bake === undefined ? true : undefined;
   return {
     ...timeLimitsOf(version.settings, given),
     version: { runId: version.runId, settings: version.settings },
@@ -109,8 +109,8 @@ export function rulesFor(
     // The stages of the switch share one soak, so that a deploy takes as long with ten machines as with one.
     soakMs: { compare: soakMs, switch: soakMs && Math.max(neededMs, Math.ceil(soakMs / Math.max(1, soaking.length))) },
     names: shortNames(version, before),
-    terms: hasCanaries
-      ? { replyTimeoutMs, failOn, expect, hasCookies, mode, isFormerFinal, formerId: before.runId, notify }
+    policy: hasCanaries
+      ? { responseTimeoutMs, failOn, expect, hasCookies, mode, isFormerFinal, formerId: before.runId, notify }
       : undefined,
     warnReason,
     minRequests,

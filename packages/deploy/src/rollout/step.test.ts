@@ -1,4 +1,4 @@
-// Scenes for `step` alone, with reports that no honest instance would write. test/deploy-scenes.test.ts has the ordinary ones.
+// Scenes for `step` alone, with reports that no honest instance would write. test/deploy-scenarios.test.ts has the ordinary ones.
 
 import { expect, test } from "vitest";
 import { instance } from "../../test/rollout-samples.ts";

@@ -2,16 +2,16 @@
 
 import { countText, durationText, WEB } from "@dister/model";
 import { OUTPUT_LIMITS, type TrialStep } from "@dister/supervisor/reports";
-import { type Inquiry, NO_INQUIRY } from "../judge/inquiry.ts";
-import { DOUBT_MS, judge } from "../judge/judge.ts";
+import { type AnalysisState, NO_ANALYSIS } from "../judge/analysis.ts";
+import { INCONCLUSIVE_MS, judge } from "../judge/judge.ts";
 import { type Summary, summaryOf } from "../judge/summary.ts";
 import type { TypedCounts } from "../judge/sums.ts";
 import type { RunningInstance } from "../records/application.ts";
+import type { AnalysisPolicy } from "../records/policy.ts";
 import { namesText } from "../records/problems.ts";
 import type { ReleaseJob } from "../records/release-job.ts";
 import { judgedCounts, problemText, type TrialReport } from "../records/report.ts";
 import { hasReached, type Rollout, type RolloutFailure, type Stage } from "../records/rollout.ts";
-import type { Terms } from "../records/terms.ts";
 import { failureOf, pagesOf } from "./findings.ts";
 import { chooseFor, isBroken, isOutdated, type RolloutRules, type StepOf, soakOf } from "./plan.ts";
 
@@ -58,10 +58,10 @@ export interface RolloutState {
   stalledMs: number;
   /** For how long the stage `release` has waited for a job that is not known to run, and whether the job has succeeded. */
   job: { waitedMs: number; hasSucceeded: boolean };
-  inquiry: Inquiry;
+  analysis: AnalysisState;
   /** What the proxies have counted, and what follows from it. */
   traffic: Summary | undefined;
-  pages: Terms["pages"];
+  pages: AnalysisPolicy["pages"];
   /** Why the version must not be stored if the time for doubt ends now. */
   doubt: RolloutFailure | undefined;
   /** The latest run of the user's verification. The driver starts one whenever `round` has grown. */
@@ -104,7 +104,7 @@ export function startState(rules: RolloutRules, nowMs: number, round = 0): Rollo
     progress: 0,
     stalledMs: 0,
     job: { waitedMs: 0, hasSucceeded: false },
-    inquiry: NO_INQUIRY,
+    analysis: NO_ANALYSIS,
     traffic: undefined,
     pages: "none",
     doubt: undefined,
@@ -250,7 +250,7 @@ function stallFailure(state: RolloutState, waiting: readonly Choice[], instances
     ({ role, state: own }) => own === "failing" && role === (choice.step === "switch" ? "standby" : undefined),
   );
   return isOutage
-    ? { ...failure, reason: `${failure.reason}, while the old version fails too`, isDoubt: true as const }
+    ? { ...failure, reason: `${failure.reason}, while the old version fails too`, isInconclusive: true as const }
     : failure;
 }
 
@@ -267,15 +267,15 @@ function verificationFailure(state: RolloutState, verified: Observation["verifie
 
 /** Asks the judge. Proof of harm ends the rollout at any moment. */
 function visitorsFailure(state: RolloutState, instances: readonly RunningInstance[], elapsedMs: number) {
-  const { version, terms, names } = state.rules;
-  if (terms === undefined) return undefined;
+  const { version, policy, names } = state.rules;
+  if (policy === undefined) return undefined;
   const counts = judgedCounts(instances, version.runId);
-  const { inquiry, harm, doubts } = judge(state.inquiry, counts, Math.round(elapsedMs));
-  const doubt = doubts.find(({ isWidespread }) => isWidespread);
-  state.inquiry = inquiry;
-  state.traffic = summaryOf(counts, inquiry) ?? state.traffic;
+  const { analysis, harm, inconclusive } = judge(state.analysis, counts, Math.round(elapsedMs));
+  const doubt = inconclusive.find(({ isWidespread }) => isWidespread);
+  state.analysis = analysis;
+  state.traffic = summaryOf(counts, analysis) ?? state.traffic;
   state.pages = counts.length === 0 ? state.pages : pagesOf(counts);
-  state.doubt = doubt && { ...failureOf(doubt, counts, names), isDoubt: true };
+  state.doubt = doubt && { ...failureOf(doubt, counts, names), isInconclusive: true };
   return harm && failureOf(harm, counts, names);
 }
 
@@ -310,21 +310,21 @@ function advance(state: RolloutState, instances: readonly RunningInstance[]): vo
 
 /** Whether the soak is over. Otherwise it starts the verifications that are due, or ends the rollout with a verdict. */
 function isSoaked(state: RolloutState, instances: readonly RunningInstance[]): boolean {
-  const { passedMs, unconfirmedMs, rules, verification, timeMs, inquiry } = state;
+  const { passedMs, unconfirmedMs, rules, verification, timeMs, analysis } = state;
   const { step: present } = state.stages[state.at]!;
   const overtimeMs = passedMs - unconfirmedMs! - soakOf(rules.soakMs, present);
   const counts = judgedCounts(instances, rules.version.runId);
   // The limit also holds up the commit, because the canaries may have been skipped.
-  const shortage = rules.terms && requestShortage(counts, rules.minRequests);
-  const isWaiting = inquiry.open.length > 0 || counts.some((one) => one.counts.overdue > 0) || shortage !== undefined;
+  const shortage = rules.policy && requestShortage(counts, rules.minRequests);
+  const isWaiting = analysis.open.length > 0 || counts.some((one) => one.counts.overdue > 0) || shortage !== undefined;
   const isLastSwitch = !state.stages
     .slice(state.at + 1)
     .some((stage) => chooseFor(stage, rules, instances, stepsOf(state)).length > 0);
-  // A suspicion holds up the canaries and the commit. It goes on into the probation unless it makes a doubt.
+  // An anomaly holds up the canaries and the commit. It goes on into the bake unless it makes a doubt.
   const isHeld = isWaiting && (present === "compare" || isLastSwitch);
-  const failure = isHeld && overtimeMs >= DOUBT_MS ? (state.doubt ?? shortage) : undefined;
+  const failure = isHeld && overtimeMs >= INCONCLUSIVE_MS ? (state.doubt ?? shortage) : undefined;
   if (failure !== undefined) state.outcome = { status: "failed", failure };
-  else if (overtimeMs >= (isHeld ? DOUBT_MS : 0)) return true;
+  else if (overtimeMs >= (isHeld ? INCONCLUSIVE_MS : 0)) return true;
   else if (rules.hasVerification && !verification.isRunning && timeMs - verification.sinceMs >= VERIFY_PAUSE_MS)
     startVerification(state);
   return false;
@@ -340,7 +340,7 @@ function requestShortage(all: readonly TypedCounts[], minRequests = 0): RolloutF
   const requests = (web.length > 0 ? web : all).reduce((sum, { counts }) => sum + counts.new.requests, 0);
   if (requests >= minRequests) return undefined;
   const reason = `the change got only ${countText(requests, "request")}, and at least ${minRequests} are required`;
-  return { reason, isDoubt: true };
+  return { reason, isInconclusive: true };
 }
 
 function startVerification(state: RolloutState): void {
@@ -389,14 +389,14 @@ function choose(state: RolloutState, instances: readonly RunningInstance[]): boo
 
 function warningsOf(state: RolloutState, instances: readonly RunningInstance[]): string[] {
   if (state.rules.isForced) return [];
-  const isUntried = state.rules.terms !== undefined && !state.traffic?.new.requests;
+  const isUntried = state.rules.policy !== undefined && !state.traffic?.new.requests;
   const warnings = isUntried ? ["the change got no requests, so only its checks have passed"] : [];
   const skipped = instances
     .filter(({ name }) => !state.chosen.some((choice) => choice.name === name))
     .map((one) => ({ name: `${one.name} (${isOutdated(one) ? "outdated" : one.state})` }));
   if (skipped.length > 0)
     warnings.push(`skipped ${namesText(skipped)}; a skipped instance switches to the new version as soon as it can`);
-  if (state.rules.soakMs.compare > 0 && state.rules.terms === undefined)
+  if (state.rules.soakMs.compare > 0 && state.rules.policy === undefined)
     warnings.push("this rollout had no canaries, so failed requests will not undo it");
   return warnings;
 }

@@ -5,7 +5,7 @@ import type { Rollout } from "../records/rollout.ts";
 import { closeRollout, headWith, nextPosition, nextVersionNumber, storeHead, unchanged } from "./writes.ts";
 
 const HEAD = "@deploy/shop/now/head";
-const PROBATION = "@deploy/shop/now/probation";
+const BAKE = "@deploy/shop/now/probation";
 const VERDICT = "@deploy/shop/now/verdict";
 const TRIAL = "@deploy/shop/now/trial";
 const versionKey = (number: number) => listKey("@deploy/shop/versions/", number);
@@ -78,7 +78,7 @@ test("a head is created anew, its version is listed if it is new, and neither st
   const put = (key: string, value: object) => ({ op: "put", key, value: JSON.stringify(value), autoPurge: true });
   const keys = Array.from({ length: 50 }, (_, index) => versionKey(index + 1));
   const next = head(51);
-  const pointer = [...[HEAD, PROBATION, VERDICT].map((key) => ({ op: "delete", key })), put(HEAD, next)];
+  const pointer = [...[HEAD, BAKE, VERDICT].map((key) => ({ op: "delete", key })), put(HEAD, next)];
   expect(storeHead(stored({ head: next, keys }), next)).toEqual(pointer);
   expect(storeHead(stored({ head: head(50), keys }), next)).toEqual([
     { op: "delete", key: versionKey(1) },

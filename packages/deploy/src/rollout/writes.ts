@@ -1,10 +1,10 @@
 // The operations with which a transaction stores a version, or ends a rollout.
 
 import type { Condition, Operation } from "@dister/client";
-import { deployKeys } from "@dister/model";
+import { deployKeys, recordText } from "@dister/model";
 import type { Application } from "../records/application.ts";
+import type { Bake } from "../records/bake.ts";
 import { type Lists, listKey, makeRoom, nextNumber } from "../records/history.ts";
-import type { Probation } from "../records/probation.ts";
 import type { Rollout } from "../records/rollout.ts";
 import { type Head, isSameContent, type Position, SUPERSEDED_MAX, type Version } from "../records/version.ts";
 import { isCurrentRejected } from "./plan.ts";
@@ -69,23 +69,23 @@ export function headWith(
 }
 
 /**
- * Returns the operations that store a head, and its current version if that is new. They end any probation, and the hold of another version.
- * @param probation - a probation that begins with this head. Without it, the head's terms are dropped.
+ * Returns the operations that store a head, and its current version if that is new. They end any bake, and the hold of another version.
+ * @param bake - a bake that begins with this head. Without it, the head's policy is dropped.
  */
-export function storeHead(stored: Stored, head: Head, probation?: Probation): Operation[] {
+export function storeHead(stored: Stored, head: Head, bake?: Bake): Operation[] {
   const keys = deployKeys(stored.service);
   // With `autoPurge`, a record leaves no variables in the history of its key.
   const put = (key: string, value: object): Operation => ({
     op: "put",
     key,
-    value: JSON.stringify(value),
+    value: recordText(value),
     autoPurge: true,
   });
   const endsHold = stored.isHeld && head.current.runId !== stored.head!.current.runId;
-  const ended = [keys.head, keys.probation, keys.verdict, ...(endsHold ? [keys.hold] : [])];
+  const ended = [keys.head, keys.bake, keys.verdict, ...(endsHold ? [keys.hold] : [])];
   const deletions = ended.map((key): Operation => ({ op: "delete", key }));
-  const pointer = [...deletions, put(keys.head, { ...head, probation: probation && head.probation })];
-  if (probation !== undefined) pointer.push({ op: "put", key: keys.probation, value: JSON.stringify(probation) });
+  const pointer = [...deletions, put(keys.head, { ...head, bake: bake && head.bake })];
+  if (bake !== undefined) pointer.push({ op: "put", key: keys.bake, value: recordText(bake) });
   // The version that a rejection has made is stored only now.
   const rejection = stored.verdict?.status === "rejected" ? [stored.head!.current] : [];
   const added = head.current.number === stored.head?.current.number ? rejection : [...rejection, head.current];
@@ -108,7 +108,7 @@ export function closeRollout(stored: Stored, reason: string, at: string): Operat
   const aborted = { status: "aborted", failure: { reason }, updatedAt: at } as const;
   // The stored counts date from the start of the last phase. Only the rollout's own command knows the final ones.
   const ended: Rollout = { ...rollout, traffic: undefined, ...(rollout.status === "running" && aborted) };
-  return [...trial, { op: "put", key, value: JSON.stringify(ended) }];
+  return [...trial, { op: "put", key, value: recordText(ended) }];
 }
 
 /** What the first write of a change does about the release command. */

@@ -42,7 +42,7 @@ test.each<[string, unknown, string]>([
   ["a header for the check tcp", web({ check: "tcp", checkHeader: ["A: b"] }), "processes.web.checkHeader"],
   ["a wrong setting of the rollout", { ...web({}), soak: -1 }, "soak"],
   ["a wrong setting of the release", { ...web({}), keepReleases: 1 }, "keepReleases"],
-  ["a fetch into a fixed folder", { ...web({}), fetch: "x", cwd: "/srv" }, "fetch"],
+  ["a fetch into a fixed directory", { ...web({}), fetch: "x", cwd: "/srv" }, "fetch"],
 ])("settings with %s are refused at the right place", (_name, settings, path) => {
   expect(settingsProblem(settings)?.path.join(".")).toBe(path);
 });

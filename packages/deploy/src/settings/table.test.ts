@@ -9,7 +9,10 @@ const read = (name: string, text: string): unknown => readSetting(ALL[name]!, te
 describe.for([
   { unit: "", ranges: { keepReleases: [2, 1_000], count: [0, 256], maxSurge: [1, 256], port: [1, 65_535] } },
   { unit: "", ranges: { minRequests: [0, Number.MAX_SAFE_INTEGER] } },
-  { unit: "ms", ranges: { checkInterval: [100, 60_000], checkTimeout: [100, 600_000], replyTimeout: [100, DAY_MS] } },
+  {
+    unit: "ms",
+    ranges: { checkInterval: [100, 60_000], checkTimeout: [100, 600_000], responseTimeout: [100, DAY_MS] },
+  },
   { unit: "ms", ranges: { stopTimeout: [0, DAY_MS], drainTimeout: [0, DAY_MS], soak: [0, DAY_MS] } },
   { unit: "ms", ranges: { fetchTimeout: [1_000, DAY_MS], startTimeout: [1_000, DAY_MS] } },
   { unit: "ms", ranges: { hangTimeout: [1_000, DAY_MS], stageTimeout: [1_000, DAY_MS] } },
@@ -59,9 +62,16 @@ test.for([
   expect(ALL[name]!.kind.isValid(value)).toBe(false);
 });
 
-test("only the probation and the protocol offer choices, and only flags have no argument", () => {
+test("only the bake and the protocol offer choices, and only flags have no argument", () => {
   const entries = Object.entries(ALL);
-  expect(entries.flatMap(([, { kind }]) => kind.choices ?? [])).toEqual(["undo", "warn", "off", "http", "tcp", "none"]);
+  expect(entries.flatMap(([, { kind }]) => kind.choices ?? [])).toEqual([
+    "rollback",
+    "warn",
+    "off",
+    "http",
+    "tcp",
+    "none",
+  ]);
   expect(entries.filter(([, { argument }]) => !argument).map(([name]) => name)).toEqual([
     "canary",
     "skewProtection",

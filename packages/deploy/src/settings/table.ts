@@ -38,16 +38,20 @@ function time(description: string, minMs: number, maxMs = DAY_MS) {
 /** The settings that all process types of an application share. */
 export const RELEASE_SETTINGS = {
   cwd: {
-    kind: text("a path. For a folder named -, write ./-", /^(?!-$)[^\n\r]+$/),
-    argument: "folder",
+    kind: text("a path. For a directory named -, write ./-", /^(?!-$)[^\n\r]+$/),
+    argument: "directory",
     description: "Working directory, which may contain $RELEASE; a link is resolved once for each version",
   },
-  fetch: { kind: COMMAND, argument: "command", description: "Shell command that fills the empty folder of a release" },
+  fetch: {
+    kind: COMMAND,
+    argument: "command",
+    description: "Shell command that fills the empty directory of a release",
+  },
   fetchTimeout: time("Time limit of the fetch command (default: 10m)", 1_000),
   keepReleases: {
     kind: integer(2, 1_000),
     argument: "n",
-    description: "Number of deployed releases whose folders are kept (default: 5)",
+    description: "Number of deployed releases whose directories are kept (default: 5)",
   },
 } as const satisfies SettingTable;
 
@@ -145,12 +149,13 @@ export const ROLLOUT_SETTINGS = {
     kind: FLAG,
     description: "Keep a page and its requests on one version, with a cookie (default: true)",
   },
-  probation: {
-    kind: choice("undo", "warn", "off"),
+  bake: {
+    kind: choice("rollback", "warn", "off"),
     argument: "mode",
-    description: "What follows from harm after the commit: undo, warn, or off (default: undo; see release-command)",
+    description:
+      "What follows from harm after the commit: rollback, warn, or off (default: rollback; see release-command)",
   },
-  notify: { kind: COMMAND, argument: "command", description: "Shell command to run after a rejection or an alarm" },
+  notify: { kind: COMMAND, argument: "command", description: "Shell command to run after a rejection or an alert" },
   expect: {
     kind: text("a path, or a method and a path, such as 'POST /checkout'", /^([A-Z]{3,7} )?\/[!-~]{0,199}$/),
     argument: "route",
@@ -168,7 +173,7 @@ export const ROLLOUT_SETTINGS = {
     list: "commas",
     description: "Statuses below 500 that also count as failures, such as 429 or 4xx",
   },
-  replyTimeout: time("Count a request as failed if it gets no reply for this long (default: 10s)", 100),
+  responseTimeout: time("Count a request as failed if it gets no reply for this long (default: 10s)", 100),
 } as const satisfies SettingTable;
 
 /** Returns the name of a setting in a file and in an option: `stop-timeout` for `stopTimeout`. */

@@ -13,21 +13,13 @@ export const WEB = "web";
  * What an instance of `dister run` can report as being wrong with it:
  * - `crashLoop`: a process keeps failing soon after each start.
  * - `outdated`: it cannot run the current version.
- * - `disagreement`: it keeps another version than the cluster's, after a restore or a local rollback.
+ * - `drift`: it keeps another version than the cluster's, after a restore or a local rollback.
  * - `unsaved`: it cannot write its state file.
  * - `failing`: most of its latest requests have failed.
- * - `rejected`, `alarm`: the last probation of its application has undone a version, or has raised an alarm.
+ * - `rejected`, `alert`: the last bake of its application has undone a version, or has raised an alert.
  */
 export type ReportedProblem = (typeof REPORTED_PROBLEMS)[number];
-export const REPORTED_PROBLEMS = [
-  "crashLoop",
-  "outdated",
-  "disagreement",
-  "unsaved",
-  "failing",
-  "rejected",
-  "alarm",
-] as const;
+export const REPORTED_PROBLEMS = ["crashLoop", "outdated", "drift", "unsaved", "failing", "rejected", "alert"] as const;
 
 export function isDeployKey(key: string): boolean {
   return key.startsWith(DEPLOY_PREFIX);
@@ -43,7 +35,7 @@ export function deployKeys(application: string) {
     head: `${all}now/head`,
     scale: `${all}now/scale`,
     trial: `${all}now/trial`,
-    probation: `${all}now/probation`,
+    bake: `${all}now/probation`,
     verdict: `${all}now/verdict`,
     job: `${all}now/job`,
     hold: `${all}now/hold`,

@@ -1,4 +1,4 @@
-// The writes that the rule `run APP` allows: a machine's own instances, their reports, their turns, the judging of a probation,
+// The writes that the rule `run APP` allows: a machine's own instances, their reports, their turns, the judging of a bake,
 // and the progress of a release command.
 // They are checked in two steps. `allows` answers for the permissions of a request, which are only names. `confine` then examines
 // the command that the request writes, so it covers every API.
@@ -97,15 +97,15 @@ export class RunRights {
   #assertNoProgressKey(key: string): void {
     if (!this.#isProgressKey(key) || this.#runner.has("kv:write", key)) return;
     throw this.#denial(
-      `kv:write for '${key}'. The rule run allows only the judging of a probation that is running, and the report of a release command`,
+      `kv:write for '${key}'. The rule run allows only the judging of a bake that is running, and the report of a release command`,
     );
   }
 
   /** Whether {@link isProgress} decides about a key. */
   #isProgressKey(key: string): boolean {
     return this.#runner.applications.some((application) => {
-      const { probation, verdict, job, hold } = deployKeys(application);
-      return [probation, verdict, job, hold].some((one) => one === key);
+      const { bake, verdict, job, hold } = deployKeys(application);
+      return [bake, verdict, job, hold].some((one) => one === key);
     });
   }
 
@@ -210,14 +210,14 @@ export class RunRights {
 }
 
 /**
- * Whether a transaction only moves on a probation or a release job that exists. So a machine can neither begin a probation, nor
+ * Whether a transaction only moves on a bake or a release job that exists. So a machine can neither begin a bake, nor
  * write a verdict after its end, nor change a verdict, nor hold a version back.
  */
 function isProgress({ compare, then, else: otherwise }: TxnCommand, application: string): boolean {
-  const { probation, verdict, job, hold } = deployKeys(application);
+  const { bake, verdict, job, hold } = deployKeys(application);
   const allowed = [
-    { existing: probation, steps: [`put ${probation}`] },
-    { existing: probation, steps: [`delete ${probation}`, `put ${verdict}`] },
+    { existing: bake, steps: [`put ${bake}`] },
+    { existing: bake, steps: [`delete ${bake}`, `put ${verdict}`] },
     { existing: job, steps: [`put ${job}`] },
     { existing: job, steps: [`put ${job}`, `delete ${hold}`] },
   ];

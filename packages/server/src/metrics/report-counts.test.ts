@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { serviceOf } from "../../test/service-of.ts";
 import { ReportCounts } from "./report-counts.ts";
 
-const NONE = { crashLoop: 0, outdated: 0, disagreement: 0, unsaved: 0, failing: 0, rejected: 0, alarm: 0 };
+const NONE = { crashLoop: 0, outdated: 0, drift: 0, unsaved: 0, failing: 0, rejected: 0, alert: 0 };
 
 function service(name: string, leases: readonly number[]): Service {
   return serviceOf({ name, node: leases.map((lease) => ({ id: `vm${lease}`, lease, checks: [] })) });
@@ -49,8 +49,8 @@ test("a report that is attached to another lease is ignored, and a malformed one
 
 test("a changed report is read again", () => {
   const { write, count } = setUp();
-  write(1, report("disagreement"));
-  expect(count(service("shop", [1]))).toEqual({ shop: { ...NONE, disagreement: 1 } });
+  write(1, report("drift"));
+  expect(count(service("shop", [1]))).toEqual({ shop: { ...NONE, drift: 1 } });
   write(1, report());
   expect(count(service("shop", [1]))).toEqual({ shop: NONE });
 });

@@ -6,7 +6,7 @@ import type { CheckResult, Launcher, RunningProcess } from "./launcher.ts";
 import type { ProcessState } from "./process-report.ts";
 import type { Timing } from "./program.ts";
 import type { Traffic } from "./traffic.ts";
-import type { Candidate } from "./versions.ts";
+import type { VersionState } from "./versions.ts";
 
 export interface ChildParts {
   readonly clock: Clock;
@@ -45,7 +45,7 @@ export class Child {
   readonly number: number;
   readonly startedAtWallMs: number;
   /** The version that the process runs. The supervisor replaces this object if a later one has the same id. */
-  version: Candidate;
+  version: VersionState;
   state: Exclude<ProcessState, "busy"> = "starting";
   /** The real process; undefined until the launcher has started it. */
   process: RunningProcess | undefined;
@@ -72,7 +72,7 @@ export class Child {
   #waitedMs = 0;
   #answerCount = 0;
 
-  constructor(parts: ChildParts, number: number, version: Candidate) {
+  constructor(parts: ChildParts, number: number, version: VersionState) {
     this.#parts = parts;
     this.number = number;
     this.version = version;
@@ -112,7 +112,7 @@ export class Child {
   }
 
   get #timing(): Timing {
-    return this.version.proposal.program;
+    return this.version.spec.program;
   }
 
   get #currentAnswerCount(): number {
@@ -159,12 +159,12 @@ export class Child {
   async #start(): Promise<RunningProcess | undefined> {
     const { launcher, log } = this.#parts;
     const { number, version } = this;
-    const { proposal } = version;
+    const { spec } = version;
     try {
-      version.folder ??= launcher.resolveFolder(proposal);
-      this.process = await launcher.start({ number, proposal, folder: version.folder });
+      version.directory ??= launcher.resolveDirectory(spec);
+      this.process = await launcher.start({ number, spec, directory: version.directory });
       const { port } = this.process;
-      log(`${this.name} starts with ${proposal.label}${port === undefined ? "" : ` at port ${port}`}`);
+      log(`${this.name} starts with ${spec.label}${port === undefined ? "" : ` at port ${port}`}`);
     } catch (error) {
       this.#report({
         kind: isShortage(error) ? "shortage" : "crash",
@@ -202,7 +202,7 @@ export class Child {
       const bytes = signal.aborted ? undefined : await process.memoryBytes!();
       if (signal.aborted) return;
       if (bytes === undefined) continue;
-      const { memoryBytesMax = Number.POSITIVE_INFINITY } = this.version.proposal.program;
+      const { memoryBytesMax = Number.POSITIVE_INFINITY } = this.version.spec.program;
       const isChanged = Math.abs(bytes - (this.memoryBytes ?? 0)) > MEMORY.changeShare * bytes;
       if (isChanged) this.memoryBytes = bytes;
       if (bytes > memoryBytesMax && ageMs >= MEMORY.ageMsMin && !this.isOversized) {

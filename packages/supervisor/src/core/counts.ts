@@ -27,8 +27,8 @@ export const UNITS = ["visitors", "requests", "checks"] as const;
 export const ALL_ROUTES = "*";
 /** The most routes in the table of one proxy. */
 export const ROUTES_MAX = 100;
-/** The most suspicions that are open at once. */
-export const SUSPICIONS_MAX = 24;
+/** The most anomalies that are open at once. */
+export const ANOMALIES_MAX = 24;
 /** The most visitors, and the most hits, in one sample of one proxy. */
 export const SAMPLE_MAX = { voters: 200, hits: 60 };
 
@@ -44,7 +44,7 @@ export interface Row {
   readonly route: string;
   readonly unit: Unit;
   /** The counts with earlier versions. */
-  readonly past: Tally;
+  readonly baseline: Tally;
   /** The latest counts with the version that is being judged. */
   readonly recent: Tally;
   /** The first visitors in `recent` who have met a symptom, by which the judge notices one who has reached many machines. */
@@ -56,8 +56,8 @@ export interface VoterHit {
   readonly symptom: Symptom;
 }
 
-/** One cell of the table that looks worse than in the past. The proxies collect fresh evidence about it. */
-export interface Suspicion extends Pick<Row, "route" | "unit"> {
+/** One cell of the table that looks worse than in the baseline. The proxies collect fresh evidence about it. */
+export interface Anomaly extends Pick<Row, "route" | "unit"> {
   /** Counts from 1 for each version. */
   readonly id: number;
   readonly symptom: Symptom;
@@ -65,13 +65,13 @@ export interface Suspicion extends Pick<Row, "route" | "unit"> {
   readonly isUnconfirmed?: boolean | undefined;
 }
 
-/** Suspicions that stay open beside any other. They show whether the old version still works. */
+/** Anomalies that stay open beside any other. They show whether the old version still works. */
 export const CONTROLS = {
   visitors: { id: -1, route: ALL_ROUTES, unit: "visitors", symptom: "failure" },
   requests: { id: -2, route: ALL_ROUTES, unit: "requests", symptom: "failure" },
-} as const satisfies Record<string, Suspicion>;
+} as const satisfies Record<string, Anomaly>;
 
-/** A caller that has met the symptom of a suspicion. */
+/** A caller that has met the symptom of an anomaly. */
 export interface Hit {
   /** The second since the counting began. */
   readonly second: number;
@@ -90,7 +90,7 @@ export interface Sample {
   readonly hits: readonly Hit[];
 }
 
-/** What a proxy has seen since a suspicion was raised. */
+/** What a proxy has seen since an anomaly was raised. */
 export interface Evidence {
   readonly id: number;
   /** All callers of the new version. */
@@ -165,7 +165,7 @@ export const TALLY = when<Tally>(
     COUNT(tally.callers) < 1_000_000 && SYMPTOMS.every((symptom) => COUNT(tally[symptom] ?? 0) <= tally.callers),
 );
 
-export const SUSPICION_FIELDS = {
+export const ANOMALY_FIELDS = {
   id: integer(1),
   route: ROUTE,
   unit: oneOf(...UNITS),
@@ -182,7 +182,7 @@ const SAMPLE = object<Sample>({
 const ROW = object<Row>({
   route: ROUTE,
   unit: oneOf(...UNITS),
-  past: TALLY,
+  baseline: TALLY,
   recent: TALLY,
   firstHits: optional(list(object<VoterHit>({ voter: COUNT, symptom: oneOf(...SYMPTOMS) }), FIRST_HITS_MAX)),
 });
@@ -190,7 +190,7 @@ const ROW = object<Row>({
 const JUDGED = object<JudgedCounts>({
   id: text,
   rows: list(ROW, UNITS.length * ROUTES_MAX),
-  evidence: list(object<Evidence>({ id: integer(-2), fresh: SAMPLE, new: SAMPLE, old: SAMPLE }), SUSPICIONS_MAX + 2),
+  evidence: list(object<Evidence>({ id: integer(-2), fresh: SAMPLE, new: SAMPLE, old: SAMPLE }), ANOMALIES_MAX + 2),
   new: TOTALS,
   old: TOTALS,
   repeated: COUNT,

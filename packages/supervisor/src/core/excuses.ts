@@ -1,8 +1,8 @@
-import type { Candidate, Refusal } from "./versions.ts";
+import type { Refusal, VersionState } from "./versions.ts";
 
 /** An incident of a trial that waits to see whether the old version has the same trouble. */
 export interface Charge {
-  readonly version: Candidate;
+  readonly version: VersionState;
   readonly cause: Refusal;
   readonly atMs: number;
   /** How long the old version's processes need to show a failure. */
@@ -49,7 +49,7 @@ export class Excuses {
     return canExcuse;
   }
 
-  isCharged(version: Candidate): boolean {
+  isCharged(version: VersionState): boolean {
     return this.#charges.some((charge) => charge.version === version);
   }
 

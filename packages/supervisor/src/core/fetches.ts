@@ -1,5 +1,5 @@
 import type { ChildParts } from "./child.ts";
-import type { Candidate, Versions } from "./versions.ts";
+import type { VersionState, Versions } from "./versions.ts";
 
 /** Brings the code of the wanted versions to this machine, while the processes keep serving. */
 export class Fetches {
@@ -7,7 +7,7 @@ export class Fetches {
   readonly #versions: Versions;
   readonly #onEnd: () => void;
   /** The running fetches, each with the controller that ends it. */
-  readonly #running = new Map<Candidate, AbortController>();
+  readonly #running = new Map<VersionState, AbortController>();
 
   constructor(parts: Pick<ChildParts, "clock" | "launcher" | "log">, versions: Versions, onEnd: () => void) {
     this.#parts = parts;
@@ -20,15 +20,15 @@ export class Fetches {
   }
 
   /** Starts the fetches of these versions, and aborts all others. */
-  want(wanted: readonly Candidate[]): void {
+  want(wanted: readonly VersionState[]): void {
     for (const [version, end] of this.#running) if (!wanted.includes(version)) end.abort();
     for (const version of wanted) if (!this.#running.has(version)) this.#start(version);
   }
 
-  #start(version: Candidate): void {
+  #start(version: VersionState): void {
     const { clock, launcher, log } = this.#parts;
     const end = new AbortController();
-    const fetching = launcher.fetch?.(version.proposal, end.signal);
+    const fetching = launcher.fetch?.(version.spec, end.signal);
     version.isFetched = fetching === undefined;
     if (fetching !== undefined) this.#running.set(version, end);
     void fetching?.then((failure) => {
@@ -36,7 +36,7 @@ export class Fetches {
       if (end.signal.aborted) return this.#onEnd();
       version.isFetched = failure === undefined;
       if (failure !== undefined) {
-        log(`giving up on ${version.proposal.label}${version.isTrial ? "" : " for now"}: ${failure.reason}`);
+        log(`giving up on ${version.spec.label}${version.isTrial ? "" : " for now"}: ${failure.reason}`);
         this.#versions.refuse(version, failure, clock.nowMs());
       }
       this.#onEnd();

@@ -1,6 +1,6 @@
 import type { Variables } from "@dister/model";
 import type { StartHint } from "./process-report.ts";
-import type { Proposal } from "./program.ts";
+import type { ProcessSpec } from "./program.ts";
 
 /** The result of one check. `output` says why it has not passed, such as `status 503`. */
 export interface CheckResult {
@@ -48,8 +48,8 @@ export interface RunningProcess {
 export interface Launch {
   /** The number of the process, from 1 to the count. */
   readonly number: number;
-  readonly proposal: Proposal;
-  readonly folder: string;
+  readonly spec: ProcessSpec;
+  readonly directory: string;
 }
 
 /** Why the code of a version could not be fetched. */
@@ -60,12 +60,12 @@ export interface FetchFailure {
   readonly output: readonly string[];
 }
 
-/** A shell command that runs once, with the folder and the variables of a version. */
+/** A shell command that runs once, with the directory and the variables of a version. */
 export interface Task {
   /** Marks its lines in the log. */
   readonly name: string;
   readonly command: string;
-  readonly proposal: Proposal;
+  readonly spec: ProcessSpec;
   /** Further variables. */
   readonly variables?: Variables | undefined;
   readonly timeoutMs: number;
@@ -87,12 +87,12 @@ export interface Launcher {
    * @param signal - aborts when the version is no longer wanted. The promise then resolves as soon as no process of the fetch is left.
    * @returns undefined if the code is already here. Otherwise a promise that never rejects, and resolves with undefined after a success.
    */
-  fetch?(proposal: Proposal, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined;
+  fetch?(spec: ProcessSpec, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined;
   /**
    * Returns the working directory that the program would have now, with links resolved.
-   * @throws Error if there is no such folder.
+   * @throws Error if there is no such directory.
    */
-  resolveFolder(proposal: Proposal): string;
+  resolveDirectory(spec: ProcessSpec): string;
   /** Rejects if the program cannot be run. The error or its `cause` has the `code` of the system, if there is one. */
   start(launch: Launch): Promise<RunningProcess>;
   /** Starts a task, whose code must already be here. Never throws. */

@@ -5,7 +5,7 @@ const AT = "2024-01-02T03:04:05.000Z";
 const LEAST = { number: 1, state: "waiting", restarts: 0 };
 
 test("reported processes keep all their fields, in each state and role", () => {
-  const details = { pid: 7, version: "#1", release: "v1", folder: "/srv", startedAt: AT, output: "status 503" };
+  const details = { pid: 7, version: "#1", release: "v1", directory: "/srv", startedAt: AT, output: "status 503" };
   const reports = [
     ...["starting", "serving", "failing", "draining", "stopping", "waiting"].map((state) => ({ ...LEAST, state })),
     ...["canary", "standby"].map((role) => ({ ...LEAST, ...details, role, lastEnd: { reason: "exited", at: AT } })),

@@ -30,7 +30,7 @@ export interface ProcessReport {
   /** The name of the release that the process runs, from its environment variable `RELEASE`. */
   readonly release?: string | undefined;
   /** The working directory, with links resolved. */
-  readonly folder?: string | undefined;
+  readonly directory?: string | undefined;
   /** When the process started: ISO 8601, by the clock of its machine. */
   readonly startedAt?: string | undefined;
   /** The memory of the process and its children, to within a tenth. Shared memory counts once. */
@@ -74,7 +74,7 @@ const PROCESS = object<ProcessReport>({
   pid: optional(integer()),
   version: optional(text),
   release: optional(text),
-  folder: optional(text),
+  directory: optional(text),
   startedAt: optional(time),
   memoryBytes: optional(integer()),
   output: optional(text),

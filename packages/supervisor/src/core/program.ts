@@ -22,7 +22,7 @@ export type ProcessCheck =
   | { readonly type: "http"; readonly path: string; readonly headers: readonly string[] }
   /** The process's port must accept a connection. */
   | { readonly type: "tcp" }
-  /** A shell command, with the environment and the folder of the process, must exit with code 0. */
+  /** A shell command, with the environment and the directory of the process, must exit with code 0. */
   | { readonly type: "command"; readonly command: string }
   /** No check: the process must only stay alive for a second. */
   | { readonly type: "none" };
@@ -54,9 +54,9 @@ export interface Program extends Timing {
   readonly releases: ReleaseRules;
 }
 
-/** How a program whose folder contains `$RELEASE` gets and keeps its releases. */
+/** How a program whose directory contains `$RELEASE` gets and keeps its releases. */
 export interface ReleaseRules {
-  /** A shell command that fills the empty folder of a release. Without it, somebody else provides and removes the folders. */
+  /** A shell command that fills the empty directory of a release. Without it, somebody else provides and removes the directories. */
   readonly fetch?: string | undefined;
   readonly fetchTimeoutMs: number;
   /** How many of the most recent releases that have proved to work are kept on disk. */
@@ -64,8 +64,8 @@ export interface ReleaseRules {
 }
 
 /** A version that a supervisor is asked to run. */
-export interface Proposal {
-  /** Proposals with the same id are run by the same processes. Any other id replaces them. */
+export interface ProcessSpec {
+  /** Specs with the same id are run by the same processes. Any other id replaces them. */
   readonly id: string;
   /** The name for display, such as `#7`. */
   readonly label: string;
@@ -74,7 +74,7 @@ export interface Proposal {
   /** A release that has never worked on this machine is fetched again, unless it was fetched with this id. */
   readonly fetchId?: string | undefined;
   /** The working directory in which this version has run before, with links resolved. */
-  readonly folder?: string | undefined;
+  readonly directory?: string | undefined;
   /** The version undoes a harmful one. Once one of its processes has passed, the supervisor never returns to another version. */
   readonly isRollback?: boolean | undefined;
   /** Why no process can be started with this version. */

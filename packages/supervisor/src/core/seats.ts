@@ -4,7 +4,7 @@ import { RELEASE_VARIABLE } from "@dister/model";
 import type { Child } from "./child.ts";
 import type { ProcessReport } from "./process-report.ts";
 import type { Judging, Pair, Routing } from "./traffic.ts";
-import type { Candidate, RunningTrial } from "./versions.ts";
+import type { RunningTrial, VersionState } from "./versions.ts";
 
 /** One of the `count` slots of a supervisor. It holds one process at a time, plus the processes involved in replacing it. */
 export interface Seat extends Pick<ProcessReport, "number"> {
@@ -53,7 +53,7 @@ export function isExpecting({ current, failedStartCount }: Seat): boolean {
 }
 
 /** Returns the version with which a seat serves. The pause after a planned exit counts as serving. */
-export function servedVersion({ current, renewal }: Seat): Candidate | undefined {
+export function servedVersion({ current, renewal }: Seat): VersionState | undefined {
   if (current?.state === "serving") return current.version;
   return current?.state === "failing" ? undefined : renewal?.version;
 }
@@ -66,12 +66,12 @@ export function servedVersion({ current, renewal }: Seat): Candidate | undefined
  * 4. the processes that have stopped answering their check.
  * @param target - the version that is started in empty seats.
  */
-export function routingOf(seats: readonly Seat[], target: Candidate | undefined): Routing {
+export function routingOf(seats: readonly Seat[], target: VersionState | undefined): Routing {
   // While the first seat starts its process without a spare place, the standbys help out.
   const isShort = (seats[0]?.current?.state ?? "starting") === "starting";
   const seated = seats.flatMap(({ current, standby }) => (isShort && target?.isTrial ? [current, standby] : [current]));
   const isUndone = ({ version }: Child): boolean =>
-    version !== target && (version.isTrial || target?.proposal.isRollback === true);
+    version !== target && (version.isTrial || target?.spec.isRollback === true);
   const forwardTo = (isChosen: (child: Child) => boolean): Routing | undefined => {
     const wanted = portsOf(seated, (child) => isChosen(child) && !isUndone(child));
     const undone = portsOf(seated, (child) => isChosen(child) && isUndone(child));
@@ -86,7 +86,7 @@ export function routingOf(seats: readonly Seat[], target: Candidate | undefined)
     forwardTo(({ state }) => state === "serving") ??
     forwardTo(({ state, result }) => state === "failing" && result?.outcome === "failed") ??
     (target !== undefined && seats.some(isExpecting)
-      ? { kind: "hold", limitMs: target.proposal.program.startTimeoutMs }
+      ? { kind: "hold", limitMs: target.spec.program.startTimeoutMs }
       : undefined) ??
     forwardTo(({ state }) => state === "failing") ?? { kind: "refuse" }
   );
@@ -104,7 +104,7 @@ export function pairOf(
 ): Pair | undefined {
   if (trial?.version.refusal !== undefined) return undefined;
   const children = seats.flatMap(({ current, canary, standby }) => [current, canary, standby]);
-  const isNew = ({ version }: Child): boolean => version.proposal.id === judging.id;
+  const isNew = ({ version }: Child): boolean => version.spec.id === judging.id;
   const newPorts = portsOf(children, (child) => child.state === "serving" && isNew(child));
   const oldPorts = portsOf(children, (child) => child.state === "serving" && !isNew(child));
   const step = trial?.step ?? "switch";
@@ -129,9 +129,9 @@ export function processReports(seats: readonly Seat[], children: readonly Child[
       state: state === "serving" && child.isBusy ? "busy" : state,
       role: (["canary", "standby"] as const).find((role) => seat?.[role] === child),
       pid: process?.pid,
-      version: version.proposal.label,
-      release: version.proposal.variables[RELEASE_VARIABLE],
-      folder: version.folder,
+      version: version.spec.label,
+      release: version.spec.variables[RELEASE_VARIABLE],
+      directory: version.directory,
       startedAt: new Date(startedAtWallMs).toISOString(),
       memoryBytes: child.memoryBytes,
       output: state === "failing" ? result?.output : undefined,

@@ -1,5 +1,5 @@
 import type { ProcessReport, StartHint } from "./process-report.ts";
-import type { Proposal } from "./program.ts";
+import type { ProcessSpec } from "./program.ts";
 import type { Refusal, TrialStep } from "./versions.ts";
 
 /** The state of all processes at one moment. */
@@ -15,7 +15,7 @@ export interface SupervisorStatus {
   /** A process keeps failing soon after each start. */
   readonly isCrashLooping: boolean;
   /** The version that all processes run, or are being replaced with. Undefined while there is nothing to run. */
-  readonly target: Proposal | undefined;
+  readonly target: ProcessSpec | undefined;
   /** The number of processes that `target` is to have. */
   readonly count: number;
   /** The number of processes that pass their check with `target`, at most `count`. */

@@ -3,7 +3,7 @@ import { BLAME, type Incident } from "./blame.ts";
 import { Child, type ChildParts, FAILED_CHECKS_MAX } from "./child.ts";
 import { Excuses } from "./excuses.ts";
 import { Fetches } from "./fetches.ts";
-import { countOf, type Proposal } from "./program.ts";
+import { countOf, type ProcessSpec } from "./program.ts";
 import { noteEnd, type Starts } from "./restarts.ts";
 import {
   isCrashLooping,
@@ -17,14 +17,14 @@ import {
 } from "./seats.ts";
 import type { SupervisorStatus, TrialStatus } from "./status.ts";
 import type { Judging } from "./traffic.ts";
-import { type Candidate, type Refusal, Versions, type Wanted } from "./versions.ts";
+import { type DesiredState, type Refusal, type VersionState, Versions } from "./versions.ts";
 
 /** The dependencies of a supervisor, and its callbacks. */
 export interface SupervisorComponents extends Pick<ChildParts, "clock" | "launcher" | "traffic" | "log"> {
   /** Called after anything that can have changed {@link Supervisor.status}. */
   readonly onChange?: () => void;
   /** Called when a stored version has proved to work, and becomes the version to return to after a failure. */
-  readonly onProven?: (proposal: Proposal) => void;
+  readonly onProven?: (spec: ProcessSpec) => void;
   /**
    * Used for a program that must not run twice, and so is down while its process is replaced. It resolves when this machine may
    * stop the old process, for example because no other machine is doing the same. The signal aborts when the replacement is over,
@@ -70,9 +70,9 @@ export class Supervisor {
   /** The last lines of the latest process that has had an incident while its version was being judged. */
   #incidentOutput: Refusal["output"];
   #wantedCount: number | undefined;
-  #target: Candidate | undefined;
+  #target: VersionState | undefined;
   /** The last fallback that `onProven` has received. */
-  #proven: Proposal | undefined;
+  #proven: ProcessSpec | undefined;
   /** The starts of replacements and canaries. */
   #successors: Starts = { failedStartCount: 0, notBeforeMs: 0 };
   /**
@@ -88,7 +88,7 @@ export class Supervisor {
    * Starts nothing before the first call of {@link want}.
    * @param saved - the last version that `onProven` received in an earlier run.
    */
-  constructor(components: SupervisorComponents, saved?: Proposal) {
+  constructor(components: SupervisorComponents, saved?: ProcessSpec) {
     this.#components = components;
     this.#versions = new Versions(saved);
     this.#fetches = new Fetches(components, this.#versions, () => this.#advance());
@@ -96,7 +96,7 @@ export class Supervisor {
   }
 
   /** Sets what the processes are to run. */
-  want(wanted: Wanted): void {
+  want(wanted: DesiredState): void {
     const isFirst = this.#versions.stored === undefined;
     this.#wantedCount = wanted.count;
     if (wanted.judging?.id !== this.#judging?.id) this.#incidentOutput = undefined;
@@ -124,7 +124,7 @@ export class Supervisor {
       isHealthy: serving.length > 0 || this.#turn?.state === "taken",
       isBusy: serving.length > 0 && serving.every(({ current }) => current?.isBusy),
       isCrashLooping: this.#seats.some(isCrashLooping),
-      target: this.#target?.proposal,
+      target: this.#target?.spec,
       count: this.#count,
       readyCount: this.#readyCount,
       isChanging: this.#isChanging,
@@ -144,12 +144,12 @@ export class Supervisor {
   }
 
   get #detectionMs(): number {
-    const { checkIntervalMs = 0, checkTimeoutMs = 0 } = this.#target?.proposal.program ?? {};
+    const { checkIntervalMs = 0, checkTimeoutMs = 0 } = this.#target?.spec.program ?? {};
     return Math.max(FAILED_CHECKS_MAX * checkIntervalMs, checkIntervalMs + checkTimeoutMs);
   }
 
   get #count(): number {
-    return this.#target === undefined ? 0 : countOf(this.#target.proposal.program, this.#wantedCount);
+    return this.#target === undefined ? 0 : countOf(this.#target.spec.program, this.#wantedCount);
   }
 
   get #keptSeats(): Seat[] {
@@ -168,7 +168,7 @@ export class Supervisor {
   #trialStatus(): TrialStatus | undefined {
     const { trial } = this.#versions;
     if (trial === undefined) return undefined;
-    const { proposal, isFetched, refusal } = trial.version;
+    const { spec, isFetched, refusal } = trial.version;
     const canary = this.#seats.find((seat) => seat.canary)?.canary;
     const hasSwitched = this.#target === trial.version && !this.#isChanging && this.#readyCount === this.#count;
     // A process that is busy, or starts again after a planned exit, is not to blame. But it may also be frozen, so the trial stands
@@ -182,7 +182,7 @@ export class Supervisor {
     const isServing = hasSwitched || canary?.state === "serving";
     const isComplete = isServing && !isInDoubt && !lacksPreview && !this.#excuses.isCharged(trial.version);
     return {
-      id: proposal.id,
+      id: spec.id,
       previewPort,
       step: isComplete ? trial.step : isFetched ? "fetch" : undefined,
       refusal: refusal?.reason,
@@ -220,17 +220,17 @@ export class Supervisor {
   }
 
   /** Sets the version that all processes should run. Another version also resets the delays that earlier failures have caused. */
-  #setTarget(target: Candidate | undefined): void {
+  #setTarget(target: VersionState | undefined): void {
     const last = this.#target;
     this.#target = target;
     if (target === undefined) return;
     // A version without a command has nothing to prove. One that is only scaled to 0 may be broken, but a rollback must hold.
-    const { program, isRollback } = target.proposal;
+    const { program, isRollback } = target.spec;
     if (this.#count === 0 && (program.command.length === 0 || isRollback)) {
       this.#versions.pass(target);
       this.#versions.prove(target);
     }
-    if (last?.proposal.id === target.proposal.id) return;
+    if (last?.spec.id === target.spec.id) return;
     this.#successors = { failedStartCount: 0, notBeforeMs: 0 };
     for (const seat of this.#seats) Object.assign(seat, { failureCount: 0, failedStartCount: 0, notBeforeMs: 0 });
   }
@@ -265,7 +265,7 @@ export class Supervisor {
     const isStaying = current !== undefined && current.version === target;
     if (isStaying && (target.isTrial || this.#isFormer(standby))) return;
     const isWorse = current?.state === "serving" && standby.state !== "serving";
-    const isSuperseded = current?.version.isTrial === false && standby.version.proposal.id !== target?.proposal.id;
+    const isSuperseded = current?.version.isTrial === false && standby.version.spec.id !== target?.spec.id;
     if (isStaying || isWorse || isSuperseded || target === undefined) return this.#retire(seat, standby);
     if (current !== undefined) this.#retire(seat, current);
     seat.current = standby;
@@ -274,7 +274,7 @@ export class Supervisor {
   }
 
   #isFormer({ version }: Child): boolean {
-    return version.proposal.id === this.#versions.former?.proposal.id;
+    return version.spec.id === this.#versions.former?.spec.id;
   }
 
   /** Starts one process of the former version for a comparison, if none is left. */
@@ -306,7 +306,7 @@ export class Supervisor {
   #advanceSeat(seat: Seat, nowMs: number): void {
     const target = this.#target;
     for (const child of [seat.current, seat.successor]) {
-      if (child !== undefined && child.version.proposal.id === target?.proposal.id) child.version = target;
+      if (child !== undefined && child.version.spec.id === target?.spec.id) child.version = target;
     }
     if (seat.renewal?.version !== target) seat.renewal = undefined;
     if (seat.standby !== undefined) this.#advanceStandby(seat, seat.standby);
@@ -370,12 +370,12 @@ export class Supervisor {
     return number === 1 && standby === undefined && standbyCount >= this.#maxSurge(this.#target!);
   }
 
-  #maxSurge({ proposal }: Candidate): number {
-    return proposal.program.maxSurge ?? Math.ceil(this.#count / 2);
+  #maxSurge({ spec }: VersionState): number {
+    return spec.program.maxSurge ?? Math.ceil(this.#count / 2);
   }
 
   /** Returns how many further extra processes a version may start now. */
-  #roomFor(version: Candidate, nowMs: number): number {
+  #roomFor(version: VersionState, nowMs: number): number {
     const beside = this.#seats
       .flatMap(({ successor, canary, standby }) => [successor, canary, standby])
       .filter(Boolean);
@@ -419,13 +419,13 @@ export class Supervisor {
     return current.version !== this.#target || current.number !== number || current.isOversized;
   }
 
-  /** Whether a process of a version must wait: for its folder, or because it or an existing process must not run beside another. */
-  #isBlocked(version: Candidate): boolean {
+  /** Whether a process of a version must wait: for its directory, or because it or an existing process must not run beside another. */
+  #isBlocked(version: VersionState): boolean {
     if (this.#versions.isBeingFetchedAgain(version)) return true;
     return [...this.#children].some((child) => isExclusive(version) || isExclusive(child.version));
   }
 
-  #start(seat: Seat, version: Candidate, number = seat.number): Child {
+  #start(seat: Seat, version: VersionState, number = seat.number): Child {
     const onEvent = (child: Child, incident?: Incident): void => {
       this.#countCheck(child, incident);
       if (incident !== undefined) this.#handleIncident(seat, child, incident);
@@ -445,17 +445,17 @@ export class Supervisor {
   }
 
   #countCheck({ version, state, process }: Child, incident: Incident | undefined): void {
-    const isJudged = version.proposal.id === this.#judging?.id;
+    const isJudged = version.spec.id === this.#judging?.id;
     const hasIncident = incident !== undefined && BLAME[incident.kind].blames !== "nobody";
     if (hasIncident && isJudged) this.#incidentOutput = process?.lastLines?.();
     const isCounted = hasIncident || state === "serving" || state === "failing";
     if (isCounted && (isJudged || !version.isTrial)) this.#components.traffic?.checked(isJudged, hasIncident);
   }
 
-  #blame(version: Candidate, cause: Refusal): void {
+  #blame(version: VersionState, cause: Refusal): void {
     const { clock, log } = this.#components;
     if (this.#versions.fail(version, cause, clock.nowMs()) && this.#versions.target(clock.nowMs()) !== version)
-      log(`giving up on ${version.proposal.label}${version.isTrial ? "" : " for now"}`);
+      log(`giving up on ${version.spec.label}${version.isTrial ? "" : " for now"}`);
   }
 
   #handleIncident(seat: Seat, child: Child, incident: Incident): void {
@@ -488,21 +488,18 @@ export class Supervisor {
     const { version } = child;
     noteEnd({ seat, child, successors: this.#successors }, incident, { nowMs: clock.nowMs(), wallMs: clock.wallMs() });
     this.#retire(seat, child);
-    // If the version has never worked, resolve its folder again at the next start, because someone may repair it by moving a
+    // If the version has never worked, resolve its directory again at the next start, because someone may repair it by moving a
     // symbolic link.
     const isInUse = [...this.#children].some((other) => other.version === version && !other.isRetired);
-    if (!version.hasPassed && !isInUse) version.folder = undefined;
+    if (!version.hasPassed && !isInUse) version.directory = undefined;
   }
 
   #announceFallback(): void {
     const { fallback } = this.#versions;
     // A rollback can give the same processes another label.
-    if (
-      fallback === undefined ||
-      (fallback.proposal.id === this.#proven?.id && fallback.proposal.label === this.#proven.label)
-    )
+    if (fallback === undefined || (fallback.spec.id === this.#proven?.id && fallback.spec.label === this.#proven.label))
       return;
-    this.#proven = { ...fallback.proposal, folder: fallback.folder };
+    this.#proven = { ...fallback.spec, directory: fallback.directory };
     this.#components.onProven?.(this.#proven);
   }
 
@@ -521,6 +518,6 @@ export class Supervisor {
   }
 }
 
-function isExclusive({ proposal }: Candidate): boolean {
-  return proposal.program.isExclusive;
+function isExclusive({ spec }: VersionState): boolean {
+  return spec.program.isExclusive;
 }

@@ -1,9 +1,9 @@
-import type { Suspicion, TrafficReport } from "./counts.ts";
+import type { Anomaly, TrafficReport } from "./counts.ts";
 
 /** The version that is being judged, or the version before it. */
 export type Side = "new" | "old";
 
-/** What a proxy needs to know while a version is being judged: during its trial, and during its probation. */
+/** What a proxy needs to know while a version is being judged: during its trial, and during its bake. */
 export interface Judging {
   /** The id of the new version. It also authenticates the cookies, so visitors must not be able to guess it. */
   readonly id: string;
@@ -11,14 +11,14 @@ export interface Judging {
    * Milliseconds without the headers of a reply after which a request counts as hanging. A proxy allows more if the route was
    * slower with the old version.
    */
-  readonly replyTimeoutMs: number;
+  readonly responseTimeoutMs: number;
   /** HTTP statuses below 500 that also count as failed requests, such as `429` or `4xx`. */
   readonly failOn: readonly string[];
   /** The routes that change on purpose, and are not counted, such as `POST /checkout` or `/search`. */
   readonly expect: readonly string[];
   /** True if the proxy should open a second port that reaches only the new version. */
   readonly hasPreview: boolean;
-  /** False if a suspicion must send no further caller to the old version. */
+  /** False if an anomaly must send no further caller to the old version. */
   readonly canCompare: boolean;
   /** Whether a cookie keeps a page and its requests on one version. */
   readonly hasCookies: boolean;
@@ -26,7 +26,7 @@ export interface Judging {
   readonly isMarking: boolean;
   /** The version of a page that has no cookie. Undefined if the site's pages do not come from this program. */
   readonly unmarkedPages: Side | undefined;
-  readonly suspicions: readonly Suspicion[];
+  readonly anomalies: readonly Anomaly[];
 }
 
 /** The processes of the two versions. They need not be in the `ports` of the routing. */
@@ -48,7 +48,7 @@ export type Routing = { readonly pair?: Pair | undefined } & (
       readonly ports: readonly number[];
       /** The processes of a version that was undone. They get requests only while those in `ports` cannot carry the load. */
       readonly overflow?: readonly number[] | undefined;
-      /** True if even `ports` still run a version that was undone. Their replies must not become the past of the routes. */
+      /** True if even `ports` still run a version that was undone. Their replies must not become the baseline of the routes. */
       readonly isUndone?: boolean | undefined;
     }
   /** Hold the requests: a process is starting, and they wait for it. `limitMs` replaces the proxy's time limit for that. */
@@ -100,7 +100,7 @@ export interface Traffic {
 /** What the owner of a proxy reads from it. */
 export interface Counting<Saved = unknown> {
   report(): TrafficReport;
-  /** Whether a cell of the table has looked worse than its past since the last report. */
+  /** Whether a cell of the table has looked worse than its baseline since the last report. */
   hasNews(): boolean;
   /** Returns the table of routes, for the next start of the proxy. */
   save(): Saved;

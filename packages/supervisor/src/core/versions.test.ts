@@ -1,32 +1,32 @@
 import { describe, expect, test } from "vitest";
 import { PROGRAM } from "../../test/stage.ts";
-import type { Proposal } from "./program.ts";
-import { type Candidate, Versions, type Wanted } from "./versions.ts";
+import type { ProcessSpec } from "./program.ts";
+import { type DesiredState, type VersionState, Versions } from "./versions.ts";
 
 const CRASH = { reason: "it crashed" };
 
-function version(id: string, more: Partial<Proposal> = {}): Proposal {
+function version(id: string, more: Partial<ProcessSpec> = {}): ProcessSpec {
   return { id, label: id, program: PROGRAM, variables: {}, ...more };
 }
 
 /** Starts with the stored and saved version `v1`. Each fetch succeeds at once. */
 function setUp(saved = version("v1")) {
   const versions = new Versions(saved);
-  const want = (wanted: Wanted): void => {
+  const want = (wanted: DesiredState): void => {
     versions.update(wanted);
     for (const one of versions.unfetched(0)) one.isFetched = true;
   };
-  const store = (id: string, more?: Partial<Proposal>): Candidate => {
+  const store = (id: string, more?: Partial<ProcessSpec>): VersionState => {
     want({ stored: version(id, more) });
     return versions.stored!;
   };
-  const tryOut = (id: string, more?: Partial<Proposal>): Candidate => {
+  const tryOut = (id: string, more?: Partial<ProcessSpec>): VersionState => {
     want({ stored: saved, trial: version(id, more) });
     return versions.trial!.version;
   };
   want({ stored: saved });
-  const targetId = (nowMs = 0) => versions.target(nowMs)?.proposal.id;
-  return { versions, want, store, tryOut, targetId, fallbackId: () => versions.fallback?.proposal.id };
+  const targetId = (nowMs = 0) => versions.target(nowMs)?.spec.id;
+  return { versions, want, store, tryOut, targetId, fallbackId: () => versions.fallback?.spec.id };
 }
 
 describe("a stored version", () => {
@@ -138,16 +138,16 @@ describe("a rollback", () => {
     const { versions, store, fallbackId } = setUp();
     store("v0", { isRollback: true });
     const v0 = store("v0", { label: "#7" });
-    expect([v0.proposal.label, v0.proposal.isRollback]).toEqual(["#7", true]);
+    expect([v0.spec.label, v0.spec.isRollback]).toEqual(["#7", true]);
     versions.pass(v0);
     expect(fallbackId()).toBe("v0");
   });
 
   test("is an ordinary version when it is stored again after another one", () => {
     const { store } = setUp();
-    expect(store("v1", { isRollback: true }).proposal.isRollback).toBe(true);
+    expect(store("v1", { isRollback: true }).spec.isRollback).toBe(true);
     store("v2");
-    expect(store("v1").proposal.isRollback).toBeFalsy();
+    expect(store("v1").spec.isRollback).toBeFalsy();
   });
 
   test.for([
@@ -207,7 +207,7 @@ test("the saved version is never given up", () => {
 
 test("each needed version is fetched once, and a failed fetch of the saved version waits for its retry", () => {
   const versions = new Versions(version("v1"));
-  const unfetched = (nowMs: number) => versions.unfetched(nowMs).map(({ proposal }) => proposal.id);
+  const unfetched = (nowMs: number) => versions.unfetched(nowMs).map(({ spec }) => spec.id);
   versions.update({ stored: version("v1") });
   expect(unfetched(0)).toEqual(["v1"]);
   versions.update({ stored: version("v2"), trial: version("v3") });

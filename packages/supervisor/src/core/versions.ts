@@ -1,7 +1,7 @@
 // Decides which version the processes are to run.
 
 import { RELEASE_VARIABLE } from "@dister/model";
-import type { Proposal } from "./program.ts";
+import type { ProcessSpec } from "./program.ts";
 import type { Judging } from "./traffic.ts";
 
 /**
@@ -14,10 +14,10 @@ import type { Judging } from "./traffic.ts";
 export type TrialStep = "fetch" | "start" | "compare" | "switch";
 
 /** What the processes are asked to run. */
-export interface Wanted {
-  readonly stored: Proposal;
+export interface DesiredState {
+  readonly stored: ProcessSpec;
   /** A version that is only being tried. It is given up for good at its first failure. */
-  readonly trial?: Proposal | undefined;
+  readonly trial?: ProcessSpec | undefined;
   /** How far to go with `trial`. Default: `switch`. */
   readonly step?: TrialStep | undefined;
   /** Present while the proxy is to count for the trial, or else for the stored version. Without it, a trial has no canary. */
@@ -26,7 +26,7 @@ export interface Wanted {
    * The version before the stored one, while it is needed for older pages or for a comparison. Its processes stay after the trial.
    * If none is left, one is started only if `isStarted` is true.
    */
-  readonly former?: { readonly proposal: Proposal; readonly isStarted: boolean } | undefined;
+  readonly former?: { readonly spec: ProcessSpec; readonly isStarted: boolean } | undefined;
   /** The number of processes. Default: the count of the program. */
   readonly count?: number | undefined;
   /**
@@ -36,15 +36,15 @@ export interface Wanted {
   readonly hasFailedBefore?: boolean | undefined;
 }
 
-/** A proposal, with what this machine has learned about it. */
-export interface Candidate {
-  proposal: Proposal;
+/** A spec, with what this machine has learned about it. */
+export interface VersionState {
+  spec: ProcessSpec;
   isTrial: boolean;
   /**
    * The working directory. It is resolved once, for the first process, so that all processes run the same code even if a link
    * moves.
    */
-  folder: string | undefined;
+  directory: string | undefined;
   /** True once the code is on this machine. No process starts before that. */
   isFetched: boolean;
   hasPassed: boolean;
@@ -64,7 +64,7 @@ export interface Refusal {
 }
 
 export interface RunningTrial {
-  readonly version: Candidate;
+  readonly version: VersionState;
   readonly step: TrialStep;
 }
 
@@ -91,24 +91,24 @@ const RETRY = { firstMs: 15_000, maxMs: 600_000, exclusiveMaxMs: 86_400_000 };
  * the very first version, are proven as soon as they pass.
  */
 export class Versions {
-  #trial: Candidate | undefined;
+  #trial: VersionState | undefined;
   #step: TrialStep = "switch";
-  #former: Candidate | undefined;
+  #former: VersionState | undefined;
   #isFormerStarted = false;
-  #stored: Candidate | undefined;
-  #unproven: Candidate | undefined;
-  #fallback: Candidate | undefined;
+  #stored: VersionState | undefined;
+  #unproven: VersionState | undefined;
+  #fallback: VersionState | undefined;
 
   /** @param saved - the fallback of an earlier run. */
-  constructor(saved: Proposal | undefined) {
-    this.#fallback = saved && { ...newCandidate(saved, false), hasPassed: true };
+  constructor(saved: ProcessSpec | undefined) {
+    this.#fallback = saved && { ...newVersionState(saved, false), hasPassed: true };
   }
 
-  get fallback(): Candidate | undefined {
+  get fallback(): VersionState | undefined {
     return this.#fallback;
   }
 
-  get stored(): Candidate | undefined {
+  get stored(): VersionState | undefined {
     return this.#stored;
   }
 
@@ -116,12 +116,12 @@ export class Versions {
     return this.#trial && { version: this.#trial, step: this.#step };
   }
 
-  get former(): Candidate | undefined {
+  get former(): VersionState | undefined {
     return this.#former;
   }
 
   /** The former version, if a process of it is to be started. It gets one attempt for each comparison. */
-  get formerToStart(): Candidate | undefined {
+  get formerToStart(): VersionState | undefined {
     return this.#isFormerStarted && this.#former?.refusal === undefined ? this.#former : undefined;
   }
 
@@ -132,34 +132,34 @@ export class Versions {
 
   /** False also if the fallback runs no process, because restarting a broken version is then better than giving it up. */
   get #hasWorkingFallback(): boolean {
-    return this.#fallback !== undefined && this.#fallback.proposal.program.command.length > 0;
+    return this.#fallback !== undefined && this.#fallback.spec.program.command.length > 0;
   }
 
-  update({ stored, trial, step = "switch", former }: Wanted): void {
+  update({ stored, trial, step = "switch", former }: DesiredState): void {
     this.#step = step;
     const all = [this.#trial, this.#stored, this.#unproven, this.#fallback, this.#former];
     const known = all.find((one) => hasId(one, stored));
     const isRetried = former?.isStarted === true && !this.#isFormerStarted;
-    const earlier = former && all.find((one) => hasId(one, former.proposal) && !(isRetried && one!.refusal));
-    this.#former = former && (earlier ?? newCandidate(former.proposal, false));
+    const earlier = former && all.find((one) => hasId(one, former.spec) && !(isRetried && one!.refusal));
+    this.#former = former && (earlier ?? newVersionState(former.spec, false));
     this.#isFormerStarted = former?.isStarted === true;
     const isUsable = known?.refusal === undefined || (known === this.#stored && !known.isTrial);
-    if (known !== undefined && isUsable && known.proposal.problem === stored.problem) {
+    if (known !== undefined && isUsable && known.spec.problem === stored.problem) {
       const isProven = known.hasPassed && (known.isTrial || (stored.isRollback && known.refusal === undefined));
       // After a local rollback, the cluster can turn out to have the same version, and not as a rollback.
-      const isRollback = stored.isRollback === true || (known === this.#stored && known.proposal.isRollback);
-      this.#stored = Object.assign(known, { proposal: { ...stored, isRollback }, isTrial: false });
+      const isRollback = stored.isRollback === true || (known === this.#stored && known.spec.isRollback);
+      this.#stored = Object.assign(known, { spec: { ...stored, isRollback }, isTrial: false });
       if (isProven) this.prove(known);
-    } else this.#stored = newCandidate(stored, false);
-    const isSame = trial !== undefined && hasId(this.#trial, trial) && this.#trial!.proposal.problem === trial.problem;
-    if (!isSame) this.#trial = trial && newCandidate(trial, true);
+    } else this.#stored = newVersionState(stored, false);
+    const isSame = trial !== undefined && hasId(this.#trial, trial) && this.#trial!.spec.problem === trial.problem;
+    if (!isSame) this.#trial = trial && newVersionState(trial, true);
   }
 
   /**
    * Returns the version that all processes should run. If no other version is available, it returns the stored version even if
    * that is refused.
    */
-  target(nowMs: number): Candidate | undefined {
+  target(nowMs: number): VersionState | undefined {
     const candidates = [this.#step === "switch" ? this.#trial : undefined, this.#stored, this.#unproven];
     const best = candidates.find((version) => version?.isFetched && version.retryAtMs <= nowMs);
     const lastResorts = this.#hasWorkingFallback ? [this.#fallback, this.#stored] : [this.#stored, this.#fallback];
@@ -167,40 +167,40 @@ export class Versions {
   }
 
   /** Returns the versions whose code is needed and not on this machine yet, except those that wait for a retry. */
-  unfetched(nowMs: number): Candidate[] {
+  unfetched(nowMs: number): VersionState[] {
     const needed = new Set([this.#trial, this.#stored, this.#fallback, this.formerToStart]);
-    return [...needed].filter((one): one is Candidate => one?.isFetched === false && one.retryAtMs <= nowMs);
+    return [...needed].filter((one): one is VersionState => one?.isFetched === false && one.retryAtMs <= nowMs);
   }
 
   /**
    * Whether a version has never worked, and the trial is fetching its release again. That fetch waits until no process runs in the
-   * folder of the release.
+   * directory of the release.
    */
-  isBeingFetchedAgain({ proposal, hasPassed }: Candidate): boolean {
+  isBeingFetchedAgain({ spec, hasPassed }: VersionState): boolean {
     const trial = this.#trial;
     if (trial === undefined || trial.isFetched || trial.refusal !== undefined || hasPassed) return false;
-    const isSameRelease = trial.proposal.variables[RELEASE_VARIABLE] === proposal.variables[RELEASE_VARIABLE];
-    return isSameRelease && trial.proposal.fetchId !== proposal.fetchId;
+    const isSameRelease = trial.spec.variables[RELEASE_VARIABLE] === spec.variables[RELEASE_VARIABLE];
+    return isSameRelease && trial.spec.fetchId !== spec.fetchId;
   }
 
   /** Records that a process of this version passes its check. */
-  pass(version: Candidate): void {
+  pass(version: VersionState): void {
     version.hasPassed = true;
     version.refusal = undefined;
     if (version !== this.#stored) return;
-    if (!this.#hasWorkingFallback || version.proposal.isRollback) this.prove(version);
+    if (!this.#hasWorkingFallback || version.spec.isRollback) this.prove(version);
     else if (version !== this.#fallback) this.#unproven = version;
   }
 
   /** Makes a stored version that works the fallback. Does nothing for a trial, or for a version that is no longer wanted. */
-  prove(version: Candidate): void {
+  prove(version: VersionState): void {
     if (version !== this.#stored && version !== this.#unproven) return;
     this.#fallback = Object.assign(version, { refusal: undefined, retryAtMs: 0 });
     this.#unproven = undefined;
   }
 
   /** Records that a process of this version has failed. Returns true if the version is given up because of this failure. */
-  fail(version: Candidate, refusal: Refusal, nowMs: number): boolean {
+  fail(version: VersionState, refusal: Refusal, nowMs: number): boolean {
     if (version === this.#former && version !== this.#fallback) version.refusal = refusal;
     const isCandidate = [this.#trial, this.#stored, this.#unproven].includes(version) && version !== this.#fallback;
     if (!isCandidate || version.retryAtMs > nowMs) return false;
@@ -213,14 +213,14 @@ export class Versions {
   /** Gives up the stored version for a while, unless it is a rollback, or there is nothing else to run. */
   postponeStored(nowMs: number): void {
     const stored = this.#stored!;
-    const isNeeded = stored === this.#fallback || stored.proposal.isRollback || !this.#hasWorkingFallback;
+    const isNeeded = stored === this.#fallback || stored.spec.isRollback || !this.#hasWorkingFallback;
     if (!isNeeded && stored.refusal === undefined)
       this.refuse(stored, { reason: "it failed before the last restart" }, nowMs);
   }
 
   /** Gives up a version after a failure: a trial for good, and a stored version until a growing delay has passed. */
-  refuse(version: Candidate, refusal: Refusal, nowMs: number): void {
-    const stopsHealthyProcess = version.isFetched && version.proposal.program.isExclusive;
+  refuse(version: VersionState, refusal: Refusal, nowMs: number): void {
+    const stopsHealthyProcess = version.isFetched && version.spec.program.isExclusive;
     const maxMs = stopsHealthyProcess ? RETRY.exclusiveMaxMs : RETRY.maxMs;
     const delayMs = Math.min(RETRY.firstMs * 2 ** version.refusalCount++, maxMs);
     version.refusal = refusal;
@@ -229,16 +229,16 @@ export class Versions {
   }
 }
 
-function hasId(candidate: Candidate | undefined, { id }: Proposal): boolean {
-  return candidate?.proposal.id === id;
+function hasId(candidate: VersionState | undefined, { id }: ProcessSpec): boolean {
+  return candidate?.spec.id === id;
 }
 
-function newCandidate(proposal: Proposal, isTrial: boolean): Candidate {
-  const { problem, folder } = proposal;
+function newVersionState(spec: ProcessSpec, isTrial: boolean): VersionState {
+  const { problem, directory } = spec;
   return {
-    proposal,
+    spec,
     isTrial,
-    folder,
+    directory,
     isFetched: false,
     hasPassed: false,
     failureCount: 0,

@@ -18,18 +18,18 @@ export interface OutputPipe {
 }
 
 /**
- * Returns pipes for standard output and standard error, or undefined without `mkfifo` or a writable temporary folder. Rejects in a
+ * Returns pipes for standard output and standard error, or undefined without `mkfifo` or a writable temporary directory. Rejects in a
  * shortage.
  */
 export async function openOutputPipes(): Promise<OutputPipe[] | undefined> {
-  const folder = await mkdtemp(join(tmpdir(), "dister-output-")).catch(() => undefined);
-  if (folder === undefined) return undefined;
+  const directory = await mkdtemp(join(tmpdir(), "dister-output-")).catch(() => undefined);
+  if (directory === undefined) return undefined;
   const opened: number[] = [];
   const open = (path: string, flags: number): number => {
     opened.push(openSync(path, flags));
     return opened.at(-1)!;
   };
-  const paths = ["stdout", "stderr"].map((name) => join(folder, name));
+  const paths = ["stdout", "stderr"].map((name) => join(directory, name));
   try {
     await promisify(execFile)("mkfifo", paths);
     // Open the ends in this order, so that no `open` blocks while it waits for the other end.
@@ -45,6 +45,6 @@ export async function openOutputPipes(): Promise<OutputPipe[] | undefined> {
   } finally {
     // These calls need no descriptor, unlike a recursive removal.
     await Promise.allSettled(paths.map((path) => unlink(path)));
-    await rmdir(folder).catch(() => {});
+    await rmdir(directory).catch(() => {});
   }
 }

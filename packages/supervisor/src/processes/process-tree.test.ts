@@ -17,12 +17,12 @@ const LAUNCHERS = [
 
 /** Starts a job that handles SIGTERM with `onTerm`, and waits until it runs. */
 async function startJob(launcher: string, onTerm: string, graceMs = 60_000) {
-  const folder = mkdtempSync(join(tmpdir(), "dister-tree-"));
-  const JOB = `exec 2>/dev/null; cd ${folder}; trap '${onTerm}' TERM; : > started; while [ -d ${folder} ]; do sleep 0.05; done`;
+  const directory = mkdtempSync(join(tmpdir(), "dister-tree-"));
+  const JOB = `exec 2>/dev/null; cd ${directory}; trap '${onTerm}' TERM; : > started; while [ -d ${directory} ]; do sleep 0.05; done`;
   const tree = await startTree(["sh", "-c", launcher], { env: { ...process.env, JOB }, stdin: "ignore", graceMs });
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  await eventually(() => expect(existsSync(join(folder, "started"))).toBe(true));
-  return { tree, log: () => readFileSync(join(folder, "log"), "utf8") };
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  await eventually(() => expect(existsSync(join(directory, "started"))).toBe(true));
+  return { tree, log: () => readFileSync(join(directory, "log"), "utf8") };
 }
 
 describe.runIf(hasProc())("a tree of processes", () => {

@@ -77,7 +77,7 @@ export class StartError extends DisterError {
 
 const START_PROBLEMS: Readonly<Record<string, string>> = {
   ENOENT: "there is no such program",
-  EACCES: "it is not executable, or this user cannot enter the working folder",
+  EACCES: "it is not executable, or this user cannot enter the working directory",
   E2BIG: "the environment is too large; Linux allows 128 kB for one variable",
 };
 /** Exit codes of a shell for a command that does not exist, and for one that cannot be executed. */

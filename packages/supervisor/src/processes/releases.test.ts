@@ -1,13 +1,13 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { hasProc } from "@dister/testing/internal";
 import { expect, test } from "vitest";
-import { NEVER, proposalOf, temporaryFolder } from "../../test/launching.ts";
-import type { Proposal } from "../core/program.ts";
-import { ReleaseFolder } from "./release-folder.ts";
+import { NEVER, specOf, temporaryFolder } from "../../test/launching.ts";
+import type { ProcessSpec } from "../core/program.ts";
+import { ReleaseDirectory } from "./release-directory.ts";
 import { Releases } from "./releases.ts";
 
-function versionOf(fetch: string | undefined, fetchId = "first"): Proposal {
-  return { ...proposalOf({ releases: { fetch, fetchTimeoutMs: 0, keepCount: 1 } }), fetchId };
+function versionOf(fetch: string | undefined, fetchId = "first"): ProcessSpec {
+  return { ...specOf({ releases: { fetch, fetchTimeoutMs: 0, keepCount: 1 } }), fetchId };
 }
 
 const [FETCHING, LATER, COPYING] = [versionOf("get"), versionOf("get", "second"), versionOf(undefined, "second")];
@@ -15,10 +15,10 @@ const [FETCHING, LATER, COPYING] = [versionOf("get"), versionOf("get", "second")
 /** Returns an instance beside releases that were fetched for `FETCHING`, and that no instance uses. */
 async function setUp(...names: string[]) {
   const path = temporaryFolder();
-  const folder = (name: string) => new ReleaseFolder(path(name));
+  const directory = (name: string) => new ReleaseDirectory(path(name));
   for (const name of names) {
     mkdirSync(path(".dister"), { recursive: true });
-    await folder(name).create();
+    await directory(name).create();
     writeFileSync(path(".dister", `${name}.done`), "first");
   }
   const logged: string[] = [];
@@ -26,7 +26,7 @@ async function setUp(...names: string[]) {
   const usesPath = path(".dister", "shop%2Fweb.uses");
   return {
     path,
-    folder,
+    directory,
     logged,
     releases,
     usesPath,
@@ -35,59 +35,59 @@ async function setUp(...names: string[]) {
     writeOther: (text: string) => writeFileSync(path(".dister", "other.uses"), text),
     /** A fetch that gets as far as its command fails with the reason `get`. */
     fetch: (name: string, version = FETCHING, signal = NEVER) =>
-      releases.fetch(folder(name), version, async (reason) => ({ reason, output: [] }), signal),
+      releases.fetch(directory(name), version, async (reason) => ({ reason, output: [] }), signal),
   };
 }
 
 test("a complete release is ready at once only if this instance holds it, and then counts as wanted", async () => {
-  const { releases, folder, uses } = await setUp("v1", "v2");
-  expect([FETCHING, COPYING].map((version) => releases.takeIfReady(folder("v1"), version))).toEqual([false, false]);
-  await releases.pin(folder("v1"));
-  expect(releases.takeIfReady(folder("v1"), LATER)).toBe(false);
-  expect([FETCHING, COPYING].map((version) => releases.takeIfReady(folder("v1"), version))).toEqual([true, true]);
-  await releases.pin(folder("v2"));
+  const { releases, directory, uses } = await setUp("v1", "v2");
+  expect([FETCHING, COPYING].map((version) => releases.takeIfReady(directory("v1"), version))).toEqual([false, false]);
+  await releases.pin(directory("v1"));
+  expect(releases.takeIfReady(directory("v1"), LATER)).toBe(false);
+  expect([FETCHING, COPYING].map((version) => releases.takeIfReady(directory("v1"), version))).toEqual([true, true]);
+  await releases.pin(directory("v2"));
   expect(uses()).toEqual({ saved: [], wanted: ["v1"], pinned: ["v2"], running: [] });
 });
 
-test("without a fetch command, an unknown folder is ready, and nothing is recorded beside it", async () => {
-  const { releases, folder, path, logged } = await setUp();
-  expect([FETCHING, COPYING].map((version) => releases.takeIfReady(folder("v1"), version))).toEqual([false, true]);
-  await releases.keepSaved(folder("v1"), COPYING);
+test("without a fetch command, an unknown directory is ready, and nothing is recorded beside it", async () => {
+  const { releases, directory, path, logged } = await setUp();
+  expect([FETCHING, COPYING].map((version) => releases.takeIfReady(directory("v1"), version))).toEqual([false, true]);
+  await releases.keepSaved(directory("v1"), COPYING);
   expect([readdirSync(path()), logged]).toEqual([[], []]);
 });
 
 test.runIf(hasProc())("only an instance with a fetch command removes old releases, and it logs that", async () => {
-  const { releases, folder, left, logged } = await setUp("v1", "v2");
-  await releases.keepSaved(folder("v2"), COPYING);
+  const { releases, directory, left, logged } = await setUp("v1", "v2");
+  await releases.keepSaved(directory("v2"), COPYING);
   expect(left()).toEqual(["v1", "v2"]);
-  await releases.keepSaved(folder("v2"), FETCHING);
-  expect([left(), logged]).toEqual([["v2"], [expect.stringContaining(folder("v1").path)]]);
+  await releases.keepSaved(directory("v2"), FETCHING);
+  expect([left(), logged]).toEqual([["v2"], [expect.stringContaining(directory("v1").path)]]);
 });
 
 test.runIf(hasProc())("a release that somebody has locked is not removed", async () => {
-  const { releases, folder, left } = await setUp("v1", "v2", "v3");
-  using _lock = await folder("v1").tryLock();
-  await releases.keepSaved(folder("v3"), FETCHING);
+  const { releases, directory, left } = await setUp("v1", "v2", "v3");
+  using _lock = await directory("v1").tryLock();
+  await releases.keepSaved(directory("v3"), FETCHING);
   expect(left()).toEqual(["v1", "v3"]);
 });
 
 test("nothing is removed while the record of another instance is unreadable, and fetches go on", async () => {
-  const { releases, folder, left, logged, writeOther, fetch } = await setUp("v1", "v2");
+  const { releases, directory, left, logged, writeOther, fetch } = await setUp("v1", "v2");
   writeOther("{");
-  await releases.keepSaved(folder("v2"), FETCHING);
+  await releases.keepSaved(directory("v2"), FETCHING);
   expect([left(), logged]).toEqual([["v1", "v2"], [expect.stringContaining("cannot record or remove")]]);
   expect((await fetch("v3"))?.reason).toBe("get");
 });
 
 test("a release on disk can run although no record can be written, and records resume afterwards", async () => {
-  const { releases, folder, usesPath, uses, fetch } = await setUp("v1");
+  const { releases, directory, usesPath, uses, fetch } = await setUp("v1");
   mkdirSync(`${usesPath}.tmp`);
   expect(await fetch("v1")).toBeUndefined();
   await expect(fetch("v2")).rejects.toThrow("EISDIR");
-  await expect(releases.keepSaved(folder("v1"), FETCHING)).rejects.toThrow("EISDIR");
-  await expect(releases.pin(folder("v1"))).rejects.toThrow("EISDIR");
+  await expect(releases.keepSaved(directory("v1"), FETCHING)).rejects.toThrow("EISDIR");
+  await expect(releases.pin(directory("v1"))).rejects.toThrow("EISDIR");
   rmdirSync(`${usesPath}.tmp`);
-  await releases.pin(folder("v1"));
+  await releases.pin(directory("v1"));
   expect(uses()["pinned"]).toEqual(["v1"]);
 });
 
@@ -98,11 +98,11 @@ test("a release that is wanted twice takes only one of the two places", async ()
 });
 
 test("a release counts as running until its last process has ended", async () => {
-  const { releases, folder, uses } = await setUp("v1");
+  const { releases, directory, uses } = await setUp("v1");
   const ends = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
-  for (const { promise } of ends) releases.keepUntil(folder("v1"), promise);
+  for (const { promise } of ends) releases.keepUntil(directory("v1"), promise);
   ends[0]!.resolve();
-  await releases.pin(folder("v1"));
+  await releases.pin(directory("v1"));
   expect(uses()["running"]).toEqual(["v1"]);
   ends[1]!.resolve();
   await expect.poll(() => uses()["running"]).toEqual([]);
@@ -128,8 +128,8 @@ test("one instance's record is enough to keep a release from being fetched again
 test.runIf(hasProc())(
   "a partly fetched release needs a fetch command, and is not emptied before an orphaned fetch has ended",
   async () => {
-    const { folder, fetch, path, writeOther } = await setUp("v1");
-    await folder("v1").create();
+    const { directory, fetch, path, writeOther } = await setUp("v1");
+    await directory("v1").create();
     writeFileSync(path("v1", "half"), "");
     await expect(fetch("v1", COPYING)).rejects.toThrow("no fetch command");
     await expect(fetch("v1", FETCHING, AbortSignal.abort())).rejects.toThrow("aborted");
@@ -140,12 +140,12 @@ test.runIf(hasProc())(
 );
 
 test("an abort ends the wait for a lock, and the wait for the processes of an earlier deploy", async () => {
-  const { folder, fetch, writeOther } = await setUp("v1", "v2");
-  using _lock = await folder("v1").tryLock();
+  const { directory, fetch, writeOther } = await setUp("v1", "v2");
+  using _lock = await directory("v1").tryLock();
   await expect(fetch("v1", FETCHING, AbortSignal.abort())).rejects.toThrow("aborted");
   writeOther('{"running":["v2"]}');
   const patient = {
-    ...proposalOf({ releases: { fetch: "get", fetchTimeoutMs: 600_000, keepCount: 1 } }),
+    ...specOf({ releases: { fetch: "get", fetchTimeoutMs: 600_000, keepCount: 1 } }),
     fetchId: "b",
   };
   await expect(fetch("v2", patient, AbortSignal.abort())).rejects.toThrow("aborted");

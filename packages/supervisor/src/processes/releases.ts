@@ -6,10 +6,10 @@ import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { isShortage } from "../core/blame.ts";
 import type { FetchFailure } from "../core/launcher.ts";
-import type { Proposal } from "../core/program.ts";
-import { ReleaseFolder, writeDurably } from "./release-folder.ts";
+import type { ProcessSpec } from "../core/program.ts";
+import { ReleaseDirectory, writeDurably } from "./release-directory.ts";
 
-/** The names of the folders that one instance needs, the newest first. They are stored in `.dister/OWNER.uses`. */
+/** The names of the directories that one instance needs, the newest first. They are stored in `.dister/OWNER.uses`. */
 type Uses = Readonly<Record<"saved" | "wanted" | "pinned" | "running", readonly string[]>>;
 
 const NO_USES: Uses = { saved: [], wanted: [], pinned: [], running: [] };
@@ -17,26 +17,26 @@ const NO_USES: Uses = { saved: [], wanted: [], pinned: [], running: [] };
 const WANTED_COUNT = 2;
 const LOCK_POLL_MS = 100;
 /**
- * How long to wait before reusing a partly fetched folder. If its `dister run` was killed, the guard process needs this time to
+ * How long to wait before reusing a partly fetched directory. If its `dister run` was killed, the guard process needs this time to
  * end the fetch.
  */
 const ORPHAN_MS = 1_000;
 
 /**
- * Fetches and removes the releases of one instance, in folders that other instances may share.
+ * Fetches and removes the releases of one instance, in directories that other instances may share.
  *
- * Invariant: an instance records that it uses a folder before it takes the folder's lock to see whether the release is complete.
- * A folder is removed only under its lock, and only if no record lists it. So no instance loses a release that it has found
+ * Invariant: an instance records that it uses a directory before it takes the directory's lock to see whether the release is complete.
+ * A directory is removed only under its lock, and only if no record lists it. So no instance loses a release that it has found
  * complete.
  */
 export class Releases {
   readonly #owner: string;
   readonly #log: (line: string) => void;
   /** The release of each running process, with one entry per process. */
-  readonly #running = new Set<ReleaseFolder>();
+  readonly #running = new Set<ReleaseDirectory>();
   #writes: Promise<unknown> = Promise.resolve();
 
-  /** @param owner - distinguishes this instance from others that share the folders. It stays the same across restarts. */
+  /** @param owner - distinguishes this instance from others that share the directories. It stays the same across restarts. */
   constructor(owner: string, log: (line: string) => void) {
     this.#owner = owner;
     this.#log = log;
@@ -46,50 +46,51 @@ export class Releases {
    * Returns whether a release can be used without calling {@link fetch}. If so, it also records that this instance needs the
    * release, so that no other instance removes it.
    */
-  takeIfReady(folder: ReleaseFolder, proposal: Proposal): boolean {
-    const isHeld = Object.values(this.#ownUses(folder)).flat().includes(folder.name) && isCurrent(folder, proposal);
-    const isReady = isHeld || (folder.state === "unknown" && proposal.program.releases.fetch === undefined);
-    if (isReady) this.#record(folder, "wanted", WANTED_COUNT).catch(this.#warn);
+  takeIfReady(directory: ReleaseDirectory, spec: ProcessSpec): boolean {
+    const isHeld =
+      Object.values(this.#ownUses(directory)).flat().includes(directory.name) && isCurrent(directory, spec);
+    const isReady = isHeld || (directory.state === "unknown" && spec.program.releases.fetch === undefined);
+    if (isReady) this.#record(directory, "wanted", WANTED_COUNT).catch(this.#warn);
     return isReady;
   }
 
   /**
-   * Fetches a release into its folder. It first waits for any other process that is fetching the same release. If the release is
-   * still missing then, it empties the folder and calls `fill`.
+   * Fetches a release into its directory. It first waits for any other process that is fetching the same release. If the release is
+   * still missing then, it empties the directory and calls `fill`.
    * @throws the errors of the file system, and an error if the signal aborts while it waits.
    */
   async fetch(
-    folder: ReleaseFolder,
-    proposal: Proposal,
+    directory: ReleaseDirectory,
+    spec: ProcessSpec,
     fill: (command: string) => Promise<FetchFailure | undefined>,
     signal: AbortSignal,
   ): Promise<FetchFailure | undefined> {
-    const { fetch: command, fetchTimeoutMs } = proposal.program.releases;
-    await mkdir(folder.records, { recursive: true });
+    const { fetch: command, fetchTimeoutMs } = spec.program.releases;
+    await mkdir(directory.records, { recursive: true });
     // A release that is on disk can run even if the disk is full, which matters to a rollback.
-    await this.#record(folder, "wanted", WANTED_COUNT).catch((error: Error) => {
-      if (!isCurrent(folder, proposal)) throw error;
+    await this.#record(directory, "wanted", WANTED_COUNT).catch((error: Error) => {
+      if (!isCurrent(directory, spec)) throw error;
     });
-    using _lock = await waitForLock(folder, signal);
-    if (isCurrent(folder, proposal)) return undefined;
+    using _lock = await waitForLock(directory, signal);
+    if (isCurrent(directory, spec)) return undefined;
     if (command === undefined) throw new Error("this release is partly fetched, and this version has no fetch command");
-    if (folder.state === "partial") await delay(ORPHAN_MS, undefined, { signal });
-    await waitUntilIdle(folder, fetchTimeoutMs, signal);
-    await this.#removeUnused(folder).catch(this.#warn);
-    await folder.create();
+    if (directory.state === "partial") await delay(ORPHAN_MS, undefined, { signal });
+    await waitUntilIdle(directory, fetchTimeoutMs, signal);
+    await this.#removeUnused(directory).catch(this.#warn);
+    await directory.create();
     const failure = await fill(command);
-    if (failure === undefined) await folder.complete(proposal.fetchId ?? "");
-    else await folder.remove().catch(this.#warn);
+    if (failure === undefined) await directory.complete(spec.fetchId ?? "");
+    else await directory.remove().catch(this.#warn);
     return failure;
   }
 
   /** Keeps a release for as long as a process runs in it. */
-  keepUntil(folder: ReleaseFolder, ended: Promise<unknown>): void {
-    this.#running.add(folder);
-    this.#record(folder).catch(this.#warn);
+  keepUntil(directory: ReleaseDirectory, ended: Promise<unknown>): void {
+    this.#running.add(directory);
+    this.#record(directory).catch(this.#warn);
     void ended.then(() => {
-      this.#running.delete(folder);
-      this.#record(folder).catch(this.#warn);
+      this.#running.delete(directory);
+      this.#record(directory).catch(this.#warn);
     });
   }
 
@@ -98,30 +99,30 @@ export class Releases {
    * the releases that are no longer needed.
    * @throws the errors of the file system, if the record cannot be written.
    */
-  async keepSaved(folder: ReleaseFolder, { program }: Proposal): Promise<void> {
-    await this.#record(folder, "saved", program.releases.keepCount);
-    if (program.releases.fetch !== undefined) await this.#removeUnused(folder).catch(this.#warn);
+  async keepSaved(directory: ReleaseDirectory, { program }: ProcessSpec): Promise<void> {
+    await this.#record(directory, "saved", program.releases.keepCount);
+    if (program.releases.fetch !== undefined) await this.#removeUnused(directory).catch(this.#warn);
   }
 
   /** Keeps a release until another one is pinned. @throws as {@link keepSaved}. */
-  async pin(folder: ReleaseFolder): Promise<void> {
-    await this.#record(folder, "pinned", 1);
+  async pin(directory: ReleaseDirectory): Promise<void> {
+    await this.#record(directory, "pinned", 1);
   }
 
   /**
    * Updates the file that lists which releases this instance uses, so that other instances do not remove them. The file always
-   * lists the releases with running processes. If `list` is given, `folder` also moves to the front of that list, which
+   * lists the releases with running processes. If `list` is given, `directory` also moves to the front of that list, which
    * keeps `count` names.
    */
-  #record(folder: ReleaseFolder, list?: Exclude<keyof Uses, "running">, count?: number): Promise<void> {
+  #record(directory: ReleaseDirectory, list?: Exclude<keyof Uses, "running">, count?: number): Promise<void> {
     const write = async (): Promise<void> => {
-      // If the folder `.dister` does not exist, no instance fetches or removes releases here, so there is nothing to record.
-      if (!existsSync(folder.records)) return;
-      const before = this.#ownUses(folder);
+      // If the directory `.dister` does not exist, no instance fetches or removes releases here, so there is nothing to record.
+      if (!existsSync(directory.records)) return;
+      const before = this.#ownUses(directory);
       const uses = { ...before, running: [...new Set([...this.#running].map(({ name }) => name))] };
-      if (list !== undefined) uses[list] = [...new Set([folder.name, ...before[list]])].slice(0, count);
+      if (list !== undefined) uses[list] = [...new Set([directory.name, ...before[list]])].slice(0, count);
       const text = JSON.stringify(uses);
-      if (text !== JSON.stringify(before)) await writeDurably(this.#usesPath(folder), text);
+      if (text !== JSON.stringify(before)) await writeDurably(this.#usesPath(directory), text);
     };
     const written = this.#writes.then(write, write);
     this.#writes = written;
@@ -132,19 +133,19 @@ export class Releases {
    * Removes the releases that no instance uses from the directory that contains the given release. Each instance lists the
    * releases that it uses in a file, and nothing is removed if one of these files cannot be read.
    */
-  async #removeUnused({ records }: ReleaseFolder): Promise<void> {
+  async #removeUnused({ records }: ReleaseDirectory): Promise<void> {
     for (const marker of readdirSync(records).filter((name) => name.endsWith(".made"))) {
-      const folder = new ReleaseFolder(join(dirname(records), basename(marker, ".made")));
-      using lock = await folder.tryLock();
+      const directory = new ReleaseDirectory(join(dirname(records), basename(marker, ".made")));
+      using lock = await directory.tryLock();
       const used = allUses(records).flatMap((uses) => Object.values(uses).flat());
-      if (lock === undefined || used.includes(folder.name)) continue;
-      if (await folder.remove().catch(this.#warn)) this.#log(`removed the old release ${folder.path}`);
+      if (lock === undefined || used.includes(directory.name)) continue;
+      if (await directory.remove().catch(this.#warn)) this.#log(`removed the old release ${directory.path}`);
     }
   }
 
-  #ownUses(folder: ReleaseFolder): Uses {
+  #ownUses(directory: ReleaseDirectory): Uses {
     try {
-      return readUses(this.#usesPath(folder));
+      return readUses(this.#usesPath(directory));
     } catch (error) {
       // An empty list would be written back, and the saved releases would then be removed.
       if (isShortage(error)) throw error;
@@ -152,7 +153,7 @@ export class Releases {
     }
   }
 
-  #usesPath({ records }: ReleaseFolder): string {
+  #usesPath({ records }: ReleaseDirectory): string {
     return join(records, `${encodeURIComponent(this.#owner)}.uses`);
   }
 
@@ -169,30 +170,30 @@ function allUses(records: string): Uses[] {
 }
 
 /**
- * Whether a folder contains the files that a version needs. A release that an earlier deploy has fetched counts only if it has
+ * Whether a directory contains the files that a version needs. A release that an earlier deploy has fetched counts only if it has
  * worked here as a stored version. Otherwise it may have been mended since, under the same name.
  */
-function isCurrent(folder: ReleaseFolder, { fetchId = "", program }: Proposal): boolean {
-  if (folder.state !== "complete") return false;
-  if (folder.fetchId === fetchId || program.releases.fetch === undefined) return true;
-  return allUses(folder.records).some(({ saved }) => saved.includes(folder.name));
+function isCurrent(directory: ReleaseDirectory, { fetchId = "", program }: ProcessSpec): boolean {
+  if (directory.state !== "complete") return false;
+  if (directory.fetchId === fetchId || program.releases.fetch === undefined) return true;
+  return allUses(directory.records).some(({ saved }) => saved.includes(directory.name));
 }
 
-/** Waits until no process of an earlier deploy runs in a folder. @throws Error after the time limit. */
-async function waitUntilIdle(folder: ReleaseFolder, limitMs: number, signal: AbortSignal): Promise<void> {
-  const isInUse = (): boolean => allUses(folder.records).some(({ running }) => running.includes(folder.name));
-  for (let waitedMs = 0; folder.state === "complete" && isInUse(); waitedMs += LOCK_POLL_MS) {
+/** Waits until no process of an earlier deploy runs in a directory. @throws Error after the time limit. */
+async function waitUntilIdle(directory: ReleaseDirectory, limitMs: number, signal: AbortSignal): Promise<void> {
+  const isInUse = (): boolean => allUses(directory.records).some(({ running }) => running.includes(directory.name));
+  for (let waitedMs = 0; directory.state === "complete" && isInUse(); waitedMs += LOCK_POLL_MS) {
     if (waitedMs >= limitMs)
       throw new Error(
-        `a process of an earlier deploy still runs in ${folder.path}. Deploy the release under another name`,
+        `a process of an earlier deploy still runs in ${directory.path}. Deploy the release under another name`,
       );
     await delay(LOCK_POLL_MS, undefined, { signal });
   }
 }
 
-async function waitForLock(folder: ReleaseFolder, signal: AbortSignal): Promise<Disposable> {
+async function waitForLock(directory: ReleaseDirectory, signal: AbortSignal): Promise<Disposable> {
   for (;;) {
-    const lock = await folder.tryLock();
+    const lock = await directory.tryLock();
     if (lock !== undefined) return lock;
     await delay(LOCK_POLL_MS, undefined, { signal });
   }

@@ -6,8 +6,8 @@ import { createServer } from "node:net";
 import type { Variables } from "@dister/model";
 import { Child, hasProc, reservePort, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { launcherOf, NEVER, proposalOf, temporaryFolder } from "../../test/launching.ts";
-import type { Program, Proposal } from "../core/program.ts";
+import { launcherOf, NEVER, specOf, temporaryFolder } from "../../test/launching.ts";
+import type { ProcessSpec, Program } from "../core/program.ts";
 import type { LauncherOptions } from "./system-launcher.ts";
 
 const SEALED = "sealed:0123abcd:AAAA";
@@ -16,36 +16,36 @@ const CLAIM_OFFSET = 3_000;
 const PATH = process.env["PATH"];
 const shell = (script: string, ...words: string[]) => ({ command: ["sh", "-c", script, ...words] });
 
-/** Returns a launcher whose base folder is new. */
+/** Returns a launcher whose base directory is new. */
 function setUp(options: Partial<LauncherOptions> = {}) {
   const path = temporaryFolder();
   const logged: string[] = [];
-  const launcher = launcherOf({ folder: path(), ...options }, logged);
-  const start = async (proposal: Proposal, folder = path()) => {
-    const running = await launcher.start({ number: 1, proposal, folder });
+  const launcher = launcherOf({ directory: path(), ...options }, logged);
+  const start = async (spec: ProcessSpec, directory = path()) => {
+    const running = await launcher.start({ number: 1, spec, directory });
     onTestFinished(() => running.stop());
     return running;
   };
-  const outputOf = async (proposal: Proposal, folder?: string) => {
-    const running = await start(proposal, folder);
+  const outputOf = async (spec: ProcessSpec, directory?: string) => {
+    const running = await start(spec, directory);
     await running.exited;
     return running.lastLines!();
   };
   return { path, logged, launcher, start, outputOf };
 }
 
-function releaseOf(fetch: string | undefined, variables: Variables = {}, more: Partial<Program> = {}): Proposal {
+function releaseOf(fetch: string | undefined, variables: Variables = {}, more: Partial<Program> = {}): ProcessSpec {
   const releases = { fetch, fetchTimeoutMs: 600_000, keepCount: 1 };
-  return proposalOf({ cwd: "$RELEASE", releases, ...more }, { RELEASE: "v1", ...variables });
+  return specOf({ cwd: "$RELEASE", releases, ...more }, { RELEASE: "v1", ...variables });
 }
 
 describe("the environment of a process", () => {
   test("is the launcher's, then the version's, then dister's own, and an ignored variable is logged once", async () => {
     const { outputOf, logged } = setUp({ env: { PATH, A: "a", B: "a", DISTER_PROCESS: "9" } });
     const script = shell("printenv A B DISTER_PROCESS PORT; printenv HOST");
-    const proposal = proposalOf(script, { B: "b", DISTER_PROCESS: "7", PORT: "80" });
-    await outputOf(proposal);
-    expect(await outputOf(proposal)).toEqual(["a", "b", "1", "80"]);
+    const spec = specOf(script, { B: "b", DISTER_PROCESS: "7", PORT: "80" });
+    await outputOf(spec);
+    expect(await outputOf(spec)).toEqual(["a", "b", "1", "80"]);
     expect(logged).toEqual([expect.stringContaining("DISTER_PROCESS")]);
   });
 
@@ -56,7 +56,7 @@ describe("the environment of a process", () => {
     onTestFinished(() => reserved.release());
     const script = shell('echo "$0 $1"; printenv ADMIN', `\${HOST}:\${PORT}`, "$constructor");
     const variables = { HOST: "::1", ADMIN: "1", DISTER_PROCESS: "1" };
-    const lines = await outputOf(proposalOf({ ...script, port, extraPorts: ["ADMIN"] }, variables));
+    const lines = await outputOf(specOf({ ...script, port, extraPorts: ["ADMIN"] }, variables));
     expect(lines).toEqual([`::1:${port} $constructor`, expect.stringMatching(/^2\d{4}$/)]);
     expect(logged).toEqual([expect.stringContaining("ADMIN")]);
   });
@@ -64,20 +64,20 @@ describe("the environment of a process", () => {
   test("has its sealed values opened only once, and masked even in part", async () => {
     const keys = [{ DB: "correct-horse-staple" }];
     const { outputOf, launcher } = setUp({ open: async () => keys.pop()! });
-    const proposal = proposalOf(shell('echo "$DB" | cut -c 1-10'), { DB: SEALED });
-    expect(await launcher.fetch(proposal, NEVER)).toBeUndefined();
-    expect(await outputOf(proposal)).toEqual(["[DB]"]);
+    const spec = specOf(shell('echo "$DB" | cut -c 1-10'), { DB: SEALED });
+    expect(await launcher.fetch(spec, NEVER)).toBeUndefined();
+    expect(await outputOf(spec)).toEqual(["[DB]"]);
   });
 });
 
-describe("the folder of a process", () => {
+describe("the directory of a process", () => {
   test("has the variables of the version or else of the launcher replaced, and its links resolved", () => {
     const { path, launcher } = setUp({ env: { A: "no", B: "link" } });
     mkdirSync(path("..a", "real"), { recursive: true });
     symlinkSync("real", path("..a", "link"));
-    expect(launcher.resolveFolder(proposalOf({ cwd: `$A/\${B}` }, { A: "..a" }))).toBe(path("..a", "real"));
-    const confined = launcherOf({ folder: path(), isConfined: true });
-    expect(confined.resolveFolder(proposalOf({ cwd: "..a" }))).toBe(path("..a"));
+    expect(launcher.resolveDirectory(specOf({ cwd: `$A/\${B}` }, { A: "..a" }))).toBe(path("..a", "real"));
+    const confined = launcherOf({ directory: path(), isConfined: true });
+    expect(confined.resolveDirectory(specOf({ cwd: "..a" }))).toBe(path("..a"));
   });
 
   test.for([
@@ -89,23 +89,23 @@ describe("the folder of a process", () => {
   ])("cannot be found with $variables", ({ variables, message }) => {
     const { launcher, path } = setUp();
     writeFileSync(path("file"), "");
-    expect(() => launcher.resolveFolder(proposalOf({ cwd: "$A" }, variables as Variables))).toThrow(message);
+    expect(() => launcher.resolveDirectory(specOf({ cwd: "$A" }, variables as Variables))).toThrow(message);
   });
 
   test("is resolved again only if it is gone, and is also in PWD", async () => {
     const { outputOf, path, logged } = setUp({ env: { PATH, PWD: "/" } });
     for (const name of ["old", "new"]) mkdirSync(path(name));
     chmodSync(path("old"), 0o775);
-    const proposal = proposalOf({ command: ["printenv", "PWD"], cwd: "new" });
-    expect([await outputOf(proposal, path("old")), logged]).toEqual([[path("old")], []]);
-    expect(await outputOf(proposal, path("gone"))).toEqual([path("new")]);
+    const spec = specOf({ command: ["printenv", "PWD"], cwd: "new" });
+    expect([await outputOf(spec, path("old")), logged]).toEqual([[path("old")], []]);
+    expect(await outputOf(spec, path("gone"))).toEqual([path("new")]);
     expect(logged).toEqual([expect.stringContaining("no longer exists")]);
   });
 
   test("causes a warning if every user can write to it", async () => {
     const { outputOf, path, logged } = setUp();
     chmodSync(path(), 0o777);
-    expect(await outputOf(proposalOf(shell("pwd -P")))).toEqual([path()]);
+    expect(await outputOf(specOf(shell("pwd -P")))).toEqual([path()]);
     expect(logged).toEqual([expect.stringContaining("other users can replace the code")]);
   });
 });
@@ -126,7 +126,7 @@ describe("a fetch", () => {
     expect(existsSync(`/proc/${readFileSync(path("pid"), "utf8").trim()}/cwd`)).toBe(false);
   });
 
-  test("masks the values in an error about its folder", async () => {
+  test("masks the values in an error about its directory", async () => {
     const { launcher, path } = setUp();
     mkdirSync(path("private", "v1"), { recursive: true });
     const failure = await launcher.fetch(releaseOf("true", { A: "private" }, { cwd: "$A/$RELEASE" }), NEVER);
@@ -164,22 +164,22 @@ describe("a check", () => {
 
   test("whose command takes too long is a timeout, even if the command ignores SIGTERM", async () => {
     const program = { ...byCommand("trap '' TERM; sleep 600"), checkTimeoutMs: 50, stopTimeoutMs: 600_000 };
-    const running = await setUp().start(proposalOf(program));
+    const running = await setUp().start(specOf(program));
     expect([running.port, (await running.check(NEVER)).outcome]).toEqual([undefined, "timeout"]);
   });
 
   test("ends at once if it was aborted before", async () => {
-    const running = await setUp().start(proposalOf({ ...byCommand("sleep 600"), checkTimeoutMs: 600_000 }));
+    const running = await setUp().start(specOf({ ...byCommand("sleep 600"), checkTimeoutMs: 600_000 }));
     expect((await running.check(AbortSignal.abort())).outcome).toBe("timeout");
   });
 
   test("whose command cannot be run fails", async () => {
-    const running = await setUp().start(proposalOf(byCommand("\0")));
+    const running = await setUp().start(specOf(byCommand("\0")));
     expect(await running.check(NEVER)).toEqual({ outcome: "failed", output: expect.stringContaining("cannot run") });
   });
 
   test("of a program without one waits only until it has passed once", async () => {
-    const running = await setUp().start(proposalOf({}));
+    const running = await setUp().start(specOf({}));
     const isImmediate = (check: Promise<unknown>) =>
       Promise.race([check.then(() => true), new Promise((resolve) => setImmediate(resolve, false))]);
     const abort = new AbortController();
@@ -191,7 +191,7 @@ describe("a check", () => {
 
   test("with http sends each header, and accepts only 2xx", async () => {
     const check = { type: "http", path: "/", headers: ["A: 1", "B: 2"] } as const;
-    const running = await setUp().start(proposalOf({ port: "free", check, checkTimeoutMs: 600_000 }));
+    const running = await setUp().start(specOf({ port: "free", check, checkTimeoutMs: 600_000 }));
     expect(await running.check(NEVER)).toEqual({ outcome: "unreachable", output: expect.stringContaining("$PORT") });
     const seen: unknown[] = [];
     const server = createHttpServer(({ headers }, response) => {
@@ -211,7 +211,7 @@ describe("a check", () => {
     const other = await reservePort();
     const unrelated = createServer().listen(other.port, "127.0.0.1");
     onTestFinished(() => void unrelated.close(() => other.release()));
-    const running = await start(proposalOf({ port: "free", ...byCommand("test ! -e ill") }));
+    const running = await start(specOf({ port: "free", ...byCommand("test ! -e ill") }));
     const outcomeIf = async (isIll: boolean) => {
       if (isIll) writeFileSync(path("ill"), "");
       else rmSync(path("ill"), { force: true });
@@ -231,7 +231,7 @@ describe("a check", () => {
     { user: 54_321, outcome: "passed" },
   ])("is $outcome if the user 54321 listens at the port of a program of the user $user", async ({ user, outcome }) => {
     const asUser = shell(`exec setpriv --reuid ${user} sh -c 'echo up; exec sleep 600'`);
-    const running = await setUp().start(proposalOf({ ...asUser, port: "free", check: { type: "tcp" } }), "/");
+    const running = await setUp().start(specOf({ ...asUser, port: "free", check: { type: "tcp" } }), "/");
     const script = `process.seteuid(54321);
       require("node:net").createServer().listen(${running.port}, "127.0.0.1", () => console.log("up"))`;
     const stranger = new Child([process.execPath, "-e", script]);
@@ -245,8 +245,8 @@ test("a signal reaches each process, and only one that had to be killed is logge
   const { launcher, start, logged, path } = setUp();
   symlinkSync("/bin/sh", path("program"));
   const script = "trap '' TERM; trap 'echo reloaded' USR1; echo up; sleep 600 & while :; do wait; done";
-  const stubborn = await start(proposalOf({ command: ["./program", "-c", script], stopTimeoutMs: 20 }));
-  const polite = await start(proposalOf({ stopTimeoutMs: 600_000 }));
+  const stubborn = await start(specOf({ command: ["./program", "-c", script], stopTimeoutMs: 20 }));
+  const polite = await start(specOf({ stopTimeoutMs: 600_000 }));
   await until(() => stubborn.lastLines!().includes("up"));
   launcher.signal("SIGUSR1");
   await until(() => stubborn.lastLines!().includes("reloaded"));
@@ -258,7 +258,7 @@ test("a signal reaches each process, and only one that had to be killed is logge
 test("the port of a process stays claimed after its end, so that no late request reaches another program", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   onTestFinished(() => void vi.useRealTimers());
-  const running = await setUp().start(proposalOf({ port: "free" }));
+  const running = await setUp().start(specOf({ port: "free" }));
   await running.stop();
   const isClaimed = async (): Promise<boolean> => {
     const claim = createSocket("udp4").bind(running.port! + CLAIM_OFFSET, "127.0.0.1");

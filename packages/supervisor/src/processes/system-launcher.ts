@@ -26,14 +26,14 @@ import type {
   RunningTask,
   Task,
 } from "../core/launcher.ts";
-import type { Program, Proposal } from "../core/program.ts";
+import type { ProcessSpec, Program } from "../core/program.ts";
 import { endText, exitOf } from "./exits.ts";
 import { accepts, HOST, isOpenToAll, readListeners } from "./listeners.ts";
 import { maskedLines } from "./masking.ts";
 import { CapturedOutput, type CaptureOptions, OutputBudget } from "./output.ts";
 import { type ClaimedPort, claimPort } from "./ports.ts";
 import { codeOfSignal, type ProcessTree, shellCommand, startTree, type TreeOptions } from "./process-tree.ts";
-import { ReleaseFolder } from "./release-folder.ts";
+import { ReleaseDirectory } from "./release-directory.ts";
 import { Releases } from "./releases.ts";
 import { hintFinder } from "./start-hints.ts";
 import { waitForOrphans } from "./tree-stop.ts";
@@ -43,8 +43,8 @@ export interface LauncherOptions {
   /** The base environment. A version adds variables to it, or overrides them. */
   readonly env: TreeOptions["env"];
   /** The absolute path from which a relative `cwd` starts. */
-  readonly folder: string;
-  /** If true, a version whose `cwd` does not lie in or below `folder` cannot run. */
+  readonly directory: string;
+  /** If true, a version whose `cwd` does not lie in or below `directory` cannot run. */
   readonly isConfined?: boolean | undefined;
   /** Distinguishes this launcher from others that share its releases. It must stay the same across restarts. */
   readonly owner: string;
@@ -58,7 +58,7 @@ export interface LauncherOptions {
    * `[fetch RELEASE]`, or the name of a task.
    * @param ended - resolves when the process has ended. Its last lines can follow a moment later.
    */
-  readonly sinksFor?: (proposal: Proposal, ended: Promise<unknown>) => CaptureOptions["sinks"];
+  readonly sinksFor?: (spec: ProcessSpec, ended: Promise<unknown>) => CaptureOptions["sinks"];
   /**
    * Decrypts the encrypted (sealed) values among the variables, as `openVariables` of `@dister/secrets` does. Without this
    * function, a version with such values cannot run.
@@ -114,12 +114,12 @@ export class SystemLauncher implements Launcher {
    * Fetches the code of a version. It also decrypts its encrypted (sealed) values, so that a missing
    * private key fails the version before any running process is stopped for it.
    */
-  fetch(proposal: Proposal, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
-    const { variables, program } = proposal;
+  fetch(spec: ProcessSpec, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
+    const { variables, program } = spec;
     if (program.command.length === 0) return undefined;
-    if (sealedNames(variables).length === 0) return this.#provideRelease(proposal, signal);
+    if (sealedNames(variables).length === 0) return this.#provideRelease(spec, signal);
     return this.#open(variables).then(
-      () => (signal.aborted ? undefined : this.#provideRelease(proposal, signal)),
+      () => (signal.aborted ? undefined : this.#provideRelease(spec, signal)),
       ({ message }: Error) => ({ reason: message, output: [] }),
     );
   }
@@ -133,13 +133,13 @@ export class SystemLauncher implements Launcher {
     return opened;
   }
 
-  #provideRelease(proposal: Proposal, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
+  #provideRelease(spec: ProcessSpec, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
     try {
-      const folder = this.#releaseFolder(proposal);
-      if (folder === undefined) return undefined;
-      if (!this.#releases.takeIfReady(folder, proposal)) return this.#fetch(folder, proposal, signal);
+      const directory = this.#releaseDirectory(spec);
+      if (directory === undefined) return undefined;
+      if (!this.#releases.takeIfReady(directory, spec)) return this.#fetch(directory, spec, signal);
       // Called for its error: if nobody has copied the release here, fail before an exclusive process is stopped for it.
-      this.resolveFolder(proposal);
+      this.resolveDirectory(spec);
       return undefined;
     } catch (error) {
       return Promise.resolve({ reason: (error as Error).message, output: [] });
@@ -147,48 +147,49 @@ export class SystemLauncher implements Launcher {
   }
 
   /** Records that a version works, so that its release stays on disk, and removes older releases. Rejects if it cannot write. */
-  async keepRelease(proposal: Proposal): Promise<void> {
-    const folder = this.#usableReleaseFolder(proposal);
-    if (folder !== undefined) await this.#releases.keepSaved(folder, proposal);
+  async keepRelease(spec: ProcessSpec): Promise<void> {
+    const directory = this.#usableReleaseDirectory(spec);
+    if (directory !== undefined) await this.#releases.keepSaved(directory, spec);
   }
 
   /** Keeps a version's release on disk, however many follow, until another version is pinned. Rejects if it cannot write. */
-  async pinRelease(proposal: Proposal): Promise<void> {
-    const folder = this.#usableReleaseFolder(proposal);
-    if (folder !== undefined) await this.#releases.pin(folder);
+  async pinRelease(spec: ProcessSpec): Promise<void> {
+    const directory = this.#usableReleaseDirectory(spec);
+    if (directory !== undefined) await this.#releases.pin(directory);
   }
 
   /** Points the link `current`, which lies where a release of that name would, to a version's release. Rejects if it cannot write. */
-  async linkRelease(proposal: Proposal): Promise<void> {
-    const folder = this.#usableReleaseFolder(proposal);
-    const variables = { ...proposal.variables, [RELEASE_VARIABLE]: CURRENT_LINK };
-    const link = this.#usableReleaseFolder({ ...proposal, variables });
-    if (folder !== undefined && link !== undefined) await folder.linkFrom(link.path);
+  async linkRelease(spec: ProcessSpec): Promise<void> {
+    const directory = this.#usableReleaseDirectory(spec);
+    const variables = { ...spec.variables, [RELEASE_VARIABLE]: CURRENT_LINK };
+    const link = this.#usableReleaseDirectory({ ...spec, variables });
+    if (directory !== undefined && link !== undefined) await directory.linkFrom(link.path);
   }
 
-  #usableReleaseFolder(proposal: Proposal): ReleaseFolder | undefined {
+  #usableReleaseDirectory(spec: ProcessSpec): ReleaseDirectory | undefined {
     try {
-      return this.#releaseFolder(proposal);
+      return this.#releaseDirectory(spec);
     } catch {
-      // A version that cannot have a folder here has nothing to keep.
+      // A version that cannot have a directory here has nothing to keep.
       return undefined;
     }
   }
 
-  resolveFolder(proposal: Proposal): string {
-    const path = this.#expand(proposal.program.cwd, proposal);
-    if (!isFolder(path)) throw new Error(`the folder ${maskedLines([path], proposal.variables)[0]} does not exist`);
+  resolveDirectory(spec: ProcessSpec): string {
+    const path = this.#expand(spec.program.cwd, spec);
+    if (!isDirectory(path)) throw new Error(`the directory ${maskedLines([path], spec.variables)[0]} does not exist`);
     return realpathSync(path);
   }
 
-  async start({ number, proposal, folder }: Launch): Promise<RunningProcess> {
-    const { program, variables } = proposal;
+  async start({ number, spec, directory }: Launch): Promise<RunningProcess> {
+    const { program, variables } = spec;
     const { command, stopSignal, stopTimeoutMs: graceMs } = program;
     const inherited = this.#options.env;
-    const releaseFolder = this.#releaseFolder(proposal);
-    if (releaseFolder?.state === "partial") throw new Error(`${variables[RELEASE_VARIABLE]} is not completely fetched`);
-    const cwd = isFolder(folder) ? folder : this.resolveFolder(proposal);
-    if (cwd !== folder) this.#note(`${folder} no longer exists, so processes start in ${cwd}`);
+    const releaseDirectory = this.#releaseDirectory(spec);
+    if (releaseDirectory?.state === "partial")
+      throw new Error(`${variables[RELEASE_VARIABLE]} is not completely fetched`);
+    const cwd = isDirectory(directory) ? directory : this.resolveDirectory(spec);
+    if (cwd !== directory) this.#note(`${directory} no longer exists, so processes start in ${cwd}`);
     const problem = pathProblem(cwd, { isShared: true });
     if (problem !== undefined) this.#note(`warning: other users can replace the code of the program: ${problem}`);
     const opened = await this.#open(variables);
@@ -213,8 +214,8 @@ export class SystemLauncher implements Launcher {
         throw error;
       },
     );
-    const output = this.#capture(tree, proposal, { mark: `${number}:${tree.pid}` });
-    if (releaseFolder !== undefined) this.#releases.keepUntil(releaseFolder, tree.ended);
+    const output = this.#capture(tree, spec, { mark: `${number}:${tree.pid}` });
+    if (releaseDirectory !== undefined) this.#releases.keepUntil(releaseDirectory, tree.ended);
     this.#trees.add(tree);
     void tree.ended.then(() => {
       this.#trees.delete(tree);
@@ -227,16 +228,16 @@ export class SystemLauncher implements Launcher {
     );
   }
 
-  run({ name, command, proposal, variables, timeoutMs, keptLineCount }: Task): RunningTask {
+  run({ name, command, spec, variables, timeoutMs, keptLineCount }: Task): RunningTask {
     let output: CapturedOutput | undefined;
     const execute = async (): Promise<string | undefined> => {
-      const cwd = this.resolveFolder(proposal);
-      const releaseFolder = this.#releaseFolder(proposal);
-      const env = { ...this.#options.env, PWD: cwd, ...(await this.#open(proposal.variables)), ...variables };
+      const cwd = this.resolveDirectory(spec);
+      const releaseDirectory = this.#releaseDirectory(spec);
+      const env = { ...this.#options.env, PWD: cwd, ...(await this.#open(spec.variables)), ...variables };
       const options = { env, cwd, stdin: "ignore", output: "capture", graceMs: TASK_GRACE_MS } as const;
       const tree = await startTree(shellCommand(command), options);
-      output = this.#capture(tree, proposal, { mark: name, keptLineCount });
-      if (releaseFolder !== undefined) this.#releases.keepUntil(releaseFolder, tree.ended);
+      output = this.#capture(tree, spec, { mark: name, keptLineCount });
+      if (releaseDirectory !== undefined) this.#releases.keepUntil(releaseDirectory, tree.ended);
       const code = await finish(tree, timeoutMs, new AbortController().signal);
       await output.exited;
       return code === 0 ? undefined : code === undefined ? `took more than ${durationText(timeoutMs)}` : endText(code);
@@ -265,65 +266,65 @@ export class SystemLauncher implements Launcher {
   }
 
   /** Returns a part of a version's `cwd` as an absolute path, with its variables replaced. */
-  #expand(path: string, { program: { cwd }, variables }: Proposal): string {
-    const { env, folder, isConfined } = this.#options;
+  #expand(path: string, { program: { cwd }, variables }: ProcessSpec): string {
+    const { env, directory, isConfined } = this.#options;
     const expanded = path.replace(VARIABLE, (_all, braced, plain) => {
       const name: string = braced ?? plain;
       const value = variables[name] ?? env[name];
-      if (!value) throw new Error(`the folder ${cwd} needs the variable ${name}`);
-      if (isSealed(value)) throw new Error(`the folder ${cwd} cannot use the sealed variable ${name}`);
+      if (!value) throw new Error(`the directory ${cwd} needs the variable ${name}`);
+      if (isSealed(value)) throw new Error(`the directory ${cwd} cannot use the sealed variable ${name}`);
       if (name !== RELEASE_VARIABLE) return value;
       const problem = releaseProblem(value);
       if (problem !== undefined) throw new Error(problem);
       return releaseFolderName(value);
     });
-    const absolute = resolve(folder, expanded);
-    if (isConfined && /^\.\.(?:\/|$)/.test(relative(folder, absolute))) {
-      throw new Error(`the folder ${cwd} does not lie below ${folder}. Change cwd, or this machine's --base-dir`);
+    const absolute = resolve(directory, expanded);
+    if (isConfined && /^\.\.(?:\/|$)/.test(relative(directory, absolute))) {
+      throw new Error(`the directory ${cwd} does not lie below ${directory}. Change cwd, or this machine's --base-dir`);
     }
     return absolute;
   }
 
-  /** Returns the folder of a version's release. Undefined if its working directory does not depend on `RELEASE`. */
-  #releaseFolder(proposal: Proposal): ReleaseFolder | undefined {
-    const part = releasePart(proposal.program.cwd);
+  /** Returns the directory of a version's release. Undefined if its working directory does not depend on `RELEASE`. */
+  #releaseDirectory(spec: ProcessSpec): ReleaseDirectory | undefined {
+    const part = releasePart(spec.program.cwd);
     if (part === undefined) return undefined;
-    const folder = new ReleaseFolder(this.#expand(part, proposal));
-    // Check that the folders are private, because another user could otherwise plant a release under the name of the next deploy.
-    for (const path of [dirname(folder.path), folder.records]) assertPrivatePath(path, { isShared: true });
-    return folder;
+    const directory = new ReleaseDirectory(this.#expand(part, spec));
+    // Check that the directories are private, because another user could otherwise plant a release under the name of the next deploy.
+    for (const path of [dirname(directory.path), directory.records]) assertPrivatePath(path, { isShared: true });
+    return directory;
   }
 
-  async #fetch(folder: ReleaseFolder, proposal: Proposal, signal: AbortSignal): Promise<FetchFailure | undefined> {
-    const { variables, program } = proposal;
+  async #fetch(directory: ReleaseDirectory, spec: ProcessSpec, signal: AbortSignal): Promise<FetchFailure | undefined> {
+    const { variables, program } = spec;
     const release = variables[RELEASE_VARIABLE];
     const { fetchTimeoutMs } = program.releases;
     const plain = Object.fromEntries(Object.entries(variables).filter(([, value]) => !isSealed(value)));
-    const env = { ...this.#options.env, ...plain, PWD: folder.path, ...WITHHELD_FROM_FETCH };
-    const options = { env, cwd: folder.path, stdin: "ignore", output: "capture", graceMs: 0 } as const;
+    const env = { ...this.#options.env, ...plain, PWD: directory.path, ...WITHHELD_FROM_FETCH };
+    const options = { env, cwd: directory.path, stdin: "ignore", output: "capture", graceMs: 0 } as const;
     const fill = async (command: string): Promise<FetchFailure | undefined> => {
-      this.#log(`fetching ${release} into ${folder.path}`);
+      this.#log(`fetching ${release} into ${directory.path}`);
       // The low priority leaves the CPU to the old version, which serves meanwhile.
       const tree = await startTree(["nice", ...shellCommand(command)], options);
-      const output = this.#capture(tree, proposal, { mark: `fetch ${release}` });
+      const output = this.#capture(tree, spec, { mark: `fetch ${release}` });
       const code = await finish(tree, fetchTimeoutMs, signal);
       await output.exited;
       if (code === 0) return undefined;
       const end = code === undefined ? `took more than ${durationText(fetchTimeoutMs)} (fetch-timeout)` : endText(code);
       return { reason: `the fetch of ${release} ${end}`, output: output.lastLines() };
     };
-    return await this.#releases.fetch(folder, proposal, fill, signal).catch(({ message }: Error) => ({
+    return await this.#releases.fetch(directory, spec, fill, signal).catch(({ message }: Error) => ({
       reason: `cannot fetch ${release}: ${maskedLines([message], variables)[0]}`,
       output: [],
     }));
   }
 
-  #capture(tree: ProcessTree, proposal: Proposal, own: Pick<CaptureOptions, "mark" | "keptLineCount">): CapturedOutput {
+  #capture(tree: ProcessTree, spec: ProcessSpec, own: Pick<CaptureOptions, "mark" | "keptLineCount">): CapturedOutput {
     const { sinksFor, env } = this.#options;
-    const { variables } = proposal;
+    const { variables } = spec;
     return new CapturedOutput(tree, {
       ...own,
-      sinks: sinksFor?.(proposal, tree.ended),
+      sinks: sinksFor?.(spec, tree.ended),
       budget: this.#budget,
       variables: { DISTER_TOKEN: env["DISTER_TOKEN"] ?? "", ...(this.#opened.get(variables) ?? variables) },
       sealed: sealedNames(variables),
@@ -479,7 +480,7 @@ function sealedNames(variables: Variables): string[] {
   return Object.keys(variables).filter((name) => isSealed(variables[name]!));
 }
 
-function isFolder(path: string): boolean {
+function isDirectory(path: string): boolean {
   try {
     return statSync(path).isDirectory();
   } catch {

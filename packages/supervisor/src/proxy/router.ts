@@ -145,7 +145,7 @@ export class Router implements Traffic, Counting<SavedTable> {
 
   /** Rejects the held requests and all later ones, and drains every process with a time limit of zero. */
   async stop(): Promise<void> {
-    // The pair stays, so that the counts of its new version do not become the past.
+    // The pair stays, so that the counts of its new version do not become the baseline.
     this.route({ kind: "refuse", pair: this.#pair });
     await Promise.all([...this.#backends.keys()].map((port) => this.drain(port, 0)));
     this.#sweep?.cancel();

@@ -12,8 +12,8 @@ import {
 const WINDOW_CALLERS: Readonly<Record<Unit, number>> = { visitors: 200, requests: 2_000, checks: 2_000 };
 /** A window also starts again after this time. Otherwise the regular users of a small site would be counted once and for all. */
 const WINDOW_MS = 3_600_000;
-/** The past is halved when it is larger than this many windows, so that it follows the site. */
-const PAST_WINDOWS = 10;
+/** The baseline is halved when it is larger than this many windows, so that it follows the site. */
+const BASELINE_WINDOWS = 10;
 const CALLER_BIT = 1 << SYMPTOMS.length;
 export const NO_CALLERS: Tally = { callers: 0 };
 
@@ -35,13 +35,13 @@ export class Counter {
   #stable = new Window();
   #judged: Window;
 
-  constructor(unit: Unit, past = NO_CALLERS, recent = NO_CALLERS) {
+  constructor(unit: Unit, baseline = NO_CALLERS, recent = NO_CALLERS) {
     this.#windowCallers = WINDOW_CALLERS[unit];
-    this.#earlier = past;
+    this.#earlier = baseline;
     this.#judged = new Window(recent);
   }
 
-  get past(): Tally {
+  get baseline(): Tally {
     return addTallies(this.#earlier, this.#stable.tally);
   }
 
@@ -53,12 +53,12 @@ export class Counter {
     return this.#judged.firstHits;
   }
 
-  get pastCallers(): number {
+  get baselineCallers(): number {
     return this.#earlier.callers + this.#stable.tally.callers;
   }
 
   get callers(): number {
-    return this.pastCallers + this.#judged.tally.callers;
+    return this.baselineCallers + this.#judged.tally.callers;
   }
 
   /** Returns whether the caller is new in its window. */
@@ -74,18 +74,18 @@ export class Counter {
     return this.#stable.add(vote);
   }
 
-  /** Whether the recent callers have met a symptom more than twice as often as the callers in the past. */
+  /** Whether the recent callers have met a symptom more than twice as often as the callers in the baseline. */
   isWorse(symptom: Symptom): boolean {
     const recent = this.#judged.tally;
-    const pastHits = (this.#earlier[symptom] ?? 0) + (this.#stable.tally[symptom] ?? 0);
-    return (recent[symptom] ?? 0) * (this.pastCallers + 1) > 2 * pastHits * recent.callers;
+    const baselineHits = (this.#earlier[symptom] ?? 0) + (this.#stable.tally[symptom] ?? 0);
+    return (recent[symptom] ?? 0) * (this.baselineCallers + 1) > 2 * baselineHits * recent.callers;
   }
 
   forgetRecent(): void {
     this.#judged = new Window();
   }
 
-  /** Called when a version is no longer judged. Its counts become the past, unless they would lower what the next version must meet. */
+  /** Called when a version is no longer judged. Its counts become the baseline, unless they would lower what the next version must meet. */
   settle(): void {
     if (!SYMPTOMS.some((symptom) => this.isWorse(symptom))) this.#remember(this.#judged.tally);
     this.forgetRecent();
@@ -94,7 +94,7 @@ export class Counter {
   #remember(tally: Tally): void {
     const sum = addTallies(this.#earlier, tally);
     const halves = Object.entries(sum).map(([column, count]) => [column, Math.floor(count! / 2)]);
-    this.#earlier = sum.callers > PAST_WINDOWS * this.#windowCallers ? Object.fromEntries(halves) : sum;
+    this.#earlier = sum.callers > BASELINE_WINDOWS * this.#windowCallers ? Object.fromEntries(halves) : sum;
   }
 }
 

@@ -1,18 +1,10 @@
-// Collects fresh counts for the suspicions that the judge has raised.
+// Collects fresh counts for the anomalies that the judge has raised.
 
-import {
-  CONTROLS,
-  type Evidence,
-  type Hit,
-  SAMPLE_MAX,
-  type Sample,
-  type Suspicion,
-  type Unit,
-} from "../core/counts.ts";
+import { type Anomaly, CONTROLS, type Evidence, type Hit, SAMPLE_MAX, type Sample, type Unit } from "../core/counts.ts";
 import type { Side } from "../core/traffic.ts";
 import type { Vote } from "./counter.ts";
 
-/** The time after a suspicion in which a burst of errors can end, or a cold process can become fast. */
+/** The time after an anomaly in which a burst of errors can end, or a cold process can become fast. */
 const PAUSE_MS = { slow: 20_000, other: 3_000 };
 /** The most callers that join a sample in a second, so that a sample of a busy site spans several seconds too. */
 const CALLERS_PER_SECOND = 10;
@@ -28,38 +20,38 @@ export interface PlacedVote extends Vote {
 }
 
 interface File {
-  readonly suspicion: Suspicion;
+  readonly anomaly: Anomaly;
   /** Only requests that begin after this time count. */
   readonly fromMs: number;
   readonly samples: Readonly<Record<"fresh" | Side, Sampler>>;
 }
 
-/** Has a file for each open suspicion, and for the controls while there is any. */
+/** Has a file for each open anomaly, and for the controls while there is any. */
 export class EvidenceFiles {
   #files: readonly File[] = [];
-  /** Names the present comparison: the id of the oldest confirmed suspicion, or 0 if there is none. */
+  /** Names the present comparison: the id of the oldest confirmed anomaly, or 0 if there is none. */
   round = 0;
   #fromMs = Number.POSITIVE_INFINITY;
 
-  /** Returns the suspicions that are no longer open. */
-  update(suspicions: readonly Suspicion[], nowMs: number): Suspicion[] {
+  /** Returns the anomalies that are no longer open. */
+  update(anomalies: readonly Anomaly[], nowMs: number): Anomaly[] {
     const before = this.#files;
-    const wanted = suspicions.length === 0 ? [] : [...suspicions, ...Object.values(CONTROLS)];
-    this.#files = wanted.map((one) => before.find(({ suspicion }) => suspicion.id === one.id) ?? newFile(one, nowMs));
-    const compared = suspicions.filter(({ isUnconfirmed }) => !isUnconfirmed).map(({ id }) => id);
+    const wanted = anomalies.length === 0 ? [] : [...anomalies, ...Object.values(CONTROLS)];
+    this.#files = wanted.map((one) => before.find(({ anomaly }) => anomaly.id === one.id) ?? newFile(one, nowMs));
+    const compared = anomalies.filter(({ isUnconfirmed }) => !isUnconfirmed).map(({ id }) => id);
     this.round = compared.length === 0 ? 0 : Math.min(...compared);
     this.#fromMs = Math.min(
-      ...this.#files.flatMap(({ suspicion, fromMs }) => (compared.includes(suspicion.id) ? fromMs : [])),
+      ...this.#files.flatMap(({ anomaly, fromMs }) => (compared.includes(anomaly.id) ? fromMs : [])),
     );
-    const closed = before.filter((file) => file.suspicion.id > 0 && !this.#files.includes(file));
-    return closed.map(({ suspicion }) => suspicion);
+    const closed = before.filter((file) => file.anomaly.id > 0 && !this.#files.includes(file));
+    return closed.map(({ anomaly }) => anomaly);
   }
 
   get isEmpty(): boolean {
     return this.#files.length === 0;
   }
 
-  /** Whether a suspicion has had its pause, so that new callers are to be split between the versions. */
+  /** Whether an anomaly has had its pause, so that new callers are to be split between the versions. */
   isComparing(nowMs: number): boolean {
     return nowMs >= this.#fromMs;
   }
@@ -67,11 +59,11 @@ export class EvidenceFiles {
   /** Returns whether the new version has shown a suspected symptom. */
   add(vote: PlacedVote): boolean {
     let isHit = false;
-    for (const { suspicion, fromMs, samples } of this.#files) {
-      if (suspicion.unit !== vote.unit || vote.startMs < fromMs || !vote.routes.includes(suspicion.route)) continue;
+    for (const { anomaly, fromMs, samples } of this.#files) {
+      if (anomaly.unit !== vote.unit || vote.startMs < fromMs || !vote.routes.includes(anomaly.route)) continue;
       const second = Math.floor((vote.nowMs - fromMs) / 1_000);
-      const hasSymptom = vote.symptom === suspicion.symptom;
-      if (vote.isJudged && suspicion.id > 0) samples.fresh.add(vote.voter, hasSymptom, second);
+      const hasSymptom = vote.symptom === anomaly.symptom;
+      if (vote.isJudged && anomaly.id > 0) samples.fresh.add(vote.voter, hasSymptom, second);
       if (vote.drawn !== undefined) samples[vote.drawn].add(vote.voter, hasSymptom, second);
       isHit ||= hasSymptom && vote.isJudged;
     }
@@ -79,8 +71,8 @@ export class EvidenceFiles {
   }
 
   report(): Evidence[] {
-    return this.#files.map(({ suspicion, samples }) => ({
-      id: suspicion.id,
+    return this.#files.map(({ anomaly, samples }) => ({
+      id: anomaly.id,
       fresh: samples.fresh.report(),
       new: samples.new.report(),
       old: samples.old.report(),
@@ -88,9 +80,9 @@ export class EvidenceFiles {
   }
 }
 
-function newFile(suspicion: Suspicion, nowMs: number): File {
-  const fromMs = nowMs + PAUSE_MS[suspicion.symptom === "slow" ? "slow" : "other"];
-  return { suspicion, fromMs, samples: { fresh: new Sampler(), new: new Sampler(), old: new Sampler() } };
+function newFile(anomaly: Anomaly, nowMs: number): File {
+  const fromMs = nowMs + PAUSE_MS[anomaly.symptom === "slow" ? "slow" : "other"];
+  return { anomaly, fromMs, samples: { fresh: new Sampler(), new: new Sampler(), old: new Sampler() } };
 }
 
 /** Takes callers in the order of their arrival, whatever their outcome, until it is full. */

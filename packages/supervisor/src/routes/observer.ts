@@ -44,7 +44,7 @@ const GIVE_UP_MS = 200;
 const HANG = { minMs: 10_000, factor: 1.5, maxMs: 90_000, decay: 0.99 };
 /** The weight of one visitor in the usual time of a route. */
 const USUAL_WEIGHT = 0.1;
-/** Until the table has so many visitors in its past, it cannot tell a new route from one that it has not seen yet. */
+/** Until the table has so many visitors in its baseline, it cannot tell a new route from one that it has not seen yet. */
 const KNOWN_VISITORS = 100;
 /** The votes of one address. */
 const VOTES = 3;
@@ -55,7 +55,7 @@ const DELIBERATE = new Set([410, 429]);
 
 export class Observer {
   readonly table: RouteTable;
-  /** Whether the table has looked worse than its past since the last report. */
+  /** Whether the table has looked worse than its baseline since the last report. */
   hasNews = false;
   readonly #rng: Pick<Rng, "next">;
   readonly #totals = new RecentTotals();
@@ -88,8 +88,8 @@ export class Observer {
         repeated: 0,
       };
     }
-    // The counts that have raised a suspicion must not raise it again after it was dismissed.
-    for (const closed of this.#judged?.files.update(pair!.suspicions, nowMs) ?? [])
+    // The counts that have raised an anomaly must not raise it again after it was dismissed.
+    for (const closed of this.#judged?.files.update(pair!.anomalies, nowMs) ?? [])
       this.table.counterAt(closed)?.forgetRecent();
   }
 
@@ -198,7 +198,7 @@ export class Observer {
 
   /** Whether a request that has no reply yet has waited too long. Long polls raise the limit of their route. */
   isHanging({ visit }: Observation, waitedMs: number): boolean {
-    if (waitedMs < (this.#pair?.replyTimeoutMs ?? HANG.minMs)) return false;
+    if (waitedMs < (this.#pair?.responseTimeoutMs ?? HANG.minMs)) return false;
     return waitedMs >= Math.min(HANG.factor * (this.table.find(visit.route)?.slowestMs ?? 0), HANG.maxMs);
   }
 
@@ -243,7 +243,7 @@ export class Observer {
   }
 
   /**
-   * Whether a page of the site has led to a page that has never existed. Such a route has no past, so only the row of all routes can
+   * Whether a page of the site has led to a page that has never existed. Such a route has no baseline, so only the row of all routes can
    * show it, and there only as a failure, of which any rise counts.
    */
   #isDeadLink({ visit, answer }: Observation, record: RouteRecord | undefined): boolean {
@@ -287,7 +287,7 @@ export class Observer {
     else if (visit.isFromPage) table.calls.add({ ...vote, symptom: undefined });
 
     // Otherwise one caller could undo a release with bad input for a route that the old version lacks.
-    const isKnown = hasWorkedItself(visit.route, record) || table.all.visitors.pastCallers < KNOWN_VISITORS;
+    const isKnown = hasWorkedItself(visit.route, record) || table.all.visitors.baselineCallers < KNOWN_VISITORS;
     if (visit.isFromPage || assignment.cookieSide !== undefined || kind === "asset" || !isKnown) return;
     const failure = symptom === "failure" ? symptom : undefined;
     this.#vote(seen, "requests", records, { voter: undefined, symptom: failure, isJudged, nowMs });

@@ -11,8 +11,8 @@ const PATH_CHARS_MAX = 512;
 
 /** The end of the path of a script, style, font, or image, whose name may contain a hash of its content or of its build. */
 const ASSET_END = /\.(?:m?js|css|map|wasm|woff2?|[ot]tf|eot|svg|png|jpe?g|gif|webp|avif|ico|mp[34]|webm)$/i;
-/** JSON usually comes from an API, so it counts as an asset only in the folder of a framework, such as `/_next/`. */
-const FRAMEWORK_FOLDER = /^\/_\w+\//;
+/** JSON usually comes from an API, so it counts as an asset only in the directory of a framework, such as `/_next/`. */
+const FRAMEWORK_DIRECTORY = /^\/_\w+\//;
 /** An ending that names a format or a script, and is kept in the name of a route. */
 const FORMAT_END = /\.(?:json|xml|html?|php|aspx?|jsp|atom|rss|csv|pdf|txt|ics|js)$/;
 /** Up to three words of letters, such as `cart`, `password-reset`, `getUser`, or `post.byId`. Three hyphenated words are a slug. */
@@ -55,7 +55,7 @@ export function pathOf(target: string): string {
 }
 
 export function isAssetPath(path: string): boolean {
-  return ASSET_END.test(path) || (path.endsWith(".json") && FRAMEWORK_FOLDER.test(path));
+  return ASSET_END.test(path) || (path.endsWith(".json") && FRAMEWORK_DIRECTORY.test(path));
 }
 
 /** Returns a name such as `GET /products/*` or `GET /assets/*.js`. It shares no memory with its arguments. */

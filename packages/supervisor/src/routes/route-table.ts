@@ -27,7 +27,7 @@ export interface SavedTable {
   readonly calls: SavedCounts;
 }
 
-type SavedCounts = Pick<Row, "past" | "recent">;
+type SavedCounts = Pick<Row, "baseline" | "recent">;
 
 interface SavedRoute extends Pick<RouteRecord, "route" | "hasWorked" | "usualMs" | "slowestMs"> {
   readonly visitors: SavedCounts;
@@ -42,7 +42,7 @@ const ADMISSION = { addresses: 3, requests: 20 };
 /** The most routes that wait for a row. */
 const CANDIDATES_MAX = 1_000;
 
-const COUNTS = object<SavedCounts>({ past: TALLY, recent: TALLY });
+const COUNTS = object<SavedCounts>({ baseline: TALLY, recent: TALLY });
 const SAVED_ROUTE = object<SavedRoute>({
   route: ROUTE,
   hasWorked: Boolean,
@@ -174,9 +174,9 @@ function newRecord(route: string, saved?: SavedRoute): RouteRecord {
 }
 
 function counterOf(unit: Unit, saved: SavedCounts | undefined): Counter {
-  return new Counter(unit, saved?.past ?? NO_CALLERS, saved?.recent ?? NO_CALLERS);
+  return new Counter(unit, saved?.baseline ?? NO_CALLERS, saved?.recent ?? NO_CALLERS);
 }
 
-function savedCounts({ past, recent }: Counter): { past: Tally; recent: Tally } {
-  return { past, recent };
+function savedCounts({ baseline, recent }: Counter): { baseline: Tally; recent: Tally } {
+  return { baseline, recent };
 }

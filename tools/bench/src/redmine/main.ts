@@ -1,4 +1,4 @@
-// `pnpm bench redmine [--sites N] [--gap SECONDS] [--past VISITORS] [RELEASE...]` deploys releases of a real Redmine.
+// `pnpm bench redmine [--sites N] [--gap SECONDS] [--baseline VISITORS] [RELEASE...]` deploys releases of a real Redmine.
 
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { loadavg, tmpdir } from "node:os";
@@ -22,7 +22,7 @@ const { values, positionals } = parseArgs({
   options: {
     sites: { type: "string", default: "5" },
     gap: { type: "string", default: "2.5" },
-    past: { type: "string", default: "150" },
+    baseline: { type: "string", default: "150" },
   },
 });
 
@@ -63,7 +63,7 @@ async function run(site: Site, release: Release): Promise<object> {
   let startMs: number;
   let outcome: object;
   try {
-    while (traffic.visitors <= Number(values.past)) await delay(500);
+    while (traffic.visitors <= Number(values.baseline)) await delay(500);
     startMs = performance.now();
     outcome = await deploy(site, release.name, traffic);
   } finally {
@@ -87,7 +87,7 @@ async function run(site: Site, release: Release): Promise<object> {
 /** Deploys the new release, and watches it until it is undone or a limit is reached. */
 async function deploy(site: Site, service: string, traffic: Traffic): Promise<object> {
   const startMs = performance.now();
-  const pastVisitors = traffic.visitors;
+  const baselineVisitors = traffic.visitors;
   const { code } = await site.dister("deploy", service, NEW).ended;
   const endMs = performance.now() + WATCH_MS;
   const lastVisitor = traffic.visitors + WATCH_VISITORS;
@@ -98,12 +98,12 @@ async function deploy(site: Site, service: string, traffic: Traffic): Promise<ob
     application = await readApplication(client, service);
   }
   const seconds = Math.round((performance.now() - startMs) / 1_000);
-  const visitors = traffic.visitors - pastVisitors;
+  const visitors = traffic.visitors - baselineVisitors;
   await site.dister("rollout", "status", service).ended;
   const { rollouts } = await readWithLists(client, service);
-  const alarms = application.probation?.alarms.map(({ reason }) => reason) ?? [];
+  const alerts = application.bake?.alerts.map(({ reason }) => reason) ?? [];
   const verdict = application.verdict?.failure?.reason ?? rollouts.at(-1)?.rollout.failure?.reason;
-  const kept = alarms.length > 0 ? "alarm" : "stored";
+  const kept = alerts.length > 0 ? "alert" : "stored";
   const rejected = code === 0 ? "undone" : "not deployed";
-  return { result: application.head?.current.release === NEW ? kept : rejected, seconds, visitors, verdict, alarms };
+  return { result: application.head?.current.release === NEW ? kept : rejected, seconds, visitors, verdict, alerts };
 }

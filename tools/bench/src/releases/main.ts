@@ -20,7 +20,7 @@ const { values } = parseArgs({
     runs: { type: "string" },
     seed: { type: "string", default: "1" },
     jobs: { type: "string", default: "1" },
-    past: { type: "string", default: "3600" },
+    baseline: { type: "string", default: "3600" },
     "watch-minutes": { type: "string", default: "1500" },
     "margin-seconds": { type: "string", default: "60" },
     "stagger-seconds": { type: "string", default: "10" },
@@ -38,7 +38,7 @@ const runCount = Number(values.runs ?? (values.verbose || values.real ? 1 : 10))
 const jobCount = Number(values.jobs);
 const firstSeed = Number(values.seed);
 const common = {
-  pastRequests: Number(values.past),
+  baselineRequests: Number(values.baseline),
   watchMs: 60_000 * Number(values["watch-minutes"]),
   marginMs: 1_000 * Number(values["margin-seconds"]),
   skipsChecks: values["skip-checks"],
@@ -95,7 +95,7 @@ if (values.real) {
   const url = `http://127.0.0.1:${system.ports[0]}`;
   const client = connect({ urls: url });
   try {
-    // Sites that start at once, and all play their past at once, would overload the machine.
+    // Sites that start at once, and all play their baseline at once, would overload the machine.
     let turn = Promise.resolve();
     const run: Runner = async (plan) => {
       const before = turn;

@@ -1,4 +1,4 @@
-// The course of one run, in both modes: a past with the old release, the command, and the probation.
+// The course of one run, in both modes: a baseline with the old release, the command, and the bake.
 
 import type { Client } from "@dister/client";
 import { type Application, type RolloutFailure, readApplication } from "@dister/deploy";
@@ -20,8 +20,8 @@ export interface RunPlan {
   readonly load: Load;
   readonly seed: number;
   /** The requests that the old release gets before the deploy. */
-  readonly pastRequests: number;
-  /** The longest time for which a probation is watched. */
+  readonly baselineRequests: number;
+  /** The longest time for which a bake is watched. */
   readonly watchMs: number;
   /** The time at the usual pace before the command, and for which harm is still counted after an undo. */
   readonly marginMs: number;
@@ -35,13 +35,13 @@ export interface RunPlan {
 export interface Stage extends Surroundings {
   readonly client: Client;
   readonly service: string;
-  /** How long harm is counted after a version was stored without a probation. */
+  /** How long harm is counted after a version was stored without a bake. */
   readonly unwatchedMs: number;
   /** Deploys the new release, and returns the reason if the command fails. */
   deploy(): Promise<Failure | undefined>;
 }
 
-export type Failure = RolloutFailure & { readonly isDoubt?: boolean | undefined };
+export type Failure = RolloutFailure & { readonly isInconclusive?: boolean | undefined };
 
 export interface Outcome {
   readonly result: "undone" | "not deployed" | "stored";
@@ -54,13 +54,13 @@ export interface Outcome {
   /** From the start of the command. Undefined if the release is stored. */
   readonly undoSeconds: number | undefined;
   readonly verdict: string | undefined;
-  /** The probation had not ended when the run did. */
+  /** The bake had not ended when the run did. */
   readonly isCutShort: boolean;
 }
 
-/** The past is played at no fewer requests a second than this. */
+/** The baseline is played at no fewer requests a second than this. */
 const PAST_RATE_MIN = 20;
-/** A probation is read at this interval, or at this share of its age if that is longer. */
+/** A bake is read at this interval, or at this share of its age if that is longer. */
 const POLL_MS = 5_000;
 const POLL_SHARE = 0.02;
 
@@ -77,9 +77,9 @@ export async function play(stage: Stage, plan: RunPlan): Promise<Outcome> {
   const { quietUntil } = plan.case;
   const wait = (ms: number) => new Promise<void>((resolve) => clock.setTimer(ms, resolve));
   const traffic = new Traffic(stage, plan.case, rate);
-  const pastRate = Math.max(rate, PAST_RATE_MIN);
-  traffic.setPace(pastRate / rate);
-  await wait((1_000 * plan.pastRequests) / pastRate);
+  const baselineRate = Math.max(rate, PAST_RATE_MIN);
+  traffic.setPace(baselineRate / rate);
+  await wait((1_000 * plan.baselineRequests) / baselineRate);
   traffic.setPace(quietUntil === undefined ? 1 : 0);
   await wait(plan.marginMs);
 
@@ -91,26 +91,26 @@ export async function play(stage: Stage, plan: RunPlan): Promise<Outcome> {
     const failure = await stage.deploy();
     const commandSeconds = seconds();
     let standing = await readStanding(stage);
-    const wasOnProbation = standing.isOnProbation;
+    const wasBaking = standing.isBaking;
     const endMs = clock.nowMs() + plan.watchMs;
-    while (failure === undefined && standing.isOnProbation && !standing.isOld && clock.nowMs() < endMs) {
+    while (failure === undefined && standing.isBaking && !standing.isOld && clock.nowMs() < endMs) {
       await wait(Math.max(POLL_MS, (clock.nowMs() - startMs) * POLL_SHARE));
       standing = await readStanding(stage);
     }
     const isStored = failure === undefined && !standing.isOld;
     const undoSeconds = isStored ? undefined : seconds();
     if (!isStored) await wait(plan.marginMs);
-    else if (!wasOnProbation) await wait(Math.min(stage.unwatchedMs, plan.watchMs));
+    else if (!wasBaking) await wait(Math.min(stage.unwatchedMs, plan.watchMs));
     const { release, skew, session } = traffic.harms;
     return {
-      result: isStored ? "stored" : failure?.isDoubt === true ? "not deployed" : "undone",
+      result: isStored ? "stored" : failure?.isInconclusive === true ? "not deployed" : "undone",
       harmed: release + skew,
       skewed: skew,
       lostSessions: session,
       commandSeconds,
       undoSeconds,
       verdict: failure?.reason ?? standing.verdict,
-      isCutShort: isStored && standing.isOnProbation,
+      isCutShort: isStored && standing.isBaking,
     };
   } finally {
     morning?.cancel();
@@ -118,13 +118,13 @@ export async function play(stage: Stage, plan: RunPlan): Promise<Outcome> {
   }
 }
 
-/** Reads what has become of the new release. A dister without probations has neither of the two further fields. */
+/** Reads what has become of the new release. A dister without bakes has neither of the two further fields. */
 async function readStanding({ client, service }: Stage) {
-  const application: Application & { probation?: unknown; verdict?: { failure?: Failure | undefined } | undefined } =
+  const application: Application & { bake?: unknown; verdict?: { failure?: Failure | undefined } | undefined } =
     await readApplication(client, service);
   return {
     isOld: application.head?.current.release === OLD,
-    isOnProbation: application.probation !== undefined,
+    isBaking: application.bake !== undefined,
     verdict: application.verdict?.failure?.reason,
   };
 }

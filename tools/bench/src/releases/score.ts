@@ -56,7 +56,7 @@ export function sumRows(all: readonly CaseRuns[]): string[] {
     ...(bad.length > 0 ? badRows(bad) : []),
     ...(good.length > 0 ? goodRows("good", good) : []),
     ...(disturbed.length > 0 ? goodRows("good and disturbed", disturbed) : []),
-    ...(cutCount > 0 ? [`${cutCount} runs ended before their probation did, and count as stored`] : []),
+    ...(cutCount > 0 ? [`${cutCount} runs ended before their bake did, and count as stored`] : []),
   ];
 }
 

@@ -83,7 +83,7 @@ export class SimulatedShop {
 
   /** Delays the result of a check while further checks pass. The next check follows at once, so a failure is seen no later. */
   #skipChecks(maySkip: () => boolean): Promise<void> {
-    const { checkIntervalMs } = this.#process.launch.proposal.program;
+    const { checkIntervalMs } = this.#process.launch.spec.program;
     return new Promise((resolve) => {
       let leftCount = SKIPPED_COUNT;
       const look = (): void => {

@@ -53,7 +53,7 @@ export class Observer {
       }
       for (const { name } of machines) {
         const state = parseRunState(readFileSync(statePath(fleet.stateFolder, { service, type: "web", name }), "utf8"));
-        if (state?.memory?.head?.current.runId !== runId) found.push(`${name} has not saved the current version`);
+        if (state?.localState?.head?.current.runId !== runId) found.push(`${name} has not saved the current version`);
       }
     }
     return found;

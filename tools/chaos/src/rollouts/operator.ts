@@ -21,7 +21,7 @@ import type { Fleet, Service } from "./fleet.ts";
 
 /** The checks need 1,600 ms to fail. The second one is a margin for a busy machine. */
 const [SOAK_MS, HARMFUL_SOAK_MS] = [1_600, FAILS_AFTER_MS + 1_600 + 1_000];
-/** A canary without requests would pass. This many requests include enough failures to raise a suspicion. */
+/** A canary without requests would pass. This many requests include enough failures to raise an anomaly. */
 const MIN_REQUESTS = 90;
 /** The first round uses one of the first two harms of its list. */
 const SERVICE_HARMS: Readonly<Record<Service, readonly Harm[]>> = {

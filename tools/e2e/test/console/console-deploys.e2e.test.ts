@@ -81,11 +81,11 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     await stage(4, `v1 (#${number})`);
   });
 
-  test("is on the first page, with the release, the machines, the requests, and the probation", async () => {
+  test("is on the first page, with the release, the machines, the requests, and the bake", async () => {
     await web.deploy("v2", { soak: 6_000, stages: ["100%"] });
     await open(url, "", secret);
     const name = /web v2 \(#\d+\) 2 machines [1-9][\d,]* .*Deploy of v2 by ada@ci/;
-    await page.getByLabel("Applications").getByRole("row", { name }).getByText("probation").waitFor();
+    await page.getByLabel("Applications").getByRole("row", { name }).getByText("bake").waitFor();
     await expectAccessible();
   });
 
@@ -178,7 +178,7 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
   });
 });
 
-describe.runIf(hasBrowser)("a probation in the console", () => {
+describe.runIf(hasBrowser)("a bake in the console", () => {
   const QUICK = { soak: 6_000, stages: ["100%"] };
 
   test("shows its routes beside the requests of each instance, and ends when the version is accepted", async () => {
@@ -192,9 +192,9 @@ describe.runIf(hasBrowser)("a probation in the console", () => {
     await route(/GET \/price works/);
     await expectAccessible();
     expect(await act("Accept")).toBe("dister rollout accept web");
-    await page.getByRole("heading", { name: "Probation of" }).waitFor({ state: "detached" });
+    await page.getByRole("heading", { name: "Bake of" }).waitFor({ state: "detached" });
     expect(await readWithLists(client, "web")).toMatchObject({
-      probation: undefined,
+      bake: undefined,
       head: { current: { release: "v2" } },
     });
   });
@@ -214,7 +214,7 @@ describe.runIf(hasBrowser)("a probation in the console", () => {
     await historyShows(/^rejectedv3/);
     await expectAccessible();
     expect(await act("Dismiss")).toBe("dister rollout accept web");
-    await page.getByRole("heading", { name: "Probation of" }).waitFor({ state: "detached" });
+    await page.getByRole("heading", { name: "Bake of" }).waitFor({ state: "detached" });
     expect((await current()).release).toBe("v1");
   });
 });

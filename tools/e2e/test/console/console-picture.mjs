@@ -58,10 +58,10 @@ async function saveRejection() {
   web.customers.areBuying = false;
   await web.deploy("v3", { message: "Add coupons", soak: 10_000, stages: ["100%"] });
   await page.getByText("still to come").waitFor();
-  await save("probation");
+  await save("bake");
   web.customers.areBuying = true;
   await page.getByText("Rejected.").waitFor();
-  await save("probation-rejected");
+  await save("bake-rejected");
 }
 
 try {

@@ -3,9 +3,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "@dister/client";
 import {
+  type Bake,
   deploy,
   type InstanceReport,
-  type Probation,
   type ProcessReport,
   type Rollout,
   type RolloutFailure,
@@ -42,7 +42,7 @@ const PROCESS: Required<ProcessReport> = {
   pid: 1,
   version: "#1",
   release: "r1",
-  folder: "/srv",
+  directory: "/srv",
   startedAt: at,
   output: "o",
   restarts: 1,
@@ -70,25 +70,25 @@ const VERSION: Required<Omit<Version, "isPurged" | "isRejection">> = {
   restores: 1,
 };
 const TOTALS = { requests: 2, errors: 1 };
-const PART = { hits: 1, callers: 2 };
+const PROPORTION = { hits: 1, callers: 2 };
 const CELL = { route: "POST /checkout", unit: "visitors" } as const;
 const FAILURE: Required<RolloutFailure> = {
   instance: "vm1",
   reason: "r",
   route: CELL.route,
-  isDoubt: true,
+  isInconclusive: true,
   output: ["o"],
 };
 const SUMMARY: Required<Summary> = {
   new: TOTALS,
   old: TOTALS,
   repeated: 1,
-  routes: [{ route: CELL.route, past: PART, recent: PART, state: "worse" }],
-  suspicions: ["s"],
+  routes: [{ route: CELL.route, baseline: PROPORTION, recent: PROPORTION, state: "worse" }],
+  anomalies: ["s"],
 };
 const SAMPLE = { callers: 1, voters: [], hits: [] };
-/** `publish` puts the id of the version on probation in place of this one. */
-const JUDGED_ID = "on-probation";
+/** `publish` puts the id of the version that is baking in place of this one. */
+const JUDGED_ID = "on-bake";
 const TRAFFIC: Required<TrafficReport> = {
   total: TOTALS,
   lately: TOTALS,
@@ -96,7 +96,7 @@ const TRAFFIC: Required<TrafficReport> = {
   lacksAddresses: true,
   judged: {
     id: JUDGED_ID,
-    rows: [{ ...CELL, past: { callers: 5 }, recent: { callers: 2, failure: 2 } }],
+    rows: [{ ...CELL, baseline: { callers: 5 }, recent: { callers: 2, failure: 2 } }],
     evidence: [{ id: 1, fresh: SAMPLE, new: SAMPLE, old: SAMPLE }],
     new: TOTALS,
     old: TOTALS,
@@ -107,21 +107,23 @@ const TRAFFIC: Required<TrafficReport> = {
     output: ["o"],
   },
 };
-const SUSPICION = { ...CELL, id: 1, type: "api", symptom: "failure", ageMs: 1 } as const;
-const PROBATION: Required<Probation> = {
+const ANOMALY = { ...CELL, id: 1, type: "api", symptom: "failure", ageMs: 1 } as const;
+const BAKE: Required<Bake> = {
   runId: JUDGED_ID,
   elapsedMs: 1,
   requests: 1,
   formerUntilMs: 1,
-  inquiry: {
+  analysis: {
     count: 1,
-    open: [{ ...SUSPICION, raised: PART, freshHits: 1, idleMs: 1, requestsAtHit: 1, last: { way: "ended", count: 1 } }],
+    open: [
+      { ...ANOMALY, raised: PROPORTION, freshHits: 1, idleMs: 1, requestsAtHit: 1, last: { way: "ended", count: 1 } },
+    ],
     dismissed: [],
   },
   isFormerBroken: true,
-  alarms: [FAILURE],
+  alerts: [FAILURE],
 };
-const VERDICT: Required<Verdict> = { runId: JUDGED_ID, status: "rejected", at, failure: FAILURE, alarms: [FAILURE] };
+const VERDICT: Required<Verdict> = { runId: JUDGED_ID, status: "rejected", at, failure: FAILURE, alerts: [FAILURE] };
 const ROLLOUT: Required<Rollout> = {
   number: 2,
   kind: "deploy",
@@ -171,7 +173,7 @@ const KEPT: InstanceReport["kept"] = {
 const GOOD = {
   report: REPORT,
   traffic: TRAFFIC,
-  probation: PROBATION,
+  bake: BAKE,
   verdict: VERDICT,
   kept: KEPT,
   rollout: ROLLOUT,
@@ -207,9 +209,16 @@ await deploy(client, { service: "shop", release: "r1", settings: { processes: { 
 const keys = deployKeys("shop");
 const first = (await readApplication(client, "shop")).head!;
 const previous = { ...first.current, release: "r0", runId: "former" };
-const terms = { replyTimeoutMs: 1, failOn: [], expect: [], pages: "none", mode: "undo", formerId: previous.runId };
+const policy = {
+  responseTimeoutMs: 1,
+  failOn: [],
+  expect: [],
+  pages: "none",
+  mode: "rollback",
+  formerId: previous.runId,
+};
 await client.kv.delete(keys.head);
-await client.kv.setJson(keys.head, { ...first, previous, probation: terms });
+await client.kv.setJson(keys.head, { ...first, previous, bake: policy });
 const { headIndex } = await readApplication(client, "shop");
 const machineClient = connect({ urls: url, token: machine.secret, timeoutMs: WAIT.timeout });
 const lease = await machineClient.lease({ ttlMs: 3_600_000 });
@@ -240,11 +249,11 @@ function* mutations<T>(value: T): Generator<[path: string, mutated: T]> {
 /** Returns false if the node refuses the instance. The console shows `mark` once it has the new state. */
 async function publish(parts: typeof BASE, mark: string): Promise<boolean> {
   const json = JSON.stringify(parts).replaceAll(`"${JUDGED_ID}"`, `"${first.current.runId}"`);
-  const { report, traffic, kept, rollout, version, instance, probation, verdict } = JSON.parse(json) as typeof BASE;
+  const { report, traffic, kept, rollout, version, instance, bake, verdict } = JSON.parse(json) as typeof BASE;
   const { note, output, ...fields } = instance;
   await (verdict ? client.kv.setJson(keys.verdict, verdict) : client.kv.delete(keys.verdict));
   await client.kv.set({
-    [keys.probation]: JSON.stringify(probation),
+    [keys.bake]: JSON.stringify(bake),
     [`${keys.rollouts}000000001`]: JSON.stringify(rollout),
     [`${keys.versions}000000002`]: JSON.stringify(version),
   });
@@ -267,7 +276,7 @@ test("valid reports are shown, with the token that registered their instance", a
   await publish(BASE, "good");
   expect(await dister("ps")).toContain("failing (canary)");
   expect(await dister("rollout status shop")).toMatch(
-    /not deployed: vm1: r.*suspected: api: .*alarm: r.*POST \/checkout +worse/s,
+    /not deployed: vm1: r.*suspected: api: .*alert: r.*POST \/checkout +worse/s,
   );
   expect(await dister("status")).toMatch(/fails most.*may be broken in r1/s);
   expect(await dister("history shop")).toContain("rollback to #1");

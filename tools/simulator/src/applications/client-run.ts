@@ -26,7 +26,7 @@ const RUN_MS_MAX = 720_000;
 const CHECK_MS = 100;
 const MACHINES = 3;
 
-/** The last four run only alone. `probations` and `release-commands` are kinds of `deployments`, and the other two have their own faults. */
+/** The last four run only alone. `bakes` and `release-commands` are kinds of `deployments`, and the other two have their own faults. */
 export const WORKLOADS = [
   "calls",
   "watches",
@@ -35,7 +35,7 @@ export const WORKLOADS = [
   "registrations",
   "configs",
   "deployments",
-  "probations",
+  "bakes",
   "release-commands",
   "deploy-progress",
   "machines",

@@ -50,7 +50,7 @@ export const DEPLOYMENT_RULES = [
   "kept-versions",
   "saved-state",
   "one-step-back",
-  "ended-probations",
+  "ended-bakes",
   "newer-versions",
   "allowed-rejections",
   "stored-rejections",

@@ -35,7 +35,7 @@ const THIEF = "thief";
 
 /** A workload that is one kind of run of `deployments`. */
 export type Focus = (typeof FOCUSES)[number];
-export const FOCUSES = ["probations", "release-commands", "deploy-progress"] as const;
+export const FOCUSES = ["bakes", "release-commands", "deploy-progress"] as const;
 
 /** One process type on a machine. Its `dister run` is started again whenever it has ended. */
 interface Site extends Unit {
@@ -61,7 +61,7 @@ export class Deployments implements Workload {
   /** Whether only good releases are deployed, one after the other, and nothing fails but the servers. */
   readonly #isProgress: boolean;
   /** Whether the site is busy, and most releases do harm after their commit. */
-  readonly #hasProbations: boolean;
+  readonly #hasBakes: boolean;
   readonly #ledger: Ledger;
   readonly #world: World;
   readonly #machines: () => readonly Machine[];
@@ -89,22 +89,22 @@ export class Deployments implements Workload {
     this.#world = world;
     this.#machines = machines;
     this.#random = world.simulation.random("deployments");
-    this.#hasProbations = focus === undefined ? this.#random.chance(0.3) : focus === "probations";
-    this.faultsMs = this.#hasProbations ? 150_000 : 90_000;
+    this.#hasBakes = focus === undefined ? this.#random.chance(0.3) : focus === "bakes";
+    this.faultsMs = this.#hasBakes ? 150_000 : 90_000;
     this.#operator = new Operator(world, this.#ledger, {
-      hasProbations: this.#hasProbations,
+      hasBakes: this.#hasBakes,
       isCalmSince: (sinceMs) => this.#isCalmSince(sinceMs),
       hasExcuse: (runId, sinceMs) => this.#hasExcuse(runId, sinceMs),
     });
-    this.#faultShare = this.#random.pick(this.#hasProbations ? [0, 0.2] : [0, 0.3, 0.7]);
-    this.#meddlingShare = this.#hasProbations ? 0.01 : this.#random.pick([0, 0.1]);
-    this.#patience = this.#hasProbations ? 0.97 : this.#random.pick([0, 0.9, 0.9]);
-    this.#intervalMs = this.#hasProbations ? 4_000 : this.#random.pick([2_000, 6_000, 6_000, 20_000]);
+    this.#faultShare = this.#random.pick(this.#hasBakes ? [0, 0.2] : [0, 0.3, 0.7]);
+    this.#meddlingShare = this.#hasBakes ? 0.01 : this.#random.pick([0, 0.1]);
+    this.#patience = this.#hasBakes ? 0.97 : this.#random.pick([0, 0.9, 0.9]);
+    this.#intervalMs = this.#hasBakes ? 4_000 : this.#random.pick([2_000, 6_000, 6_000, 20_000]);
   }
 
-  /** Gives the machines tokens in most runs with probations. One more such token is stolen. */
+  /** Gives the machines tokens in most runs with bakes. One more such token is stolen. */
   async prepare(): Promise<void> {
-    if (!this.#hasProbations || this.#random.chance(0.2)) return;
+    if (!this.#hasBakes || this.#random.chance(0.2)) return;
     const world = this.#world;
     const { routes } = this.#machines()[0]!;
     this.#isPreparing = true;
@@ -126,14 +126,14 @@ export class Deployments implements Workload {
     if (
       this.#ledger.head === undefined &&
       commands.length === 0 &&
-      (this.#isProgress || this.#hasProbations || random.chance(0.7))
+      (this.#isProgress || this.#hasBakes || random.chance(0.7))
     )
       return application.spawn(() => operator.force(application, false));
     if (this.#isProgress)
       return commands.length > 0 ? undefined : application.spawn(() => operator.deployGood(application));
-    if (this.#hasProbations && roller === undefined && this.#actOnProbation(application)) return;
+    if (this.#hasBakes && roller === undefined && this.#actOnBake(application)) return;
     if (roller !== undefined && random.chance(this.#meddlingShare / 2)) return this.#cutOff(random.pick(this.#sites));
-    if (roller !== undefined && !this.#hasProbations && random.chance(HARMLESS_SHARE)) return this.#disturbHarmlessly();
+    if (roller !== undefined && !this.#hasBakes && random.chance(HARMLESS_SHARE)) return this.#disturbHarmlessly();
     if (roller !== undefined && random.chance(this.#patience)) return;
     if (random.chance(this.#faultShare)) this.#causeFault();
     else if (random.chance(roller ? 4 * this.#meddlingShare : 0.5)) this.#decide(application);
@@ -165,7 +165,7 @@ export class Deployments implements Workload {
         else if (isOpen) await this.#operator.accept(application);
       });
     }
-    if (isOpen) return ["time-limits", "the probation cannot be ended"];
+    if (isOpen) return ["time-limits", "the bake cannot be ended"];
     return problem ?? rejections.pending() ?? (command && ["time-limits", "the repair does not end"]);
   }
 
@@ -189,18 +189,18 @@ export class Deployments implements Workload {
     if (serving.length < count)
       return ["stored-version", `${application.name} has ${serving.length} of ${count} with the stored version`];
     const { rejections } = this.#ledger;
-    const terms = rejections.onProbation?.probation;
-    const formerId = rejections.isComparing || terms?.pages !== "none" ? terms?.formerId : undefined;
+    const policy = rejections.onBake?.bake;
+    const formerId = rejections.isComparing || policy?.pages !== "none" ? policy?.formerId : undefined;
     if (remaining.filter((one) => one.runId !== formerId).length > count)
       return ["no-process-left", `${application.name} has ${remaining.length} processes, expected ${count}`];
-    if (disk.order !== undefined || disk.state.memory?.head?.current.runId !== runId)
+    if (disk.order !== undefined || disk.state.localState?.head?.current.runId !== runId)
       return ["saved-state", `the disk of ${application.name} does not have the stored version`];
     const { state } = this.#world.cluster.history;
     const instance = state.instance({ service: serviceOfProcess(SERVICE, options.type), id: options.id });
     const text =
       instance?.lease === undefined ? undefined : state.kv(instanceReportKey(SERVICE, Number(instance.lease)))?.value;
     const { startId, running, trial, isChanging, problems } = JSON.parse(text ?? "{}") as Partial<InstanceReport>;
-    // A rejection or an alarm is a problem until the operator has dismissed it.
+    // A rejection or an alert is a problem until the operator has dismissed it.
     const hasProblems = (problems?.length ?? 0) > (rejections.isAcceptable ? 1 : 0);
     const isSettled = startId === application.name && running === runId && !trial && !isChanging && !hasProblems;
     if (instance?.mode === "active" && instance.status === 1 && isSettled) return undefined;
@@ -237,7 +237,7 @@ export class Deployments implements Workload {
     const parts: RunParts = {
       world,
       ledger,
-      visitors: new Visitors(world.simulation.random("visitors"), this.#hasProbations),
+      visitors: new Visitors(world.simulation.random("visitors"), this.#hasBakes),
       onGap: (run) => this.#checkTurns(run),
       onVerdict: (run) => this.#disturbVerdict(run),
     };
@@ -262,29 +262,29 @@ export class Deployments implements Workload {
     }
   }
 
-  /** Lets a probation run for a while, disturbs it, or starts the next one. Returns false if any other action is to happen instead. */
-  #actOnProbation(application: Application): boolean {
+  /** Lets a bake run for a while, disturbs it, or starts the next one. Returns false if any other action is to happen instead. */
+  #actOnBake(application: Application): boolean {
     const random = this.#random;
     const thief = this.#thief;
     const operator = this.#operator;
-    const { onProbation } = this.#ledger.rejections;
-    if (random.chance(onProbation === undefined ? 0.3 : 0.02)) thief?.meddle();
-    if (onProbation === undefined) {
+    const { onBake } = this.#ledger.rejections;
+    if (random.chance(onBake === undefined ? 0.3 : 0.02)) thief?.meddle();
+    if (onBake === undefined) {
       if (random.chance(0.2)) return false;
       // Only a version that works can win a comparison.
       const isMended = !isSound(this.#ledger.head?.current) && random.chance(0.7);
       application.spawn(() => (isMended ? operator.force(application, false) : operator.rollOut(application)));
       return true;
     }
-    const { probation, current } = onProbation;
-    if (random.chance(probation!.mode === "undo" && !isSound(current) ? 0.95 : 0.4)) return true;
+    const { bake, current } = onBake;
+    if (random.chance(bake!.mode === "rollback" && !isSound(current) ? 0.95 : 0.4)) return true;
     const action = random.pick(["judge", "judge", "end", "race", "day", "thief", "thief", "rollout", "other"] as const);
     if (action === "judge") this.#disturbJudge(this.#judgeSite ?? random.pick(this.#sites));
-    if (action === "end" || action === "race") this.#endProbation(application);
+    if (action === "end" || action === "race") this.#endBake(application);
     if (action === "race")
       this.#world.simulation.after(random.between(0, 20), "a race", () => thief?.reject(current.runId));
     if (action === "day") this.#judgeSite?.run?.skipDay();
-    if (action === "thief") thief?.reject(random.pick([current, onProbation.previous ?? current]).runId);
+    if (action === "thief") thief?.reject(random.pick([current, onBake.previous ?? current]).runId);
     if (action === "rollout") application.spawn(() => operator.rollOut(application));
     return action !== "other";
   }
@@ -295,7 +295,7 @@ export class Deployments implements Workload {
     return this.#sites.find(({ options }) => options.id === holder);
   }
 
-  #endProbation(application: Application): void {
+  #endBake(application: Application): void {
     const operator = this.#operator;
     const accept = () => operator.accept(application);
     const force = () => operator.force(application, false);
@@ -328,7 +328,7 @@ export class Deployments implements Workload {
     const random = this.#random;
     if (world.isRecovering || random.chance(0.5)) return;
     world.count("disturbed verdicts");
-    if (random.chance(0.6)) this.#endProbation(random.pick(this.#machines()).application);
+    if (random.chance(0.6)) this.#endBake(random.pick(this.#machines()).application);
     if (random.chance(0.6)) {
       const site = this.#sites.find((one) => one.run === run)!;
       world.simulation.after(random.between(0, 30), "a fault of the judge", () => this.#disturbJudge(site));
@@ -357,11 +357,11 @@ export class Deployments implements Workload {
   /** As `dister rollback --local` does, often while the machine has no cluster. */
   #rollBackLocally(chosen: Site): void {
     const world = this.#world;
-    const { memory } = chosen.disk.state;
-    if (memory === undefined || chosen.disk.order !== undefined) return;
+    const { localState } = chosen.disk.state;
+    if (localState === undefined || chosen.disk.order !== undefined) return;
     const stamp = { id: drawHexId(this.#random), author: "root", at: new Date(world.nowMs).toISOString() };
     try {
-      const { plan, order } = planLocalRollback(SERVICE, memory, this.#operator.chooseDestination(), stamp);
+      const { plan, order } = planLocalRollback(SERVICE, localState, this.#operator.chooseDestination(), stamp);
       world.log(`${chosen.options.id} is rolled back locally to ${order.version.runId}`);
       world.count(plan.version === undefined ? "local rollbacks that keep the version" : "local rollbacks");
       for (const site of this.#sites.filter(({ machine }) => machine === chosen.machine)) {
@@ -475,7 +475,7 @@ function nameOf({ options }: Pick<Site, "options">): string {
 
 /** Whether a process of a machine has come up although its current version is broken, or it has nothing better to run. */
 function hasFallenBack({ run, options }: Site): boolean {
-  const { head, worked, counts } = run!.memory;
+  const { head, worked, counts } = run!.localState;
   const saved = worked[0]?.version;
   if (isSound(head?.current) || !run!.hasFallback || !isSound(saved) || counts[options.type] === 0) return true;
   if ([saved, head?.current].some((version) => version?.settings.processes[options.type] === undefined)) return true;

@@ -3,6 +3,7 @@ import { deployKeys } from "@dister/model";
 import type { World } from "../applications/world.ts";
 import { JobRules } from "./job-rules.ts";
 import { type Behavior, behaviorOf, SERVICE } from "./process.ts";
+import { readRecord } from "./records.ts";
 import { RejectionRules } from "./rejection-rules.ts";
 
 const KEYS = deployKeys(SERVICE);
@@ -58,13 +59,12 @@ export class Ledger {
     this.#world.cluster.listeners.add((event) => {
       if (event.type !== "kv") return;
       const { key, record, logId } = event;
-      if (key === KEYS.trial)
-        this.#noteTrial(record === null ? undefined : (JSON.parse(record.value) as Trial).version);
+      if (key === KEYS.trial) this.#noteTrial(record === null ? undefined : readRecord<Trial>(record.value).version);
       if (record === null) return;
-      if (key === KEYS.probation) this.rejections.noteProbation(record.value, logId);
+      if (key === KEYS.bake) this.rejections.noteBake(record.value, logId);
       if (key === KEYS.verdict) this.#noteVerdict(record.value);
       if (key !== KEYS.head) return;
-      const head = JSON.parse(record.value) as Head;
+      const head = readRecord<Head>(record.value);
       this.rejections.noteHead(head, this.#lastHead, logId);
       this.#noteHead(head);
     });
@@ -139,7 +139,7 @@ export class Ledger {
 
   #read(key: string): unknown {
     const record = this.#world.cluster.history.state.kv(key);
-    return record && JSON.parse(record.value);
+    return record && readRecord(record.value);
   }
 }
 

@@ -30,13 +30,13 @@ const CALM_MS = 3_000;
 /** How long an operator who repairs the application waits for the machines. */
 const REPAIR_WAIT_MS = 5_000;
 
-/** So many failed requests of a canary raise a suspicion, even if the old version has no past. */
+/** So many failed requests of a canary raise an anomaly, even if the old version has no baseline. */
 const TELLING_REQUESTS = 10;
 
 /** What the operator's checks need to know about the machines. */
 export interface Surroundings {
-  /** Whether the run is about probations. */
-  readonly hasProbations: boolean;
+  /** Whether the run is about bakes. */
+  readonly hasBakes: boolean;
   /** Whether no instance has had a fault since a time. */
   isCalmSince(sinceMs: number): boolean;
   /** Whether a process of another version has had trouble that excuses a trial which began at a time. */
@@ -63,7 +63,7 @@ export class Operator {
     this.#ledger = ledger;
     this.#random = world.simulation.random("operator");
     this.releases = new Releases(this.#random, { ...surroundings, hasJobs: ledger.jobs !== undefined });
-    this.#brokenShare = this.#random.pick(surroundings.hasProbations ? [0, 0.1] : [0, 0.3, 0.6]);
+    this.#brokenShare = this.#random.pick(surroundings.hasBakes ? [0, 0.1] : [0, 0.3, 0.6]);
   }
 
   /** The commands that are running. */
@@ -108,23 +108,23 @@ export class Operator {
   async rollOut(application: Application): Promise<void> {
     const random = this.#random;
     const { client, name } = application;
-    const { hasProbations } = this.#surroundings;
-    const kind = random.chance(hasProbations ? 0.85 : 0.67) ? "release" : random.pick(["variable", "restart"] as const);
+    const { hasBakes } = this.#surroundings;
+    const kind = random.chance(hasBakes ? 0.85 : 0.67) ? "release" : random.pick(["variable", "restart"] as const);
     const flaw = kind === "release" ? this.#chooseFlaw() : undefined;
     const variables = kind !== "release" || random.chance(0.4) ? this.#nextVariables() : undefined;
     const change = { ...(kind === "release" && this.releases.next(flaw)), variables };
-    const failsAtTheEnd = random.chance(hasProbations ? 0.05 : 0.25);
+    const failsAtTheEnd = random.chance(hasBakes ? 0.05 : 0.25);
     const startMs = this.#world.nowMs;
     const isUndisturbed = application.undisturbed();
     let isGood = false;
     let hasSwitched = false;
     const options: DeployOptions = {
       ...partsOf(application),
-      stages: hasProbations && random.chance(0.7) ? ["100%"] : random.pick([["1", "100%"], ["100%"], undefined]),
+      stages: hasBakes && random.chance(0.7) ? ["100%"] : random.pick([["1", "100%"], ["100%"], undefined]),
       // Without requests, a change passes with a warning.
-      ...(flaw === "requests" ? { minRequests: TELLING_REQUESTS } : { canary: hasProbations || random.chance(0.7) }),
+      ...(flaw === "requests" ? { minRequests: TELLING_REQUESTS } : { canary: hasBakes || random.chance(0.7) }),
       verify: failsAtTheEnd ? () => !hasSwitched : undefined,
-      signal: random.chance(hasProbations ? 0.03 : 0.15) ? application.signal() : undefined,
+      signal: random.chance(hasBakes ? 0.03 : 0.15) ? application.signal() : undefined,
       onPlan: ({ version, before }) => (isGood = isSound(version) && isSound(before)),
       onProgress: ({ rollout }) => (hasSwitched = rollout.stages.some((one) => one.step === "switch" && one.instances)),
     };
@@ -191,7 +191,7 @@ export class Operator {
     await this.#run(application, "purges", purge(application.client, SERVICE, partsOf(application)));
   }
 
-  /** Decides a disagreement between the machines and the cluster. Returns false if there is none. */
+  /** Decides drift between the machines and the cluster. Returns false if there is none. */
   async reconcile(application: Application): Promise<boolean> {
     const { client, name } = application;
     const read = await this.#run(application, "looks at the differences", readApplication(client, SERVICE));
@@ -235,7 +235,7 @@ export class Operator {
 
   #chooseFlaw(): Flaw {
     const random = this.#random;
-    if (this.#surroundings.hasProbations && random.chance(isSound(this.#ledger.head?.current) ? 0.8 : 0.1))
+    if (this.#surroundings.hasBakes && random.chance(isSound(this.#ledger.head?.current) ? 0.8 : 0.1))
       return "checkout";
     if (random.chance(this.#brokenShare)) return "defect";
     return random.chance(0.3) ? random.pick(["requests", "requests", "fetch"] as const) : undefined;

@@ -106,7 +106,7 @@ export class SimulatedProcess implements RunningProcess {
     this.seat = launch.number;
     this.startedMs = world.nowMs;
     this.exited = this.#exit.promise;
-    this.behavior = behaviorOf(launch.proposal.program.command);
+    this.behavior = behaviorOf(launch.spec.program.command);
     const { startMs = 100, defect, worksMs } = this.behavior;
     world.simulation.after(parent.random.between(0.2, 1) * startMs, `${this.name} is up`, () => {
       if (this.state !== "starting") return;
@@ -122,11 +122,11 @@ export class SimulatedProcess implements RunningProcess {
 
   /** The `runId` of its version. */
   get runId(): string {
-    return this.launch.proposal.id;
+    return this.launch.spec.id;
   }
 
   get isExclusive(): boolean {
-    return this.launch.proposal.program.isExclusive;
+    return this.launch.spec.program.isExclusive;
   }
 
   /** @param durationMs - after which it works again; default: never. */
@@ -172,7 +172,7 @@ export class SimulatedProcess implements RunningProcess {
     onStop(this);
     this.isToldToStop = true;
     const mustBeKilled = this.state === "hanging" || (this.state !== "exited" && this.behavior.ignoresStop);
-    await parent.host.sleep(mustBeKilled ? this.launch.proposal.program.stopTimeoutMs : parent.random.between(1, 200));
+    await parent.host.sleep(mustBeKilled ? this.launch.spec.program.stopTimeoutMs : parent.random.between(1, 200));
     this.state = "exited";
     this.isGone = true;
     this.defectEndMs = Math.min(this.defectEndMs, world.nowMs);

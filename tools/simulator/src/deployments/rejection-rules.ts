@@ -1,9 +1,10 @@
 import type { KvRecord } from "@dister/client";
-import { type Head, historyOf, listsOf, nowOf, type Probation, type Verdict, type Version } from "@dister/deploy";
+import { type Bake, deployStateOf, type Head, historyOf, listsOf, type Verdict, type Version } from "@dister/deploy";
 import { deployKeys, isSealed } from "@dister/model";
 import type { Rule } from "../applications/rules.ts";
 import type { World } from "../applications/world.ts";
 import { SERVICE } from "./process.ts";
+import { readRecord } from "./records.ts";
 
 const KEYS = deployKeys(SERVICE);
 /** The history keeps 50 versions. */
@@ -16,7 +17,7 @@ export interface Judge {
   readonly isOnDuty: () => boolean;
 }
 
-/** A probation that the log has begun. */
+/** A bake that the log has begun. */
 interface Begun {
   readonly head: Head;
   /** The version that was current before the commit. */
@@ -26,7 +27,7 @@ interface Begun {
 /** A verdict `rejected` in the log. */
 interface Rejection {
   readonly at: string;
-  /** Undefined if the probation comes from a backup. */
+  /** Undefined if the bake comes from a backup. */
   readonly begun: Begun | undefined;
   /** Undefined if it was written with a stolen token. */
   readonly judge: Judge | undefined;
@@ -38,7 +39,7 @@ interface Rejection {
 }
 
 /**
- * Follows the probations in the log, and works out by itself what each verdict may do. The machines, the history, and the
+ * Follows the bakes in the log, and works out by itself what each verdict may do. The machines, the history, and the
  * command `notify` are compared with that.
  */
 export class RejectionRules {
@@ -46,35 +47,35 @@ export class RejectionRules {
   readonly #rejections: Rejection[] = [];
   /** The senders of verdicts, by the text of the verdict. */
   readonly #judges = new Map<string, Judge>();
-  /** The last write of the head. A probation can begin only in the same entry of the log. */
+  /** The last write of the head. A bake can begin only in the same entry of the log. */
   #commit: { readonly logId: number; readonly head: Head; readonly before: Version | undefined } | undefined;
-  /** A probation from a backup still has its key, but must not go on. */
+  /** A bake from a backup still has its key, but must not go on. */
   #running: Begun | "restored" | undefined;
 
   constructor(world: World) {
     this.#world = world;
   }
 
-  /** The head whose version is on probation. */
-  get onProbation(): Head | undefined {
+  /** The head whose version is baking. */
+  get onBake(): Head | undefined {
     return this.#running === "restored" ? undefined : this.#running?.head;
   }
 
-  /** Whether the record of the probation asks for a comparison. */
+  /** Whether the record of the bake asks for a comparison. */
   get isComparing(): boolean {
-    return this.#now.probation?.inquiry.open.some(({ isUnconfirmed }) => !isUnconfirmed) === true;
+    return this.#now.bake?.analysis.open.some(({ isUnconfirmed }) => !isUnconfirmed) === true;
   }
 
   /** Whether `accept` has something to end or to dismiss. */
   get isAcceptable(): boolean {
-    const { probation, verdict } = this.#now;
-    return probation !== undefined || verdict?.status === "rejected" || (verdict?.alarms.length ?? 0) > 0;
+    const { bake, verdict } = this.#now;
+    return bake !== undefined || verdict?.status === "rejected" || (verdict?.alerts.length ?? 0) > 0;
   }
 
   /** Returns the head of the restored cluster. */
   noteRestore(): Head | undefined {
-    if (this.onProbation !== undefined) this.#world.count("restores during a probation");
-    this.#running = this.#recordAt(KEYS.probation) && "restored";
+    if (this.onBake !== undefined) this.#world.count("restores during a bake");
+    this.#running = this.#recordAt(KEYS.bake) && "restored";
     return this.#now.head;
   }
 
@@ -87,9 +88,9 @@ export class RejectionRules {
     const world = this.#world;
     if (last?.current.isRejection && head.history === last.history && head.revision <= last.revision)
       world.fail("final-rejections", `#${head.current.number} is stored as if there had been no rejection`);
-    if (this.onProbation !== undefined) {
+    if (this.onBake !== undefined) {
       const isSame = head.current.number === last!.current.number;
-      world.count(`probations ended by ${isSame ? "accept or purge" : head.current.kind}`);
+      world.count(`bakes ended by ${isSame ? "accept or purge" : head.current.kind}`);
     }
     if (last?.current.isRejection) world.count("changes after a rejection");
     this.#running = undefined;
@@ -97,30 +98,30 @@ export class RejectionRules {
     this.#checkHistorySoon();
   }
 
-  noteProbation(text: string, logId: number): void {
+  noteBake(text: string, logId: number): void {
     const world = this.#world;
     const commit = this.#commit;
     if (commit?.logId === logId) {
       this.#running = { head: commit.head, before: commit.before! };
-      return world.count(`probations with ${commit.head.probation?.mode}`);
+      return world.count(`bakes with ${commit.head.bake?.mode}`);
     }
-    if (this.#running === undefined) world.fail("ended-probations", `a probation is written after its end: ${text}`);
-    const { alarms } = JSON.parse(text) as Partial<Probation>;
-    if (alarms?.length) world.count("records of probations with an alarm");
+    if (this.#running === undefined) world.fail("ended-bakes", `a bake is written after its end: ${text}`);
+    const { alerts } = readRecord<Partial<Bake>>(text);
+    if (alerts?.length) world.count("records of bakes with an alert");
   }
 
   /** Returns the head that the verdict amounts to, if it is a rejection that must take effect. */
   noteVerdict(text: string): Head | undefined {
     const world = this.#world;
-    const { runId, status, at } = JSON.parse(text) as Verdict;
+    const { runId, status, at } = readRecord<Verdict>(text);
     const judge = this.#judges.get(text);
     if (this.#running === undefined)
-      world.fail("ended-probations", `a verdict is written after the end of the probation: ${text}`);
+      world.fail("ended-bakes", `a verdict is written after the end of the bake: ${text}`);
     const begun = this.#running === "restored" ? undefined : this.#running;
     this.#running = undefined;
     world.log(`${judge?.name ?? "the thief"} has written ${text}`);
     if (status !== "rejected") {
-      world.count(`probations passed by ${judge ? "a judge" : "a thief"}`);
+      world.count(`bakes passed by ${judge ? "a judge" : "a thief"}`);
       return undefined;
     }
     const obstacle = obstacleTo(runId, begun);
@@ -135,7 +136,7 @@ export class RejectionRules {
     world.count(`rejections by ${judge ? "a judge" : "a thief"}`);
     const { head, before } = begun!;
     const current: Version = { ...before, number: head.current.number + 1, kind: "rollback", isRejection: true };
-    return { ...head, revision: head.revision + 1, current, previous: undefined, probation: undefined };
+    return { ...head, revision: head.revision + 1, current, previous: undefined, bake: undefined };
   }
 
   /** Called when a machine takes a version for current, or the history lists it, as the result of a rejection. */
@@ -173,7 +174,7 @@ export class RejectionRules {
   }
 
   get #now() {
-    return nowOf(SERVICE, (key) => this.#recordAt(key));
+    return deployStateOf(SERVICE, (key) => this.#recordAt(key));
   }
 
   #recordAt(key: string): KvRecord | undefined {
@@ -201,17 +202,17 @@ export class RejectionRules {
   }
 }
 
-/** Says why a version must not be rejected. It uses what the operator has asked for, and not the terms in the head. */
+/** Says why a version must not be rejected. It uses what the operator has asked for, and not the policy in the head. */
 function obstacleTo(runId: string, begun: Begun | undefined): readonly [Rule, string] | undefined {
-  if (begun === undefined) return ["ended-probations", "a restore has ended the probation"];
+  if (begun === undefined) return ["ended-bakes", "a restore has ended the bake"];
   const { head, before } = begun;
   const { settings, variables, number } = head.current;
   if (runId !== head.current.runId) return ["newer-versions", `the verdict is not about #${number}`];
-  const mode = settings.probation ?? "undo";
-  if (mode !== "undo") return ["allowed-rejections", `its probation is set to ${mode}`];
+  const mode = settings.bake ?? "rollback";
+  if (mode !== "rollback") return ["allowed-rejections", `its bake is set to ${mode}`];
   const sealedOf = (all: Version["variables"]): string => Object.values(all).filter(isSealed).join();
   if (sealedOf(variables) !== sealedOf(before.variables)) return ["allowed-rejections", "a sealed value has changed"];
-  if (head.probation?.mode !== "undo") return ["allowed-rejections", "its plan has promised only to warn"];
+  if (head.bake?.mode !== "rollback") return ["allowed-rejections", "its plan has promised only to warn"];
   return undefined;
 }
 

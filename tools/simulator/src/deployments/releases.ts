@@ -25,14 +25,14 @@ export class Releases {
   #web: Partial<ProcessSettings>;
   #count = 0;
 
-  /** With `hasProbations`, nearly every release has canaries, and therefore a probation. */
-  constructor(random: Random, { hasProbations, hasJobs }: Record<"hasProbations" | "hasJobs", boolean>) {
+  /** With `hasBakes`, nearly every release has canaries, and therefore a bake. */
+  constructor(random: Random, { hasBakes, hasJobs }: Record<"hasBakes" | "hasJobs", boolean>) {
     this.#releaseCommand = hasJobs ? { releaseCommand: "migrate" } : {};
     this.#random = random;
-    this.#isQuick = hasProbations;
-    this.protocol = hasProbations ? "http" : random.pick(["http", "http", "http", "tcp", "none"] as const);
+    this.#isQuick = hasBakes;
+    this.protocol = hasBakes ? "http" : random.pick(["http", "http", "http", "tcp", "none"] as const);
     this.hasMailer = random.chance(0.3);
-    this.#exclusiveShare = hasProbations ? 0 : random.pick([0, 0, 0.4, 1]);
+    this.#exclusiveShare = hasBakes ? 0 : random.pick([0, 0, 0.4, 1]);
     this.#changeShare = random.pick([0, 0.5]);
     this.#web = this.#chooseProcesses();
   }
@@ -51,18 +51,18 @@ export class Releases {
     };
     const processes: Record<string, ProcessSettings> = { web: { ...shared, ...this.#web, protocol: this.protocol } };
     if (this.hasMailer && random.chance(0.8)) processes["mailer"] = { ...shared, protocol: "none" };
-    const rollout = { soak: SOAK_MS, replyTimeout: 15_000, stageTimeout: 40_000, fetchTimeout: 40_000 };
-    const probation = random.pick([
+    const rollout = { soak: SOAK_MS, responseTimeout: 15_000, stageTimeout: 40_000, fetchTimeout: 40_000 };
+    const bake = random.pick([
       undefined,
       undefined,
       undefined,
       undefined,
       undefined,
-      "undo",
+      "rollback",
       "warn",
       "off",
     ] as const);
-    const settings = { cwd: "/srv/$RELEASE", fetch: "fetch", notify: "notify", ...rollout, probation, processes };
+    const settings = { cwd: "/srv/$RELEASE", fetch: "fetch", notify: "notify", ...rollout, bake, processes };
     return { release: `r${++this.#count}`, settings: { ...settings, ...this.#releaseCommand } };
   }
 

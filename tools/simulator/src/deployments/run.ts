@@ -1,13 +1,13 @@
-import { PROBATION, type Version } from "@dister/deploy";
+import { BAKE, type Version } from "@dister/deploy";
 import {
   type InstanceOptions,
-  type Memory,
+  type LocalState,
   type RunState,
   StateKeeper,
   SupervisedInstance,
 } from "@dister/deploy/instance";
 import { deployKeys } from "@dister/model";
-import type { Counting, FetchFailure, Launch, Proposal, SavedTable, Task, Traffic } from "@dister/supervisor";
+import type { Counting, FetchFailure, Launch, ProcessSpec, SavedTable, Task, Traffic } from "@dister/supervisor";
 import { sleep } from "@dister/types/internal";
 import type { Application } from "../applications/application.ts";
 import { textOf } from "../applications/world.ts";
@@ -45,12 +45,12 @@ export interface RunParts extends CallerParts {
   readonly onGap: (run: Run) => void;
 }
 
-/** Shows each change of its memory to the rules. */
+/** Shows each change of its local state to the rules. */
 class ObservedKeeper extends StateKeeper {
-  onUpdate: (before: Memory) => void = () => {};
+  onUpdate: (before: LocalState) => void = () => {};
 
   override update(change: RunState): void {
-    const before = this.memory;
+    const before = this.localState;
     super.update(change);
     this.onUpdate(before);
   }
@@ -102,14 +102,14 @@ export class Run {
     const ownDisk = disk.openFor(application, () => rules.noteWrite());
     this.#keeper = new ObservedKeeper({ disk: ownDisk, clock: host.clock, log }, disk.state);
     this.#keeper.onUpdate = (before) => this.#checkMemory(before);
-    const saved = this.memory.worked[0]?.version;
+    const saved = this.localState.worked[0]?.version;
     this.#hasFallback = saved?.settings.processes[options.type] !== undefined && !saved.isPurged;
     const launcher = {
-      resolveFolder: ({ variables }: Proposal) => `/srv/${variables["RELEASE"]}`,
+      resolveDirectory: ({ variables }: ProcessSpec) => `/srv/${variables["RELEASE"]}`,
       start: (launch: Launch) => this.#start(launch),
-      fetch: (proposal: Proposal, signal: AbortSignal) => this.#prepare(proposal, signal),
-      run: ({ name: task, proposal, variables }: Task) => ({
-        failure: task === "notify" ? this.#notify(proposal.id, variables!) : this.#release(proposal),
+      fetch: (spec: ProcessSpec, signal: AbortSignal) => this.#prepare(spec, signal),
+      run: ({ name: task, spec, variables }: Task) => ({
+        failure: task === "notify" ? this.#notify(spec.id, variables!) : this.#release(spec),
         output: () => ({ output: [], lineCount: 0 }),
       }),
     };
@@ -130,8 +130,8 @@ export class Run {
     });
   }
 
-  get memory(): Memory {
-    return this.#keeper.memory;
+  get localState(): LocalState {
+    return this.#keeper.localState;
   }
 
   /** Whether it has a version to return to. */
@@ -166,11 +166,11 @@ export class Run {
     this.#pausedUntilMs = Math.max(this.#pausedUntilMs, this.#parts.world.nowMs + durationMs);
   }
 
-  /** Moves its wall clock past the end of the longest probation for a moment. Its client takes that for a suspension. */
+  /** Moves its wall clock past the end of the longest bake for a moment. Its client takes that for a suspension. */
   skipDay(): void {
     const { host } = this.application;
-    host.jumpWall(PROBATION.maxMs);
-    host.clock.setTimer(SKIP_MS, () => host.jumpWall(-PROBATION.maxMs));
+    host.jumpWall(BAKE.maxMs);
+    host.clock.setTimer(SKIP_MS, () => host.jumpWall(-BAKE.maxMs));
     this.#pausedUntilMs = Math.max(this.#pausedUntilMs, this.#parts.world.nowMs + SKIP_MS);
   }
 
@@ -207,8 +207,8 @@ export class Run {
     client.txn = (request, options) => {
       const last = request.then?.at(-1);
       if (last?.op !== "put" || last.key !== deployKeys(SERVICE).verdict) return txn(request, options);
-      const { history } = this.memory.head!;
-      const isOnDuty = (): boolean => this.state === "running" && this.memory.head!.history === history;
+      const { history } = this.localState.head!;
+      const isOnDuty = (): boolean => this.state === "running" && this.localState.head!.history === history;
       ledger.rejections.noteJudge(last.value as string, { name, isOnDuty });
       onVerdict(this);
       // The delay lets a command read before the verdict, and write after it.
@@ -217,7 +217,7 @@ export class Run {
   }
 
   /** Stands in for the command `notify`, which sometimes fails. */
-  async #notify(runId: string, variables: Proposal["variables"]): Promise<string | undefined> {
+  async #notify(runId: string, variables: ProcessSpec["variables"]): Promise<string | undefined> {
     const { world, ledger } = this.#parts;
     const { host, random, name } = this.application;
     const event = variables["DISTER_EVENT"];
@@ -228,7 +228,7 @@ export class Run {
   }
 
   /** Stands in for the release command, which sometimes takes long, and sometimes fails. */
-  async #release({ id, variables }: Proposal): Promise<string | undefined> {
+  async #release({ id, variables }: ProcessSpec): Promise<string | undefined> {
     const { world, ledger } = this.#parts;
     const { host, random } = this.application;
     const end = ledger.jobs!.noteStart(this.application, id, variables["RELEASE"]);
@@ -238,14 +238,14 @@ export class Run {
     return hasSucceeded ? undefined : JOB_FAILURE;
   }
 
-  #checkMemory(before: Memory): void {
-    const { memory } = this;
+  #checkMemory(before: LocalState): void {
+    const { localState } = this;
     const { rules, options } = this.#unit;
     this.#markSurplus();
-    if (before.head !== undefined && memory.head !== undefined) rules.checkHead(before.head, memory.head);
-    const worked = memory.worked[0]?.version;
+    if (before.head !== undefined && localState.head !== undefined) rules.checkHead(before.head, localState.head);
+    const worked = localState.worked[0]?.version;
     if (worked === undefined || worked.runId === before.worked[0]?.version.runId) return;
-    rules.checkWorked(memory, this.#hasFallback && this.#count > 0);
+    rules.checkWorked(localState, this.#hasFallback && this.#count > 0);
     this.#hasFallback = worked.settings.processes[options.type] !== undefined;
   }
 
@@ -256,19 +256,19 @@ export class Run {
     if (count === 0 && this.processes.length > 0 && this.#callers !== undefined) this.#callers.wasEmptied = true;
   }
 
-  #lacks({ program, variables }: Proposal): boolean {
+  #lacks({ program, variables }: ProcessSpec): boolean {
     return behaviorOf(program.command).fetchMs !== undefined && !this.#unit.disk.releases.has(variables["RELEASE"]);
   }
 
-  #prepare(proposal: Proposal, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
+  #prepare(spec: ProcessSpec, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
     const { host, random } = this.application;
-    const markReady = (): undefined => void (signal.aborted || this.#ready.add(proposal.id));
-    this.#ready.delete(proposal.id);
-    if (this.#lacks(proposal)) return this.#fetch(proposal, signal).then((failure) => failure ?? markReady());
+    const markReady = (): undefined => void (signal.aborted || this.#ready.add(spec.id));
+    this.#ready.delete(spec.id);
+    if (this.#lacks(spec)) return this.#fetch(spec, signal).then((failure) => failure ?? markReady());
     return this.#unit.opensSecrets ? host.sleep(random.between(1, 200)).then(markReady) : markReady();
   }
 
-  async #fetch({ program, variables }: Proposal, signal: AbortSignal): Promise<FetchFailure | undefined> {
+  async #fetch({ program, variables }: ProcessSpec, signal: AbortSignal): Promise<FetchFailure | undefined> {
     const { host, random } = this.application;
     const { world } = this.#parts;
     const { fetchMs, harm } = behaviorOf(program.command);
@@ -288,7 +288,7 @@ export class Run {
     const { runId } = version;
     const own = this.processes.filter((one) => one.runId === runId);
     if (own.some(({ hasPassed, isRetired }) => hasPassed && !isRetired)) return true;
-    const isWanted = this.memory.head?.current.runId === runId;
+    const isWanted = this.localState.head?.current.runId === runId;
     return isWanted && isSound(version) && this.#ready.has(runId) && own.every((one) => one.defectEndMs === 0);
   }
 
@@ -298,7 +298,7 @@ export class Run {
     const undoneMs = ledger.undoneAtMs(runId);
     if (undoneMs === undefined || this.state !== "running") return;
     const others = this.processes.filter((one) => one.runId !== runId);
-    const wanted = this.memory.head?.current.runId;
+    const wanted = this.localState.head?.current.runId;
     const old = others.filter((one) => one.runId === wanted && one.startedMs < startedMs && one.retiredMs > startedMs);
     const hasStandby =
       old.some((one) => one.hasPassed) &&
@@ -316,15 +316,14 @@ export class Run {
     const { world, ledger } = this.#parts;
     const { options, rules } = this.#unit;
     const parent = this.application;
-    const { id, program } = launch.proposal;
-    if (this.#lacks(launch.proposal))
-      world.fail("fetched-code", `${parent.name} starts a release that it has not fetched`);
+    const { id, program } = launch.spec;
+    if (this.#lacks(launch.spec)) world.fail("fetched-code", `${parent.name} starts a release that it has not fetched`);
     const other = this.remaining.find(({ isExclusive }) => isExclusive || program.isExclusive);
     if (other !== undefined) world.fail("exclusive-programs", `a process starts while ${other.name} still exists`);
     const earlier = rules.undoneBy(id);
     if (earlier !== undefined && this.#canRun(earlier))
       world.fail("final-rollbacks", `${parent.name} starts ${id}, although it can run ${earlier.runId} of a rollback`);
-    ledger.jobs?.checkProcess(parent.name, launch.proposal.variables["RELEASE"]);
+    ledger.jobs?.checkProcess(parent.name, launch.spec.variables["RELEASE"]);
     ledger.started.add(id);
     const onStop = (stopped: SimulatedProcess): void => {
       this.#retire(stopped);
@@ -340,17 +339,17 @@ export class Run {
     return process;
   }
 
-  /** Called when a process starts. Once a version on probation has worked here, the former one starts only for a comparison. */
+  /** Called when a process starts. Once a version that is baking has worked here, the former one starts only for a comparison. */
   #checkFormer(started: SimulatedProcess): void {
     const { world } = this.#parts;
-    const { head, worked } = this.memory;
-    if (head?.probation?.formerId !== started.runId) return;
+    const { head, worked } = this.localState;
+    if (head?.bake?.formerId !== started.runId) return;
     const { runId, settings } = head.current;
     const isTarget = this.#instance.supervisor.status.target?.id === started.runId;
     if (isTarget && worked[0]?.version.runId !== runId) return;
     world.count("processes for a comparison");
     started.seat = Math.min(started.seat, this.#count);
-    if ((settings.probation ?? "undo") !== "undo" || head.probation.mode !== "undo")
+    if ((settings.bake ?? "rollback") !== "rollback" || head.bake.mode !== "rollback")
       world.fail("former-processes", `${started.name} runs the former version, which must never start again`);
     if (started.launch.number === 1)
       world.fail("former-processes", `${started.name} is for a comparison, and has the number 1`);
@@ -359,11 +358,11 @@ export class Run {
   /** Called when a process starts. It is an extra one if a process with its number has passed and is in use. */
   #checkSurge(started: SimulatedProcess): void {
     const { world } = this.#parts;
-    const { proposal } = started.launch;
+    const { spec } = started.launch;
     const counted = this.remaining.filter((one) => !one.isAtFault && world.nowMs < one.retiredMs + LEAVING_MS);
     if (!counted.some((one) => one !== started && one.seat === started.seat && one.isInUse && one.hasPassed)) return;
     const count = Math.max(this.#count, ...counted.map(({ seat }) => seat));
-    const maxSurge = proposal.program.maxSurge ?? Math.ceil(count / 2);
+    const maxSurge = spec.program.maxSurge ?? Math.ceil(count / 2);
     if (counted.length > count + maxSurge)
       world.fail(
         "extra-processes",

@@ -1,11 +1,12 @@
 import type { Condition, Operation } from "@dister/client";
-import type { Probation, Verdict } from "@dister/deploy";
+import type { Bake, Verdict } from "@dister/deploy";
 import { deployKeys } from "@dister/model";
 import { isDisterError } from "@dister/types/internal";
 import type { Application } from "../applications/application.ts";
 import type { World } from "../applications/world.ts";
 import type { Ledger } from "./ledger.ts";
 import { SERVICE } from "./process.ts";
+import { readRecord } from "./records.ts";
 
 const KEYS = deployKeys(SERVICE);
 
@@ -16,8 +17,8 @@ export class Thief {
   readonly #world: World;
   readonly #ledger: Ledger;
   readonly #application: Application;
-  /** The last record of a probation that it has seen. */
-  #probation: Probation | undefined;
+  /** The last record of a bake that it has seen. */
+  #bake: Bake | undefined;
 
   constructor(world: World, ledger: Ledger, application: Application) {
     this.#world = world;
@@ -30,15 +31,15 @@ export class Thief {
     this.#send([this.#guard], this.#ending(runId, "rejected"));
   }
 
-  /** Tries any write to the keys of the probation, with any condition. */
+  /** Tries any write to the keys of the bake, with any condition. */
   meddle(): void {
     const { random } = this.#application;
     const current = this.#ledger.head?.current.runId ?? "";
     const runId = random.pick([current, current, this.#ledger.head?.previous?.runId ?? ""]);
-    const stored = this.#world.cluster.history.state.kv(KEYS.probation);
-    if (stored !== undefined) this.#probation = JSON.parse(stored.value) as Probation;
+    const stored = this.#world.cluster.history.state.kv(KEYS.bake);
+    if (stored !== undefined) this.#bake = readRecord<Bake>(stored.value);
     const ending = this.#ending(runId, random.chance(0.9) ? "rejected" : "passed");
-    const progress = put(KEYS.probation, { ...this.#probation, runId, formerUntilMs: 1e9, inquiry: suspecting() });
+    const progress = put(KEYS.bake, { ...this.#bake, runId, formerUntilMs: 1e9, analysis: suspecting() });
     const head = put(KEYS.head, { ...this.#ledger.head });
     const then = random.pick([
       ending,
@@ -54,13 +55,13 @@ export class Thief {
   }
 
   get #guard(): Condition {
-    return { key: KEYS.probation, modifyIndex: this.#world.cluster.history.state.kv(KEYS.probation)?.modifyIndex ?? 0 };
+    return { key: KEYS.bake, modifyIndex: this.#world.cluster.history.state.kv(KEYS.bake)?.modifyIndex ?? 0 };
   }
 
   #ending(runId: string, status: Verdict["status"]): Operation[] {
     const at = new Date(this.#application.host.clock.wallMs()).toISOString();
-    const verdict: Verdict = { runId, status, at, alarms: [], failure: { reason: "the thief says so" } };
-    return [{ op: "delete", key: KEYS.probation }, put(KEYS.verdict, verdict)];
+    const verdict: Verdict = { runId, status, at, alerts: [], failure: { reason: "the thief says so" } };
+    return [{ op: "delete", key: KEYS.bake }, put(KEYS.verdict, verdict)];
   }
 
   #send(compare: Condition[], then: Operation[]): void {
@@ -84,8 +85,8 @@ function put(key: string, value: object): Operation {
   return { op: "put", key, value: JSON.stringify(value) };
 }
 
-/** Returns an inquiry that asks for a comparison. */
-function suspecting(): Probation["inquiry"] {
+/** Returns an analysis that asks for a comparison. */
+function suspecting(): Bake["analysis"] {
   const cell = { id: 1, type: "web", route: "GET /", unit: "visitors", symptom: "failure" } as const;
   const progress = { raised: { hits: 9, callers: 9 }, ageMs: 0, freshHits: 1, idleMs: 0, requestsAtHit: 0 };
   return { count: 1, open: [{ ...cell, ...progress }], dismissed: [] };

@@ -1,5 +1,5 @@
 import { type Head, NO_VERSION, type Version } from "@dister/deploy";
-import type { Memory } from "@dister/deploy/instance";
+import type { LocalState } from "@dister/deploy/instance";
 import type { World } from "../applications/world.ts";
 import { behaviorOfVersion, type Ledger } from "./ledger.ts";
 
@@ -74,7 +74,7 @@ export class VersionRules {
    * Called when the machine notes a version as the one to fall back on.
    * @param needsProof - false if it has nothing better, or runs no process.
    */
-  checkWorked({ worked }: Memory, needsProof: boolean): void {
+  checkWorked({ worked }: LocalState, needsProof: boolean): void {
     const { version } = worked[0]!;
     const { runId } = version;
     this.#world.count("saved versions");

@@ -1,8 +1,8 @@
 // Bugs in the supervisor and in rollouts, which the workload `deployments` detects.
 
+import { BAKE_BUGS } from "./bake-mutations.ts";
 import { JOB_BUGS } from "./job-mutations.ts";
 import { type Mutation, type PlantedBug, workloadMutations } from "./mutation.ts";
-import { PROBATION_BUGS } from "./probation-mutations.ts";
 
 const BUGS: readonly PlantedBug[] = [
   {
@@ -83,7 +83,7 @@ const BUGS: readonly PlantedBug[] = [
     bug: "requests are rejected while an exclusive process is replaced",
     rule: "no-request-lost",
     file: "supervisor/src/core/seats.ts",
-    find: '{ kind: "hold", limitMs: target.proposal.program.startTimeoutMs }',
+    find: '{ kind: "hold", limitMs: target.spec.program.startTimeoutMs }',
     replace: '{ kind: "refuse" }',
   },
   {
@@ -100,7 +100,7 @@ const BUGS: readonly PlantedBug[] = [
     rule: "no-process-left",
     file: "supervisor/src/core/child.ts",
     find: "await process.stop();",
-    replace: "if (this.#drainLimitMs > 0 || this.version.proposal.program.isExclusive) await process.stop();",
+    replace: "if (this.#drainLimitMs > 0 || this.version.spec.program.isExclusive) await process.stop();",
   },
   {
     name: "trial-saved",
@@ -122,7 +122,7 @@ const BUGS: readonly PlantedBug[] = [
     name: "start-needs-the-cluster",
     bug: "a start with a saved version waits for the cluster",
     rule: "saved-version",
-    file: "deploy/src/instance/follower.ts",
+    file: "deploy/src/instance/reconciler.ts",
     find: "if (!this.#hasStarted && !signal.aborted) {",
     replace: "if (false) {",
   },
@@ -164,8 +164,8 @@ const BUGS: readonly PlantedBug[] = [
     bug: "a rollout ignores the counts of the proxies",
     rule: "broken-rollouts",
     file: "deploy/src/rollout/step.ts",
-    find: "judge(state.inquiry, counts,",
-    replace: "judge(state.inquiry, [],",
+    find: "judge(state.analysis, counts,",
+    replace: "judge(state.analysis, [],",
   },
   {
     name: "get-not-repeated",
@@ -188,7 +188,7 @@ const BUGS: readonly PlantedBug[] = [
     bug: "an instance keeps its canary although it has lost the cluster",
     rule: "undone-trials",
     file: "deploy/src/instance/supervised-instance.ts",
-    find: "(this.#follower.isCutOff = true)",
+    find: "(this.#reconciler.isCutOff = true)",
     replace: "{}",
   },
   {
@@ -245,14 +245,14 @@ const BUGS: readonly PlantedBug[] = [
     bug: "the processes of a version that was rolled back serve until they are replaced",
     rule: "final-rollbacks",
     file: "supervisor/src/core/seats.ts",
-    find: " || target?.proposal.isRollback === true",
+    find: " || target?.spec.isRollback === true",
     replace: "",
   },
   {
     name: "local-rollback-forgotten",
     bug: "a machine follows the cluster back to the version that a local rollback has undone",
     rule: "final-rollbacks",
-    file: "deploy/src/instance/memory.ts",
+    file: "deploy/src/instance/local-state.ts",
     find: 'next))) return "stale";',
     replace: 'next))) return "stale";\n  if (own.revision === 0) return "follow";',
   },
@@ -260,7 +260,7 @@ const BUGS: readonly PlantedBug[] = [
     name: "rollback-ignores-attempt",
     bug: "a rollback after a failed deploy undoes the change before it",
     rule: "repeated-rollbacks",
-    file: "deploy/src/changes/way-back.ts",
+    file: "deploy/src/changes/rollback-target.ts",
     find: "way.hasLaterAttempt || head.isUndone",
     replace: "head.isUndone",
   },
@@ -276,7 +276,7 @@ const BUGS: readonly PlantedBug[] = [
     name: "restore-followed",
     bug: "a machine follows the version of a backup",
     rule: "kept-versions",
-    file: "deploy/src/instance/memory.ts",
+    file: "deploy/src/instance/local-state.ts",
     find: 'if (isRestored) return isSameVersion ? "follow" : "disagree";',
     replace: 'if (isRestored) return "follow";',
   },
@@ -292,6 +292,6 @@ const BUGS: readonly PlantedBug[] = [
 
 export const DEPLOYMENT_MUTATIONS: readonly Mutation[] = [
   ...workloadMutations("deployments", BUGS),
-  ...workloadMutations("probations", PROBATION_BUGS),
+  ...workloadMutations("bakes", BAKE_BUGS),
   ...workloadMutations("release-commands", JOB_BUGS),
 ];

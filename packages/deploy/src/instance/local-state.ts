@@ -1,0 +1,125 @@
+// What a machine knows about the versions of its application by itself, and what it makes of the cluster's head. All pure.
+
+import { integer, list, object, optional, text } from "@dister/model/shape";
+import type { DeployState } from "../records/application.ts";
+import {
+  COUNTS,
+  type Counts,
+  HEAD,
+  type Head,
+  type Position,
+  purged,
+  SUPERSEDED_MAX,
+  VERSION,
+  type Version,
+} from "../records/version.ts";
+
+/** What one `dister run` saves, so that it can start and roll back without the cluster. */
+export interface LocalState {
+  /** The last head that this machine has accepted, or the one that a local rollback has made. */
+  readonly head?: Head | undefined;
+  readonly counts: Counts;
+  /** The last few versions that have worked here, newest first. */
+  readonly worked: readonly WorkedVersion[];
+  /** The last trial that this machine has seen, unless the head has moved on since. */
+  readonly attempt?: Pick<Version, "runId" | "number"> | undefined;
+  /** The `runId` of a trial that a local rollback has ended. */
+  readonly rejected?: string | undefined;
+}
+
+export interface WorkedVersion {
+  readonly version: Version;
+  /** The setting `cwd` with which it ran, and the directory that this led to. */
+  readonly cwd: string;
+  readonly directory?: string | undefined;
+}
+
+/** What `dister rollback --local` asks a `dister run` to do. */
+export interface Order {
+  /** A random id, which becomes the identity of the machine's own history. */
+  readonly id: string;
+  /** The version to run. */
+  readonly version: Version;
+}
+
+/**
+ * How a machine treats what it sees in the cluster:
+ * - `follow`: it takes the head.
+ * - `stale`: it has seen a later head already, so a node is behind. It waits.
+ * - `disagree`: it keeps what it runs, until a person decides.
+ */
+export type Relation = "follow" | "stale" | "disagree";
+
+export const NO_LOCAL_STATE: LocalState = { counts: {}, worked: [] };
+const WORKED_MAX = 5;
+
+export const LOCAL_STATE = object<LocalState>({
+  head: optional(HEAD),
+  counts: COUNTS,
+  worked: list(object<WorkedVersion>({ version: VERSION, cwd: text, directory: optional(text) }), WORKED_MAX),
+  attempt: optional(object({ runId: text, number: integer() })),
+  rejected: optional(text),
+});
+export const ORDER = object<Order>({ id: text, version: VERSION });
+
+export function relationTo(
+  { head: own, rejected }: LocalState,
+  { head, isRestored }: Pick<DeployState, "head" | "isRestored">,
+): Relation {
+  if (head === undefined) return own === undefined ? "follow" : "disagree";
+  if (own === undefined) return head.current.runId === rejected ? "disagree" : "follow";
+  const isSameVersion = head.current.runId === own.current.runId;
+  if (isRestored) return isSameVersion ? "follow" : "disagree";
+  if (head.supersedes.some((position) => reaches(position, own))) return "follow";
+  const next = { history: head.history, revision: head.revision + 1 };
+  if ([own, ...own.supersedes].some((position) => reaches(position, next))) return "stale";
+  if (head.current.runId === rejected) return "disagree";
+  return head.history === own.history || isSameVersion ? "follow" : "disagree";
+}
+
+/** Whether a position is at or after another one, in the same history. */
+function reaches(position: Position, other: Position): boolean {
+  return position.history === other.history && position.revision >= other.revision;
+}
+
+/** Returns the local state of a machine that follows the cluster. */
+export function afterFollowing(localState: LocalState, { head, counts, trial }: DeployState): LocalState {
+  const hasMovedOn = head?.current.runId !== localState.head?.current.runId;
+  const purgedBelow = head?.purgedBelow ?? 0;
+  const worked = localState.worked.map((one) => {
+    // A rollback can have made the same version current under a later number.
+    if (one.version.runId === head?.current.runId) return { ...one, version: head.current };
+    return one.version.number < purgedBelow ? { ...one, version: purged(one.version) } : one;
+  });
+  const seen = trial &&
+    trial.version.kind !== "restart" && { runId: trial.version.runId, number: trial.version.number };
+  const attempt = seen || (hasMovedOn ? undefined : localState.attempt);
+  return { head, counts, worked, attempt, rejected: hasMovedOn ? undefined : localState.rejected };
+}
+
+/** Returns the local state after a version has proved to work. */
+export function afterWorking(localState: LocalState, proven: WorkedVersion): LocalState {
+  const isPurged = proven.version.number < (localState.head?.purgedBelow ?? 0);
+  const others = localState.worked.filter(({ version }) => version.runId !== proven.version.runId);
+  return {
+    ...localState,
+    worked: [isPurged ? { ...proven, version: purged(proven.version) } : proven, ...others].slice(0, WORKED_MAX),
+  };
+}
+
+/** Returns the local state after a local rollback. Applying the same order twice changes nothing more. */
+export function afterOrder(localState: LocalState, { id, version }: Order): LocalState {
+  const { head, attempt } = localState;
+  const rejected = attempt?.runId ?? localState.rejected;
+  if (head === undefined || head.current.runId === version.runId) return { ...localState, rejected };
+  const supersedes = [{ history: head.history, revision: head.revision }, ...head.supersedes].slice(0, SUPERSEDED_MAX);
+  const own: Head = {
+    history: id,
+    revision: 0,
+    supersedes,
+    current: version,
+    isUndone: true,
+    purgedBelow: head.purgedBelow,
+  };
+  return { ...localState, head: own, attempt: undefined, rejected };
+}

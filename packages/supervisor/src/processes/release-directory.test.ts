@@ -1,0 +1,66 @@
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { hasProc } from "@dister/testing/internal";
+import { expect, test } from "vitest";
+import { temporaryFolder } from "../../test/launching.ts";
+import { ReleaseDirectory, writeDurably } from "./release-directory.ts";
+
+function setUp() {
+  const path = temporaryFolder();
+  mkdirSync(path(".dister"));
+  return { path, directory: new ReleaseDirectory(path("v1")) };
+}
+
+test.runIf(hasProc())(
+  "a release is complete only between the end of its fetch and the next one, and leaves no record",
+  async () => {
+    const { path, directory } = setUp();
+    const stateOf = () => [directory.state, directory.fetchId];
+    expect(stateOf()).toEqual(["unknown", undefined]);
+    await directory.create();
+    writeFileSync(path("v1", "file"), "");
+    await directory.complete("first");
+    expect(stateOf()).toEqual(["complete", "first"]);
+    await directory.create();
+    expect([stateOf(), readdirSync(directory.path)]).toEqual([["partial", undefined], []]);
+    expect([await directory.remove(), readdirSync(path(), { recursive: true })]).toEqual([true, [".dister"]]);
+  },
+);
+
+test("a release whose directory is gone is not complete, and a link in its place is not removed", async () => {
+  const { path, directory } = setUp();
+  await directory.create();
+  writeFileSync(path(".dister", "v1.done"), "first");
+  rmSync(directory.path, { recursive: true });
+  expect([directory.state, directory.fetchId]).toEqual(["partial", undefined]);
+  symlinkSync(path(".dister"), directory.path);
+  expect([await directory.remove(), existsSync(directory.path)]).toEqual([false, true]);
+});
+
+test("each release has its own lock, whatever the path to it", async () => {
+  const { path, directory } = setUp();
+  symlinkSync(path(), path("link"));
+  const isFree = async (other: ReleaseDirectory): Promise<boolean> => {
+    using lock = await other.tryLock();
+    return lock !== undefined;
+  };
+  using _held = await directory.tryLock();
+  expect(await isFree(new ReleaseDirectory(path("link", "v1")))).toBe(false);
+  expect([await isFree(new ReleaseDirectory(path("v2"))), await isFree(setUp().directory)]).toEqual([true, true]);
+});
+
+test("a durable write replaces a file as a whole, with the mode that is asked for", async () => {
+  const path = temporaryFolder();
+  writeFileSync(path("file"), "old");
+  await writeDurably(path("file"), "new", 0o600);
+  expect([readFileSync(path("file"), "utf8"), statSync(path("file")).mode & 0o777]).toEqual(["new", 0o600]);
+  expect(readdirSync(path())).toEqual(["file"]);
+});

@@ -1,0 +1,134 @@
+// The directory of one release, and the records about it. Several `dister run` of one machine can share both.
+
+import { execFile } from "node:child_process";
+import { createHash, randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { existsSync, readFileSync } from "node:fs";
+import { lstat, mkdir, readFile, readlink, realpath, rename, rm, symlink, writeFile } from "node:fs/promises";
+import { createServer } from "node:net";
+import { basename, dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { syncDirectory } from "@dister/types/internal/system";
+import { removeDirectory } from "./directory-removal.ts";
+
+const run = promisify(execFile);
+/** Outside of Linux, a lock is one of these ports on loopback. */
+const LOCK_PORTS = { first: 28_000, count: 1_000 };
+
+/**
+ * The directory of one release. Its state is stored in two marker files in the directory `.dister`, beside the releases:
+ * - `NAME.made` is on disk before the release's directory exists, and identifies the directory that dister has created.
+ * - `NAME.done` is written after all files of the release are on disk, and is removed before them. It contains the id of
+ *   the fetch.
+ *
+ * The caller must hold the lock for `create`, `complete`, and `remove`.
+ */
+export class ReleaseDirectory {
+  readonly path: string;
+  readonly name: string;
+  /** The path of `.dister`. */
+  readonly records: string;
+  readonly #made: string;
+  readonly #done: string;
+
+  constructor(path: string) {
+    this.path = path;
+    this.name = basename(path);
+    this.records = join(dirname(path), ".dister");
+    this.#made = join(this.records, `${this.name}.made`);
+    this.#done = join(this.records, `${this.name}.done`);
+  }
+
+  /**
+   * The state of the release's directory. It is `unknown` if dister has no record of creating the directory, and `partial` if a fetch
+   * or a removal is running or was interrupted.
+   */
+  get state(): "unknown" | "partial" | "complete" {
+    if (!existsSync(this.#made)) return "unknown";
+    return existsSync(this.#done) && existsSync(this.path) ? "complete" : "partial";
+  }
+
+  /** The id that {@link complete} has received. Undefined unless the release is complete. */
+  get fetchId(): string | undefined {
+    return this.state === "complete" ? readFileSync(this.#done, "utf8") : undefined;
+  }
+
+  /**
+   * Takes the lock of this release, or returns undefined if it is held. The lock is a socket, so the system frees it when its
+   * process is killed.
+   */
+  async tryLock(): Promise<Disposable | undefined> {
+    const hash = createHash("sha256")
+      .update(join(await realpath(this.records), this.name))
+      .digest();
+    const address =
+      process.platform === "linux"
+        ? { path: `\0dister-release-${hash.toString("hex")}` }
+        : { host: "127.0.0.1", port: LOCK_PORTS.first + (hash.readUInt32BE() % LOCK_PORTS.count) };
+    const server = createServer((socket) => socket.destroy());
+    try {
+      await once(server.listen(address), "listening");
+      return { [Symbol.dispose]: () => void server.close() };
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === "EADDRINUSE") return undefined;
+      throw error;
+    }
+  }
+
+  /** Makes an empty directory, in place of what an earlier fetch has left. @throws Error if somebody else has made the directory. */
+  async create(): Promise<void> {
+    await this.remove();
+    if ((await identityOf(this.path)) !== undefined) {
+      throw new Error(
+        `${this.path} exists, but dister did not fetch it. Move the directory away, or deploy the release under another name`,
+      );
+    }
+    const fresh = join(this.records, `${this.name}.new`);
+    await mkdir(fresh, { recursive: true });
+    await writeDurably(this.#made, (await identityOf(fresh))!);
+    await rename(fresh, this.path);
+  }
+
+  async complete(fetchId: string): Promise<void> {
+    // One call flushes the whole file system, which is much faster than one call for each file.
+    await run("sync", ["-f", this.path]);
+    await writeDurably(this.#done, fetchId);
+  }
+
+  /** Makes a link beside this directory point to it, in one step. Anything else than a link stays where it is. */
+  async linkFrom(link: string): Promise<void> {
+    const stats = await lstat(link).catch(ignoreMissing);
+    if (stats !== undefined && (!stats.isSymbolicLink() || (await readlink(link)) === this.name)) return;
+    const fresh = join(dirname(link), `.${randomUUID()}`);
+    await symlink(this.name, fresh);
+    await rename(fresh, link);
+  }
+
+  /** Removes the marker files, and also the directory if dister has created it. Returns whether the directory was removed. */
+  async remove(): Promise<boolean> {
+    await rm(this.#done, { force: true });
+    await syncDirectory(this.records);
+    const made = await readFile(this.#made, "utf8").catch(ignoreMissing);
+    const isOwn = made !== undefined && made === (await identityOf(this.path));
+    if (isOwn) await removeDirectory(this.path);
+    await rm(this.#made, { force: true });
+    return isOwn;
+  }
+}
+
+/** Replaces a file atomically, and resolves when the new file would survive a power loss. */
+export async function writeDurably(path: string, text: string, mode = 0o666): Promise<void> {
+  await writeFile(`${path}.tmp`, text, { flush: true, mode });
+  await rename(`${path}.tmp`, path);
+  await syncDirectory(dirname(path));
+}
+
+/** Returns an id that distinguishes a directory from a later directory with the same name. Undefined if nothing exists at the path. */
+async function identityOf(path: string): Promise<string | undefined> {
+  const stats = await lstat(path, { bigint: true }).catch(ignoreMissing);
+  return stats && `${stats.ino} ${stats.birthtimeNs}`;
+}
+
+function ignoreMissing(error: NodeJS.ErrnoException): undefined {
+  if (error.code !== "ENOENT") throw error;
+}

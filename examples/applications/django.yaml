@@ -21,6 +21,7 @@ fetch: >-
 # The old release keeps serving during and after the migration, so drop a column only in a later release.
 release-command: .venv/bin/python manage.py migrate --noinput
 
+strategy: canary
 processes:
   web:
     # Without --bind, gunicorn takes PORT, but listens on all addresses.

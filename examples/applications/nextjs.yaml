@@ -21,6 +21,7 @@ fetch: >-
 # Next.js has no migrations. If your database library has them, run them here.
 # release-command: npm run migrate
 
+strategy: canary
 processes:
   web:
     # `next start` reads PORT but ignores HOST, and listens on all addresses without --hostname.

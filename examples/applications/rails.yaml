@@ -23,6 +23,7 @@ fetch: >-
 # The old release keeps serving during and after the migration, so drop a column only in a later release.
 release-command: bin/rails db:migrate
 
+strategy: canary
 processes:
   web:
     # `rails server` refuses to start beside another process of the release, because of tmp/pids/server.pid. Puma does not.

@@ -1,6 +1,7 @@
 # The settings of the demo's shop. `dister deploy` stores them together with each release.
 service: shop
 cwd: releases/$RELEASE
+strategy: canary
 processes:
   web:
     command: node shop.cjs

@@ -38,7 +38,9 @@ function checkout(service: string, ...lines: string[]) {
   const cwd = join(folder, `checkout-of-${service}`);
   mkdirSync(cwd);
   const web = { command: program, check: "/up" };
-  const text = [`service: ${service}`, `processes: ${JSON.stringify({ web })}`, ...lines].join("\n");
+  const text = [`service: ${service}`, "strategy: canary", `processes: ${JSON.stringify({ web })}`, ...lines].join(
+    "\n",
+  );
   writeFileSync(join(cwd, "dister.yaml"), text);
   execFileSync("git", ["init", "-q"], { cwd });
   const env = { PATH: `${bin}:${process.env["PATH"]}`, HOME: cwd };

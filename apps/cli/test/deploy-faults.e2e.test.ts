@@ -20,7 +20,7 @@ describe.concurrent("a rollout", () => {
   test("takes all requests from a failed version before any old process has started again", async ({ expect }) => {
     const gate = ["sh", "-c", 'while test -e slow-start; do sleep 0.1; done; exec "$@"', "sh"];
     const { port } = await startService("slow", 3, "--", ...gate, ...program);
-    const change = dister(["env", "set", "slow", "NAME=b", "--no-canary", "--soak", "1h"]);
+    const change = dister(["env", "set", "slow", "NAME=b", "--strategy", "rolling", "--soak", "1h"]);
     await change.seen(/soaking/);
     writeFileSync(join(folder, "slow-start"), "");
     await abortRollout(client, "slow");
@@ -95,7 +95,7 @@ describe.concurrent("a rollout", () => {
   test("does not stop an exclusive process for a release that does not exist", async ({ expect }) => {
     mkdirSync(join(folder, "r1"));
     await store("single", "RELEASE=r1");
-    startRun("single", ["--exclusive", "--cwd", `${folder}/$RELEASE`]);
+    startRun("single", ["--strategy", "recreate", "--cwd", `${folder}/$RELEASE`]);
     // The first measurement of the memory would otherwise arrive between the two reports that are compared.
     if (hasProc()) await until(async () => (await settled("single", 1, "#1"))[0]!.memoryBytes !== undefined);
     const before = await settled("single", 1, "#1");
@@ -109,7 +109,7 @@ describe.concurrent("a rollout", () => {
   }) => {
     await startService("plain", 1);
     expect([await dister(["deploy", "plian", "r1"]).ended, await currentOf("plian")]).toEqual([4, undefined]);
-    const deploy = dister(["deploy", "plain", "r1", "--no-canary", ...SOAK]);
+    const deploy = dister(["deploy", "plain", "r1", "--strategy", "rolling", ...SOAK]);
     expect([await deploy.ended, deploy.err + deploy.out]).toEqual([
       0,
       expect.stringMatching(/only that variable changes.*had no canaries/s),

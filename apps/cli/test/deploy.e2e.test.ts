@@ -69,7 +69,7 @@ describe.concurrent("deploy", () => {
 
   test("says where the change may still run if an instance is lost after its switch", async ({ expect }) => {
     const { child, id } = await startService("lost", 1);
-    const deploy = dister(["deploy", "lost", "r2", "--no-canary", ...LONG_SOAK]);
+    const deploy = dister(["deploy", "lost", "r2", "--strategy", "rolling", ...LONG_SOAK]);
     await deploy.seen(/soaking/);
     child.kill("SIGSTOP");
     expect([await deploy.ended, deploy.out]).toEqual([10, expect.stringContaining(`may still run on ${id}`)]);
@@ -84,7 +84,7 @@ describe.concurrent("rollback during a rollout", () => {
     const { port } = await startService(service, 1);
     await store(service, "NAME=b");
     await settled(service, 1, "#2");
-    const change = dister(["env", "set", service, "NAME=c", "--no-canary", ...LONG_SOAK]);
+    const change = dister(["env", "set", service, "NAME=c", "--strategy", "rolling", ...LONG_SOAK]);
     await change.seen(/soaking/);
     expect(await outputOf("rollback", service, ...version)).toMatch(/^exit 0\naborting the rollout/);
     expect([(await ask(port)).env["NAME"], await change.ended]).toEqual([name, 11]);
@@ -95,7 +95,10 @@ describe.concurrent("dister.yaml", () => {
   /** Stores a file for a service, and returns the options that name it. */
   function fileOf(service: string, processes: object): string[] {
     const path = join(folder, `${service}.yaml`);
-    writeFileSync(path, JSON.stringify({ service, cwd: `${service}/$RELEASE`, fetch: "true", soak: 0, processes }));
+    writeFileSync(
+      path,
+      JSON.stringify({ service, cwd: `${service}/$RELEASE`, fetch: "true", soak: 0, strategy: "canary", processes }),
+    );
     return ["--file", path];
   }
   const run = (service: string, type: string) => startRun(service, ["--process", type, "--base-dir", folder, "--"]);
@@ -155,7 +158,7 @@ describe.concurrent("dister.yaml", () => {
     const [before] = await settled("confined", 1, "#1");
     writeFileSync(
       file[1]!,
-      JSON.stringify({ service: "confined", cwd: "..", processes: { web: { command: program } } }),
+      JSON.stringify({ service: "confined", cwd: "..", strategy: "canary", processes: { web: { command: program } } }),
     );
     expect(await outputOf("deploy", "confined", "r2", "--force", ...file)).toMatch(/^exit 14.*does not lie below/s);
     expect(await outputOf("rollback", "confined")).toMatch(/^exit 0/);

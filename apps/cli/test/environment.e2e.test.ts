@@ -36,7 +36,8 @@ async function store(...texts: string[]): Promise<void> {
 
 const stored = () => readWithLists(client, service);
 const current = async () => (await stored()).head!.current;
-const FILE = (name: string): string => `service: ${name}\nprocesses:\n  web: { command: node server.js }\n`;
+const FILE = (name: string): string =>
+  `service: ${name}\nstrategy: canary\nprocesses:\n  web: { command: node server.js }\n`;
 
 describe("env and deploy", () => {
   test("simply store while there is no instance, and say that nothing runs", async () => {

@@ -51,7 +51,7 @@ beforeAll(async () => {
   ]);
   await client.services.report(["vm1", "vm2"].map((id) => ({ name: "shop", id })));
   const report = (service: string, lease: number, fields: object) => {
-    const flags = { isHealthy: true, isChanging: false, isFetching: false, canCompare: true };
+    const flags = { isHealthy: true, isChanging: false, isFetching: false, canCompare: true, strategy: "canary" };
     const rest = { startId: "1", count: 1, readyCount: 1, detectionMs: 1, overrides: [], problems: [], ...flags };
     return client.kv.set(instanceReportKey(service, lease), JSON.stringify({ ...rest, ...fields }), { lease });
   };

@@ -109,7 +109,7 @@ describe.runIf(process.platform === "linux")("a program that cannot be reached",
         ${SERVER}.listen(process.env.PORT, process.env.HOST);
       }, 20)`;
     const { stop } = await startService("slow", 1, ...script(code));
-    const rollout = rollOut("slow", "NAME=b", "--no-canary");
+    const rollout = rollOut("slow", "NAME=b", "--strategy", "rolling");
     await until(() => /listens on 127\.0\.0\.1:\d+, but not on .*\| warming up/s.test(rollout.err));
     writeFileSync(gate, "");
     expect(await rollout.ended).toBe(0);
@@ -155,7 +155,7 @@ test.runIf(process.platform === "linux")(
       setInterval(() => isStopping && fs.existsSync(gate) && (fs.rmSync(lock, { force: true }), process.exit()), 20);`;
     // The program has no mark in its environment, like Redis, which overwrites it with a title.
     const command = ["--", "env", "-u", "DISTER_TREE", process.execPath, "-e", code];
-    const options = ["--protocol", "none", "--exclusive", "--stop-timeout", "10m", ...command];
+    const options = ["--protocol", "none", "--strategy", "recreate", "--stop-timeout", "10m", ...command];
     onTestFinished(() => writeFileSync(gate, ""));
     const first = await startService("single", 1, ...options);
     first.child.kill("SIGKILL");

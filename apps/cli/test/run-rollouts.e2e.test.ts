@@ -45,7 +45,7 @@ describe.concurrent("rollout", () => {
 
   test("is undone if a changed process ends, and run goes on with the stored value", async ({ expect }) => {
     const { lines, port } = await startService("crashing", 1);
-    const io = rollOut("crashing", "NAME=b", "--soak", "1h", "--no-canary", "--json");
+    const io = rollOut("crashing", "NAME=b", "--soak", "1h", "--strategy", "rolling", "--json");
     await until(() => io.err.includes("soaking"));
     await fetch(`http://127.0.0.1:${port}/exit`, { method: "POST" });
     expect(await io.ended).toBe(10);
@@ -118,7 +118,8 @@ describe.concurrent("an exclusive program", () => {
 
   test("never has all its instances out of use, not even when a trial is aborted", async ({ expect }) => {
     await store("staged", "NAME=a");
-    for (const name of ["one", "two"]) startRun("staged", ["--name", name, "--exclusive", "--min-wait", "3s"]);
+    for (const name of ["one", "two"])
+      startRun("staged", ["--name", name, "--strategy", "recreate", "--min-wait", "3s"]);
     await settled("staged", 2, "#1");
     const io = rollOut("staged", "NAME=b", "--stages", "1");
     await io.seen(/switch \(100%\): changing/);
@@ -137,8 +138,8 @@ describe.concurrent("an exclusive program", () => {
     "keeps the mode %s that an operator has set",
     async (mode, { expect }) => {
       const name = `held-${mode}`;
-      const { id } = await startService(name, 1, "--name", "a", "--exclusive");
-      startRun(name, ["--name", "b", "--exclusive"]);
+      const { id } = await startService(name, 1, "--name", "a", "--strategy", "recreate");
+      startRun(name, ["--name", "b", "--strategy", "recreate"]);
       await settled(name, 2, "#1");
       await services.setMode({ name, id, mode });
       await store(name, "NAME=b");

@@ -85,7 +85,7 @@ test("a password and its key are rotated without a failed request, and a machine
   await pipeline.succeed(["rollback", "shop"]);
   expect(await passwords()).toEqual([FIRST, FIRST]);
 
-  await vm1.succeed(["env", "reseal", "shop", ...QUICK, "--no-canary"]);
+  await vm1.succeed(["env", "reseal", "shop", ...QUICK, "--strategy", "rolling"]);
   expect((await vm2.succeed(["keypair", "purge", "shop"])).out).toMatch(/^removed the key/);
   expect(readdirSync(vm2.keys)).toHaveLength(1);
   expect((await pipeline.attempt(["rollback", "shop", "--to", "1"])).text).toContain("cannot open DB");

@@ -1,8 +1,9 @@
 /** Reads applications, and rolls them back. This entry also works in a browser, and loads nothing large. */
 
-export type { ProcessReport, Totals, TrafficReport, TrialStep } from "@dister/supervisor/reports";
+export type { ProcessReport, Strategy, Totals, TrafficReport, TrialStep } from "@dister/supervisor/reports";
 export { type AcceptOptions, accept, awaitBake, type WaitOptions } from "./changes/accept.ts";
 export { claimPeriod, type PeriodClaim } from "./changes/once.ts";
+export { type Outcome, outcomeOf } from "./changes/outcome.ts";
 export { type PurgeOptions, purge } from "./changes/purge.ts";
 export {
   type Decision,
@@ -92,6 +93,7 @@ export {
   type SettingChange,
   type Settings,
   settingChanges,
+  strategyOf,
 } from "./settings/settings.ts";
 export {
   PROCESS_SETTINGS,

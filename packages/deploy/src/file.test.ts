@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { deployFileSchema, parseDeployFile } from "./file.ts";
 
 const HEAD = "service: shop\nprocesses:\n  web:\n    command: node server.js\n";
+const VALID = `strategy: canary\n${HEAD}`;
 
 test("a file becomes the settings that it names, with durations in milliseconds and no defaults", () => {
   const text = `
@@ -11,7 +12,7 @@ cwd: /srv/shop/releases/$RELEASE
 fetch: git clone https://git.invalid/shop.git . && git checkout "$RELEASE"
 stages: 1, 100%
 fail-on: [429, 4xx]
-canary: false
+strategy: rolling
 verify: ./smoke-test
 processes:
   web: { command: [java, -Dversion=1.10, 1.10], check: /up, count: 2, check-header: "Host: a, b" }
@@ -25,7 +26,7 @@ processes:
       fetch: 'git clone https://git.invalid/shop.git . && git checkout "$RELEASE"',
       stages: ["1", "100%"],
       failOn: ["429", "4xx"],
-      canary: false,
+      strategy: "rolling" as const,
       processes: {
         web: { command: ["java", "-Dversion=1.10", "1.10"], check: "/up", count: 2, checkHeader: ["Host: a, b"] },
         "mail-2": {
@@ -47,11 +48,14 @@ test.for([
   [`${HEAD}    count:`, 5, "count must be an integer"],
   [`${HEAD}    stop-timeout: 30`, 5, "stop-timeout must be a duration with a unit"],
   [`${HEAD}    start-timeout: 10ms`, 5, "from 1s to 1d"],
-  [`${HEAD}    exclusive: yes`, 5, "exclusive must be true or false"],
+  [`${HEAD}    exclusive: true`, 5, 'exclusive was replaced by "strategy: recreate"'],
+  [HEAD, 1, "strategy: recreate  # never"],
+  [`${HEAD}    count: 2\nstrategy: recreate`, 5, "recreate allows only one process"],
+  [`${HEAD}    port: 80\n    strategy: rolling`, 6, "a fixed port needs the strategy recreate"],
   [`${HEAD}    protocol: udp`, 5, "one of http, tcp, none"],
   [`${HEAD}    check: up`, 5, "a path that starts with /"],
   [`${HEAD}    extra-port: [ADMIN, PORT]`, 5, "other than PORT and HOST"],
-  [`${HEAD}    exclusive: true\n    count: 2`, 6, "exclusive allows only one process"],
+  [`${HEAD}    strategy: recreate\n    count: 2`, 6, "recreate allows only one process"],
   [`${HEAD}    count: 2\n    port: 80`, 5, "port allows only one process"],
   [`${HEAD}    protocol: none\n    port: 80`, 6, "Leave out port"],
   [`${HEAD}    protocol: none\n    check: /up`, 6, "use check-command"],
@@ -113,13 +117,13 @@ test.for(["user", "listen", "host", "trust-proxy", "base-dir", "state-dir", "pas
 );
 
 test("a file can have 65,536 characters, and not one more", () => {
-  expect(parseDeployFile(HEAD.padEnd(65_536, "#")).service).toBe("shop");
-  expect(() => parseDeployFile(HEAD.padEnd(65_537, "#"))).toThrow("more than 65536");
+  expect(parseDeployFile(VALID.padEnd(65_536, "#")).service).toBe("shop");
+  expect(() => parseDeployFile(VALID.padEnd(65_537, "#"))).toThrow("more than 65536");
 });
 
 test("commas separate statuses, but not the names of extra ports", () => {
-  expect(parseDeployFile(`${HEAD}fail-on: 429 ,4xx`).settings.failOn).toEqual(["429", "4xx"]);
-  expect(() => parseDeployFile(`${HEAD}    extra-port: A,B`)).toThrow("extra-port must be");
+  expect(parseDeployFile(`${VALID}fail-on: 429 ,4xx`).settings.failOn).toEqual(["429", "4xx"]);
+  expect(() => parseDeployFile(`${VALID}    extra-port: A,B`)).toThrow("extra-port must be");
 });
 
 test("aliases that would expand to a huge value are refused", () => {

@@ -30,6 +30,17 @@ const OF_THE_MACHINE = [
   "tag",
   "weight",
 ];
+/** What has replaced the settings of 0.3.0. */
+const REPLACED = new Map([
+  ["canary", '"strategy: canary" or "strategy: rolling"'],
+  ["exclusive", '"strategy: recreate"'],
+  ["probation", "bake, whose modes are rollback, warn, and off"],
+  ["reply-timeout", "response-timeout"],
+]);
+const NO_STRATEGY = `say whether two copies of your program may run at once. Add one of these lines:
+  strategy: recreate  # never: it has state in memory or in its own files, such as SQLite, or a fixed port
+  strategy: rolling   # for seconds: its state is in a database server, and old code must not stay
+  strategy: canary    # for minutes: its state is in a database server, and dister compares both versions`;
 
 const PROCESS = z.strictObject(
   {
@@ -86,6 +97,7 @@ export function parseDeployFile(text: string, name = "dister.yaml"): DeployFile 
   const types = names.map((type) => [type, withStoredNames(processes[type]!)]);
   const settings = { ...withStoredNames(shared), processes: Object.fromEntries(types) } as Settings;
   const problem = settingsProblem(settings);
+  if (problem === undefined && settings.strategy === undefined) throw invalid(0, NO_STRATEGY);
   if (problem === undefined) return { service, settings, verify };
   // The second name of a path is a process type, which is written as it is.
   const path = problem.path.map((part, at) => (at === 1 ? part : writtenName(part)));
@@ -103,7 +115,7 @@ export function deployFileSchema(): object {
   return {
     $schema: "http://json-schema.org/draft-07/schema#",
     title: "dister.yaml",
-    ...closed(["service", "processes"], {
+    ...closed(["service", "strategy", "processes"], {
       service: { description: "The name of the application", type: "string" },
       hosts: {
         description: "The machines that commands reach by SSH, such as deploy@vm1.example.com",
@@ -187,6 +199,7 @@ function offsetOf(document: Document, path: readonly PropertyKey[]): number {
 function unknownText(name: string, isAtTop: boolean): string {
   const shared = Object.keys(SHARED_SETTINGS).map(writtenName);
   const ofProcess = ["command", ...Object.keys(PROCESS_SETTINGS).map(writtenName)];
+  if (REPLACED.has(name)) return `${name} was replaced by ${REPLACED.get(name)}`;
   if (OF_THE_MACHINE.includes(name)) return `${name} belongs to a machine. Give it to "dister run" as --${name}`;
   if (isAtTop && ofProcess.includes(name)) return `${name} belongs to a process type, below processes`;
   if (!isAtTop && shared.includes(name)) return `${name} belongs at the top of the file`;

@@ -156,7 +156,7 @@ describe("a good version", () => {
     await expect(accept(site.client, "shop", site.parts)).rejects.toMatchObject({ code: "DISTER_ERR_CONFLICT" });
   });
 
-  test.for<DeployOptions>([{ force: true }, { canary: false }])(
+  test.for<DeployOptions>([{ force: true }, { strategy: "rolling" as const }])(
     "has neither a bake nor an old process with %j",
     async (options) => {
       const { site } = await Shop.onBake(options);

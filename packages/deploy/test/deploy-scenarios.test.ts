@@ -74,8 +74,8 @@ describe("a good deploy", () => {
       processes: { web: { command: "server", count: 8, maxSurge: 1 } },
     });
     site.script("v2", { startMs: 50_000 });
-    expect((await site.deploy(V2, { canary: false })).rollout?.warnings).toEqual([
-      expect.stringContaining("had no canaries"),
+    expect((await site.deploy(V2, { strategy: "rolling" as const })).rollout?.warnings).toEqual([
+      expect.stringContaining("got no requests"),
     ]);
   });
 
@@ -111,7 +111,10 @@ describe("a good deploy", () => {
   });
 
   test("lets exclusive instances take turns, each drained for its turn", async () => {
-    const site = await Site.running(2, { ...SETTINGS, processes: { web: { command: "server", exclusive: true } } });
+    const site = await Site.running(2, {
+      ...SETTINGS,
+      processes: { web: { command: "server", strategy: "recreate" as const } },
+    });
     const states = new Set<string>();
     site.onTick = () => states.add([...site.cluster.instances.values()].map(({ state }) => state).join());
     await site.deploy(V2, { stages: ["100%"] });
@@ -380,7 +383,7 @@ describe("without a rollout", () => {
     [{ settings: { processes: { Web: { command: "x" } } } }, {}, "settings.processes.Web: the name of a process type"],
     [V2, { soak: 1_000 }, "the soak must be 0, or at least 6 s"],
     [V2, { soak: -1 }, "soak must be a duration"],
-    [V2, { canary: false, minRequests: 1 }, "needs canaries"],
+    [V2, { soak: 0, minRequests: 1 }, "needs a soak"],
     [V2, { responseTimeout: 600_000 }, "response-timeout can be at most"],
     [V2, { message: "x".repeat(2_000) }, "message"],
     [V2, { soakMs: 1 }, "soakMs"],
@@ -451,6 +454,6 @@ describe("scale", () => {
     const site = await Site.running(0, { processes: { web: { command: "server", port: 8_000 } } });
     await expect(scaled(site, { wbe: 2 })).rejects.toThrow("shop has no process type wbe. Its types are web");
     await expect(scaled(site, { web: 257 })).rejects.toThrow("the count of web");
-    await expect(scaled(site, { web: 2 })).rejects.toThrow("web is exclusive");
+    await expect(scaled(site, { web: 2 })).rejects.toThrow("web has the strategy recreate");
   });
 });

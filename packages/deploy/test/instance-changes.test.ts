@@ -8,7 +8,10 @@ import { version } from "./rollout-samples.ts";
 import { SETTINGS, Site } from "./site.ts";
 
 const HEAD = "@deploy/shop/now/head";
-const EXCLUSIVE = { ...SETTINGS, processes: { web: { command: "db", exclusive: true, startTimeout: 7_000 } } };
+const EXCLUSIVE = {
+  ...SETTINGS,
+  processes: { web: { command: "db", strategy: "recreate" as const, startTimeout: 7_000 } },
+};
 
 async function store(site: Site, number: number, settings: Settings = SETTINGS): Promise<void> {
   const value = JSON.stringify({

@@ -43,6 +43,7 @@ export function instance(
     isChanging: false,
     isFetching: false,
     canCompare: true,
+    strategy: "canary",
     detectionMs: 1_000,
     overrides: [],
     problems: [],

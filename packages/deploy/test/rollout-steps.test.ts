@@ -387,7 +387,7 @@ test.for<[string, string, Record<string, Actor>, number, string[]]>([
   ["nothing after a comparison with many requests", CANARIES, { a: {} }, 10_000, []],
   ["nothing about several instances that have all switched", SWITCH, { a: {}, b: {} }, 0, []],
   ["nothing without a soak", SWITCH, { a: {} }, 0, []],
-  ["the lack of canaries", SWITCH, { a: {} }, 10_000, ["no canaries"]],
+  ["the lack of canaries", SWITCH, { a: {} }, 10_000, ["judged no requests"]],
   [
     "skipped instances, with the reason",
     SWITCH,

@@ -70,6 +70,7 @@ export function report(fields: Partial<InstanceReport> = {}): InstanceReport {
     isChanging: false,
     isFetching: false,
     canCompare: true,
+    strategy: "canary",
     detectionMs: 1,
     overrides: [],
     problems: [],
@@ -144,7 +145,7 @@ export class WrittenShop extends Site {
   }
 
   get<Value>(name: string): Value | undefined {
-    return parseRecord((record) => record, this.cluster.records.get(PREFIX + name)?.value);
+    return parseRecord((record) => record as Value, this.cluster.records.get(PREFIX + name)?.value);
   }
 
   store(current: Version, fields: Partial<Head> = {}): void {

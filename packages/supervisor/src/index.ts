@@ -9,7 +9,7 @@ export type {
   RunningTask,
   Task,
 } from "./core/launcher.ts";
-export type { ProcessCheck, ProcessSpec, Program, ReleaseRules, Timing } from "./core/program.ts";
+export type { ProcessCheck, ProcessSpec, Program, ReleaseRules, Strategy, Timing } from "./core/program.ts";
 export type { SupervisorStatus, TrialStatus } from "./core/status.ts";
 export { Supervisor, type SupervisorComponents } from "./core/supervisor.ts";
 export type { Counting, Judging, Observed, Pair, Routing, Side, Traffic } from "./core/traffic.ts";

@@ -32,4 +32,5 @@ export {
   START_HINT,
   type StartHint,
 } from "./core/process-report.ts";
+export type { Strategy } from "./core/program.ts";
 export type { TrialStep } from "./core/versions.ts";

@@ -17,7 +17,7 @@ export const PROGRAM: Program = {
   command: ["server"],
   cwd: "/srv/current",
   count: 2,
-  isExclusive: false,
+  strategy: "canary",
   port: "free",
   extraPorts: [],
   check: { type: "tcp" },

@@ -21,7 +21,11 @@ const { values } = parseArgs({
 const PROGRAM = `const server = require("node:http").createServer((_, reply) => reply.setHeader("content-type", "text/html").end(process.env.RELEASE));
 setTimeout(() => server.listen(process.env.PORT, "127.0.0.1", () => console.log("listening")), ${Number(values["start-ms"])});`;
 const VISIT_MS = 200;
-const SETTINGS = { soak: "6s", processes: { web: { command: `exec "${process.execPath}" shop.cjs`, check: "/" } } };
+const SETTINGS = {
+  soak: "6s",
+  strategy: "canary",
+  processes: { web: { command: `exec "${process.execPath}" shop.cjs`, check: "/" } },
+};
 
 const folder = mkdtempSync(join(tmpdir(), "dister-bench-"));
 const system = await System.dister("dister");

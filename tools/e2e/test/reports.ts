@@ -10,6 +10,7 @@ export const IDLE_REPORT: InstanceReport = {
   isChanging: false,
   isFetching: false,
   canCompare: true,
+  strategy: "canary",
   detectionMs: 1,
   overrides: [],
   problems: [],

@@ -15,6 +15,7 @@ cwd: /srv/shop/$RELEASE
 fetch: git clone -q git://vm3/shop.git . && git checkout -q "$RELEASE"
 release-command: python3 manage.py migrate
 soak: 6s
+strategy: canary
 processes:
   web: { command: "gunicorn -b $HOST:$PORT shop.wsgi", check: /up }
   mailer: { command: python3 manage.py mailer, protocol: none }`;

@@ -21,6 +21,7 @@ const FILE = `service: shop
 cwd: releases/$RELEASE
 fetch: cp /opt/code/* .
 soak: 6s
+strategy: canary
 processes:
   web: { command: node site.js, check: /up }
   mailer: { command: node worker.js, protocol: none, stop-timeout: 10m }`;
@@ -30,6 +31,7 @@ const MARK = "touch /tmp/marks/$(id -un)";
 const HOSTILE_FILE = String.raw`service: shop
 cwd: "evil %h %n\t/$RELEASE"
 fetch: "${MARK}; cp /opt/code/* .\nExecStartPre=+/bin/touch /tmp/marks/root\ntrue"
+strategy: canary
 processes:
   web: { command: "${MARK}; exec node site.js # %h\n#User=root", stop-timeout: 24h }
   low: { command: "${MARK}; node site.js", port: 82, check: none }`;

@@ -210,7 +210,7 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
       await copyKeys();
       await vm1.sh(`${seal}; ${ADMIN} keypair rotate shop`);
       await copyKeys();
-      await vm1.sh(`${ADMIN} env reseal shop --soak 6s --no-canary; ${ADMIN} keypair purge shop`);
+      await vm1.sh(`${ADMIN} env reseal shop --soak 6s --strategy rolling; ${ADMIN} keypair purge shop`);
       const token = await vm1.sh(`${ADMIN} token create purge --deploy shop --ttl 10m`);
       const purge = "sh -c 'DISTER_TOKEN=$(cat) dister keypair purge shop'";
       expect(await vm2.sh(`echo ${token} | ${purge}`)).toContain("removed the key");

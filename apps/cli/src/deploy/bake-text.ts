@@ -33,7 +33,14 @@ export function policyText({ bake, stages }: Plan): string {
   const isTried = stages.some(({ step }) => step === "switch");
   if (bake === undefined)
     return `bake: none, because ${isTried ? "the rollout has no canaries" : "the version is stored untried"}`;
-  const { mode, reason, isFormerFinal } = bake;
+  const { mode, reason, isFormerFinal, continuesAgainst } = bake;
+  if (continuesAgainst !== undefined) {
+    const effect =
+      mode === "rollback"
+        ? `harm returns the service to ${continuesAgainst}, and keeps the variables of this change`
+        : EFFECTS[mode];
+    return printable(`bake: ${mode}, which continues the running bake (${effect})`);
+  }
   if (isFormerFinal)
     return `bake: rollback, and warn once the old processes have stopped, because a release command runs. ${COMPATIBLE}`;
   return `bake: ${mode}${reason === undefined ? "" : `, because ${reason}`} (${EFFECTS[mode]})`;

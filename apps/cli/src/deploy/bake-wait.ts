@@ -35,7 +35,7 @@ export async function replyAfterBake(
   const application = await awaitBake(client, { service, runId: version.runId }, options).catch((error: unknown) => {
     if (!options.signal.aborted) throw error;
   });
-  const verdict = application?.verdict?.runId === version.runId ? application.verdict : undefined;
+  const verdict = application ? verdictOn(version, application) : undefined;
   const { status, message, exitCode } = endingOf(service, version, application ?? undefined);
   return {
     data: { ...data, bake: { ...plan.bake, status, failure: verdict?.failure, alerts: verdict?.alerts } },
@@ -53,8 +53,9 @@ function endingOf(service: string, version: Version, application: Application | 
     const message = `stopped waiting, and the bake of ${name} goes on; see "${commandLine("rollout status", service)}"`;
     return { status: "running", message, exitCode: EXIT.rolloutAborted };
   }
-  const { head, verdict } = application;
-  if (verdict?.runId === version.runId) {
+  const { head } = application;
+  const verdict = verdictOn(version, application);
+  if (verdict !== undefined) {
     const { status, alerts } = verdict;
     const whenPassed = alerts.length > 0 ? EXIT.problem : EXIT.done;
     const exitCode = status === "rejected" ? EXIT.rolloutFailed : whenPassed;
@@ -73,4 +74,9 @@ function endingOf(service: string, version: Version, application: Application | 
       exitCode: EXIT.rolloutAborted,
     };
   return { status: "ended", message: `a later version has replaced ${name}`, exitCode: EXIT.done };
+}
+
+/** A later change that keeps the release continues its bake, so the verdict on that change counts too. */
+function verdictOn({ release, fetchId }: Version, { verdict }: Application): Application["verdict"] {
+  return verdict?.version.release === release && verdict?.version.fetchId === fetchId ? verdict : undefined;
 }

@@ -1,6 +1,6 @@
 // The texts that all changes share: what differs, and who has followed.
 
-import { type Content, changesBetween, type Following, type Version } from "@dister/deploy/browser";
+import { type Content, changesBetween, type Following, outcomeOf, type Version } from "@dister/deploy/browser";
 import { countText, isSealed, unsealedNames } from "@dister/model";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";
@@ -48,7 +48,7 @@ export function followedReply(data: object, decided: string, following: Followin
   const { followed, behind } = following;
   const all = countText(followed.length + behind.length, noun);
   const reply = { data: { ...data, following }, hasStates: true };
-  if (behind.length === 0) {
+  if (outcomeOf(following) === "success") {
     const who = followed.length === 0 ? "no instance is running" : `${followed.length} of ${all} followed`;
     return { ...reply, text: printable(`${decided}; ${who}`) };
   }

@@ -15,6 +15,7 @@ import type {
 import {
   type Content,
   NO_VERSION,
+  outcomeOf,
   pickSettings,
   type Retry,
   ROLLOUT_SETTINGS,
@@ -36,6 +37,7 @@ import { changeLines, DRY_RUN, followedReply, shownVersion } from "./change-text
 import { RolloutDisplay } from "./display.ts";
 import { outcomeText, planText, verdictText } from "./rollout-text.ts";
 import { settingWords } from "./setting-options.ts";
+import { strategyLines } from "./strategy-text.ts";
 import { addressWarnings } from "./traffic-text.ts";
 
 /** The options of all commands that store a decision. */
@@ -52,7 +54,7 @@ export interface ChangeFlags extends DecisionFlags, RolloutSettings {
   readonly rerunReleaseCommand?: boolean;
   readonly verify?: string | undefined;
   readonly wait?: boolean;
-  /** A purge follows the change, and ends its bake. */
+  /** A purge follows the change, and ends its bake, unless that is the bake of a release. */
   readonly purge?: boolean;
   /** The command that makes the change again; see {@link repeatedCommand}. */
   readonly command?: string | undefined;
@@ -162,7 +164,8 @@ export async function runChange(
       planned = plan;
       for (const warning of plan.warnings) warn(io, warning);
       showChanges(plan.before ?? NO_VERSION, plan.version, flags, session);
-      if (!session.json && plan.version !== (plan.before ?? NO_VERSION)) io.stdout.write(`${policyText(plan)}\n\n`);
+      if (!session.json && plan.version !== (plan.before ?? NO_VERSION))
+        io.stdout.write(`${[...strategyLines(plan), policyText(plan)].join("\n")}\n\n`);
     },
   };
   const retryOf = ({ version }: Plan): Retry => ({
@@ -202,8 +205,17 @@ function replyTo({ status, plan, rollout, following }: DeployResult, { wait = fa
   const { service, version, changes, stages, bake } = plan;
   const data = { service, status, version: shownVersion(version), changes, bake };
   const name = versionText(version);
+  if (rollout !== undefined && outcomeOf(following) === "behind")
+    return followedReply(
+      { ...data, ...rollout },
+      `${name} of ${service} is stored, and the skipped instances were awaited`,
+      following!,
+    );
   if (rollout !== undefined) {
-    const next = purge && !wait ? [] : bakeStartLines(plan, rollout.traffic, { isAwaited: wait });
+    const next =
+      purge && !wait && bake?.continuesAgainst === undefined
+        ? []
+        : bakeStartLines(plan, rollout.traffic, { isAwaited: wait });
     const text = ["", outcomeText(service, rollout), ...(next.length > 0 ? ["", ...next] : [])].join("\n");
     return { data: { ...data, ...rollout }, text, hasStates: true };
   }

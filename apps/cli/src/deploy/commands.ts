@@ -189,9 +189,10 @@ export function changing(command: Command): Command {
     .option("--wait", "Stay until the bake has ended, and fail after a rejection or an alert")
     .option(...SHOW_VALUES)
     .option("--verify <command>", "Shell command that must succeed during and after each soak", readNonEmpty);
-  return addSettings(command, ROLLOUT_SETTINGS)
-    .option("--no-canary", "For versions that must not overlap: no canary, cookie, old process afterwards, or bake")
-    .option("--no-skew-protection", "Set no cookie, so a page of one version can call the other version");
+  return addSettings(command, ROLLOUT_SETTINGS).option(
+    "--no-skew-protection",
+    "Set no cookie, so a page of one version can call the other version",
+  );
 }
 
 /** @throws InvalidArgumentError if a name has two different values. */

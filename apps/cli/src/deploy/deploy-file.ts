@@ -35,7 +35,7 @@ export function readDeployFile(
   try {
     file = parseDeployFile(text, fileName(path));
   } catch (error) {
-    throw isDisterError(error) ? usageError(printable(error.message)) : error;
+    throw isDisterError(error) ? usageError(error.message.split("\n").map(printable).join("\n")) : error;
   }
   const problem = file.verify !== undefined && path !== "-" && isRoot() ? writerProblem(path, io) : undefined;
   if (problem !== undefined) throw refusal(`run the verify command of ${path}`, problem);

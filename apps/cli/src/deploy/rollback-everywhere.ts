@@ -22,10 +22,11 @@ export interface LocalRollback extends Destination {
 interface Result {
   readonly version: { readonly number: number; readonly release?: string; readonly restores?: number };
   readonly following?: Following;
+  readonly further?: string;
 }
 
 /** The version to which a host would go back by itself. */
-interface ProcessSpec {
+interface HostChoice {
   readonly host: string;
   readonly version: Result["version"];
 }
@@ -43,15 +44,20 @@ export function localRollbackWords(request: LocalRollback): string[] {
   return ["rollback", "--local", ...options, "--", service, ...(release ? [release] : [])];
 }
 
+/** Whether a local rollback with this exit code has left its machine at the wanted version. */
+export function isAtGoal(exitCode: number): boolean {
+  return exitCode === EXIT.done || exitCode === EXIT.unchanged;
+}
+
 /** Takes all hosts that run a service to the same version. */
 export async function rollBackHosts(hosts: readonly string[], request: LocalRollback, io: Io): Promise<Reply> {
   const { service } = request;
   const ask = (host: string, { release, to }: Destination, { dryRun = false } = {}) =>
     askRemote<Result>(host, localRollbackWords({ ...request, release, to, dryRun }), io);
   const plans = await Promise.all(hosts.map((host) => ask(host, request, { dryRun: true })));
-  const specs = plans.flatMap(({ host, data }) => (data?.version ? { host, version: data.version } : []));
-  if (specs.length === 0) throw noHost(plans);
-  const goal = chooseGoal(specs, request);
+  const choices = plans.flatMap(({ host, data }) => (data?.version ? { host, version: data.version } : []));
+  if (choices.length === 0) throw noHost(plans);
+  const goal = chooseGoal(choices, request);
   const name = request.release ?? nameOf(goal);
   const concerned = plans.filter(({ exitCode }) => exitCode !== EXIT.notFound);
   const data = { service, version: goal };
@@ -69,7 +75,7 @@ export async function rollBackHosts(hosts: readonly string[], request: LocalRoll
   io.stderr.write(`rolling ${service} back to ${printable(name)} on ${concerned.map(({ host }) => host).join(", ")}\n`);
   const rollBack = async (host: string) => {
     const result = await ask(host, destination);
-    if (result.exitCode === EXIT.done)
+    if (isAtGoal(result.exitCode))
       io.stderr.write(`${printable(`${host} runs ${result.data ? nameOf(result.data.version) : name}`)}\n`);
     return result;
   };
@@ -77,34 +83,42 @@ export async function rollBackHosts(hosts: readonly string[], request: LocalRoll
   const results = await Promise.all(
     concerned.map(async (plan) => (plan.exitCode === EXIT.unreachable ? plan : await rollBack(plan.host))),
   );
+  if (results.every(({ exitCode }) => exitCode === EXIT.unchanged)) {
+    const further = results[0]!.data?.further;
+    const lines = [
+      `unchanged: nothing was rolled back, and ${service} stays at ${name}`,
+      ...(further ? [`To go further back, run: ${further}`] : []),
+    ];
+    return { data: { ...data, further }, text: lines.map(printable).join("\n"), exitCode: EXIT.unchanged };
+  }
   const behind = results
-    .filter(({ exitCode }) => exitCode !== EXIT.done)
+    .filter(({ exitCode }) => !isAtGoal(exitCode))
     .map(({ host, data: result, error }) => {
       const reasons = result?.following?.behind.map((one) => `${one.name} ${one.reason}`);
       return { name: host, reason: `has not followed: ${reasons?.join("; ") ?? error}` };
     });
-  const followed = results.filter(({ exitCode }) => exitCode === EXIT.done).map(({ host }) => host);
+  const followed = results.filter(({ exitCode }) => isAtGoal(exitCode)).map(({ host }) => host);
   const reply = followedReply(data, `${service} is back at ${name}`, { followed, waiting: [], behind }, "host");
   return { ...reply, text: `${reply.text}\nWhen the cluster is back, run "${commandLine("reconcile", service)}".` };
 }
 
 /**
- * A host that has missed the last deploy would go back too far, so the latest spec wins. But one host must not outvote the
+ * A host that has missed the last deploy would go back too far, so the latest choice wins. But one host must not outvote the
  * others, because the program that it runs can write its saved versions.
  * @throws CommandError if more hosts propose another version.
  */
-function chooseGoal(specs: readonly ProcessSpec[], { service, release }: LocalRollback): Result["version"] {
-  const names = new Set(specs.map(({ version }) => nameOf(version)));
-  const groups = [...names].map((name) => specs.filter(({ version }) => nameOf(version) === name));
-  const numberIn = ([first]: ProcessSpec[]): number => numberOf(first!.version);
+function chooseGoal(choices: readonly HostChoice[], { service, release }: LocalRollback): Result["version"] {
+  const names = new Set(choices.map(({ version }) => nameOf(version)));
+  const groups = [...names].map((name) => choices.filter(({ version }) => nameOf(version) === name));
+  const numberIn = ([first]: HostChoice[]): number => numberOf(first!.version);
   groups.sort((a, b) => numberIn(b) - numberIn(a) || b.length - a.length);
   const latest = groups[0]!;
   if (release !== undefined || groups.every((group) => group.length <= latest.length)) return latest[0]!.version;
-  const choices = groups.map((group) => {
+  const lines = groups.map((group) => {
     const command = `${commandLine("rollback", service)} --local --to ${numberIn(group)}`;
     return printable(`  ${nameOf(group[0]!.version)}, says ${group.map(({ host }) => host).join(", ")}: ${command}`);
   });
-  throw refused(["nothing was changed, because the hosts disagree about the way back. Choose:", ...choices].join("\n"));
+  throw refused(["nothing was changed, because the hosts disagree about the way back. Choose:", ...lines].join("\n"));
 }
 
 function nameOf(version: Result["version"]): string {

@@ -21,7 +21,7 @@ import { printable } from "../terminal/table.ts";
 import { isRoot, repeatAsUserOf, stateFolderOf, unitsOf } from "../units/installed-units.ts";
 import { type DecisionFlags, showChanges, watching } from "./change.ts";
 import { changeLines, DRY_RUN, followedReply, shownVersion } from "./change-text.ts";
-import { localRollbackWords, rollBackHosts } from "./rollback-everywhere.ts";
+import { isAtGoal, localRollbackWords, rollBackHosts } from "./rollback-everywhere.ts";
 
 export interface RollbackFlags extends DecisionFlags, Pick<Destination, "to"> {
   readonly local?: boolean;
@@ -75,9 +75,9 @@ export async function rollBackLocally(request: RollbackRequest, session: Session
     const isOwn = users.length === 0 || (!isRoot() && (users.includes(self) || request.stateDir !== undefined));
     if (isOwn) return await rollBackOwn();
     if (!isRoot()) return await repeatWithSudo(users.length === 1 ? users[0]! : "root", session);
-    let exitCode: number = EXIT.done;
-    for (const user of users) exitCode = (await (user === self ? rollBackOwn() : rollBackAs(user))) || exitCode;
-    return exitCode;
+    const codes: number[] = [];
+    for (const user of users) codes.push(await (user === self ? rollBackOwn() : rollBackAs(user)));
+    return codes.findLast((code) => !isAtGoal(code)) ?? Math.min(...codes);
   });
 }
 
@@ -124,14 +124,15 @@ function rollbackReply({ plan, following }: RollbackResult, subject: string): Re
   const decided = {
     restored: `${subject} is back at ${version?.release ?? `#${version?.restores}`}`,
     aborted: `the rollout is aborted, and ${stays}`,
-    unchanged: `unchanged: there is nothing more to undo, so ${stays}`,
+    unchanged: `unchanged: nothing was rolled back, and ${stays}`,
   }[status];
   const hint = further
     ? `\n${printable(`To go further back, to ${versionText(further.version)}, run: ${further.command}`)}`
     : "";
   if (following === undefined) return { data, text: `${version ? "" : `${printable(stays)}.${hint}\n`}${DRY_RUN}` };
   const reply = followedReply(data, decided, following);
-  return { ...reply, text: reply.text + hint };
+  const isUnchanged = deploy.outcomeOf(following, plan) === "unchanged";
+  return { ...reply, ...(isUnchanged && { exitCode: EXIT.unchanged }), text: reply.text + hint };
 }
 
 export async function scale(

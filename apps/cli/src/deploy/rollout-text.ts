@@ -17,7 +17,7 @@ import {
   summaryOf,
   versionText,
 } from "@dister/deploy/browser";
-import { countText, durationText, formatDuration } from "@dister/model";
+import { commandLine, countText, durationText, formatDuration } from "@dister/model";
 import { writtenAddress } from "@dister/types/internal";
 import { printable, simpleTable } from "../terminal/table.ts";
 import { timeText } from "../terminal/units.ts";
@@ -137,11 +137,19 @@ export function outcomeText(
     // The command of the rollout has already printed the output of the release command.
     ...(failure && !(following && isReleasing(rollout)) ? lastOutputLines(failure) : []),
     verdictText(service, rollout),
-    ...(isOpen ? [] : [effect, ...jobLines(rollout)]),
+    ...(isOpen ? [] : [...(rollout.isHalted ? haltedLines(service, rollout) : [effect]), ...jobLines(rollout)]),
     ...(failure ? retryLines(failure, retry) : []),
     ...[...warnings, ...(returning.length > 0 ? [unconfirmed] : [])].map((warning) => `warning: ${warning}`),
   ];
   return lines.map(printable).join("\n");
+}
+
+function haltedLines(service: string, rollout: Rollout): string[] {
+  return [
+    `${versionText(rollout)} was not rolled back, because it may have migrated its data. Instances that had not switched keep the version before.`,
+    `To roll back, run: ${commandLine("rollback", service)}`,
+    'To let dister do that by itself, write "auto-rollback: true" into dister.yaml.',
+  ];
 }
 
 function isReleasing(rollout: Rollout): boolean {

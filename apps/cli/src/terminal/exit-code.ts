@@ -20,7 +20,7 @@ export const EXIT = Object.freeze({
   conflict: 8,
   /** The token is missing or invalid, or lacks a right. */
   denied: 9,
-  /** `deploy`, `env`, `restart`: the version has failed or left doubt, and was not stored; with `--wait`, also rejected. */
+  /** `deploy`, `env`, `restart`: the version has failed, and stays only with the strategy `recreate`; with `--wait`, also rejected. */
   rolloutFailed: 10,
   /**
    * `deploy`, `env`, `restart`: aborted, or interrupted by the loss of the cluster; no version was stored. With `--wait`, also if a
@@ -31,8 +31,10 @@ export const EXIT = Object.freeze({
   incomplete: 12,
   /** `status`: the node is ready, but there is a problem, such as a dead member. `reconcile`: a machine disagrees. `--wait`: an alarm. */
   problem: 13,
-  /** `rollback`, `scale`, `reconcile`, `--force`: the decision is stored, but an instance has not followed it. */
+  /** A change of a service is stored, but an instance has not followed it. */
   notFollowed: 14,
+  /** `rollback`: there was nothing to roll back, so the same version still serves. */
+  unchanged: 15,
   /**
    * The command succeeded, and any write was applied, but standard output could not be written. This is `EX_IOERR` of sysexits.h.
    */

@@ -4,7 +4,7 @@ import type { Client } from "@dister/client";
 import { DisterError } from "@dister/types/internal";
 import { type Application, readApplication } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
-import { assertAgreement } from "../records/problems.ts";
+import { assertAgreement, bakeProblems } from "../records/problems.ts";
 import type { Version } from "../records/version.ts";
 import { Context, type OperationOptions } from "../rollout/operation.ts";
 import { nextPosition, storeHead, unchanged } from "../rollout/writes.ts";
@@ -23,7 +23,7 @@ const POLL_MS = 1_000;
 
 /**
  * Ends the bake of the current version, which stops the processes of the version before it at once. It also dismisses the
- * alerts, or the rejection, that the last bake has left.
+ * alerts, or the rejection, that the last bake has left. After a rollout has halted, it lets all instances switch.
  * @returns the current version, and whether it was baking.
  * @throws DisterError `DISTER_ERR_CONFLICT` if there is nothing to accept, if `runId` is not current, or while a machine and the cluster disagree;
  * `DISTER_ERR_LOCK_HELD` during a rollout; and the errors of the client.
@@ -36,7 +36,7 @@ export async function accept(
   const context = new Context(client, service, options, ["runId"]);
   for (;;) {
     const stored = await readWithLists(client, service, { signal: options.signal });
-    const { head, bake, verdict, trial } = stored;
+    const { head, bake, trial } = stored;
     assertAgreement(stored);
     if (trial !== undefined) {
       const message = `a rollout of ${service} is running, and only its stored version can be accepted. Wait until it has ended`;
@@ -44,11 +44,11 @@ export async function accept(
     }
     if (options.runId !== undefined && options.runId !== head?.current.runId)
       throw new DisterError("DISTER_ERR_CONFLICT", { reason: `${service} has got another version in the meantime` });
-    const hasProblem = verdict !== undefined && (verdict.status === "rejected" || verdict.alerts.length > 0);
+    const hasProblem = bakeProblems(stored).length > 0 || head?.haltedAt !== undefined;
     if (head === undefined || (bake === undefined && !hasProblem))
       throw new DisterError("DISTER_ERR_CONFLICT", { reason: `no version of ${service} is baking` });
     const result = { version: head.current, wasBaking: bake !== undefined };
-    const next = { ...head, ...nextPosition(stored, context.newId()) };
+    const next = { ...head, ...nextPosition(stored, context.newId()), haltedAt: undefined };
     if (options.dryRun || (await context.write(unchanged(stored), storeHead(stored, next))) !== undefined)
       return result;
   }
@@ -67,7 +67,9 @@ export async function awaitBake(
   const context = new Context(client, service, options, ["onBake"]);
   for (; ; await context.pause(POLL_MS)) {
     const application = await context.persist((call) => readApplication(client, service, call));
-    if (application.bake?.runId !== runId) return application;
+    const { bake, head } = application;
+    // Only a continued bake has a target of its own.
+    if (bake === undefined || (bake.runId !== runId && head!.bakeTarget === undefined)) return application;
     options.onBake?.(application);
   }
 }

@@ -57,7 +57,7 @@ describe("the plan of a deploy", () => {
     const shop = new WrittenShop(version(1, { settings: { ...SETTINGS, soak: 7_000 } }));
     shop.list("vm1");
     const onPlan = vi.fn();
-    const plan = await planOf(shop, V2, { soak: undefined, canary: false, stages: ["100%"], onPlan });
+    const plan = await planOf(shop, V2, { soak: undefined, strategy: "rolling" as const, stages: ["100%"], onPlan });
     const stages = ["fetch", "switch"].map((step) => ({ step, instances: ["vm1"] }));
     expect(plan).toMatchObject({ soakMs: 7_000, stages, version: V2 });
     expect(onPlan).toHaveBeenCalledWith(plan);

@@ -2,6 +2,7 @@
 
 import type { Client, Operation } from "@dister/client";
 import { CURRENT_LINK, commandLine, deployKeys, durationText, releasePart, releaseProblem } from "@dister/model";
+import type { Strategy } from "@dister/supervisor/reports";
 import { checkFields, checkFunction, DisterError, isDisterError } from "@dister/types/internal";
 import type { Application, RunningInstance } from "../records/application.ts";
 import { awaitsJob, checkApplication, readApplication, releaseJobOf } from "../records/application.ts";
@@ -10,7 +11,15 @@ import type { BakePolicy } from "../records/policy.ts";
 import { assertAgreement, namesText } from "../records/problems.ts";
 import { jobText } from "../records/release-job.ts";
 import type { Rollout, Stage } from "../records/rollout.ts";
-import { type Changes, changesBetween, isSameContent, NO_VERSION, type Version } from "../records/version.ts";
+import {
+  type Changes,
+  changesBetween,
+  isSameContent,
+  NO_VERSION,
+  type Version,
+  versionText,
+} from "../records/version.ts";
+import { continuedBake, type NextBake } from "../rollout/continued-bake.ts";
 import { awaitConvergence, type Following, type FollowOptions } from "../rollout/convergence.ts";
 import { RolloutDriver, type RolloutOptions, TRIAL_TTL_MS } from "../rollout/driver.ts";
 import { Context, isOutage, type OperationOptions, refused } from "../rollout/operation.ts";
@@ -25,6 +34,7 @@ import {
   timeLimitsOf,
   totalSoakMs,
 } from "../rollout/plan.ts";
+import { strategiesOf } from "../rollout/strategies.ts";
 import {
   closeRollout,
   headWith,
@@ -82,9 +92,20 @@ export interface Plan {
   readonly soakMs: number;
   /** True if the release command runs. Without stages, it runs on the first machine that reports, and all others wait for it. */
   readonly runsReleaseCommand: boolean;
-  /** What happens after the commit; absent if the rollout has no canaries. `reason` says why the mode is `warn` and not `rollback`. */
-  readonly bake?: (Pick<BakePolicy, "mode" | "isFormerFinal"> & { readonly reason?: string | undefined }) | undefined;
+  /** The strategy of each process type. */
+  readonly strategies: Readonly<Record<string, Strategy>>;
+  /** True if a version that fails after it has served stays, because of the strategy `recreate`. */
+  readonly canHalt?: boolean | undefined;
+  /** What happens after the promotion. Absent if the rollout has no canaries, and no earlier bake goes on. */
+  readonly bake?: PlannedBake | undefined;
   readonly warnings: readonly string[];
+}
+
+export interface PlannedBake extends Pick<BakePolicy, "mode" | "isFormerFinal"> {
+  /** Why the mode is `warn` and not `rollback`. */
+  readonly reason?: string | undefined;
+  /** Present if the running bake goes on: the name of the version with which it compares, such as `v17 (#11)`. */
+  readonly continuesAgainst?: string | undefined;
 }
 
 export interface DeployResult {
@@ -97,11 +118,11 @@ export interface DeployResult {
   readonly status: "done" | "stored" | "unchanged" | "planned";
   readonly plan: Plan;
   readonly rollout?: Rollout | undefined;
-  /** For `stored` and `unchanged`: which instances run the version. Check `behind`, which is no error. */
+  /** For `stored` and `unchanged`: which instances run the version. For `done`: the same for those that the rollout has skipped. Check `behind`, which is no error. */
   readonly following?: Following | undefined;
 }
 
-/** The error of a rollout that has not stored its version. Its code is `DISTER_ERR_ROLLOUT`. */
+/** The error of a rollout that has not passed. Its version is stored only if `rollout.isHalted`. Its code is `DISTER_ERR_ROLLOUT`. */
 export class RolloutError extends DisterError {
   readonly rollout: Rollout;
   /** Which instances have returned to the stored version. Those in `behind` may still run the change. */
@@ -186,6 +207,8 @@ interface Planned {
   readonly stored: Stored;
   readonly plan: Plan;
   readonly job: JobWrites;
+  /** The running bake, as it goes on with the version. */
+  readonly bake: NextBake | undefined;
   readonly rules?: RolloutRules;
 }
 
@@ -277,7 +300,7 @@ async function planChange(
   { stored, request }: { readonly stored: Stored; readonly request: Request },
   options: DeployOptions,
 ): Promise<Planned> {
-  const { service, head, instances, others, versions } = stored;
+  const { service, head, instances, versions } = stored;
   const before = head?.current;
   if (before === undefined && instances.length === 0 && request.kind !== "env" && request.settings === undefined) {
     // A pipeline with a mistyped name must fail.
@@ -306,10 +329,15 @@ async function planChange(
   if (JSON.stringify(drafted).length > VERSION_CHARS_MAX)
     throw refused(`the variables and settings of a version can have at most ${VERSION_CHARS_MAX} characters in all`);
   const skipsHold = stored.isHeld && options.releaseCommand === "skip";
-  const isUnchanged = kind !== "restart" && !isRetry && !skipsHold && isSameContent(current, drafted);
+  const isUnchanged =
+    kind !== "restart" && !isRetry && !skipsHold && head?.haltedAt === undefined && isSameContent(current, drafted);
   const version = isUnchanged ? current : drafted;
   const changes = changesBetween(current, version);
   const job = isUnchanged ? NO_JOB : planJob(context, { application: stored, version }, options);
+  if (request.kind === "deploy") assertUpgraded(stored);
+  const bake = isUnchanged
+    ? undefined
+    : continuedBake(stored, version, { ...options, newId: `${version.runId}-target` });
   const plan = {
     service,
     before,
@@ -317,26 +345,48 @@ async function planChange(
     changes,
     stages: [],
     soakMs: 0,
+    strategies: strategiesOf(instances, { version, strategy: options.force ? undefined : options.strategy }),
+    bake: bake && { mode: bake.policy.mode, continuesAgainst: versionText(bake.target!) },
     runsReleaseCommand: job.runs,
     warnings: [...warnings, ...planWarnings(stored, version, changes)],
   };
+  const planned = { stored, job, bake, plan };
+  return isUnchanged ? planned : withRollout(planned, options);
+}
+
+/** Adds the rules and the stages of a rollout, unless the version is stored untried. */
+function withRollout(planned: Planned, options: DeployOptions): Planned {
+  const { stored, job, plan } = planned;
+  const { instances, others } = stored;
+  const { version, before } = plan;
   if (options.force && job.runs && activeInstances(instances).length > 0) {
     const rules = forcedRules(version, options);
-    return { stored, job, rules, plan: { ...plan, stages: previewStages(rules, instances) } };
+    return { ...planned, rules, plan: { ...plan, stages: previewStages(rules, instances) } };
   }
-  if (isUnchanged || options.force || instances.length + others.length === 0) return { stored, job, plan };
+  if (options.force || instances.length + others.length === 0) return planned;
   assertCanTry(stored, version);
   const given = {
     ...pickSettings(ROLLOUT_SETTINGS, options),
     hasVerification: options.verify !== undefined,
     hasJob: job.runs,
   };
-  const { previous } = headWith(stored, version, runId);
+  const { previous } = headWith(stored, version, version.runId);
   const rules = rulesFor({ version, before, previous }, given, instances);
   const stages = previewStages(rules, instances);
-  const { policy, warnReason: reason } = rules;
-  const bake = policy && { mode: policy.mode, isFormerFinal: policy.isFormerFinal, reason };
-  return { stored, job, rules, plan: { ...plan, stages, soakMs: totalSoakMs(rules, stages), bake } };
+  const policy = stages.some(({ step }) => step === "compare") ? rules.policy : undefined;
+  const bake =
+    plan.bake ?? (policy && { mode: policy.mode, isFormerFinal: policy.isFormerFinal, reason: rules.warnReason });
+  const canHalt = rules.haltingTypes!.length > 0;
+  return { ...planned, rules, plan: { ...plan, stages, soakMs: totalSoakMs(rules, stages), bake, canHalt } };
+}
+
+/** The `dister run` of 0.3.0 would ignore `strategy` and `shared`, and would not fetch a known release again. */
+function assertUpgraded({ instances }: Stored): void {
+  const old = instances.filter(({ report }) => report !== undefined && report.strategy === undefined);
+  if (old.length > 0)
+    throw refused(
+      `${namesText(old)} still runs the dister run of 0.3.0. Upgrade dister there, restart dister run, and deploy again`,
+    );
 }
 
 /** @throws DisterError `DISTER_ERR_INVALID` if a rollout would pass although it has not shown that the site still works. */
@@ -397,7 +447,7 @@ function planWarnings(
 /** Returns undefined if the application has changed since it was read. */
 async function store(
   context: Context,
-  { stored, plan, job }: Planned,
+  { stored, plan, job, bake }: Planned,
   options: DeployOptions,
 ): Promise<DeployResult | undefined> {
   const { version, before = NO_VERSION } = plan;
@@ -406,7 +456,7 @@ async function store(
     const hold: Operation = { op: "put", key: deployKeys(stored.service).hold, value: version.runId };
     const operations = [
       ...closeRollout(stored, "", version.at),
-      ...storeHead(stored, headWith(stored, version, context.newId())),
+      ...storeHead(stored, headWith(stored, version, context.newId()), bake),
       ...job.operations,
       ...(job.runs ? [hold] : []),
     ];
@@ -428,16 +478,26 @@ function convergenceOf(context: Context, { stored, plan }: Pick<Planned, "stored
 /** Returns undefined if the application has changed since it was read. */
 async function tryOut(
   context: Context,
-  { stored, plan, job, rules }: Required<Planned>,
+  { stored, plan, job, rules, bake }: Required<Planned>,
   options: DeployOptions,
 ): Promise<DeployResult | undefined> {
   const { client, service, clock } = context;
-  const driver = new RolloutDriver(context, { stored, version: plan.version, rules, job }, options);
+  const driver = new RolloutDriver(context, { stored, version: plan.version, rules, job, bake }, options);
   const rollout = await driver.run();
   if (rollout === undefined) return undefined;
   if (rollout.status === "done" && rules.isForced)
     return { status: "stored", plan, following: await convergenceOf(context, { stored, plan }, options) };
-  if (rollout.status === "done") return { status: "done", plan, rollout };
+  if (rollout.status === "done") {
+    const goal = { runId: rollout.runId, names: driver.skipped };
+    if (goal.names.length === 0) return { status: "done", plan, rollout };
+    return {
+      status: "done",
+      plan,
+      rollout,
+      following: await awaitConvergence(context, goal, { ...options, ...rules }),
+    };
+  }
+  if (rollout.isHalted) throw new RolloutError(service, rollout, { followed: [], waiting: [], behind: [] });
   // After an abort by the caller, or without the cluster, look only briefly.
   const brief = new AbortController();
   const isBrief = options.signal?.aborted || rollout.status === "interrupted";

@@ -4,6 +4,7 @@ import { DisterError } from "@dister/types/internal";
 import { listKey, readWithLists } from "../records/history.ts";
 import { assertAgreement } from "../records/problems.ts";
 import { purged, type Version } from "../records/version.ts";
+import { continuedBake } from "../rollout/continued-bake.ts";
 import { Context, type OperationOptions } from "../rollout/operation.ts";
 import { nextPosition, storeHead, unchanged } from "../rollout/writes.ts";
 
@@ -32,8 +33,8 @@ export async function purge(client: Client, service: string, options: PurgeOptio
         { message: `${service} has no stored version` },
       );
     }
-    if (stored.trial !== undefined) {
-      const message = `a rollout of ${service} is running. Repeat the purge when it has ended`;
+    if (stored.trial !== undefined || head.haltedAt !== undefined) {
+      const message = `a rollout of ${service} is running or halted. Repeat the purge when it has ended`;
       throw new DisterError("DISTER_ERR_LOCK_HELD", { name: service }, { message });
     }
     const purgedBelow = head.current.number;
@@ -49,8 +50,11 @@ export async function purge(client: Client, service: string, options: PurgeOptio
       ...head,
       ...nextPosition(stored, context.newId()),
       previous: head.previous && purged(head.previous),
+      bakeTarget: head.bakeTarget && purged(head.bakeTarget),
       purgedBelow,
     };
-    if ((await context.write(unchanged(stored), [...rewrites, ...storeHead(stored, next)])) !== undefined) return lost;
+    const bake = continuedBake({ ...stored, head: next }, head.current, { newId: context.newId() });
+    if ((await context.write(unchanged(stored), [...rewrites, ...storeHead(stored, next, bake)])) !== undefined)
+      return lost;
   }
 }

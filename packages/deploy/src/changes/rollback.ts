@@ -1,12 +1,13 @@
 // A rollback is a decision, and not a trial: it stores the earlier version first, and then only reports who has followed.
 
-import type { Client } from "@dister/client";
+import type { Client, Operation } from "@dister/client";
 import { checkInteger, checkString, DisterError } from "@dister/types/internal";
 import { readWithLists } from "../records/history.ts";
 import { assertAgreement } from "../records/problems.ts";
 import type { Rollout } from "../records/rollout.ts";
 import { type Changes, changesBetween, NO_VERSION, type Version } from "../records/version.ts";
-import { awaitConvergence, type Following, type FollowOptions } from "../rollout/convergence.ts";
+import { continuedBake } from "../rollout/continued-bake.ts";
+import { awaitConvergence, type Following, type FollowOptions, type Goal } from "../rollout/convergence.ts";
 import { Context, type OperationOptions } from "../rollout/operation.ts";
 import { timeLimitsOf } from "../rollout/plan.ts";
 import { closeRollout, headWith, nextVersionNumber, type Stored, storeHead, unchanged } from "../rollout/writes.ts";
@@ -62,23 +63,34 @@ export async function rollback(
     const plan = planRollback(context, stored, options);
     options.onPlan?.(plan);
     if (options.dryRun) return { plan };
-    const { version, before } = plan;
-    const { author, at } = context.stamp;
-    const operations = [
-      ...closeRollout(stored, `rolled back by ${author}`, at),
-      ...(version ? storeHead(stored, headWith(stored, version, context.newId())) : []),
-    ];
+    const operations = rollbackOperations(context, stored, plan);
     if (operations.length === 0 || (await context.write(unchanged(stored), operations)) !== undefined) {
       options.onStored?.(plan);
       if (options.wait === false) return { plan };
-      const { runId, settings } = version ?? before;
-      const expected = stored.instances.map(({ name }) => name);
-      const hasNothingToRun = before === NO_VERSION && plan.aborts !== undefined;
-      const goal = hasNothingToRun ? { runId: plan.aborts.runId, returning: expected } : { runId, expected };
-      return { plan, following: await awaitConvergence(context, goal, { ...options, ...timeLimitsOf(settings, {}) }) };
+      const limits = timeLimitsOf((plan.version ?? plan.before).settings, {});
+      return { plan, following: await awaitConvergence(context, goalOf(plan, stored), { ...options, ...limits }) };
     }
     stored = await context.persist((call) => readWithLists(client, service, call));
   }
+}
+
+function rollbackOperations(context: Context, stored: Stored, { version }: RollbackPlan): Operation[] {
+  const { author, at } = context.stamp;
+  const closing = closeRollout(stored, `rolled back by ${author}`, at);
+  if (version === undefined) return closing;
+  const newId = context.newId();
+  return [
+    ...closing,
+    ...storeHead(stored, headWith(stored, version, newId), continuedBake(stored, version, { newId })),
+  ];
+}
+
+function goalOf({ version, before, aborts }: RollbackPlan, { instances }: Stored): Goal {
+  const expected = instances.map(({ name }) => name);
+  const hasNothingToRun = before === NO_VERSION && aborts !== undefined;
+  return hasNothingToRun
+    ? { runId: aborts.runId, returning: expected }
+    : { runId: (version ?? before).runId, expected };
 }
 
 function planRollback(context: Context, stored: Stored, destination: Destination): RollbackPlan {

@@ -2,7 +2,11 @@ import { expect, test, vi } from "vitest";
 import { refusal, SETTINGS, stalled, version, WrittenShop } from "../../test/written-shop.ts";
 import { scale } from "./scale.ts";
 
-const processes = { web: { command: "x" }, mailer: { command: "x" }, clock: { command: "x", exclusive: true } };
+const processes = {
+  web: { command: "x" },
+  mailer: { command: "x" },
+  clock: { command: "x", strategy: "recreate" as const },
+};
 const withThreeTypes = () => new WrittenShop(version(1, { settings: { ...SETTINGS, processes } }));
 
 function scaled(shop: WrittenShop, changes: Parameters<typeof scale>[2], options: Parameters<typeof scale>[3] = {}) {

@@ -5,11 +5,11 @@ import { deployKeys, recordText, retry } from "@dister/model";
 import { isDisterError, logIdIndex, sleep } from "@dister/types/internal";
 import type { TypedCounts } from "../judge/sums.ts";
 import type { DeployState } from "../records/application.ts";
-import { BAKE, type Bake, type Verdict } from "../records/bake.ts";
+import { BAKE, type Bake, bakeTargetOf, type Verdict } from "../records/bake.ts";
 import { listKey } from "../records/history.ts";
 import { judgedCounts, parseReport } from "../records/report.ts";
 import type { RolloutFailure } from "../records/rollout.ts";
-import { type Head, parseVersion } from "../records/version.ts";
+import { type Head, parseVersion, type Version } from "../records/version.ts";
 import { bakeStep } from "../rollout/bake.ts";
 import { STEP_MS_MAX } from "../rollout/step.ts";
 import type { ClusterParts } from "./reconciler.ts";
@@ -17,14 +17,19 @@ import type { ClusterParts } from "./reconciler.ts";
 /** Something that a person must learn of. */
 export interface Notice extends RolloutFailure {
   readonly event: "rejected" | "alert";
-  /** The head of the version that was baking. */
+  /** The command runs with the directory and the variables of this head's current version. */
   readonly head: Head;
+  readonly command: string | undefined;
+  /** The version that has failed, and the version that a rollback restores. */
+  readonly version: Pick<Version, "number" | "release">;
+  readonly restored: Version | undefined;
 }
 
 export interface JudgeOptions {
   readonly service: string;
   /** The id of the instance, which others see as the holder of the lock. */
   readonly id: string;
+  readonly startId: string;
   readonly ttlMs: number;
   /** Aborts when the instance begins to shut down. */
   readonly signal: AbortSignal;
@@ -61,6 +66,8 @@ export class BakeJudge {
   #firstSeen: { readonly runId: string; readonly wallMs: number } | undefined;
   /** A write whose outcome is unknown. Its notices wait until the cluster shows that it was applied. */
   #unconfirmed: Write | undefined;
+  /** The `runId` of the last rollout whose alert this instance has announced. */
+  #announcedRollout: string | undefined;
 
   constructor(parts: ClusterParts, options: JudgeOptions) {
     this.#parts = parts;
@@ -71,6 +78,7 @@ export class BakeJudge {
   /** @param now - undefined while this machine does not follow the cluster. */
   see(now: DeployState | undefined): void {
     this.#now = now;
+    if (now !== undefined) this.#announceRollout(now);
     if (now !== undefined && this.#unconfirmed !== undefined) this.#confirm(this.#unconfirmed, now);
     if (now?.bake !== undefined && now.bake.runId !== this.#firstSeen?.runId)
       this.#firstSeen = { runId: now.bake.runId, wallMs: this.#parts.clock.wallMs() };
@@ -79,6 +87,21 @@ export class BakeJudge {
     this.#session?.end.abort();
     this.#session = runId === undefined ? undefined : { runId, end: new AbortController() };
     if (this.#session !== undefined) void this.#persist(this.#session.end.signal);
+  }
+
+  #announceRollout({ alert, head }: DeployState): void {
+    if (head === undefined || alert?.notifier !== this.#options.startId || alert.runId === this.#announcedRollout)
+      return;
+    this.#announcedRollout = alert.runId;
+    const event = alert.runId === head.current.runId ? "alert" : "rejected";
+    this.#options.onNotice({
+      ...alert.failure,
+      event,
+      head,
+      command: alert.notify,
+      version: alert,
+      restored: head.current,
+    });
   }
 
   #confirm(write: Write, now: DeployState): void {
@@ -207,8 +230,9 @@ export class BakeJudge {
 }
 
 function noticesOf({ head, verdict, alerts }: Write): Notice[] {
-  const notices: Notice[] = alerts.map((alert) => ({ ...alert, event: "alert", head }));
-  if (verdict?.failure !== undefined) notices.push({ ...verdict.failure, event: "rejected", head });
+  const subject = { head, command: head.bake?.notify, version: head.current, restored: bakeTargetOf(head) };
+  const notices: Notice[] = alerts.map((alert) => ({ ...alert, event: "alert", ...subject }));
+  if (verdict?.failure !== undefined) notices.push({ ...verdict.failure, event: "rejected", ...subject });
   return notices;
 }
 

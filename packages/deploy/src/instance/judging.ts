@@ -6,10 +6,38 @@ import { anomaliesOf, type TypedAnomaly } from "../judge/analysis.ts";
 import { type Bake, bakeMode, OLD_PAGES_MS } from "../records/bake.ts";
 import type { AnalysisPolicy, BakePolicy } from "../records/policy.ts";
 import type { Trial } from "../records/rollout.ts";
+import { DEFAULT_RESPONSE_TIMEOUT_MS } from "../rollout/plan.ts";
 
-/** Returns undefined if the trial has no canaries. */
+const ONLY_COUNTING = {
+  hasCookies: false,
+  hasPreview: false,
+  canCompare: false,
+  isMarking: false,
+  unmarkedPages: undefined,
+};
+
+/** Counts a version that has halted apart from the baseline, so that the next version must still meet the earlier standard. */
+export function haltedJudging(runId: string): Judging {
+  return {
+    ...ONLY_COUNTING,
+    id: runId,
+    responseTimeoutMs: DEFAULT_RESPONSE_TIMEOUT_MS,
+    failOn: [],
+    expect: [],
+    anomalies: [],
+  };
+}
+
+/** Returns undefined if no requests are judged. */
 export function trialJudging({ version, judging }: Trial, step: TrialStep, type: string): Judging | undefined {
   if (judging === undefined) return undefined;
+  if (judging.uncompared?.includes(type))
+    return {
+      ...rulesOf(judging),
+      ...ONLY_COUNTING,
+      id: version.runId,
+      anomalies: ownAnomalies(judging.anomalies, type),
+    };
   return {
     ...rulesOf(judging),
     id: version.runId,

@@ -14,22 +14,21 @@ const TIMEOUT_MS = 60_000;
  */
 export async function notify(
   { clock, log, launcher }: ClusterParts & { readonly launcher: Launcher },
-  { event, head, reason, route }: Notice,
+  { event, command, version: failed, restored, reason, route }: Notice,
   place: { readonly service: string; readonly spec: ProcessSpec; readonly signal: AbortSignal },
 ): Promise<void> {
   const { service, spec, signal } = place;
-  const version = versionText(head.current);
+  const version = versionText(failed);
   const message =
     event === "rejected"
-      ? `${service}: ${version} was rejected, and ${versionText(head.previous!)} is restored: ${reason}`
+      ? `${service}: ${version} was rejected, and ${versionText(restored!)} is restored: ${reason}`
       : `${service}: ${version} may be broken: ${reason}`;
   log(message);
-  const command = head.bake?.notify;
   if (command === undefined) return;
   const variables = {
     DISTER_EVENT: event,
     DISTER_SERVICE: service,
-    DISTER_RELEASE: head.current.release ?? "",
+    DISTER_RELEASE: failed.release ?? "",
     DISTER_ROUTE: route ?? "",
     DISTER_MESSAGE: message,
   };

@@ -6,12 +6,13 @@ import { shellCommand } from "@dister/supervisor/processes";
 import type { Version } from "../records/version.ts";
 import { DEFAULT_FETCH_TIMEOUT_MS, DEFAULT_START_TIMEOUT_MS } from "../rollout/plan.ts";
 import {
-  isExclusive,
   type Overrides,
+  ownStrategy,
   type ProcessSettings,
   processContradiction,
   processSettings,
   releaseContradiction,
+  strategyOf,
 } from "../settings/settings.ts";
 import type { WorkedVersion } from "./local-state.ts";
 
@@ -42,8 +43,9 @@ export function effectiveSettings({ settings }: Version, { type, overrides }: Ro
     ...stored,
     ...(hasOwnCheck && { check: undefined, checkCommand: undefined, checkHeader: undefined }),
     ...(hasFixedDirectory && { fetch: undefined }),
-    ...(isExclusive(overrides) && { count: undefined }),
+    ...(ownStrategy(overrides) === "recreate" && { count: undefined }),
     ...overrides,
+    strategy: ownStrategy(overrides) ?? strategyOf(settings, type),
   };
 }
 
@@ -82,9 +84,8 @@ export function specOf(version: Version, role: Role, worked: readonly WorkedVers
 }
 
 function programOf(settings: Overrides): Program {
-  const { command = [], protocol, port = "free" } = settings;
+  const { command = [], protocol, port = "free", strategy = "canary" } = settings;
   const check = checkOf(settings);
-  const exclusive = isExclusive(settings);
   return {
     command:
       typeof command === "string" ? shellCommand(SIMPLE_COMMAND.test(command) ? `exec ${command}` : command) : command,
@@ -92,7 +93,7 @@ function programOf(settings: Overrides): Program {
     count: settings.count ?? 1,
     maxSurge: settings.maxSurge,
     memoryBytesMax: settings.maxMemory,
-    isExclusive: exclusive,
+    strategy,
     port: protocol === "none" ? "none" : port,
     extraPorts: settings.extraPort ?? [],
     check,
@@ -101,8 +102,8 @@ function programOf(settings: Overrides): Program {
     checkTimeoutMs: settings.checkTimeout ?? (check.type === "command" ? 20_000 : 5_000),
     startTimeoutMs: settings.startTimeout ?? DEFAULT_START_TIMEOUT_MS,
     hangTimeoutMs: settings.hangTimeout ?? 30_000,
-    // An exclusive process gets a short drain, because new requests wait until its last connection has ended.
-    drainTimeoutMs: settings.drainTimeout ?? (exclusive ? 5_000 : DEFAULT_DRAIN_TIMEOUT_MS),
+    // With `recreate`, a process gets a short drain, because new requests wait until its last connection has ended.
+    drainTimeoutMs: settings.drainTimeout ?? (strategy === "recreate" ? 5_000 : DEFAULT_DRAIN_TIMEOUT_MS),
     stopSignal: settings.stopSignal ?? "SIGTERM",
     stopTimeoutMs: settings.stopTimeout ?? 30_000,
     releases: {

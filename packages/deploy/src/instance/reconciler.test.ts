@@ -45,7 +45,7 @@ function following(
   const stop = new AbortController();
   onTestFinished(() => stop.abort());
   const hooks = { onChange: vi.fn(), onRefusal: vi.fn(), signal: stop.signal };
-  const role = { service: "shop", type: "web", overrides: {}, startId: "own", protocol: "http" } as const;
+  const role = { service: "shop", id: "vm1", type: "web", overrides: {}, startId: "own", protocol: "http" } as const;
   const reconciler = new Reconciler({ ...parts, client: client as unknown as Client }, keeper, {
     ...role,
     ...hooks,

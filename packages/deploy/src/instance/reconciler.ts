@@ -6,12 +6,13 @@ import type { DesiredState, Judging, ProcessSpec } from "@dister/supervisor";
 import type { Clock, Rng, Timer } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal";
 import { NO_ANALYSIS } from "../judge/analysis.ts";
-import { type DeployState, deployStateOf, readApplication } from "../records/application.ts";
-import { OLD_PAGES_MS } from "../records/bake.ts";
+import { type DeployState, deployStateOf, instanceName, readApplication } from "../records/application.ts";
+import { bakeTargetOf, OLD_PAGES_MS } from "../records/bake.ts";
 import { driftText } from "../records/problems.ts";
-import { NO_VERSION, scaledCount, type Version, versionText } from "../records/version.ts";
+import type { Trial } from "../records/rollout.ts";
+import { NO_VERSION, scaledCount, type Version, versionFor, versionText } from "../records/version.ts";
 import { isOutage } from "../rollout/operation.ts";
-import { bakeJudging, trialJudging } from "./judging.ts";
+import { bakeJudging, haltedJudging, trialJudging } from "./judging.ts";
 import { afterFollowing, afterOrder, afterWorking, type LocalState, relationTo } from "./local-state.ts";
 import { type Protocol, protocolOf, type Role, specOf } from "./process-spec.ts";
 import { DONE, type StateKeeper } from "./state-keeper.ts";
@@ -26,6 +27,8 @@ export interface ClusterParts {
 
 export interface ReconcilerOptions extends Role {
   readonly service: string;
+  /** The id of the instance. */
+  readonly id: string;
   /** A random id for this start of `dister run`. */
   readonly startId: string;
   /** What the instance's port speaks. */
@@ -83,7 +86,8 @@ export class Reconciler {
 
   /** The version that this machine takes for current. */
   get current(): Version {
-    return this.#keeper.localState.head?.current ?? NO_VERSION;
+    const { head } = this.#keeper.localState;
+    return head === undefined ? NO_VERSION : versionFor(head, instanceName(this.#options));
   }
 
   /** The version that has worked last, for a supervisor to fall back on. */
@@ -96,8 +100,8 @@ export class Reconciler {
   /** Undefined while nothing may start. */
   get wanted(): DesiredState | undefined {
     if (!this.#hasStarted || this.#isFresh) return undefined;
-    const { type, overrides, startId } = this.#options;
-    const { counts, rejected } = this.#keeper.localState;
+    const { type, overrides } = this.#options;
+    const { counts } = this.#keeper.localState;
     // Without a version, a command on the command line would run, before the release command has prepared anything for it.
     const isWaiting = this.current === NO_VERSION && this.#now?.isHeld === true;
     const stored = {
@@ -106,9 +110,15 @@ export class Reconciler {
       ...(this.current.runId === this.#failedBefore && { hasFailedBefore: true }),
     };
     const { trial } = this;
-    if (trial === undefined) return { ...stored, ...this.#onBake };
+    return { ...stored, ...(trial === undefined ? this.#onBake : this.#onTrial(trial)) };
+  }
+
+  #onTrial(trial: Trial): Pick<DesiredState, "trial" | "step" | "judging"> {
+    const { type, startId } = this.#options;
+    const { rejected } = this.#keeper.localState;
     const { version, steps } = trial;
     const spec = this.#specFor(version);
+    const strategy = spec.program.strategy === "recreate" ? "recreate" : (trial.strategy ?? spec.program.strategy);
     const otherProtocol = this.#fits(version)
       ? undefined
       : "it changes the protocol, which only a deploy with --force can do";
@@ -116,7 +126,14 @@ export class Reconciler {
     // Without the cluster, nobody can judge or stop a canary. An instance that has switched keeps the version.
     const step = this.#isCutOff && steps[startId] !== "switch" ? "fetch" : steps[startId]!;
     const judging = this.#options.protocol === "http" ? trialJudging(trial, step, type) : undefined;
-    return { ...stored, trial: { ...spec, problem }, step, judging: judging && this.#reachable(judging) };
+    const { head, bake } = this.#now!;
+    const isReleaseBaking = bake !== undefined && version.fetchId === head!.current.fetchId;
+    const keepsBaseline = isReleaseBaking || head?.haltedAt !== undefined;
+    return {
+      trial: { ...spec, program: { ...spec.program, strategy }, problem },
+      step,
+      judging: judging && this.#reachable({ ...judging, keepsBaseline }),
+    };
   }
 
   /** What the cluster has last said. */
@@ -138,11 +155,13 @@ export class Reconciler {
 
   get #onBake(): Pick<DesiredState, "judging" | "former"> {
     const { head, bake } = this.followed ?? {};
-    if (bake === undefined || this.#options.protocol !== "http") return {};
+    if (this.#options.protocol !== "http") return {};
+    if (head?.haltedAt !== undefined) return { judging: haltedJudging(this.current.runId) };
+    if (bake === undefined || head!.bake!.uncompared?.includes(this.#options.type)) return {};
     const { formerId } = head!.bake!;
     const progress = this.#bakeTimer === undefined ? { ...bake, formerUntilMs: 0, analysis: NO_ANALYSIS } : bake;
     const { judging, need } = bakeJudging(head!.bake!, progress, this.#options.type);
-    const known = [head!.previous, ...this.#keeper.localState.worked.map(({ version }) => version)];
+    const known = [bakeTargetOf(head!), ...this.#keeper.localState.worked.map(({ version }) => version)];
     const version = need && known.find((one) => one?.runId === formerId && this.#fits(one));
     const former = version && { spec: this.#specFor(version), isStarted: need === "comparison" && !this.#isCutOff };
     return { judging: this.#reachable(judging), former };

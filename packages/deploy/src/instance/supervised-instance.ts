@@ -20,7 +20,7 @@ import { BakeJudge, type Notice } from "./bake-judge.ts";
 import { holdTurn } from "./exclusive-turn.ts";
 import { watchListing } from "./listing.ts";
 import { notify } from "./notify.ts";
-import { lacksRelease, type Protocol, protocolOf, specOf } from "./process-spec.ts";
+import { effectiveSettings, lacksRelease, type Protocol, protocolOf, specOf } from "./process-spec.ts";
 import { type ClusterParts, Reconciler, type ReconcilerOptions } from "./reconciler.ts";
 import { ReleaseRunner } from "./release-runner.ts";
 import { healthOf, hintOf, outcomeOf, problemsOf, type Situation, trafficProblems } from "./reports.ts";
@@ -324,7 +324,8 @@ export class SupervisedInstance {
       isHealthy,
       isChanging: status.isChanging || this.#turn !== undefined,
       isFetching,
-      canCompare: protocol === "http" && target?.program.isExclusive === false,
+      canCompare: protocol === "http" && target?.program.strategy !== "recreate" && target !== undefined,
+      strategy: effectiveSettings(situation.current, this.#options).strategy,
       detectionMs,
       overrides: Object.keys(overrides).map(writtenName),
       problems: [...problemsOf(status, situation), ...trafficProblems(traffic), ...ofBake],

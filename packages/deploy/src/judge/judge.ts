@@ -46,12 +46,19 @@ export interface InconclusiveFinding extends Finding {
   readonly hasReachedOld: boolean;
 }
 
+/** A route that has worked, and now fails for most of its callers. It needs no comparison. */
+export interface Regression extends Finding {
+  /** Whether fresh callers have shown it again, for more than a short burst. */
+  readonly isConfirmed: boolean;
+}
+
 export interface Judgment {
   readonly analysis: AnalysisState;
   /** Present if a comparison has shown that the new version is harmful. */
   readonly harm: Finding | undefined;
   /** The most telling one comes first. */
   readonly inconclusive: readonly InconclusiveFinding[];
+  readonly regressions: readonly Regression[];
   /** The old version fails for most of its callers, and the new version does not. */
   readonly isOldBroken: boolean;
 }
@@ -69,6 +76,8 @@ const PRESUMED_CALLERS: Readonly<Record<Unit, number>> = { visitors: 20, request
 const SUSPECTED_CELLS = 4;
 /** The hits of a conviction must be spread over this many different seconds. */
 const SECONDS_MIN = 5;
+/** One or two crashes can have any cause, such as `kill`. */
+const CRASHES_MIN = 3;
 /** How many hits a sample should have had to show that the trouble is over, that both versions are equal, or that it proves nothing. */
 const EXPECTED_HITS = { over: 4, equal: 8, plenty: 40 };
 /** No anomaly is dismissed sooner, because the visitors need time to reach a route, and a new process time to become fast. */
@@ -127,6 +136,9 @@ export function judge(
     },
     harm: harms.sort(byUse)[0],
     inconclusive: staying.flatMap((one) => inconclusiveOf(one, rows) ?? []).sort(byUse),
+    regressions: [...staying, ...raised.map((one) => caseOf(one, { all, rows, elapsedMs: 0, requests }))]
+      .flatMap((one) => regressionOf(one, rows) ?? [])
+      .sort(byUse),
     isOldBroken: [...new Set(before.open.map(({ type }) => type))].some((type) => isOldBroken(all, type)),
   };
 }
@@ -135,6 +147,20 @@ export function judge(
 export function suspectedFinding(anomaly: OpenAnomaly, all: readonly TypedCounts[]): Finding {
   const rows = sumRows(all);
   return findingOf(anomaly, { new: anomaly.raised, old: baselineOf(anomaly, rows), isCompared: false }, rows);
+}
+
+/** Returns a finding for each process type that has crashed three times, and at more than twice the rate of the baseline. */
+export function repeatedCrashes(all: readonly TypedCounts[]): Finding[] {
+  const crashed = all.filter(({ counts }) => counts.processes !== undefined);
+  return [...new Set(crashed.map(({ type }) => type))].flatMap((type) => {
+    const sum = (name: "checks" | "crashes"): number =>
+      crashed.filter((one) => one.type === type).reduce((total, { counts }) => total + counts.processes![name], 0);
+    const cell = { type, route: ALL_ROUTES, unit: "checks", symptom: "failure" } as const;
+    const own = { hits: sum("crashes"), callers: sum("checks") };
+    const old = baselineOf(cell, sumRows(all));
+    const isRepeated = own.hits >= CRASHES_MIN && rateOf(own) > RATE_FACTOR * rateOf(old);
+    return isRepeated ? { ...cell, new: own, old, isCompared: false } : [];
+  });
 }
 
 /** Any rise of failures counts. The other symptoms count only if most callers of the route have them. */
@@ -211,7 +237,7 @@ function caseOf(
   return { ...samples, anomaly, baseline };
 }
 
-function baselineOf(cell: TypedAnomaly, rows: ReadonlyMap<string, TypedRow>): Proportion {
+function baselineOf(cell: Omit<TypedAnomaly, "id">, rows: ReadonlyMap<string, TypedRow>): Proportion {
   const { baseline = { callers: 0 } } = rows.get(rowKey(cell)) ?? {};
   return proportionOf(baseline, cell.symptom);
 }
@@ -267,6 +293,18 @@ function inconclusiveOf(one: Case, rows: ReadonlyMap<string, TypedRow>): Inconcl
     isLasting: isRecurring || ageMs >= INCONCLUSIVE_MS,
     hasReachedOld: isRecurring || one.old.callers > 0,
     isWidespread: isCommon || isNearlyProven,
+  };
+}
+
+/** Slowness does not count, because only a comparison can tell it from a cold start. */
+function regressionOf({ anomaly, fresh, baseline }: Case, rows: ReadonlyMap<string, TypedRow>): Regression | undefined {
+  const latest = fresh.callers > 0 ? fresh : anomaly.raised;
+  if (anomaly.unit === "checks" || anomaly.symptom === "slow" || rateOf(latest) <= 0.5) return undefined;
+  const isConfirmed =
+    secondCount(fresh) >= SECONDS_MIN && isWorseThanBaseline(trimmed(fresh), baseline, anomaly, ALPHA.confirm);
+  return {
+    ...findingOf(anomaly, { new: isConfirmed ? fresh : anomaly.raised, old: baseline, isCompared: false }, rows),
+    isConfirmed,
   };
 }
 

@@ -7,6 +7,7 @@ import { type Bake, headAfterRejection, parseBake, parseVerdict, type Verdict } 
 import { parseReleaseJob, type ReleaseJob } from "./release-job.ts";
 import { type InstanceReport, PROCESSES_CHECK, parseReport } from "./report.ts";
 import { parseTrial, type Trial } from "./rollout.ts";
+import { parseRolloutAlert, type RolloutAlert } from "./rollout-alert.ts";
 import { type Counts, type Head, parseCounts, parseHead, type Version } from "./version.ts";
 
 /** What the keys below `now/` say. */
@@ -28,6 +29,7 @@ export interface DeployState {
   /** How the last bake has ended, unless a head was written since. `version` is the version that it was about. */
   readonly verdict: (Verdict & { readonly version: Version }) | undefined;
   readonly verdictIndex: number;
+  readonly alert?: RolloutAlert | undefined;
   /** The latest release job as it is stored. `releaseJobOf` says what has really become of it. */
   readonly jobRecord: ReleaseJob | undefined;
   readonly jobIndex: number;
@@ -91,6 +93,7 @@ export function deployStateOf(service: string, recordAt: RecordAt): DeployState 
   const job = recordAt(keys.job);
   return {
     ...judged,
+    alert: parseRolloutAlert(recordAt(keys.alert)?.value),
     jobRecord: parseReleaseJob(job?.value),
     jobIndex: job?.modifyIndex ?? 0,
     isHeld: judged.head !== undefined && recordAt(keys.hold)?.value === judged.head.current.runId,

@@ -73,13 +73,20 @@ export function bakeMode(
   return mode === "rollback" && isFormerFinal && elapsedMs >= formerUntilMs ? "warn" : mode;
 }
 
+/** Returns the version with which the bake of a head compares, if the head contains it. */
+export function bakeTargetOf({ bake, bakeTarget, previous }: Head): Version | undefined {
+  const target = bakeTarget ?? previous;
+  return target?.runId === bake?.formerId ? target : undefined;
+}
+
 /**
  * Returns the head that a rejection amounts to: a rollback by one step. Every reader derives it in the same way, and the next change
  * stores it. Undefined if the policy allows no rejection.
  */
 export function headAfterRejection(head: Head, { at, failure }: Verdict): Head | undefined {
-  const { current, previous, bake: policy, history, revision, supersedes, purgedBelow } = head;
-  if (policy?.mode !== "rollback" || previous?.runId !== policy.formerId) return undefined;
+  const previous = bakeTargetOf(head);
+  const { current, bake: policy, history, revision, supersedes, purgedBelow } = head;
+  if (policy?.mode !== "rollback" || previous === undefined) return undefined;
   const restored: Version = {
     ...previous,
     number: current.number + 1,

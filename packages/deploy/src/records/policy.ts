@@ -14,6 +14,8 @@ export interface AnalysisPolicy {
    * With `most`, a browser's request without a cookie comes from a page that is older than the deploy.
    */
   readonly pages: "none" | "some" | "most";
+  /** The process types with the strategy `rolling` or `recreate`. They are judged only against the baseline, and have no bake. */
+  readonly uncompared?: readonly string[] | undefined;
 }
 
 /** The policy after the commit. */
@@ -26,7 +28,7 @@ export interface BakePolicy extends AnalysisPolicy {
   readonly mode: "rollback" | "warn" | "off";
   /** True if `rollback` becomes `warn` once the processes of the former version have stopped, as after a migration. */
   readonly isFormerFinal?: true | undefined;
-  /** The `runId` of the version that was current before. */
+  /** The `runId` of the version with which the bake compares, and to which it returns. */
   readonly formerId: string;
   /** A shell command that is run after a rejection or an alert. */
   readonly notify?: string | undefined;
@@ -40,6 +42,7 @@ export const POLICY_FIELDS = {
   expect: TEXTS,
   hasCookies: Boolean,
   pages: oneOf("none", "some", "most"),
+  uncompared: optional(TEXTS),
 };
 
 export const BAKE_POLICY = object<BakePolicy>({

@@ -99,12 +99,21 @@ export function jobProblems(application: Application): Problem[] {
   return [{ type, service, title, advice: "The database may have changed. Mend the cause, and deploy again." }];
 }
 
-/** Returns the rejection or the alerts of the last bake. Each text completes a sentence that starts with the service. */
+/** Returns the rejection or the alerts of the last bake or rollout. Each text completes a sentence that starts with the service. */
 export function bakeProblems({
   head,
   bake,
   verdict,
-}: Pick<DeployState, "head" | "bake" | "verdict">): { type: "rejected" | "alert"; text: string }[] {
+  alert,
+}: Pick<DeployState, "head" | "bake" | "verdict" | "alert">): { type: "rejected" | "alert"; text: string }[] {
+  if (alert !== undefined && verdict?.status !== "rejected") {
+    const cause = `${versionText(alert)}: ${alert.failure.reason}`;
+    const isHalted = alert.runId === head?.current.runId;
+    const own = isHalted
+      ? { type: "alert" as const, text: `still runs the failed ${cause}` }
+      : { type: "rejected" as const, text: `has rolled back ${cause}` };
+    return [own, ...bakeProblems({ head, bake, verdict })];
+  }
   if (verdict?.status === "rejected") {
     const reason = verdict.failure?.reason ?? "no reason is known";
     return [{ type: "rejected", text: `has rejected ${versionText(verdict.version)}: ${reason}` }];

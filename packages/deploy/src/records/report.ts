@@ -8,13 +8,14 @@ import {
   type ProcessReport,
   START_HINT,
   type StartHint,
+  type Strategy,
   TRAFFIC,
   type TrafficReport,
   type TrialStep,
 } from "@dister/supervisor/reports";
 import type { TypedCounts } from "../judge/sums.ts";
 import { PROCESS_TYPE } from "../settings/settings.ts";
-import { STEP } from "./rollout.ts";
+import { STEP, STRATEGY } from "./rollout.ts";
 import { COUNTS, type Counts, HEAD, type Head } from "./version.ts";
 
 export interface InstanceReport {
@@ -42,6 +43,8 @@ export interface InstanceReport {
   readonly isFetching: boolean;
   /** True if the program speaks HTTP, and two copies of it may run at once. */
   readonly canCompare: boolean;
+  /** The strategy of the current version on this machine. Only the `dister run` of 0.3.0 reports none. */
+  readonly strategy?: Strategy | undefined;
   /** Milliseconds that the instance needs to notice that a process has failed. */
   readonly detectionMs: number;
   /** The settings that the command line of `dister run` replaces, such as `command`. */
@@ -104,6 +107,7 @@ const REPORT = object<InstanceReport>({
   isChanging: boolean,
   isFetching: boolean,
   canCompare: boolean,
+  strategy: STRATEGY,
   detectionMs: integer(),
   overrides: list(text, OVERRIDES_MAX),
   problems: list(object({ type: oneOf(...REPORTED_PROBLEMS), text }), REPORTED_PROBLEMS.length),

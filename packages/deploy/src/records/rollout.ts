@@ -2,7 +2,7 @@
 
 import { parseRecord } from "@dister/model";
 import { integer, list, matching, object, oneOf, optional, orNothing, text, time, when } from "@dister/model/shape";
-import { ANOMALIES_MAX, OUTPUT, ROUTE, type TrialStep } from "@dister/supervisor/reports";
+import { ANOMALIES_MAX, OUTPUT, ROUTE, type Strategy, type TrialStep } from "@dister/supervisor/reports";
 import { LIMITS } from "@dister/types/internal";
 import { TYPED_ANOMALY, type TypedAnomaly } from "../judge/analysis.ts";
 import { SUMMARY, type Summary } from "../judge/summary.ts";
@@ -19,7 +19,9 @@ export interface Trial {
   readonly steps: Readonly<Record<string, TrialStep>>;
   /** True while any chosen instance may claim the release job. */
   readonly isReleasing?: true | undefined;
-  /** What the proxies need to judge the version. Absent if the rollout has no canaries. */
+  /** The strategy of this one rollout. It never replaces `recreate`. */
+  readonly strategy?: Strategy | undefined;
+  /** What the proxies need to judge the version. Absent if no requests are judged. */
   readonly judging?: TrialPolicy | undefined;
 }
 
@@ -29,7 +31,7 @@ export interface TrialPolicy extends AnalysisPolicy {
 }
 
 /**
- * The status of a rollout. Only a rollout that is `done` has stored its version.
+ * The status of a rollout. Only a rollout that is `done`, or has `isHalted`, has stored its version.
  * - `failed`: an instance, the release command, or the verification has failed, or the visitors have shown harm or left doubt.
  * - `interrupted`: the program that ran the rollout has died, or has lost the cluster for too long.
  */
@@ -49,6 +51,8 @@ export interface Rollout extends Pick<Version, "number" | "kind" | "runId" | "re
   readonly soakMs: number;
   /** Why the rollout has not ended as `done`. */
   readonly failure?: RolloutFailure | undefined;
+  /** True if the version has failed, and stays on the instances that have switched, because its strategy is `recreate`. */
+  readonly isHalted?: true | undefined;
   /** What the proxies had counted when this record was written. The reports of the instances contain the live counts. */
   readonly traffic?: Summary | undefined;
   /** What the user should know although it did not fail the rollout, such as too little traffic, or a machine that was skipped. */
@@ -81,12 +85,14 @@ const STEPS = ["fetch", "start", "compare", "switch"] as const;
 const ITEMS_MAX = 1_000;
 const TEXTS = list(text, ITEMS_MAX);
 export const STEP = oneOf(...STEPS);
+export const STRATEGY = optional(oneOf("canary", "rolling", "recreate"));
 
 const TRIAL = object<Trial>({
   version: VERSION,
   headIndex: integer(),
   steps: when((steps) => Object.values(steps).every(STEP)),
   isReleasing: optional(oneOf(true)),
+  strategy: STRATEGY,
   judging: optional(
     object<TrialPolicy>({ ...POLICY_FIELDS, hasPreview: Boolean, anomalies: list(TYPED_ANOMALY, ANOMALIES_MAX) }),
   ),
@@ -127,6 +133,7 @@ const ROLLOUT = object<Rollout>({
   phase: oneOf("changing", "soaking", "verifying"),
   soakMs: integer(),
   failure: optional(FAILURE),
+  isHalted: optional(oneOf(true)),
   // If instances report huge counts, their sum may be out of range. The rest of the rollout must stay readable then.
   traffic: orNothing(SUMMARY),
   warnings: optional(TEXTS),

@@ -9,6 +9,7 @@ import {
   variableProblem,
 } from "@dister/model";
 import { integer, list, object, oneOf, optional, parse, text, time, when } from "@dister/model/shape";
+import { LIMITS } from "@dister/types/internal";
 import {
   NO_SETTINGS,
   PROCESS_TYPE,
@@ -72,6 +73,10 @@ export interface Head extends Position {
   readonly purgedBelow?: number | undefined;
   /** The policy of the bake that has begun with this head. */
   readonly bake?: BakePolicy | undefined;
+  /** The version to which the bake returns, if the bake has begun with an earlier head. Otherwise that version is `previous`. */
+  readonly bakeTarget?: Version | undefined;
+  /** After a rollout has halted: the names of the instances that run `current`. All others stay at `previous`. */
+  readonly haltedAt?: readonly string[] | undefined;
 }
 
 /** The counts that `scale` has set, by process type. */
@@ -133,6 +138,8 @@ export const HEAD = object<Head>({
   isUndone: TRUE,
   purgedBelow: optional(integer()),
   bake: optional(BAKE_POLICY),
+  bakeTarget: optional(VERSION),
+  haltedAt: optional(list(text, LIMITS.serviceNodesMax)),
 });
 
 export const COUNTS = when<Counts>((counts) =>
@@ -145,6 +152,11 @@ export const COUNTS = when<Counts>((counts) =>
 export const parseVersion = (json: unknown): Version | undefined => parseRecord(VERSION, json);
 export const parseHead = (json: unknown): Head | undefined => parseRecord(HEAD, json);
 export const parseCounts = (json: unknown): Counts | undefined => parse(COUNTS, json);
+
+/** Returns the version that the instance with this name is to run. */
+export function versionFor({ current, previous, haltedAt }: Head, name: string): Version {
+  return haltedAt === undefined || haltedAt.includes(name) ? current : (previous ?? current);
+}
 
 /** Returns the count that `scale` has set for a process type, if any. */
 export function scaledCount(counts: Counts, type: string): number | undefined {

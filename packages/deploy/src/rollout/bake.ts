@@ -2,11 +2,11 @@
 
 import { ALL_ROUTES } from "@dister/supervisor/reports";
 import { type AnalysisState, anomaliesOf, NO_ANALYSIS } from "../judge/analysis.ts";
-import { type Finding, judge, suspectedFinding } from "../judge/judge.ts";
+import { type Finding, judge, repeatedCrashes, suspectedFinding } from "../judge/judge.ts";
 import { type Summary, summaryOf } from "../judge/summary.ts";
 import type { TypedCounts } from "../judge/sums.ts";
 import type { Application } from "../records/application.ts";
-import { ALERTS_MAX, BAKE, type Bake, bakeMode, OLD_PAGES_MS, type Verdict } from "../records/bake.ts";
+import { ALERTS_MAX, BAKE, type Bake, bakeMode, bakeTargetOf, OLD_PAGES_MS, type Verdict } from "../records/bake.ts";
 import type { BakePolicy } from "../records/policy.ts";
 import { judgedCounts } from "../records/report.ts";
 import type { RolloutFailure } from "../records/rollout.ts";
@@ -35,7 +35,8 @@ export interface BakeStep {
 export function startBake(runId: string, policy: BakePolicy, analysis: AnalysisState): Bake | undefined {
   const formerUntilMs = hasOldPages(policy) ? OLD_PAGES_MS : 0;
   if (policy.mode === "off" && formerUntilMs === 0) return undefined;
-  const carried = policy.mode === "off" ? NO_ANALYSIS : analysis;
+  const open = analysis.open.filter(({ type }) => !policy.uncompared?.includes(type));
+  const carried = policy.mode === "off" ? NO_ANALYSIS : { ...analysis, open };
   return { runId, elapsedMs: 0, requests: 0, formerUntilMs, analysis: carried, alerts: [] };
 }
 
@@ -43,7 +44,7 @@ export function startBake(runId: string, policy: BakePolicy, analysis: AnalysisS
 export function bakeStep(head: Head, before: Bake, look: BakeLook): BakeStep {
   const policy = head.bake!;
   const counts = policy.mode === "off" ? [] : look.counts;
-  const names = shortNames(head.current, head.previous?.runId === policy.formerId ? head.previous : undefined);
+  const names = shortNames(head.current, bakeTargetOf(head));
   const { analysis, harm, inconclusive, isOldBroken } = judge(
     before.analysis,
     counts,
@@ -56,11 +57,14 @@ export function bakeStep(head: Head, before: Bake, look: BakeLook): BakeStep {
 
   const isJustBroken = isFormerBroken && !before.isFormerBroken;
   const suspected = isJustBroken ? before.analysis.open.map((one) => suspectedFinding(one, counts)) : [];
-  const alert = [...suspected, ...inconclusive.filter(({ isLasting }) => isLasting)]
-    .map((finding) => ({ finding, failure: failureOf(finding, counts, names) }))
-    .find(({ finding, failure }) => isNewAlert(finding, failure, before.alerts))?.failure;
   const isFormerMissing = canUndo && !inconclusive.some(({ hasReachedOld }) => hasReachedOld);
   const note = alertNote(names.old, { isFormerBroken, isFormerMissing });
+  const undecided = [...suspected, ...inconclusive.filter(({ isLasting }) => isLasting)];
+  const alerts = [...undecided, ...repeatedCrashes(counts)].flatMap((finding) => {
+    const failure = failureOf(finding, counts, names);
+    const reason = undecided.includes(finding) ? failure.reason + note : failure.reason;
+    return isNewAlert(finding, failure, before.alerts) ? { ...failure, reason } : [];
+  });
   // Visitors that a comparison has sent to the former version may have its pages.
   const hasCompared = canUndo && isComparing(before.analysis) && !isComparing(analysis) && hasOldPages(policy);
   const bake: Bake = {
@@ -73,7 +77,7 @@ export function bakeStep(head: Head, before: Bake, look: BakeLook): BakeStep {
     formerUntilMs: isFormerBroken ? 0 : hasCompared ? elapsedMs + OLD_PAGES_MS : before.formerUntilMs,
     analysis,
     isFormerBroken,
-    alerts: alert === undefined ? before.alerts : [...before.alerts, { ...alert, reason: alert.reason + note }],
+    alerts: [...before.alerts, ...alerts.slice(0, 1)],
   };
 
   const ended = { runId: before.runId, at: new Date(look.wallMs).toISOString(), alerts: bake.alerts };

@@ -4,7 +4,7 @@ import { durationText } from "@dister/model";
 import { type Application, type RunningInstance, readApplication, releaseJobOf } from "../records/application.ts";
 import { jobProblems } from "../records/problems.ts";
 import { type InstanceReport, problemText } from "../records/report.ts";
-import { NO_VERSION, scaledCount } from "../records/version.ts";
+import { NO_VERSION, scaledCount, versionFor } from "../records/version.ts";
 import { type Context, isOutage } from "./operation.ts";
 import type { TimeLimits } from "./plan.ts";
 import { STEP_MS_MAX } from "./step.ts";
@@ -27,6 +27,8 @@ export interface Following {
 export interface Goal {
   /** The `runId` of the version, or after an undo that of the trial. Default: the version that each instance runs. */
   readonly runId?: string | undefined;
+  /** The names of the instances that count. Default: all. */
+  readonly names?: readonly string[] | undefined;
   /** The process types that count. Default: all. */
   readonly types?: readonly string[] | undefined;
   /**
@@ -49,9 +51,9 @@ const UNHEARD_MS = 30_000;
 
 /** Sorts the instances by how far they have followed. */
 export function followingOf(application: Application, goal: Goal): Following {
-  const { returning, types, expected = returning ?? [] } = goal;
+  const { returning, types, names = returning, expected = names ?? [] } = goal;
   const instances = application.instances.filter(
-    ({ name, type }) => (returning?.includes(name) ?? true) && (types?.includes(type) ?? true),
+    ({ name, type }) => (names?.includes(name) ?? true) && (types?.includes(type) ?? true),
   );
   const standings = instances.map((instance) => ({ ...instance, standing: standingOf(instance, application, goal) }));
   const gone = expected.filter((name) => !instances.some((instance) => instance.name === name));
@@ -77,12 +79,11 @@ function isAtGoal({ running, wanted, isFetching }: InstanceReport, { runId, retu
   return running === runId || (running === undefined && wanted === runId && !isFetching);
 }
 
-function standingOf(
-  { state, type, report }: RunningInstance,
-  application: Application,
-  goal: Goal,
-): "followed" | "waiting" | { readonly reason: string } {
-  const { head, headIndex, counts, isHeld } = application;
+type Standing = "followed" | "waiting" | { readonly reason: string };
+
+function standingOf(instance: RunningInstance, application: Application, goal: Goal): Standing {
+  const { state, type, report } = instance;
+  const { headIndex, counts } = application;
   const { runId, returning } = goal;
   if (state === "absent") return { reason: "is absent. It follows when it reaches the cluster again" };
   if (report?.headIndex !== headIndex) return "waiting";
@@ -91,14 +92,43 @@ function standingOf(
     const isOnTrial = report.trial?.id === runId || report.running === runId;
     return isOnTrial || (report.isChanging && report.isHealthy && !report.trial) ? "waiting" : "followed";
   }
-  if (runId !== undefined) {
-    if ((head?.current ?? NO_VERSION).runId !== runId) return { reason: "has been given a later version" };
-    const refusal = problemText(report, "drift") ?? problemText(report, "outdated");
-    if (refusal !== undefined) return { reason: refusal };
-    const [obstacle] = isHeld ? jobProblems(application) : [];
-    if (isHeld) return obstacle === undefined ? "waiting" : { reason: `must wait: ${obstacle.title}` };
-  }
+  const obstacle =
+    runId === undefined
+      ? scaleObstacle(report, scaledCount(counts, type))
+      : versionObstacle(instance, application, runId);
+  if (obstacle !== undefined) return obstacle;
   if (!isAtGoal(report, goal) || report.scale !== scaledCount(counts, type)) return "waiting";
+  return processStanding(report);
+}
+
+function scaleObstacle(
+  { overrides, strategy, count }: InstanceReport,
+  wanted: number | undefined,
+): Standing | undefined {
+  if (wanted === undefined || wanted === count) return undefined;
+  if (overrides.includes("count")) return { reason: "keeps the --count of its dister run" };
+  return strategy === "recreate" && wanted > 1
+    ? { reason: "has the strategy recreate, which allows only one process" }
+    : undefined;
+}
+
+function versionObstacle(
+  { name, report }: RunningInstance,
+  application: Application,
+  runId: string,
+): Standing | undefined {
+  const { head, isHeld } = application;
+  if ((head?.current ?? NO_VERSION).runId !== runId) return { reason: "has been given a later version" };
+  if (head !== undefined && versionFor(head, name) !== head.current)
+    return { reason: "stays at the version before, because the rollout has halted" };
+  const refusal = problemText(report, "drift") ?? problemText(report, "outdated");
+  if (refusal !== undefined) return { reason: refusal };
+  if (!isHeld) return undefined;
+  const [problem] = jobProblems(application);
+  return problem === undefined ? "waiting" : { reason: `must wait: ${problem.title}` };
+}
+
+function processStanding(report: InstanceReport): Standing {
   // An instance that waits for its first release has nothing to do.
   if (report.running === undefined) return "followed";
   const failing = report.processes.find((process) => process.state === "failing");
@@ -119,7 +149,11 @@ export async function awaitConvergence(
   options: TimeLimits & FollowOptions,
 ): Promise<Following> {
   const { client, service, clock } = context;
-  const waiting = (goal.expected ?? goal.returning ?? []).map((name) => ({ name, readyCount: 0, count: 0 }));
+  const waiting = (goal.expected ?? goal.names ?? goal.returning ?? []).map((name) => ({
+    name,
+    readyCount: 0,
+    count: 0,
+  }));
   let following: Following = { followed: [], waiting, behind: [] };
   const giveUp = (reason: string): Following => ({
     followed: following.followed,

@@ -17,7 +17,8 @@ const recordKey = (number: number) => listKey("@deploy/shop/rollouts/", number);
 const RECORD = recordKey(1);
 const VERSION = version(2, { settings: SETTINGS, author: "bob", message: "why", variables: { A: "2" } });
 
-const read = (site: Site, key: string) => JSON.parse((site.cluster.records.get(key)?.value as string) ?? "null");
+const read = (site: Site, key: string) =>
+  parseRecord((record) => record as ReturnType<typeof JSON.parse>, site.cluster.records.get(key)?.value) ?? null;
 const apply = (site: Site, operation: Operation) => site.client.txn({ then: [operation] });
 const put = (site: Site, key: string, value: unknown) => apply(site, { op: "put", key, value: JSON.stringify(value) });
 const changeRecord = (site: Site, fields: object) => put(site, RECORD, { ...read(site, RECORD), ...fields });
@@ -98,11 +99,14 @@ test.for([HEAD, TRIAL, RECORD])("a rollout does not begin if %s has been written
 });
 
 test("the progress shows the present phase and the time of the soak", async () => {
-  const { run, shown } = await driving(await Site.running(1), { soak: 6_000, canary: false });
+  const { run, shown } = await driving(await Site.running(1), { soak: 6_000, strategy: "rolling" as const });
   await run();
   const soaking = shown.filter(({ rollout }) => rollout.status === "running" && rollout.phase === "soaking");
   expect(Math.max(...soaking.map(({ soakedMs }) => soakedMs))).toBeGreaterThanOrEqual(6_000);
-  expect(shown.at(-1)!.rollout).toMatchObject({ status: "done", warnings: [expect.stringContaining("no canaries")] });
+  expect(shown.at(-1)!.rollout).toMatchObject({
+    status: "done",
+    warnings: [expect.stringContaining("got no requests")],
+  });
 });
 
 test("a rollout that is aborted between two looks ends with the reason, and does not begin again", async () => {

@@ -3,13 +3,22 @@
 import type { Condition, Lease, Operation } from "@dister/client";
 import { deployKeys, recordText } from "@dister/model";
 import { DisterError, HOST_NAME, isDisterError, logIdIndex, writtenAddress } from "@dister/types/internal";
-import { anomaliesOf } from "../judge/analysis.ts";
+import { anomaliesOf, NO_ANALYSIS } from "../judge/analysis.ts";
 import { type RunningInstance, readApplication, releaseJobOf } from "../records/application.ts";
 import { listKey, makeRoom, nextNumber } from "../records/history.ts";
 import type { ReleaseJob } from "../records/release-job.ts";
-import { hasReached, interrupted, parseRollout, type Rollout, type Trial } from "../records/rollout.ts";
-import { changesBetween, NO_VERSION, type Version } from "../records/version.ts";
+import {
+  hasReached,
+  interrupted,
+  parseRollout,
+  type Rollout,
+  type RolloutFailure,
+  type Trial,
+} from "../records/rollout.ts";
+import type { RolloutAlert } from "../records/rollout-alert.ts";
+import { changesBetween, type Head, NO_VERSION, type Version } from "../records/version.ts";
 import { startBake } from "./bake.ts";
+import type { NextBake } from "./continued-bake.ts";
 import { type Context, isOutage, PAUSE_MS_MAX } from "./operation.ts";
 import { type RolloutRules, soakOf } from "./plan.ts";
 import { type Observation, type RolloutState, STEP_MS_MAX, startState, step } from "./step.ts";
@@ -71,6 +80,8 @@ export class RolloutDriver {
   readonly #stored: Stored;
   readonly #version: Version;
   readonly #jobWrites: JobWrites;
+  /** The running bake as it goes on after the promotion, if the version keeps its release. */
+  readonly #continuedBake: NextBake | undefined;
   readonly #recordKey: string;
   readonly #ended = new AbortController();
   /** The `modifyIndex` of the record and of the trial, after the last write. */
@@ -84,7 +95,7 @@ export class RolloutDriver {
 
   constructor(
     context: Context,
-    change: { stored: Stored; version: Version; rules: RolloutRules; job?: JobWrites },
+    change: { stored: Stored; version: Version; rules: RolloutRules; job?: JobWrites; bake?: NextBake | undefined },
     options: RolloutOptions,
   ) {
     const { stored, version, rules, job = NO_JOB } = change;
@@ -95,6 +106,7 @@ export class RolloutDriver {
     this.#stored = stored;
     this.#version = version;
     this.#jobWrites = job;
+    this.#continuedBake = change.bake;
     this.#recordKey = listKey(rollouts, nextNumber(stored, rollouts));
     this.#instances = stored.instances;
     this.#state = startState(rules, context.clock.nowMs());
@@ -118,6 +130,12 @@ export class RolloutDriver {
   /** The names of the instances that were asked to run a process of the version. */
   get involved(): string[] {
     return this.#state.chosen.filter(({ step }) => step !== "fetch").map(({ name }) => name);
+  }
+
+  /** The names of the instances that get requests or jobs, and have not taken part. */
+  get skipped(): string[] {
+    const inUse = this.#instances.filter(({ state }) => !["absent", "draining", "maintenance"].includes(state));
+    return inUse.map(({ name }) => name).filter((name) => !this.involved.includes(name));
   }
 
   /**
@@ -176,8 +194,8 @@ export class RolloutDriver {
     const observation = { instances: this.#instances, job: this.#job, verified: this.#verified };
     const next = step(before, observation, this.#context.clock.nowMs());
     if (next.outcome !== undefined) this.#state = next;
-    if (next.outcome?.status === "failed") return await this.#end({ status: "failed", failure: next.outcome.failure });
-    if (next.outcome !== undefined) return await this.#commit(next.outcome.warnings);
+    if (next.outcome?.status === "failed") return await this.#fail(next.outcome.failure, next.outcome.haltedAt);
+    if (next.outcome !== undefined) return await this.#promote(next.outcome.warnings);
     const visible = ({ stages, phase, dropped, pages, analysis }: RolloutState): string =>
       JSON.stringify([stages, phase, dropped, pages, anomaliesOf(analysis)]);
     const isNew = visible(next) !== visible(before) || this.#lease!.signal.aborted;
@@ -232,6 +250,7 @@ export class RolloutDriver {
       headIndex: this.#stored.headIndex,
       steps: Object.fromEntries(state.chosen.map((choice) => [choice.startId, choice.step])),
       isReleasing: state.stages[state.at]!.step === "release" ? true : undefined,
+      strategy: state.rules.strategy,
       judging: trialPolicy(state),
     };
     for (;;) {
@@ -251,35 +270,68 @@ export class RolloutDriver {
     }
   }
 
-  async #commit(warnings: readonly string[]): Promise<Rollout | undefined> {
-    const context = this.#context;
+  async #promote(warnings: readonly string[]): Promise<Rollout | undefined> {
     const done: Rollout = { ...this.#recordOf(this.#state), status: "done", warnings };
+    return await this.#store(done, storeHead(this.#stored, this.#headAt(done), this.#nextBake()));
+  }
+
+  #nextBake(): NextBake | undefined {
     const { rules, pages, analysis } = this.#state;
+    const continued = this.#continuedBake;
+    // The anomalies of this rollout were about another old version. Their ids must not be used again.
+    if (continued !== undefined)
+      return { ...continued, progress: { ...continued.progress, analysis: { ...NO_ANALYSIS, count: analysis.count } } };
+    if (rules.policy === undefined) return undefined;
     // After a change of variables alone, the code of all pages is the same. An old process would only keep using an old password.
-    const policy = rules.policy && { ...rules.policy, pages: this.#version.kind === "env" ? "none" : pages };
-    const bake = policy && startBake(this.#version.runId, policy, analysis);
+    const policy = { ...rules.policy, pages: this.#version.kind === "env" ? "none" : pages };
+    const progress = startBake(this.#version.runId, policy, analysis);
+    return progress && { policy, progress };
+  }
+
+  /** @param haltedAt - the names of the instances that keep the version. */
+  async #fail(failure: RolloutFailure, haltedAt: readonly string[] | undefined): Promise<Rollout | undefined> {
+    const alert = haltedAt !== undefined || this.#state.regression !== undefined ? [this.#putAlert(failure)] : [];
+    if (haltedAt === undefined) return await this.#end({ status: "failed", failure }, alert);
+    const halted: Rollout = { ...this.#recordOf(this.#state), status: "failed", failure, isHalted: true };
     const head = {
-      ...headWith(this.#stored, { ...this.#version, at: done.updatedAt }, context.newId()),
-      bake: policy,
+      ...this.#headAt(halted),
+      haltedAt: [...new Set([...haltedAt, ...(this.#stored.head?.haltedAt ?? [])])],
     };
-    const trial: Operation = { op: "delete", key: deployKeys(context.service).trial };
-    const logId = await context.write(this.#guard(), [
-      ...storeHead(this.#stored, head, bake),
-      trial,
-      this.#putRecord(done),
-    ]);
-    return logId === undefined ? await this.#endedByOthers() : done;
+    return await this.#store(halted, [...storeHead(this.#stored, head), ...alert]);
+  }
+
+  #putAlert(failure: RolloutFailure): Operation {
+    const { runId, number, release, settings } = this.#version;
+    const notify = this.#state.rules.policy?.notify ?? settings.notify;
+    const notifier = this.#instances.find(({ report }) => report?.trial?.id === runId && report.traffic)?.report
+      ?.startId;
+    const alert: RolloutAlert = { runId, number, release, failure, notify, notifier };
+    return { op: "put", key: deployKeys(this.#context.service).alert, value: recordText(alert) };
+  }
+
+  #headAt({ updatedAt }: Rollout): Head {
+    return headWith(this.#stored, { ...this.#version, at: updatedAt }, this.#context.newId());
+  }
+
+  /** Ends the trial together with the operations that store its version. */
+  async #store(ended: Rollout, operations: readonly Operation[]): Promise<Rollout | undefined> {
+    const trial: Operation = { op: "delete", key: deployKeys(this.#context.service).trial };
+    const logId = await this.#context.write(this.#guard(), [...operations, trial, this.#putRecord(ended)]);
+    return logId === undefined ? await this.#endedByOthers() : ended;
   }
 
   /** Stores the outcome of a rollout that has not passed, and ends its trial. If that fails, the end of the lease ends the trial. */
-  async #end({ status, failure }: Pick<Rollout, "status" | "failure">): Promise<Rollout> {
+  async #end(
+    { status, failure }: Pick<Rollout, "status" | "failure">,
+    more: readonly Operation[] = [],
+  ): Promise<Rollout> {
     const context = this.#context;
     const ended: Rollout = { ...this.#recordOf(this.#state), status, failure };
     const own = [{ key: this.#recordKey, modifyIndex: this.#written.record }];
     // While the record is unchanged, no other rollout has begun, so any trial is this rollout's.
     const trial: Operation = { op: "delete", key: deployKeys(context.service).trial };
     try {
-      const logId = await context.write(own, [trial, this.#putRecord(ended)]);
+      const logId = await context.write(own, [...more, trial, this.#putRecord(ended)]);
       return logId === undefined ? ((await this.#endedByOthers()) ?? ended) : ended;
     } catch {
       return ended;
@@ -287,8 +339,9 @@ export class RolloutDriver {
   }
 
   async #endAfter(error: unknown): Promise<Rollout> {
-    const isCommitting = this.#state.outcome?.status === "passed";
-    if (isCommitting && isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME")) throw error;
+    const { outcome } = this.#state;
+    const isStoring = outcome?.status === "passed" || outcome?.haltedAt !== undefined;
+    if (isStoring && isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME")) throw error;
     if (this.#context.signal?.aborted)
       return await this.#end({ status: "aborted", failure: { reason: "aborted by its caller" } });
     if (isOutage(error)) return interrupted(this.#recordOf(this.#state));
@@ -327,9 +380,18 @@ export class RolloutDriver {
 
 function trialPolicy({ rules, pages, analysis }: RolloutState): Trial["judging"] {
   if (rules.policy === undefined) return undefined;
-  const { responseTimeoutMs, failOn, expect, hasCookies } = rules.policy;
+  const { responseTimeoutMs, failOn, expect, hasCookies, uncompared } = rules.policy;
   const anomalies = anomaliesOf(analysis);
-  return { responseTimeoutMs, failOn, expect, hasCookies, pages, hasPreview: rules.hasVerification, anomalies };
+  return {
+    responseTimeoutMs,
+    failOn,
+    expect,
+    hasCookies,
+    uncompared,
+    pages,
+    hasPreview: rules.hasVerification,
+    anomalies,
+  };
 }
 
 /** @throws Error if a command could mistake the instance's host for an option or for code. */

@@ -111,7 +111,11 @@ describe("the rules of a rollout", () => {
   });
 
   test("always end with a stage of all instances", () => {
-    expect(stagesOf({ canary: false, stages: ["2"] })).toEqual(["fetch 100%", "switch 2", "switch 100%"]);
+    expect(stagesOf({ strategy: "rolling" as const, stages: ["2"] })).toEqual([
+      "fetch 100%",
+      "switch 2",
+      "switch 100%",
+    ]);
     expect(stagesOf({ soak: 0, stages: ["100%"] })).toEqual(["fetch 100%", "switch 100%"]);
   });
 
@@ -133,9 +137,9 @@ describe("the rules of a rollout", () => {
 
   test("without canaries refuse a least number of requests as an option only", () => {
     const limit = { minRequests: 5 };
-    expect(() => rules({ canary: false, ...limit })).toThrow("needs canaries");
+    expect(() => rules({ strategy: "rolling" as const, ...limit })).toThrow("speaks HTTP");
     expect(rules(limit)).toMatchObject(limit);
-    expect(rules({ canary: false }, undefined, limit)).toMatchObject(limit);
+    expect(rules({ strategy: "rolling" as const }, undefined, limit)).toMatchObject(limit);
   });
 
   test.for([
@@ -147,7 +151,7 @@ describe("the rules of a rollout", () => {
     ["the instance has its own command", [instance("a", { type: "old" }, { overrides: ["command"] })], true],
     ["the new program is exclusive", [instance("a", { type: "db" })], false],
   ] as const)("decide about canaries if %s", ([, instances, hasCanaries]) => {
-    const processes = { web: { command: "server" }, db: { command: "db", exclusive: true } };
+    const processes = { web: { command: "server" }, db: { command: "db", strategy: "recreate" as const } };
     expect(rules({}, [...instances], { processes }).stages.some(({ step }) => step === "compare")).toBe(hasCanaries);
   });
 });

@@ -1,8 +1,7 @@
 // Chooses the stages of a rollout, and the instances that take part in each.
 
 import { durationText, isSealed } from "@dister/model";
-import type { TrialStep } from "@dister/supervisor/reports";
-import { DisterError } from "@dister/types/internal";
+import type { Strategy, TrialStep } from "@dister/supervisor/reports";
 import { INCONCLUSIVE_MS } from "../judge/judge.ts";
 import type { Names } from "../judge/summary.ts";
 import type { RunningInstance } from "../records/application.ts";
@@ -10,17 +9,23 @@ import type { BakePolicy } from "../records/policy.ts";
 import { problemText } from "../records/report.ts";
 import { hasReached, type Stage } from "../records/rollout.ts";
 import { isSameContent, NO_VERSION, shortNames, type Version } from "../records/version.ts";
-import { isExclusive, processSettings, type RolloutSettings, type Settings } from "../settings/settings.ts";
+import { processSettings, type RolloutSettings, type Settings } from "../settings/settings.ts";
+import { refused } from "./operation.ts";
+import { instanceStrategy, type StrategyChoice, strategiesOf } from "./strategies.ts";
 
 /** How one rollout proceeds. Times are in milliseconds. */
 export interface RolloutRules extends TimeLimits {
   /** The version that is tried. */
   readonly version: Pick<Version, "runId" | "settings">;
+  /** The strategy that the user has given for this one rollout. */
+  readonly strategy?: Strategy | undefined;
+  /** The process types that do not go back by themselves once the version has served, because it may have migrated their data. */
+  readonly haltingTypes?: readonly string[] | undefined;
   readonly stages: readonly Stage[];
   /** How long the canaries are watched, and each stage of the switch. */
   readonly soakMs: { readonly compare: number; readonly switch: number };
   readonly names: Names;
-  /** How the visitors judge the version. Absent if the rollout has no canaries. */
+  /** How the visitors judge the version. Absent if no requests are judged. */
   readonly policy?: Omit<BakePolicy, "pages"> | undefined;
   /** Why the bake cannot undo the version, although the settings ask for that. */
   readonly warnReason?: string | undefined;
@@ -43,8 +48,10 @@ export interface TimeLimits {
 /** The step that each instance has been asked to reach, by its `startId`. */
 export type StepOf = (startId: string) => TrialStep | undefined;
 
-const DEFAULTS = { stages: ["1", "50%", "100%"], soakMs: 30_000, stageTimeoutMs: 120_000, responseTimeoutMs: 10_000 };
+const DEFAULTS = { stages: ["1", "50%", "100%"], soakMs: 30_000, stageTimeoutMs: 120_000 };
+const WITHOUT_CANARIES: RolloutSettings = { bake: "off", skewProtection: false };
 const RELEASE_STAGE: Stage = { step: "release", size: "1" };
+export const DEFAULT_RESPONSE_TIMEOUT_MS = 10_000;
 export const DEFAULT_FETCH_TIMEOUT_MS = 600_000;
 export const DEFAULT_START_TIMEOUT_MS = 60_000;
 
@@ -72,50 +79,82 @@ export function rulesFor(
 ): RolloutRules {
   const { version, before = NO_VERSION } = change;
   const settings = { ...version.settings, ...given };
-  const { soak: soakMs = DEFAULTS.soakMs, canary = true, minRequests, failOn = [], expect = [] } = settings;
-  const { skewProtection: hasCookies = true, bake = "rollback", notify } = settings;
-  const { stages: sizes = DEFAULTS.stages, responseTimeout: responseTimeoutMs = DEFAULTS.responseTimeoutMs } = settings;
-  const refused = (message: string) => new DisterError("DISTER_ERR_INVALID", {}, { message });
+  const { soak: soakMs = DEFAULTS.soakMs, stages: sizes = DEFAULTS.stages } = settings;
+  const choice = { version: { runId: version.runId, settings: version.settings }, strategy: given.strategy };
   const active = activeInstances(instances);
   // An instance without processes has no check, and reports only the defaults.
   const checking = active.filter(({ report }) => report!.count > 0);
   const neededMs = Math.max(0, ...checking.map(({ report }) => report!.detectionMs));
-  if (soakMs > 0 && soakMs < neededMs) {
-    throw refused(`the soak must be 0, or at least ${durationText(neededMs)}, which a check needs to detect a failure`);
-  }
-  if (responseTimeoutMs > soakMs + INCONCLUSIVE_MS) {
-    throw refused(`response-timeout can be at most ${durationText(soakMs + INCONCLUSIVE_MS)} with this soak`);
-  }
-  const hasCanaries = canary && soakMs > 0 && active.some((instance) => canRunCanary(instance, version));
-  if (!hasCanaries && given.minRequests) {
-    throw refused("a limit on requests needs canaries, and this rollout has none");
-  }
-  const each = (step: TrialStep, all: readonly string[]): Stage[] => all.map((size) => ({ step, size }));
-  // One canary starts first, so that a version that crashes its machine affects only one machine.
-  const canaries = hasCanaries ? [...each("start", ["1", "100%"]), ...each("compare", ["100%"])] : [];
-  const switches = each("switch", sizes.at(-1) === "100%" ? sizes : [...sizes, "100%"]);
-  const stages = [...each("fetch", ["100%"]), ...(given.hasJob ? [RELEASE_STAGE] : []), ...canaries, ...switches];
-  const soaking = previewStages({ stages, version }, instances).filter(
+  assertTimes(settings, neededMs);
+  if (given.strategy === "recreate" && active.some((one) => instanceStrategy(one, { version }) !== "recreate"))
+    throw refused('recreate must also hold for rollbacks. Write "strategy: recreate" into dister.yaml, and deploy');
+  const strategies = strategiesOf(active, choice);
+  const withHttp = servingTypes(active.filter(({ report }) => report!.traffic !== undefined));
+  const uncompared = soakMs > 0 ? withHttp.filter((type) => strategies[type] !== "canary") : [];
+  const hasCanaries = soakMs > 0 && active.some((instance) => canRunCanary(instance, choice));
+  const isJudged = hasCanaries || uncompared.length > 0;
+  if (!isJudged && given.minRequests) throw refused("a limit on requests needs a soak, and a program that speaks HTTP");
+  const stages = stagesOf(sizes, { hasJob: given.hasJob, hasCanaries });
+  const soaking = previewStages({ ...choice, stages }, instances).filter(
     ({ step, instances: added }) => step === "switch" && added!.length > 0,
   );
-  const warnReason = hasCanaries && bake === "rollback" ? obstacleToUndo(change) : undefined;
-  const mode = warnReason === undefined ? bake : "warn";
-  // Old code can damage migrated data without failing a request.
-  const isFormerFinal = given.hasJob && mode === "rollback" && settings.bake === undefined ? true : undefined;
+  const canHalt = !settings.autoRollback && !isSameContent(before, version);
   return {
     ...timeLimitsOf(version.settings, given),
-    version: { runId: version.runId, settings: version.settings },
+    ...choice,
     stages,
     // The stages of the switch share one soak, so that a deploy takes as long with ten machines as with one.
     soakMs: { compare: soakMs, switch: soakMs && Math.max(neededMs, Math.ceil(soakMs / Math.max(1, soaking.length))) },
     names: shortNames(version, before),
-    policy: hasCanaries
-      ? { responseTimeoutMs, failOn, expect, hasCookies, mode, isFormerFinal, formerId: before.runId, notify }
-      : undefined,
-    warnReason,
-    minRequests,
+    ...(isJudged && policyOf(change, { ...settings, ...(!hasCanaries && WITHOUT_CANARIES) }, uncompared)),
+    minRequests: settings.minRequests,
     hasVerification: given.hasVerification,
     servingTypes: servingTypes(instances),
+    haltingTypes: servingTypes(instances).filter((type) => canHalt && strategies[type] === "recreate"),
+  };
+}
+
+/** @param neededMs - the time that the checks need to detect a failure. */
+function assertTimes({ soak = DEFAULTS.soakMs, responseTimeout = 0 }: RolloutSettings, neededMs: number): void {
+  if (soak > 0 && soak < neededMs)
+    throw refused(`the soak must be 0, or at least ${durationText(neededMs)}, which a check needs to detect a failure`);
+  if (responseTimeout > soak + INCONCLUSIVE_MS)
+    throw refused(`response-timeout can be at most ${durationText(soak + INCONCLUSIVE_MS)} with this soak`);
+}
+
+function stagesOf(
+  sizes: readonly string[],
+  { hasJob, hasCanaries }: { hasJob: boolean | undefined; hasCanaries: boolean },
+): Stage[] {
+  const each = (step: TrialStep, all: readonly string[]): Stage[] => all.map((size) => ({ step, size }));
+  // One canary starts first, so that a version that crashes its machine affects only one machine.
+  const canaries = hasCanaries ? [...each("start", ["1", "100%"]), ...each("compare", ["100%"])] : [];
+  const switches = each("switch", sizes.at(-1) === "100%" ? sizes : [...sizes, "100%"]);
+  return [...each("fetch", ["100%"]), ...(hasJob ? [RELEASE_STAGE] : []), ...canaries, ...switches];
+}
+
+function policyOf(
+  change: Parameters<typeof rulesFor>[0],
+  settings: RolloutSettings & { readonly hasJob?: boolean },
+  uncompared: readonly string[],
+): Pick<RolloutRules, "policy" | "warnReason"> {
+  const { bake = "rollback", failOn = [], expect = [], skewProtection = true, notify } = settings;
+  const warnReason = bake === "rollback" ? obstacleToUndo(change) : undefined;
+  const mode = warnReason === undefined ? bake : "warn";
+  return {
+    warnReason,
+    policy: {
+      responseTimeoutMs: settings.responseTimeout ?? DEFAULT_RESPONSE_TIMEOUT_MS,
+      failOn,
+      expect,
+      hasCookies: skewProtection,
+      uncompared: uncompared.length > 0 ? uncompared : undefined,
+      mode,
+      // Old code can damage migrated data without failing a request.
+      isFormerFinal: settings.hasJob && mode === "rollback" && settings.bake === undefined ? true : undefined,
+      formerId: (change.before ?? NO_VERSION).runId,
+      notify,
+    },
   };
 }
 
@@ -157,7 +196,7 @@ export function soakOf(soakMs: RolloutRules["soakMs"], step: Stage["step"]): num
 
 /** Returns the stages with the instances that each would add, if nothing changed meanwhile. */
 export function previewStages(
-  rules: Pick<RolloutRules, "stages" | "version">,
+  rules: Pick<RolloutRules, "stages" | "version" | "strategy">,
   instances: readonly RunningInstance[],
 ): Stage[] {
   const steps = new Map<string, TrialStep>();
@@ -208,7 +247,7 @@ export function isOutdated({ report }: RunningInstance): boolean {
  */
 export function chooseFor(
   { step, size }: Stage,
-  { version }: Pick<RolloutRules, "version">,
+  choice: StrategyChoice,
   instances: readonly RunningInstance[],
   stepOf: StepOf,
 ): RunningInstance[] {
@@ -217,7 +256,7 @@ export function chooseFor(
   const present = ({ report }: RunningInstance) => report && stepOf(report.startId);
   const active = new Set(activeInstances(instances));
   const isEligible = (one: RunningInstance): boolean => {
-    if (step === "start") return present(one) === "fetch" && canRunCanary(one, version);
+    if (step === "start") return present(one) === "fetch" && canRunCanary(one, choice);
     // An instance stays in the rollout once it is chosen, because it already holds a part of the change.
     return step === "compare" ? present(one) === "start" : active.has(one) || present(one) !== undefined;
   };
@@ -238,10 +277,11 @@ export function isBroken({ report }: RunningInstance): boolean {
   return !report!.isHealthy && report!.count > 0;
 }
 
-function canRunCanary({ type, report }: RunningInstance, { settings }: RolloutRules["version"]): boolean {
-  const process = processSettings(settings, type);
+function canRunCanary(instance: RunningInstance, choice: StrategyChoice): boolean {
+  const { type, report } = instance;
+  const process = processSettings(choice.version.settings, type);
   const hasProgram = process !== undefined || report!.overrides.includes("command");
-  return report!.isHealthy && report!.canCompare && hasProgram && !isExclusive(process ?? {});
+  return report!.isHealthy && report!.canCompare && hasProgram && instanceStrategy(instance, choice) === "canary";
 }
 
 /** Orders instances round-robin by machine, so that an early stage does not take all instances of one machine. */

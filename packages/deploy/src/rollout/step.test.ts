@@ -51,21 +51,21 @@ test("a step leaves the state before it unchanged", () => {
 
 test("the stages take their share of each process type, and spread it over the machines", () => {
   const web = ["a1", "a2", "b1", "b2", "c1"].map((name) => instance(name, { host: name[0] }));
-  const state = scene([...web, instance("api", { type: "api" })], { canary: false })(60);
+  const state = scene([...web, instance("api", { type: "api" })], { strategy: "rolling" as const })(60);
   expect([state.outcome?.status, switched(state)]).toEqual(["passed", ["a1,api", "b1,c1", "a2,b2"]]);
 });
 
 test("a soak takes its full time, and a long gap between two looks counts as one second", () => {
-  const play = scene([instance("vm1")], { canary: false });
+  const play = scene([instance("vm1")], { strategy: "rolling" as const });
   expect(play(10).outcome).toBeUndefined();
   expect(play(2).outcome?.status).toBe("passed");
-  const paused = scene([instance("vm1")], { canary: false });
+  const paused = scene([instance("vm1")], { strategy: "rolling" as const });
   paused(2);
   expect(paused(300, undefined, 60_000).outcome).toBeUndefined();
 });
 
 test("a report that no longer changes completes no soak, and its silence is taken off the soak", () => {
-  const play = scene([instance("vm1")], { canary: false });
+  const play = scene([instance("vm1")], { strategy: "rolling" as const });
   play(9);
   const silent = play(20, () => ({ beat: 9 }));
   expect([silent.outcome, silent.passedMs <= 8_500]).toEqual([undefined, true]);
@@ -74,14 +74,19 @@ test("a report that no longer changes completes no soak, and its silence is take
 
 test("an instance that copies another's start id cannot report success in its place", () => {
   const honest = instance("vm1");
-  const play = scene([honest, { ...instance("copy"), report: honest.report }], { canary: false, stageTimeout: 20_000 });
+  const play = scene([honest, { ...instance("copy"), report: honest.report }], {
+    strategy: "rolling" as const,
+    stageTimeout: 20_000,
+  });
   const { outcome } = play(120, (name) => (name === "vm1" ? { step: "fetch" } : {}));
   expect(outcome).toMatchObject({ status: "failed", failure: { instance: "vm1" } });
 });
 
 test("an instance that never reacts is left out, and one that fetches forever fails the rollout in the end", () => {
   const instances = [instance("vm1"), instance("rogue")];
-  const ignoring = scene(instances, { canary: false })(60, (name) => (name === "rogue" ? { id: "other" } : {}));
+  const ignoring = scene(instances, { strategy: "rolling" as const })(60, (name) =>
+    name === "rogue" ? { id: "other" } : {},
+  );
   expect(ignoring.outcome).toMatchObject({
     status: "passed",
     warnings: { 0: expect.stringContaining("skipped rogue") },
@@ -92,7 +97,10 @@ test("an instance that never reacts is left out, and one that fetches forever fa
 });
 
 test("an instance whose port the cluster cannot reach does not pass", () => {
-  const { outcome } = scene([instance("vm1", { state: "critical" })], { canary: false, stageTimeout: 5_000 })(60);
+  const { outcome } = scene([instance("vm1", { state: "critical" })], {
+    strategy: "rolling" as const,
+    stageTimeout: 5_000,
+  })(60);
   expect(outcome).toMatchObject({ failure: { reason: expect.stringContaining("the cluster cannot reach its port") } });
 });
 

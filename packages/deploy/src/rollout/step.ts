@@ -62,12 +62,16 @@ export interface RolloutState {
   /** What the proxies have counted, and what follows from it. */
   traffic: Summary | undefined;
   pages: AnalysisPolicy["pages"];
-  /** Why the version must not be stored if the time for doubt ends now. */
-  doubt: RolloutFailure | undefined;
+  /** Why the version must not be stored if the wait for further callers ends now. */
+  inconclusive: RolloutFailure | undefined;
+  /** A route that fails for most callers, at a process type without canaries. It holds up every stage. */
+  regression: RolloutFailure | undefined;
   /** The latest run of the user's verification. The driver starts one whenever `round` has grown. */
   verification: { round: number; isRunning: boolean; sinceMs: number };
-  /** Set at the end. With `passed`, the driver stores the version. */
-  outcome?: { status: "passed"; warnings: string[] } | { status: "failed"; failure: RolloutFailure };
+  /** Set at the end. With `passed`, the driver stores the version. With `haltedAt`, it does so for these instances only. */
+  outcome?:
+    | { status: "passed"; warnings: string[] }
+    | { status: "failed"; failure: RolloutFailure; haltedAt?: string[] | undefined };
 }
 
 /** One look at the world. */
@@ -107,7 +111,8 @@ export function startState(rules: RolloutRules, nowMs: number, round = 0): Rollo
     analysis: NO_ANALYSIS,
     traffic: undefined,
     pages: "none",
-    doubt: undefined,
+    inconclusive: undefined,
+    regression: undefined,
     verification: { round, isRunning: false, sinceMs: 0 },
   };
 }
@@ -121,15 +126,26 @@ export function step(before: RolloutState, { instances, job, verified }: Observa
   listen(state, instances, elapsedMs);
   const waiting = state.chosen.filter((choice) => !isComplete(state, choice, instanceOf(choice, instances)));
   measure(state, { instances, waiting, elapsedMs });
-  const failure =
-    jobFailure(state, job, elapsedMs) ??
-    instanceFailure(state, instances) ??
-    visitorsFailure(state, instances, elapsedMs) ??
-    verificationFailure(state, verified) ??
-    stallFailure(state, waiting, instances);
-  if (failure !== undefined) state.outcome = { status: "failed", failure };
+  const breakdown = jobFailure(state, job, elapsedMs) ?? instanceFailure(state, instances);
+  const harm = breakdown
+    ? undefined
+    : (visitorsFailure(state, instances, elapsedMs) ?? verificationFailure(state, verified));
+  const failure = breakdown ?? stallFailure(state, waiting, instances);
+  if (harm !== undefined) failWhileServing(state, harm);
+  else if (failure !== undefined) state.outcome = { status: "failed", failure };
   else if (waiting.length === 0) advance(state, instances);
   return state;
+}
+
+/** Ends a rollout whose processes pass their checks. It halts where it is, if a program may have migrated its data. */
+function failWhileServing(state: RolloutState, failure: RolloutFailure): void {
+  const switched = state.chosen.filter((choice) => choice.step === "switch");
+  const halts = switched.some(({ type }) => state.rules.haltingTypes?.includes(type));
+  state.outcome = { status: "failed", failure, haltedAt: halts ? switched.map(({ name }) => name) : undefined };
+}
+
+function isCompared({ rules }: RolloutState, { type }: { readonly type: string }): boolean {
+  return !rules.policy?.uncompared?.includes(type);
 }
 
 function instanceOf({ startId, name }: Choice, instances: readonly RunningInstance[]): RunningInstance | undefined {
@@ -219,7 +235,7 @@ function instanceFailure(state: RolloutState, instances: readonly RunningInstanc
       return failure("it stopped, or lost its connection to the cluster");
     if (choice.harmedMs > OLD_VERSION_GRACE_MS)
       return failure(
-        "the old version became unhealthy beside the canary. If the change is not the cause, try --no-canary",
+        "the old version became unhealthy beside the canary. If the change is not the cause, try --strategy rolling",
       );
   }
   return undefined;
@@ -270,40 +286,50 @@ function visitorsFailure(state: RolloutState, instances: readonly RunningInstanc
   const { version, policy, names } = state.rules;
   if (policy === undefined) return undefined;
   const counts = judgedCounts(instances, version.runId);
-  const { analysis, harm, inconclusive } = judge(state.analysis, counts, Math.round(elapsedMs));
-  const doubt = inconclusive.find(({ isWidespread }) => isWidespread);
+  const { analysis, harm, inconclusive, regressions } = judge(state.analysis, counts, Math.round(elapsedMs));
+  const widespread = inconclusive.find((one) => one.isWidespread && isCompared(state, one));
+  const regressed = regressions.filter((one) => !isCompared(state, one));
+  const regression = regressed.find(({ isConfirmed }) => isConfirmed) ?? regressed[0];
   state.analysis = analysis;
   state.traffic = summaryOf(counts, analysis) ?? state.traffic;
   state.pages = counts.length === 0 ? state.pages : pagesOf(counts);
-  state.doubt = doubt && { ...failureOf(doubt, counts, names), isInconclusive: true };
+  state.inconclusive = widespread && { ...failureOf(widespread, counts, names), isInconclusive: true };
+  state.regression = regression && failureOf(regression, counts, names);
+  if (regression?.isConfirmed) return state.regression;
   return harm && failureOf(harm, counts, names);
 }
 
 /** Moves on, now that all chosen instances have completed their steps. */
 function advance(state: RolloutState, instances: readonly RunningInstance[]): void {
-  const { soakMs, hasVerification } = state.rules;
-  if (state.phase === "changing") {
-    // This also replaces the instances that were dropped.
-    if (choose(state, instances)) return;
-    const stage = state.stages[state.at]!;
-    if (stage.step === "release") return state.job.hasSucceeded ? nextStage(state, instances) : undefined;
-    const { step: asked } = stage;
-    // The canaries are skipped if no instance can run one at this moment, as when the old version keeps crashing.
-    const isNeeded = stage.step === "fetch" || stage.step === "switch";
-    if (isNeeded && !state.chosen.some((choice) => hasReached(choice.step, asked))) {
-      // An outage that has ended the trial has also ended the leases of the instances, which now register again.
-      if (state.timeMs <= LOST_MS.unused) return;
-      state.outcome = { status: "failed", failure: { reason: "no instance is left to try the change" } };
-      return;
-    }
-    if (stage.step === "fetch" || stage.instances!.length === 0) return nextStage(state, instances);
-    state.passedMs = 0;
-    state.verification.sinceMs = state.timeMs;
-    state.phase = "soaking";
-    if (soakOf(soakMs, stage.step) > 0) return;
-  } else if (state.phase === "soaking" && !isSoaked(state, instances)) return;
+  if (state.phase === "changing") startSoak(state, instances);
+  else if (state.phase === "verifying" || isSoaked(state, instances)) finishStage(state, instances);
+}
+
+function startSoak(state: RolloutState, instances: readonly RunningInstance[]): void {
+  // This also replaces the instances that were dropped.
+  if (choose(state, instances)) return;
+  const stage = state.stages[state.at]!;
+  if (stage.step === "release") return state.job.hasSucceeded ? nextStage(state, instances) : undefined;
+  const { step: asked } = stage;
+  // The canaries are skipped if no instance can run one at this moment, as when the old version keeps crashing.
+  const isNeeded = stage.step === "fetch" || stage.step === "switch";
+  if (isNeeded && !state.chosen.some((choice) => hasReached(choice.step, asked))) {
+    // An outage that has ended the trial has also ended the leases of the instances, which now register again.
+    if (state.timeMs <= LOST_MS.unused) return;
+    state.outcome = { status: "failed", failure: { reason: "no instance is left to try the change" } };
+    return;
+  }
+  if (stage.step === "fetch" || stage.instances!.length === 0) return nextStage(state, instances);
+  state.passedMs = 0;
+  state.verification.sinceMs = state.timeMs;
+  state.phase = "soaking";
+  if (soakOf(state.rules.soakMs, stage.step) === 0) finishStage(state, instances);
+}
+
+/** Runs the last verification of a stage, and then begins the next stage. */
+function finishStage(state: RolloutState, instances: readonly RunningInstance[]): void {
   if (state.verification.isRunning) return;
-  if (state.phase === "verifying" || !hasVerification) return nextStage(state, instances);
+  if (state.phase === "verifying" || !state.rules.hasVerification) return nextStage(state, instances);
   state.phase = "verifying";
   startVerification(state);
 }
@@ -316,14 +342,18 @@ function isSoaked(state: RolloutState, instances: readonly RunningInstance[]): b
   const counts = judgedCounts(instances, rules.version.runId);
   // The limit also holds up the commit, because the canaries may have been skipped.
   const shortage = rules.policy && requestShortage(counts, rules.minRequests);
-  const isWaiting = analysis.open.length > 0 || counts.some((one) => one.counts.overdue > 0) || shortage !== undefined;
+  const isWaiting =
+    analysis.open.some((one) => isCompared(state, one)) ||
+    counts.some((one) => one.counts.overdue > 0) ||
+    shortage !== undefined;
   const isLastSwitch = !state.stages
     .slice(state.at + 1)
     .some((stage) => chooseFor(stage, rules, instances, stepsOf(state)).length > 0);
-  // An anomaly holds up the canaries and the commit. It goes on into the bake unless it makes a doubt.
-  const isHeld = isWaiting && (present === "compare" || isLastSwitch);
-  const failure = isHeld && overtimeMs >= INCONCLUSIVE_MS ? (state.doubt ?? shortage) : undefined;
-  if (failure !== undefined) state.outcome = { status: "failed", failure };
+  // An anomaly holds up the canaries and the commit. It goes on into the bake unless it is widespread.
+  const isHeld = state.regression !== undefined || (isWaiting && (present === "compare" || isLastSwitch));
+  const failure =
+    isHeld && overtimeMs >= INCONCLUSIVE_MS ? (state.regression ?? state.inconclusive ?? shortage) : undefined;
+  if (failure !== undefined) failWhileServing(state, failure);
   else if (overtimeMs >= (isHeld ? INCONCLUSIVE_MS : 0)) return true;
   else if (rules.hasVerification && !verification.isRunning && timeMs - verification.sinceMs >= VERIFY_PAUSE_MS)
     startVerification(state);
@@ -397,6 +427,6 @@ function warningsOf(state: RolloutState, instances: readonly RunningInstance[]):
   if (skipped.length > 0)
     warnings.push(`skipped ${namesText(skipped)}; a skipped instance switches to the new version as soon as it can`);
   if (state.rules.soakMs.compare > 0 && state.rules.policy === undefined)
-    warnings.push("this rollout had no canaries, so failed requests will not undo it");
+    warnings.push("this rollout has judged no requests, so only its checks have passed");
   return warnings;
 }

@@ -3,10 +3,10 @@
 import type { Condition, Operation } from "@dister/client";
 import { deployKeys, recordText } from "@dister/model";
 import type { Application } from "../records/application.ts";
-import type { Bake } from "../records/bake.ts";
 import { type Lists, listKey, makeRoom, nextNumber } from "../records/history.ts";
 import type { Rollout } from "../records/rollout.ts";
 import { type Head, isSameContent, type Position, SUPERSEDED_MAX, type Version } from "../records/version.ts";
+import type { NextBake } from "./continued-bake.ts";
 import { isCurrentRejected } from "./plan.ts";
 
 /** All that a change is decided on. */
@@ -51,7 +51,7 @@ export function nextPosition(
 
 /**
  * Returns the head after a new version. A version that changes nothing, such as a restart, is not what a rollback undoes. A version
- * that the machines have rejected, or that has never been released, is not what a rollback restores.
+ * that the machines have rejected, that has halted, or that has never been released, is not what a rollback restores.
  */
 export function headWith(
   stored: Pick<Stored, "head" | "isRestored"> & Partial<Pick<Stored, "instances" | "isHeld">>,
@@ -63,16 +63,16 @@ export function headWith(
   if (version.kind === "rollback") return { ...next, isUndone: true };
   if (head !== undefined && isSameContent(head.current, version))
     return { ...next, previous: head.previous, isUndone: head.isUndone };
-  if (stored.isHeld) return { ...next, previous: head!.previous };
+  if (stored.isHeld || head?.haltedAt !== undefined) return { ...next, previous: head!.previous };
   const beforeRejected = isCurrentRejected(stored.instances ?? []) ? head?.previous : undefined;
   return { ...next, previous: beforeRejected ?? head?.current };
 }
 
 /**
- * Returns the operations that store a head, and its current version if that is new. They end any bake, and the hold of another version.
- * @param bake - a bake that begins with this head. Without it, the head's policy is dropped.
+ * Returns the operations that store a head, and its current version if that is new. They end any bake and alert, and the hold of another version.
+ * @param bake - the bake that begins, or goes on, with this head.
  */
-export function storeHead(stored: Stored, head: Head, bake?: Bake): Operation[] {
+export function storeHead(stored: Stored, head: Head, bake?: NextBake): Operation[] {
   const keys = deployKeys(stored.service);
   // With `autoPurge`, a record leaves no variables in the history of its key.
   const put = (key: string, value: object): Operation => ({
@@ -82,10 +82,10 @@ export function storeHead(stored: Stored, head: Head, bake?: Bake): Operation[] 
     autoPurge: true,
   });
   const endsHold = stored.isHeld && head.current.runId !== stored.head!.current.runId;
-  const ended = [keys.head, keys.bake, keys.verdict, ...(endsHold ? [keys.hold] : [])];
+  const ended = [keys.head, keys.bake, keys.verdict, keys.alert, ...(endsHold ? [keys.hold] : [])];
   const deletions = ended.map((key): Operation => ({ op: "delete", key }));
-  const pointer = [...deletions, put(keys.head, { ...head, bake: bake && head.bake })];
-  if (bake !== undefined) pointer.push({ op: "put", key: keys.bake, value: recordText(bake) });
+  const pointer = [...deletions, put(keys.head, { ...head, bake: bake?.policy, bakeTarget: bake?.target })];
+  if (bake !== undefined) pointer.push({ op: "put", key: keys.bake, value: recordText(bake.progress) });
   // The version that a rejection has made is stored only now.
   const rejection = stored.verdict?.status === "rejected" ? [stored.head!.current] : [];
   const added = head.current.number === stored.head?.current.number ? rejection : [...rejection, head.current];

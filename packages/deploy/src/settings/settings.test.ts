@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isExclusive, pickSettings, processSettings, settingChanges, settingsProblem } from "./settings.ts";
+import { pickSettings, processSettings, settingChanges, settingsProblem, strategyOf } from "./settings.ts";
 import { ROLLOUT_SETTINGS } from "./table.ts";
 
 const PROCESS = { command: "x" };
@@ -54,9 +54,15 @@ test("the message about a wrong value uses the written name, and says if a list 
   expect(settingsProblem(web({ maxSurge: 0 }))?.message).toMatch(/^max-surge must be an integer from 1 to 256/);
 });
 
-test("a program is exclusive if it says so, or has a fixed port", () => {
-  const given = [{}, { exclusive: false }, { exclusive: true }, { exclusive: false, port: 80 }];
-  expect(given.map(isExclusive)).toEqual([false, false, true, true]);
+test.for([
+  [{}, {}, "canary"],
+  [{ strategy: "recreate" }, {}, "recreate"],
+  [{ strategy: "recreate" }, { strategy: "rolling" }, "rolling"],
+  [{ strategy: "canary" }, { port: 80 }, "recreate"],
+  [{ canary: false }, { exclusive: false }, "rolling"],
+  [{ canary: false }, { exclusive: true }, "recreate"],
+] as const)("with %j, a process type with %j has the strategy %s", ([common, own, strategy]) => {
+  expect(strategyOf({ ...common, processes: { web: { ...PROCESS, ...own } } }, "web")).toBe(strategy);
 });
 
 test("a process type named like a property of all objects has no settings", () => {
@@ -64,12 +70,16 @@ test("a process type named like a property of all objects has no settings", () =
 });
 
 test("picking settings keeps 0 and false, and drops other names and undefined", () => {
-  const given = { soak: 0, canary: false, stages: undefined, force: true };
-  expect(pickSettings(ROLLOUT_SETTINGS, given)).toStrictEqual({ soak: 0, canary: false });
+  const given = { soak: 0, strategy: "rolling" as const, stages: undefined, force: true };
+  expect(pickSettings(ROLLOUT_SETTINGS, given)).toStrictEqual({ soak: 0, strategy: "rolling" as const });
 });
 
 test("added, changed, and removed settings are listed as a person would write them", () => {
-  const before = { cwd: "/srv", canary: false, processes: { web: { command: "a b", count: 2 }, old: PROCESS } };
+  const before = {
+    cwd: "/srv",
+    strategy: "rolling" as const,
+    processes: { web: { command: "a b", count: 2 }, old: PROCESS },
+  };
   const process = { command: ["a b", "c"], count: 2, stopTimeout: 90_000, protocol: "tcp" } as const;
   const after = { cwd: "/srv", stages: ["1", "50%"], minRequests: 15, processes: { web: process } };
   expect(settingChanges(before, after)).toEqual([
@@ -78,7 +88,7 @@ test("added, changed, and removed settings are listed as a person would write th
     { name: "web.command", before: "a b", after: "'a b' c" },
     { name: "web.protocol", after: "tcp" },
     { name: "web.stop-timeout", after: "1m30s" },
-    { name: "canary", before: "false" },
+    { name: "strategy", before: "rolling" },
     { name: "old.command", before: "x" },
   ]);
 });

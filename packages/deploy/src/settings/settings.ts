@@ -1,6 +1,7 @@
 // The settings of a version: their types, their rules, and their differences.
 
 import { releasePart, shellQuoted } from "@dister/model";
+import type { Strategy } from "@dister/supervisor/reports";
 import { text } from "./kinds.ts";
 import {
   JOB_SETTINGS,
@@ -20,12 +21,16 @@ export type RolloutSettings = ValuesOf<typeof ROLLOUT_SETTINGS>;
 export interface ProcessSettings extends ValuesOf<typeof PROCESS_SETTINGS> {
   /** A shell command, or a program and its arguments. */
   readonly command: string | readonly string[];
+  /** Only in the versions that 0.3.0 has stored. True means the strategy `recreate`. */
+  readonly exclusive?: boolean | undefined;
 }
 
 /** What dister.yaml says about an application. It contains only the settings that were given, and no defaults. */
 export interface Settings extends ReleaseSettings, ValuesOf<typeof JOB_SETTINGS>, RolloutSettings {
   /** The process types by name. */
   readonly processes: Readonly<Record<string, ProcessSettings>>;
+  /** Only in the versions that 0.3.0 has stored. False means the strategy `rolling`. */
+  readonly canary?: boolean | undefined;
 }
 
 /** Settings that replace the stored ones for one `dister run`. */
@@ -62,9 +67,17 @@ export function processSettings({ processes }: Settings, type: string): ProcessS
   return Object.hasOwn(processes, type) ? processes[type] : undefined;
 }
 
-/** Whether the program of a process type must not run twice. */
-export function isExclusive({ exclusive, port }: Partial<ProcessSettings>): boolean {
-  return exclusive === true || port !== undefined;
+export function strategyOf(settings: Settings, type: string): Strategy {
+  return ownStrategy(processSettings(settings, type) ?? {}) ?? commonStrategy(settings) ?? "canary";
+}
+
+/** Returns the strategy with which a process type, or a command line, overrides that of the application. */
+export function ownStrategy({ strategy, exclusive, port }: Partial<ProcessSettings>): Strategy | undefined {
+  return strategy ?? (exclusive === true || port !== undefined ? "recreate" : undefined);
+}
+
+function commonStrategy({ strategy, canary }: Settings): Strategy | undefined {
+  return strategy ?? (canary === false ? "rolling" : undefined);
 }
 
 /** Returns the first thing that is wrong with settings from any source. It ignores unknown fields, which a later release may add. */
@@ -78,7 +91,9 @@ export function settingsProblem(given: unknown): SettingsProblem | undefined {
   const shared = valueProblem(SHARED_SETTINGS, settings) ?? releaseContradiction(settings);
   if (shared !== undefined) return shared;
   for (const [type, process] of types) {
-    const problem = PROCESS_TYPE.test(type) ? processProblem(process) : { path: [], message: PROCESS_TYPE_RULE };
+    const problem = PROCESS_TYPE.test(type)
+      ? processProblem(process, strategyOf(settings, type))
+      : { path: [], message: PROCESS_TYPE_RULE };
     if (problem !== undefined) return { ...problem, path: ["processes", type, ...problem.path] };
   }
   return undefined;
@@ -98,12 +113,12 @@ export function valueProblem(table: SettingTable, values: object): SettingsProbl
   return undefined;
 }
 
-function processProblem(process: ProcessSettings): SettingsProblem | undefined {
+function processProblem(process: ProcessSettings, strategy: Strategy): SettingsProblem | undefined {
   const words: unknown[] = isObject(process) ? [process.command].flat() : [];
   const isCommand = words.length <= COMMAND_WORDS_MAX && words.every((word) => WORD.isValid(word));
   if (!isCommand || String(words[0] ?? "").trim() === "")
     return { path: ["command"], message: "command must be a shell command, or a list of a program and its arguments" };
-  return valueProblem(PROCESS_SETTINGS, process) ?? processContradiction(process);
+  return valueProblem(PROCESS_SETTINGS, process) ?? processContradiction({ ...process, strategy });
 }
 
 export function releaseContradiction({ fetch, cwd = "" }: ReleaseSettings): SettingsProblem | undefined {
@@ -115,8 +130,13 @@ export function releaseContradiction({ fetch, cwd = "" }: ReleaseSettings): Sett
 export function processContradiction(process: Partial<ProcessSettings>): SettingsProblem | undefined {
   const { protocol, port, check, checkHeader, checkCommand, count = 1 } = process;
   const at = (name: string, message: string): SettingsProblem => ({ path: [name], message });
-  if (isExclusive(process) && count > 1)
-    return at("count", `${port === undefined ? "exclusive" : "port"} allows only one process. Leave out count`);
+  const isRecreated = ownStrategy(process) === "recreate";
+  if (port !== undefined && !isRecreated) return at("strategy", "a fixed port needs the strategy recreate");
+  if (isRecreated && count > 1)
+    return at(
+      "count",
+      `${port === undefined ? "the strategy recreate" : "port"} allows only one process. Leave out count`,
+    );
   if (protocol === "none" && port !== undefined)
     return at("port", "the protocol none is for a program without a port. Leave out port");
   if (protocol === "none" && (check ?? "none") !== "none")
@@ -144,11 +164,12 @@ export function settingChanges(before: Settings, after: Settings): SettingChange
 }
 
 function settingTexts(settings: Settings): Map<string, string> {
-  const texts = new Map(textsOf(SHARED_SETTINGS, settings));
+  const texts = new Map(textsOf(SHARED_SETTINGS, { ...settings, strategy: commonStrategy(settings) }));
   for (const [type, process] of Object.entries(settings.processes)) {
     const { command } = process;
     texts.set(`${type}.command`, typeof command === "string" ? command : command.map(shellQuoted).join(" "));
-    for (const [name, value] of textsOf(PROCESS_SETTINGS, process)) texts.set(`${type}.${name}`, value);
+    for (const [name, value] of textsOf(PROCESS_SETTINGS, { ...process, strategy: ownStrategy(process) }))
+      texts.set(`${type}.${name}`, value);
   }
   return texts;
 }

@@ -37,7 +37,7 @@ test.each<[string, string[], string[]]>([
   ["count", [], ["", " 1", "1e2", "0x1", "1.0"]],
   ["stopSignal", ["SIGTERM", "SIGINT", "SIGQUIT", "SIGHUP", "SIGUSR1", "SIGUSR2", "SIGWINCH", "SIGKILL"], ["SIGSTOP"]],
   ["expect", ["/", "/search", "POST /checkout", "GET /products/*"], ["checkout", "post /x", "GET /a b", "*"]],
-  ["canary", [], ["yes", "TRUE", ""]],
+  ["autoRollback", [], ["yes", "TRUE", ""]],
   ["soak", [], ["30", "", "soon"]],
 ])("%s takes its valid texts as they are, and refuses others", (name, valid, invalid) => {
   expect(valid.map((text) => read(name, text))).toEqual(valid);
@@ -45,8 +45,8 @@ test.each<[string, string[], string[]]>([
 });
 
 test.for([
-  ["canary", "true", true],
-  ["exclusive", "false", false],
+  ["autoRollback", "true", true],
+  ["autoRollback", "false", false],
   ["soak", "1.6ms", 2],
   ["soak", "1.4ms", 1],
   ["stopSignal", "hup", "SIGHUP"],
@@ -56,7 +56,7 @@ test.for([
 });
 
 test.for([
-  ["canary", "true"],
+  ["autoRollback", "true"],
   ["fetch", ["x"]],
 ] as const)("a stored %s of %j has the wrong type", ([name, value]) => {
   expect(ALL[name]!.kind.isValid(value)).toBe(false);
@@ -73,9 +73,9 @@ test("only the bake and the protocol offer choices, and only flags have no argum
     "none",
   ]);
   expect(entries.filter(([, { argument }]) => !argument).map(([name]) => name)).toEqual([
-    "canary",
+    "autoRollback",
     "skewProtection",
-    "exclusive",
+    "autoRollback",
   ]);
 });
 

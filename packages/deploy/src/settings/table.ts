@@ -30,6 +30,11 @@ export type ValuesOf<Table extends SettingTable> = {
 export const COUNT_MAX = 256;
 const DAY_MS = 86_400_000;
 const COMMAND = text("a shell command");
+const STRATEGY = {
+  kind: choice("canary", "rolling", "recreate"),
+  argument: "name",
+  description: "Two versions run at once for minutes (canary), for seconds (rolling), or never (recreate)",
+};
 
 function time(description: string, minMs: number, maxMs = DAY_MS) {
   return { kind: duration(minMs, maxMs), argument: "duration", description };
@@ -87,11 +92,11 @@ export const PROCESS_SETTINGS = {
     argument: "size",
     description: "Replace a process that uses more memory than this, such as 500M, together with its children",
   },
-  exclusive: { kind: FLAG, description: "Stop the old process before the new one starts, and hold requests meanwhile" },
+  strategy: STRATEGY,
   port: {
     kind: integer(1, 65_535),
     argument: "port",
-    description: "The fixed port of a program that ignores $PORT; implies exclusive",
+    description: "The fixed port of a program that ignores $PORT; implies the strategy recreate",
   },
   extraPort: {
     kind: text(
@@ -108,7 +113,10 @@ export const PROCESS_SETTINGS = {
     description: "Signal that asks the program to stop (default: SIGTERM)",
   },
   stopTimeout: time("Time between the stop signal and SIGKILL (default: 30s)", 0),
-  drainTimeout: time("Time that an old process gets to finish its open requests (default: 30s, or 5s if exclusive)", 0),
+  drainTimeout: time(
+    "Time that an old process gets to finish its open requests (default: 30s, or 5s with recreate)",
+    0,
+  ),
   check: {
     kind: text("a path that starts with /, or tcp, or none", /^(\/(?!\/)[!-~]*|tcp|none)$/),
     argument: "path",
@@ -141,10 +149,8 @@ export const ROLLOUT_SETTINGS = {
   },
   soak: time("How long the canaries are watched, and then the switch; 0 skips the canaries (default: 30s)", 0),
   stageTimeout: time("Fail a stage that makes no progress for this long (default: 2m, or twice start-timeout)", 1_000),
-  canary: {
-    kind: FLAG,
-    description: "Run the change beside the old version, and judge it by its visitors (default: true)",
-  },
+  strategy: STRATEGY,
+  autoRollback: { kind: FLAG, description: "With recreate: roll back even after the new version has served" },
   skewProtection: {
     kind: FLAG,
     description: "Keep a page and its requests on one version, with a cookie (default: true)",
@@ -165,7 +171,7 @@ export const ROLLOUT_SETTINGS = {
   minRequests: {
     kind: integer(0, Number.MAX_SAFE_INTEGER),
     argument: "count",
-    description: "Fail if the canaries get fewer requests than this",
+    description: "Fail if the new version gets fewer requests than this",
   },
   failOn: {
     kind: text("a status such as 429, or a class such as 4xx", /^[2-5](\d\d|xx)$/),

@@ -37,6 +37,7 @@ export function deployKeys(application: string) {
     trial: `${all}now/trial`,
     bake: `${all}now/probation`,
     verdict: `${all}now/verdict`,
+    alert: `${all}now/alert`,
     job: `${all}now/job`,
     hold: `${all}now/hold`,
     versions: `${all}versions/`,

@@ -119,6 +119,8 @@ export interface JudgedCounts {
   readonly repeated: number;
   /** Requests that have been waiting at the new version for unusually long, and may still turn out to hang. */
   readonly overdue: number;
+  /** How often the processes of the new version were checked, and how often one has crashed or frozen. Absent before the first crash. */
+  readonly processes?: { readonly checks: number; readonly crashes: number } | undefined;
   /** The visitors who have loaded a page from the program, and those whose page has called it. */
   readonly pageVisitors: number;
   readonly callingVisitors: number;
@@ -195,6 +197,7 @@ const JUDGED = object<JudgedCounts>({
   old: TOTALS,
   repeated: COUNT,
   overdue: COUNT,
+  processes: optional(object({ checks: COUNT, crashes: COUNT })),
   pageVisitors: COUNT,
   callingVisitors: COUNT,
   output: optional(OUTPUT),

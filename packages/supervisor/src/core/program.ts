@@ -27,6 +27,14 @@ export type ProcessCheck =
   /** No check: the process must only stay alive for a second. */
   | { readonly type: "none" };
 
+/**
+ * For how long two versions of a program may run at once:
+ * - `canary`: for minutes. Old processes stay as standbys.
+ * - `rolling`: for seconds. An old process stops when its replacement has passed its check.
+ * - `recreate`: never. The program has one process, which stops before the next one starts.
+ */
+export type Strategy = "canary" | "rolling" | "recreate";
+
 /** A program, and how to run it. */
 export interface Program extends Timing {
   /**
@@ -42,8 +50,7 @@ export interface Program extends Timing {
   readonly maxSurge?: number | undefined;
   /** A process that uses more memory than this, together with its children, is replaced. Default: no limit. */
   readonly memoryBytesMax?: number | undefined;
-  /** The program must not run twice, so it has one process, which stops before the next one starts. */
-  readonly isExclusive: boolean;
+  readonly strategy: Strategy;
   /** `free`: each process gets a free port in `PORT`. A number: the program always listens there. `none`: it is a worker. */
   readonly port: "free" | "none" | number;
   /** Names of variables that get further free ports. */
@@ -82,7 +89,7 @@ export interface ProcessSpec {
 }
 
 /** Returns the number of processes for a program. @param wanted - replaces the program's own count. */
-export function countOf({ command, count, isExclusive }: Program, wanted: number | undefined): number {
+export function countOf({ command, count, strategy }: Program, wanted: number | undefined): number {
   if (command.length === 0) return 0;
-  return Math.min(wanted ?? count, isExclusive ? 1 : Number.POSITIVE_INFINITY);
+  return Math.min(wanted ?? count, strategy === "recreate" ? 1 : Number.POSITIVE_INFINITY);
 }

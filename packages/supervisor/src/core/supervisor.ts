@@ -292,6 +292,7 @@ export class Supervisor {
    * running as standbys. So older pages keep working, and jobs keep being done while a new worker without a check is still booting.
    */
   #makeWay(seat: Seat, old: Child): void {
+    if (this.#target!.spec.program.strategy !== "canary") return this.#retire(seat, old);
     const others = this.#keptSeats.filter((other) => other !== seat && other.number > 1);
     const waiting = others.filter((other) => this.#isOutdated(other) && other.successor === undefined);
     const extra = others.filter(({ standby, successor }) => standby ?? successor);
@@ -449,7 +450,12 @@ export class Supervisor {
     const hasIncident = incident !== undefined && BLAME[incident.kind].blames !== "nobody";
     if (hasIncident && isJudged) this.#incidentOutput = process?.lastLines?.();
     const isCounted = hasIncident || state === "serving" || state === "failing";
-    if (isCounted && (isJudged || !version.isTrial)) this.#components.traffic?.checked(isJudged, hasIncident);
+    if (isCounted && (isJudged || !version.isTrial))
+      this.#components.traffic?.checked(
+        isJudged,
+        hasIncident,
+        incident?.kind === "crash" || incident?.kind === "freeze",
+      );
   }
 
   #blame(version: VersionState, cause: Refusal): void {
@@ -519,5 +525,5 @@ export class Supervisor {
 }
 
 function isExclusive({ spec }: VersionState): boolean {
-  return spec.program.isExclusive;
+  return spec.program.strategy === "recreate";
 }

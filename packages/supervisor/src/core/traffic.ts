@@ -26,6 +26,8 @@ export interface Judging {
   readonly isMarking: boolean;
   /** The version of a page that has no cookie. Undefined if the site's pages do not come from this program. */
   readonly unmarkedPages: Side | undefined;
+  /** True if the old processes run a release that is still baking, so that their replies must not change the baseline. */
+  readonly keepsBaseline?: boolean | undefined;
   readonly anomalies: readonly Anomaly[];
 }
 
@@ -93,7 +95,7 @@ export interface Traffic {
    * Counts one check of a process, or one incident.
    * @param isJudged - whether the process runs the version that is being judged.
    */
-  checked(isJudged: boolean, hasIncident: boolean): void;
+  checked(isJudged: boolean, hasIncident: boolean, isCrash?: boolean): void;
   observed(): Observed;
 }
 

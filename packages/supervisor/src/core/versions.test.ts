@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { PROGRAM } from "../../test/stage.ts";
-import type { ProcessSpec } from "./program.ts";
+import type { ProcessSpec, Strategy } from "./program.ts";
 import { type DesiredState, type VersionState, Versions } from "./versions.ts";
 
 const CRASH = { reason: "it crashed" };
@@ -31,12 +31,12 @@ function setUp(saved = version("v1")) {
 
 describe("a stored version", () => {
   test.for([
-    { kind: "an ordinary program", isExclusive: false, isFetched: true, lastSeconds: 600 },
-    { kind: "an exclusive program", isExclusive: true, isFetched: true, lastSeconds: 86_400 },
-    { kind: "the fetch of an exclusive program", isExclusive: true, isFetched: false, lastSeconds: 600 },
+    { kind: "an ordinary program", strategy: "canary", isFetched: true, lastSeconds: 600 },
+    { kind: "an exclusive program", strategy: "recreate", isFetched: true, lastSeconds: 86_400 },
+    { kind: "the fetch of an exclusive program", strategy: "recreate", isFetched: false, lastSeconds: 600 },
   ])("waits twice as long after each failure of $kind, up to $lastSeconds s", (row) => {
     const { versions, store } = setUp();
-    const v2 = store("v2", { program: { ...PROGRAM, isExclusive: row.isExclusive } });
+    const v2 = store("v2", { program: { ...PROGRAM, strategy: row.strategy as Strategy } });
     v2.isFetched = row.isFetched;
     const seconds = Array.from({ length: 15 }, () => {
       versions.refuse(v2, CRASH, 7_000);

@@ -220,7 +220,7 @@ export class Versions {
 
   /** Gives up a version after a failure: a trial for good, and a stored version until a growing delay has passed. */
   refuse(version: VersionState, refusal: Refusal, nowMs: number): void {
-    const stopsHealthyProcess = version.isFetched && version.spec.program.isExclusive;
+    const stopsHealthyProcess = version.isFetched && version.spec.program.strategy === "recreate";
     const maxMs = stopsHealthyProcess ? RETRY.exclusiveMaxMs : RETRY.maxMs;
     const delayMs = Math.min(RETRY.firstMs * 2 ** version.refusalCount++, maxMs);
     version.refusal = refusal;

@@ -193,7 +193,7 @@ export class SystemLauncher implements Launcher {
     const problem = pathProblem(cwd, { isShared: true });
     if (problem !== undefined) this.#note(`warning: other users can replace the code of the program: ${problem}`);
     const opened = await this.#open(variables);
-    if (program.isExclusive) await this.#waitForOrphans(graceMs);
+    if (program.strategy === "recreate") await this.#waitForOrphans(graceMs);
     const { ports, release } = await claimPorts(program);
     const address: Variables = ports["PORT"] === undefined ? ports : { ...ports, HOST: opened["HOST"] ?? HOST };
     const own: Variables = { ...address, DISTER_PROCESS: String(number) };

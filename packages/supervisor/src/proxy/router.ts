@@ -156,8 +156,8 @@ export class Router implements Traffic, Counting<SavedTable> {
     return this.#backends.get(port)?.answerCount ?? 0;
   }
 
-  checked(isJudged: boolean, hasIncident: boolean): void {
-    if (!this.#isUndone) this.#observer.checked(isJudged, hasIncident, this.#clock.nowMs());
+  checked(isJudged: boolean, hasIncident: boolean, isCrash = false): void {
+    if (!this.#isUndone) this.#observer.checked({ isJudged, hasIncident, isCrash }, this.#clock.nowMs());
   }
 
   observed(): Observed {

@@ -31,6 +31,7 @@ interface Judged {
   readonly files: EvidenceFiles;
   readonly expected: readonly string[];
   readonly totals: Record<Side, { requests: number; errors: number }>;
+  readonly processes: { checks: number; crashes: number };
   repeated: number;
   /** The process that has last shown a suspected symptom. */
   suspectPort?: number;
@@ -85,6 +86,7 @@ export class Observer {
         files: new EvidenceFiles(),
         expected: pair.expect.map(expectedRoute),
         totals: { new: { requests: 0, errors: 0 }, old: { requests: 0, errors: 0 } },
+        processes: { checks: 0, crashes: 0 },
         repeated: 0,
       };
     }
@@ -203,9 +205,16 @@ export class Observer {
   }
 
   /** Records one check of a process. */
-  checked(isJudged: boolean, hasIncident: boolean, nowMs: number): void {
+  checked(
+    { isJudged, hasIncident, isCrash }: Record<"isJudged" | "hasIncident" | "isCrash", boolean>,
+    nowMs: number,
+  ): void {
     const vote = { voter: undefined, symptom: hasIncident ? "failure" : undefined, isJudged, nowMs } as const;
-    this.table.checks.add(vote);
+    if (this.#isCounted(vote)) this.table.checks.add(vote);
+    if (isJudged && this.#judged !== undefined) {
+      this.#judged.processes.checks++;
+      if (isCrash) this.#judged.processes.crashes++;
+    }
     this.hasNews ||= hasIncident && isJudged;
     const drawn = isJudged ? "new" : "old";
     this.#judged?.files.add({ ...vote, unit: "checks", routes: [ALL_ROUTES], drawn, startMs: nowMs });
@@ -227,7 +236,7 @@ export class Observer {
     return { ...this.#totals.report(nowMs), lacksAddresses: this.#hiddenCount >= HIDDEN_PAGE_LOADS, judged };
   }
 
-  #judgedCounts({ id, files, totals, repeated }: Judged, overdue: number): JudgedCounts {
+  #judgedCounts({ id, files, totals, processes, repeated }: Judged, overdue: number): JudgedCounts {
     const { pages, calls } = this.table;
     return {
       id,
@@ -237,6 +246,7 @@ export class Observer {
       old: { ...totals.old },
       repeated,
       overdue,
+      processes: processes.crashes > 0 ? { ...processes } : undefined,
       pageVisitors: pages.callers,
       callingVisitors: calls.callers,
     };
@@ -293,11 +303,15 @@ export class Observer {
     this.#vote(seen, "requests", records, { voter: undefined, symptom: failure, isJudged, nowMs });
   }
 
+  #isCounted({ isJudged }: Vote): boolean {
+    return isJudged || !this.#pair?.keepsBaseline;
+  }
+
   #vote(seen: Observation, unit: Exclude<Unit, "checks">, records: readonly RouteRecord[], vote: Vote): void {
     const { judged, assignment, startMs } = seen;
     const { symptom, isJudged, nowMs } = vote;
     for (const record of records) {
-      const isNew = record[unit].add(vote);
+      const isNew = this.#isCounted(vote) && record[unit].add(vote);
       if (isJudged && symptom !== undefined) this.hasNews ||= record[unit].isWorse(symptom);
       // Each visitor moves the usual time once, so that one slow caller cannot make every reply look fast.
       if (isNew && unit === "visitors" && !isJudged && (symptom ?? "slow") === "slow")

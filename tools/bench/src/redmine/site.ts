@@ -30,7 +30,7 @@ export class Site {
     await createInstance(this.#folder, database);
     await copyRedmine(this.#folder, OLD, release.oldEdits ?? []);
     // JSON is valid YAML.
-    const settings = { service, cwd: join(this.#folder, "$RELEASE"), processes: { web: WEB } };
+    const settings = { service, cwd: join(this.#folder, "$RELEASE"), strategy: "canary", processes: { web: WEB } };
     await writeFile(join(this.#folder, "dister.yaml"), JSON.stringify(settings));
     const first = this.dister("deploy", service, OLD);
     if ((await first.ended).code !== 0) throw new Error(`The old release was not stored:\n${first.output}`);

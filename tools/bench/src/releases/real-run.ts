@@ -73,7 +73,7 @@ class RealSite {
     // JSON is valid YAML.
     writeFileSync(
       join(this.#folder, "dister.yaml"),
-      JSON.stringify({ service, cwd: this.#folder, processes: { web } }),
+      JSON.stringify({ service, cwd: this.#folder, strategy: "canary", processes: { web } }),
     );
     const first = this.#start([...DISTER, "deploy", service, OLD]);
     if ((await first.ended).code !== 0) throw new Error(`The old release was not stored:\n${first.output}`);

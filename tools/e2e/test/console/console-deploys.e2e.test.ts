@@ -231,7 +231,7 @@ describe.runIf(hasBrowser)("a rollback in the console", () => {
 
   /** Starts a rollout that does not end by itself, and waits until the page shows it. */
   async function startLongDeploy() {
-    const ended = web.deploy("v3", { soak: HOUR_MS, canary: false, stages: ["100%"] });
+    const ended = web.deploy("v3", { soak: HOUR_MS, strategy: "rolling" as const, stages: ["100%"] });
     await see(/soaking, \d+ s of 1 h/);
     return { ended };
   }

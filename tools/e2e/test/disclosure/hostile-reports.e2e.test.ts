@@ -125,6 +125,7 @@ const BAKE: Required<Bake> = {
 };
 const VERDICT: Required<Verdict> = { runId: JUDGED_ID, status: "rejected", at, failure: FAILURE, alerts: [FAILURE] };
 const ROLLOUT: Required<Rollout> = {
+  isHalted: undefined,
   number: 2,
   kind: "deploy",
   runId: "tried",
@@ -160,6 +161,7 @@ const REPORT: Required<Omit<InstanceReport, "headIndex" | "kept" | "traffic">> =
   isChanging: false,
   isFetching: false,
   canCompare: true,
+  strategy: "canary",
   detectionMs: 1,
   overrides: ["command"],
   problems: [{ type: "failing", text: "fails most" }],

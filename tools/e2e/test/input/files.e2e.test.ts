@@ -31,7 +31,7 @@ const CONSUL_MISTAKES = [
   ['{"service":{"name":"a","port":1,\n"Port":2}}', /"service.Port" is set twice, in lines 1 and 2/],
 ] as const;
 
-const WEB = "processes:\n  web: { command: node server.js }\n";
+const WEB = "processes:\n  web: { command: node server.js }\nstrategy: canary\n";
 
 /** For each command that reads the file `f`: wrong contents, and what the error says. */
 const FORMATS: Readonly<Record<string, readonly (readonly [content: string, error: RegExp])[]>> = {

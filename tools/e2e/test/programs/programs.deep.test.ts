@@ -91,9 +91,9 @@ describe.skipIf(!isInstalled("nginx"))("no request through nginx fails", () => {
     },
   );
 
-  test.skipIf(!isInstalled("flock"))("in 10 changes of an --exclusive program that holds a file lock", async () => {
+  test.skipIf(!isInstalled("flock"))("in 10 changes of a recreated program that holds a file lock", async () => {
     const command = ["flock", "--nonblock", "--no-fork", "lock", "node", "server.cjs"];
-    await expectNoFailure(expressSite("locking"), ["--check", "/up", "--exclusive", "--", ...command]);
+    await expectNoFailure(expressSite("locking"), ["--check", "/up", "--strategy", "recreate", "--", ...command]);
   });
 
   test("in 10 changes of a program with a fixed --port", async () => {

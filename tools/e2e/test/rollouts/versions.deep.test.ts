@@ -63,7 +63,7 @@ describe.skipIf(!isInstalled("nginx")).concurrent("under load through nginx", ()
     const describeShop = (file: string, check: string) =>
       site.write(
         "dister.yaml",
-        `service: shop\n${SHARED_SETTINGS}soak: 10s\nprocesses:
+        `service: shop\n${SHARED_SETTINGS}soak: 10s\nstrategy: canary\nprocesses:
           web: { command: node ${file}, check: ${check}, count: 2 }
           mailer: { command: node worker.cjs, protocol: none }`,
       );
@@ -114,7 +114,7 @@ describe.skipIf(!isInstalled("nginx")).concurrent("under load through nginx", ()
 
   test("with eight processes that need 20 s to start, a deploy finishes, and a rollback takes less than 50 s", async (context) => {
     const site = siteWith("slow", { good: "server.cjs", harmful: "server.cjs" }, context);
-    const processes = "processes: { web: { command: node server.cjs, check: /up, count: 8 } }";
+    const processes = "strategy: canary\nprocesses: { web: { command: node server.cjs, check: /up, count: 8 } }";
     site.write("dister.yaml", `service: slow\n${SHARED_SETTINGS}${processes}`);
     await succeed(site, "deploy", "slow", "good", `DATA=${site.folder}`, "START_SECONDS=20");
     const url = await site.serve([]);

@@ -182,7 +182,7 @@ export class Deployments implements Workload {
     const { remaining, application } = run;
     const own = settings.processes[options.type];
     const scaled = this.#ledger.counts[options.type] ?? own?.count ?? 1;
-    const count = own === undefined ? 0 : Math.min(scaled, own.exclusive ? 1 : scaled);
+    const count = own === undefined ? 0 : Math.min(scaled, own.strategy === "recreate" ? 1 : scaled);
     const serving = remaining.filter(
       (one) => one.isPassing && !one.isRetired && one.state === "working" && one.runId === runId,
     );

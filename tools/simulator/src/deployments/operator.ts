@@ -122,7 +122,9 @@ export class Operator {
       ...partsOf(application),
       stages: hasBakes && random.chance(0.7) ? ["100%"] : random.pick([["1", "100%"], ["100%"], undefined]),
       // Without requests, a change passes with a warning.
-      ...(flaw === "requests" ? { minRequests: TELLING_REQUESTS } : { canary: hasBakes || random.chance(0.7) }),
+      ...(flaw === "requests"
+        ? { minRequests: TELLING_REQUESTS }
+        : { strategy: hasBakes || random.chance(0.7) ? undefined : "rolling" }),
       verify: failsAtTheEnd ? () => !hasSwitched : undefined,
       signal: random.chance(hasBakes ? 0.03 : 0.15) ? application.signal() : undefined,
       onPlan: ({ version, before }) => (isGood = isSound(version) && isSound(before)),

@@ -68,7 +68,7 @@ export class Releases {
 
   #chooseProcesses(): Partial<ProcessSettings> {
     const random = this.#random;
-    if (random.chance(this.#exclusiveShare)) return { exclusive: true };
+    if (random.chance(this.#exclusiveShare)) return { strategy: "recreate" as const };
     return { count: 1 + random.below(4), maxSurge: random.pick([undefined, undefined, 1, 3]) };
   }
 

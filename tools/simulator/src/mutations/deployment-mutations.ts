@@ -100,7 +100,7 @@ const BUGS: readonly PlantedBug[] = [
     rule: "no-process-left",
     file: "supervisor/src/core/child.ts",
     find: "await process.stop();",
-    replace: "if (this.#drainLimitMs > 0 || this.version.spec.program.isExclusive) await process.stop();",
+    replace: "if (this.#drainLimitMs > 0 || this.version.spec.program.strategy === 'recreate') await process.stop();",
   },
   {
     name: "trial-saved",

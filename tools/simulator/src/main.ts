@@ -1,4 +1,5 @@
 import { runManyClients } from "./cli/clients.ts";
+import { runManyCommands } from "./cli/commands.ts";
 import { runFoundings } from "./cli/founding.ts";
 import { runLifecycles } from "./cli/lifecycle.ts";
 import { runMany } from "./cli/many-seeds.ts";
@@ -17,6 +18,7 @@ async function main(): Promise<boolean> {
   if (options.command === "mutations") return runMutations(options.names);
   if (options.command === "founding") return runFoundings(options);
   if (options.command === "lifecycle") return runLifecycles(options);
+  if (options.command === "commands") return runManyCommands(options);
   if (options.command === "restores") return runManyRestores(options);
   if (options.command === "clients") return runManyClients(options);
   return runMany(options);

@@ -1,6 +1,7 @@
 import { parseArgs } from "node:util";
 import { runClients } from "./applications/client-run.ts";
 import { parseWorkload } from "./cli/options.ts";
+import { runCommands } from "./commands/command-run.ts";
 import { runGroup } from "./founding/group-run.ts";
 import { runLifecycle } from "./lifecycle/lifecycle-run.ts";
 import { runRestores } from "./restores/restore-run.ts";
@@ -36,6 +37,7 @@ async function main(): Promise<void> {
       restores: { type: "boolean", default: false },
       groups: { type: "boolean", default: false },
       lifecycle: { type: "boolean", default: false },
+      commands: { type: "boolean", default: false },
       workload: { type: "string" },
     },
   });
@@ -44,6 +46,7 @@ async function main(): Promise<void> {
   const run = (seed: number) => {
     if (workload !== undefined) return runClients(seed, { workload });
     if (values.lifecycle) return runLifecycle(seed);
+    if (values.commands) return runCommands(seed);
     if (values.groups) return runGroup(seed);
     return values.restores ? runRestores(seed) : runSeed(seed, { services });
   };
@@ -52,7 +55,7 @@ async function main(): Promise<void> {
   const step = Number(values.step);
   const violationsMax = Number(values.violationsMax);
   // A run with whole nodes takes seconds, and a worker that reports nothing for long counts as hanging.
-  const batchSeeds = workload === undefined && !values.lifecycle ? BATCH_SEEDS : 1;
+  const batchSeeds = workload === undefined && !values.lifecycle && !values.commands ? BATCH_SEEDS : 1;
   let violationCount = 0;
   for (let finished = 0; finished < count && violationCount < violationsMax; finished += batchSeeds) {
     const coverage = new Coverage();

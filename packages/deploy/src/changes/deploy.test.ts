@@ -39,7 +39,7 @@ describe("the plan of a deploy", () => {
     const expected = { service: "shop", before: version(1), version: drafted, changes };
     expect([status, plan]).toEqual([
       "stored",
-      { ...expected, stages: [], soakMs: 0, runsReleaseCommand: false, warnings: [] },
+      { ...expected, stages: [], soakMs: 0, strategies: { web: "canary" }, runsReleaseCommand: false, warnings: [] },
     ]);
     expect(onPlan).toHaveBeenCalledExactlyOnceWith(plan);
     expect(onPlan).toHaveReturnedWith(0);

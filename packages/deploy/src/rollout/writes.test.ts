@@ -78,7 +78,10 @@ test("a head is created anew, its version is listed if it is new, and neither st
   const put = (key: string, value: object) => ({ op: "put", key, value: JSON.stringify(value), autoPurge: true });
   const keys = Array.from({ length: 50 }, (_, index) => versionKey(index + 1));
   const next = head(51);
-  const pointer = [...[HEAD, BAKE, VERDICT].map((key) => ({ op: "delete", key })), put(HEAD, next)];
+  const pointer = [
+    ...[HEAD, BAKE, VERDICT, "@deploy/shop/now/alert"].map((key) => ({ op: "delete", key })),
+    put(HEAD, next),
+  ];
   expect(storeHead(stored({ head: next, keys }), next)).toEqual(pointer);
   expect(storeHead(stored({ head: head(50), keys }), next)).toEqual([
     { op: "delete", key: versionKey(1) },

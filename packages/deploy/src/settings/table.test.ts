@@ -62,9 +62,12 @@ test.for([
   expect(ALL[name]!.kind.isValid(value)).toBe(false);
 });
 
-test("only the bake and the protocol offer choices, and only flags have no argument", () => {
+test("only the strategy, the bake, and the protocol offer choices, and only flags have no argument", () => {
   const entries = Object.entries(ALL);
   expect(entries.flatMap(([, { kind }]) => kind.choices ?? [])).toEqual([
+    "canary",
+    "rolling",
+    "recreate",
     "rollback",
     "warn",
     "off",
@@ -75,7 +78,6 @@ test("only the bake and the protocol offer choices, and only flags have no argum
   expect(entries.filter(([, { argument }]) => !argument).map(([name]) => name)).toEqual([
     "autoRollback",
     "skewProtection",
-    "autoRollback",
   ]);
 });
 

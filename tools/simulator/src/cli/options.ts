@@ -2,7 +2,16 @@ import { parseArgs } from "node:util";
 import { WORKLOADS, type WorkloadName } from "../applications/client-run.ts";
 
 export interface SimOptions {
-  readonly command: "seeds" | "one" | "mutations" | "founding" | "lifecycle" | "restores" | "clients" | "help";
+  readonly command:
+    | "seeds"
+    | "one"
+    | "mutations"
+    | "founding"
+    | "lifecycle"
+    | "commands"
+    | "restores"
+    | "clients"
+    | "help";
   readonly from: number;
   readonly seeds: number;
   readonly jobs: number;
@@ -21,6 +30,7 @@ pnpm sim --seed N [--faults 1,4] [--trace]      run one seed, with all faults or
 pnpm sim --mutations [NAME ...]                 check that each planted bug is detected
 pnpm sim --founding [--seeds 1000] [--from 1]   simulate the founding of clusters, with power losses and mistakes of operators
 pnpm sim --lifecycle [--seeds 1000] [--from 1]  simulate an operator who restarts, replaces, renames, and moves nodes
+pnpm sim --commands [--seeds 1000] [--from 1]   simulate deploys, rollbacks, and other changes, and check their exit codes
 pnpm sim --restores [--seeds 1000] [--from 1]   simulate restores and recoveries under running programs
 pnpm sim --clients [--seeds 1000] [--from 1]    simulate applications with the real client and real nodes
          … --seed N [--faults 1,4] [--trace]    one seed of those
@@ -43,6 +53,7 @@ export function readOptions(args: readonly string[]): SimOptions {
       mutations: { type: "boolean", default: false },
       founding: { type: "boolean", default: false },
       lifecycle: { type: "boolean", default: false },
+      commands: { type: "boolean", default: false },
       restores: { type: "boolean", default: false },
       clients: { type: "boolean", default: false },
       workload: { type: "string" },
@@ -74,6 +85,7 @@ function commandOf(flags: {
   readonly mutations: boolean;
   readonly founding: boolean;
   readonly lifecycle: boolean;
+  readonly commands: boolean;
   readonly restores: boolean;
   readonly clients: boolean;
   readonly seed?: string | undefined;
@@ -82,6 +94,7 @@ function commandOf(flags: {
   if (flags.mutations) return "mutations";
   if (flags.founding) return "founding";
   if (flags.lifecycle) return "lifecycle";
+  if (flags.commands) return "commands";
   if (flags.restores) return "restores";
   if (flags.clients) return "clients";
   return flags.seed === undefined ? "seeds" : "one";

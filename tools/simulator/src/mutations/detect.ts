@@ -25,6 +25,7 @@ export async function detectMutation(mutation: Mutation, seedsMax = mutation.see
   const flags = [...(mutation.hasServices ? ["--services"] : []), ...(mutation.hasRestores ? ["--restores"] : [])];
   if (mutation.hasGroups) flags.push("--groups");
   if (mutation.hasLifecycle) flags.push("--lifecycle");
+  if (mutation.hasCommands) flags.push("--commands");
   if (mutation.workload !== undefined) flags.push("--workload", mutation.workload);
   const child = spawn(process.execPath, [worker, "--from", "1", "--count", String(seedsMax), ...flags], {
     stdio: ["ignore", "pipe", "pipe"],

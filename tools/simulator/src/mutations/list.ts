@@ -1,4 +1,5 @@
 import { CLIENT_MUTATIONS } from "./client-mutations.ts";
+import { COMMAND_MUTATIONS } from "./command-mutations.ts";
 import { CORE_MUTATIONS } from "./core-mutations.ts";
 import { DEPLOYMENT_MUTATIONS } from "./deployment-mutations.ts";
 import { GROUP_MUTATIONS } from "./group-mutations.ts";
@@ -22,6 +23,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...RESTORE_MUTATIONS,
   ...GROUP_MUTATIONS,
   ...LIFECYCLE_MUTATIONS,
+  ...COMMAND_MUTATIONS,
   ...CLIENT_MUTATIONS,
   ...DEPLOYMENT_MUTATIONS,
   ...MACHINE_MUTATIONS,

@@ -23,6 +23,8 @@ export interface Mutation {
   readonly hasGroups?: boolean;
   /** Whether the runs are those of `--lifecycle`. */
   readonly hasLifecycle?: boolean;
+  /** Whether the runs are those of `--commands`. */
+  readonly hasCommands?: boolean;
   /** The runs are those of `--clients`, with this workload. */
   readonly workload?: WorkloadName;
 }

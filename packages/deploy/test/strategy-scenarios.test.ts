@@ -1,0 +1,141 @@
+// The cases of strategies and continued bakes that `pnpm sim --commands` does not draw.
+
+import { describe, expect, test } from "vitest";
+import { accept, purge, type RolloutError, type Settings, scale } from "../src/index.ts";
+import { SETTINGS, Site } from "./site.ts";
+
+const RECREATE: Settings = { ...SETTINGS, strategy: "recreate", processes: { web: { command: "server" } } };
+
+/** Returns a site with one caller, whose calls fail at `v2`. */
+async function withCaller(settings: Settings): Promise<Site> {
+  const site = await Site.running(2, settings);
+  site.onTick = () => {
+    for (const machine of site.machines) machine.serve(1, "v2");
+  };
+  await site.pass(5);
+  return site;
+}
+
+describe("recreate", () => {
+  async function halted(): Promise<Site> {
+    const site = await withCaller(RECREATE);
+    await expect(site.deploy({ release: "v2" })).rejects.toThrow("POST /orders failed");
+    await site.pass(2);
+    return site;
+  }
+
+  test("halts a version that fails its callers, also across a reboot without the cluster", async () => {
+    const site = await halted();
+    expect(await site.problems()).toContainEqual(expect.stringContaining("still runs the failed v2 (#2)"));
+    for (const machine of site.machines) {
+      machine.link.isCut = true;
+      machine.reboot();
+    }
+    await site.pass(5);
+    expect(site.runs).toBe("v2 | v1");
+  });
+
+  test("does not call a halted version unchanged, or get used to its failures", async () => {
+    const site = await halted();
+    await site.pass(60);
+    await expect(site.deploy({ variables: { A: "1" } })).rejects.toThrow("POST /orders failed");
+    await site.pass(5);
+    expect(site.runs).toBe("v2 | v1");
+    await site.rollback();
+    expect(site.runs).toBe("v1 | v1");
+  });
+
+  test("lets a person accept a halted version for all instances", async () => {
+    const site = await halted();
+    site.onTick = () => {};
+    await accept(site.client, "shop", site.parts);
+    await site.pass(5);
+    expect([site.runs, (await site.read()).alert]).toEqual(["v2 | v2", undefined]);
+  });
+
+  test("halts after a failed verification too", async () => {
+    const site = await Site.running(1, RECREATE);
+    const { rollout } = await site
+      .deploy({ release: "v2" }, { verify: () => false })
+      .catch((error: RolloutError) => error);
+    await site.pass(5);
+    expect([rollout?.isHalted, site.runs]).toEqual([true, "v2"]);
+  });
+
+  test.for<Settings>([RECREATE, { ...SETTINGS, processes: { web: { command: "server", exclusive: true } } }])(
+    "is not replaced by the strategy of one rollout, with %j",
+    async (settings) => {
+      const site = await Site.running(1, settings);
+      const { plan } = await site.deploy({ variables: { A: "2" } }, { strategy: "canary" });
+      expect([plan.strategies, site.machines[0]!.launcher.peakCount]).toEqual([{ web: "recreate" }, 1]);
+    },
+  );
+
+  test("cannot be asked for by one rollout alone", async () => {
+    const site = await Site.running(1);
+    await expect(site.deploy({ release: "v2" }, { strategy: "recreate" })).rejects.toThrow("into dister.yaml");
+  });
+});
+
+test("rolling fails a version whose last callers have all failed, even if no further caller comes", async () => {
+  const site = await withCaller({ ...SETTINGS, strategy: "rolling" });
+  site.onTick = () => {};
+  const { status } = await site.deployUntil("switch", { release: "v2" });
+  site.machines[0]!.serve(5, "v2");
+  expect([await status(), site.runs]).toEqual(["failed", "v1 v1 | v1 v1"]);
+});
+
+describe("the bake of a release", () => {
+  test("goes on after a purge, and keeps no purged value", async () => {
+    const site = await Site.running(1);
+    await site.deploy({ release: "v2", variables: { A: "2" } });
+    await purge(site.client, "shop", site.parts);
+    expect((await site.read()).head).toMatchObject({
+      bake: { mode: "rollback" },
+      bakeTarget: { release: "v1", variables: { A: "2" } },
+    });
+  });
+
+  test.for([
+    ["a release command", { releaseCommand: "migrate" }, {}],
+    ["a rolling change", {}, { strategy: "rolling" }],
+  ] as const)("only alerts when it goes on after %s", async ([, settings, options]) => {
+    const site = await Site.running(1);
+    await site.deploy({ release: "v2", settings: { ...SETTINGS, ...settings } });
+    const { plan } = await site.deploy({ variables: { A: "2" } }, options);
+    expect([plan.bake, (await site.read()).head?.bake?.mode]).toEqual([
+      { mode: "warn", continuesAgainst: "v1 (#1)" },
+      "warn",
+    ]);
+  });
+
+  test("raises an alert at the third crash", async () => {
+    const site = await Site.running(1);
+    await site.deploy({ release: "v2" });
+    const problemCounts = [];
+    for (let count = 0; count < 3; count++) {
+      site.machines[0]!.launcher.running[0]!.become("exits");
+      await site.clock.pass(120_000, 1_000);
+      problemCounts.push((await site.problems()).length);
+    }
+    expect(problemCounts).toEqual([0, 0, 1]);
+  });
+});
+
+test("an instance that keeps its own count has not followed a scale", async () => {
+  const site = await Site.running(0);
+  site.add({ id: "vm1", overrides: { count: 1 } });
+  await site.pass(3);
+  const { following } = await site.finish(scale(site.client, "shop", { web: 3 }, site.parts));
+  expect(following?.behind).toEqual([{ name: "vm1", reason: "keeps the --count of its dister run" }]);
+});
+
+test("a deploy names a skipped instance that still serves old code", async () => {
+  const site = await Site.running(2);
+  Object.assign(site.machines[1]!.launcher.scripts, { v2: { fetchFails: true }, v3: { fetchFails: true } });
+  await site.deploy({ release: "v2" }, { force: true });
+  expect(await site.deploy({ release: "v3" })).toMatchObject({
+    status: "done",
+    following: { behind: [{ name: "vm2" }] },
+  });
+});

@@ -1,0 +1,80 @@
+import type { Mutation } from "./mutation.ts";
+
+const DEPLOY = "packages/deploy/src";
+const OF_COMMANDS = { seedsMax: 200, hasCommands: true };
+
+/** Bugs that break a promise of docs/reference/exit-codes.md. Release 0.3.0 had the first three. */
+export const COMMAND_MUTATIONS: readonly Mutation[] = [
+  {
+    ...OF_COMMANDS,
+    name: "only-canaries-are-judged",
+    bug: "a route that fails under `rolling` or `recreate` does not fail the command",
+    file: `${DEPLOY}/rollout/step.ts`,
+    find: "regressions.filter((one) => !isCompared(state, one))",
+    replace: "[]",
+    detectedBy: ["bad-releases-fail"],
+  },
+  {
+    ...OF_COMMANDS,
+    name: "vain-rollback-succeeds",
+    bug: "a rollback that changes nothing is a success",
+    file: `${DEPLOY}/changes/outcome.ts`,
+    find: '? "unchanged" :',
+    replace: '? "success" :',
+    detectedBy: ["rollbacks-tell-the-truth"],
+  },
+  {
+    ...OF_COMMANDS,
+    name: "change-ends-the-bake",
+    bug: "a change that keeps the release ends its bake",
+    file: `${DEPLOY}/rollout/continued-bake.ts`,
+    find: "!isSameRelease(version, head.current)",
+    replace: "true",
+    detectedBy: ["bakes-belong-to-releases"],
+  },
+  {
+    ...OF_COMMANDS,
+    name: "bake-restores-old-variables",
+    bug: "a continued bake also rolls back the later variables",
+    file: `${DEPLOY}/rollout/continued-bake.ts`,
+    find: "variables: version.variables, ",
+    replace: "",
+    detectedBy: ["bakes-belong-to-releases"],
+  },
+  {
+    ...OF_COMMANDS,
+    name: "baking-release-becomes-baseline",
+    bug: "during a change of variables, the failures of a baking release enter the baseline",
+    file: `${DEPLOY}/instance/reconciler.ts`,
+    find: "isReleaseBaking || ",
+    replace: "",
+    detectedBy: ["bakes-belong-to-releases"],
+  },
+  {
+    ...OF_COMMANDS,
+    name: "recreate-goes-back",
+    bug: "`recreate` starts the old version on migrated data",
+    file: `${DEPLOY}/rollout/plan.ts`,
+    find: "!settings.autoRollback",
+    replace: "false",
+    detectedBy: ["failures-go-back-or-halt"],
+  },
+  {
+    ...OF_COMMANDS,
+    name: "halted-version-spreads",
+    bug: "all instances switch to a version that has halted",
+    file: `${DEPLOY}/records/version.ts`,
+    find: "haltedAt.includes(name)",
+    replace: "true",
+    detectedBy: ["failures-go-back-or-halt"],
+  },
+  {
+    ...OF_COMMANDS,
+    name: "regression-is-silent",
+    bug: "a failed rollout without canaries runs no `notify`",
+    file: `${DEPLOY}/rollout/driver.ts`,
+    find: "[this.#putAlert(failure)]",
+    replace: "[]",
+    detectedBy: ["failures-are-announced"],
+  },
+];

@@ -199,6 +199,27 @@ export interface Client extends Namespace, AsyncDisposable {
  */
 export function connect(options: ClientOptions = {}, components: Partial<Platform> = {}): Client {
   const core = createCore(options, { ...platform, ...components });
+  const tables = new ServiceTables(core);
+  const forApplications: Pick<Client, ApplicationMethod> = {
+    register: (name, server, options) => register(core, name, server, options),
+    fetch: createFetch(core, tables),
+    createFetch: (options) => createFetch(core, tables, options),
+    httpAgent: (agent, options) => balanceAgent(core, tables, agent, options),
+    balancer: (name, options) => openBalancer(core, tables, name, options),
+  };
+  return Object.assign(apiClient(core), forApplications);
+}
+
+/** The methods with which an application registers itself, and calls other services. */
+type ApplicationMethod = "register" | "fetch" | "createFetch" | "httpAgent" | "balancer";
+export type ApiClient = Omit<Client, ApplicationMethod>;
+
+/** Like {@link connect}, for a program that only calls the cluster. Its bundle then contains no balancer. */
+export function connectToApi(options: ClientOptions): ApiClient {
+  return apiClient(createCore(options, platform));
+}
+
+function apiClient(core: Core): ApiClient {
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {
     closing ??= closeCore(core);
@@ -214,10 +235,9 @@ export function connect(options: ClientOptions = {}, components: Partial<Platfor
   };
 }
 
-function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symbol.asyncDispose> {
+function clientMethods(core: Core): Omit<ApiClient, "state" | "close" | typeof Symbol.asyncDispose> {
   const { caller } = core;
   const services = servicesClient(caller);
-  const tables = new ServiceTables(core);
   return {
     ...namespaceMethods(core, ""),
     services,
@@ -227,15 +247,10 @@ function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symb
     watch: (watched, options) => watch(core, watched, options),
     watchState: (watched, options) => watchState(core, watched, options),
     followers: (followed, options) => listFollowers(caller, followed, options),
-    register: (name, server, options) => register(core, name, server, options),
     ownAddress: (options = {}) => ownHost(core, undefined, options).finally(core.tasks.hold()),
     lease: (options) => createLease(core.leases, options),
     leases: (options) => caller.call("lease.list", {}, options),
     audit: (options) => caller.call("audit.list", {}, options),
-    fetch: createFetch(core, tables),
-    createFetch: (options) => createFetch(core, tables, options),
-    httpAgent: (agent, options) => balanceAgent(core, tables, agent, options),
-    balancer: (name, options) => openBalancer(core, tables, name, options),
     balance: async (name, options = {}) =>
       fromApi(await caller.call("balance.pick", { query: balanceQuery(name, options) }, options, BALANCE_OPTIONS)),
     async balanceMany(name, count, options = {}) {

@@ -28,6 +28,7 @@ export {
   applicationOf,
   applicationProblem,
   awaitsJob,
+  type DeployClient,
   type DeployState,
   deployStateOf,
   isSupervised,

@@ -86,6 +86,15 @@ test("rolling fails a version whose last callers have all failed, even if no fur
 });
 
 describe("the bake of a release", () => {
+  test("keeps the failures of the release out of the baseline during a change of variables", async () => {
+    const site = await withCaller(SETTINGS);
+    site.onTick = () => {};
+    await site.deploy({ release: "v2" });
+    await site.deployUntil("compare", { variables: { A: "2" } });
+    site.machines[0]!.serve(100, "v2");
+    expect(site.machines[0]!.router.save().routes[0]!.requests.baseline).toEqual({ callers: 50 });
+  });
+
   test("goes on after a purge, and keeps no purged value", async () => {
     const site = await Site.running(1);
     await site.deploy({ release: "v2", variables: { A: "2" } });

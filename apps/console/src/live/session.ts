@@ -1,4 +1,5 @@
-import { connect, type HealthReport } from "@dister/client";
+import type { HealthReport } from "@dister/client";
+import { connectToApi } from "@dister/client/internal";
 import { grantedNames, grantedPrefixes } from "@dister/model";
 import { ANONYMOUS, isDisterError, RIGHTS, type Right, type Rule } from "@dister/types/internal";
 import { signal } from "@preact/signals";
@@ -24,7 +25,7 @@ export const watchErrorCount = signal(0);
  * The client that the whole console uses. `insecure` is safe here: over plain HTTP from another machine, the token prompt appears
  * only if the node is configured with `Insecure`. `onError` only counts, because the pages show outages themselves.
  */
-export const client = connect({
+export const client = connectToApi({
   urls: location.origin,
   token: () => token,
   retries: 2,

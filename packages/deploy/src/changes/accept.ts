@@ -1,8 +1,7 @@
 // Ends a bake early, or waits for its end.
 
-import type { Client } from "@dister/client";
 import { DisterError } from "@dister/types/internal";
-import { type Application, readApplication } from "../records/application.ts";
+import { type Application, type DeployClient, readApplication } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import { assertAgreement, bakeProblems } from "../records/problems.ts";
 import type { Version } from "../records/version.ts";
@@ -29,7 +28,7 @@ const POLL_MS = 1_000;
  * `DISTER_ERR_LOCK_HELD` during a rollout; and the errors of the client.
  */
 export async function accept(
-  client: Client,
+  client: DeployClient,
   service: string,
   options: AcceptOptions = {},
 ): Promise<{ readonly version: Version; readonly wasBaking: boolean }> {
@@ -60,7 +59,7 @@ export async function accept(
  * @throws the reason of the signal, and the errors of the client after an outage of two minutes.
  */
 export async function awaitBake(
-  client: Client,
+  client: DeployClient,
   { service, runId }: { readonly service: string; readonly runId: string },
   options: WaitOptions = {},
 ): Promise<Application> {

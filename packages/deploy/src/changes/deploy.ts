@@ -1,11 +1,17 @@
 // Makes a new version: tries it with a rollout, and stores it if it passes.
 
-import type { Client, Operation } from "@dister/client";
+import type { Operation } from "@dister/client";
 import { CURRENT_LINK, commandLine, deployKeys, durationText, releasePart, releaseProblem } from "@dister/model";
 import type { Strategy } from "@dister/supervisor/reports";
 import { checkFields, checkFunction, DisterError, isDisterError } from "@dister/types/internal";
 import type { Application, RunningInstance } from "../records/application.ts";
-import { awaitsJob, checkApplication, readApplication, releaseJobOf } from "../records/application.ts";
+import {
+  awaitsJob,
+  checkApplication,
+  type DeployClient,
+  readApplication,
+  releaseJobOf,
+} from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import type { BakePolicy } from "../records/policy.ts";
 import { assertAgreement, namesText } from "../records/problems.ts";
@@ -170,7 +176,7 @@ const JOB_POLL_MS = 1_000;
  * `DISTER_ERR_UNKNOWN_OUTCOME` if the version may or
  * may not be stored; and the errors of the client.
  */
-export async function deploy(client: Client, change: Change, options: DeployOptions = {}): Promise<DeployResult> {
+export async function deploy(client: DeployClient, change: Change, options: DeployOptions = {}): Promise<DeployResult> {
   checkFields("change", change, ["service", "release", "settings", "variables", "secret", "prune"]);
   const { release, settings } = change;
   const wrongRelease = release === undefined ? undefined : releaseProblem(typeof release === "string" ? release : "");
@@ -183,7 +189,11 @@ export async function deploy(client: Client, change: Change, options: DeployOpti
 }
 
 /** Replaces all processes of an application with a rollout. Otherwise like {@link deploy}. */
-export async function restart(client: Client, service: string, options: DeployOptions = {}): Promise<DeployResult> {
+export async function restart(
+  client: DeployClient,
+  service: string,
+  options: DeployOptions = {},
+): Promise<DeployResult> {
   return await makeVersion(client, { service, kind: "restart" }, options);
 }
 
@@ -193,7 +203,7 @@ export async function restart(client: Client, service: string, options: DeployOp
  * @throws the errors of the client; at once if no node can be reached.
  */
 export async function readForChange(
-  client: Client,
+  client: DeployClient,
   service: string,
   options: OperationOptions = {},
 ): Promise<Application> {
@@ -212,7 +222,7 @@ interface Planned {
   readonly rules?: RolloutRules;
 }
 
-async function makeVersion(client: Client, request: Request, options: DeployOptions): Promise<DeployResult> {
+async function makeVersion(client: DeployClient, request: Request, options: DeployOptions): Promise<DeployResult> {
   checkApplication(request.service);
   const context = new Context(client, request.service, options, OPTIONS);
   const wrong = valueProblem(ROLLOUT_SETTINGS, options);

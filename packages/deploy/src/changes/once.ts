@@ -1,10 +1,9 @@
 // Lets one machine run a command that is scheduled on several.
 
-import type { Client } from "@dister/client";
 import { deployKeys } from "@dister/model";
 import { integer, list, object, parse, text } from "@dister/model/shape";
 import { checkInteger } from "@dister/types/internal";
-import { checkApplication } from "../records/application.ts";
+import { checkApplication, type DeployClient } from "../records/application.ts";
 import { Context, type OperationOptions } from "../rollout/operation.ts";
 
 export interface PeriodClaim {
@@ -33,7 +32,7 @@ const CLAIMS = list(object<Claim>({ period: integer(), machine: text }), KEPT_CO
  * @throws the errors of the client.
  */
 export async function claimPeriod(
-  client: Client,
+  client: DeployClient,
   { service, command, periodMs, atMs, machine }: PeriodClaim,
   options: OperationOptions = {},
 ): Promise<string | undefined> {

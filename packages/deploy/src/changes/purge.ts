@@ -1,6 +1,7 @@
-import type { Client, Operation } from "@dister/client";
+import type { Operation } from "@dister/client";
 import { deployKeys, recordText } from "@dister/model";
 import { DisterError } from "@dister/types/internal";
+import type { DeployClient } from "../records/application.ts";
 import { listKey, readWithLists } from "../records/history.ts";
 import { assertAgreement } from "../records/problems.ts";
 import { purged, type Version } from "../records/version.ts";
@@ -20,7 +21,7 @@ export interface PurgeOptions extends OperationOptions {
  * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_LOCK_HELD` during a rollout; `DISTER_ERR_CONFLICT` while a
  * machine and the cluster disagree; and the errors of the client.
  */
-export async function purge(client: Client, service: string, options: PurgeOptions = {}): Promise<Version[]> {
+export async function purge(client: DeployClient, service: string, options: PurgeOptions = {}): Promise<Version[]> {
   const context = new Context(client, service, options, ["onPlan"]);
   for (;;) {
     const stored = await readWithLists(client, service, { signal: options.signal });

@@ -1,8 +1,8 @@
 // Ends drift between the machines and the cluster, as a person has decided.
 
-import type { Client, Operation } from "@dister/client";
+import type { Operation } from "@dister/client";
 import { deployKeys } from "@dister/model";
-import type { Application } from "../records/application.ts";
+import type { Application, DeployClient } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import { driftedInstances, driftText, unconfirmed } from "../records/problems.ts";
 import { type Changes, changesBetween, type Head, NO_VERSION, type Version } from "../records/version.ts";
@@ -48,7 +48,7 @@ export function differencesOf(application: Application): Differences {
  * @throws DisterError `DISTER_ERR_INVALID` if nothing disagrees, or the named machine does not; and the errors of the client.
  */
 export async function reconcile(
-  client: Client,
+  client: DeployClient,
   service: string,
   decision: Decision,
   options: OperationOptions & FollowOptions = {},

@@ -1,9 +1,15 @@
 // Decides whether a change runs the release command, and tries the command of a first deploy again.
 
-import type { Client, Operation } from "@dister/client";
+import type { Operation } from "@dister/client";
 import { commandLine, deployKeys } from "@dister/model";
 import { DisterError } from "@dister/types/internal";
-import { type Application, awaitsJob, readApplication, releaseJobOf } from "../records/application.ts";
+import {
+  type Application,
+  awaitsJob,
+  type DeployClient,
+  readApplication,
+  releaseJobOf,
+} from "../records/application.ts";
 import { UNKNOWN_JOB_ADVICE } from "../records/problems.ts";
 import { jobText, pendingJob } from "../records/release-job.ts";
 import type { Version } from "../records/version.ts";
@@ -49,7 +55,7 @@ export function planJob(
  * @throws DisterError `DISTER_ERR_CONFLICT` if the outcome of the last attempt is unknown; and the errors of the client.
  */
 export async function retryReleaseCommand(
-  client: Client,
+  client: DeployClient,
   service: string,
   options: OperationOptions = {},
 ): Promise<boolean> {

@@ -58,7 +58,8 @@ export function restoredVersion(way: RollbackSource, { release, to }: Destinatio
       : "";
     throw refused(`no kept version of ${service} has the release ${release}; ${listed}${hint}`);
   }
-  if (way.hasLaterAttempt || head.isUndone) return undefined;
+  // A version that has halted is never what a user wants to stay at.
+  if ((way.hasLaterAttempt && head.haltedAt === undefined) || head.isUndone) return undefined;
   if (previous === undefined)
     throw refused(`${versionText(current)} is the first version of ${service}, so there is none to return to`);
   if (!previous.isPurged) return previous;

@@ -1,7 +1,8 @@
 // A rollback is a decision, and not a trial: it stores the earlier version first, and then only reports who has followed.
 
-import type { Client, Operation } from "@dister/client";
+import type { Operation } from "@dister/client";
 import { checkInteger, checkString, DisterError } from "@dister/types/internal";
+import type { DeployClient } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import { assertAgreement } from "../records/problems.ts";
 import type { Rollout } from "../records/rollout.ts";
@@ -50,7 +51,7 @@ export interface RollbackResult {
  * client.
  */
 export async function rollback(
-  client: Client,
+  client: DeployClient,
   service: string,
   options: RollbackOptions = {},
 ): Promise<RollbackResult> {
@@ -135,7 +136,11 @@ function planRollback(context: Context, stored: Stored, destination: Destination
  * Ends the running rollout of an application, from any program. The instances then return to the stored version.
  * @throws DisterError `DISTER_ERR_CONFLICT` if no rollout is running.
  */
-export async function abortRollout(client: Client, service: string, options: OperationOptions = {}): Promise<Rollout> {
+export async function abortRollout(
+  client: DeployClient,
+  service: string,
+  options: OperationOptions = {},
+): Promise<Rollout> {
   const context = new Context(client, service, options, []);
   for (;;) {
     const stored = await readWithLists(client, service, { signal: options.signal });

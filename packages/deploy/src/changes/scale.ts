@@ -1,7 +1,6 @@
-import type { Client } from "@dister/client";
 import { deployKeys } from "@dister/model";
 import { checkInteger, checkObject, DisterError } from "@dister/types/internal";
-import { type Application, readApplication } from "../records/application.ts";
+import { type Application, type DeployClient, readApplication } from "../records/application.ts";
 import { assertAgreement, namesText } from "../records/problems.ts";
 import { type Counts, NO_VERSION } from "../records/version.ts";
 import { awaitConvergence, type Following, type FollowOptions } from "../rollout/convergence.ts";
@@ -25,7 +24,7 @@ export interface ScaleResult {
  * `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_CONFLICT` while a machine and the cluster disagree; and the errors of the client.
  */
 export async function scale(
-  client: Client,
+  client: DeployClient,
   service: string,
   changes: Readonly<Record<string, number | undefined>>,
   options: OperationOptions & FollowOptions = {},

@@ -1,6 +1,5 @@
 // Applies edits to the variables of a version, and seals the secret ones. That needs only the public key, so a pipeline can do it.
 
-import type { Client } from "@dister/client";
 import {
   isSealed,
   publicKeyKey,
@@ -10,6 +9,7 @@ import {
   variableProblem,
 } from "@dister/model";
 import { keyIdOf, seal } from "@dister/secrets";
+import type { DeployClient } from "../records/application.ts";
 import type { Version } from "../records/version.ts";
 import { refused } from "../rollout/operation.ts";
 
@@ -27,7 +27,7 @@ export interface VariableEdits {
 const COPY_CHARS_MIN = 6;
 
 /** Returns the public keys that this cluster has had for a service, and their ids, the current key first. */
-export async function publishedKeys(client: Client, service: string) {
+export async function publishedKeys(client: DeployClient, service: string) {
   const { value = "", modifyIndex = 0 } = (await client.kv.record(publicKeyKey(service))) ?? {};
   const publicKeys = String(value).split(/\s+/).filter(Boolean);
   return { publicKeys, keyIds: publicKeys.map(keyIdOf), modifyIndex };
@@ -51,7 +51,7 @@ export function checkEdits({ variables = {}, secret = [] }: VariableEdits): void
  * @throws DisterError `DISTER_ERR_INVALID` if the service has no key pair, or a new secret also occurs in a plain value.
  */
 export async function editedVariables(
-  { client, service }: { readonly client: Client; readonly service: string },
+  { client, service }: { readonly client: DeployClient; readonly service: string },
   versions: readonly Version[],
   edits: VariableEdits,
 ): Promise<{ variables: Variables; warnings: string[] }> {

@@ -10,6 +10,9 @@ import { parseTrial, type Trial } from "./rollout.ts";
 import { parseRolloutAlert, type RolloutAlert } from "./rollout-alert.ts";
 import { type Counts, type Head, parseCounts, parseHead, type Version } from "./version.ts";
 
+/** The part of a client that the operations use. */
+export type DeployClient = Pick<Client, "kv" | "txn" | "lease" | "services">;
+
 /** What the keys below `now/` say. */
 export interface DeployState {
   /** Undefined if nothing is stored, or the record is malformed. After a rejection, it is the head that this amounts to. */
@@ -162,7 +165,7 @@ export function isSupervised({ installed, checks = [] }: Pick<Instance, "install
  * @throws the errors of the client.
  */
 export async function readApplication(
-  client: Client,
+  client: DeployClient,
   service: string,
   options: ReadOptions = {},
 ): Promise<Application> {
@@ -179,7 +182,7 @@ export async function readApplication(
   return applicationOf(service, (key) => records.get(key), [...(web ? [web] : []), ...otherTypes]);
 }
 
-export async function readRecords(client: Client, prefix: string, options: ReadOptions): Promise<KvRecord[]> {
+export async function readRecords(client: DeployClient, prefix: string, options: ReadOptions): Promise<KvRecord[]> {
   const records: KvRecord[] = [];
   for await (const record of client.kv.list(prefix, options)) records.push(record);
   return records;

@@ -1,8 +1,8 @@
 // The lists of versions and rollouts of an application.
 
-import type { Client, KvRecord, Operation, ReadOptions } from "@dister/client";
+import type { KvRecord, Operation, ReadOptions } from "@dister/client";
 import { deployKeys } from "@dister/model";
-import { type Application, type DeployState, readApplication, readRecords } from "./application.ts";
+import { type Application, type DeployClient, type DeployState, readApplication, readRecords } from "./application.ts";
 import { interrupted, parseRollout, type Rollout } from "./rollout.ts";
 import { type Changes, changesBetween, NO_VERSION, parseVersion, type Version } from "./version.ts";
 
@@ -44,7 +44,7 @@ const DIGITS = 9;
 
 /** Reads an application with its lists. The lists are read last, so they are at least as new as the head. */
 export async function readWithLists(
-  client: Client,
+  client: DeployClient,
   service: string,
   options: ReadOptions = {},
 ): Promise<Application & Lists> {

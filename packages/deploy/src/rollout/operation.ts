@@ -1,6 +1,6 @@
 // What all operations on an application share: their options, and calls that wait through an outage.
 
-import type { Client, Condition, Operation } from "@dister/client";
+import type { Condition, Operation } from "@dister/client";
 import { backoffMs, commandLine } from "@dister/model";
 import {
   type Clock,
@@ -13,6 +13,7 @@ import {
   type Rng,
   sleep,
 } from "@dister/types/internal";
+import type { DeployClient } from "../records/application.ts";
 
 /** The options of every operation that changes an application. */
 export interface OperationOptions {
@@ -49,7 +50,7 @@ const RNG: Rng = { next: Math.random, bytes: (count) => crypto.getRandomValues(n
 
 /** One running operation. */
 export class Context {
-  readonly client: Client;
+  readonly client: DeployClient;
   readonly service: string;
   readonly clock: Clock;
   readonly signal: AbortSignal | undefined;
@@ -61,7 +62,7 @@ export class Context {
    * @param allowed - the names of the operation's own options.
    * @throws DisterError `DISTER_ERR_INVALID` for an unknown option, or a message that is too long.
    */
-  constructor(client: Client, service: string, options: OperationOptions, allowed: readonly string[]) {
+  constructor(client: DeployClient, service: string, options: OperationOptions, allowed: readonly string[]) {
     checkFields("options", options, [...OPERATION_OPTIONS, ...allowed]);
     for (const name of ["author", "message"] as const) {
       if (options[name] === undefined) continue;

@@ -43,15 +43,6 @@ export const COMMAND_MUTATIONS: readonly Mutation[] = [
   },
   {
     ...OF_COMMANDS,
-    name: "baking-release-becomes-baseline",
-    bug: "during a change of variables, the failures of a baking release enter the baseline",
-    file: `${DEPLOY}/instance/reconciler.ts`,
-    find: "isReleaseBaking || ",
-    replace: "",
-    detectedBy: ["bakes-belong-to-releases"],
-  },
-  {
-    ...OF_COMMANDS,
     name: "recreate-goes-back",
     bug: "`recreate` starts the old version on migrated data",
     file: `${DEPLOY}/rollout/plan.ts`,

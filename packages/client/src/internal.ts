@@ -1,4 +1,4 @@
 /** What the command line shares with the client. This entry needs Node.js, and can change in any release. */
 
-export { connectToApi } from "./client.ts";
+export { type ApiClient, connectToApi } from "./client.ts";
 export { lightFetch } from "./connection/light-fetch.ts";

@@ -261,7 +261,7 @@ const BUGS: readonly PlantedBug[] = [
     bug: "a rollback after a failed deploy undoes the change before it",
     rule: "repeated-rollbacks",
     file: "deploy/src/changes/rollback-target.ts",
-    find: "way.hasLaterAttempt || head.isUndone",
+    find: "(way.hasLaterAttempt && head.haltedAt === undefined) || head.isUndone",
     replace: "head.isUndone",
   },
   {

@@ -316,7 +316,7 @@ export class Supervisor {
       const isAbandoned = child.state === "starting" && seat.successor?.result?.outcome !== "passed";
       const isUseless = child.version !== target && (child === seat.successor || isAbandoned);
       const isNeedless = child === seat.successor && seat.current !== undefined && !this.#isOutdated(seat);
-      if (isUseless || isNeedless || this.#versions.isBeingFetchedAgain(child.version)) this.#retire(seat, child);
+      if (isUseless || isNeedless) this.#retire(seat, child);
     }
     if (seat.successor?.result?.outcome === "passed" && seat.current !== undefined) this.#makeWay(seat, seat.current);
     if (seat.current === undefined) {
@@ -420,9 +420,8 @@ export class Supervisor {
     return current.version !== this.#target || current.number !== number || current.isOversized;
   }
 
-  /** Whether a process of a version must wait: for its directory, or because it or an existing process must not run beside another. */
+  /** Whether a process of a version must wait, because it or an existing process must not run beside another. */
   #isBlocked(version: VersionState): boolean {
-    if (this.#versions.isBeingFetchedAgain(version)) return true;
     return [...this.#children].some((child) => isExclusive(version) || isExclusive(child.version));
   }
 

@@ -1,6 +1,5 @@
 // Decides which version the processes are to run.
 
-import { RELEASE_VARIABLE } from "@dister/model";
 import type { ProcessSpec } from "./program.ts";
 import type { Judging } from "./traffic.ts";
 
@@ -170,17 +169,6 @@ export class Versions {
   unfetched(nowMs: number): VersionState[] {
     const needed = new Set([this.#trial, this.#stored, this.#fallback, this.formerToStart]);
     return [...needed].filter((one): one is VersionState => one?.isFetched === false && one.retryAtMs <= nowMs);
-  }
-
-  /**
-   * Whether a version has never worked, and the trial is fetching its release again. That fetch waits until no process runs in the
-   * directory of the release.
-   */
-  isBeingFetchedAgain({ spec, hasPassed }: VersionState): boolean {
-    const trial = this.#trial;
-    if (trial === undefined || trial.isFetched || trial.refusal !== undefined || hasPassed) return false;
-    const isSameRelease = trial.spec.variables[RELEASE_VARIABLE] === spec.variables[RELEASE_VARIABLE];
-    return isSameRelease && trial.spec.fetchId !== spec.fetchId;
   }
 
   /** Records that a process of this version passes its check. */

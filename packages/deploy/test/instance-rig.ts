@@ -2,7 +2,7 @@
 
 import type { Registration } from "@dister/client";
 import { Router } from "@dister/supervisor";
-import { ScriptedLauncher } from "@dister/supervisor/testing";
+import { invariantChecker, ScriptedLauncher } from "@dister/supervisor/testing";
 import { vi } from "vitest";
 import { type RunState, StateKeeper } from "../src/instance/state-keeper.ts";
 import { type InstanceOptions, type OwnMachine, SupervisedInstance } from "../src/instance/supervised-instance.ts";
@@ -44,7 +44,17 @@ export function rig(site: Site, state: RunState = {}) {
   const refused = vi.fn<(reason: unknown) => void>();
   const open = async (options: Partial<InstanceOptions> = {}, machine?: OwnMachine) => {
     const traffic = new Router(clock, { holdMs: 60_000, atDrainLimit: "cut", rng });
-    const parts = { client, clock, rng, log, keeper, launcher, traffic, ...(machine && { machine }) };
+    const parts = {
+      client,
+      clock,
+      rng,
+      log,
+      keeper,
+      launcher,
+      traffic,
+      onPass: invariantChecker(),
+      ...(machine && { machine }),
+    };
     const limits = { host: "10.0.0.1", port: 3_000, weight: 100, ttlMs: 15_000, minWaitMs: 0 };
     const instance = new SupervisedInstance(parts, { ...OPTIONS, ...limits, ...options });
     void instance.refused.then(refused);

@@ -2,7 +2,7 @@
 
 import type { Variables } from "@dister/model";
 import { type ProcessSpec, type RoutedRequest, Router, type Task, type Visit } from "@dister/supervisor";
-import { ScriptedLauncher } from "@dister/supervisor/testing";
+import { invariantChecker, ScriptedLauncher } from "@dister/supervisor/testing";
 import { ManualClock, SeededRng } from "@dister/testing";
 import type { Clock, Rng } from "@dister/types/internal";
 import type { Destination } from "../src/browser.ts";
@@ -121,7 +121,16 @@ export class Machine {
     // A real proxy opens this port when a verification needs it.
     const observed = this.router.observed.bind(this.router);
     this.router.observed = () => ({ ...observed(), previewPort: 3_000 });
-    const parts = { client: cluster.connect(this.#link), clock, rng, log, keeper, releases, launcher: this.launcher };
+    const parts = {
+      client: cluster.connect(this.#link),
+      clock,
+      rng,
+      log,
+      keeper,
+      releases,
+      launcher: this.launcher,
+      onPass: invariantChecker(),
+    };
     this.instance = new SupervisedInstance(protocol === "none" ? parts : { ...parts, traffic: this.router }, {
       service: "shop",
       type: "web",

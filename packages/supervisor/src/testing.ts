@@ -15,6 +15,8 @@ import type {
 } from "./core/launcher.ts";
 import type { ProcessSpec } from "./core/program.ts";
 
+export { invariantChecker } from "./core/invariants.ts";
+
 /** What a scripted process does: it passes its check, answers it with an error, answers nothing, or has ended with code 1 or 0. */
 export type Behavior = "works" | "fails" | "hangs" | "exits" | "finishes";
 

@@ -3,7 +3,7 @@
 import { ManualClock } from "@dister/testing";
 import { expect, test } from "vitest";
 import { Supervisor } from "../src/index.ts";
-import { ScriptedLauncher } from "../src/testing.ts";
+import { invariantChecker, ScriptedLauncher } from "../src/testing.ts";
 import { serving, stage } from "./stage.ts";
 
 test("a process is reported with its version and its times, and an empty seat with its last failure", async () => {
@@ -199,7 +199,7 @@ test("each change of state is announced, and an exclusive program needs no turns
   const onChange = (): void => {
     for (const { state, pid } of supervisor.status.processes) if (pid !== undefined) seen.add(`${pid} ${state}`);
   };
-  const supervisor = new Supervisor({ clock, launcher, log() {}, onChange });
+  const supervisor = new Supervisor({ clock, launcher, log() {}, onChange, onPass: invariantChecker() });
   for (const release of ["v1", "v2"]) {
     supervisor.want({ stored: stage().version(release, { strategy: "recreate" }) });
     await clock.pass(2_000, 50);

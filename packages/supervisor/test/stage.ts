@@ -11,7 +11,7 @@ import {
   Supervisor,
   type Traffic,
 } from "../src/index.ts";
-import { ScriptedLauncher } from "../src/testing.ts";
+import { invariantChecker, ScriptedLauncher } from "../src/testing.ts";
 
 export const PROGRAM: Program = {
   command: ["server"],
@@ -70,6 +70,7 @@ export function stage(shared: Partial<Program> = {}, saved?: ProcessSpec) {
       clock,
       launcher,
       log: (line) => logged.push(line),
+      onPass: invariantChecker(),
       onProven: (spec) => proven.push(spec),
       takeTurn: (over) => new Promise((grant) => turns.push({ over, grant })),
       ...(shared.port !== "none" && { traffic }),

@@ -28,7 +28,7 @@ import { type RunState, runningVersion, type StateKeeper } from "./state-keeper.
 import { REFRESH_MS, TrafficReporter } from "./traffic-reporter.ts";
 
 /** The dependencies of an instance. The errors of the client's background work should go to the same log. */
-export interface InstanceComponents extends ClusterParts, Pick<SupervisorComponents, "launcher"> {
+export interface InstanceComponents extends ClusterParts, Pick<SupervisorComponents, "launcher" | "onPass"> {
   /** The proxy. Absent for workers, which get no requests. */
   readonly traffic?: (Traffic & Counting<SavedTable>) | undefined;
   readonly keeper: StateKeeper;

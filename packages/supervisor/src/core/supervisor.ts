@@ -15,6 +15,7 @@ import {
   type Seat,
   servedVersion,
 } from "./seats.ts";
+import { LEAVING_MS, type Pass } from "./state.ts";
 import type { SupervisorStatus, TrialStatus } from "./status.ts";
 import type { Judging } from "./traffic.ts";
 import { type DesiredState, type Refusal, type VersionState, Versions } from "./versions.ts";
@@ -31,17 +32,14 @@ export interface SupervisorComponents extends Pick<ChildParts, "clock" | "launch
    * or no longer needed. Must not reject.
    */
   readonly takeTurn?: (signal: AbortSignal) => Promise<void>;
+  /** @internal Receives the result of each pass, so that a test can check the invariants. */
+  readonly onPass?: (pass: Pass) => void;
 }
 
 /** Milliseconds of serving after which earlier failures of a seat are forgotten. */
 const STEADY_MS = 30_000;
 /** Milliseconds of serving after which a stored version becomes the one to fall back on. */
 const PROOF_MS = 60_000;
-/**
- * Milliseconds for which a retired process still counts as an extra process. Most have ended by then, and one that finishes a
- * long job must not hold up the next batch.
- */
-const LEAVING_MS = 5_000;
 
 /**
  * Keeps a number of processes alive, and replaces them when another version is wanted. Each event is followed by one synchronous
@@ -64,6 +62,8 @@ export class Supervisor {
   /** The first `#count` seats are *kept*. Any further seat is *surplus*, and ends when the kept seats have taken over. */
   readonly #seats: Seat[] = [];
   readonly #children = new Set<Child>();
+  readonly #origins = new WeakMap<Child, { id: number; seat: Seat }>();
+  #startCount = 0;
   readonly #fetches: Fetches;
   readonly #excuses = new Excuses();
   #judging: Judging | undefined;
@@ -190,7 +190,7 @@ export class Supervisor {
     };
   }
 
-  #advance(): void {
+  #advance(failed?: Child): void {
     const { clock, traffic, onChange } = this.#components;
     const nowMs = clock.nowMs();
     const isOldFailing = this.#oldChildren.some(({ state, isBusy }) => state === "failing" || isBusy);
@@ -204,6 +204,7 @@ export class Supervisor {
     this.#advanceTurn();
     this.#replaceBatch(nowMs);
     this.#startFormer(nowMs);
+    this.#components.onPass?.(this.#passOf(failed, nowMs));
     this.#announceFallback();
     // Before the first version can run, the proxy keeps holding its requests.
     const isAboutToStart = this.#target === undefined && this.#fetches.count > 0 && this.#proven !== undefined;
@@ -212,6 +213,21 @@ export class Supervisor {
     this.#setTimer(nowMs);
     onChange?.();
     if (this.#children.size + this.#fetches.count === 0) this.#stopping?.resolve();
+  }
+
+  #passOf(failed: Child | undefined, nowMs: number): Pass {
+    const processes = [...this.#children].map((child) => {
+      const { id, seat } = this.#origins.get(child)!;
+      const { number, state, version, isOversized, retiredAtMs } = child;
+      const place = (["current", "successor", "canary", "standby"] as const).find((one) => seat[one] === child);
+      const role = place !== undefined && this.#seats.includes(seat) ? place : ("retired" as const);
+      const isLaunched = child.process !== undefined;
+      return { id, slot: seat.number, number, role, state, version, isLaunched, isOversized, retiredAtMs };
+    });
+    const { trial, former } = this.#versions;
+    const canary = trial?.version.refusal === undefined ? trial?.version : undefined;
+    const desired = { target: this.#target, count: this.#count, canary, former };
+    return { desired, processes, failedId: failed && this.#origins.get(failed)!.id, nowMs };
   }
 
   /** The processes in use that do not run a trial. */
@@ -430,10 +446,11 @@ export class Supervisor {
       this.#countCheck(child, incident);
       if (incident !== undefined) this.#handleIncident(seat, child, incident);
       if (child.hasEnded) this.#children.delete(child);
-      this.#advance();
+      this.#advance(incident && child);
     };
     const child = new Child({ ...this.#components, onEvent }, number, version);
     this.#children.add(child);
+    this.#origins.set(child, { id: ++this.#startCount, seat });
     return child;
   }
 

@@ -45,6 +45,7 @@ export const DEPLOYMENT_RULES = [
   "undone-trials",
   "fetched-code",
   "extra-processes",
+  "supervisor-invariants",
   "final-rollbacks",
   "repeated-rollbacks",
   "kept-versions",

@@ -8,6 +8,7 @@ import {
 } from "@dister/deploy/instance";
 import { deployKeys } from "@dister/model";
 import type { Counting, FetchFailure, Launch, ProcessSpec, SavedTable, Task, Traffic } from "@dister/supervisor";
+import { invariantChecker } from "@dister/supervisor/testing";
 import { sleep } from "@dister/types/internal";
 import type { Application } from "../applications/application.ts";
 import { textOf } from "../applications/world.ts";
@@ -114,8 +115,9 @@ export class Run {
       }),
     };
     const traffic = this.#callers && this.#observed(this.#callers);
+    const onPass = invariantChecker((message) => world.fail("supervisor-invariants", `${name}: ${message}`));
     this.#instance = new SupervisedInstance(
-      { client, clock: host.clock, rng: random, log, keeper: this.#keeper, launcher, traffic },
+      { client, clock: host.clock, rng: random, log, keeper: this.#keeper, launcher, traffic, onPass },
       { ...options, service: SERVICE, overrides: {}, weight: 100, startId: name, ttlMs: TTL_MS, minWaitMs: 200 },
     );
     void this.#instance.refused.then((error) => {

@@ -13,7 +13,8 @@ export type { ProcessCheck, ProcessSpec, Program, ReleaseRules, Strategy, Timing
 export type { SupervisorStatus, TrialStatus } from "./core/status.ts";
 export { Supervisor, type SupervisorComponents } from "./core/supervisor.ts";
 export type { Counting, Judging, Observed, Pair, Routing, Side, Traffic } from "./core/traffic.ts";
-export type { DesiredState, Refusal, TrialStep } from "./core/versions.ts";
+export type { Refusal } from "./core/version-state.ts";
+export type { DesiredState, TrialStep } from "./core/versions.ts";
 export { CapturedOutput, type LineSink, lossySink } from "./processes/output.ts";
 export { claimPort, PROXY_PORTS } from "./processes/ports.ts";
 export { writeDurably } from "./processes/release-directory.ts";

@@ -1,5 +1,7 @@
 // The one rule of blame: what counts against a process, and what does not. docs/internals/supervisor.md has it as a table.
 
+import type { Role } from "./state.ts";
+
 /** What follows from something that has happened to a process. */
 interface Consequences {
   /** The process is taken out of use for good, and another one is started. */
@@ -38,6 +40,11 @@ export interface Incident {
   readonly kind: keyof typeof BLAME;
   /** For people only. It completes a sentence that starts with "The process". */
   readonly reason: string;
+}
+
+/** Whether a process is retired after an incident. Any incident ends a successor, because the current process still serves. */
+export function endsProcess({ kind }: Incident, role: Role): boolean {
+  return BLAME[kind].isReplaced || role === "successor";
 }
 
 /** The errors of the system that mean a lack of descriptors, memory, processes, or local ports. */

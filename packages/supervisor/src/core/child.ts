@@ -5,8 +5,9 @@ import { type Incident, isShortage } from "./blame.ts";
 import type { CheckResult, Launcher, RunningProcess } from "./launcher.ts";
 import type { ProcessState } from "./process-report.ts";
 import type { Timing } from "./program.ts";
+import type { Placement, ProcessView, Role } from "./state.ts";
 import type { Traffic } from "./traffic.ts";
-import type { VersionState } from "./versions.ts";
+import type { VersionState } from "./version-state.ts";
 
 export interface ChildParts {
   readonly clock: Clock;
@@ -16,10 +17,12 @@ export interface ChildParts {
   readonly log: (line: string) => void;
   /** Called after each check and each change of the state; with an incident, if there has just been one. */
   readonly onEvent: (child: Child, incident?: Incident) => void;
+  /** Called last, when nothing is left of the process. */
+  readonly onEnd: (child: Child) => void;
 }
 
 /** Consecutive failed checks after which a process is taken out of use. */
-export const FAILED_CHECKS_MAX = 2;
+const FAILED_CHECKS_MAX = 2;
 /** A starting process is checked this many times more often, so that it gets requests soon after it is ready. */
 const START_CHECK_FACTOR = 20;
 /** A process that has answered no request must pass its checks for this long, so that its start counts as a success. */
@@ -36,16 +39,19 @@ const MEMORY = { intervalMs: 5_000, changeShare: 0.1, ageMsMin: 30_000 };
  * ```
  * starting ──▶ serving ◀──▶ failing
  *    │            │            │        retire()
- *    └────────────┴────────────┴──▶ draining ──▶ stopping ──▶ hasEnded
+ *    └────────────┴────────────┴──▶ draining ──▶ stopping
  * ```
  * A process that still answers with errors at the end of its start time also becomes `failing`. A `serving` process can be *busy*.
- * The child only observes and reports; the supervisor decides when to retire it.
+ * The child only observes and reports; the supervisor chooses its role, and decides when to retire it.
  */
-export class Child {
+export class Child implements ProcessView {
+  readonly id: number;
+  readonly slot: number;
   readonly number: number;
   readonly startedAtWallMs: number;
   /** The version that the process runs. The supervisor replaces this object if a later one has the same id. */
   version: VersionState;
+  role: Role;
   state: Exclude<ProcessState, "busy"> = "starting";
   /** The real process; undefined until the launcher has started it. */
   process: RunningProcess | undefined;
@@ -61,7 +67,6 @@ export class Child {
   memoryBytes: number | undefined;
   /** It has used more memory than its program allows. */
   isOversized = false;
-  hasEnded = false;
   readonly #parts: ChildParts;
   readonly #retired = new AbortController();
   #firstPassMs = Number.POSITIVE_INFINITY;
@@ -72,9 +77,12 @@ export class Child {
   #waitedMs = 0;
   #answerCount = 0;
 
-  constructor(parts: ChildParts, number: number, version: VersionState) {
+  constructor(parts: ChildParts, { id, slot, number, role, version }: Placement) {
     this.#parts = parts;
+    this.id = id;
+    this.slot = slot;
     this.number = number;
+    this.role = role;
     this.version = version;
     this.startedAtWallMs = parts.clock.wallMs();
     // Start in a microtask, so that the caller has stored this child before it gets the first event.
@@ -87,7 +95,15 @@ export class Child {
   }
 
   get isRetired(): boolean {
-    return this.#retired.signal.aborted;
+    return this.role === "retired";
+  }
+
+  get isLaunched(): boolean {
+    return this.process !== undefined;
+  }
+
+  get passesCheck(): boolean {
+    return this.result?.outcome === "passed";
   }
 
   get hasPassed(): boolean {
@@ -106,6 +122,7 @@ export class Child {
    */
   retire(): void {
     if (this.isRetired) return;
+    this.role = "retired";
     this.state = "draining";
     this.retiredAtMs = this.#parts.clock.nowMs();
     this.#retired.abort();
@@ -121,7 +138,7 @@ export class Child {
   }
 
   async #live(): Promise<void> {
-    const { traffic, log, onEvent } = this.#parts;
+    const { traffic, log, onEvent, onEnd } = this.#parts;
     const process = await this.#start();
     if (process !== undefined) {
       void process.exited.then(({ isClean, reason }) => {
@@ -139,8 +156,7 @@ export class Child {
       await this.#stop(process);
       log(`${this.name} has stopped`);
     }
-    this.hasEnded = true;
-    onEvent(this);
+    onEnd(this);
   }
 
   /**
@@ -263,4 +279,10 @@ export class Child {
   #report(incident: Incident): void {
     if (!this.isRetired) this.#parts.onEvent(this, incident);
   }
+}
+
+/** Returns the longest time in milliseconds until a process of a version counts as failing or busy, or 0 without a version. */
+export function detectionMsOf(version: VersionState | undefined): number {
+  const { checkIntervalMs = 0, checkTimeoutMs = 0 } = version?.spec.program ?? {};
+  return Math.max(FAILED_CHECKS_MAX * checkIntervalMs, checkIntervalMs + checkTimeoutMs);
 }

@@ -1,5 +1,6 @@
 import type { ChildParts } from "./child.ts";
-import type { VersionState, Versions } from "./versions.ts";
+import type { VersionState } from "./version-state.ts";
+import type { Versions } from "./versions.ts";
 
 /** Brings the code of the wanted versions to this machine, while the processes keep serving. */
 export class Fetches {
@@ -29,13 +30,13 @@ export class Fetches {
     const { clock, launcher, log } = this.#parts;
     const end = new AbortController();
     const fetching = launcher.fetch?.(version.spec, end.signal);
-    version.isFetched = fetching === undefined;
-    if (fetching !== undefined) this.#running.set(version, end);
-    void fetching?.then((failure) => {
+    if (fetching === undefined) return version.markFetched();
+    this.#running.set(version, end);
+    void fetching.then((failure) => {
       this.#running.delete(version);
       if (end.signal.aborted) return this.#onEnd();
-      version.isFetched = failure === undefined;
-      if (failure !== undefined) {
+      if (failure === undefined) version.markFetched();
+      else {
         log(`giving up on ${version.spec.label}${version.isTrial ? "" : " for now"}: ${failure.reason}`);
         this.#versions.refuse(version, failure, clock.nowMs());
       }

@@ -56,13 +56,11 @@ function retiredWithoutFailure(change: Change): ProcessView | undefined {
 
 function retiredWithoutReplacement(change: Change): ProcessView | undefined {
   const { processes, desired } = change;
-  if (desired.target?.spec.program.isExclusive) return undefined;
+  if (desired.target?.isExclusive) return undefined;
   const isCovered = (old: ProcessView): boolean =>
     processes.some(({ role, slot, state }) => role === "current" && slot === old.slot && state === "serving") ||
     (old.slot === 1 && processes.some(({ role }) => role === "standby"));
-  return displaced(change).find(
-    (old) => old.state === "serving" && !old.version.spec.program.isExclusive && !isCovered(old),
-  );
+  return displaced(change).find((old) => old.state === "serving" && !old.version.isExclusive && !isCovered(old));
 }
 
 function startedBeyondSurge({ before, processes, desired, nowMs }: Change): ProcessView | undefined {

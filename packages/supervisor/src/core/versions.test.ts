@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { PROGRAM } from "../../test/stage.ts";
 import type { ProcessSpec, Strategy } from "./program.ts";
-import { type DesiredState, type VersionState, Versions } from "./versions.ts";
+import type { VersionState } from "./version-state.ts";
+import { type DesiredState, Versions } from "./versions.ts";
 
 const CRASH = { reason: "it crashed" };
 
@@ -14,7 +15,7 @@ function setUp(saved = version("v1")) {
   const versions = new Versions(saved);
   const want = (wanted: DesiredState): void => {
     versions.update(wanted);
-    for (const one of versions.unfetched(0)) one.isFetched = true;
+    for (const one of versions.unfetched(0)) one.markFetched();
   };
   const store = (id: string, more?: Partial<ProcessSpec>): VersionState => {
     want({ stored: version(id, more) });
@@ -35,9 +36,10 @@ describe("a stored version", () => {
     { kind: "an exclusive program", strategy: "recreate", isFetched: true, lastSeconds: 86_400 },
     { kind: "the fetch of an exclusive program", strategy: "recreate", isFetched: false, lastSeconds: 600 },
   ])("waits twice as long after each failure of $kind, up to $lastSeconds s", (row) => {
-    const { versions, store } = setUp();
-    const v2 = store("v2", { program: { ...PROGRAM, strategy: row.strategy as Strategy } });
-    v2.isFetched = row.isFetched;
+    const { versions } = setUp();
+    versions.update({ stored: version("v2", { program: { ...PROGRAM, strategy: row.strategy as Strategy } }) });
+    const v2 = versions.stored!;
+    if (row.isFetched) v2.markFetched();
     const seconds = Array.from({ length: 15 }, () => {
       versions.refuse(v2, CRASH, 7_000);
       return (v2.retryAtMs - 7_000) / 1_000;
@@ -222,7 +224,7 @@ test("each needed version is fetched once, and a failed fetch of the saved versi
 test("a refused version runs while the saved one is not fetched", () => {
   const versions = new Versions(version("v1"));
   versions.update({ stored: version("v2") });
-  versions.stored!.isFetched = true;
+  versions.stored!.markFetched();
   versions.fail(versions.stored!, CRASH, 0);
   expect(versions.target(0)).toBe(versions.stored);
 });

@@ -1,7 +1,9 @@
 // Decides which version the processes are to run.
 
-import type { ProcessSpec } from "./program.ts";
+import { countOf, type ProcessSpec } from "./program.ts";
+import type { Goal } from "./state.ts";
 import type { Judging } from "./traffic.ts";
+import { type Refusal, VersionState } from "./version-state.ts";
 
 /**
  * How far a supervisor is to go with a trial. Each step includes the steps before it.
@@ -35,52 +37,13 @@ export interface DesiredState {
   readonly hasFailedBefore?: boolean | undefined;
 }
 
-/** A spec, with what this machine has learned about it. */
-export interface VersionState {
-  spec: ProcessSpec;
-  isTrial: boolean;
-  /**
-   * The working directory. It is resolved once, for the first process, so that all processes run the same code even if a link
-   * moves.
-   */
-  directory: string | undefined;
-  /** True once the code is on this machine. No process starts before that. */
-  isFetched: boolean;
-  hasPassed: boolean;
-  failureCount: number;
-  /** Why the supervisor has given up this version. It is cleared when a process of the version passes its check again. */
-  refusal: Refusal | undefined;
-  refusalCount: number;
-  /** The version is not used before this time. */
-  retryAtMs: number;
-}
-
-/** Why a version is given up. */
-export interface Refusal {
-  readonly reason: string;
-  /** The last lines printed by the process or the fetch command that failed. */
-  readonly output?: readonly string[] | undefined;
-}
-
 export interface RunningTrial {
   readonly version: VersionState;
   readonly step: TrialStep;
 }
 
 /**
- * The number of failures after which a stored version is given up even though it once passed. One or two failures can have any
- * cause, such as `kill`.
- */
-const FAILURES_MAX = 3;
-/**
- * The delay until a stored version is tried again. It doubles with each refusal. For an exclusive program it grows much further,
- * because each attempt stops the healthy process.
- */
-const RETRY = { firstMs: 15_000, maxMs: 600_000, exclusiveMaxMs: 86_400_000 };
-
-/**
- * Chooses the version that the processes should run. It takes the first of these four whose code is on this machine, and that has
- * not been given up after a failure:
+ * Chooses the version that the processes should run. It takes the first of these four that is `runnable`:
  * 1. the trial, from the step `switch` on. Its first failure ends it for good;
  * 2. the stored version. After a failure, it is tried again with a growing delay;
  * 3. the last stored version that passed its check but is not the fallback yet, so that a broken later version does not undo it;
@@ -100,7 +63,7 @@ export class Versions {
 
   /** @param saved - the fallback of an earlier run. */
   constructor(saved: ProcessSpec | undefined) {
-    this.#fallback = saved && { ...newVersionState(saved, false), hasPassed: true };
+    this.#fallback = saved && new VersionState(saved, "saved");
   }
 
   get fallback(): VersionState | undefined {
@@ -115,12 +78,8 @@ export class Versions {
     return this.#trial && { version: this.#trial, step: this.#step };
   }
 
-  get former(): VersionState | undefined {
-    return this.#former;
-  }
-
   /** The former version, if a process of it is to be started. It gets one attempt for each comparison. */
-  get formerToStart(): VersionState | undefined {
+  get #formerToStart(): VersionState | undefined {
     return this.#isFormerStarted && this.#former?.refusal === undefined ? this.#former : undefined;
   }
 
@@ -134,24 +93,31 @@ export class Versions {
     return this.#fallback !== undefined && this.#fallback.spec.program.command.length > 0;
   }
 
+  /** Takes a new desired state. A version whose id is already known keeps what this machine has learned about it. */
   update({ stored, trial, step = "switch", former }: DesiredState): void {
+    const known = [this.#trial, this.#stored, this.#unproven, this.#fallback, this.#former].filter(
+      (one) => one !== undefined,
+    );
     this.#step = step;
-    const all = [this.#trial, this.#stored, this.#unproven, this.#fallback, this.#former];
-    const known = all.find((one) => hasId(one, stored));
-    const isRetried = former?.isStarted === true && !this.#isFormerStarted;
-    const earlier = former && all.find((one) => hasId(one, former.spec) && !(isRetried && one!.refusal));
-    this.#former = former && (earlier ?? newVersionState(former.spec, false));
-    this.#isFormerStarted = former?.isStarted === true;
-    const isUsable = known?.refusal === undefined || (known === this.#stored && !known.isTrial);
-    if (known !== undefined && isUsable && known.spec.problem === stored.problem) {
-      const isProven = known.hasPassed && (known.isTrial || (stored.isRollback && known.refusal === undefined));
-      // After a local rollback, the cluster can turn out to have the same version, and not as a rollback.
-      const isRollback = stored.isRollback === true || (known === this.#stored && known.spec.isRollback);
-      this.#stored = Object.assign(known, { spec: { ...stored, isRollback }, isTrial: false });
-      if (isProven) this.prove(known);
-    } else this.#stored = newVersionState(stored, false);
-    const isSame = trial !== undefined && hasId(this.#trial, trial) && this.#trial!.spec.problem === trial.problem;
-    if (!isSame) this.#trial = trial && newVersionState(trial, true);
+    this.#updateFormer(former, known);
+    this.#updateStored(
+      stored,
+      known.find(({ spec }) => spec.id === stored.id),
+    );
+    this.#updateTrial(trial);
+  }
+
+  /** Returns what the processes should run now. */
+  goal({ count, judging }: Pick<DesiredState, "count" | "judging">, nowMs: number): Goal {
+    const target = this.target(nowMs);
+    const needsCanary = judging !== undefined && (this.#step === "start" || this.#step === "compare");
+    return {
+      target,
+      count: target === undefined ? 0 : countOf(target.spec.program, count),
+      canary: needsCanary && this.#trial?.phaseAt(nowMs) === "runnable" ? this.#trial : undefined,
+      former: this.#former,
+      comparison: this.#formerToStart?.isFetched ? this.#former : undefined,
+    };
   }
 
   /**
@@ -160,21 +126,20 @@ export class Versions {
    */
   target(nowMs: number): VersionState | undefined {
     const candidates = [this.#step === "switch" ? this.#trial : undefined, this.#stored, this.#unproven];
-    const best = candidates.find((version) => version?.isFetched && version.retryAtMs <= nowMs);
+    const best = candidates.find((version) => version?.phaseAt(nowMs) === "runnable");
     const lastResorts = this.#hasWorkingFallback ? [this.#fallback, this.#stored] : [this.#stored, this.#fallback];
     return best ?? lastResorts.find((version) => version?.isFetched);
   }
 
   /** Returns the versions whose code is needed and not on this machine yet, except those that wait for a retry. */
   unfetched(nowMs: number): VersionState[] {
-    const needed = new Set([this.#trial, this.#stored, this.#fallback, this.formerToStart]);
-    return [...needed].filter((one): one is VersionState => one?.isFetched === false && one.retryAtMs <= nowMs);
+    const needed = new Set([this.#trial, this.#stored, this.#fallback, this.#formerToStart]);
+    return [...needed].filter((one): one is VersionState => one?.phaseAt(nowMs) === "unfetched");
   }
 
   /** Records that a process of this version passes its check. */
   pass(version: VersionState): void {
-    version.hasPassed = true;
-    version.refusal = undefined;
+    version.markPassed();
     if (version !== this.#stored) return;
     if (!this.#hasWorkingFallback || version.spec.isRollback) this.prove(version);
     else if (version !== this.#fallback) this.#unproven = version;
@@ -183,17 +148,17 @@ export class Versions {
   /** Makes a stored version that works the fallback. Does nothing for a trial, or for a version that is no longer wanted. */
   prove(version: VersionState): void {
     if (version !== this.#stored && version !== this.#unproven) return;
-    this.#fallback = Object.assign(version, { refusal: undefined, retryAtMs: 0 });
+    version.markProven();
+    this.#fallback = version;
     this.#unproven = undefined;
   }
 
   /** Records that a process of this version has failed. Returns true if the version is given up because of this failure. */
   fail(version: VersionState, refusal: Refusal, nowMs: number): boolean {
-    if (version === this.#former && version !== this.#fallback) version.refusal = refusal;
-    const isCandidate = [this.#trial, this.#stored, this.#unproven].includes(version) && version !== this.#fallback;
-    if (!isCandidate || version.retryAtMs > nowMs) return false;
-    version.failureCount++;
-    if (!version.isTrial && version.hasPassed && version.failureCount < FAILURES_MAX) return false;
+    if (version === this.#fallback) return false;
+    if (version === this.#former) version.noteRefusal(refusal);
+    const canBeTarget = [this.#trial, this.#stored, this.#unproven].includes(version);
+    if (!canBeTarget || !version.countFailure(nowMs)) return false;
     this.refuse(version, refusal, nowMs);
     return true;
   }
@@ -208,30 +173,38 @@ export class Versions {
 
   /** Gives up a version after a failure: a trial for good, and a stored version until a growing delay has passed. */
   refuse(version: VersionState, refusal: Refusal, nowMs: number): void {
-    const stopsHealthyProcess = version.isFetched && version.spec.program.strategy === "recreate";
-    const maxMs = stopsHealthyProcess ? RETRY.exclusiveMaxMs : RETRY.maxMs;
-    const delayMs = Math.min(RETRY.firstMs * 2 ** version.refusalCount++, maxMs);
-    version.refusal = refusal;
-    version.retryAtMs = version.isTrial ? Number.POSITIVE_INFINITY : nowMs + delayMs;
+    version.refuse(refusal, nowMs);
     if (version === this.#unproven) this.#unproven = undefined;
   }
-}
 
-function hasId(candidate: VersionState | undefined, { id }: ProcessSpec): boolean {
-  return candidate?.spec.id === id;
-}
+  #updateFormer(former: DesiredState["former"], known: readonly VersionState[]): void {
+    // A new comparison forgets that the version has failed in an earlier one.
+    const isNewComparison = former?.isStarted === true && !this.#isFormerStarted;
+    const usable = isNewComparison ? known.filter(({ refusal }) => refusal === undefined) : known;
+    const earlier = usable.find(({ spec }) => spec.id === former?.spec.id);
+    this.#former = former && (earlier ?? new VersionState(former.spec, "stored"));
+    this.#isFormerStarted = former?.isStarted === true;
+  }
 
-function newVersionState(spec: ProcessSpec, isTrial: boolean): VersionState {
-  const { problem, directory } = spec;
-  return {
-    spec,
-    isTrial,
-    directory,
-    isFetched: false,
-    hasPassed: false,
-    failureCount: 0,
-    refusal: problem === undefined ? undefined : { reason: problem },
-    refusalCount: 0,
-    retryAtMs: problem === undefined ? 0 : Number.POSITIVE_INFINITY,
-  };
+  #updateStored(spec: ProcessSpec, known: VersionState | undefined): void {
+    const wasStored = known === this.#stored;
+    // A version that has failed in another role gets a fresh start when it is stored.
+    const hasFailedElsewhere = known?.refusal !== undefined && !wasStored;
+    if (known === undefined || hasFailedElsewhere || known.spec.problem !== spec.problem) {
+      this.#stored = new VersionState(spec, "stored");
+      return;
+    }
+    const isProven = known.hasPassed && (known.isTrial || (spec.isRollback && known.refusal === undefined));
+    // After a local rollback, the cluster can turn out to have the same version, and not as a rollback.
+    const isRollback = spec.isRollback === true || (wasStored && known.spec.isRollback);
+    known.markStored({ ...spec, isRollback });
+    this.#stored = known;
+    if (isProven) this.prove(known);
+  }
+
+  #updateTrial(spec: ProcessSpec | undefined): void {
+    const last = this.#trial?.spec;
+    const isSame = last?.id === spec?.id && last?.problem === spec?.problem;
+    if (!isSame) this.#trial = spec && new VersionState(spec, "trial");
+  }
 }

@@ -6,7 +6,7 @@ import { Supervisor } from "../src/index.ts";
 import { invariantChecker, ScriptedLauncher } from "../src/testing.ts";
 import { serving, stage } from "./stage.ts";
 
-test("a process is reported with its version and its times, and an empty seat with its last failure", async () => {
+test("a process is reported with its version and its times, and an empty slot with its last failure", async () => {
   const { want, version, launcher, pass, supervisor, clock, logged } = stage();
   const now = () => new Date(clock.wallMs()).toISOString();
   const startedAt = now();
@@ -125,7 +125,7 @@ test("the delay before a restart begins at 0.1 s and doubles", async () => {
   expect(stepsOfStarts.slice(1).map((step, at) => 50 * (step - stepsOfStarts[at]!) - 50)).toEqual([200, 400, 800]);
 });
 
-test("one seat in a crash loop makes a crash loop, and closes no port while another seat starts", async () => {
+test("one slot in a crash loop makes a crash loop, and closes no port while another slot starts", async () => {
   const { want, version, launcher, pass, supervisor, served } = stage({ count: 1 });
   launcher.scripts["v1"] = { behavior: "exits", startMs: 50 };
   await want({ stored: version("v1") }, 2);

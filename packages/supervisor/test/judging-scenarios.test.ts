@@ -1,4 +1,4 @@
-// What a supervisor does while a version is judged: standbys after the commit, process numbers, and excuses.
+// What a supervisor does while a version is judged: standbys after the commit, process numbers, and correlated failures.
 
 import { describe, expect, test, vi } from "vitest";
 import type { DesiredState, Program } from "../src/index.ts";
@@ -147,7 +147,7 @@ describe.for([2, 3, 4, 5, 6, 7, 8])("a trial with %i processes", (count) => {
       await step();
     }
     const hasSwitched = supervisor.status.trial?.step === "switch";
-    // If the first of two seats is between its processes, an undo leaves it without help, so it starts at once.
+    // If the first of two slots is between its processes, an undo leaves it without help, so it starts at once.
     if (count === 2 && maxSurge === 1 && supervisor.status.processes[0]!.state !== "serving") slack = 1;
     supervisor.want({ stored: scene.v1 });
     const wanted = Array.from({ length: count }, (_, at) => `${at + 1}:v1`).join(" ");
@@ -251,7 +251,7 @@ describe.for(["compare", "switch"] as const)("at the step %s, a trial", (step) =
   });
 });
 
-test("a crash does not end a trial if the old version has a habit of crashing", async () => {
+test("a crash does not end a trial if the old version crashes often too", async () => {
   const { make, pass, want, trial, supervisor } = await beforeTrial({ count: 1 });
   for (let round = 0; round < 3; round++) {
     make("v1", "exits");

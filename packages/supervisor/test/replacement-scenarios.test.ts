@@ -52,7 +52,7 @@ describe("a replacement", () => {
     expect(launcher.releases).toBe("v1 v1 v2 v2");
   });
 
-  test("ends with its seat", async () => {
+  test("ends with its slot", async () => {
     const { want, version, launcher } = await serving();
     await want({ stored: version("v2") }, 0.2);
     await want({ stored: version("v2"), count: 0 }, 0.2);
@@ -100,7 +100,7 @@ describe("a replacement", () => {
     expect(launcher.releases).toBe("v2 v3");
   });
 
-  test("takes the seat of an old process that exits", async () => {
+  test("takes the slot of an old process that exits", async () => {
     const { want, version, launcher, pass, pids } = await serving({ count: 1 });
     await want({ stored: version("v2") }, 0.2);
     launcher.running[0]!.become("exits");
@@ -132,7 +132,7 @@ describe("a replacement", () => {
 });
 
 describe("a canary", () => {
-  test("that is withdrawn leaves the replacement in its seat alone", async () => {
+  test("that is withdrawn leaves the replacement in its slot alone", async () => {
     const { want, version, launcher, pids, trial } = await withTrial({ count: 1, maxSurge: 2 });
     launcher.scripts["v3"] = { startMs: 30_000 };
     await want({ ...trial, stored: version("v3"), step: "start" }, 2);
@@ -181,7 +181,7 @@ describe("a canary", () => {
     expect([launcher.releases, launcher.started.length]).toEqual(["", 5]);
   });
 
-  test("moves to a kept seat when the count shrinks", async () => {
+  test("moves to a kept slot when the count shrinks", async () => {
     const { want, launcher, trial } = await withTrial();
     await want({ ...trial, step: "start" }, 2);
     await want({ ...trial, step: "start", count: 1 }, 2);
@@ -200,7 +200,7 @@ describe("a canary", () => {
     expect(route().pair?.judgedPorts).toHaveLength(1);
   });
 
-  test("displaces the replacement of another version in its seat at the switch", async () => {
+  test("displaces the replacement of another version in its slot at the switch", async () => {
     const { want, version, launcher, trial } = await withTrial({ count: 1, maxSurge: 2 });
     launcher.scripts["v3"] = { startMs: 30_000 };
     await want({ ...trial, stored: version("v3"), step: "start" }, 2);
@@ -217,7 +217,7 @@ describe("a standby", () => {
     expect([served(), logged]).toEqual(["v1", expect.arrayContaining([expect.stringMatching(/pid 1\) again/)])]);
   });
 
-  test("that fails still takes the seat of a process that has exited", async () => {
+  test("that fails still takes the slot of a process that has exited", async () => {
     const { want, launcher, pass, pids, served, trial } = await withTrial({ count: 1 });
     await want(trial, 2);
     launcher.running[0]!.become("fails");
@@ -271,7 +271,7 @@ describe("a standby", () => {
   test.for([
     { count: 1, releases: "v2" },
     { count: 0, releases: "" },
-  ])("ends with its seat when the count becomes $count", async ({ count, releases }) => {
+  ])("ends with its slot when the count becomes $count", async ({ count, releases }) => {
     const { want, launcher, trial } = await withTrial();
     await want(trial, 4);
     await want({ ...trial, count }, 1);

@@ -127,13 +127,16 @@ describe("a failure at the new version", () => {
     expect([request.ports, judged().new.errors]).toEqual([[NEW, NEW], 1]);
   });
 
-  test.for(["refused", "unread", "shortage"] as const)("is not %s, if the old version then answers", (cause) => {
-    const { router, submit, reply, judged } = duringTrial();
-    const request = submit("GET /");
-    router.retry(request, cause);
-    reply(request, 500);
-    expect([request.ports, judged().new.requests]).toEqual([[NEW, OLD], 0]);
-  });
+  test.for(["refused", "unread", "resourceExhaustion"] as const)(
+    "is not %s, if the old version then answers",
+    (cause) => {
+      const { router, submit, reply, judged } = duringTrial();
+      const request = submit("GET /");
+      router.retry(request, cause);
+      reply(request, 500);
+      expect([request.ports, judged().new.requests]).toEqual([[NEW, OLD], 0]);
+    },
+  );
 
   test("includes a caller that gives up, but not one that leaves at once or is still uploading", () => {
     const { clock, router, submit, judged } = duringTrial();

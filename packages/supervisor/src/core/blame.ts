@@ -23,7 +23,7 @@ export const BLAME = {
   /** It uses more memory than its limit. It keeps serving until its replacement has passed, like an outdated process. */
   oversize: { isReplaced: false, isCrash: false, blames: "nobody" },
   /** `dister run` or its machine has lacked the descriptors, memory, or processes to start it. */
-  shortage: { isReplaced: true, isCrash: false, blames: "nobody" },
+  resourceExhaustion: { isReplaced: true, isCrash: false, blames: "nobody" },
   /** It has answered nothing for its hang timeout. Its open requests get their drain, which shows whether it was only busy. */
   silence: { isReplaced: true, isCrash: true, blames: "nobody" },
   /** After a silence, it has answered nothing until the end of its drain either. */
@@ -48,10 +48,10 @@ export function endsProcess({ kind }: Incident, role: Role): boolean {
 }
 
 /** The errors of the system that mean a lack of descriptors, memory, processes, or local ports. */
-const SHORTAGES = new Set(["EMFILE", "ENFILE", "ENOMEM", "ENOBUFS", "EAGAIN", "EADDRNOTAVAIL"]);
+const EXHAUSTION_CODES = new Set(["EMFILE", "ENFILE", "ENOMEM", "ENOBUFS", "EAGAIN", "EADDRNOTAVAIL"]);
 
 /** Whether an error, or its cause, is the trouble of `dister run` or its machine, and says nothing about a program. */
-export function isShortage(error: unknown): boolean {
+export function isResourceExhaustion(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
-  return SHORTAGES.has((error as NodeJS.ErrnoException).code ?? "") || isShortage(error.cause);
+  return EXHAUSTION_CODES.has((error as NodeJS.ErrnoException).code ?? "") || isResourceExhaustion(error.cause);
 }

@@ -1,7 +1,7 @@
 import { bytesText, durationText } from "@dister/model";
 import type { Clock } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal";
-import { type Incident, isShortage } from "./blame.ts";
+import { type Incident, isResourceExhaustion } from "./blame.ts";
 import type { CheckResult, Launcher, RunningProcess } from "./launcher.ts";
 import type { ProcessState } from "./process-report.ts";
 import type { Timing } from "./program.ts";
@@ -183,7 +183,7 @@ export class Child implements ProcessView {
       log(`${this.name} starts with ${spec.label}${port === undefined ? "" : ` at port ${port}`}`);
     } catch (error) {
       this.#report({
-        kind: isShortage(error) ? "shortage" : "crash",
+        kind: isResourceExhaustion(error) ? "resourceExhaustion" : "crash",
         reason: `could not start: ${(error as Error).message}`,
       });
     }
@@ -236,7 +236,7 @@ export class Child implements ProcessView {
   #evaluate({ outcome, output }: CheckResult, elapsedMs: number): Incident | undefined {
     const { clock, log } = this.#parts;
     const timing = this.#timing;
-    // Replies excuse a check that has timed out, but not a closed port, behind which a stream can go on for ever.
+    // Replies make up for a check that has timed out, but not a closed port, behind which a stream can go on for ever.
     const hasReplied = this.#hasAnsweredRequests();
     const hasAnswered = outcome === "timeout" ? hasReplied : outcome !== "unreachable";
     this.isBusy = this.state === "serving" && outcome === "timeout" && !hasAnswered;

@@ -15,17 +15,17 @@ const HELPERS_MS = 1_000;
 
 /** @param life - whether the process has passed its check, whether it has a port, and when it started. */
 export async function exitOf(
-  { members }: ProcessTree,
+  { processes }: ProcessTree,
   code: number,
   life: { readonly hasPassed: boolean; readonly hasPort: boolean; readonly startMs: number },
 ): Promise<Exit> {
   const reason = endText(code);
   if (code !== 0) return { isClean: false, reason };
-  if (!life.hasPassed && (life.hasPort || (await members.anyAlive())))
+  if (!life.hasPassed && (life.hasPort || (await processes.anyAlive())))
     return { isClean: false, reason: `${reason} before it passed its check${IN_BACKGROUND}` };
-  if (systemClock.nowMs() - life.startMs < STARTING_MS && (await members.anyAlive())) {
+  if (systemClock.nowMs() - life.startMs < STARTING_MS && (await processes.anyAlive())) {
     await sleep(systemClock, HELPERS_MS);
-    if (await members.anyAlive())
+    if (await processes.anyAlive())
       return { isClean: false, reason: `${reason} and left processes behind${IN_BACKGROUND}` };
   }
   return { isClean: true, reason };

@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 import { SocketAddress } from "node:net";
 import { endianness } from "node:os";
 import { writtenAddress } from "@dister/types/internal";
-import { isShortage } from "../core/blame.ts";
+import { isResourceExhaustion } from "../core/blame.ts";
 
 export interface Listener {
   readonly host: string;
@@ -23,7 +23,7 @@ const LISTENING = " 0A ";
 const ACCEPTING = "00010000";
 const ADDRESSES_SHOWN = 3;
 
-/** Returns the listeners of this machine, which are none on systems without `/proc`. Rejects in a shortage. */
+/** Returns the listeners of this machine, which are none on systems without `/proc`. Rejects on resource exhaustion. */
 export async function readListeners(): Promise<Listener[]> {
   const listeners: Listener[] = [];
   for (const name of ["tcp", "tcp6"]) {
@@ -36,7 +36,7 @@ export async function readListeners(): Promise<Listener[]> {
         listeners.push(...lines.filter((line) => line.includes(LISTENING)).map(listenerOf));
       }
     } catch (error) {
-      if (isShortage(error)) throw error;
+      if (isResourceExhaustion(error)) throw error;
     }
   }
   return listeners;

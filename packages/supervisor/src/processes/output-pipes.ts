@@ -6,7 +6,7 @@ import { mkdtemp, rmdir, unlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { isShortage } from "../core/blame.ts";
+import { isResourceExhaustion } from "../core/blame.ts";
 
 /** The three file descriptors of a pipe that carries a child process's output. The caller must close all three. */
 export interface OutputPipe {
@@ -18,8 +18,8 @@ export interface OutputPipe {
 }
 
 /**
- * Returns pipes for standard output and standard error, or undefined without `mkfifo` or a writable temporary directory. Rejects in a
- * shortage.
+ * Returns pipes for standard output and standard error, or undefined without `mkfifo` or a writable temporary directory. Rejects on
+ * resource exhaustion.
  */
 export async function openOutputPipes(): Promise<OutputPipe[] | undefined> {
   const directory = await mkdtemp(join(tmpdir(), "dister-output-")).catch(() => undefined);
@@ -40,7 +40,7 @@ export async function openOutputPipes(): Promise<OutputPipe[] | undefined> {
     }));
   } catch (error) {
     for (const descriptor of opened) closeSync(descriptor);
-    if (isShortage(error)) throw error;
+    if (isResourceExhaustion(error)) throw error;
     return undefined;
   } finally {
     // These calls need no descriptor, unlike a recursive removal.

@@ -1,10 +1,10 @@
-// Reads what Linux tells about processes in `/proc`. A process that has ended or is hidden gives an empty result. A shortage of
+// Reads what Linux tells about processes in `/proc`. A process that has ended or is hidden gives an empty result. A lack of
 // descriptors or memory is thrown, because it must not look like the end of a process.
 
 import { existsSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
-import { isShortage } from "../core/blame.ts";
+import { isResourceExhaustion } from "../core/blame.ts";
 
 /** Fields of `/proc/PID/stat`. */
 export interface ProcessStat {
@@ -103,7 +103,7 @@ function unlessGone<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch (error) {
-    if (isShortage(error)) throw error;
+    if (isResourceExhaustion(error)) throw error;
     return undefined;
   }
 }

@@ -118,7 +118,7 @@ describe.runIf(hasProc())("the signals of a tree", () => {
 
   test("reach a process outside of the group also if they could come from a keyboard", async () => {
     const { tree } = await startScript("sh", `setsid sh -c ': > job.up; exec sleep 600'; :`, ["job"]);
-    expect([...(await tree.members.users())]).toEqual([process.geteuid!()]);
+    expect([...(await tree.processes.users())]).toEqual([process.geteuid!()]);
     tree.signal("SIGINT");
     expect(await tree.ended).toBe(128 + 2);
   });

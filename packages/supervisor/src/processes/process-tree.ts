@@ -9,7 +9,7 @@ import { isatty } from "node:tty";
 import { DisterError } from "@dister/types/internal";
 import { type OutputPipe, openOutputPipes } from "./output-pipes.ts";
 import { type Guard, startGuard } from "./tree-guard.ts";
-import { TREE_VARIABLE, TreeMembers } from "./tree-members.ts";
+import { TREE_VARIABLE, TreeProcesses } from "./tree-processes.ts";
 import { TreeStopper } from "./tree-stop.ts";
 
 /** Options of {@link startTree}. */
@@ -57,7 +57,7 @@ export interface ProcessTree {
   /** Kills all processes after this time, even if this process is paused. Replaces the time of an earlier call. */
   killAfter(ms: number): void;
   /** Tells what the processes are and have, on systems with `/proc`. */
-  readonly members: Pick<TreeMembers, "anyAlive" | "users" | "sockets" | "memoryBytes">;
+  readonly processes: Pick<TreeProcesses, "anyAlive" | "users" | "sockets" | "memoryBytes">;
 }
 
 /** A command that cannot be run. */
@@ -115,9 +115,9 @@ export async function startTree(command: readonly string[], options: TreeOptions
     if (pid === undefined) throw (await once(child, "error"))[0];
     const target = ownsGroup ? -pid : pid;
     guard.watch(target, options.stopSignal ?? "SIGTERM");
-    const members = new TreeMembers(id, target);
+    const processes = new TreeProcesses(id, target);
     const exited = once(child, "exit").then(([code, signal]) => (code as number | null) ?? codeOfSignal(signal));
-    const stopper = new TreeStopper(members, { pid, exited }, graceMs);
+    const stopper = new TreeStopper(processes, { pid, exited }, graceMs);
     void stopper.ended.then(guard.dismiss);
     const outputs =
       pipes?.map(({ reader }) => new Socket({ fd: reader, writable: false })) ??
@@ -133,7 +133,7 @@ export async function startTree(command: readonly string[], options: TreeOptions
       signalProgram: (signal) => stopper.signalProgram(signal),
       stop: (signal) => stopper.stop(signal),
       killAfter: guard.killAfter,
-      members,
+      processes,
     };
   } catch (error) {
     guard?.dismiss();

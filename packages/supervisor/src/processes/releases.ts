@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { isShortage } from "../core/blame.ts";
+import { isResourceExhaustion } from "../core/blame.ts";
 import type { FetchFailure } from "../core/launcher.ts";
 import type { ProcessSpec } from "../core/program.ts";
 import { ReleaseDirectory, writeDurably } from "./release-directory.ts";
@@ -148,7 +148,7 @@ export class Releases {
       return readUses(this.#usesPath(directory));
     } catch (error) {
       // An empty list would be written back, and the saved releases would then be removed.
-      if (isShortage(error)) throw error;
+      if (isResourceExhaustion(error)) throw error;
       return NO_USES;
     }
   }

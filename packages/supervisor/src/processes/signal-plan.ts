@@ -6,7 +6,7 @@ import { groupsOf } from "@dister/model";
 import { type ProcessStat, readProcessFile, targetOf } from "./process-table.ts";
 
 /** A process, with all that decides whether it gets a signal. */
-export interface Member extends ProcessStat {
+export interface Process extends ProcessStat {
   /** A `shell` and a `launcher` start the real program and wait for it. Many do not pass signals on. */
   readonly kind: "shell" | "launcher" | "program";
   readonly commandLine: string;
@@ -21,9 +21,9 @@ export interface Member extends ProcessStat {
 
 export interface SignalPlan {
   /** The processes that get the signal, each shell before its commands. */
-  readonly receivers: readonly Member[];
+  readonly receivers: readonly Process[];
   /** The processes that should end by themselves after the receivers: launchers, later commands of a pipeline, and background jobs. */
-  readonly waiting: readonly Member[];
+  readonly waiting: readonly Process[];
 }
 
 const SHELL = /^(?:ba|da|a|z|k)?sh$/;
@@ -38,25 +38,25 @@ const COMMAND_LINE_CHARS_MAX = 200;
  * @param endsShells - gives the signal to every shell, so that no further command starts.
  */
 export function planSignal(
-  members: readonly Member[],
-  isRoot: (member: Member) => boolean,
+  processes: readonly Process[],
+  isRoot: (process: Process) => boolean,
   endsShells = false,
 ): SignalPlan {
-  const children = groupsOf(members, ({ parent }) => [parent]);
-  const writers = groupsOf(members, ({ outputs }) => new Set(outputs));
-  const readers = new Set(members.filter((one) => writers.get(one.input ?? "")?.some((writer) => writer !== one)));
-  const receivers: Member[] = [];
+  const children = groupsOf(processes, ({ parent }) => [parent]);
+  const writers = groupsOf(processes, ({ outputs }) => new Set(outputs));
+  const readers = new Set(processes.filter((one) => writers.get(one.input ?? "")?.some((writer) => writer !== one)));
+  const receivers: Process[] = [];
   const waiting = new Set(readers);
-  const visited = new Set(members.filter(isRoot));
+  const visited = new Set(processes.filter(isRoot));
   // The loop also visits the processes that it adds.
-  for (const member of visited) {
-    if (readers.has(member)) continue;
-    const below = member.kind === "program" ? [] : (children.get(member.pid) ?? []);
-    const isJob = (child: Member): boolean => child.hasBackgroundInput && !member.hasBackgroundInput;
-    const isTrapping = member.trap === "yes" || (member.trap === "maybe" && below.some(isJob));
+  for (const process of visited) {
+    if (readers.has(process)) continue;
+    const below = process.kind === "program" ? [] : (children.get(process.pid) ?? []);
+    const isJob = (child: Process): boolean => child.hasBackgroundInput && !process.hasBackgroundInput;
+    const isTrapping = process.trap === "yes" || (process.trap === "maybe" && below.some(isJob));
     const isIdle = below.every((child) => readers.has(child));
-    if (isIdle || isTrapping || (endsShells && member.kind === "shell")) receivers.push(member);
-    else waiting.add(member);
+    if (isIdle || isTrapping || (endsShells && process.kind === "shell")) receivers.push(process);
+    else waiting.add(process);
     for (const child of below) (isTrapping && isJob(child) ? waiting : visited).add(child);
   }
   // Processes that read from each other in a circle would otherwise get no signal.
@@ -65,7 +65,7 @@ export function planSignal(
   return { receivers, waiting: [...waiting] };
 }
 
-export function describeMember(stat: ProcessStat, signal: NodeJS.Signals): Member {
+export function describeProcess(stat: ProcessStat, signal: NodeJS.Signals): Process {
   const { pid } = stat;
   const commandLine = readProcessFile(pid, "cmdline").slice(0, COMMAND_LINE_CHARS_MAX);
   const kind = kindOf(commandLine);
@@ -84,14 +84,14 @@ export function describeMember(stat: ProcessStat, signal: NodeJS.Signals): Membe
 }
 
 /** npm replaces its command line with a title such as `npm start`; the other launchers written for Node.js appear as its script. */
-function kindOf(commandLine: string): Member["kind"] {
+function kindOf(commandLine: string): Process["kind"] {
   const [first = "", second = ""] = commandLine.split(/[\0 ]/, 2).map((word) => basename(word));
   if (SHELL.test(first)) return "shell";
   const isLauncher = LAUNCHER.test(first === "node" ? second : first) || (first === "bun" && second === "run");
   return isLauncher ? "launcher" : "program";
 }
 
-function trapOf(pid: number, signal: NodeJS.Signals): Member["trap"] {
+function trapOf(pid: number, signal: NodeJS.Signals): Process["trap"] {
   const mask = BigInt(`0x${/^SigCgt:\t(\w+)/m.exec(readProcessFile(pid, "status"))?.[1] ?? 0}`);
   const catches = (name: NodeJS.Signals): boolean => ((mask >> BigInt(constants.signals[name] - 1)) & 1n) === 1n;
   // Shells catch SIGINT even without a trap. A script that traps SIGINT usually traps SIGTERM too.

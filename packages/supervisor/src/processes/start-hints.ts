@@ -23,7 +23,7 @@ export function hintFinder(
   let hint: StartHint | undefined;
   const look = async (port: number, result: CheckResult): Promise<void> => {
     nextLookMs = systemClock.nowMs() + LOOK_MS;
-    const sockets = await tree.members.sockets();
+    const sockets = await tree.processes.sockets();
     const own = (await readListeners()).filter(({ inode }) => sockets.has(inode));
     const text =
       wrongPathText(program, result) ??
@@ -34,7 +34,7 @@ export function hintFinder(
     if (text !== undefined) log(`pid ${tree.pid} does not pass its check: ${text}`);
   };
   return async (port, result) => {
-    // After a shortage, the next look tries again.
+    // After resource exhaustion, the next look tries again.
     if (systemClock.nowMs() >= nextLookMs) await look(port, result).catch(() => {});
     return hint === undefined ? result : { ...result, output: hint.text, hint };
   };

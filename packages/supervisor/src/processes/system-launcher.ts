@@ -16,7 +16,7 @@ import {
 } from "@dister/model";
 import { sleep, writtenAddress } from "@dister/types/internal";
 import { assertPrivatePath, pathProblem, systemClock } from "@dister/types/internal/system";
-import { isShortage } from "../core/blame.ts";
+import { isResourceExhaustion } from "../core/blame.ts";
 import type {
   CheckResult,
   FetchFailure,
@@ -345,7 +345,7 @@ export class SystemLauncher implements Launcher {
       port,
       exited: output.exited.then((code) => exitOf(tree, code, { hasPassed, hasPort: port !== undefined, startMs })),
       lastLines: () => output.lastLines(),
-      memoryBytes: () => tree.members.memoryBytes().catch(() => undefined),
+      memoryBytes: () => tree.processes.memoryBytes().catch(() => undefined),
       check: async (signal) => {
         let result = await checkOnce(program, { port, options, hasPassed }, signal);
         if (!hasPassed && result.outcome === "passed" && port !== undefined)
@@ -376,7 +376,7 @@ export class SystemLauncher implements Launcher {
     const listeners = all.filter((listener) => accepts(listener, port));
     if (listeners.length === 0) return { outcome: "unreachable", output: NOT_LISTENING };
     const others = listeners.filter(({ uid }) => uid !== 0 && uid !== process.geteuid?.());
-    const users = others.length === 0 ? undefined : await tree.members.users();
+    const users = others.length === 0 ? undefined : await tree.processes.users();
     const stranger = others.find(({ uid }) => !users?.has(uid));
     if (stranger)
       return { outcome: "unreachable", output: `another user (uid ${stranger.uid}) listens at port ${port}` };
@@ -444,7 +444,8 @@ async function runCheck(
   const tree = await startTree(shellCommand(command), { ...options, output: "ignore", graceMs: 0 }).catch(
     (error: Error) => error,
   );
-  if (tree instanceof Error) return { outcome: isShortage(tree) ? "unknown" : "failed", output: tree.message };
+  if (tree instanceof Error)
+    return { outcome: isResourceExhaustion(tree) ? "unknown" : "failed", output: tree.message };
   const code = await finish(tree, timeoutMs, signal);
   if (code === undefined)
     return { outcome: "timeout", output: `the check command took more than ${durationText(timeoutMs)}` };

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { isShortage } from "../core/blame.ts";
+import { isResourceExhaustion } from "../core/blame.ts";
 import { effectiveUser, readProcessFile } from "./process-table.ts";
 
 /** A shell that ends a tree of processes when this process cannot, because it is killed or paused. */
@@ -65,7 +65,7 @@ export function guardedTree(pid: number): string | undefined {
  * Starts a shell that ends a command and its child processes if this process is killed.
  * @param id - the value in the variable `DISTER_TREE` by which the shell recognizes those processes.
  * @param readers - the descriptors from which their standard output and standard error can be read, if those are captured.
- * @throws in a shortage.
+ * @throws on resource exhaustion.
  */
 export async function startGuard(id: string, graceMs: number, readers?: readonly number[]): Promise<Guard> {
   if (process.platform === "win32") return NO_GUARD;
@@ -76,7 +76,7 @@ export async function startGuard(id: string, graceMs: number, readers?: readonly
   const guard = spawn("/bin/sh", args, { detached: true, stdio: ["pipe", "ignore", "ignore", ...outputs] });
   if (guard.pid === undefined) {
     const [error] = await once(guard, "error");
-    if (isShortage(error)) throw error;
+    if (isResourceExhaustion(error)) throw error;
     // An image without a shell can still run a program.
     return NO_GUARD;
   }

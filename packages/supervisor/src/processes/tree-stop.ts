@@ -1,11 +1,11 @@
 // Signals and stops the processes of a tree in the order that its command expects.
 
 import { setTimeout as delay } from "node:timers/promises";
-import { isShortage } from "../core/blame.ts";
+import { isResourceExhaustion } from "../core/blame.ts";
 import { isAlive, mapInTurns, type ProcessStat, runningProcesses } from "./process-table.ts";
-import { type Member, planSignal, type SignalPlan } from "./signal-plan.ts";
+import { type Process, planSignal, type SignalPlan } from "./signal-plan.ts";
 import { guardedTree } from "./tree-guard.ts";
-import { send, TreeMembers } from "./tree-members.ts";
+import { send, TreeProcesses } from "./tree-processes.ts";
 
 /**
  * The interval for checking whether the other processes of a tree have ended. Only a parent is notified, so they must be polled.
@@ -23,7 +23,7 @@ const LINGER_MS = 5_000;
  */
 export class TreeStopper {
   readonly ended: Promise<number>;
-  readonly #members: TreeMembers;
+  readonly #processes: TreeProcesses;
   readonly #firstPid: number;
   readonly #graceMs: number;
   #state: "running" | "exited" | "ended" = "running";
@@ -32,16 +32,16 @@ export class TreeStopper {
   #sent: Promise<unknown> = Promise.resolve();
 
   constructor(
-    members: TreeMembers,
+    processes: TreeProcesses,
     first: { readonly pid: number; readonly exited: Promise<number> },
     graceMs: number,
   ) {
-    this.#members = members;
+    this.#processes = processes;
     this.#firstPid = first.pid;
     this.#graceMs = graceMs;
     this.ended = first.exited.then(async (code) => {
       this.#state = "exited";
-      while (await members.anyAlive()) await delay(POLL_MS);
+      while (await processes.anyAlive()) await delay(POLL_MS);
       this.#state = "ended";
       clearTimeout(this.#killTimer);
       return code;
@@ -49,13 +49,13 @@ export class TreeStopper {
   }
 
   signal(signal: NodeJS.Signals): Promise<unknown> {
-    this.#sent = this.#sent.then(() => (this.#state === "ended" ? undefined : this.#members.signal(signal)));
+    this.#sent = this.#sent.then(() => (this.#state === "ended" ? undefined : this.#processes.signal(signal)));
     return this.#sent;
   }
 
   signalProgram(signal: NodeJS.Signals): void {
     if (this.#state !== "running") return;
-    if (!this.#members.isVisible) return void this.signal(signal);
+    if (!this.#processes.isVisible) return void this.signal(signal);
     this.#sent = this.#sent.then(() => this.#signalBelow(({ pid }) => pid === this.#firstPid, signal));
   }
 
@@ -66,12 +66,12 @@ export class TreeStopper {
   }
 
   async #stop(programSignal: NodeJS.Signals | undefined): Promise<void> {
-    if (programSignal === undefined || !this.#members.isVisible) {
+    if (programSignal === undefined || !this.#processes.isVisible) {
       this.#killAfter(this.#graceMs);
       await this.signal(programSignal ?? "SIGTERM");
       return;
     }
-    // The grace begins with the signal, which a shortage of descriptors can delay.
+    // The grace begins with the signal, which a lack of descriptors can delay.
     let plan = await this.#signalBelow(({ pid }) => pid === this.#firstPid, programSignal);
     this.#killAfter(this.#graceMs);
     while (plan.receivers.length > 0) {
@@ -79,14 +79,16 @@ export class TreeStopper {
       const left = new Set(plan.waiting.map(identityOf));
       await this.#endOrphans(left);
       await this.#linger(plan, programSignal);
-      plan = await this.#signalBelow((member) => left.has(identityOf(member)), programSignal, true);
+      plan = await this.#signalBelow((process) => left.has(identityOf(process)), programSignal, true);
     }
     await this.signal("SIGTERM");
   }
 
-  async #signalBelow(isRoot: (member: Member) => boolean, signal: NodeJS.Signals, endsShells = false) {
-    const members = await patiently(async () => (this.#state === "ended" ? [] : await this.#members.describe(signal)));
-    const plan = planSignal(members, isRoot, endsShells);
+  async #signalBelow(isRoot: (process: Process) => boolean, signal: NodeJS.Signals, endsShells = false) {
+    const processes = await patiently(async () =>
+      this.#state === "ended" ? [] : await this.#processes.describe(signal),
+    );
+    const plan = planSignal(processes, isRoot, endsShells);
     for (const { pid } of plan.receivers) send(pid, signal);
     return plan;
   }
@@ -94,10 +96,10 @@ export class TreeStopper {
   /** Ends the processes that the program has left behind, while a command that reads their output still runs. */
   async #endOrphans(spared: ReadonlySet<string>): Promise<void> {
     if (spared.size === 0) return;
-    const pids = new Set((await patiently(() => this.#members.describe("SIGTERM"))).map(({ pid }) => pid));
-    const isOrphan = (member: Member): boolean => !pids.has(member.parent) && !spared.has(identityOf(member));
+    const pids = new Set((await patiently(() => this.#processes.describe("SIGTERM"))).map(({ pid }) => pid));
+    const isOrphan = (process: Process): boolean => !pids.has(process.parent) && !spared.has(identityOf(process));
     await waitForEnd(
-      (await this.#signalBelow((member) => pids.has(member.pid) && isOrphan(member), "SIGTERM")).receivers,
+      (await this.#signalBelow((process) => pids.has(process.pid) && isOrphan(process), "SIGTERM")).receivers,
     );
   }
 
@@ -108,9 +110,9 @@ export class TreeStopper {
     const left = new Set(waiting.map(identityOf));
     const programs = new Set(receivers.filter(({ kind }) => kind !== "shell").map(({ commandLine }) => commandLine));
     while (left.size > 0 && performance.now() < endMs) {
-      const members = await patiently(() => this.#members.describe(signal));
-      const isRepeated = members.some(({ parent, commandLine }) => shells.has(parent) && programs.has(commandLine));
-      if (isRepeated || !members.some((member) => left.has(identityOf(member)))) return;
+      const processes = await patiently(() => this.#processes.describe(signal));
+      const isRepeated = processes.some(({ parent, commandLine }) => shells.has(parent) && programs.has(commandLine));
+      if (isRepeated || !processes.some((process) => left.has(identityOf(process)))) return;
       await delay(POLL_MS);
     }
   }
@@ -127,7 +129,7 @@ export class TreeStopper {
  * What has no guard gets SIGTERM here, and SIGKILL after `graceMs`.
  */
 export async function waitForOrphans(family: string, graceMs: number, onWait: () => void): Promise<void> {
-  const orphans = new TreeMembers(family);
+  const orphans = new TreeProcesses(family);
   if (!orphans.isVisible) return;
   // Look for the guards, because a program that sets its title, such as Redis, erases the mark in its environment.
   const isGuard = ({ pid }: ProcessStat): boolean => guardedTree(pid)?.startsWith(family) === true;
@@ -156,7 +158,7 @@ async function patiently<T>(look: () => Promise<T>): Promise<T> {
     try {
       return await look();
     } catch (error) {
-      if (!isShortage(error)) throw error;
+      if (!isResourceExhaustion(error)) throw error;
       await delay(POLL_MS);
     }
   }

@@ -4,7 +4,7 @@ import type { IdlePool } from "./idle-pool.ts";
 import { BadMessage, fieldValue, parseReply, type ReplyHead } from "./message-head.ts";
 import { MessageReader } from "./message-reader.ts";
 import type { RetryCause } from "./routed-request.ts";
-import { breakOff, isBlocked, ProgramSocket } from "./sockets.ts";
+import { isBlocked, ProgramSocket, reset } from "./sockets.ts";
 
 /** What an attempt tells its owner. Nothing is called before the constructor returns, or after `cancel`, `detach`, or `onFailure`. */
 export interface AttemptListener {
@@ -71,7 +71,7 @@ export class Attempt {
     if (this.#state === "over") return;
     this.#state = "over";
     // After a plain close, the system would keep megabytes of an upload that the process does not read.
-    if (isBlocked(this.socket)) breakOff(this.socket);
+    if (isBlocked(this.socket)) reset(this.socket);
     else this.socket.destroy();
   }
 

@@ -7,7 +7,7 @@ import { ownReplyText, requestText } from "./headers.ts";
 import { BadMessage, fieldValue, parseRequest } from "./message-head.ts";
 import { MessageReader } from "./message-reader.ts";
 import { type RequestTraits, traitsOf } from "./request-traits.ts";
-import { breakOff, heldBytesOf, isBlocked, type ProgramSocket, setPaused, splice } from "./sockets.ts";
+import { heldBytesOf, isBlocked, type ProgramSocket, reset, setPaused, splice } from "./sockets.ts";
 import type { Turns } from "./turns.ts";
 
 export const HEALTH_PATH = "/.dister/health";
@@ -101,7 +101,7 @@ export class CallerConnection implements Caller {
   }
 
   answer(status: number, keepsAlive = this.canKeepAlive): void {
-    if (this.#exchange?.hasReplyBegun) return this.breakOff();
+    if (this.#exchange?.hasReplyBegun) return this.reset();
     this.socket.write(ownReplyText(status, { hasBody: this.#request?.method !== "HEAD", keepsAlive }));
     this.complete(keepsAlive);
   }
@@ -113,8 +113,8 @@ export class CallerConnection implements Caller {
     splice(this.socket, program, this.#context.capacity, this.#slot);
   }
 
-  breakOff(): void {
-    breakOff(this.socket);
+  reset(): void {
+    reset(this.socket);
     this.#close();
   }
 
@@ -207,7 +207,7 @@ export class CallerConnection implements Caller {
 
   #evict(cause: "timeout" | "crowded"): void {
     const isAnswered = this.#state === "tunnel" || this.#exchange?.hasReplyBegun || this.socket.writableLength > 0;
-    if (isAnswered) return this.breakOff();
+    if (isAnswered) return this.reset();
     // A caller without a request gets no status, which it could take for the reply to a request that it is just sending.
     if (this.#exchange !== undefined || this.reader.unreadBytes > 0)
       this.socket.write(ownReplyText(cause === "timeout" ? 408 : 503, { hasBody: true, keepsAlive: false }));

@@ -38,7 +38,7 @@ export interface Caller {
   answer(status: number): void;
   /** Joins the connection to a process that has accepted an upgrade. The router keeps the request until the tunnel closes. */
   tunnel(program: ProgramSocket): void;
-  breakOff(): void;
+  reset(): void;
 }
 
 /** One HTTP request in the proxy. It has at most one attempt at a time. */
@@ -136,7 +136,7 @@ export class Exchange implements RoutedRequest, AttemptListener {
   }
 
   cut(): void {
-    this.#caller.breakOff();
+    this.#caller.reset();
   }
 
   onWritable(): void {
@@ -191,7 +191,7 @@ export class Exchange implements RoutedRequest, AttemptListener {
    */
   onFailure(cause: RetryCause | "broken", reason: string): void {
     const { router, log } = this.#context;
-    if (cause === "refused" || cause === "shortage") return router.retry(this, cause);
+    if (cause === "refused" || cause === "resourceExhaustion") return router.retry(this, cause);
     if (cause === "unread" && this.#mayRepeat) {
       this.#wasRepeated = true;
       return router.retry(this, cause);

@@ -5,9 +5,9 @@ import type { Visit } from "../routes/visit.ts";
  * Why an attempt can be followed by another.
  * - `refused`: the process has refused the connection.
  * - `unread`: the process has closed the connection without reading the request.
- * - `shortage`: the proxy could not open a connection, which is no fault of the process.
+ * - `resourceExhaustion`: the proxy could not open a connection, which is no fault of the process.
  */
-export type RetryCause = "refused" | "unread" | "shortage";
+export type RetryCause = "refused" | "unread" | "resourceExhaustion";
 
 /** A request, or with tcp a connection. The router may call these methods before `submit`, `retry`, or `route` returns. */
 export interface RoutedRequest extends Pick<Arrival, "kind"> {

@@ -53,7 +53,7 @@ interface Progress {
   /** True if this request has got a 404, and has already been repeated at the other version. */
   hasCrossed?: boolean;
   /** True once it has failed, and was repeated at another process. */
-  wasRescued?: boolean;
+  wasRetried?: boolean;
   /** True once its caller gets a status of 500 or more, or a broken reply, and while it hangs. */
   isError?: boolean;
   /** Undefined for a TCP connection. */
@@ -243,7 +243,7 @@ export class Router implements Traffic, Counting<SavedTable> {
     const progress = this.#requests.get(request);
     if (progress?.backend === undefined) return false;
     const isRepeatable = request.kind === "repeatable" || request.kind === "asset";
-    const other = isRepeatable && progress.waitingSinceMs !== undefined ? this.#rescuer(progress) : undefined;
+    const other = isRepeatable && progress.waitingSinceMs !== undefined ? this.#retryBackend(progress) : undefined;
     const isRepeated = other !== undefined;
     if (progress.seen)
       this.#observer.failed(progress.seen, { isHang: kind === "hang", isRepeated }, this.#clock.nowMs());
@@ -300,15 +300,15 @@ export class Router implements Traffic, Counting<SavedTable> {
       : undefined;
   }
 
-  /** Returns the process that is to repeat a failed request, or `any` for an ordinary one. Each request is rescued once. */
-  #rescuer(progress: Progress): Backend | "any" | undefined {
-    const { backend, isDetour, wasRescued, seen } = progress;
+  /** Returns the process that is to repeat a failed request, or `any` for an ordinary one. Each request is retried in this way once. */
+  #retryBackend(progress: Progress): Backend | "any" | undefined {
+    const { backend, isDetour, wasRetried, seen } = progress;
     const isNew = this.#observer.sideAt(backend!.port) === "new";
     // The old version would answer a route that it lacks with 404, which callers and caches take for a lasting answer.
-    if (wasRescued || (isNew && seen !== undefined && this.#observer.needsNewVersion(seen))) return undefined;
-    const rescuer = (isNew ? this.#chooseAt(this.#pair!.oldPorts) : undefined) ?? (isDetour ? "any" : undefined);
-    progress.wasRescued = rescuer !== undefined;
-    return rescuer;
+    if (wasRetried || (isNew && seen !== undefined && this.#observer.needsNewVersion(seen))) return undefined;
+    const other = (isNew ? this.#chooseAt(this.#pair!.oldPorts) : undefined) ?? (isDetour ? "any" : undefined);
+    progress.wasRetried = other !== undefined;
+    return other;
   }
 
   /** Repeats a request at the other version, because a file with a hash in its name, or a new route, exists in only one. */

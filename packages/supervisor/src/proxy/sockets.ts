@@ -1,6 +1,6 @@
 /** What both protocols do with sockets: connect to a process, join two sockets, and break a connection off. */
 import { type ServerOpts, Socket, type SocketConstructorOpts } from "node:net";
-import { isShortage } from "../core/blame.ts";
+import { isResourceExhaustion } from "../core/blame.ts";
 import type { Capacity, Slot } from "./capacity.ts";
 import { joined } from "./message-reader.ts";
 
@@ -40,8 +40,8 @@ export class ProgramSocket extends Socket {
   }
 
   /** Why the connection could not be opened: for lack of something in `dister run` or its machine, or because of the process. */
-  get refusal(): "shortage" | "refused" {
-    return isShortage(this.error) ? "shortage" : "refused";
+  get refusal(): "resourceExhaustion" | "refused" {
+    return isResourceExhaustion(this.error) ? "resourceExhaustion" : "refused";
   }
 
   override _write(chunk: Buffer, encoding: BufferEncoding, written: Written): void {
@@ -99,7 +99,7 @@ export function splice(caller: Socket, program: ProgramSocket, capacity: Capacit
     from.on("data", (bytes) => {
       to.write(bytes);
       // A failed write does not close the program's socket, and no read would do so after its end.
-      if (program.error !== undefined && program.readableEnded) breakOff(caller);
+      if (program.error !== undefined && program.readableEnded) reset(caller);
       update();
     });
     to.on("drain", update);
@@ -109,7 +109,7 @@ export function splice(caller: Socket, program: ProgramSocket, capacity: Capacit
     };
     if (from.readableEnded) end();
     from.on("end", end);
-    from.on("close", () => (from.readableEnded ? to.destroySoon() : breakOff(to)));
+    from.on("close", () => (from.readableEnded ? to.destroySoon() : reset(to)));
     update();
   };
   pass(caller, program);
@@ -117,7 +117,7 @@ export function splice(caller: Socket, program: ProgramSocket, capacity: Capacit
 }
 
 /** Closes a connection with a reset, so that the peer cannot mistake what it has received for a complete message. */
-export function breakOff(socket: Socket): void {
+export function reset(socket: Socket): void {
   // Node.js cannot reset a socket that it is shutting down, and would leave its descriptor open.
   if (socket.writable && !socket.connecting) socket.resetAndDestroy();
   else socket.destroy();

@@ -1,7 +1,7 @@
 /** Reads the limits of Linux that the proxy must stay within. Other systems have only the fixed limits. */
 import { readFileSync } from "node:fs";
 import type { Clock } from "@dister/types/internal";
-import { isShortage } from "../core/blame.ts";
+import { isResourceExhaustion } from "../core/blame.ts";
 import { CAPACITY, type CapacityOptions, capacityFor } from "./capacity.ts";
 
 /** The limit is read again after this time, or when the connections have grown by this number. */
@@ -21,7 +21,7 @@ export function systemLimits(clock: Clock): CapacityOptions["limits"] {
       limits = soft === undefined ? CAPACITY : capacityFor(Number(soft));
     } catch (error) {
       // If no descriptor is left even for this file, half of the connections must go. Otherwise the system has no /proc.
-      limits = isShortage(error) ? { ...CAPACITY, connectionCount: Math.max(1, count >> 1) } : CAPACITY;
+      limits = isResourceExhaustion(error) ? { ...CAPACITY, connectionCount: Math.max(1, count >> 1) } : CAPACITY;
     }
     return limits;
   };

@@ -2,12 +2,12 @@ import type { Socket } from "node:net";
 import type { Capacity } from "./capacity.ts";
 import type { RoutedRequest } from "./routed-request.ts";
 import type { Router } from "./router.ts";
-import { breakOff, ProgramSocket, splice } from "./sockets.ts";
+import { ProgramSocket, reset, splice } from "./sockets.ts";
 
 /** Joins a caller's connection to a process. The first bytes from the process count as its answer. */
 export function forwardConnection(caller: Socket, router: Router, capacity: Capacity): void {
   let connecting: Socket | undefined;
-  const slot = capacity.admit(() => breakOff(caller));
+  const slot = capacity.admit(() => reset(caller));
   // Putting the first bytes back stops the reading until the process is there.
   const keep = (bytes: Buffer): void => {
     caller.pause().unshift(bytes);
@@ -21,21 +21,21 @@ export function forwardConnection(caller: Socket, router: Router, capacity: Capa
       program.on("close", retry).on("connect", () => {
         connecting = undefined;
         program.off("close", retry);
-        if (caller.destroyed) return breakOff(program);
+        if (caller.destroyed) return reset(program);
         caller.off("data", keep);
         splice(caller, program, capacity, slot);
         program.once("data", () => router.answered(request));
       });
     },
     reject: () => caller.destroy(),
-    cut: () => breakOff(caller),
+    cut: () => reset(caller),
   };
   caller.on("close", () => {
     capacity.release(slot);
     router.finish(request);
     connecting?.destroy();
   });
-  if (!capacity.prolong(slot)) return breakOff(caller);
+  if (!capacity.prolong(slot)) return reset(caller);
   caller.once("data", keep);
   router.submit(request);
 }

@@ -15,9 +15,9 @@ function life(service: string, id: string, name: string, [fromMs, toMs]: readonl
   ];
 }
 
-/** A seat that does not serve between two times. */
-function gap(service: string, seat: string, [fromMs, toMs]: readonly number[]): ProgramEvent[] {
-  return [...life(service, `${seat}.1`, "old", [0, fromMs!]), ...life(service, `${seat}.2`, "new", [toMs!])];
+/** A slot that does not serve between two times. */
+function gap(service: string, slot: string, [fromMs, toMs]: readonly number[]): ProgramEvent[] {
+  return [...life(service, `${slot}.1`, "old", [0, fromMs!]), ...life(service, `${slot}.2`, "new", [toMs!])];
 }
 
 const overlap = [...gap("fixed", "a", [10, 20]), ...gap("fixed", "b", [15, 25])];
@@ -89,7 +89,7 @@ test.each<[string, Partial<Evidence>, string?]>([
     "own logs",
   ],
   [
-    "a gap in which an old and a new process of another seat serve",
+    "a gap in which an old and a new process of another slot serve",
     { programs: [...gap("free", "a/1", [10, 20]), ...gap("free", "a/2", [30, 5])] },
   ],
   [

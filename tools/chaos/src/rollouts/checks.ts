@@ -1,10 +1,10 @@
-import { CANARY_SERVICES, type Evidence, type InstanceEvent, type ProgramEvent, seatName } from "./evidence.ts";
+import { CANARY_SERVICES, type Evidence, type InstanceEvent, type ProgramEvent, slotName } from "./evidence.ts";
 import { rollbackViolations } from "./rollback-checks.ts";
 import { harmViolations, leftoverViolations } from "./trial-checks.ts";
 
 /** A process or an instance begins or ceases to serve. */
 interface Change {
-  /** What must keep serving: a seat, or the instance of a member. */
+  /** What must keep serving: a slot, or the instance of a member. */
   readonly place: string;
   /** The process, or the instance. */
   readonly id: string;
@@ -14,7 +14,7 @@ interface Change {
   readonly start: ProgramEvent;
 }
 
-/** A time in which a seat or an instance does not serve. */
+/** A time in which a slot or an instance does not serve. */
 interface Gap {
   /** The first event of the last process that has served. */
   readonly last: ProgramEvent;
@@ -59,11 +59,11 @@ function boundViolations(evidence: Evidence, source: string, found: readonly Gap
   });
 }
 
-/** Returns the gaps of the seats of `dister run`, by the logs of their processes. */
+/** Returns the gaps of the slots of `dister run`, by the logs of their processes. */
 function processGaps({ programs }: Evidence): Gap[] {
   const starts = new Map(programs.filter(({ type }) => type === "value").map((event) => [event.id, event]));
   const changes = programs.map(({ id, type, atMs }) => ({
-    place: seatName(id),
+    place: slotName(id),
     id,
     type,
     atMs,
@@ -100,14 +100,14 @@ function findGaps(changes: readonly Change[]): Gap[] {
   return gaps;
 }
 
-/** Whether an old process of another seat serves in place of this one, so that its member has one process for each seat all the time. */
+/** Whether an old process of another slot serves in place of this one, so that its member has one process for each slot all the time. */
 function hasStandIn(programs: readonly ProgramEvent[], { last, fromMs, toMs }: Gap): boolean {
   const own = programs.filter(({ member }) => member === last.member);
-  const seatCount = new Set(own.map(({ id }) => seatName(id))).size;
+  const slotCount = new Set(own.map(({ id }) => slotName(id))).size;
   const serving = new Set<string>();
   for (const { id, type, atMs } of own.toSorted((a, b) => a.atMs - b.atMs)) {
     if (type === "serving") serving.add(id);
-    if (type === "ending" && serving.delete(id) && atMs >= fromMs && atMs < toMs && serving.size < seatCount)
+    if (type === "ending" && serving.delete(id) && atMs >= fromMs && atMs < toMs && serving.size < slotCount)
       return false;
   }
   return toMs !== Number.POSITIVE_INFINITY;

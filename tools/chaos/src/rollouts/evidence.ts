@@ -28,7 +28,7 @@ export interface ProgramEvent {
   readonly service: string;
   /** The id of its instance in the cluster. */
   readonly instance: string;
-  /** Identifies the process: its seat, a dot, and its pid. A process and its replacements under one member share a seat. */
+  /** Identifies the process: its slot, a dot, and its pid. A process and its replacements under one member share a slot. */
   readonly id: string;
   /** `request`: a real request, logged twice a second at most. `incomplete`: its folder lacks a file of its release. */
   readonly type: "value" | "serving" | "request" | "incomplete" | "ending";
@@ -106,6 +106,6 @@ export function isRequestHarm(harm: Harm | undefined): boolean {
   return REQUEST_HARMS.some((one) => one === harm);
 }
 
-export function seatName(id: string): string {
+export function slotName(id: string): string {
   return id.replace(/\.\d+$/, "");
 }

@@ -27,10 +27,10 @@ const HARMLESS_SHARE = 0.15;
 const REPAIR_MS = 2_000;
 /** The first election is over before this time. */
 const ELECTED_MS = 2_500;
-/** An incident of the old version excuses those of a trial that are this much later. */
-const EXCUSE_MS = 5_000;
-/** So many incidents of old processes excuse any later trial. */
-const HABIT_COUNT = 3;
+/** An incident of the old version is correlated with those of a trial that are this much later. */
+const CORRELATION_MS = 5_000;
+/** So many incidents of old processes make the failures of any later trial count as correlated. */
+const UNSTABLE_COUNT = 3;
 const THIEF = "thief";
 
 /** A workload that is one kind of run of `deployments`. */
@@ -94,7 +94,7 @@ export class Deployments implements Workload {
     this.#operator = new Operator(world, this.#ledger, {
       hasBakes: this.#hasBakes,
       isCalmSince: (sinceMs) => this.#isCalmSince(sinceMs),
-      hasExcuse: (runId, sinceMs) => this.#hasExcuse(runId, sinceMs),
+      hasCorrelatedFailure: (runId, sinceMs) => this.#hasCorrelatedFailure(runId, sinceMs),
     });
     this.#faultShare = this.#random.pick(this.#hasBakes ? [0, 0.2] : [0, 0.3, 0.7]);
     this.#meddlingShare = this.#hasBakes ? 0.01 : this.#random.pick([0, 0.1]);
@@ -438,10 +438,12 @@ export class Deployments implements Workload {
       ?.restart();
   }
 
-  #hasExcuse(runId: string, sinceMs: number): boolean {
+  #hasCorrelatedFailure(runId: string, sinceMs: number): boolean {
     return this.#sites.some(({ run }) => {
       const troubled = run!.processes.filter((one) => one.runId !== runId && one.defectEndMs > 0);
-      return troubled.length >= HABIT_COUNT || troubled.some(({ defectEndMs }) => defectEndMs > sinceMs - EXCUSE_MS);
+      return (
+        troubled.length >= UNSTABLE_COUNT || troubled.some(({ defectEndMs }) => defectEndMs > sinceMs - CORRELATION_MS)
+      );
     });
   }
 

@@ -39,8 +39,8 @@ export interface Surroundings {
   readonly hasBakes: boolean;
   /** Whether no instance has had a fault since a time. */
   isCalmSince(sinceMs: number): boolean;
-  /** Whether a process of another version has had trouble that excuses a trial which began at a time. */
-  hasExcuse(runId: string, sinceMs: number): boolean;
+  /** Whether a process of another version has had trouble that is correlated with the failures of a trial which began at a time. */
+  hasCorrelatedFailure(runId: string, sinceMs: number): boolean;
 }
 
 type Outcome<T> = { readonly value: T } | { readonly error: unknown };
@@ -250,7 +250,8 @@ export class Operator {
     const hasRun = this.#ledger.started.has(version.runId);
     // Failures of the old version can hide those of a canary.
     const isOldSound = isSound(before) && !rollout?.traffic?.old.errors;
-    const isShown = worksMs <= EARLY_MS && !(worksMs > 0 && this.#surroundings.hasExcuse(version.runId, startMs));
+    const isShown =
+      worksMs <= EARLY_MS && !(worksMs > 0 && this.#surroundings.hasCorrelatedFailure(version.runId, startMs));
     if (hasRun && { defect: isShown, fetch: true, requests: isOldSound }[flaw])
       this.#world.fail("broken-rollouts", `a rollout has stored ${JSON.stringify(version)}`);
   }

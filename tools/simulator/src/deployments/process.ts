@@ -70,8 +70,8 @@ export class SimulatedProcess implements RunningProcess {
   readonly launch: Launch;
   readonly behavior: Partial<Behavior>;
   readonly startedMs: number;
-  /** The number of its seat. Only a process for a comparison can have another number itself. */
-  seat: number;
+  /** The number of its slot. Only a process for a comparison can have another number itself. */
+  slot: number;
   readonly exited: Promise<Exit>;
   state: "starting" | "working" | Defect = "starting";
   /** Whether the last result that the supervisor has got is `passed`, and whether any result was. */
@@ -84,7 +84,7 @@ export class SimulatedProcess implements RunningProcess {
   /** Whether the supervisor has taken it out of use for good. */
   isRetired = false;
   retiredMs = Number.POSITIVE_INFINITY;
-  /** Whether the count of its instance has been lower than its seat. */
+  /** Whether the count of its instance has been lower than its slot. */
   isSurplus = false;
   /** Whether it gets ordinary requests, or would if it passed its check. A canary and a standby do not. */
   isInUse: boolean;
@@ -103,7 +103,7 @@ export class SimulatedProcess implements RunningProcess {
     this.port = hasPort ? pid : undefined;
     this.isInUse = !hasPort;
     this.launch = launch;
-    this.seat = launch.number;
+    this.slot = launch.number;
     this.startedMs = world.nowMs;
     this.exited = this.#exit.promise;
     this.behavior = behaviorOf(launch.spec.program.command);

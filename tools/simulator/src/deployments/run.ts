@@ -68,7 +68,7 @@ export class Run {
   state: "running" | "stopping" | "ended" = "running";
   #pausedUntilMs = 0;
   #fetchCount = 0;
-  #hasHadOneSeat = false;
+  #hasHadOneSlot = false;
   readonly #parts: RunParts;
   readonly #unit: Unit;
   readonly #callers: Callers | undefined;
@@ -77,7 +77,7 @@ export class Run {
   /** The `runId` of each version whose last fetch has succeeded. */
   readonly #ready = new Set<string>();
   #hasFallback: boolean;
-  /** The standbys that are to serve in place of the first seat, from its stop until the next routing. */
+  /** The standbys that are to serve in place of the first slot, from its stop until the next routing. */
   #standIns: readonly SimulatedProcess[] | undefined;
   /** The last time at which a healthy exclusive process was taken out of use, and the number of processes until then. */
   #gap: { readonly sinceMs: number; readonly processCount: number } | undefined;
@@ -253,8 +253,8 @@ export class Run {
 
   #markSurplus(): void {
     const count = this.#count;
-    this.#hasHadOneSeat ||= count === 1;
-    for (const process of this.remaining) process.isSurplus ||= process.seat > count;
+    this.#hasHadOneSlot ||= count === 1;
+    for (const process of this.remaining) process.isSurplus ||= process.slot > count;
     if (count === 0 && this.processes.length > 0 && this.#callers !== undefined) this.#callers.wasEmptied = true;
   }
 
@@ -350,7 +350,7 @@ export class Run {
     const isTarget = this.#instance.supervisor.status.target?.id === started.runId;
     if (isTarget && worked[0]?.version.runId !== runId) return;
     world.count("processes for a comparison");
-    started.seat = Math.min(started.seat, this.#count);
+    started.slot = Math.min(started.slot, this.#count);
     if ((settings.bake ?? "rollback") !== "rollback" || head.bake.mode !== "rollback")
       world.fail("former-processes", `${started.name} runs the former version, which must never start again`);
     if (started.launch.number === 1)
@@ -362,8 +362,8 @@ export class Run {
     const { world } = this.#parts;
     const { spec } = started.launch;
     const counted = this.remaining.filter((one) => !one.isAtFault && world.nowMs < one.retiredMs + LEAVING_MS);
-    if (!counted.some((one) => one !== started && one.seat === started.seat && one.isInUse && one.hasPassed)) return;
-    const count = Math.max(this.#count, ...counted.map(({ seat }) => seat));
+    if (!counted.some((one) => one !== started && one.slot === started.slot && one.isInUse && one.hasPassed)) return;
+    const count = Math.max(this.#count, ...counted.map(({ slot }) => slot));
     const maxSurge = spec.program.maxSurge ?? Math.ceil(count / 2);
     if (counted.length > count + maxSurge)
       world.fail(
@@ -424,7 +424,7 @@ export class Run {
     };
   }
 
-  /** Called for each routing. The first one after the first seat was stopped early must have a standby in its place. */
+  /** Called for each routing. The first one after the first slot was stopped early must have a standby in its place. */
   #checkStandIn(ports: readonly number[]): void {
     const standbys = this.#standIns;
     this.#standIns = undefined;
@@ -435,10 +435,10 @@ export class Run {
       );
   }
 
-  /** With several seats, number 1 never becomes a standby, because programs run their scheduled jobs there. */
+  /** With several slots, number 1 never becomes a standby, because programs run their scheduled jobs there. */
   #checkFirstNumber(): void {
     const [old, next] = this.processes.filter((one) => one.launch.number === 1 && !one.isRetired && one.hasPassed);
-    if (!next?.isInUse || old!.isInUse || this.#hasHadOneSeat) return;
+    if (!next?.isInUse || old!.isInUse || this.#hasHadOneSlot) return;
     // A drain begins just after the routing.
     this.application.host.defer(() => {
       if (!old!.isRetired)
@@ -446,18 +446,18 @@ export class Run {
     });
   }
 
-  /** Returns the standbys, if they take all extra places, so that the first seat cannot start its replacement beside its process. */
+  /** Returns the standbys, if they take all extra places, so that the first slot cannot start its replacement beside its process. */
   #standbysFor(first: SimulatedProcess): SimulatedProcess[] | undefined {
     const { target, count } = this.#instance.supervisor.status;
-    const others = this.processes.filter((one) => one.seat > 1 && !one.isRetired);
+    const others = this.processes.filter((one) => one.slot > 1 && !one.isRetired);
     const standbys = others.filter(
       (old) =>
         old.hasPassed &&
         old.runId !== target?.id &&
-        others.some((one) => one.seat === old.seat && one.runId === target?.id && one.hasPassed),
+        others.some((one) => one.slot === old.slot && one.runId === target?.id && one.hasPassed),
     );
     const isFull = standbys.length >= (target?.program.maxSurge ?? Math.ceil(count / 2));
-    return first.seat === 1 && first.runId !== target?.id && standbys.length > 0 && isFull ? standbys : undefined;
+    return first.slot === 1 && first.runId !== target?.id && standbys.length > 0 && isFull ? standbys : undefined;
   }
 
   #retire(process: SimulatedProcess): void {
@@ -472,7 +472,7 @@ export class Run {
     if (!process.isInUse) return;
     process.isInUse = false;
     if (this.state !== "running" || !process.hasPassed || process.isAtFault) return;
-    const { launch, seat, pid, name, runId } = process;
+    const { launch, slot, pid, name, runId } = process;
     const { target } = this.#instance.supervisor.status;
     if (process.isSurplus && target?.program.strategy !== "recreate") return world.count("removed processes");
     world.count("replaced processes");
@@ -484,12 +484,12 @@ export class Run {
     const standbys = this.#standbysFor(process);
     if (standbys !== undefined) {
       this.#standIns = standbys;
-      return world.count("first seats that a standby has stood in for");
+      return world.count("first slots that a standby has stood in for");
     }
     // A standby or a canary can be older than the process whose place it takes.
     const candidates = this.processes.filter(
       (one) =>
-        one.pid !== pid && one.seat === seat && !one.isRetired && (one.runId !== runId || launch.number !== seat),
+        one.pid !== pid && one.slot === slot && !one.isRetired && (one.runId !== runId || launch.number !== slot),
     );
     const successor = candidates.find(({ isInUse }) => isInUse) ?? candidates[0];
     if (successor === undefined)

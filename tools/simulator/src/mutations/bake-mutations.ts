@@ -108,7 +108,7 @@ export const BAKE_BUGS: readonly PlantedBug[] = [
     replace: "slot.number",
   },
   {
-    name: "first-seat-as-standby",
+    name: "first-slot-as-standby",
     bug: "the process with the number 1 stays as a standby",
     rule: ["supervisor-invariants", "former-processes"],
     file: "supervisor/src/core/plan/canary.ts",

@@ -12,7 +12,7 @@ import {
   runningProcesses,
   targetOf,
 } from "./process-table.ts";
-import { describeMember, type Member } from "./signal-plan.ts";
+import { describeProcess, type Process } from "./signal-plan.ts";
 
 /**
  * The environment variable that marks a command and all its descendants as one process tree. Its value is `/ID`, or
@@ -21,18 +21,18 @@ import { describeMember, type Member } from "./signal-plan.ts";
 export const TREE_VARIABLE = "DISTER_TREE";
 
 /**
- * Finds and signals the processes of a tree, which is a command and its descendants. On Linux, it finds the members of the
+ * Finds and signals the processes of a tree, which is a command and its descendants. On Linux, it finds the processes of the
  * command's process group, the processes with the tree's id in {@link TREE_VARIABLE}, and the descendants of both. On other
  * systems, it finds only its target. While this process cannot read `/proc`, the tree counts as alive.
  */
-export class TreeMembers {
+export class TreeProcesses {
   /** False on systems without `/proc`. */
   readonly isVisible: boolean = hasProcessTable();
   readonly #id: string;
   readonly #target: number | undefined;
-  /** No member has started before this time. */
+  /** No process has started before this time. */
   readonly #startTicks: number;
-  /** The result of the last scan. A process remains a member when its parent ends. */
+  /** The result of the last scan. A process remains in the tree when its parent ends. */
   #known: ProcessStat[] = [];
 
   /**
@@ -63,19 +63,19 @@ export class TreeMembers {
     }
   }
 
-  /** Returns the effective users of the processes. Rejects in a shortage. */
+  /** Returns the effective users of the processes. Rejects on resource exhaustion. */
   async users(): Promise<Set<number>> {
     return new Set(await mapInTurns(await this.#scan(), ({ pid }) => effectiveUser(pid) ?? []));
   }
 
-  /** Returns the memory of the processes in bytes, or undefined without `/proc`. Rejects in a shortage. */
+  /** Returns the memory of the processes in bytes, or undefined without `/proc`. Rejects on resource exhaustion. */
   async memoryBytes(): Promise<number | undefined> {
     let bytes = 0;
     for (const { pid } of await this.#scan()) bytes += await memoryOf(pid);
     return bytes || undefined;
   }
 
-  /** Returns the inodes of the sockets that the processes have open. Rejects in a shortage. */
+  /** Returns the inodes of the sockets that the processes have open. Rejects on resource exhaustion. */
   async sockets(): Promise<Set<string>> {
     const inodes = new Set<string>();
     for (const { pid } of await this.#scan()) {
@@ -85,9 +85,9 @@ export class TreeMembers {
     return inodes;
   }
 
-  /** Returns the processes, with all that decides whether they get a signal. Rejects in a shortage. */
-  async describe(signal: NodeJS.Signals): Promise<Member[]> {
-    return await mapInTurns(await this.#scan(), (stat) => describeMember(stat, signal));
+  /** Returns the processes, with all that decides whether they get a signal. Rejects on resource exhaustion. */
+  async describe(signal: NodeJS.Signals): Promise<Process[]> {
+    return await mapInTurns(await this.#scan(), (stat) => describeProcess(stat, signal));
   }
 
   /**
@@ -105,7 +105,7 @@ export class TreeMembers {
       return signal === "SIGKILL" || !readMark(pid).includes(`${this.#id}/`);
     };
     const others = await this.#scan()
-      .then((members) => mapInTurns(members, (member) => (receives(member) ? member : [])))
+      .then((processes) => mapInTurns(processes, (process) => (receives(process) ? process : [])))
       .catch(() => undefined);
     const isBlind = others === undefined || !this.isVisible;
     if ((this.#target ?? 0) < 0 || (isBlind && !isFromKeyboard)) this.#signalTarget(signal);
@@ -120,15 +120,15 @@ export class TreeMembers {
     if (!this.isVisible) return [];
     const candidates = await runningProcesses(this.#startTicks);
     const known = new Map(this.#known.map(({ pid, startTicks }) => [pid, startTicks]));
-    const isMember = ({ pid, group, startTicks }: ProcessStat): boolean =>
+    const isInTree = ({ pid, group, startTicks }: ProcessStat): boolean =>
       known.get(pid) === startTicks || -group === this.#target || readMark(pid).includes(this.#id);
-    const members = new Set(await mapInTurns(candidates, (candidate) => (isMember(candidate) ? candidate : [])));
+    const processes = new Set(await mapInTurns(candidates, (candidate) => (isInTree(candidate) ? candidate : [])));
     const children = groupsOf(candidates, ({ parent }) => [parent]);
-    // The loop also visits the members that it adds.
-    for (const { pid } of members) {
-      for (const child of children.get(pid) ?? []) members.add(child);
+    // The loop also visits the processes that it adds.
+    for (const { pid } of processes) {
+      for (const child of children.get(pid) ?? []) processes.add(child);
     }
-    this.#known = [...members];
+    this.#known = [...processes];
     return this.#known;
   }
 }

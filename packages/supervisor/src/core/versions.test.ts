@@ -202,6 +202,16 @@ describe("a trial", () => {
   });
 });
 
+test("a version returns from its backoff to the phase in which it has failed, and a trial is abandoned", () => {
+  const { versions, store, tryOut } = setUp();
+  versions.update({ stored: version("v2") });
+  const phases = [versions.stored!, store("v3"), tryOut("v4")].map((one) => {
+    versions.refuse(one, CRASH, 0);
+    return `${one.phaseAt(14_999)}, ${one.phaseAt(15_000)}`;
+  });
+  expect(phases).toEqual(["backoff, unfetched", "backoff, runnable", "abandoned, abandoned"]);
+});
+
 test("the saved version is never given up", () => {
   const { versions } = setUp();
   expect([1, 2, 3, 4].some(() => versions.fail(versions.stored!, CRASH, 0))).toBe(false);

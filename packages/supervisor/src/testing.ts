@@ -24,6 +24,8 @@ export type Behavior = "works" | "fails" | "hangs" | "exits" | "finishes";
 export interface Script {
   /** What a process does once it has started. Default: `works`. */
   readonly behavior?: Behavior;
+  /** The HTTP status with which a process that `fails` answers its check. Default: 503. */
+  readonly status?: number;
   /** Default: 1,000. */
   readonly startMs?: number;
   /** The time from the stop signal to the end. Default: 0. */
@@ -105,6 +107,8 @@ export class ScriptedProcess implements RunningProcess {
   readonly exited: Promise<Exit>;
   readonly memoryBytes?: () => Promise<number | undefined>;
   usedBytes: number | undefined;
+  /** The HTTP status of its failed checks. */
+  status: number;
   isGone = false;
   readonly #clock: Clock;
   readonly #stopMs: number;
@@ -114,11 +118,19 @@ export class ScriptedProcess implements RunningProcess {
   constructor(
     clock: Clock,
     launch: Launch,
-    { pid, behavior = "works", startMs = 1_000, stopMs = 0, memoryBytes }: Script & { readonly pid: number },
+    {
+      pid,
+      behavior = "works",
+      status = 503,
+      startMs = 1_000,
+      stopMs = 0,
+      memoryBytes,
+    }: Script & { readonly pid: number },
   ) {
     this.#clock = clock;
     this.#stopMs = stopMs;
     this.pid = pid;
+    this.status = status;
     this.usedBytes = memoryBytes;
     if (memoryBytes !== undefined) this.memoryBytes = async () => this.usedBytes;
     this.port = launch.spec.program.port === "none" ? undefined : pid;
@@ -139,7 +151,7 @@ export class ScriptedProcess implements RunningProcess {
 
   async check(signal: AbortSignal): Promise<CheckResult> {
     if (this.#behavior === "works") return { outcome: "passed", output: "" };
-    if (this.#behavior === "fails") return { outcome: "failed", output: "status 503" };
+    if (this.#behavior === "fails") return { outcome: "failed", output: `status ${this.status}`, status: this.status };
     if (this.#behavior !== "hangs") return { outcome: "unreachable", output: "nothing listens" };
     await sleep(this.#clock, this.launch.spec.program.checkTimeoutMs, signal);
     return { outcome: "timeout", output: "no answer" };

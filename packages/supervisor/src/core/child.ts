@@ -8,6 +8,7 @@ import type { Timing } from "./program.ts";
 import type { Placement, ProcessView, Role } from "./state.ts";
 import type { Traffic } from "./traffic.ts";
 import type { VersionState } from "./version-state.ts";
+import { isWrongPath, wrongPathLimitMs } from "./wrong-path.ts";
 
 export interface ChildParts {
   readonly clock: Clock;
@@ -15,6 +16,8 @@ export interface ChildParts {
   /** The proxy. Absent for workers, which get no requests. */
   readonly traffic?: Traffic | undefined;
   readonly log: (line: string) => void;
+  /** Whether any process of the supervisor passes its check. */
+  readonly isAnyServing: () => boolean;
   /** Called after each check and each change of the state; with an incident, if there has just been one. */
   readonly onEvent: (child: Child, incident?: Incident) => void;
   /** Called last, when nothing is left of the process. */
@@ -75,6 +78,8 @@ export class Child implements ProcessView {
   #failedCheckCount = 0;
   /** For how long the process has been starting, or has not answered. */
   #waitedMs = 0;
+  /** The value of `#waitedMs` since which all checks of a starting process have found a wrong path. */
+  #wrongPathSinceMs: number | undefined;
   #answerCount = 0;
 
   constructor(parts: ChildParts, { id, slot, number, role, version }: Placement) {
@@ -233,7 +238,8 @@ export class Child implements ProcessView {
    * Applies a check result, which moves the state between `starting`, `serving`, and `failing`. Returns an incident if there
    * has just been one.
    */
-  #evaluate({ outcome, output }: CheckResult, elapsedMs: number): Incident | undefined {
+  #evaluate(result: CheckResult, elapsedMs: number): Incident | undefined {
+    const { outcome, output } = result;
     const { clock, log } = this.#parts;
     const timing = this.#timing;
     // Replies make up for a check that has timed out, but not a closed port, behind which a stream can go on for ever.
@@ -250,13 +256,7 @@ export class Child implements ProcessView {
       return undefined;
     }
     this.#waitedMs += elapsedMs;
-    if (this.state === "starting") {
-      if (this.#waitedMs < timing.startTimeoutMs) return undefined;
-      const reason = `did not pass its check within ${durationText(timing.startTimeoutMs)}: ${output}`;
-      this.state = "failing";
-      this.#waitedMs = 0;
-      return { kind: outcome === "failed" ? "neverPassed" : "neverAnswered", reason };
-    }
+    if (this.state === "starting") return this.#evaluateStart(result);
     if (hasAnswered) this.#waitedMs = 0;
     if (this.#waitedMs >= timing.hangTimeoutMs) {
       this.#silence = `did not answer for ${durationText(timing.hangTimeoutMs)}: ${output}`;
@@ -267,6 +267,25 @@ export class Child implements ProcessView {
     this.state = "failing";
     this.servingSinceMs = Number.POSITIVE_INFINITY;
     return { kind: "failedCheck", reason: `fails its check: ${output}` };
+  }
+
+  /** Applies a failed check of a starting process. Returns an incident if its time is over. */
+  #evaluateStart(result: CheckResult): Incident | undefined {
+    const timing = this.#timing;
+    this.#wrongPathSinceMs = isWrongPath(result) ? (this.#wrongPathSinceMs ?? this.#waitedMs) : undefined;
+    const wrongPathMs = this.#waitedMs - (this.#wrongPathSinceMs ?? this.#waitedMs);
+    const limitMs = wrongPathLimitMs(this.version);
+    const endsEarly = wrongPathMs >= limitMs && !this.#parts.isAnyServing();
+    if (this.#waitedMs < timing.startTimeoutMs && !endsEarly) return undefined;
+    this.state = "failing";
+    this.#waitedMs = 0;
+    const summary = endsEarly
+      ? `failed its check for ${durationText(limitMs)} while no process served (this limit grows with start-timeout)`
+      : `did not pass its check within ${durationText(timing.startTimeoutMs)}`;
+    return {
+      kind: result.outcome === "failed" ? "neverPassed" : "neverAnswered",
+      reason: `${summary}: ${result.output}`,
+    };
   }
 
   /** Whether the process has answered a request, or sent more of a reply, since the last call. */

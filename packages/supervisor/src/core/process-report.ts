@@ -35,7 +35,7 @@ export interface ProcessReport {
   readonly startedAt?: string | undefined;
   /** The memory of the process and its children, to within a tenth. Shared memory counts once. */
   readonly memoryBytes?: number | undefined;
-  /** Why the check fails, for a `failing` process. */
+  /** The last result of the check, such as `status 503`, for a process that is `starting` or `failing`. */
   readonly output?: string | undefined;
   /**
    * How often a process with this number has failed and was restarted since the supervisor started. Replacements by a new version,

@@ -139,7 +139,7 @@ function reportOf(child: Child, slot: Slot | undefined): ProcessReport {
     directory: version.directory,
     startedAt: new Date(startedAtWallMs).toISOString(),
     memoryBytes: child.memoryBytes,
-    output: state === "failing" ? result?.output : undefined,
+    output: state === "starting" || state === "failing" ? result?.output : undefined,
     restarts: slot?.restarts ?? 0,
     lastEnd: slot?.lastEnd,
   };

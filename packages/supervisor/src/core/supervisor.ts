@@ -196,6 +196,7 @@ export class Supervisor {
   #start(placement: Placement): void {
     const parts: ChildParts = {
       ...this.#components,
+      isAnyServing: () => this.#processes.some(({ state }) => state === "serving"),
       onEvent: (child, incident) => {
         this.#countCheck(child, incident);
         if (incident !== undefined) this.#handleIncident(child, incident);

@@ -4,6 +4,7 @@ import { systemClock } from "@dister/types/internal/system";
 import type { CheckResult } from "../core/launcher.ts";
 import type { StartHint } from "../core/process-report.ts";
 import type { Program } from "../core/program.ts";
+import { isWrongPath } from "../core/wrong-path.ts";
 import { misplacedText, readListeners, unixSocketText } from "./listeners.ts";
 import type { CapturedOutput } from "./output.ts";
 import type { ProcessTree } from "./process-tree.ts";
@@ -40,8 +41,8 @@ export function hintFinder(
   };
 }
 
-/** Names the path of a check that the program redirects or refuses. A status from 500 on is usual for a program that is starting. */
-function wrongPathText({ check }: Program, { status }: CheckResult): string | undefined {
-  if (check.type !== "http" || status === undefined || status >= 500) return undefined;
-  return `the check of ${check.path} gets status ${status}. Unless the program is still starting, name a path that answers with 200 in the setting check (--check)`;
+/** Names the path of a check that the program redirects or refuses. */
+function wrongPathText({ check }: Program, result: CheckResult): string | undefined {
+  if (check.type !== "http" || !isWrongPath(result)) return undefined;
+  return `the check of ${check.path} gets status ${result.status}. Unless the program is still starting, name a path that answers with 200 in the setting check (--check)`;
 }

@@ -102,6 +102,25 @@ describe("after the commit, the old version", () => {
   });
 });
 
+test.for([
+  { units: [], shown: "crashed" },
+  { units: ["checks"], shown: "crashed" },
+  { units: ["visitors", "checks"], shown: "crashed" },
+  { units: ["visitors"], shown: "failed a request" },
+] as const)("with anomalies of $units, the output is that of the process that has $shown", async ({ units, shown }) => {
+  const { want, pass, bake, launcher, router, supervisor } = await committed({ count: 3 });
+  const [crashing, suspect, failing] = launcher.running;
+  crashing!.lastLines = () => ["crashed"];
+  suspect!.lastLines = () => ["failed a request"];
+  vi.spyOn(router, "observed").mockReturnValue({ suspectPort: suspect!.port });
+  const anomalies = units.map((unit, index) => ({ id: index + 1, route: "*", unit, symptom: "failure" as const }));
+  await want({ ...bake(), judging: { ...JUDGING, anomalies } }, 1);
+  crashing!.become("exits");
+  failing!.become("fails");
+  await pass(3);
+  expect(supervisor.suspectOutput).toEqual([shown]);
+});
+
 /** Returns a request that knows the port of its process, as long as it has not failed. */
 function newRequest() {
   const setPort = (port = 0): void => {

@@ -1,7 +1,8 @@
 import type { Timer } from "@dister/types/internal";
-import { BLAME, endsProcess, type Incident } from "./blame.ts";
+import { endsProcess, type Incident } from "./blame.ts";
 import { Child, type ChildParts } from "./child.ts";
 import { Fetches } from "./fetches.ts";
+import { JudgeFeed } from "./judge-feed.ts";
 import { Layout } from "./layout.ts";
 import type { Action } from "./plan/draft.ts";
 import { plan } from "./plan/plan.ts";
@@ -63,6 +64,7 @@ export class Supervisor {
   readonly #versions: Versions;
   readonly #fetches: Fetches;
   readonly #trackRecord: TrackRecord;
+  readonly #judgeFeed: JudgeFeed;
   readonly #slots = new Slots();
   /** All processes, the oldest first. */
   #processes: Child[] = [];
@@ -70,8 +72,6 @@ export class Supervisor {
   #wanted: Pick<DesiredState, "count" | "judging"> = {};
   #goal = NOTHING_TO_RUN;
   #turn: { state: TurnState; readonly end?: AbortController } = { state: "none" };
-  /** The last lines of the latest process that has had an incident while its version was being judged. */
-  #incidentOutput: Refusal["output"];
   /** The last fallback that `onProven` has received. */
   #proven: ProcessSpec | undefined;
   #timer: Timer | undefined;
@@ -87,13 +87,14 @@ export class Supervisor {
     this.#versions = new Versions(saved);
     this.#fetches = new Fetches(components, this.#versions, () => this.#advance());
     this.#trackRecord = new TrackRecord(components, this.#versions);
+    this.#judgeFeed = new JudgeFeed(components.traffic);
     this.#proven = saved;
   }
 
   /** Sets what the processes are to run. */
   want(wanted: DesiredState): void {
     const isFirst = this.#versions.stored === undefined;
-    if (wanted.judging?.id !== this.#wanted.judging?.id) this.#incidentOutput = undefined;
+    this.#judgeFeed.update(wanted.judging);
     this.#wanted = wanted;
     this.#versions.update(wanted);
     if (isFirst && wanted.hasFailedBefore) this.#versions.postponeStored(this.#components.clock.nowMs());
@@ -131,9 +132,7 @@ export class Supervisor {
 
   /** The last lines of a process that has shown a suspected symptom, with the values of its variables masked. */
   get suspectOutput(): Refusal["output"] {
-    const { suspectPort } = this.#components.traffic?.observed() ?? {};
-    const suspect = suspectPort && this.#processes.find(({ process }) => process?.port === suspectPort);
-    return (suspect && suspect.process!.lastLines?.()) || this.#incidentOutput;
+    return this.#judgeFeed.suspectOutput(this.#processes);
   }
 
   get #actual(): ActualState<Child, Slot> {
@@ -198,7 +197,7 @@ export class Supervisor {
       ...this.#components,
       isAnyServing: () => this.#processes.some(({ state }) => state === "serving"),
       onEvent: (child, incident) => {
-        this.#countCheck(child, incident);
+        this.#judgeFeed.count(child, incident);
         if (incident !== undefined) this.#handleIncident(child, incident);
         this.#advance(incident && child.id);
       },
@@ -228,16 +227,6 @@ export class Supervisor {
   #endTurn(): void {
     this.#turn.end?.abort();
     this.#turn = { state: "none" };
-  }
-
-  /** Gives the proxy a check or an incident, which it counts for the judge. */
-  #countCheck({ version, state, process }: Child, incident: Incident | undefined): void {
-    const isJudged = version.spec.id === this.#wanted.judging?.id;
-    const hasIncident = incident !== undefined && BLAME[incident.kind].blames !== "nobody";
-    if (hasIncident && isJudged) this.#incidentOutput = process?.lastLines?.();
-    const isCounted = hasIncident || state === "serving" || state === "failing";
-    const isCrash = incident?.kind === "crash" || incident?.kind === "freeze";
-    if (isCounted && (isJudged || !version.isTrial)) this.#components.traffic?.checked(isJudged, hasIncident, isCrash);
   }
 
   #handleIncident(child: Child, incident: Incident): void {

@@ -310,6 +310,14 @@ function checkOf({ nodeId, group, clusterId, accepted, logMade, agentKey, origin
     .padStart(8, "0");
 }
 
+function checkFields({ nodeId, group, clusterId, logMade, agentName, followed }: Identity): void {
+  if (!isHexId(nodeId) || typeof group !== "string" || typeof logMade !== "boolean")
+    throw new Error("missing or invalid field");
+  if (clusterId !== "" && !isHexId(clusterId)) throw new Error("invalid cluster id");
+  if (agentName !== undefined) checkString("agentName", agentName);
+  if (followed !== undefined) checkKnownCluster("followed", followed);
+}
+
 function readIdentity(fileSystem: FileSystem, path: string): Identity {
   const file = fileSystem.open(path, "read");
   const bytes = new Uint8Array(file.size());
@@ -324,11 +332,7 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
     const { nodeId, group, clusterId, accepted, logMade, agentKey, agentName, origin, address, followed, ownIp } = read;
     assertNotNewer(`the format of ${path}`, { got: read.format, supported: FORMAT });
     if (read.format !== FORMAT) throw new Error(`format ${read.format}, this version reads ${FORMAT}`);
-    if (!isHexId(nodeId) || typeof group !== "string" || typeof logMade !== "boolean")
-      throw new Error("missing or invalid field");
-    if (clusterId !== "" && !isHexId(clusterId)) throw new Error("invalid cluster id");
-    if (agentName !== undefined) checkString("agentName", agentName);
-    if (followed !== undefined) checkKnownCluster("followed", followed);
+    checkFields(read);
     const identity = {
       nodeId,
       group,

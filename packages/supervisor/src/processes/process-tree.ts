@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { closeSync, openSync } from "node:fs";
@@ -95,9 +95,7 @@ const OUTPUT_TARGETS = {
 export async function startTree(command: readonly string[], options: TreeOptions): Promise<ProcessTree> {
   const [file = "", ...args] = command;
   const { cwd, stdin, output, graceMs, family = "" } = options;
-  // Only processes in the foreground group of a terminal can read from it.
-  const onTerminal = stdin === "inherit" && [0, 1, 2].some((descriptor) => isatty(descriptor));
-  const ownsGroup = !onTerminal && process.platform !== "win32";
+  const ownsGroup = getsOwnGroup(options);
   const id = family + randomUUID();
   const env = { ...options.env, [TREE_VARIABLE]: `${options.env[TREE_VARIABLE] ?? ""}/${id}` };
   let pipes: OutputPipe[] | undefined;
@@ -119,14 +117,9 @@ export async function startTree(command: readonly string[], options: TreeOptions
     const exited = once(child, "exit").then(([code, signal]) => (code as number | null) ?? codeOfSignal(signal));
     const stopper = new TreeStopper(processes, { pid, exited }, graceMs);
     void stopper.ended.then(guard.dismiss);
-    const outputs =
-      pipes?.map(({ reader }) => new Socket({ fd: reader, writable: false })) ??
-      [child.stdout, child.stderr].filter((stream) => stream instanceof Socket);
-    // A process that has escaped from the tree may hold a pipe open, and must not keep this process alive.
-    for (const stream of outputs) stream.unref();
     return {
       pid,
-      outputs,
+      outputs: outputsOf(child, pipes),
       exited,
       ended: stopper.ended,
       signal: (signal) => void stopper.signal(signal),
@@ -144,6 +137,22 @@ export async function startTree(command: readonly string[], options: TreeOptions
     for (const descriptor of pipes?.flatMap(({ writer, spareReader }) => [writer, spareReader]) ?? [])
       closeSync(descriptor);
   }
+}
+
+/** Returns the streams from which the output of a command can be read. */
+function outputsOf(child: ChildProcess, pipes: readonly OutputPipe[] | undefined): Socket[] {
+  const outputs =
+    pipes?.map(({ reader }) => new Socket({ fd: reader, writable: false })) ??
+    [child.stdout, child.stderr].filter((stream) => stream instanceof Socket);
+  // A process that has escaped from the tree may hold a pipe open, and must not keep this process alive.
+  for (const stream of outputs) stream.unref();
+  return outputs;
+}
+
+/** Whether a command gets its own process group. Only processes in the foreground group of a terminal can read from it. */
+function getsOwnGroup({ stdin }: TreeOptions): boolean {
+  const onTerminal = stdin === "inherit" && [0, 1, 2].some((descriptor) => isatty(descriptor));
+  return !onTerminal && process.platform !== "win32";
 }
 
 /** The exit code that a shell reports for a process that a signal has ended. */

@@ -275,8 +275,7 @@ export class Observer {
   }
 
   #count(seen: Observation, symptom: Symptom | undefined, nowMs: number): void {
-    const { visit, assignment, judged, isJudged, kind } = seen;
-    const { table } = this;
+    const { visit, judged, isJudged } = seen;
     seen.state = "over";
     if (judged !== this.#judged) return;
     if (judged !== undefined) {
@@ -285,6 +284,12 @@ export class Observer {
       if (symptom === "failure") totals.errors++;
       if (isExpected(visit.route, judged.expected)) return;
     }
+    this.#countAtRoute(seen, symptom, nowMs);
+  }
+
+  #countAtRoute(seen: Observation, symptom: Symptom | undefined, nowMs: number): void {
+    const { visit, assignment, judged, isJudged, kind } = seen;
+    const { table } = this;
     const voter = voterOf(seen);
     // A route that always fails needs its own row too. Otherwise it would make the row of its coarser form look worse and worse.
     if (symptom !== "refusal" || kind === "asset") table.nominate(visit.route, visit.address ?? voter);

@@ -97,20 +97,33 @@ function segmentNames(segments: readonly string[]): string[] {
   for (const [index, segment] of segments.entries()) {
     const format = FORMAT_END.exec(segment)?.[0] ?? "";
     const stem = segment.slice(0, segment.length - format.length);
-    // The name of somebody's file can look like a collection.
-    if (place === "part" && format !== "" && format !== ".json") place = "rest";
+    if (place === "part" && isFileFormat(format)) place = "rest";
     if (index === 0 && LANGUAGE.test(segment) && !isNamespace(segment)) names.push("*");
     else if (isName(stem, place, format === ".php" ? 1 : segments.length - index)) {
       names.push(stem + format);
-      // A script in front, as in `/index.php/login`, is followed by a path of its own.
-      place = format === ".php" ? "first" : isNamespace(stem) ? "name" : "id";
+      place = placeAfterName(stem, format);
     } else {
       // Paths of files have any depth, and would otherwise get a row for each.
       if (place !== "rest" || !names.at(-2)?.startsWith("*")) names.push(`*${format}`);
-      place = place === "id" ? "part" : "rest";
+      place = placeAfterValue(place);
     }
   }
   return names;
+}
+
+/** Whether an ending marks somebody's file, whose name can look like a collection. */
+function isFileFormat(format: string): boolean {
+  return format !== "" && format !== ".json";
+}
+
+function placeAfterName(stem: string, format: string): Place {
+  // A script in front, as in `/index.php/login`, is followed by a path of its own.
+  if (format === ".php") return "first";
+  return isNamespace(stem) ? "name" : "id";
+}
+
+function placeAfterValue(place: Place): Place {
+  return place === "id" ? "part" : "rest";
 }
 
 /** @param leftCount - the number of segments from this one on. */

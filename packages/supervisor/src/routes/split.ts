@@ -76,12 +76,20 @@ export class Split {
     const round = known?.round === moment.round ? moment.round : 0;
     const isGuess = cookieSide === undefined && pageSide === "old" && pair.share > 0;
     const staying = { side: pageSide, round, visitor: known?.visitor, cookieSide, isGuess };
-    if (!hasCookies || !isPageLoad) return pageSide === undefined ? this.#draw(arrival, pair, moment) : staying;
+    if (hasCookies && isPageLoad) return this.#assignPage(arrival, { pair, moment, staying });
+    return pageSide === undefined ? this.#draw(arrival, pair, moment) : staying;
+  }
 
-    const visitor = known?.visitor ?? Math.floor(this.#rng.next() * 2 ** 32);
+  /** Assigns the load of a page. @param staying - the result if the visitor keeps the version of the last page. */
+  #assignPage(
+    arrival: Arrival,
+    { pair, moment, staying }: { pair: Pair; moment: Moment; staying: Assignment },
+  ): Assignment {
+    const { side: pageSide, round, cookieSide } = staying;
+    const visitor = staying.visitor ?? Math.floor(this.#rng.next() * 2 ** 32);
     const isComparing = moment.round > 0;
     // A visitor in the middle of a visit to the old version could lose a session, which would count against the new version.
-    const isMidVisit = isFromPage && (pageSide ?? (pair.share < 1 ? "old" : "new")) === "old";
+    const isMidVisit = arrival.visit.isFromPage && (pageSide ?? (pair.share < 1 ? "old" : "new")) === "old";
     if (round > 0) return staying;
     if (isMidVisit && (isComparing || pair.share < 1)) return { ...staying, side: "old", visitor };
     if (cookieSide !== undefined && !isComparing && pair.share < 1) return staying;

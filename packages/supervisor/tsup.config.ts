@@ -2,5 +2,5 @@ import { library } from "@dister/build";
 import { defineConfig } from "tsup";
 
 export default defineConfig(
-  library("src/index.ts", "src/reports.ts", "src/testing.ts", "src/processes/process-tree.ts"),
+  library("src/index.ts", "src/internal.ts", "src/reports.ts", "src/testing.ts", "src/processes/process-tree.ts"),
 );

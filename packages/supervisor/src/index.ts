@@ -1,4 +1,6 @@
 /** Keeps the processes of a program alive behind one port. `dister run` is built on it. */
+
+export type { Anomaly, Symptom, Totals, TrafficReport, Unit } from "./core/counts.ts";
 export type {
   CheckResult,
   Exit,
@@ -9,20 +11,17 @@ export type {
   RunningTask,
   Task,
 } from "./core/launcher.ts";
-export type { ProcessCheck, ProcessSpec, Program, ReleaseRules, Strategy, Timing } from "./core/program.ts";
+export type { ProcessReport, ProcessState, StartHint } from "./core/process-report.ts";
+export type { ProcessCheck, ProcessSpec, Program, ReleaseRules, Strategy, Timing, Variables } from "./core/program.ts";
 export type { SupervisorStatus, TrialStatus } from "./core/status.ts";
 export { Supervisor, type SupervisorComponents } from "./core/supervisor.ts";
 export type { Counting, Judging, Observed, Pair, Routing, Side, Traffic } from "./core/traffic.ts";
 export type { Refusal } from "./core/version-state.ts";
 export type { DesiredState, TrialStep } from "./core/versions.ts";
-export { CapturedOutput, type LineSink, lossySink } from "./processes/output.ts";
-export { claimPort, PROXY_PORTS } from "./processes/ports.ts";
-export { writeDurably } from "./processes/release-directory.ts";
+export { type LineSink, lossySink } from "./processes/output.ts";
+export { type ClaimedPort, claimPort } from "./processes/ports.ts";
 export { type LauncherOptions, SystemLauncher } from "./processes/system-launcher.ts";
 export type { CapacityLimits } from "./proxy/capacity.ts";
 export type { HeldPort } from "./proxy/listener.ts";
 export { HEALTH_PATH, type LocalProxy, type ProxyOptions, startProxy } from "./proxy/proxy.ts";
-export type { RetryCause, RoutedRequest } from "./proxy/routed-request.ts";
-export { Router, type RouterOptions } from "./proxy/router.ts";
-export { SAVED_TABLE, type SavedTable } from "./routes/route-table.ts";
-export type { Answer, Cookie, Visit } from "./routes/visit.ts";
+export type { SavedTable } from "./routes/route-table.ts";

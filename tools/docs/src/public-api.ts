@@ -19,6 +19,7 @@ const PUBLIC_PACKAGES = [
   "packages/health",
   "packages/client",
   "packages/server",
+  "packages/supervisor",
   "packages/testing",
   "apps/daemon",
 ];

@@ -1,6 +1,5 @@
-import type { Variables } from "@dister/model";
 import type { StartHint } from "./process-report.ts";
-import type { ProcessSpec } from "./program.ts";
+import type { ProcessSpec, Variables } from "./program.ts";
 
 /** The result of one check. `output` says why it has not passed, such as `status 503`. */
 export interface CheckResult {
@@ -73,6 +72,7 @@ export interface Task {
   readonly keptLineCount?: number | undefined;
 }
 
+/** A {@link Task} that was started. */
 export interface RunningTask {
   /** Resolves when none of its processes is left: with a reason such as `exited with code 1`, or undefined after a success. */
   readonly failure: Promise<string | undefined>;

@@ -1,4 +1,5 @@
-import type { Variables } from "@dister/model";
+/** Environment variables, by name. */
+export type Variables = Readonly<Record<string, string>>;
 
 /** The times that apply to each process, in milliseconds. */
 export interface Timing {

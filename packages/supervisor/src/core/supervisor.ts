@@ -1,8 +1,9 @@
-import type { Timer } from "@dister/types/internal";
+import type { Clock, Timer } from "@dister/types/internal";
 import { endsProcess, type Incident } from "./blame.ts";
 import { Child, type ChildParts } from "./child.ts";
 import { Fetches } from "./fetches.ts";
 import { JudgeFeed } from "./judge-feed.ts";
+import type { Launcher } from "./launcher.ts";
 import { Layout } from "./layout.ts";
 import type { Action } from "./plan/draft.ts";
 import { plan } from "./plan/plan.ts";
@@ -21,12 +22,20 @@ import {
 } from "./state.ts";
 import { type SupervisorStatus, statusOf, trialStatusOf } from "./status.ts";
 import { TrackRecord } from "./track-record.ts";
-import type { Routing } from "./traffic.ts";
+import type { Routing, Traffic } from "./traffic.ts";
 import type { Refusal } from "./version-state.ts";
 import { type DesiredState, Versions } from "./versions.ts";
 
 /** The dependencies of a supervisor, and its callbacks. */
-export interface SupervisorComponents extends Pick<ChildParts, "clock" | "launcher" | "traffic" | "log"> {
+export interface SupervisorComponents {
+  /** The source of time and timers. */
+  readonly clock: Clock;
+  /** Fetches code, and starts processes. */
+  readonly launcher: Launcher;
+  /** The proxy. Absent for workers, which get no requests. */
+  readonly traffic?: Traffic | undefined;
+  /** Receives lines for the operator. */
+  readonly log: (line: string) => void;
   /** Called after anything that can have changed {@link Supervisor.status}. */
   readonly onChange?: () => void;
   /** Called when a stored version has proved to work, and becomes the version to return to after a failure. */

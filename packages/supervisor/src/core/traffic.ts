@@ -78,6 +78,7 @@ export interface Observed {
  * 2. A request that finds no process waits for a later routing, up to a time limit.
  */
 export interface Traffic {
+  /** Sets where new requests go. */
   route(routing: Routing): void;
   /**
    * Waits until the process at a port has no open request. The port must already have been removed from the routing. Never rejects.
@@ -96,11 +97,13 @@ export interface Traffic {
    * @param isJudged - whether the process runs the version that is being judged.
    */
   checked(isJudged: boolean, hasIncident: boolean, isCrash?: boolean): void;
+  /** Returns what the proxy knows about the version that is being judged. */
   observed(): Observed;
 }
 
 /** What the owner of a proxy reads from it. */
 export interface Counting<Saved = unknown> {
+  /** Returns what the proxy has counted so far. */
   report(): TrafficReport;
   /** Whether a cell of the table has looked worse than its baseline since the last report. */
   hasNews(): boolean;

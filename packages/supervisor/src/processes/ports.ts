@@ -15,6 +15,7 @@ const PROCESS_PORTS = { first: 21_000, count: 3_000 };
  */
 export const PROXY_PORTS = { first: 27_000, count: 1_000 };
 
+/** A port that no other supervisor of this machine chooses until it is released. */
 export interface ClaimedPort {
   readonly port: number;
   readonly release: () => void;

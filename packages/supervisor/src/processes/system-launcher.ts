@@ -12,7 +12,6 @@ import {
   releaseFolderName,
   releasePart,
   releaseProblem,
-  type Variables,
 } from "@dister/model";
 import { sleep, writtenAddress } from "@dister/types/internal";
 import { assertPrivatePath, pathProblem, systemClock } from "@dister/types/internal/system";
@@ -26,11 +25,11 @@ import type {
   RunningTask,
   Task,
 } from "../core/launcher.ts";
-import type { ProcessSpec, Program } from "../core/program.ts";
+import type { ProcessSpec, Program, Variables } from "../core/program.ts";
 import { endText, exitOf } from "./exits.ts";
 import { accepts, HOST, isOpenToAll, readListeners } from "./listeners.ts";
 import { maskedLines } from "./masking.ts";
-import { CapturedOutput, type CaptureOptions, OutputBudget } from "./output.ts";
+import { CapturedOutput, type CaptureOptions, type LineSink, OutputBudget } from "./output.ts";
 import { type ClaimedPort, claimPort } from "./ports.ts";
 import { codeOfSignal, type ProcessTree, shellCommand, startTree, type TreeOptions } from "./process-tree.ts";
 import { ReleaseDirectory } from "./release-directory.ts";
@@ -41,7 +40,7 @@ import { waitForOrphans } from "./tree-stop.ts";
 /** What all processes of one launcher share, whatever their version. */
 export interface LauncherOptions {
   /** The base environment. A version adds variables to it, or overrides them. */
-  readonly env: TreeOptions["env"];
+  readonly env: Readonly<Record<string, string | undefined>>;
   /** The absolute path from which a relative `cwd` starts. */
   readonly directory: string;
   /** If true, a version whose `cwd` does not lie in or below `directory` cannot run. */
@@ -58,7 +57,7 @@ export interface LauncherOptions {
    * `[fetch RELEASE]`, or the name of a task.
    * @param ended - resolves when the process has ended. Its last lines can follow a moment later.
    */
-  readonly sinksFor?: (spec: ProcessSpec, ended: Promise<unknown>) => CaptureOptions["sinks"];
+  readonly sinksFor?: (spec: ProcessSpec, ended: Promise<unknown>) => readonly [LineSink, LineSink] | undefined;
   /**
    * Decrypts the encrypted (sealed) values among the variables, as `openVariables` of `@dister/secrets` does. Without this
    * function, a version with such values cannot run.

@@ -10,6 +10,7 @@ import { type RequestTraits, traitsOf } from "./request-traits.ts";
 import { heldBytesOf, isBlocked, type ProgramSocket, reset, setPaused, splice } from "./sockets.ts";
 import type { Turns } from "./turns.ts";
 
+/** The path that the proxy itself answers, with 200 or 503. */
 export const HEALTH_PATH = "/.dister/health";
 /** Reading pauses while this many bytes wait to be passed on. Below that it goes on, so that the proxy sees if the caller leaves. */
 const PAUSE_BYTES = 16 * 1_024;

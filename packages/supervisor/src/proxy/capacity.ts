@@ -11,6 +11,7 @@ export interface CapacityOptions {
   readonly onChange?: () => void;
 }
 
+/** The bounds on what callers can make a proxy hold. */
 export interface CapacityLimits {
   /** The most connections of callers. Each of them can need a second descriptor, for its connection to a process. */
   readonly connectionCount: number;

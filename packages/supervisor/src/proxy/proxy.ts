@@ -25,7 +25,9 @@ const CLOSE_GRACE_MS = 2_000;
 /** The limits of the preview port, which only a verification calls. */
 const PREVIEW_LIMITS: CapacityLimits = { connectionCount: 256, heldBytes: 4 << 20 };
 
+/** Options of {@link startProxy}. */
 export interface ProxyOptions {
+  /** With `tcp`, the proxy passes whole connections on, and does not read them. */
   readonly protocol: "http" | "tcp";
   /** The name of the service, for the name of its cookie. Default: `app`. */
   readonly service?: string | undefined;
@@ -36,6 +38,7 @@ export interface ProxyOptions {
    * machine lacks them; an address in use is still an error.
    */
   readonly hosts: readonly string[];
+  /** The port at which callers connect. */
   readonly port: number;
   /** The sockets for these addresses, if another process holds them. */
   readonly held?: HeldPort | undefined;
@@ -50,9 +53,11 @@ export interface ProxyOptions {
   readonly isHealthy: () => boolean;
   /** Default: as much as the limit on open files allows, up to the limits in docs/internals/proxy.md. */
   readonly limits?: CapacityLimits | undefined;
+  /** Receives lines for the operator. */
   readonly log: (line: string) => void;
 }
 
+/** A proxy that listens. Pass it to a supervisor as its `traffic`. */
 export interface LocalProxy extends Traffic, Counting<SavedTable> {
   /** Listens on the same port at another address. Never rejects: a failure is logged, and tried again. */
   move(host: string): Promise<void>;

@@ -29,7 +29,11 @@ export interface SavedTable {
 
 type SavedCounts = Pick<Row, "baseline" | "recent">;
 
-interface SavedRoute extends Pick<RouteRecord, "route" | "hasWorked" | "usualMs" | "slowestMs"> {
+interface SavedRoute {
+  readonly route: string;
+  readonly hasWorked: boolean;
+  readonly usualMs: number;
+  readonly slowestMs: number;
   readonly visitors: SavedCounts;
   readonly requests: SavedCounts;
 }

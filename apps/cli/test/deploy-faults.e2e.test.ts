@@ -68,6 +68,19 @@ describe.concurrent("a rollout", () => {
     }
   });
 
+  test("with the strategy recreate ends long before its start timeout if its check gets 404", async ({ expect }) => {
+    const code = `require("node:http").createServer(({ url }, reply) => reply.writeHead(url === process.env.LOST ? 404 : 200).end())
+      .listen(process.env.PORT, process.env.HOST)`;
+    const flags = ["--strategy", "recreate", "--check", "/up"];
+    const { port } = await startService("lost", 1, ...flags, "--", process.execPath, "-e", code);
+    const change = dister(["env", "set", "lost", "LOST=/up", ...SOAK]);
+    expect([await change.ended, change.out]).toEqual([
+      10,
+      expect.stringMatching(/check for 6 s .*\/up gets status 404/),
+    ]);
+    expect((await fetch(`http://127.0.0.1:${port}/up`)).status).toBe(200);
+  });
+
   test("includes a worker, and is undone by that worker's check", async ({ expect }) => {
     const { port } = await startService("web", 1);
     const check = ["--check-command", 'test "$BROKER" != wrong', "--start-timeout", "10s"];

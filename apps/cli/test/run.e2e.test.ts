@@ -6,7 +6,7 @@ import { text } from "node:stream/consumers";
 import { reservePorts } from "@dister/daemon/testing";
 import { openState, SupervisedInstance } from "@dister/deploy/instance";
 import { type CheckResult, HEALTH_PATH } from "@dister/supervisor";
-import { ScriptedLauncher } from "@dister/supervisor/testing";
+import { ScriptedLauncher } from "@dister/supervisor/internal/testing";
 import { eventually, isOpen, isRunning, until } from "@dister/testing/internal";
 import { systemClock } from "@dister/types/internal/system";
 import { describe, test } from "vitest";

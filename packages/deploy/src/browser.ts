@@ -1,6 +1,6 @@
 /** Reads applications, and rolls them back. This entry also works in a browser, and loads nothing large. */
 
-export type { ProcessReport, Strategy, Totals, TrafficReport, TrialStep } from "@dister/supervisor/reports";
+export type { ProcessReport, Strategy, Totals, TrafficReport, TrialStep } from "@dister/supervisor/internal/reports";
 export { type AcceptOptions, accept, awaitBake, type WaitOptions } from "./changes/accept.ts";
 export { claimPeriod, type PeriodClaim } from "./changes/once.ts";
 export { type Outcome, outcomeOf } from "./changes/outcome.ts";

@@ -1,6 +1,6 @@
 // What one instance does during a change. The tests write the head and the trial themselves.
 
-import type { TrialStep } from "@dister/supervisor/reports";
+import type { TrialStep } from "@dister/supervisor/internal/reports";
 import { expect, test, vi } from "vitest";
 import type { Settings } from "../src/settings/settings.ts";
 import { ready, rig } from "./instance-rig.ts";

@@ -1,8 +1,8 @@
 // One `SupervisedInstance` in a site, whose calls to the cluster a test can watch or make fail.
 
 import type { Registration } from "@dister/client";
-import { Router } from "@dister/supervisor";
-import { invariantChecker, ScriptedLauncher } from "@dister/supervisor/testing";
+import { Router } from "@dister/supervisor/internal";
+import { invariantChecker, ScriptedLauncher } from "@dister/supervisor/internal/testing";
 import { vi } from "vitest";
 import { type RunState, StateKeeper } from "../src/instance/state-keeper.ts";
 import { type InstanceOptions, type OwnMachine, SupervisedInstance } from "../src/instance/supervised-instance.ts";

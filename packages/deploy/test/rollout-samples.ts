@@ -1,6 +1,6 @@
 // Small records and stand-ins for the tests of rollouts and instances. Each is ordinary, except for the fields that a test gives.
 
-import type { JudgedCounts, Sample, TrafficReport } from "@dister/supervisor/reports";
+import type { JudgedCounts, Sample, TrafficReport } from "@dister/supervisor/internal/reports";
 import { ManualClock, SeededRng } from "@dister/testing";
 import type { Order } from "../src/instance/local-state.ts";
 import type { StateDisk } from "../src/instance/state-keeper.ts";

@@ -1,6 +1,6 @@
 // The limits and the order of a rollout's steps, second by second. The instances exist only as their reports.
 
-import type { Evidence, JudgedCounts } from "@dister/supervisor/reports";
+import type { Evidence, JudgedCounts } from "@dister/supervisor/internal/reports";
 import { describe, expect, test } from "vitest";
 import type { RunningInstance } from "../src/records/application.ts";
 import type { InstanceReport, TrialReport } from "../src/records/report.ts";

@@ -1,8 +1,9 @@
 // The application `shop` on a few machines: the real code of this package and of the supervisor, with scripted processes.
 
 import type { Variables } from "@dister/model";
-import { type ProcessSpec, type RoutedRequest, Router, type Task, type Visit } from "@dister/supervisor";
-import { invariantChecker, ScriptedLauncher } from "@dister/supervisor/testing";
+import type { ProcessSpec, Task } from "@dister/supervisor";
+import { type RoutedRequest, Router, type Visit } from "@dister/supervisor/internal";
+import { invariantChecker, ScriptedLauncher } from "@dister/supervisor/internal/testing";
 import { ManualClock, SeededRng } from "@dister/testing";
 import type { Clock, Rng } from "@dister/types/internal";
 import type { Destination } from "../src/browser.ts";

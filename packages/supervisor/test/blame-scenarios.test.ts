@@ -1,7 +1,8 @@
 // What counts against a process, and what does not.
 
 import { describe, expect, test } from "vitest";
-import type { Program, RoutedRequest } from "../src/index.ts";
+import type { Program } from "../src/index.ts";
+import type { RoutedRequest } from "../src/internal.ts";
 import { JUDGING, serving } from "./stage.ts";
 
 const request = (cut = () => {}): RoutedRequest => ({ start() {}, reject() {}, cut });

@@ -2,7 +2,8 @@
 
 import { describe, expect, test } from "vitest";
 import { ROUTES_MAX, TRAFFIC } from "../src/core/counts.ts";
-import { type Pair, SAVED_TABLE } from "../src/index.ts";
+import type { Pair } from "../src/index.ts";
+import { SAVED_TABLE } from "../src/internal.ts";
 import { CALL, cookieOf, ENTRY, from, LINK, NEW, OLD, visitorStage } from "./visitor-stage.ts";
 
 const NEW_PAGE = [...CALL, cookieOf("new")];

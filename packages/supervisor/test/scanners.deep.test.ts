@@ -1,7 +1,7 @@
 import { SeededRng } from "@dister/testing";
 import { expect, test } from "vitest";
 import { ROUTES_MAX } from "../src/core/counts.ts";
-import { SAVED_TABLE } from "../src/index.ts";
+import { SAVED_TABLE } from "../src/internal.ts";
 import { CALL, from, visitorStage } from "./visitor-stage.ts";
 
 const SHAPES = ["/W", "/W/W", "/api/W", "/W/12/Ws", "/W/W.js", "/W.php", "/admin/W/W/Ws"];

@@ -6,11 +6,11 @@ import {
   type Judging,
   type ProcessSpec,
   type Program,
-  Router,
   type Routing,
   Supervisor,
   type Traffic,
 } from "../src/index.ts";
+import { Router } from "../src/internal.ts";
 import { invariantChecker, ScriptedLauncher } from "../src/testing.ts";
 
 export const PROGRAM: Program = {

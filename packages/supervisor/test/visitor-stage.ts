@@ -1,7 +1,8 @@
 // The router between two versions, with requests that are read from their headers as the proxy reads them, but without sockets.
 
 import { ManualClock } from "@dister/testing";
-import { type Pair, Router, type SavedTable } from "../src/index.ts";
+import type { Pair, SavedTable } from "../src/index.ts";
+import { Router } from "../src/internal.ts";
 import { parseReply, parseRequest } from "../src/proxy/message-head.ts";
 import { traitsOf } from "../src/proxy/request-traits.ts";
 import { answerOf, VisitReader } from "../src/proxy/visits.ts";

@@ -7,7 +7,7 @@ import { readSavedVersion, type SavedVersion, specOf } from "@dister/deploy/inst
 import { formatDuration, type Variables, WEB } from "@dister/model";
 import { keyFolders, openVariables } from "@dister/secrets";
 import { SystemLauncher } from "@dister/supervisor";
-import { type ProcessTree, startTree } from "@dister/supervisor/processes";
+import { type ProcessTree, startTree } from "@dister/supervisor/internal/processes";
 import { readCurrent } from "../deploy/environment.ts";
 import { stateFolder } from "../files/state-folder.ts";
 import { connect, inheritedVariables } from "../session/connection.ts";

@@ -22,7 +22,7 @@ import {
   versionText,
 } from "@dister/deploy/browser";
 import { commandLine, shellQuoted, type Variables } from "@dister/model";
-import { shellCommand, startTree } from "@dister/supervisor/processes";
+import { shellCommand, startTree } from "@dister/supervisor/internal/processes";
 import { isDisterError } from "@dister/types/internal";
 import { clientName } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
@@ -253,7 +253,7 @@ async function verify(
   const addresses = reachable.map(({ address }) => address).join(" ");
   const env = { ...io.env, DISTER_STAGE: String(stage), DISTER_INSTANCES: addresses };
   const options = { env, stdin: "ignore", output: "capture", graceMs: VERIFY_GRACE_MS } as const;
-  const { CapturedOutput } = await import("@dister/supervisor");
+  const { CapturedOutput } = await import("@dister/supervisor/internal");
   const tree = await startTree(shellCommand(command), options);
   const output = new CapturedOutput(tree, { mark: "verify", sinks: undefined, variables: masked });
   const stop = (): void => void tree.stop();

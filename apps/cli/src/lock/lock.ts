@@ -1,5 +1,5 @@
 import type { Client, Lock } from "@dister/client";
-import { codeOfSignal, startTree } from "@dister/supervisor/processes";
+import { codeOfSignal, startTree } from "@dister/supervisor/internal/processes";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import { type Io, PASSED_SIGNALS } from "../terminal/io.ts";

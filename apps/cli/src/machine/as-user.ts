@@ -10,7 +10,7 @@ import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { shellQuoted } from "@dister/model";
-import { codeOfSignal, StartError, startTree } from "@dister/supervisor/processes";
+import { codeOfSignal, StartError, startTree } from "@dister/supervisor/internal/processes";
 import { type Input, type Io, type Output, PASSED_SIGNALS } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
 

@@ -5,14 +5,8 @@ import { networkInterfaces } from "node:os";
 import type { Client } from "@dister/client";
 import type { InstanceAddress, OwnMachine, Protocol, StateKeeper } from "@dister/deploy/instance";
 import { isLoopback, retry } from "@dister/model";
-import {
-  claimPort,
-  HEALTH_PATH,
-  type LocalProxy,
-  PROXY_PORTS,
-  type ProxyOptions,
-  startProxy,
-} from "@dister/supervisor";
+import { claimPort, HEALTH_PATH, type LocalProxy, type ProxyOptions, startProxy } from "@dister/supervisor";
+import { PROXY_PORTS } from "@dister/supervisor/internal";
 import { DisterError, isDisterError, writtenAddress } from "@dister/types/internal";
 import { systemClock, systemRng } from "@dister/types/internal/system";
 import { LOOPBACK, OWN_ADDRESS, type RunRequest } from "../units/run-request.ts";

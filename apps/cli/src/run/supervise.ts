@@ -20,7 +20,7 @@ import {
 import { durationText, RUN_VARIABLE, type RunInstance, releasePart, serviceOfProcess } from "@dister/model";
 import { keyFolders, openVariables } from "@dister/secrets";
 import { type Launcher, type LauncherOptions, lossySink, SystemLauncher } from "@dister/supervisor";
-import { codeOfSignal, StartError } from "@dister/supervisor/processes";
+import { codeOfSignal, StartError } from "@dister/supervisor/internal/processes";
 import { DisterError } from "@dister/types/internal";
 import { systemClock, systemRng } from "@dister/types/internal/system";
 import { stateFolder } from "../files/state-folder.ts";

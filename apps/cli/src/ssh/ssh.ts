@@ -5,7 +5,7 @@ import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { durationText, shellQuoted } from "@dister/model";
-import { codeOfSignal } from "@dister/supervisor/processes";
+import { codeOfSignal } from "@dister/supervisor/internal/processes";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import { type Io, PASSED_SIGNALS } from "../terminal/io.ts";

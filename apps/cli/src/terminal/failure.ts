@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { ReplyError } from "@dister/client";
 import { isEnvironment, isLoopback, localNodeKeyPath } from "@dister/model";
-import { StartError } from "@dister/supervisor/processes";
+import { StartError } from "@dister/supervisor/internal/processes";
 import { DEFAULT_PORTS, DisterError, type ErrorCode, isDisterError } from "@dister/types/internal";
 import { CommanderError } from "commander";
 import { EXIT, type ExitCode } from "./exit-code.ts";

@@ -1,4 +1,4 @@
-import type { StartHint } from "@dister/supervisor/reports";
+import type { StartHint } from "@dister/supervisor/internal/reports";
 
 /** Returns the lines that say why the processes of an instance do not start, with their output. */
 export function hintLines(name: string, { text, output }: StartHint): string[] {

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@dister/client";
 import { awaitsJob, isOutage, jobText, readApplication, releaseJobOf } from "@dister/deploy/browser";
 import { commandLine, serviceOfProcess } from "@dister/model";
-import type { StartHint } from "@dister/supervisor/reports";
+import type { StartHint } from "@dister/supervisor/internal/reports";
 import { isInUnit } from "../machine/linux-process.ts";
 import { setupError } from "../machine/machine.ts";
 import type { System } from "../machine/system.ts";

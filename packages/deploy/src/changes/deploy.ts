@@ -2,7 +2,7 @@
 
 import type { Operation } from "@dister/client";
 import { CURRENT_LINK, commandLine, deployKeys, durationText, releasePart, releaseProblem } from "@dister/model";
-import type { Strategy } from "@dister/supervisor/reports";
+import type { Strategy } from "@dister/supervisor/internal/reports";
 import { checkFields, checkFunction, DisterError, isDisterError } from "@dister/types/internal";
 import type { Application, RunningInstance } from "../records/application.ts";
 import {

@@ -1,7 +1,7 @@
 // Turns a trial or a bake into what the supervisor and the proxy of one process type need. All pure.
 
 import type { Judging } from "@dister/supervisor";
-import type { Anomaly, TrialStep } from "@dister/supervisor/reports";
+import type { Anomaly, TrialStep } from "@dister/supervisor/internal/reports";
 import { anomaliesOf, type TypedAnomaly } from "../judge/analysis.ts";
 import { type Bake, bakeMode, OLD_PAGES_MS } from "../records/bake.ts";
 import type { AnalysisPolicy, BakePolicy } from "../records/policy.ts";

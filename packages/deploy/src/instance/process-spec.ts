@@ -2,7 +2,7 @@
 
 import { RELEASE_VARIABLE, releasePart, WEB } from "@dister/model";
 import type { ProcessCheck, ProcessSpec, Program } from "@dister/supervisor";
-import { shellCommand } from "@dister/supervisor/processes";
+import { shellCommand } from "@dister/supervisor/internal/processes";
 import type { Version } from "../records/version.ts";
 import { DEFAULT_FETCH_TIMEOUT_MS, DEFAULT_START_TIMEOUT_MS } from "../rollout/plan.ts";
 import {

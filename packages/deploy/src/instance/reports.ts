@@ -1,7 +1,7 @@
 // Turns the status of a supervisor into what the cluster stores about its instance.
 
 import type { SupervisorStatus } from "@dister/supervisor";
-import type { TrafficReport } from "@dister/supervisor/reports";
+import type { TrafficReport } from "@dister/supervisor/internal/reports";
 import type { InstanceReport } from "../records/report.ts";
 import { START_NOTES } from "../records/report.ts";
 import { type Version, versionText } from "../records/version.ts";

@@ -5,7 +5,7 @@ import { mkdir, readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { unescape as decodePercents } from "node:querystring";
 import { parseRecord, processOfService, recordText, serviceOfProcess } from "@dister/model";
-import { writeDurably } from "@dister/supervisor";
+import { writeDurably } from "@dister/supervisor/internal";
 import { isDisterError } from "@dister/types/internal";
 import { assertPrivatePath, readPrivateFile, systemClock } from "@dister/types/internal/system";
 import { ORDER, type Order } from "./local-state.ts";

@@ -1,6 +1,7 @@
 import { parseRecord, recordText } from "@dister/model";
 import { integer, object, optional, orNothing, text } from "@dister/model/shape";
-import { SAVED_TABLE, type SavedTable } from "@dister/supervisor";
+import type { SavedTable } from "@dister/supervisor";
+import { SAVED_TABLE } from "@dister/supervisor/internal";
 import type { Clock } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal";
 import type { Version } from "../records/version.ts";

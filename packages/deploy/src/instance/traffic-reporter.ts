@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Counting, Judging, SavedTable } from "@dister/supervisor";
-import type { TrafficReport } from "@dister/supervisor/reports";
+import type { TrafficReport } from "@dister/supervisor/internal/reports";
 
 /** The time between two new counts in a report, in milliseconds. Each is a write to the cluster. */
 export const REFRESH_MS = { urgent: 1_000, usual: 15_000 };

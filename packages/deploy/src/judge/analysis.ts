@@ -1,7 +1,7 @@
 // What the judge remembers about one version. It contains ages and no times, so that another machine can take it over.
 
 import { integer, list, object, oneOf, optional, text } from "@dister/model/shape";
-import { ANOMALIES_MAX, ANOMALY_FIELDS, type Anomaly } from "@dister/supervisor/reports";
+import { ANOMALIES_MAX, ANOMALY_FIELDS, type Anomaly } from "@dister/supervisor/internal/reports";
 import type { Proportion } from "./statistics.ts";
 
 /** Each process type is judged by itself, because in a sum a healthy type could hide one that fails. */

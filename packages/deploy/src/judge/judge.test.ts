@@ -6,7 +6,7 @@ import {
   type Row,
   type Sample,
   type Tally,
-} from "@dister/supervisor/reports";
+} from "@dister/supervisor/internal/reports";
 import { describe, expect, test } from "vitest";
 import { CHECKOUT, counts, SUSPECT_ROWS, sample } from "../../test/rollout-samples.ts";
 import { type AnalysisState, NO_ANALYSIS } from "./analysis.ts";

@@ -1,7 +1,14 @@
 // The judge: the baseline raises an anomaly, and a fresh comparison with the old version decides. It is a pure function, and the same
 // during a rollout and a bake. docs/internals/judging.md explains its rules.
 
-import { ALL_ROUTES, ANOMALIES_MAX, CONTROLS, SYMPTOMS, type Symptom, type Unit } from "@dister/supervisor/reports";
+import {
+  ALL_ROUTES,
+  ANOMALIES_MAX,
+  CONTROLS,
+  SYMPTOMS,
+  type Symptom,
+  type Unit,
+} from "@dister/supervisor/internal/reports";
 import {
   type AnalysisState,
   DISMISSED_MAX,

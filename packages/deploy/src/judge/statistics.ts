@@ -1,4 +1,4 @@
-import type { Symptom, Tally } from "@dister/supervisor/reports";
+import type { Symptom, Tally } from "@dister/supervisor/internal/reports";
 
 /** Some callers, and how many of them have met a symptom. */
 export interface Proportion {

@@ -2,7 +2,14 @@
 
 import { numberText, WEB } from "@dister/model";
 import { integer, list, object, text } from "@dister/model/shape";
-import { ALL_ROUTES, ANOMALIES_MAX, SYMPTOMS, type Symptom, TOTALS, type Totals } from "@dister/supervisor/reports";
+import {
+  ALL_ROUTES,
+  ANOMALIES_MAX,
+  SYMPTOMS,
+  type Symptom,
+  TOTALS,
+  type Totals,
+} from "@dister/supervisor/internal/reports";
 import type { AnalysisState } from "./analysis.ts";
 import type { Finding } from "./judge.ts";
 import { type Proportion, proportionOf, rateOf } from "./statistics.ts";

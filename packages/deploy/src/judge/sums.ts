@@ -1,7 +1,14 @@
 // Adds up what the proxies of several machines have counted.
 
 import { groupsOf } from "@dister/model";
-import { addressOf, addTallies, type Hit, type JudgedCounts, type Row, type Sample } from "@dister/supervisor/reports";
+import {
+  addressOf,
+  addTallies,
+  type Hit,
+  type JudgedCounts,
+  type Row,
+  type Sample,
+} from "@dister/supervisor/internal/reports";
 import type { TypedAnomaly } from "./analysis.ts";
 import type { Proportion } from "./statistics.ts";
 

@@ -2,7 +2,7 @@
 // See docs/internals/rollouts.md.
 
 import { integer, list, object, oneOf, optional, parse, text, when } from "@dister/model/shape";
-import { OUTPUT_LIMITS } from "@dister/supervisor/reports";
+import { OUTPUT_LIMITS } from "@dister/supervisor/internal/reports";
 import { RELEASE } from "./version.ts";
 
 /**

@@ -12,7 +12,7 @@ import {
   TRAFFIC,
   type TrafficReport,
   type TrialStep,
-} from "@dister/supervisor/reports";
+} from "@dister/supervisor/internal/reports";
 import type { TypedCounts } from "../judge/sums.ts";
 import { PROCESS_TYPE } from "../settings/settings.ts";
 import { STEP, STRATEGY } from "./rollout.ts";

@@ -2,7 +2,7 @@
 
 import { parseRecord } from "@dister/model";
 import { integer, list, matching, object, oneOf, optional, orNothing, text, time, when } from "@dister/model/shape";
-import { ANOMALIES_MAX, OUTPUT, ROUTE, type Strategy, type TrialStep } from "@dister/supervisor/reports";
+import { ANOMALIES_MAX, OUTPUT, ROUTE, type Strategy, type TrialStep } from "@dister/supervisor/internal/reports";
 import { LIMITS } from "@dister/types/internal";
 import { TYPED_ANOMALY, type TypedAnomaly } from "../judge/analysis.ts";
 import { SUMMARY, type Summary } from "../judge/summary.ts";

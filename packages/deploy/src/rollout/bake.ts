@@ -1,6 +1,6 @@
 // A bake as a pure function: from its record and one look at the counts to its next record. See docs/internals/judging.md.
 
-import { ALL_ROUTES } from "@dister/supervisor/reports";
+import { ALL_ROUTES } from "@dister/supervisor/internal/reports";
 import { type AnalysisState, anomaliesOf, NO_ANALYSIS } from "../judge/analysis.ts";
 import { type Finding, judge, repeatedCrashes, suspectedFinding } from "../judge/judge.ts";
 import { type Summary, summaryOf } from "../judge/summary.ts";

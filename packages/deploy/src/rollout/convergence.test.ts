@@ -1,6 +1,6 @@
 import type { Client } from "@dister/client";
 import { instanceReportKey } from "@dister/model";
-import type { ProcessReport } from "@dister/supervisor/reports";
+import type { ProcessReport } from "@dister/supervisor/internal/reports";
 import { DisterError } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
 import { head, instance, stored, surroundings } from "../../test/rollout-samples.ts";

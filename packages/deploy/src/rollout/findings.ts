@@ -1,4 +1,4 @@
-import { ALL_ROUTES } from "@dister/supervisor/reports";
+import { ALL_ROUTES } from "@dister/supervisor/internal/reports";
 import type { Finding } from "../judge/judge.ts";
 import { findingText, type Names } from "../judge/summary.ts";
 import type { TypedCounts } from "../judge/sums.ts";

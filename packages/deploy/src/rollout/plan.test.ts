@@ -1,5 +1,5 @@
 import { durationText } from "@dister/model";
-import type { TrialStep } from "@dister/supervisor/reports";
+import type { TrialStep } from "@dister/supervisor/internal/reports";
 import { describe, expect, test } from "vitest";
 import { instance, version } from "../../test/rollout-samples.ts";
 import type { RunningInstance } from "../records/application.ts";

@@ -1,7 +1,7 @@
 // Chooses the stages of a rollout, and the instances that take part in each.
 
 import { durationText, isSealed } from "@dister/model";
-import type { Strategy, TrialStep } from "@dister/supervisor/reports";
+import type { Strategy, TrialStep } from "@dister/supervisor/internal/reports";
 import { INCONCLUSIVE_MS } from "../judge/judge.ts";
 import type { Names } from "../judge/summary.ts";
 import type { RunningInstance } from "../records/application.ts";

@@ -1,7 +1,7 @@
 // A rollout as a pure function: from its state and one look at the instances to its next state. See docs/internals/rollouts.md.
 
 import { countText, durationText, WEB } from "@dister/model";
-import { OUTPUT_LIMITS, type TrialStep } from "@dister/supervisor/reports";
+import { OUTPUT_LIMITS, type TrialStep } from "@dister/supervisor/internal/reports";
 import { type AnalysisState, NO_ANALYSIS } from "../judge/analysis.ts";
 import { INCONCLUSIVE_MS, judge } from "../judge/judge.ts";
 import { type Summary, summaryOf } from "../judge/summary.ts";

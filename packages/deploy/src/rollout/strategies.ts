@@ -1,6 +1,6 @@
 // Which strategy each instance and each process type has in one rollout.
 
-import type { Strategy } from "@dister/supervisor/reports";
+import type { Strategy } from "@dister/supervisor/internal/reports";
 import type { RunningInstance } from "../records/application.ts";
 import { type Settings, strategyOf } from "../settings/settings.ts";
 

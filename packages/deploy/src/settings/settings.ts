@@ -1,7 +1,7 @@
 // The settings of a version: their types, their rules, and their differences.
 
 import { releasePart, shellQuoted } from "@dister/model";
-import type { Strategy } from "@dister/supervisor/reports";
+import type { Strategy } from "@dister/supervisor/internal/reports";
 import { text } from "./kinds.ts";
 import {
   JOB_SETTINGS,

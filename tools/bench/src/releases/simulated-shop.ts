@@ -1,5 +1,5 @@
 import type { CheckResult } from "@dister/supervisor";
-import type { ScriptedProcess } from "@dister/supervisor/testing";
+import type { ScriptedProcess } from "@dister/supervisor/internal/testing";
 import type { Clock, Timer } from "@dister/types/internal";
 import type { Request } from "./messages.ts";
 import { CHECK_PATH, type Release } from "./shop.ts";

@@ -1,5 +1,5 @@
 import type { Settings } from "@dister/deploy";
-import type { ScriptedProcess } from "@dister/supervisor/testing";
+import type { ScriptedProcess } from "@dister/supervisor/internal/testing";
 import type { Machine, Site } from "../../../../packages/deploy/test/site.ts";
 import { Violation } from "../simulation/violation.ts";
 

@@ -1,4 +1,5 @@
-import { type RoutedRequest, Router, type Routing } from "@dister/supervisor";
+import type { Routing } from "@dister/supervisor";
+import { type RoutedRequest, Router } from "@dister/supervisor/internal";
 import type { Timer } from "@dister/types/internal";
 import type { Application } from "../applications/application.ts";
 import type { World } from "../applications/world.ts";

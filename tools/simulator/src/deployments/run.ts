@@ -8,7 +8,7 @@ import {
 } from "@dister/deploy/instance";
 import { deployKeys } from "@dister/model";
 import type { Counting, FetchFailure, Launch, ProcessSpec, SavedTable, Task, Traffic } from "@dister/supervisor";
-import { invariantChecker } from "@dister/supervisor/testing";
+import { invariantChecker } from "@dister/supervisor/internal/testing";
 import { sleep } from "@dister/types/internal";
 import type { Application } from "../applications/application.ts";
 import { textOf } from "../applications/world.ts";

@@ -1,4 +1,4 @@
-import type { Visit } from "@dister/supervisor";
+import type { Visit } from "@dister/supervisor/internal";
 import type { Random } from "../simulation/random.ts";
 
 /** The only route that fails with the harm `checkout`. */

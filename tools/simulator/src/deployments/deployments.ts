@@ -149,10 +149,9 @@ export class Deployments implements Workload {
     const down = this.#sites.find((site) => !hasFallenBack(site));
     if (down !== undefined) return ["saved-version", `${nameOf(down)} does not return to a version that works`];
     const current = this.#ledger.head?.current;
-    const problem =
-      isSound(current) && !this.#ledger.isHeld
-        ? this.#sites.map((site) => this.#pendingAt(site, current!)).find(Boolean)
-        : (["time-limits", "the stored version cannot be repaired"] as const);
+    const problem = !this.#needsRepair
+      ? this.#sites.map((site) => this.#pendingAt(site, current!)).find(Boolean)
+      : (["time-limits", "the stored version cannot be repaired"] as const);
     const { rejections } = this.#ledger;
     const isOpen = problem === undefined && rejections.isAcceptable;
     if ((problem !== undefined || isOpen) && command === undefined && world.nowMs >= this.#nextRepairMs) {
@@ -161,12 +160,17 @@ export class Deployments implements Workload {
       application.spawn(async () => {
         const hasDecided = await this.#operator.reconcile(application);
         if (hasDecided) return;
-        if (!isSound(this.#ledger.head?.current) || this.#ledger.isHeld) await this.#operator.force(application, false);
+        if (this.#needsRepair) await this.#operator.force(application, false);
         else if (isOpen) await this.#operator.accept(application);
       });
     }
     if (isOpen) return ["time-limits", "the bake cannot be ended"];
     return problem ?? rejections.pending() ?? (command && ["time-limits", "the repair does not end"]);
+  }
+
+  get #needsRepair(): boolean {
+    const { head, isHeld } = this.#ledger;
+    return !isSound(head?.current) || isHeld || head?.haltedAt !== undefined;
   }
 
   finish(): readonly [Rule, string] | undefined {

@@ -62,6 +62,7 @@ export class Ledger {
       if (key === KEYS.trial) this.#noteTrial(record === null ? undefined : readRecord<Trial>(record.value).version);
       if (record === null) return;
       if (key === KEYS.bake) this.rejections.noteBake(record.value, logId);
+      if (key === KEYS.alert) this.rejections.noteAlert(record.value);
       if (key === KEYS.verdict) this.#noteVerdict(record.value);
       if (key !== KEYS.head) return;
       const head = readRecord<Head>(record.value);
@@ -134,7 +135,9 @@ export class Ledger {
     if (version === undefined) return;
     this.#trialEndsMs.delete(version.runId);
     this.vouchedFor.add(version.runId);
-    if (version.kind !== "restart") this.attemptedAfter = this.#lastHead?.current;
+    // A rollback always leaves a version that has halted.
+    if (version.kind !== "restart" && this.#lastHead?.haltedAt === undefined)
+      this.attemptedAfter = this.#lastHead?.current;
   }
 
   #read(key: string): unknown {

@@ -45,6 +45,8 @@ interface Rejection {
 export class RejectionRules {
   readonly #world: World;
   readonly #rejections: Rejection[] = [];
+  /** The reasons of the rollouts that have raised an alert. */
+  readonly #alertReasons: string[] = [];
   /** The senders of verdicts, by the text of the verdict. */
   readonly #judges = new Map<string, Judge>();
   /** The last write of the head. A bake can begin only in the same entry of the log. */
@@ -68,8 +70,8 @@ export class RejectionRules {
 
   /** Whether `accept` has something to end or to dismiss. */
   get isAcceptable(): boolean {
-    const { bake, verdict } = this.#now;
-    return bake !== undefined || verdict?.status === "rejected" || (verdict?.alerts.length ?? 0) > 0;
+    const { bake, verdict, alert } = this.#now;
+    return (bake ?? alert) !== undefined || verdict?.status === "rejected" || (verdict?.alerts.length ?? 0) > 0;
   }
 
   /** Returns the head of the restored cluster. */
@@ -77,6 +79,10 @@ export class RejectionRules {
     if (this.onBake !== undefined) this.#world.count("restores during a bake");
     this.#running = this.#recordAt(KEYS.bake) && "restored";
     return this.#now.head;
+  }
+
+  noteAlert(text: string): void {
+    this.#alertReasons.push(readRecord<Verdict>(text).failure!.reason);
   }
 
   noteJudge(verdictText: string, judge: Judge): void {
@@ -88,14 +94,26 @@ export class RejectionRules {
     const world = this.#world;
     if (last?.current.isRejection && head.history === last.history && head.revision <= last.revision)
       world.fail("final-rejections", `#${head.current.number} is stored as if there had been no rejection`);
-    if (this.onBake !== undefined) {
+    if (this.onBake !== undefined && head.bakeTarget === undefined) {
       const isSame = head.current.number === last!.current.number;
       world.count(`bakes ended by ${isSame ? "accept or purge" : head.current.kind}`);
     }
     if (last?.current.isRejection) world.count("changes after a rejection");
+    this.#commit = { logId, head, before: head.bakeTarget === undefined ? last?.current : this.#continuedTarget(head) };
     this.#running = undefined;
-    this.#commit = { logId, head, before: last?.current };
     this.#checkHistorySoon();
+  }
+
+  /** A continued bake keeps its target, or returns to the same release with today's variables. */
+  #continuedTarget({ bakeTarget, current }: Head): Version | undefined {
+    const running = this.#running;
+    if (running === undefined || running === "restored") {
+      this.#world.fail("ended-bakes", `#${current.number} continues a bake that has ended`);
+      return undefined;
+    }
+    this.#world.count("continued bakes");
+    const { runId } = bakeTarget!;
+    return runId === running.before.runId ? running.before : { ...running.before, runId, variables: current.variables };
   }
 
   noteBake(text: string, logId: number): void {
@@ -154,7 +172,8 @@ export class RejectionRules {
   }
 
   /** Called when a `dister run` runs the command `notify` for the rejection of a version. */
-  noteNotice(name: string, runId: string): void {
+  noteNotice(name: string, runId: string, message: string): void {
+    if (this.#alertReasons.some((reason) => message.endsWith(reason))) return;
     const rejection = this.#rejections.findLast((one) => one.judge && one.begun?.head.current.runId === runId);
     if (rejection === undefined)
       return this.#world.fail("stored-rejections", `${name} announces a rejection that the log does not have`);

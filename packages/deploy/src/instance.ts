@@ -9,13 +9,12 @@ export {
   type Role,
   specOf,
 } from "./instance/process-spec.ts";
+export type { InstanceAddress, OwnMachine } from "./instance/registrar.ts";
 export { readSavedVersion, type SavedVersion } from "./instance/saved-version.ts";
 export { openState, type RunName, statePath } from "./instance/state-files.ts";
 export { parseRunState, type RunState, type StateDisk, StateKeeper } from "./instance/state-keeper.ts";
 export {
-  type InstanceAddress,
   type InstanceComponents,
   type InstanceOptions,
-  type OwnMachine,
   SupervisedInstance,
 } from "./instance/supervised-instance.ts";

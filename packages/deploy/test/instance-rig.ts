@@ -4,8 +4,9 @@ import type { Registration } from "@dister/client";
 import { Router } from "@dister/supervisor/internal";
 import { invariantChecker, ScriptedLauncher } from "@dister/supervisor/internal/testing";
 import { vi } from "vitest";
+import type { OwnMachine } from "../src/instance/registrar.ts";
 import { type RunState, StateKeeper } from "../src/instance/state-keeper.ts";
-import { type InstanceOptions, type OwnMachine, SupervisedInstance } from "../src/instance/supervised-instance.ts";
+import { type InstanceOptions, SupervisedInstance } from "../src/instance/supervised-instance.ts";
 import { Feed, MemoryDisk } from "./rollout-samples.ts";
 import { Site } from "./site.ts";
 

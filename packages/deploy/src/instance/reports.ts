@@ -16,6 +16,21 @@ export interface Situation {
   readonly unsaved: string | undefined;
 }
 
+/** The result of the check named `processes`. */
+export interface Health {
+  readonly status: 0 | 1 | "warning";
+  readonly output: string;
+}
+
+/** The weight of an instance that serves an outdated version, or is busy. Callers choose it almost only if there is no other. */
+const LAST_RESORT_WEIGHT = 1;
+
+/** Returns the weight of an instance for balancing. */
+export function weightOf({ count, refusal, isBusy }: SupervisorStatus, processWeight: number): number {
+  const isLastResort = refusal !== undefined || isBusy;
+  return isLastResort ? Math.min(processWeight, LAST_RESORT_WEIGHT) : processWeight * Math.max(1, count);
+}
+
 export function problemsOf(
   status: SupervisorStatus,
   { current, drift, unsaved }: Situation,
@@ -60,7 +75,7 @@ export function outcomeOf(status: SupervisorStatus, situation: Situation): Outco
 export function healthOf(
   { isHealthy, isBusy, isFetching, processes, refusal, target, count }: SupervisorStatus,
   hasPort: boolean,
-): { status: 0 | 1 | "warning"; output: string } {
+): Health {
   if (isHealthy && refusal !== undefined) return { status: "warning", output: "it serves an outdated version" };
   if (isBusy) return { status: "warning", output: "all its processes are busy" };
   if (isHealthy) return { status: 1, output: "a process passes its check" };

@@ -4,8 +4,9 @@ import { ready, rig } from "../../test/instance-rig.ts";
 import { head, version } from "../../test/rollout-samples.ts";
 import { SETTINGS, Site } from "../../test/site.ts";
 import { NO_LOCAL_STATE } from "./local-state.ts";
+import type { OwnMachine } from "./registrar.ts";
 import type { RunState } from "./state-keeper.ts";
-import type { InstanceOptions, OwnMachine } from "./supervised-instance.ts";
+import type { InstanceOptions } from "./supervised-instance.ts";
 
 const DENIED = new DisterError("DISTER_ERR_FORBIDDEN", { reason: "no right" });
 const OUTAGE = new DisterError("DISTER_ERR_NO_LEADER");

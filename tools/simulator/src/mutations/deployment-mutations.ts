@@ -186,8 +186,8 @@ const BUGS: readonly PlantedBug[] = [
     name: "canary-without-cluster",
     bug: "an instance keeps its canary although it has lost the cluster",
     rule: "undone-trials",
-    file: "deploy/src/instance/supervised-instance.ts",
-    find: "(this.#reconciler.isCutOff = true)",
+    file: "deploy/src/instance/reporter.ts",
+    find: "onCutOff(true)",
     replace: "{}",
   },
   {

@@ -11,7 +11,8 @@ import { isRunning, until } from "@dister/testing/internal";
 import { describe, test } from "vitest";
 import { ask, supervisedServices } from "./supervised.ts";
 
-const { node, store, folder, program, startRun, startService, instancesOf, settled } = await supervisedServices();
+const { node, store, folder, program, startRun, startService, instancesOf, settled, dister } =
+  await supervisedServices();
 const { kv } = node.client;
 
 /** Rolls out the variables of some dotenv text. Returns the record of the rollout, also if it has failed. */
@@ -62,6 +63,25 @@ describe.concurrent("a release", () => {
     expect(await settled("shop", 1, "#3")).toMatchObject([{ release: "r3" }]);
     await until(() => readdirSync(join(folder, "shop")).join() === ".dister,current,r2,r3");
   });
+
+  test.for([
+    ["tried", "--soak=0"],
+    ["forced", "--force"],
+  ] as const)(
+    "that is %s shows the masked output of its fetch while that runs, and no earlier error",
+    async ([service, option], { expect }) => {
+      await store(service, "RELEASE=r1\nBUILD=echo earlier error; exit 9");
+      startFetching(service);
+      await until(async () => (await instancesOf(service))[0]?.report?.hint !== undefined);
+      const gate = join(folder, `gate-of-${service}`);
+      const build = `BUILD=echo building with $PASSWORD; until [ -e ${gate} ]; do sleep 0.1; done`;
+      const command = dister(["deploy", service, "r2", build, "PASSWORD=swordfish", option]);
+      await command.seen(/^fetch on \S+ \| building with \[PASSWORD\]$/m);
+      writeFileSync(gate, "");
+      expect(await command.ended).toBe(0);
+      expect(command.out + command.err).not.toMatch(/earlier error|swordfish/);
+    },
+  );
 
   test("that fails halfway through its fetch, or crashes, is undone with its last lines", async ({ expect }) => {
     await store("half", "RELEASE=r1");

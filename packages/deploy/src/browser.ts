@@ -23,6 +23,7 @@ export type { Destination } from "./changes/rollback-target.ts";
 export { type ScaleResult, scale } from "./changes/scale.ts";
 export { INCONCLUSIVE_MS } from "./judge/judge.ts";
 export { proportionText, type RouteSummary, type Summary, summaryOf } from "./judge/summary.ts";
+export { type Activity, activityOf } from "./records/activity.ts";
 export {
   type Application,
   applicationOf,

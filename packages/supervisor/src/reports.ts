@@ -23,6 +23,7 @@ export {
   UNITS,
   type Unit,
 } from "./core/counts.ts";
+export { FETCH_OUTPUT, type FetchOutput } from "./core/fetch-output.ts";
 export {
   OUTPUT,
   OUTPUT_LIMITS,

@@ -1,5 +1,6 @@
 import type { RolloutProgress } from "@dister/deploy";
-import { type Application, bakeSummary, type Following } from "@dister/deploy/browser";
+import { type Application, activityOf, bakeSummary, type Following } from "@dister/deploy/browser";
+import { checkLines, FetchLines, type NamedActivity } from "../terminal/activity-lines.ts";
 import { colored } from "../terminal/colors.ts";
 import { hintLines } from "../terminal/hint-lines.ts";
 import type { Io, TextOutput } from "../terminal/io.ts";
@@ -28,6 +29,7 @@ export class RolloutDisplay {
   #block: readonly string[] = [];
   #stageLines: readonly string[] = [];
   readonly #jobLines = new JobLines();
+  readonly #fetchLines = new FetchLines();
 
   constructor(io: Pick<Io, "env" | "stderr">, output: TextOutput) {
     this.#io = io;
@@ -39,23 +41,29 @@ export class RolloutDisplay {
   }
 
   show(progress: RolloutProgress): void {
-    for (const { name, report } of progress.instances)
-      if (report?.trial && report.hint) this.note(hintLines(name, report.hint));
+    const { runId, status } = progress.rollout;
+    const activities = progress.instances.flatMap(({ name, report }) =>
+      report?.trial?.id === runId ? { name, ...activityOf(report) } : [],
+    );
+    this.#printOutput(activities);
+    const checks = status === "running" ? checkLines(activities) : [];
     if (progress.job !== undefined) this.#printAbove(this.#output, this.#jobLines.next(progress.job));
     const rows = stageRows(progress);
     this.#stageLines = blockOf(rows, progress);
-    if (this.#canDraw) this.#draw(this.#stageLines);
-    else this.#print(rows, progress);
+    if (this.#canDraw) return this.#draw([...this.#stageLines, ...checks]);
+    this.#print(rows, progress);
+    this.#printOnce(checks);
   }
 
   /** Shows the instances that are still on their way to a stored version, below the stages of any rollout. */
   showFollowing({ waiting }: Following): void {
-    for (const { name, hint } of waiting) if (hint !== undefined) this.note(hintLines(name, hint));
+    this.#printOutput(waiting);
     const lines = waiting
       .slice(0, WAITING_SHOWN)
       .map(({ name, readyCount, count }) =>
         printable(`waiting for ${name}: ${readyCount} of ${count} processes are ready`),
-      );
+      )
+      .concat(checkLines(waiting));
     if (this.#canDraw) return this.#draw([...this.#stageLines, ...lines]);
     this.#printOnce(lines);
   }
@@ -83,6 +91,12 @@ export class RolloutDisplay {
    */
   note(lines: readonly string[]): void {
     if (this.#isNew(lines.join("\n"))) this.#printAbove(this.#io.stderr, lines.map(printable));
+  }
+
+  /** Prints the output of fetches, and of processes that do not start. It stays on the terminal. */
+  #printOutput(activities: readonly NamedActivity[]): void {
+    this.#printAbove(this.#output, this.#fetchLines.next(activities));
+    for (const { name, hint } of activities) if (hint !== undefined) this.note(hintLines(name, hint));
   }
 
   #printAbove(output: TextOutput, lines: readonly string[]): void {

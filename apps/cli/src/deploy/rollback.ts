@@ -91,6 +91,7 @@ async function rollBackOwnStates(request: RollbackRequest, session: Session): Pr
     release,
     to,
     directories,
+    onWait: watch.onWait,
   });
   const reply = rollbackReply(result, `${service} on this machine`);
   if (result.plan.version === undefined || request.dryRun) return reply;

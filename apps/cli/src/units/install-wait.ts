@@ -2,12 +2,21 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@dister/client";
-import { awaitsJob, isOutage, jobText, readApplication, releaseJobOf } from "@dister/deploy/browser";
+import {
+  type Application,
+  activityOf,
+  awaitsJob,
+  isOutage,
+  jobText,
+  readApplication,
+  releaseJobOf,
+} from "@dister/deploy/browser";
 import { commandLine, serviceOfProcess } from "@dister/model";
 import type { StartHint } from "@dister/supervisor/internal/reports";
 import { isInUnit } from "../machine/linux-process.ts";
 import { setupError } from "../machine/machine.ts";
 import type { System } from "../machine/system.ts";
+import { checkLines, FetchLines } from "../terminal/activity-lines.ts";
 import { hintLines, outputLines } from "../terminal/hint-lines.ts";
 import { JobLines } from "../terminal/job-lines.ts";
 import { printable } from "../terminal/table.ts";
@@ -35,6 +44,8 @@ interface WaitParts {
   readonly limitMs: number;
   /** Shows a line while the wait goes on. */
   readonly report: (line: string) => void;
+  /** Gets each look at the application; see {@link activityReporter}. */
+  readonly onLook: (application: Application) => void;
 }
 
 /**
@@ -48,11 +59,25 @@ const RESTARTS_MAX = 2;
 const SILENT_MS = 45_000;
 const POLL_MS = 250;
 
+/** Returns a function that reports what is new about the instances of one machine, and about the instance with the release job. */
+export function activityReporter(instance: string, report: WaitParts["report"]): WaitParts["onLook"] {
+  const fetchLines = new FetchLines();
+  const shownChecks = new Set<string>();
+  return ({ instances, jobRecord, isHeld }) => {
+    const activities = instances
+      .filter(({ id, name }) => id === instance || (isHeld && name === jobRecord?.instance))
+      .map((one) => ({ name: one.name, ...(one.report && activityOf(one.report)) }));
+    const checks = checkLines(activities).filter((line) => !shownChecks.has(line));
+    for (const line of checks) shownChecks.add(line);
+    for (const line of [...fetchLines.next(activities), ...checks]) report(line);
+  };
+}
+
 /**
  * Shows the release command for which the current version waits, wherever it runs.
  * @throws DisterError `DISTER_ERR_CONFIG` unless it succeeds.
  */
-export async function waitForRelease(service: string, { client, limitMs, report }: WaitParts): Promise<void> {
+export async function waitForRelease(service: string, { client, limitMs, report, onLook }: WaitParts): Promise<void> {
   const lines = new JobLines();
   const startMs = performance.now();
   let shown = "";
@@ -60,6 +85,7 @@ export async function waitForRelease(service: string, { client, limitMs, report 
     const application = await readApplication(client, service).catch((error: unknown) =>
       isOutage(error) ? undefined : Promise.reject(error),
     );
+    if (application !== undefined) onLook(application);
     const job = application && releaseJobOf(application);
     const text = job === undefined ? "the release command has not run" : jobText(job);
     for (const line of job === undefined ? [] : lines.next(job)) report(line);
@@ -79,7 +105,7 @@ export async function waitForRelease(service: string, { client, limitMs, report 
 /** @throws DisterError `DISTER_ERR_CONFIG` with the reason why the instance is not healthy. */
 export async function waitForUnit(
   installation: Installation,
-  { client, system, limitMs, report }: WaitParts,
+  { client, system, limitMs, report, onLook }: WaitParts,
 ): Promise<UnitState> {
   const { service, process, instance, port } = installation;
   const unit = unitName(installation);
@@ -90,7 +116,9 @@ export async function waitForUnit(
   const name = serviceOfProcess(service, process);
   let shownHint: string | undefined;
   for (;;) {
-    let seen = await observe(client, installation).catch((error: Error): Observation => ({ problem: error.message }));
+    let seen = await observe({ client, onLook }, installation).catch(
+      (error: Error): Observation => ({ problem: error.message }),
+    );
     if ((await restarts()) - restartsBefore >= RESTARTS_MAX)
       seen = { problem: "dister run keeps ending", isFinal: true };
     const nowMs = performance.now();
@@ -117,9 +145,14 @@ export async function waitForUnit(
   }
 }
 
-async function observe(client: Client, installation: Installation): Promise<Observation> {
+async function observe(
+  { client, onLook }: Pick<WaitParts, "client" | "onLook">,
+  installation: Installation,
+): Promise<Observation> {
   const { service, process, instance } = installation;
-  const { instances, headIndex } = await readApplication(client, service);
+  const application = await readApplication(client, service);
+  onLook(application);
+  const { instances, headIndex } = application;
   const report = instances.find(({ id, type }) => id === instance && type === process)?.report;
   const silent = { problem: "the unit has not reported its processes to the cluster" };
   if (report?.headIndex !== headIndex) return silent;

@@ -24,7 +24,7 @@ import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 import { fixedPart, type InstallPlan, planInstall } from "./install-plan.ts";
-import { waitForRelease, waitForUnit } from "./install-wait.ts";
+import { activityReporter, waitForRelease, waitForUnit } from "./install-wait.ts";
 import { fixedAddresses, LOOPBACK, OWN_ADDRESS, type RunRequest } from "./run-request.ts";
 import { assertUnitIsOwn, RunService, type ServiceName } from "./run-service.ts";
 import { chooseToken, noToken, type TokenSources } from "./run-token.ts";
@@ -286,7 +286,8 @@ async function awaitUnits(
   const releaseMs = isHeld ? (settings.releaseTimeout ?? DEFAULT_RELEASE_TIMEOUT_MS) : 0;
   const limitMs = REGISTER_MS + stageTimeoutMs + releaseMs + (settings.fetch === undefined ? 0 : fetchTimeoutMs);
   machine.report(`waiting up to ${durationText(limitMs)} for ${instance} to pass its checks`);
-  const parts = { client, system, limitMs, report: (line: string) => machine.report(line) };
+  const report = (line: string) => machine.report(line);
+  const parts = { client, system, limitMs, report, onLook: activityReporter(instance, report) };
   if (isHeld) await waitForRelease(service, parts);
   const results = await Promise.allSettled(units.map((unit) => waitForUnit(unit, parts)));
   const failures = results.flatMap((result) => (result.status === "rejected" ? (result.reason as Error).message : []));

@@ -16,7 +16,7 @@ import { DONE } from "./state-keeper.ts";
 
 export interface LocalRollbackOptions
   extends Destination,
-    Pick<OperationOptions, "author" | "message" | "dryRun" | "signal"> {
+    Pick<OperationOptions, "author" | "message" | "dryRun" | "signal" | "onWait"> {
   /** The directories with the state files of `dister run`. */
   readonly directories: readonly string[];
   /** Called before anything is changed. */
@@ -93,7 +93,7 @@ export async function rollbackLocally(service: string, options: LocalRollbackOpt
   }
   options.onStored?.(plan);
   const results = await Promise.all(
-    files.map(async ({ name, path }) => ({ name, reason: await awaitOutcome(path, order, options.signal) })),
+    files.map(async ({ name, path }) => ({ name, reason: await awaitOutcome(path, order, options) })),
   );
   const following: Following = {
     followed: results.filter(({ reason }) => reason === DONE).map(({ name }) => name),
@@ -110,14 +110,20 @@ async function pendingLocalState(path: string): Promise<LocalState> {
   return order === undefined ? localState : afterOrder(localState, order);
 }
 
-async function awaitOutcome(path: string, { version }: Order, signal: AbortSignal | undefined): Promise<string> {
+async function awaitOutcome(
+  path: string,
+  { version }: Order,
+  { signal, onWait }: LocalRollbackOptions,
+): Promise<string> {
   const { stageTimeoutMs, fetchTimeoutMs } = timeLimitsOf(version.settings, {});
   const limitMs = stageTimeoutMs + fetchTimeoutMs;
   for (const startMs = systemClock.nowMs(); !signal?.aborted; await sleep(systemClock, POLL_MS, signal)) {
     const waitedMs = systemClock.nowMs() - startMs;
     const isTaken = (await readOrder(path)) === undefined;
     const { outcome } = readState(path, () => {});
-    if (isTaken && outcome?.runId === version.runId && outcome.result !== undefined) return outcome.result;
+    const own = isTaken && outcome?.runId === version.runId ? outcome : undefined;
+    if (own?.result !== undefined) return own.result;
+    if (own?.check !== undefined) onWait?.(own.check);
     if (!isTaken && waitedMs > TAKE_MS) return "is not running, or cannot write its state. It follows when it starts";
     if (waitedMs > limitMs) return `has not finished within ${durationText(limitMs)}`;
   }

@@ -1,7 +1,7 @@
 import type { SupervisorStatus } from "@dister/supervisor";
 import { expect, test } from "vitest";
 import { version } from "../../test/rollout-samples.ts";
-import { healthOf, outcomeOf, problemsOf } from "./reports.ts";
+import { healthOf, hintOf, outcomeOf, problemsOf } from "./reports.ts";
 
 const SITUATION = { current: version(2), drift: "keeps v2", unsaved: "no space" };
 const REFUSAL = { refusal: { reason: "no such tag" } };
@@ -52,4 +52,9 @@ test.for<[string, object, number | string, string]>([
 
 test("an idle instance with a port gets no callers", () => {
   expect(healthOf(status({ count: 0 }), true).status).toBe(0);
+});
+
+test("the refusal of the stored version is a hint, except during the trial of another version", () => {
+  expect(hintOf(status(REFUSAL))?.text).toBe("no such tag");
+  expect(hintOf(status({ ...REFUSAL, trial: {} }))).toBeUndefined();
 });

@@ -2,6 +2,7 @@
 
 import type { SupervisorStatus } from "@dister/supervisor";
 import type { TrafficReport } from "@dister/supervisor/internal/reports";
+import { startingChecks } from "../records/activity.ts";
 import type { InstanceReport } from "../records/report.ts";
 import { START_NOTES } from "../records/report.ts";
 import { type Version, versionText } from "../records/version.ts";
@@ -46,8 +47,9 @@ export function problemsOf(
   return Object.entries(texts).flatMap(([type, text]) => (text ? { type: type as keyof typeof texts, text } : []));
 }
 
-export function hintOf({ hint, refusal, isHealthy }: SupervisorStatus): InstanceReport["hint"] {
-  if (hint !== undefined || refusal === undefined || isHealthy) return hint;
+/** During a trial, the refusal of the stored version is left out, because it would be taken for that of the new version. */
+export function hintOf({ hint, refusal, isHealthy, trial }: SupervisorStatus): InstanceReport["hint"] {
+  if (hint !== undefined || refusal === undefined || isHealthy || trial !== undefined) return hint;
   return { text: refusal.reason, output: refusal.output ?? [] };
 }
 
@@ -64,7 +66,7 @@ export function outcomeOf(status: SupervisorStatus, situation: Situation): Outco
   const { target, isChanging, readyCount, count } = status;
   const isDone = target?.id === runId && !isChanging && readyCount === count;
   const problem = problemsOf(status, situation).find(({ type }) => type === "outdated" || type === "crashLoop");
-  return { runId, result: isDone ? DONE : problem?.text };
+  return { runId, result: isDone ? DONE : problem?.text, check: startingChecks(status.processes)?.at(-1) };
 }
 
 /**

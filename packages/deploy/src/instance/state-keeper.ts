@@ -25,6 +25,8 @@ export interface Outcome {
   readonly runId: string;
   /** `done`: all processes pass their check with it. Any other text says why they do not. Absent while they are on their way. */
   readonly result?: string | undefined;
+  /** The last result of the check of a starting process, as a sentence. */
+  readonly check?: string | undefined;
 }
 
 /** The disk of one `dister run`. */
@@ -44,7 +46,7 @@ const STATE = object<RunState>({
   host: optional(text),
   port: optional(integer(1, 65_535)),
   localState: optional(LOCAL_STATE),
-  outcome: optional(object<Outcome>({ runId: text, result: optional(text) })),
+  outcome: optional(object<Outcome>({ runId: text, result: optional(text), check: orNothing(text) })),
   table: orNothing(SAVED_TABLE),
 });
 

@@ -189,6 +189,13 @@ export class SupervisedInstance {
     return { current, drift, unsaved: this.#parts.keeper.failure };
   }
 
+  get #fetchOutput(): InstanceReport["fetch"] {
+    const { trial, followed, current } = this.#reconciler;
+    // The cluster's version differs from the machine's while it waits for its release command, which needs the code too.
+    const { fetchId } = trial?.version ?? followed?.head?.current ?? current;
+    return this.#parts.launcher.fetchOutput?.(fetchId);
+  }
+
   #follow(): void {
     if (this.#ended.signal.aborted) return;
     const { service, type } = this.#options;
@@ -249,10 +256,11 @@ export class SupervisedInstance {
 
   #snapshot(beat: number): InstanceSnapshot {
     const report = this.#report(beat);
+    const mayFetch = report.isFetching || this.#reconciler.now?.isHeld === true;
     return {
       report,
       health: healthOf(this.supervisor.status, this.#options.port !== null),
-      isWatched: report.trial !== undefined || this.#judging !== undefined || this.isOutOfUse,
+      isWatched: report.trial !== undefined || this.#judging !== undefined || this.isOutOfUse || mayFetch,
     };
   }
 
@@ -286,6 +294,7 @@ export class SupervisedInstance {
       overrides: Object.keys(overrides).map(writtenName),
       problems: [...problemsOf(status, situation), ...trafficProblems(traffic), ...ofBake],
       hint: hintOf(status),
+      fetch: this.#fetchOutput,
       traffic,
       trial: trial && { ...trial, beat },
       kept: situation.drift !== undefined && head !== undefined ? { head, counts } : undefined,

@@ -3,6 +3,8 @@
 import { parseRecord, REPORTED_PROBLEMS, type ReportedProblem, WEB } from "@dister/model";
 import { boolean, integer, list, matching, object, oneOf, optional, orNothing, text } from "@dister/model/shape";
 import {
+  FETCH_OUTPUT,
+  type FetchOutput,
   OUTPUT,
   PROCESSES,
   type ProcessReport,
@@ -53,6 +55,8 @@ export interface InstanceReport {
   readonly problems: readonly { readonly type: ReportedProblem; readonly text: string }[];
   /** Present while a starting process listens at the wrong address, or while the stored version is refused and nothing serves. */
   readonly hint?: StartHint | undefined;
+  /** The output of the fetch for the trial, or else for the current version, until a few seconds after its end. */
+  readonly fetch?: FetchOutput | undefined;
   /** What its proxy has counted. Absent unless the program speaks HTTP. */
   readonly traffic?: TrafficReport | undefined;
   /** Present while a rollout has chosen this instance. */
@@ -112,6 +116,7 @@ const REPORT = object<InstanceReport>({
   overrides: list(text, OVERRIDES_MAX),
   problems: list(object({ type: oneOf(...REPORTED_PROBLEMS), text }), REPORTED_PROBLEMS.length),
   hint: orNothing(START_HINT),
+  fetch: orNothing(FETCH_OUTPUT),
   traffic: orNothing(TRAFFIC),
   trial: orNothing(TRIAL),
   kept: orNothing(object({ head: HEAD, counts: COUNTS })),

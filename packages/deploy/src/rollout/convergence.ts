@@ -1,6 +1,7 @@
 // Waits until the machines have followed something that is already decided, and names those that cannot.
 
 import { durationText } from "@dister/model";
+import { type Activity, activityOf } from "../records/activity.ts";
 import { type Application, type RunningInstance, readApplication, releaseJobOf } from "../records/application.ts";
 import { jobProblems } from "../records/problems.ts";
 import { type InstanceReport, problemText } from "../records/report.ts";
@@ -13,12 +14,11 @@ import { STEP_MS_MAX } from "./step.ts";
 export interface Following {
   readonly followed: readonly string[];
   /** The instances that are still on their way, with how many of their processes are ready. Empty at the end. */
-  readonly waiting: readonly {
+  readonly waiting: readonly (Activity & {
     readonly name: string;
     readonly readyCount: number;
     readonly count: number;
-    readonly hint?: InstanceReport["hint"];
-  }[];
+  })[];
   /** The instances that have not followed. Each reason completes a sentence that starts with the name. */
   readonly behind: readonly { readonly name: string; readonly reason: string }[];
 }
@@ -65,7 +65,7 @@ export function followingOf(application: Application, goal: Goal): Following {
         name,
         readyCount: report && isAtGoal(report, goal) ? report.readyCount : 0,
         count: report?.count ?? 0,
-        ...(report?.hint && { hint: report.hint }),
+        ...(report?.headIndex === application.headIndex && activityOf(report)),
       })),
     behind: [
       ...standings.flatMap(({ name, standing }) => (typeof standing === "object" ? { name, ...standing } : [])),

@@ -1,3 +1,4 @@
+import type { FetchOutput } from "./fetch-output.ts";
 import type { StartHint } from "./process-report.ts";
 import type { ProcessSpec, Variables } from "./program.ts";
 
@@ -97,4 +98,6 @@ export interface Launcher {
   start(launch: Launch): Promise<RunningProcess>;
   /** Starts a task, whose code must already be here. Never throws. */
   run(task: Task): RunningTask;
+  /** Returns the output of the fetch command of the versions with this `fetchId`, while it runs and for a few seconds afterward. */
+  fetchOutput?(fetchId: string | undefined): FetchOutput | undefined;
 }

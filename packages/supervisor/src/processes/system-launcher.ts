@@ -16,6 +16,7 @@ import {
 import { sleep, writtenAddress } from "@dister/types/internal";
 import { assertPrivatePath, pathProblem, systemClock } from "@dister/types/internal/system";
 import { isResourceExhaustion } from "../core/blame.ts";
+import type { FetchOutput } from "../core/fetch-output.ts";
 import type {
   CheckResult,
   FetchFailure,
@@ -27,6 +28,7 @@ import type {
 } from "../core/launcher.ts";
 import type { ProcessSpec, Program, Variables } from "../core/program.ts";
 import { endText, exitOf } from "./exits.ts";
+import { FetchOutputs } from "./fetch-outputs.ts";
 import { accepts, HOST, isOpenToAll, readListeners } from "./listeners.ts";
 import { maskedLines } from "./masking.ts";
 import { CapturedOutput, type CaptureOptions, type LineSink, OutputBudget } from "./output.ts";
@@ -95,6 +97,7 @@ export class SystemLauncher implements Launcher {
   readonly #noted = new Set<string>();
   readonly #releases: Releases;
   readonly #budget = new OutputBudget();
+  readonly #fetchOutputs = new FetchOutputs();
   /** Resolves when the processes of an earlier launcher have ended. Undefined until an exclusive program starts. */
   #orphansEnded: Promise<void> | undefined;
   /**
@@ -121,6 +124,11 @@ export class SystemLauncher implements Launcher {
       () => (signal.aborted ? undefined : this.#provideRelease(spec, signal)),
       ({ message }: Error) => ({ reason: message, output: [] }),
     );
+  }
+
+  /** See {@link Launcher.fetchOutput}. */
+  fetchOutput(fetchId: string | undefined): FetchOutput | undefined {
+    return this.#fetchOutputs.get(fetchId);
   }
 
   async #open(variables: Variables): Promise<Variables> {
@@ -306,6 +314,7 @@ export class SystemLauncher implements Launcher {
       // The low priority leaves the CPU to the old version, which serves meanwhile.
       const tree = await startTree(["nice", ...shellCommand(command)], options);
       const output = this.#capture(tree, spec, { mark: `fetch ${release}` });
+      this.#fetchOutputs.add(spec.fetchId, tree.pid, output);
       const code = await finish(tree, fetchTimeoutMs, signal);
       await output.exited;
       if (code === 0) return undefined;

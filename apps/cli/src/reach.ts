@@ -1,8 +1,13 @@
-import { readProject } from "./deploy/project.ts";
+import { existsSync } from "node:fs";
+import { localNodeKeyPath } from "@dister/model";
+import { DEFAULT_PORTS } from "@dister/types/internal";
+import { fileName, readProject } from "./deploy/project.ts";
+import { type ClusterChoice, type ClusterSources, chooseCluster } from "./session/cluster-choice.ts";
 import { apiUrls, type Connection, connect, type GlobalOptions, LOCAL_URL, ownToken } from "./session/connection.ts";
 import type { CallDefaults, Project } from "./session/session.ts";
 import type { Tunnel } from "./ssh/tunnel.ts";
 import type { Io } from "./terminal/io.ts";
+import { unitsOf } from "./units/installed-units.ts";
 
 /** How one command reaches its cluster: at the address of a node, or through SSH. */
 export class Reach {
@@ -10,6 +15,8 @@ export class Reach {
   file: string | undefined;
   /** The addresses or hosts of the latest connection, for error messages. */
   tried: readonly string[] = [];
+  /** Undefined until the command has asked for its hosts, or for a connection. */
+  cluster: ClusterChoice | undefined;
   readonly #io: Io;
   readonly #globals: () => GlobalOptions;
   #project: Promise<Project | undefined> | undefined;
@@ -27,10 +34,24 @@ export class Reach {
   }
 
   async hosts(): Promise<readonly string[]> {
+    this.cluster ??= await this.#choose();
+    return this.cluster.hosts;
+  }
+
+  async #choose(): Promise<ClusterChoice> {
     const { ssh, api } = this.#globals();
-    if (ssh !== undefined) return ssh;
-    if (api !== undefined || this.#io.env["DISTER_URL"]) return [];
-    return (await this.project())?.hosts ?? [];
+    // With an option, a mistake in the file or in the variable must not stop the command.
+    if (ssh !== undefined || api !== undefined) return chooseCluster({ ssh, api });
+    const { env, stderr } = this.#io;
+    const variable = env["DISTER_URL"] ? apiUrls({}, this.#io) : undefined;
+    const project = await this.project();
+    if (!project?.hosts.length) return chooseCluster({ variable });
+    const file = { name: fileName(project.path), hosts: project.hosts, isNamed: this.file !== undefined };
+    const choice = chooseCluster({ variable, file, installed: installedPart(project) });
+    if (choice.hosts.length === 0 && stderr.isTTY)
+      stderr.write(`the service is installed here, so the hosts of ${file.name} are not used; --ssh reaches them
+`);
+    return choice;
   }
 
   /** Returns the result of some work with a connection, and closes that. */
@@ -53,4 +74,9 @@ export class Reach {
 async function openTunnel(hosts: readonly string[], io: Io): Promise<Tunnel> {
   const ssh = await import("./ssh/tunnel.ts");
   return await ssh.Tunnel.open(hosts, ownToken(io.env, []), io);
+}
+
+function installedPart({ service = "" }: Project): ClusterSources["installed"] {
+  if (unitsOf(service).length > 0) return "service";
+  return existsSync(localNodeKeyPath(DEFAULT_PORTS.api)) ? "node" : undefined;
 }

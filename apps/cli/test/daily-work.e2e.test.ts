@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { Child, eventually, until, WITHOUT_ROOT } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { askRemote } from "../src/ssh/ssh.ts";
+import { Capture } from "./capture.ts";
 import { CAN_SWITCH_USER, OTHER_UID } from "./other-user.ts";
 import { ask, MAIN, supervisedServices } from "./supervised.ts";
 
@@ -20,6 +21,7 @@ const SCRIPTS = {
 echo "$$ $2 $3" >> ${CALLS}
 [ "$2" = dead ] && echo "ssh: connect to host dead port 22: Connection refused" >&2 && exit 255
 [ "$2" = hanging ] && exec sleep 600
+case "$2 $3" in saved-slow*--dry-run*) until [ -e answer ]; do head -c 1 /dev/zero >&2; sleep 1; done ;; esac
 case "$2 $3" in
   saved*--dry-run*) echo "{\\"data\\":{\\"version\\":{\\"number\\":\${2##*-}}}}"; exit ;;
   saved-hanging*) exec sleep 600 ;;
@@ -103,8 +105,9 @@ describe("through SSH", () => {
     const { id } = await startService("slow", 1);
     // A drain stands for any command that prints nothing for a while.
     const args = ["service", "drain", "slow", id, "--wait", "40s", "--min-wait", "25s"];
+    const overloaded = checkout("overloaded", "hosts: [saved-slow-4]")("exec dister rollback --local");
     const [slow, silent] = await Promise.all([
-      askRemote("one", args, { env: { PATH: `${bin}:${process.env["PATH"]}` } }),
+      askRemote("one", args, new Capture({ PATH: `${bin}:${process.env["PATH"]}` })),
       checkout("silent", "hosts: [saved-a-4, saved-hanging-4]")("dister rollback --local").ended,
     ]);
     expect(slow.exitCode, slow.error).toBe(0);
@@ -112,6 +115,17 @@ describe("through SSH", () => {
       14,
       expect.stringMatching(/saved-hanging-4.*not answered within 20 s/),
     ]);
+    await until(() => overloaded.output.includes("still waiting for saved-slow-4"));
+    writeFileSync(join(folder, "checkout-of-overloaded", "answer"), "");
+    expect((await overloaded.ended).code, overloaded.output).toBe(0);
+  });
+
+  test("hosts conflict with DISTER_URL until an option chooses, and the plan names the cluster", async () => {
+    const sh = checkout("torn", "hosts: [one]");
+    const plan = (option = "") => sh(`DISTER_URL=${node.url} dister env set A=1 --dry-run ${option}`).ended;
+    expect(await plan()).toMatchObject({ code: 2, stderr: expect.stringContaining(`--ssh one or --api ${node.url}`) });
+    expect((await plan("--ssh one")).stdout).toContain("cluster: one (from --ssh)\n");
+    expect((await plan(`--api ${node.url}`)).stdout).toContain(`cluster: ${node.url} (from --api)\n`);
   });
 
   test("a release without its service gets the right command", async () => {

@@ -30,7 +30,7 @@ import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { type Reply, warn } from "../terminal/output.ts";
-import { plainLine } from "../terminal/table.ts";
+import { plainLine, printable } from "../terminal/table.ts";
 import { bakeStartLines, policyText } from "./bake-text.ts";
 import { replyAfterBake } from "./bake-wait.ts";
 import { changeLines, DRY_RUN, followedReply, shownVersion } from "./change-text.ts";
@@ -101,6 +101,11 @@ export function watching({ io, json }: Session, { message, dryRun }: DecisionFla
   };
 }
 
+/** Prints the first line of a plan. */
+export function showCluster(session: Session): void {
+  if (!session.json) session.io.stdout.write(`${printable(`cluster: ${session.clusterText()}`)}\n`);
+}
+
 /** Prints how two versions differ. With `--json`, the result contains that instead. */
 export function showChanges(before: Content, after: Content, flags: DecisionFlags, { io, json }: Session): void {
   const lines = changeLines(before, after, flags);
@@ -162,6 +167,7 @@ export async function runChange(
     },
     onPlan(plan: Plan) {
       planned = plan;
+      showCluster(session);
       for (const warning of plan.warnings) warn(io, warning);
       showChanges(plan.before ?? NO_VERSION, plan.version, flags, session);
       if (!session.json && plan.version !== (plan.before ?? NO_VERSION))

@@ -15,6 +15,7 @@ import type { Io } from "../terminal/io.ts";
 import { type Reply, warn } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 import { isRoot, unitsOf } from "../units/installed-units.ts";
+import { showCluster } from "./change.ts";
 import { DRY_RUN } from "./change-text.ts";
 
 export interface DestroyRequest {
@@ -45,6 +46,7 @@ export async function destroy(
       ({ id, name }) => `The token ${name} stays, because it has further rights: dister token rm ${id}`,
     ),
   ];
+  showCluster(session);
   io[json ? "stderr" : "stdout"].write(`${list.map(printable).join("\n")}\n`);
   if (dryRun) return { data, text: DRY_RUN };
   if (isLocal && !isRoot())

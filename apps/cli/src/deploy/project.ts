@@ -1,7 +1,6 @@
 // The dister.yaml beside which a command runs. It gives the command its service and its hosts.
 
 import { constants, existsSync, lstatSync, statSync } from "node:fs";
-import { userInfo } from "node:os";
 import { dirname } from "node:path";
 import { pathProblem } from "@dister/types/internal/system";
 import { readValue } from "../kv/value.ts";
@@ -9,7 +8,7 @@ import type { Project } from "../session/session.ts";
 import { usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
-import { installedUnits, isRoot, unitsOf } from "../units/installed-units.ts";
+import { installedUnits, isRoot } from "../units/installed-units.ts";
 
 export const DEFAULT_FILE = "dister.yaml";
 
@@ -26,10 +25,7 @@ export async function readProject(named: string | undefined, io: Io): Promise<Pr
   const { readDestination } = await import("@dister/deploy/destination");
   const { service, hosts, problem } = readDestination(text);
   if (problem !== undefined) throw usageError(printable(`${fileName(path)}: ${problem}`));
-  // The repository, and so the file, is in the folder of each release. The user of the service means this machine.
-  const isOwnMachine =
-    hosts.length > 0 && !isRoot() && unitsOf(service ?? "").some(({ user }) => user === userInfo().username);
-  return { path, text, service, hosts: isOwnMachine ? [] : hosts };
+  return { path, text, service, hosts };
 }
 
 /** Says why another user may have planted a file: the program of an installed service for root, or anyone in a folder such as /tmp. */

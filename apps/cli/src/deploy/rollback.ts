@@ -19,7 +19,7 @@ import { EXIT } from "../terminal/exit-code.ts";
 import { type Reply, warn } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 import { isRoot, repeatAsUserOf, stateFolderOf, unitsOf } from "../units/installed-units.ts";
-import { type DecisionFlags, showChanges, watching } from "./change.ts";
+import { type DecisionFlags, showChanges, showCluster, watching } from "./change.ts";
 import { changeLines, DRY_RUN, followedReply, shownVersion } from "./change-text.ts";
 import { isAtGoal, localRollbackWords, rollBackHosts } from "./rollback-everywhere.ts";
 
@@ -100,10 +100,11 @@ async function rollBackOwnStates(request: RollbackRequest, session: Session): Pr
 }
 
 /** Returns the options that say what a rollback reverts, and when it is safe to leave. */
-function announcing(flags: DecisionFlags, session: Session) {
+function announcing(flags: RollbackFlags, session: Session) {
   const say = (line: string) => session.io[session.json ? "stderr" : "stdout"].write(`${printable(line)}\n`);
   return {
     onPlan({ service, before, aborts, version }: RollbackPlan): void {
+      if (!flags.local) showCluster(session);
       if (aborts) say(`aborting the rollout${aborts.release ? ` of ${aborts.release}` : ""} by ${aborts.author}`);
       if (version === undefined) return;
       say(
@@ -144,6 +145,7 @@ export async function scale(
   const { service } = request;
   using watch = watching(session, request);
   const { onWait, onFollowing } = watch;
+  showCluster(session);
   const { counts, warnings, following } = await deploy.scale(client, service, request.counts, {
     ...watch.options,
     onWait,
@@ -166,6 +168,7 @@ export async function reconcile(
   if (take === undefined && !takeCluster) return await showDifferences(client, request);
   using watch = watching(session, request);
   const { onWait, onFollowing } = watch;
+  showCluster(session);
   const decision = take === undefined ? "cluster" : { machine: take };
   const { version, following } = await deploy.reconcile(client, service, decision, {
     ...watch.options,

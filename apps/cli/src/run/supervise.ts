@@ -155,6 +155,7 @@ async function runInstance(
   const isTyped = overrides.command !== undefined && !installed && releasePart(overrides.cwd ?? "") === undefined;
   const first = watchFirstStart(launcher, { hasWorked: keeper.localState.worked.length > 0 });
   const mistakes = isTyped ? [first.failed] : [];
+  keeper.update({ pid: process.pid });
   const instance = new SupervisedInstance(
     {
       client,

@@ -40,6 +40,8 @@ export interface Session {
   project(): Promise<Project | undefined>;
   /** Returns the hosts that the command is to reach by SSH. Without any, it uses this machine, or `--api`. */
   hosts(): Promise<readonly string[]>;
+  /** Names the cluster of a command that has connected, and what has chosen that cluster. */
+  clusterText(): string | undefined;
   /** Returns the result of some calls, and closes their client. */
   call<T>(work: (client: Client) => Promise<T>): Promise<T>;
   /** Like `run`, for a command that needs no client. */

@@ -15,7 +15,7 @@ import { printable } from "../terminal/table.ts";
 export const FROM_SSH = "--from-ssh";
 /** A dead host is given up within 10 s, and one that dies later within 15 s. */
 const LIMITS = ["ConnectTimeout=10", "ServerAliveInterval=5", "ServerAliveCountMax=3"];
-/** A host that accepts the login, and then hangs, is given up after this time. */
+/** A host that accepts the login, and then hangs, is given up after this time without a pulse. A slow host is awaited. */
 const ANSWER_MS = 20_000;
 const SILENCE = { exitCode: EXIT.unreachable, error: `it has not answered within ${durationText(ANSWER_MS)}` };
 /** Without a terminal, dister on a host writes this to its standard error every second, and the caller removes it. */
@@ -30,10 +30,8 @@ export interface Remote {
   readonly stdout: Readable;
   /** Resolves with its exit code, and with the last of its errors or those of `ssh`. Never rejects. */
   readonly ended: Promise<{ readonly exitCode: number; readonly error: string }>;
-  /** Without one of these two calls, it is stopped after 20 s. */
+  /** Ends the time limit for its pulse. A stream needs that, because output that is not read holds up the pulse too. */
   allowAnyTime(): void;
-  /** Stops it only after 20 s without a sign of life. Output that is not read holds up these signs too. */
-  allowWhileAlive(): void;
   stop(): void;
 }
 
@@ -44,20 +42,32 @@ export interface HostFailure {
   readonly error: string;
 }
 
-export function startRemote(host: string, args: readonly string[], { env }: Pick<Io, "env">): Remote {
+export function startRemote(
+  host: string,
+  args: readonly string[],
+  { env, stderr }: Pick<Io, "env" | "stderr">,
+): Remote {
   const child = spawn("ssh", sshArguments(host, args, false), { env });
   child.stdin.on("error", () => {});
   let errors = "";
   let isSilent = false;
-  const timer = setTimeout(() => {
+  const silence = setTimeout(() => {
     isSilent = true;
     child.kill();
   }, ANSWER_MS);
+  const notice = setTimeout(() => {
+    if (!isSilent)
+      stderr.write(`still waiting for ${host}. To go on without it, name the other hosts with --ssh
+`);
+  }, ANSWER_MS + PULSE_MS);
   child.stderr.setEncoding("utf8").on("data", (part: string) => {
+    silence.refresh();
     errors = (errors + part.replaceAll(String.fromCharCode(PULSE), "")).slice(-ERROR_CHARS_MAX);
   });
-  const allowAnyTime = (): void => clearTimeout(timer);
-  const allowWhileAlive = (): void => void child.stderr.on("data", () => timer.refresh());
+  const allowAnyTime = (): void => {
+    clearTimeout(silence);
+    clearTimeout(notice);
+  };
   const ended = exitCodeOf(child)
     .finally(allowAnyTime)
     .then(
@@ -69,7 +79,6 @@ export function startRemote(host: string, args: readonly string[], { env }: Pick
     stdout: child.stdout,
     ended,
     allowAnyTime,
-    allowWhileAlive,
     stop: () => void child.kill(),
   };
 }
@@ -78,12 +87,10 @@ export function startRemote(host: string, args: readonly string[], { env }: Pick
 export async function askRemote<Data>(
   host: string,
   args: readonly string[],
-  io: Pick<Io, "env">,
+  io: Pick<Io, "env" | "stderr">,
 ): Promise<HostFailure & { readonly data?: Data | undefined }> {
   const remote = startRemote(host, ["--json", ...args], io);
   remote.stdin.end();
-  // A change takes as long as its processes need, and must not be cut off.
-  if (!args.includes("--dry-run")) remote.allowWhileAlive();
   const [jsonLines, { exitCode, error }] = await Promise.all([text(remote.stdout), remote.ended]);
   const { data, message } = jsonLines.split("\n").map(documentOf).findLast(Boolean) ?? {};
   return { host, exitCode, data: data as Data | undefined, error: typeof message === "string" ? message : error };

@@ -98,7 +98,7 @@ const NO_MAJORITY: readonly ErrorCode[] = [
 ];
 const OF_APPLICATIONS = ["deploy", "env", "rollback", "history", "scale", "restart", "ps", "rollout", "reconcile"];
 const LOCAL_HINT =
-  '\nThe cluster may have no majority; check with "dister status". To roll back without it, run "dister rollback SERVICE --local" on each machine, or once with hosts in dister.yaml.';
+  '\nThe cluster may have no majority; check with "dister status". To roll back without it, run "dister rollback SERVICE --local" on each machine, or once through SSH.';
 /** The codes with which Node.js rejects a certificate whose CA it does not know. */
 const UNKNOWN_CA = /^(?:UNABLE_TO_VERIFY_LEAF_SIGNATURE|UNABLE_TO_GET_ISSUER_CERT|SELF_SIGNED_CERT_IN_CHAIN)/;
 

@@ -25,7 +25,7 @@ export interface LocalRollbackOptions
   readonly onStored?: ((plan: RollbackPlan) => void) | undefined;
 }
 
-/** A running `dister run` takes its order within this many milliseconds. */
+/** Milliseconds that a `dister run` gets to take its order if it is not known to be alive. It may just be starting. */
 const TAKE_MS = 5_000;
 const POLL_MS = 100;
 
@@ -120,12 +120,22 @@ async function awaitOutcome(
   for (const startMs = systemClock.nowMs(); !signal?.aborted; await sleep(systemClock, POLL_MS, signal)) {
     const waitedMs = systemClock.nowMs() - startMs;
     const isTaken = (await readOrder(path)) === undefined;
-    const { outcome } = readState(path, () => {});
+    const { outcome, pid } = readState(path, () => {});
     const own = isTaken && outcome?.runId === version.runId ? outcome : undefined;
     if (own?.result !== undefined) return own.result;
     if (own?.check !== undefined) onWait?.(own.check);
-    if (!isTaken && waitedMs > TAKE_MS) return "is not running, or cannot write its state. It follows when it starts";
+    if (!isTaken && waitedMs > TAKE_MS && !isAlive(pid))
+      return "is not running, or cannot write its state. It follows when it starts";
     if (waitedMs > limitMs) return `has not finished within ${durationText(limitMs)}`;
   }
   return "was still on its way when the command ended";
+}
+
+/** Whether a process exists that this user can signal. */
+function isAlive(pid: number | undefined): boolean {
+  try {
+    return pid !== undefined && process.kill(pid, 0);
+  } catch {
+    return false;
+  }
 }

@@ -13,6 +13,8 @@ export interface RunState {
   readonly host?: string | undefined;
   /** The port that `dister run` chose for its proxy. */
   readonly port?: number | undefined;
+  /** The last `dister run` that has used this state. A local rollback waits for it as long as it lives. */
+  readonly pid?: number | undefined;
   readonly localState?: LocalState | undefined;
   /** How the processes are doing with the current version, for `dister rollback --local`. */
   readonly outcome?: Outcome | undefined;
@@ -45,6 +47,7 @@ const RETRY_MS = 1_000;
 const STATE = object<RunState>({
   host: optional(text),
   port: optional(integer(1, 65_535)),
+  pid: optional(integer(1)),
   localState: optional(LOCAL_STATE),
   outcome: optional(object<Outcome>({ runId: text, result: optional(text), check: orNothing(text) })),
   table: orNothing(SAVED_TABLE),

@@ -126,7 +126,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "A version of service {{ $labels.service }} has harmed its visitors, and was undone"
-          description: "`dister rollout status` names the route. Deploy a repair, or dismiss this with `dister rollout accept`."
+          description: "`dister rollout status` names the route. Deploy a repair, or dismiss this with `dister rollout dismiss`."
       - alert: DisterBakeAlert
         expr: max by (cluster, service) (dister_service_problems{type="alert"} and on (instance) dister_raft_has_leader == 1) > 0
         labels: { severity: page }

@@ -73,6 +73,7 @@ test("rollout status and ps show a bake, and rollout accept ends it and the wait
   const line = "r2 (#3) of accepted is baking (undo): judged for 2 min and 1,234 requests";
   expect(await outputOf("rollout", "status", "accepted")).toContain(line);
   expect(await outputOf("ps", "accepted")).toContain(line);
+  expect(await outputOf("rollout", "dismiss", "accepted")).toMatch(/^exit 8\n.*still baking/);
   expect(await outputOf("rollout", "accept", "accepted")).toMatch(/^exit 0\naccepted r2 \(#3\)/);
   expect([await waiting.ended, waiting.out]).toEqual([0, expect.stringContaining("stays, and is not baking")]);
   expect(await outputOf("rollout", "accept", "accepted")).toMatch(/^exit 8\n.*no version of accepted is baking/);

@@ -51,7 +51,8 @@ test("a version is rejected during its bake: --wait fails, notify runs, and stat
   expect(await outputOf("rollout", "status", "shop")).toMatch(verdict);
   expect(await outputOf("status")).toMatch(/\nproblem +shop has rejected r2 \(#2\): POST \/checkout failed/);
   expect(await outputOf("history", "shop")).toMatch(/current +rollback to #1 .*\nr2 +#2 .* rejected /);
-  expect(await outputOf("rollout", "accept", "shop")).toMatch(/^exit 0\ndismissed/);
+  expect(await outputOf("rollout", "accept", "shop")).toMatch(/^exit 8\n.*rolled back.*dister rollout dismiss shop/);
+  expect(await outputOf("rollout", "dismiss", "shop")).toMatch(/^exit 0\ndismissed/);
   expect(await outputOf("status")).not.toContain("has rejected");
 });
 

@@ -4,6 +4,7 @@
 import { execFileSync } from "node:child_process";
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { isSealed } from "@dister/model";
 import { Child, eventually, until, WITHOUT_ROOT } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { askRemote } from "../src/ssh/ssh.ts";
@@ -221,4 +222,25 @@ test("destroy lists what goes, refuses while the application runs, and leaves it
   expect((await destroy("--yes")).code).toBe(0);
   expect([await currentOf("old"), (await currentOf("old-db"))?.number]).toEqual([undefined, 1]);
   expect((await destroy("--yes")).code).toBe(4);
+});
+
+test("service rm refuses a service until its dister run has stopped, and warns that an instance returns", async () => {
+  const { id, stop } = await startService("kept", 1);
+  const sh = checkout("kept");
+  const remove = (option = "") => sh(`dister service rm kept ${option} --api ${node.url}`).ended;
+  expect(await remove()).toMatchObject({ code: 1, stderr: expect.stringContaining('"dister destroy kept"') });
+  expect(await remove(`--instance ${id}`)).toMatchObject({ code: 0, stderr: expect.stringContaining("can return") });
+  await stop();
+  expect(await remove()).toMatchObject({ code: 0, stderr: "" });
+});
+
+test("deploy --secret seals a value in the version of its release", async () => {
+  const sh = checkout("sealed");
+  const variables = `export DISTER_URL=${node.url} DISTER_KEYPAIR_DIR=$HOME/keys`;
+  const command = sh(
+    `${variables}; dister keypair create sealed; echo swordfish | dister deploy sealed v1 --secret DB`,
+  );
+  expect((await command.ended).code, command.output).toBe(0);
+  const current = (await currentOf("sealed"))!;
+  expect([current.release, isSealed(current.variables["DB"]!)]).toEqual(["v1", true]);
 });

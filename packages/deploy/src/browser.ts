@@ -49,6 +49,7 @@ export {
 export type { BakePolicy } from "./records/policy.ts";
 export { namesText, type Problem, problemsOf } from "./records/problems.ts";
 export { DEFAULT_RELEASE_TIMEOUT_MS, jobText, type ReleaseJob } from "./records/release-job.ts";
+export { withoutRepeats } from "./records/repeated-lines.ts";
 export {
   type InstanceReport,
   judgedCounts,

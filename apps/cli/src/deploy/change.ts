@@ -20,6 +20,7 @@ import {
   type Retry,
   ROLLOUT_SETTINGS,
   versionText,
+  withoutRepeats,
 } from "@dister/deploy/browser";
 import { commandLine, shellQuoted, type Variables } from "@dister/model";
 import { shellCommand, startTree } from "@dister/supervisor/internal/processes";
@@ -268,7 +269,7 @@ async function verify(
   const [code] = await Promise.all([tree.ended, output.exited]);
   signal.removeEventListener("abort", stop);
   if (code === 0) return;
-  display.note(output.lastLines().map((line) => `verify: ${plainLine(line)}`));
+  display.note(withoutRepeats(output.lastLines()).map((line) => `verify: ${plainLine(line)}`));
   // Do not quote the command, because it can contain secrets, and this message is stored with the rollout.
   throw new Error(`its command exited with code ${code}`);
 }

@@ -10,9 +10,10 @@ import type { Session } from "../session/session.ts";
 import { warn } from "../terminal/output.ts";
 import { type ChangeFlags, type DecisionFlags, repeatedCommand, runChange, showDecided } from "./change.ts";
 import { type DestroyRequest, destroy } from "./destroy.ts";
-import { abortRollout, acceptVersion, showHistory, showRollout } from "./history.ts";
+import { abortRollout, acceptVersion, dismissVerdict, showHistory, showRollout } from "./history.ts";
 import { processTable } from "./process-table.ts";
 import { type ReconcileFlags, type RollbackFlags, reconcile, rollBack, rollBackLocally, scale } from "./rollback.ts";
+import { readSecret, type SecretFlags, secretOption } from "./secret-option.ts";
 import { forService, readService, serviceAndRest, serviceOf, startsWithAssignment } from "./service-argument.ts";
 import { addSettings } from "./setting-options.ts";
 
@@ -23,6 +24,7 @@ export function addDeploy(program: Command, session: Session): void {
     .description("Roll out a release with the settings of dister.yaml, and undo it automatically if it fails")
     .argument("[release]", "The name of the code, which the processes get as RELEASE (default: the present Git commit)")
     .argument("[variable...]", "NAME=VALUE to set together with the release")
+    .addOption(secretOption())
     .addHelpText(
       "after",
       examples("dister deploy", "dister deploy shop v18", "dister deploy shop v19 SEARCH=on -m 'new search'"),
@@ -32,9 +34,10 @@ export function addDeploy(program: Command, session: Session): void {
         named: string | undefined,
         given: string | undefined,
         words: string[],
-        flags: ChangeFlags & { file?: string },
+        flags: ChangeFlags & SecretFlags,
       ) => {
-        const variables = editsOf(words.map(readAssignment));
+        const edits = [...words.map(readAssignment), ...(await readSecret(flags, session.io))];
+        const variables = editsOf(edits);
         const project = await session.project();
         const { readDeployFile } = await import("./deploy-file.ts");
         const checked = named === undefined ? undefined : await serviceOf(named, session);
@@ -45,9 +48,9 @@ export function addDeploy(program: Command, session: Session): void {
         const file = readDeployFile(project, checked, session.io);
         const service = await serviceOf(checked, session);
         const release = given ?? (await (await import("./git-commit.ts")).presentCommit(project!.path, session.io));
-        const change = { service, release, variables, settings: file?.settings };
+        const change = { service, release, variables, secret: flags.secret, settings: file?.settings };
         // The value of a variable can be a secret.
-        const command = words.length > 0 ? undefined : repeatedCommand(["deploy", service, release], flags);
+        const command = edits.length > 0 ? undefined : repeatedCommand(["deploy", service, release], flags);
         await showDecided(session, (client) =>
           runChange(client, change, { verify: file?.verify, ...flags, command }, session),
         );
@@ -140,10 +143,16 @@ export function addRareCommands(program: Command, session: Session): void {
       withService(session, (service) => session.write(({ client }) => abortRollout(client, service, session.io))),
     );
   forService(rollout.command("accept"))
-    .description("End the bake and stop the old processes at once, or dismiss an alert or a rejection")
+    .description("Keep the version that is baking: end its bake, and stop the old processes at once")
     .addHelpText("after", examples("dister rollout accept shop"))
     .action(
       withService(session, (service) => session.write(({ client }) => acceptVersion(client, service, session.io))),
+    );
+  forService(rollout.command("dismiss"))
+    .description("Stop reporting the rollback or the alerts of a bake that has ended; no process changes")
+    .addHelpText("after", examples("dister rollout dismiss shop"))
+    .action(
+      withService(session, (service) => session.write(({ client }) => dismissVerdict(client, service, session.io))),
     );
   deciding(program.command("reconcile"))
     .description("Show how the machines differ from the cluster after a restore or a local rollback, and decide")

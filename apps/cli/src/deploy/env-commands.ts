@@ -7,7 +7,6 @@ import { SHOW_VALUES } from "../kv/hidden.ts";
 import { accumulating } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
-import { readSecretInput } from "../terminal/secret-input.ts";
 import { showDecided } from "./change.ts";
 import { changing, type Edit, editsOf, readAssignment, withService } from "./commands.ts";
 import {
@@ -19,6 +18,7 @@ import {
   resealVariables,
   setVariables,
 } from "./environment.ts";
+import { addNames, readSecret, secretNames, secretOption } from "./secret-option.ts";
 import { forService, serviceAndRest, startsWithAssignment } from "./service-argument.ts";
 
 type Flags = Omit<EnvRequest, "service">;
@@ -74,22 +74,14 @@ function addChanges(env: Command, session: Session): void {
     .option(...PURGE)
     .description("Set variables with a rollout")
     .argument("[variable...]", "NAME=VALUE")
-    .option(
-      "--secret <name>",
-      "Read the value of this variable from standard input, and seal it",
-      accumulating(addNames),
-    )
+    .addOption(secretOption())
     .addHelpText(
       "after",
       examples("dister env set shop POOL_SIZE=40 'GREETING=good morning'", "dister env set shop --secret DB_PASSWORD"),
     )
     .action(async (first: string | undefined, rest: string[], flags: Flags) => {
       const [service, words] = await serviceAndRest([first, ...rest], session, startsWithAssignment);
-      const edits = words.map(readAssignment);
-      const [name, second] = secretNames(flags);
-      if (second !== undefined)
-        throw new InvalidArgumentError('to seal several values at once, use "dister env import"');
-      if (name !== undefined) edits.push([name, await readSecretInput(`the value of ${name}`, session.io)]);
+      const edits = [...words.map(readAssignment), ...(await readSecret(flags, session.io))];
       if (edits.length === 0) throw new InvalidArgumentError("add NAME=VALUE, or --secret NAME");
       await edit({ ...flags, service }, edits);
     });
@@ -138,23 +130,4 @@ function addChanges(env: Command, session: Session): void {
         showDecided(session, (client) => resealVariables(client, { ...flags, service }, session)),
       ),
     );
-}
-
-/**
- * Parses one `--secret` option. An empty value is kept, and later refused as an invalid name, so that an unset variable in a
- * script cannot leave passwords unsealed.
- */
-function addNames(text: string, before: readonly string[] = []): string[] {
-  return [...before, ...text.split(",").map((name) => name.trim())];
-}
-
-/**
- * Returns the validated names of `--secret`. The option's parser does not check them, because its error would quote a mistaken
- * `NAME=PASSWORD`.
- */
-function secretNames({ secret = [] }: Flags): readonly string[] {
-  if (secret.every((name) => variableProblem(name) === undefined)) return secret;
-  throw new InvalidArgumentError(
-    "--secret takes the name of a variable without its value, because other users can see arguments",
-  );
 }

@@ -1,6 +1,6 @@
 // The texts that help a person to act on a failure: the last output of the version, and how to deploy it all the same.
 
-import { expectAdvice, type Retry, type RolloutFailure } from "@dister/deploy/browser";
+import { expectAdvice, type Retry, type RolloutFailure, withoutRepeats } from "@dister/deploy/browser";
 import { plainLine, printable } from "../terminal/table.ts";
 
 /** Says how to deploy a version that its visitors have spoken against. Returns no lines for any other failure. */
@@ -14,5 +14,9 @@ export function retryLines(failure: RolloutFailure, retry: Retry): string[] {
 /** Returns the last output of a failure, followed by an empty line. */
 export function lastOutputLines({ output = [] }: RolloutFailure): string[] {
   if (output.length === 0) return [];
-  return ["The last output of the new version:", ...output.map((line) => printable(`  | ${plainLine(line)}`)), ""];
+  return [
+    "The last output of the new version:",
+    ...withoutRepeats(output).map((line) => printable(`  | ${plainLine(line)}`)),
+    "",
+  ];
 }

@@ -1,7 +1,8 @@
-// `dister history`, and `dister rollout status`, `abort`, and `accept`.
+// `dister history`, and `dister rollout status`, `abort`, `accept`, and `dismiss`.
 
 import type { Client } from "@dister/client";
 import * as deploy from "@dister/deploy/browser";
+import { commandLine } from "@dister/model";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
@@ -50,8 +51,33 @@ export async function abortRollout(client: Client, service: string, io: Io): Pro
   return { data: { service, ...rollout }, text: outcomeText(service, rollout) };
 }
 
+/** Refuses after a rollback, because the version that the user wants to keep no longer runs. */
 export async function acceptVersion(client: Client, service: string, io: Io): Promise<Reply> {
-  const { version, wasBaking } = await deploy.accept(client, service, { author: authorOf(io) });
+  const application = await deploy.readApplication(client, service);
+  const { verdict } = application;
+  if (verdict?.status !== "rejected") return await closeBake(client, application, io);
+  const fact = `${deploy.versionText(verdict.version)} was rolled back, so it cannot be accepted`;
+  throw conflict(`${fact}. Deploy again, or clear the problem with "${commandLine("rollout dismiss", service)}"`);
+}
+
+/** Refuses during a bake, because the user does not expect to lose its protection. */
+export async function dismissVerdict(client: Client, service: string, io: Io): Promise<Reply> {
+  const application = await deploy.readApplication(client, service);
+  const { bake, verdict } = application;
+  if (bake !== undefined)
+    throw conflict(`${service} is still baking. To keep its version, run "${commandLine("rollout accept", service)}"`);
+  if (verdict?.status !== "rejected" && !verdict?.alerts.length)
+    throw conflict(`${service} has no rollback and no alert to dismiss`);
+  return await closeBake(client, application, io);
+}
+
+function conflict(message: string): CommandError {
+  return new CommandError("DISTER_ERR_CONFLICT", printable(message), EXIT.conflict);
+}
+
+async function closeBake(client: Client, { service, head }: deploy.Application, io: Io): Promise<Reply> {
+  const options = { author: authorOf(io), runId: head?.current.runId };
+  const { version, wasBaking } = await deploy.accept(client, service, options);
   const name = deploy.versionText(version);
   const text = wasBaking
     ? `accepted ${name} of ${service}: its bake has ended, and the old processes stop`

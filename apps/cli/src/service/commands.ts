@@ -31,6 +31,7 @@ import { checksTable } from "./checks-table.ts";
 import { type ImportOptions, importConsulServices } from "./consul-import.ts";
 import { instanceTable } from "./instance-table.ts";
 import { addInstances, addressOfInstance, removeInstances, setMode } from "./instances.ts";
+import { checkRemoval } from "./removal.ts";
 import { serviceTable } from "./service-table.ts";
 import { getService, removeServices, replaceServices } from "./services.ts";
 
@@ -198,12 +199,14 @@ function addRegistration(service: Command, session: Session): void {
     )
     .addHelpText("after", examples("dister service rm web", "dister service rm web --instance web-1"))
     .action((names: string[], { instance: ids }: { instance?: readonly string[] }) => {
-      if (ids === undefined) return session.write(({ client, write }) => removeServices(client, names, write));
-      const [name = "", ...others] = names;
-      if (others.length > 0) {
+      if (ids !== undefined && names.length > 1) {
         throw new InvalidArgumentError("--instance requires exactly one service name");
       }
-      return session.write(({ client, write }) => removeInstances(client, { name, ids }, write));
+      return session.write(async ({ client, write }) => {
+        for (const name of names) await checkRemoval(client, { name, ids }, session.io);
+        if (ids === undefined) return await removeServices(client, names, write);
+        return await removeInstances(client, { name: names[0]!, ids }, write);
+      });
     });
 }
 

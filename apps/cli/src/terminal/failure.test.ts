@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { describeError } from "./failure.ts";
 
 it.each([
-  [false, /connect to local dister api failed.*dister up/s],
+  [false, /connect to local dister api failed.*On a server.*dister init.*dister join.*For development.*dister up/s],
   [true, /^(?!.*dister up).*ended before the reply was complete/s],
 ])("an unreachable node with sent = %s is described as %s", (sent, text) => {
   const peer = "http://127.0.0.1:4168";

@@ -89,6 +89,9 @@ const CA_HINT =
 const NO_TOKEN_HINT =
   "\nOn a server, repeat the command with sudo. Elsewhere, set DISTER_TOKEN_FILE or DISTER_TOKEN." +
   '\n"sudo dister token create" on a server makes a token.';
+const NO_NODE_ADVICE =
+  'No node is installed on this machine. On a server, run "sudo dister init" for a new cluster, or "sudo dister join" for an existing cluster.' +
+  '\nFor development, run "dister up". To use another machine, add --ssh or --api.';
 /** The errors that a command gets from a cluster without a majority. */
 const NO_MAJORITY: readonly ErrorCode[] = [
   "DISTER_ERR_NO_LEADER",
@@ -145,10 +148,10 @@ function unreachableFailure(error: DisterError, urls: readonly string[]): Failur
   const message = `connect to ${local ? "local " : ""}dister api failed`;
   const cause = `no answer from ${urls.join(", ")}: ${String(error.details["reason"])}`;
   const isInstalled = existsSync(localNodeKeyPath(DEFAULT_PORTS.api));
-  const start = isInstalled
-    ? 'Look at the node with "systemctl status disterd"'
-    : 'Run "dister up" to start a cluster on this machine';
-  const hint = local ? `\n${start}, or use --api for another node.` : "";
+  const advice = isInstalled
+    ? 'Look at the node with "systemctl status disterd", or use --api for another node.'
+    : NO_NODE_ADVICE;
+  const hint = local ? `\n${advice}` : "";
   return { message, code: error.code, exitCode: EXIT.unreachable, text: `ERROR: ${message}\n${cause}${hint}` };
 }
 

@@ -1,3 +1,4 @@
+import { withoutRepeats } from "@dister/deploy/browser";
 import type { StartHint } from "@dister/supervisor/internal/reports";
 
 /** Returns the lines that say why the processes of an instance do not start, with their output. */
@@ -6,5 +7,5 @@ export function hintLines(name: string, { text, output }: StartHint): string[] {
 }
 
 export function outputLines(output: readonly string[]): string[] {
-  return output.length === 0 ? [] : ["Its last output:", ...output.map((line) => `  | ${line}`)];
+  return output.length === 0 ? [] : ["Its last output:", ...withoutRepeats(output).map((line) => `  | ${line}`)];
 }

@@ -42,7 +42,7 @@ export function acceptVersion({ service, head, bake }: deploy.Application): Acti
       ? "The bake ends, so nothing undoes this version any more. The processes of the version before it stop at once."
       : `The problem is no longer shown, and ${service} stays at ${name}.`,
     disabledReason: changeDenial(service),
-    command: () => commandLine("rollout accept", service),
+    command: () => commandLine(bake ? "rollout accept" : "rollout dismiss", service),
     async run() {
       // Another version, or a verdict, may have come while the confirmation was open.
       await deploy.accept(client, service, { author: author(), runId: head!.current.runId });

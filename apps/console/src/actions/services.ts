@@ -1,4 +1,5 @@
 import type { Instance, Service } from "@dister/client";
+import { isSupervised } from "@dister/deploy/browser";
 import { commandLine, countText, shellQuoted } from "@dister/model";
 import { isInUse } from "@dister/types/internal";
 import { client, denied, prefixes } from "../live/session.ts";
@@ -55,11 +56,12 @@ export function removeInstance({ name }: Service, { id }: Instance): Action {
 }
 
 export function removeService({ name, instances }: Service): Action {
+  const isRunning = instances.some((one) => one.lease !== undefined && isSupervised(one));
   return {
     verb: "Remove service",
     title: `Remove ${name}?`,
     effect: `Deletes its settings and ${countText(instances.length, "instance")}. This cannot be undone.`,
-    disabledReason: denied("service:write", name),
+    disabledReason: denied("service:write", name) ?? (isRunning ? "Stop its dister run first." : undefined),
     isDestructive: true,
     command: () => commandLine("service rm", name),
     run: () => client.services.remove(name).then(() => `Removed ${name}`),

@@ -10,6 +10,7 @@ import {
   type Summary,
   type Totals,
   type Version,
+  withoutRepeats,
 } from "@dister/deploy/browser";
 import { numberText } from "@dister/model";
 import { errorsText, visible } from "../model/format.ts";
@@ -49,7 +50,7 @@ export function Evidence({ traffic, failure }: { traffic?: Summary | undefined; 
       {!!failure?.output?.length && (
         <figure>
           <figcaption>Last output of the new version</figcaption>
-          <Code text={failure.output.join("\n")} />
+          <Code text={withoutRepeats(failure.output).join("\n")} />
         </figure>
       )}
     </div>

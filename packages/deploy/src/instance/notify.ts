@@ -11,11 +11,13 @@ const TIMEOUT_MS = 60_000;
 /**
  * Logs a rejection or an alert, and runs the service's `notify` command until it succeeds, at most three times. Never rejects.
  * @param place - the version whose directory and variables the command gets.
+ * @param onAttempt - called after each attempt, with a reason such as `exited with code 1` if it has failed.
  */
 export async function notify(
   { clock, log, launcher }: ClusterParts & { readonly launcher: Launcher },
   { event, command, version: failed, restored, reason, route }: Notice,
   place: { readonly service: string; readonly spec: ProcessSpec; readonly signal: AbortSignal },
+  onAttempt: (failure: string | undefined) => void,
 ): Promise<void> {
   const { service, spec, signal } = place;
   const version = versionText(failed);
@@ -35,6 +37,7 @@ export async function notify(
   for (const waitMs of ATTEMPT_WAITS_MS) {
     if (waitMs > 0) await sleep(clock, waitMs, signal);
     const failure = await launcher.run({ name: "notify", command, spec, variables, timeoutMs: TIMEOUT_MS }).failure;
+    onAttempt(failure);
     if (failure !== undefined) log(`the command of notify ${failure}`);
     if (failure === undefined || signal.aborted) return;
   }

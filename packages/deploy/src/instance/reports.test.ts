@@ -43,6 +43,7 @@ test.for<[string, object, number | string, string]>([
   ["has no version yet", { count: 0, target: undefined }, 0, "starting"],
   ["fetches its first release", { count: 0, isFetching: true, ...REFUSAL }, 0, "fetching"],
   ["cannot fetch it", REFUSAL, 0, "no such tag"],
+  ["stays idle because its first fetch has failed", { count: 0, ...REFUSAL }, 0, "no such tag"],
   ["starts a process while it fetches", { isFetching: true, processes: [STARTING] }, 0, "starting"],
   ["fails its check", { processes: [CRASHED, { state: "failing", output: "status 503" }] }, 0, "status 503"],
   ["has crashed", CRASH_LOOP, 0, "exited with code 1"],

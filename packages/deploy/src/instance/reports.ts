@@ -82,7 +82,7 @@ export function healthOf(
   if (isBusy) return { status: "warning", output: "all its processes are busy" };
   if (isHealthy) return { status: 1, output: "a process passes its check" };
   // Nothing is wrong with an idle instance, but callers must not be sent to its port.
-  if (target !== undefined && count === 0 && !isFetching)
+  if (target !== undefined && count === 0 && !isFetching && refusal === undefined)
     return { status: hasPort ? 0 : 1, output: "it has no process to run" };
   const failing = processes.find(({ state }) => state === "failing");
   if (failing !== undefined) return { status: 0, output: `no process passes its check: ${failing.output}` };

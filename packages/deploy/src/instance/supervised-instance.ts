@@ -88,6 +88,8 @@ export class SupervisedInstance {
    * resolves when this instance is back in use.
    */
   #turn: Promise<void> | undefined;
+  /** The last attempt to run `notify`. A failure is reported until a person has acted, which writes a new head. */
+  #lastNotify: { readonly headIndex: number | undefined; readonly failure: string | undefined } | undefined;
   /** The last line of the log for each subject, so that a lasting problem is logged once. */
   readonly #noted = new Map<string, string>();
 
@@ -222,7 +224,16 @@ export class SupervisedInstance {
 
   #notify(notice: Notice): void {
     const spec = specOf(notice.head.current, this.#options, this.#parts.keeper.localState.worked);
-    void notify(this.#parts, notice, { service: this.#options.service, spec, signal: this.#ended.signal });
+    const { headIndex } = this.#reconciler;
+    void notify(
+      this.#parts,
+      notice,
+      { service: this.#options.service, spec, signal: this.#ended.signal },
+      (failure) => {
+        this.#lastNotify = { headIndex, failure };
+        this.#reporter.noteChange();
+      },
+    );
   }
 
   #changed(): void {
@@ -293,6 +304,7 @@ export class SupervisedInstance {
       detectionMs,
       overrides: Object.keys(overrides).map(writtenName),
       problems: [...problemsOf(status, situation), ...trafficProblems(traffic), ...ofBake],
+      notifyFailure: this.#lastNotify?.headIndex === this.#reconciler.headIndex ? this.#lastNotify?.failure : undefined,
       hint: hintOf(status),
       fetch: this.#fetchOutput,
       traffic,

@@ -11,9 +11,10 @@ import { scaledCount, versionText } from "./version.ts";
 export interface Problem {
   /**
    * `restored`: a machine has not confirmed the version from a backup. `nowhere`: a process type has no instance. `releaseCommand`:
-   * the outcome of a release command is unknown, or the current version cannot start without one.
+   * the outcome of a release command is unknown, or the current version cannot start without one. `notify`: the command of
+   * that setting has failed.
    */
-  readonly type: ReportedProblem | "absent" | "restored" | "nowhere" | "releaseCommand";
+  readonly type: ReportedProblem | "absent" | "restored" | "nowhere" | "releaseCommand" | "notify";
   readonly service: string;
   /** The name of the instance, if the problem has one. */
   readonly id?: string | undefined;
@@ -59,6 +60,7 @@ export function problemsOf(application: Application): Problem[] {
   const { service, head, counts, instances } = application;
   const problems = [
     ...instances.flatMap((instance) => instanceProblems(service, instance)),
+    ...instances.flatMap((instance) => notifyProblems(service, instance)),
     ...jobProblems(application),
   ];
   const accept = `\`${commandLine("rollout accept", service)}\``;
@@ -66,7 +68,7 @@ export function problemsOf(application: Application): Problem[] {
   for (const { type, text } of bakeProblems(application)) {
     const advice =
       type === "rejected"
-        ? `${details} Deploy a repair, or dismiss this with ${accept}.`
+        ? `${details} Deploy a repair, or dismiss this with \`${commandLine("rollout dismiss", service)}\`.`
         : `${details} Undo the version with \`${commandLine("rollback", service)}\`, or keep it with ${accept}.`;
     problems.push({ type, service, title: `${service} ${text}`, advice });
   }
@@ -150,6 +152,13 @@ function instanceProblems(service: string, { type, id, name, state, report }: Ru
       ? []
       : { type: problem, service, id: name, title: `${service} on ${name} ${text}`, advice: advice[problem] },
   );
+}
+
+function notifyProblems(service: string, { name, report }: RunningInstance): Problem[] {
+  if (report?.notifyFailure === undefined) return [];
+  const title = `the notify command of ${service} on ${name} ${report.notifyFailure}`;
+  const advice = `Run \`${commandLine("logs", service)}\` for its output. Correct the command, and deploy.`;
+  return [{ type: "notify", service, id: name, title, advice }];
 }
 
 function reconcileAdvice(service: string): string {

@@ -53,6 +53,8 @@ export interface InstanceReport {
   readonly overrides: readonly string[];
   /** At most one of each type. Each text completes a sentence that starts with the instance, such as "keeps crashing". */
   readonly problems: readonly { readonly type: ReportedProblem; readonly text: string }[];
+  /** Why `notify` has failed. It is not among the `problems`, because 0.3.0 ignores a report with an unknown type of problem. */
+  readonly notifyFailure?: string | undefined;
   /** Present while a starting process listens at the wrong address, or while the stored version is refused and nothing serves. */
   readonly hint?: StartHint | undefined;
   /** The output of the fetch for the trial, or else for the current version, until a few seconds after its end. */
@@ -115,6 +117,7 @@ const REPORT = object<InstanceReport>({
   detectionMs: integer(),
   overrides: list(text, OVERRIDES_MAX),
   problems: list(object({ type: oneOf(...REPORTED_PROBLEMS), text }), REPORTED_PROBLEMS.length),
+  notifyFailure: orNothing(text),
   hint: orNothing(START_HINT),
   fetch: orNothing(FETCH_OUTPUT),
   traffic: orNothing(TRAFFIC),

@@ -213,7 +213,7 @@ describe.runIf(hasBrowser)("a bake in the console", () => {
     await see("dister deploy web v3 --expect 'POST /checkout'");
     await historyShows(/^rejectedv3/);
     await expectAccessible();
-    expect(await act("Dismiss")).toBe("dister rollout accept web");
+    expect(await act("Dismiss")).toBe("dister rollout dismiss web");
     await page.getByRole("heading", { name: "Bake of" }).waitFor({ state: "detached" });
     expect((await current()).release).toBe("v1");
   });

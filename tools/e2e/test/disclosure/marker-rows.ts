@@ -95,6 +95,7 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   ],
   "rollout status": ["dister rollout status shop; dister rollout status cart"],
   "rollout abort": [fails("dister rollout abort shop", /no rollout/)],
+  "rollout dismiss": [fails("dister rollout dismiss shop", /to dismiss/)],
   "rollout accept": [fails("dister rollout accept shop", /baking/), fails("dister rollout accept cart", /running/)],
   history: ["dister history shop; dister history cart"],
   run: [fails("dister run shop --count DB=$PLAIN -- true", /integer/)],

@@ -103,11 +103,15 @@ describe("kv", () => {
 
 describe("node and service", () => {
   test("accept several arguments", async () => {
-    api.on("POST /node", null).on("DELETE /node", null).on("DELETE /service", { logid: 1, changed: 2 });
+    api
+      .on("POST /node", null)
+      .on("DELETE /node", null)
+      .on("DELETE /service", { logid: 1, changed: 2 })
+      .on("GET /service", { name: "web", type: "tcp", node: [] });
     expect(await dister("node", "add", "10.0.0.1", "[::1]:4266")).toBe(0);
     expect(await dister("node", "rm", "a", "b")).toBe(0);
     expect(await dister("service", "rm", "db,web")).toBe(0);
-    expect(api.requests.map(({ body }) => body)).toEqual([
+    expect(api.requests.filter(({ method }) => method !== "GET").map(({ body }) => body)).toEqual([
       ["10.0.0.1", "[::1]:4266"],
       ["a", "b"],
       ["db", "web"],

@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Child, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { waitForUnit } from "../src/units/install-wait.ts";
+import { activityReporter, waitForUnit } from "../src/units/install-wait.ts";
 import type { Installation } from "../src/units/run-unit.ts";
 import { ask, MAIN, supervisedServices } from "./supervised.ts";
 
@@ -59,7 +59,8 @@ describe.runIf(process.platform === "linux")("a program that cannot be reached",
     const { id } = await until(async () => (await instancesOf(service))[0]);
     const shown: string[] = [];
     const system = { unitProperty: async () => "0" };
-    const parts = { client: node.client, system, limitMs: 600_000, report: (line: string) => void shown.push(line) };
+    const report = (line: string) => void shown.push(line);
+    const parts = { client: node.client, system, limitMs: 600_000, report, onLook: activityReporter(id, report) };
     const failure = await waitForUnit({ service, process: "web", instance: id } as Installation, parts).catch(String);
     return { shown: shown.join("\n"), failure, log: run.output.err };
   }

@@ -230,11 +230,13 @@ describe("service add, rm, and drain", () => {
   });
 
   test("rm removes instances by id and reports how many existed", async () => {
-    api.on("DELETE /service/instance", { logid: 1, changed: 1 });
+    api
+      .on("DELETE /service/instance", { logid: 1, changed: 1 })
+      .on("GET /service", { name: "web", type: "tcp", node: [] });
     expect(await dister("service", "rm", "web", "--instance", "a", "--instance", "b", "--instance", "a")).toBe(0);
     expect(await dister("service", "rm", "--instance", "a", "web")).toBe(0);
     expect(io.out).toBe("ok, 1 of 2 existed\nok\n");
-    expect(api.requests.map(({ body }) => body)).toEqual([
+    expect(api.requests.filter(({ method }) => method !== "GET").map(({ body }) => body)).toEqual([
       [
         { name: "web", id: "a" },
         { name: "web", id: "b" },

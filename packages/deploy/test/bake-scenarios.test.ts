@@ -347,3 +347,15 @@ test("outside of a deploy, an instance with steady traffic writes its report fou
       if (key.startsWith(KEYS.reports)) indexes.add(modifyIndex);
   expect(indexes.size).toBe(5);
 });
+
+test.for(["succeeds", "is dismissed"])("a notify command that fails is a problem until it %s", async (end) => {
+  const shop = await Shop.onBake({}, 1);
+  const { site } = shop;
+  site.script("v2", { taskFails: true });
+  await shop.untilRejected();
+  expect(await site.problems()).toContain("the notify command of shop on vm1 exited with code 1");
+  if (end === "succeeds") site.script("v2", {});
+  else await site.finish(accept(site.client, "shop", site.parts));
+  await shop.idle(2);
+  expect((await site.problems()).join()).not.toContain("notify");
+});

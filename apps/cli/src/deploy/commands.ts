@@ -143,13 +143,13 @@ export function addRareCommands(program: Command, session: Session): void {
       withService(session, (service) => session.write(({ client }) => abortRollout(client, service, session.io))),
     );
   forService(rollout.command("accept"))
-    .description("Keep the version that is baking: end its bake, and stop the old processes at once")
+    .description("Keep the current version: end its bake or its halt, and stop the old processes")
     .addHelpText("after", examples("dister rollout accept shop"))
     .action(
       withService(session, (service) => session.write(({ client }) => acceptVersion(client, service, session.io))),
     );
   forService(rollout.command("dismiss"))
-    .description("Stop reporting the rollback or the alerts of a bake that has ended; no process changes")
+    .description("Stop reporting an automatic rollback, or the alerts of a past bake; no process changes")
     .addHelpText("after", examples("dister rollout dismiss shop"))
     .action(
       withService(session, (service) => session.write(({ client }) => dismissVerdict(client, service, session.io))),

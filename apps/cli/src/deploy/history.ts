@@ -54,21 +54,29 @@ export async function abortRollout(client: Client, service: string, io: Io): Pro
 /** Refuses after a rollback, because the version that the user wants to keep no longer runs. */
 export async function acceptVersion(client: Client, service: string, io: Io): Promise<Reply> {
   const application = await deploy.readApplication(client, service);
-  const { verdict } = application;
-  if (verdict?.status !== "rejected") return await closeBake(client, application, io);
-  const fact = `${deploy.versionText(verdict.version)} was rolled back, so it cannot be accepted`;
+  if (isUndecided(application) || !hasProblem(application, "rejected")) return await closeBake(client, application, io);
+  const fact = `the last change of ${service} was rolled back, so it cannot be accepted`;
   throw conflict(`${fact}. Deploy again, or clear the problem with "${commandLine("rollout dismiss", service)}"`);
 }
 
-/** Refuses during a bake, because the user does not expect to lose its protection. */
+/** Never ends a bake or a halt, because the user does not expect to lose that protection. */
 export async function dismissVerdict(client: Client, service: string, io: Io): Promise<Reply> {
   const application = await deploy.readApplication(client, service);
-  const { bake, verdict } = application;
-  if (bake !== undefined)
-    throw conflict(`${service} is still baking. To keep its version, run "${commandLine("rollout accept", service)}"`);
-  if (verdict?.status !== "rejected" && !verdict?.alerts.length)
+  if (isUndecided(application)) {
+    const fact = `${service} is still ${application.bake ? "baking" : "halted"}`;
+    throw conflict(`${fact}. To keep its version, run "${commandLine("rollout accept", service)}"`);
+  }
+  if (!hasProblem(application, "rejected") && !hasProblem(application, "alert"))
     throw conflict(`${service} has no rollback and no alert to dismiss`);
   return await closeBake(client, application, io);
+}
+
+function isUndecided({ bake, head }: deploy.Application): boolean {
+  return bake !== undefined || head?.haltedAt !== undefined;
+}
+
+function hasProblem(application: deploy.Application, type: "rejected" | "alert"): boolean {
+  return deploy.problemsOf(application).some((problem) => problem.type === type);
 }
 
 function conflict(message: string): CommandError {
@@ -79,9 +87,11 @@ async function closeBake(client: Client, { service, head }: deploy.Application, 
   const options = { author: authorOf(io), runId: head?.current.runId };
   const { version, wasBaking } = await deploy.accept(client, service, options);
   const name = deploy.versionText(version);
-  const text = wasBaking
-    ? `accepted ${name} of ${service}: its bake has ended, and the old processes stop`
-    : `dismissed the result of the last bake; ${service} stays at ${name}`;
+  const effect = wasBaking ? "its bake has ended, and the old processes stop" : "all instances switch to it";
+  const text =
+    wasBaking || head?.haltedAt !== undefined
+      ? `accepted ${name} of ${service}: ${effect}`
+      : `dismissed the result of the last change; ${service} stays at ${name}`;
   return { data: { service, version: shownVersion(version), wasBaking }, text: printable(text) };
 }
 

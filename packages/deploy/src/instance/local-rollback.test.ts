@@ -194,14 +194,15 @@ test("an order that cannot be saved fails the command", async () => {
   });
 });
 
-test.for<[string, number, boolean, Outcome, string]>([
+test.for<[string, number, boolean, Outcome, string, number?]>([
+  ["lives, but has not taken the order", 721, false, { runId: "run3" }, "has not finished", process.pid],
   ["has not taken the order", 6, false, { runId: "run2", result: "done" }, "is not running"],
   ["is done with another version", 721, true, { runId: "run3", result: "done" }, "has not finished"],
   ["is still on its way", 721, true, { runId: "run2" }, "has not finished"],
-])("a dister run that %s is given up after %i s", async ([, seconds, isTaken, outcome, reason]) => {
+])("a dister run that %s is given up after %i s", async ([, seconds, isTaken, outcome, reason, pid]) => {
   const { directory, save } = machine();
   const { keeper } = await save("shop", "web", 3);
-  keeper.update({ outcome });
+  keeper.update({ outcome, pid });
   await keeper.close();
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   // Other test files share this process, and can still set timers. So only the timers of the rollback are counted.

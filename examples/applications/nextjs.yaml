@@ -12,7 +12,7 @@ cwd: /srv/shop/$RELEASE
 # Do not seal NEXT_SERVER_ACTIONS_ENCRYPTION_KEY: each machine builds for itself, and all builds need the same key.
 # The build writes NEXT_PUBLIC_* into its files, so a new value needs a new release.
 # With NODE_ENV=production, npm leaves out the dev dependencies that the build needs, unless it gets --include=dev.
-# npm keeps its cache in HOME, so the user of the service needs a home folder that it can write.
+# npm keeps its cache in HOME, so the user of the service needs a home directory that it can write.
 fetch: >-
   git clone -q "$REPO" . && git checkout -q "$RELEASE"
   && npm ci --include=dev

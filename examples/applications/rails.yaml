@@ -11,9 +11,9 @@ service: shop
 cwd: /srv/shop/$RELEASE
 
 # The user of the service cannot write the system's gems, so BUNDLE_DEPLOYMENT puts the gems into vendor/bundle of the release.
-# Bundler keeps its cache in HOME, so that user needs a home folder that it can write.
+# Bundler keeps its cache in HOME, so that user needs a home directory that it can write.
 # The fetch gets no sealed variables, but assets:precompile starts Rails, which fails if anything reads a missing SECRET_KEY_BASE.
-# Puma does not create the folder of its pid file.
+# Puma does not create the directory of its pid file.
 fetch: >-
   git clone -q "$REPO" . && git checkout -q "$RELEASE"
   && bundle install

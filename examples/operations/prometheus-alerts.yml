@@ -105,7 +105,7 @@ groups:
         for: 1m
         labels: { severity: ticket }
         annotations:
-          summary: "A machine and the cluster disagree on the version of service {{ $labels.service }}"
+          summary: "A machine has drifted from the cluster's version of service {{ $labels.service }}"
           description: "This follows a restore or a local rollback. Decide which version is right, with `dister reconcile`."
       - alert: DisterStateUnsaved
         expr: max by (cluster, service) (dister_service_problems{type="unsaved"} and on (instance) dister_raft_has_leader == 1) > 0
@@ -121,17 +121,17 @@ groups:
         annotations:
           summary: "An instance of service {{ $labels.service }} fails most of its requests"
           description: "`dister ps {{ $labels.service }}` shows the requests and errors of each machine."
-      - alert: DisterVersionRejected
-        expr: max by (cluster, service) (dister_service_problems{type="rejected"} and on (instance) dister_raft_has_leader == 1) > 0
+      - alert: DisterVersionRolledBack
+        expr: max by (cluster, service) (dister_service_problems{type="rolledBack"} and on (instance) dister_raft_has_leader == 1) > 0
         labels: { severity: ticket }
         annotations:
-          summary: "A version of service {{ $labels.service }} has harmed its visitors, and was undone"
+          summary: "A version of service {{ $labels.service }} has harmed its visitors, and was rolled back"
           description: "`dister rollout status` names the route. Deploy a repair, or dismiss this with `dister rollout dismiss`."
       - alert: DisterBakeAlert
         expr: max by (cluster, service) (dister_service_problems{type="alert"} and on (instance) dister_raft_has_leader == 1) > 0
         labels: { severity: page }
         annotations:
-          summary: "The new version of service {{ $labels.service }} may be broken, and was not undone"
+          summary: "The new version of service {{ $labels.service }} may be broken, and was not rolled back"
           description: "`dister rollout status` names the route. Decide with `dister rollback` or `dister rollout accept`."
       - alert: DisterChecksLate
         expr: rate(dister_checks_late_total[5m]) > 0.1 * rate(dister_checks_total[5m])

@@ -25,7 +25,7 @@ async function outputOf(...argv: string[]): Promise<string> {
   return `exit ${await io.ended}\n${io.out}${io.err}`;
 }
 
-/** Stores r1 and r2 of a service, and puts r2 baking. */
+/** Stores r1 and r2 of a service, and starts the bake of r2. */
 async function onBake(service: string, rolloutFields: object = {}) {
   await outputOf("env", "set", service, "A=1");
   for (const release of ["r1", "r2"]) await outputOf("deploy", service, release);
@@ -70,7 +70,7 @@ async function onBake(service: string, rolloutFields: object = {}) {
 
 test("rollout status and ps show a bake, and rollout accept ends it and the waiting", async () => {
   const waiting = await (await onBake("accepted")).wait();
-  const line = "r2 (#3) of accepted is baking (undo): judged for 2 min and 1,234 requests";
+  const line = "r2 (#3) of accepted is baking (rollback): judged for 2 min and 1,234 requests";
   expect(await outputOf("rollout", "status", "accepted")).toContain(line);
   expect(await outputOf("ps", "accepted")).toContain(line);
   expect(await outputOf("rollout", "dismiss", "accepted")).toMatch(/^exit 8\n.*still baking/);
@@ -102,7 +102,7 @@ test("--wait --json prints one document with the rejection, and no variable", as
   const waiting = await bake.wait("--json");
   await bake.end({ status: "rejected", failure: HARM });
   expect(await waiting.ended).toBe(10);
-  const rejection = { bake: { status: "rejected", failure: HARM } };
+  const rejection = { bake: { status: "rolled back", failure: HARM } };
   expect(JSON.parse(waiting.out)).toMatchObject({ result: 0, code: "DISTER_ERR_ROLLOUT", data: rejection });
   const status = start("rollout", "status", "harmful", "--json");
   await status.ended;
@@ -110,10 +110,10 @@ test("--wait --json prints one document with the rejection, and no variable", as
   expect(waiting.out + status.out).not.toContain('"A"');
 });
 
-test("rollout status does not say that a rejected version runs", async () => {
+test("rollout status does not say that a version that was rolled back runs", async () => {
   await (await onBake("rejected")).end({ status: "rejected", failure: HARM });
   const status = await outputOf("rollout", "status", "rejected");
-  expect(status).toContain(`rejected: ${HARM.reason}`);
+  expect(status).toContain(`rolled back: ${HARM.reason}`);
   expect(status).not.toContain("done: ");
 });
 

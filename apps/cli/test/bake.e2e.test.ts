@@ -46,14 +46,14 @@ test("a version is rejected during its bake: --wait fails, notify runs, and stat
     /\| no coupon\n\nrejected: POST \/checkout failed for \d+ of \d+ visitors with r2, and for 0 of \d+ with #1\n.*\n {2}--expect 'POST \/checkout'\n.*--force/s;
   expect([await deploy.ended, deploy.out]).toEqual([10, expect.stringMatching(verdict)]);
   await until(() => existsSync(notice));
-  expect(readFileSync(notice, "utf8")).toBe("rejected POST /checkout\n");
+  expect(readFileSync(notice, "utf8")).toBe("rolledBack POST /checkout\n");
   await until(async () => (await ask(port)).env["RELEASE"] === undefined);
   expect(await outputOf("rollout", "status", "shop")).toMatch(verdict);
-  expect(await outputOf("status")).toMatch(/\nproblem +shop has rejected r2 \(#2\): POST \/checkout failed/);
-  expect(await outputOf("history", "shop")).toMatch(/current +rollback to #1 .*\nr2 +#2 .* rejected /);
+  expect(await outputOf("status")).toMatch(/\nproblem +shop has rolled back r2 \(#2\): POST \/checkout failed/);
+  expect(await outputOf("history", "shop")).toMatch(/current +rollback to #1 .*\nr2 +#2 .* rolled back /);
   expect(await outputOf("rollout", "accept", "shop")).toMatch(/^exit 8\n.*rolled back.*dister rollout dismiss shop/);
   expect(await outputOf("rollout", "dismiss", "shop")).toMatch(/^exit 0\ndismissed/);
-  expect(await outputOf("status")).not.toContain("has rejected");
+  expect(await outputOf("status")).not.toContain("has rolled back");
 });
 
 test("a deploy and ps print the line that nginx lacks", async () => {

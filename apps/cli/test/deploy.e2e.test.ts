@@ -148,7 +148,7 @@ describe.concurrent("dister.yaml", () => {
     expect((await ask((await instancesOf("late"))[0]!.port)).env["RELEASE"]).toBe("r1");
   });
 
-  test("cannot leave the base folder, and a rollback that a machine cannot follow exits with 14", async ({
+  test("cannot leave the base directory, and a rollback that a machine cannot follow exits with 14", async ({
     expect,
   }) => {
     const file = fileOf("confined", { web: { command: program } });

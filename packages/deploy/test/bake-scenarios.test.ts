@@ -1,4 +1,4 @@
-// A version is judged after its commit: the real instances, supervisors, and routers, with visitors on a manual clock.
+// A version is judged after its promotion: the real instances, supervisors, and routers, with visitors on a manual clock.
 
 import { deployKeys } from "@dister/model";
 import { describe, expect, test } from "vitest";
@@ -66,7 +66,7 @@ class Shop {
 }
 
 describe("a good version", () => {
-  test("gets no request from a page of the other version, and a page load gets it after the commit", async () => {
+  test("gets no request from a page of the other version, and a page load gets it after the promotion", async () => {
     const shop = await Shop.onBake();
     const [machine] = shop.site.machines;
     expect([shop.skewed, shop.site.runs]).toEqual([0, "v1 v2 v2 | v1 v2 v2"]);
@@ -123,7 +123,7 @@ describe("a good version", () => {
     ]);
   });
 
-  test("is not undone by an outage, and raises no alert", { tags: "slow" }, async () => {
+  test("is not rolled back by an outage, and raises no alert", { tags: "slow" }, async () => {
     const shop = await Shop.onBake();
     shop.dead = ["v1", "v2"];
     await shop.site.pass(200);
@@ -165,18 +165,22 @@ describe("a good version", () => {
   );
 });
 
-describe("a version that breaks a page after its commit", () => {
+describe("a version that breaks a page after its promotion", () => {
   test("is rejected, which is a rollback by one step that people learn of", async () => {
     const shop = await Shop.onBake();
     const { site } = shop;
     await shop.untilRejected();
-    expect([site.runs, shop.notices]).toEqual(["v1 v1 | v1 v1", ["rejected POST /checkout"]]);
+    expect([site.runs, shop.notices]).toEqual(["v1 v1 | v1 v1", ["rolledBack POST /checkout"]]);
     expect((await site.read()).verdict?.failure).toMatchObject({
       reason: expect.stringMatching(REASON),
       output: ["last line of v2"],
     });
-    expect(await site.history()).toEqual(["v1 #3 rollback current", "v2 #2 deploy rejected", "v1 #1 deploy replaced"]);
-    expect(await site.problems()).toEqual([expect.stringContaining("shop has rejected v2 (#2): POST /checkout")]);
+    expect(await site.history()).toEqual([
+      "v1 #3 rollback current",
+      "v2 #2 deploy rolled back",
+      "v1 #1 deploy replaced",
+    ]);
+    expect(await site.problems()).toEqual([expect.stringContaining("shop has rolled back v2 (#2): POST /checkout")]);
     expect((await site.rollback()).plan.version, "a rollback in the same incident").toBeUndefined();
   });
 
@@ -190,7 +194,7 @@ describe("a version that breaks a page after its commit", () => {
     await change(shop.site);
     expect((await shop.site.history()).slice(-3)).toEqual([
       expect.stringMatching(/^v1 #3 rollback/),
-      "v2 #2 deploy rejected",
+      "v2 #2 deploy rolled back",
       "v1 #1 deploy replaced",
     ]);
     expect(await shop.site.problems()).toEqual([]);
@@ -241,7 +245,7 @@ describe("a version that breaks a page after its commit", () => {
     expect([(await site.read()).head?.current.release, shop.notices]).toEqual(["v3", []]);
     machine.link.isCut = false;
     await site.pass(10);
-    expect(shop.notices).toEqual(["rejected POST /checkout"]);
+    expect(shop.notices).toEqual(["rolledBack POST /checkout"]);
   });
 
   test("is still judged after a later deploy has failed", async () => {

@@ -136,7 +136,7 @@ describe("a good deploy", () => {
   });
 });
 
-describe("a bad deploy is undone", () => {
+describe("a bad deploy is rolled back", () => {
   test("if its canary crashes, before a second machine tries it", async () => {
     const site = await Site.running(2);
     site.script("v2", { behavior: "exits" });
@@ -280,7 +280,7 @@ describe("an outage", () => {
     },
   );
 
-  test("of the command alone undoes the change, and the stages begin again when the command is back", async () => {
+  test("of the command alone rolls back the change, and the stages begin again when the command is back", async () => {
     const site = await Site.running(1);
     const { link, status } = await site.deployUntil("switch", V2);
     link.isCut = true;

@@ -14,7 +14,7 @@ const OPERATIONS = {
 } satisfies Record<string, (shop: WrittenShop, options: OperationOptions) => Promise<unknown>>;
 
 test.for(["deploy", "rollback", "scale", "purge"] as const)(
-  "%s changes nothing while a machine disagrees",
+  "%s changes nothing while a machine has drifted",
   async (name) => {
     const shop = new WrittenShop(version(1), version(2));
     shop.listDrifted("vm1");

@@ -196,7 +196,7 @@ test.for([
   expect(api.bakeMode(now.head!.bake!, now.bake!)).toBe(mode);
   site.onTick = () => site.machines[0]!.serve(2, "v2");
   await site.pass(150);
-  const expected = mode === "rollback" ? "has rejected v2" : "may be broken in v2";
+  const expected = mode === "rollback" ? "has rolled back v2" : "may be broken in v2";
   expect(await site.problems()).toContainEqual(expect.stringContaining(expected));
   const oldCount = site.machines[0]!.launcher.started.filter(({ release }) => release === "v1").length;
   expect(oldCount > 2).toBe(mode === "rollback");

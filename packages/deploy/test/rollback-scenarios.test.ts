@@ -256,7 +256,7 @@ describe("a local rollback (V6)", () => {
       () => scale(client, "shop", { web: 1 }),
       () => purge(client, "shop", parts),
     ];
-    for (const change of changes) await expect(change()).rejects.toThrow("the cluster and vm1 disagree");
+    for (const change of changes) await expect(change()).rejects.toThrow("the cluster's version on vm1");
     await site.pass(5);
     expect(site.runs).toBe("v1 v1 | v2 v2 | ");
     expect(differencesOf(await site.read()).machines).toMatchObject([

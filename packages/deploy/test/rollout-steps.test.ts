@@ -345,7 +345,7 @@ describe("the visitors", () => {
     expect(new Scene(CANARIES, { a: overdue, b: counted(500, "api") }).play()).toBe(134);
   });
 
-  test("hold up the canaries and the commit with an anomaly, but no stage between them", () => {
+  test("hold up the canaries and the promotion with an anomaly, but no stage between them", () => {
     const scene = new Scene(`${CANARIES}, switch 1, switch 100%`, { a: {}, b: {} });
     suspected(scene, {});
     expect([scene.play(), scene.state.outcome?.status]).toEqual([133 + 11 + 131, "passed"]);

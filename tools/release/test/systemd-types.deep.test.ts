@@ -174,10 +174,10 @@ describe.skipIf(!canBootMachines())("a service with two process types under syst
     expect(await outside()).toBe("shop");
   });
 
-  test("a stored cwd outside of the base folder, or behind a link, gives the user no folder", async () => {
+  test("a stored cwd outside of the base directory, or behind a link, gives the user no folder", async () => {
     await vm1.sh("sudo -u shop ln -s /etc /srv/shop/link");
     for (const [cwd, refusal] of [
-      ["/etc/cron.d/new", "does not lie below the base folder /srv/shop"],
+      ["/etc/cron.d/new", "does not lie below the base directory /srv/shop"],
       ["link/new", "the user shop cannot create releases in /srv/shop/link/new"],
     ]) {
       vm1.write("/opt/ci/dister.yaml", FILE.replace("releases", cwd!));

@@ -19,9 +19,12 @@ import { printable } from "../terminal/table.ts";
 import { lastOutputLines, retryLines } from "./failure-text.ts";
 import { anomalyLines, coverageLines, routeTable, totalsLines } from "./traffic-text.ts";
 
+/** How `--json` spells the stored status of a verdict. */
+export const VERDICT_WORDS = { passed: "passed", rejected: "rolled back" } as const;
+
 const EFFECTS: Readonly<Record<BakePolicy["mode"], string>> = {
-  rollback: "the version is undone if it harms its visitors",
-  warn: "harm raises an alert, and nothing is undone",
+  rollback: "the version is rolled back if it harms its visitors",
+  warn: "harm raises an alert, and nothing is rolled back",
   off: "nothing judges the version once it is stored",
 };
 
@@ -86,7 +89,7 @@ export function alertText({ reason }: RolloutFailure): string {
 /** Says in one line how the last bake has ended. */
 export function bakeVerdictText({ service, verdict }: Application): string {
   const { status, version, failure, alerts } = verdict!;
-  if (status === "rejected") return `rejected: ${failure?.reason ?? "no reason is known"}`;
+  if (status === "rejected") return `rolled back: ${failure?.reason ?? "no reason is known"}`;
   const subject = `${versionText(version)} of ${service}`;
   return alerts.length === 0
     ? `passed: ${subject} has passed its bake`
@@ -129,7 +132,7 @@ function verdictLines(application: Application, retry: Retry | undefined): strin
   return [
     ...lastOutputLines(failure),
     result,
-    printable(`${versionText(version)} was undone during its bake, and ${service} returns to ${restored}.`),
+    printable(`${versionText(version)} was rolled back during its bake, and ${service} returns to ${restored}.`),
     ...retryLines(failure, retry ?? { command, expect: version.settings.expect }),
   ];
 }
@@ -140,6 +143,6 @@ function alertLines({ service }: Application, alerts: readonly RolloutFailure[])
   return [
     ...alerts.map(alertText),
     ...lastOutputLines(last),
-    `Undo the version with "${commandLine("rollback", service)}", or keep it with "${commandLine("rollout accept", service)}".`,
+    `Roll back the version with "${commandLine("rollback", service)}", or keep it with "${commandLine("rollout accept", service)}".`,
   ];
 }

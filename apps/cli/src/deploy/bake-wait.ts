@@ -14,12 +14,12 @@ import { commandLine } from "@dister/model";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
-import { bakeText, bakeVerdictText } from "./bake-text.ts";
+import { bakeText, bakeVerdictText, VERDICT_WORDS } from "./bake-text.ts";
 
 /** How the wait for a bake has ended. */
 interface Ending {
   /** `running`: only the waiting has ended. `ended`: a person has accepted the version, or a later version has replaced it. */
-  readonly status: "passed" | "rejected" | "rolled back" | "ended" | "running";
+  readonly status: "passed" | "rolled back" | "ended" | "running";
   /** The result in one line. */
   readonly message: string;
   readonly exitCode: ExitCode;
@@ -59,14 +59,14 @@ function endingOf(service: string, version: Version, application: Application | 
     const { status, alerts } = verdict;
     const whenPassed = alerts.length > 0 ? EXIT.problem : EXIT.done;
     const exitCode = status === "rejected" ? EXIT.rolloutFailed : whenPassed;
-    return { status, message: bakeVerdictText(application), exitCode };
+    return { status: VERDICT_WORDS[status], message: bakeVerdictText(application), exitCode };
   }
   const { current = version } = head ?? {};
   if (current.runId === version.runId)
     return { status: "ended", message: `${name} stays, and is not baking`, exitCode: EXIT.done };
   // Somebody can dismiss a rejection before this command has seen the verdict.
   if (current.isRejection && current.restores! < version.number)
-    return { status: "rejected", message: `rejected: ${current.message ?? name}`, exitCode: EXIT.rolloutFailed };
+    return { status: "rolled back", message: `rolled back: ${current.message ?? name}`, exitCode: EXIT.rolloutFailed };
   if (current.kind === "rollback" && !current.isRejection)
     return {
       status: "rolled back",

@@ -21,7 +21,7 @@ export type Edit = readonly [name: string, value: string | undefined];
 
 export function addDeploy(program: Command, session: Session): void {
   changing(program.command("deploy"))
-    .description("Roll out a release with the settings of dister.yaml, and undo it automatically if it fails")
+    .description("Roll out a release with the settings of dister.yaml, and roll it back automatically if it fails")
     .argument("[release]", "The name of the code, which the processes get as RELEASE (default: the present Git commit)")
     .argument("[variable...]", "NAME=VALUE to set together with the release")
     .addOption(secretOption())
@@ -67,7 +67,7 @@ export function withService<Flags>(session: Session, act: (service: string, flag
 export function addDailyCommands(program: Command, session: Session): void {
   addRollback(program, session);
   forService(program.command("history"))
-    .description("List the versions of a service, and the changes that were undone")
+    .description("List the versions of a service, and the changes that were rolled back")
     .addHelpText("after", examples("dister history shop"))
     .action(withService(session, (service) => session.read(({ client }) => showHistory(client, service))));
   deciding(program.command("scale"))
@@ -102,11 +102,11 @@ export function addDailyCommands(program: Command, session: Session): void {
 function addRollback(program: Command, session: Session): void {
   const readNumber = (text: string): number => readInteger(text.replace(/^#/, ""), 1, Number.MAX_SAFE_INTEGER);
   deciding(program.command("rollback"))
-    .description("Undo the last change at once, or return to an earlier release")
+    .description("Roll back the last change at once, or return to an earlier release")
     .argument("[release]", "Restore this release with its settings, and keep today's variables", readNonEmpty)
     .option("--to <number>", "Restore all of the version with this number in dister history", readNumber)
     .option("--local", "Return this machine, or all hosts, to a saved version; needs no cluster")
-    .option("--state-dir <folder>", "With --local: the --state-dir of dister run; repeatable", repeatable(readPath))
+    .option("--state-dir <directory>", "With --local: the --state-dir of dister run; repeatable", repeatable(readPath))
     .option(...SHOW_VALUES)
     .addHelpText(
       "after",
@@ -195,7 +195,7 @@ export function changing(command: Command): Command {
         "Run the release command although the outcome of the last one is unknown",
       ).conflicts("skipReleaseCommand"),
     )
-    .option("--wait", "Stay until the bake has ended, and fail after a rejection or an alert")
+    .option("--wait", "Stay until the bake has ended, and fail after an automatic rollback or an alert")
     .option(...SHOW_VALUES)
     .option("--verify <command>", "Shell command that must succeed during and after each soak", readNonEmpty);
   return addSettings(command, ROLLOUT_SETTINGS).option(

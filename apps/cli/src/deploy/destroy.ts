@@ -41,7 +41,7 @@ export async function destroy(
   const list = [
     `These parts of ${service} go for good:`,
     ...[...units, ...lines].map((line) => `  ${line}`),
-    "Its folders with their releases and uploads, its user, and its private keys stay on the machines.",
+    "Its directories with their releases and uploads, its user, and its private keys stay on the machines.",
     ...keptTokens.map(
       ({ id, name }) => `The token ${name} stays, because it has further rights: dister token rm ${id}`,
     ),

@@ -43,10 +43,7 @@ export async function setVariables(
 ): Promise<Reply> {
   const { service, variables, secret, prune } = request;
   if (request.purge)
-    warn(
-      session.io,
-      "--purge erases the variables of all earlier versions, so no rollback or bake can undo this change",
-    );
+    warn(session.io, "--purge erases the variables of all earlier versions, so this change cannot be rolled back");
   const reply = await runChange(client, { service, variables, secret, prune }, request, session);
   if (!request.purge || request.dryRun) return reply;
   // An instance that has not followed does not keep the old values in the cluster.

@@ -5,7 +5,7 @@ import { plainLine, printable } from "../terminal/table.ts";
 
 /** Says how to deploy a version that its visitors have spoken against. Returns no lines for any other failure. */
 export function retryLines(failure: RolloutFailure, retry: Retry): string[] {
-  const force = "As a last resort, --force stores the version untried, and nothing undoes it then.";
+  const force = "As a last resort, --force stores the version untried, and nothing rolls it back then.";
   const advice = expectAdvice(failure, retry);
   if (advice === undefined) return failure.route === undefined && !failure.isInconclusive ? [] : [force];
   return [`${advice.sentence}:`, `  ${advice.typed}`, force].map(printable);

@@ -9,6 +9,7 @@ import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable, simpleTable } from "../terminal/table.ts";
 import { sinceText } from "../terminal/units.ts";
+import { VERDICT_WORDS } from "./bake-text.ts";
 import { authorOf } from "./change.ts";
 import { shownVersion } from "./change-text.ts";
 import { outcomeText, statusText } from "./rollout-text.ts";
@@ -54,7 +55,8 @@ export async function abortRollout(client: Client, service: string, io: Io): Pro
 /** Refuses after a rollback, because the version that the user wants to keep no longer runs. */
 export async function acceptVersion(client: Client, service: string, io: Io): Promise<Reply> {
   const application = await deploy.readApplication(client, service);
-  if (isUndecided(application) || !hasProblem(application, "rejected")) return await closeBake(client, application, io);
+  if (isUndecided(application) || !hasProblem(application, "rolledBack"))
+    return await closeBake(client, application, io);
   const fact = `the last change of ${service} was rolled back, so it cannot be accepted`;
   throw conflict(`${fact}. Deploy again, or clear the problem with "${commandLine("rollout dismiss", service)}"`);
 }
@@ -66,7 +68,7 @@ export async function dismissVerdict(client: Client, service: string, io: Io): P
     const fact = `${service} is still ${application.bake ? "baking" : "halted"}`;
     throw conflict(`${fact}. To keep its version, run "${commandLine("rollout accept", service)}"`);
   }
-  if (!hasProblem(application, "rejected") && !hasProblem(application, "alert"))
+  if (!hasProblem(application, "rolledBack") && !hasProblem(application, "alert"))
     throw conflict(`${service} has no rollback and no alert to dismiss`);
   return await closeBake(client, application, io);
 }
@@ -75,7 +77,7 @@ function isUndecided({ bake, head }: deploy.Application): boolean {
   return bake !== undefined || head?.haltedAt !== undefined;
 }
 
-function hasProblem(application: deploy.Application, type: "rejected" | "alert"): boolean {
+function hasProblem(application: deploy.Application, type: "rolledBack" | "alert"): boolean {
   return deploy.problemsOf(application).some((problem) => problem.type === type);
 }
 
@@ -98,7 +100,8 @@ async function closeBake(client: Client, { service, head }: deploy.Application, 
 /** Returns the running bake, or the verdict of the last one, for `--json`. It contains no variables. */
 function bakeData(application: deploy.Application): object | undefined {
   const { head, bake, verdict } = application;
-  if (verdict !== undefined) return { ...verdict, version: shownVersion(verdict.version) };
+  if (verdict !== undefined)
+    return { ...verdict, status: VERDICT_WORDS[verdict.status], version: shownVersion(verdict.version) };
   if (bake === undefined) return undefined;
   const { elapsedMs, requests, alerts } = bake;
   const traffic = deploy.bakeSummary(application);

@@ -13,7 +13,7 @@ import { installedUnits, isRoot } from "../units/installed-units.ts";
 export const DEFAULT_FILE = "dister.yaml";
 
 /**
- * Reads the named file, or else dister.yaml of the working folder. Returns undefined if there is none. A mistake in any other
+ * Reads the named file, or else dister.yaml of the working directory. Returns undefined if there is none. A mistake in any other
  * setting than `hosts` is no error here, so that it cannot prevent a rollback.
  */
 export async function readProject(named: string | undefined, io: Io): Promise<Project | undefined> {
@@ -28,13 +28,13 @@ export async function readProject(named: string | undefined, io: Io): Promise<Pr
   return { path, text, service, hosts };
 }
 
-/** Says why another user may have planted a file: the program of an installed service for root, or anyone in a folder such as /tmp. */
+/** Says why another user may have planted a file: the program of an installed service for root, or anyone in a directory such as /tmp. */
 function plantingProblem(path: string, io: Io): string | undefined {
   if (isRoot() && installedUnits().length > 0) return writerProblem(path, io);
   const { uid } = lstatSync(path);
   const isForeign = process.geteuid !== undefined && ![0, process.geteuid(), Number(io.env["SUDO_UID"])].includes(uid);
   const isOpen = (statSync(dirname(path)).mode & constants.S_IWOTH) !== 0;
-  return isForeign && isOpen ? "another user owns it, in a folder that everyone can write" : undefined;
+  return isForeign && isOpen ? "another user owns it, in a directory that everyone can write" : undefined;
 }
 
 export function fileName(path: string): string {

@@ -118,7 +118,9 @@ function chooseGoal(choices: readonly HostChoice[], { service, release }: LocalR
     const command = `${commandLine("rollback", service)} --local --to ${numberIn(group)}`;
     return printable(`  ${nameOf(group[0]!.version)}, says ${group.map(({ host }) => host).join(", ")}: ${command}`);
   });
-  throw refused(["nothing was changed, because the hosts disagree about the way back. Choose:", ...lines].join("\n"));
+  throw refused(
+    ["nothing was changed, because the hosts name different rollback targets. Choose:", ...lines].join("\n"),
+  );
 }
 
 function nameOf(version: Result["version"]): string {

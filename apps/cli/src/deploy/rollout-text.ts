@@ -195,7 +195,7 @@ export function statusText(rollout: Rollout, application: Application): string {
     ...stateTexts(rollout, application),
     simpleTable(["INSTANCE", "ADDRESS", "STATE", "STAGE", "PROCESSES"], rows) ?? "no instances",
     ...problemsOf(application)
-      .filter(({ type }) => type !== "rejected" && type !== "alert")
+      .filter(({ type }) => type !== "rolledBack" && type !== "alert")
       .map(({ title }) => printable(title)),
   ].join("\n\n");
 }

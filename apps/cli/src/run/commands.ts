@@ -78,12 +78,12 @@ function addMachineOptions(run: Command): void {
       accumulating(readRanges),
     )
     .option(
-      "--base-dir <folder>",
+      "--base-dir <directory>",
       "Folder in or below which the stored cwd must lie, and from which a relative one starts",
       readPath,
     )
     .option("--pass-token", "Pass the dister token on to the program")
-    .option("--state-dir <folder>", "Folder for the saved versions (default: ~/.local/state/dister)", readPath);
+    .option("--state-dir <directory>", "Directory for the saved versions (default: ~/.local/state/dister)", readPath);
 }
 
 function addInstanceOptions(run: Command): void {

@@ -261,7 +261,7 @@ async function claimInstance(request: RunRequest, key: string): Promise<Disposab
 
 /**
  * Wraps a launcher. `failed` resolves if it cannot even start its first process. If a version has worked here before, only a missing
- * program counts, because that version can take the place of one whose folder is missing.
+ * program counts, because that version can take the place of one whose directory is missing.
  */
 function watchFirstStart(
   inner: SystemLauncher,

@@ -20,7 +20,7 @@ export const EXIT = Object.freeze({
   conflict: 8,
   /** The token is missing or invalid, or lacks a right. */
   denied: 9,
-  /** `deploy`, `env`, `restart`: the version has failed, and stays only with the strategy `recreate`; with `--wait`, also rejected. */
+  /** `deploy`, `env`, `restart`: the version has failed, and stays only with the strategy `recreate`; with `--wait`, also rolled back. */
   rolloutFailed: 10,
   /**
    * `deploy`, `env`, `restart`: aborted, or interrupted by the loss of the cluster; no version was stored. With `--wait`, also if a
@@ -29,7 +29,7 @@ export const EXIT = Object.freeze({
   rolloutAborted: 11,
   /** `migrate`: some keys were refused. All other keys were copied, unless `--dry-run` was given. */
   incomplete: 12,
-  /** `status`: the node is ready, but there is a problem, such as a dead member. `reconcile`: a machine disagrees. `--wait`: an alarm. */
+  /** `status`: the node is ready, but there is a problem, such as a dead member. `reconcile`: a machine has drifted. `--wait`: an alert. */
   problem: 13,
   /** A change of a service is stored, but an instance has not followed it. */
   notFollowed: 14,

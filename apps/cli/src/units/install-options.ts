@@ -27,7 +27,7 @@ export function addInstallOptions(run: Command, session: Session): Installer {
     .option("--install", "Write and start a systemd unit for each process type, and wait until they pass")
     .option(
       "--user <name>",
-      "With --install: the user of the units (default: the owner of the base folder)",
+      "With --install: the user of the units (default: the owner of the base directory)",
       readNonEmpty,
     )
     .option("--stdin", "With --install: read the token and the private keys as one line from standard input")

@@ -30,15 +30,17 @@ test("the port belongs to web, or to the only type that is named", () => {
   expect(() => plan({ hasPortOptions }, { processes: { api: { command: "api" } } })).toThrow("belong to the type web");
 });
 
-test("a stored cwd chooses neither the base folder nor a folder that root creates", () => {
+test("a stored cwd chooses neither the base directory nor a directory that root creates", () => {
   expect(plan({}, STORED)).toMatchObject({ baseDir: "/srv/shop", folders: ["/srv/shop"] });
   expect(plan({}, { ...STORED, cwd: "$X/$RELEASE" }, "/opt/shop").folders).toEqual(["/opt/shop"]);
 });
 
 test.each(["/etc/cron.d/$RELEASE", "../../etc/$RELEASE", "/srv/shop-admin/$RELEASE", "/srv/shop$RELEASE"])(
-  "the stored cwd %s is refused, unless root names a base folder above it",
+  "the stored cwd %s is refused, unless root names a base directory above it",
   (cwd) => {
-    expect(() => plan({}, { ...STORED, cwd })).toThrow(/does not lie below the base folder \/srv\/shop;.*--base-dir/s);
+    expect(() => plan({}, { ...STORED, cwd })).toThrow(
+      /does not lie below the base directory \/srv\/shop;.*--base-dir/s,
+    );
     expect(plan({ baseDir: "/" }, { ...STORED, cwd }).folders).toEqual(["/"]);
   },
 );
@@ -47,7 +49,7 @@ test.each([
   [undefined, "/opt/app", "/opt/app"],
   ["r/v$RELEASE/web", "/opt/app/r/v$RELEASE/web", "/opt/app/r"],
   ["/srv/shop/current", "/srv/shop/current", "/srv/shop"],
-])("a command with the cwd %s is stored with %s, and has the base folder %s", (cwd, stored, baseDir) => {
+])("a command with the cwd %s is stored with %s, and has the base directory %s", (cwd, stored, baseDir) => {
   const overrides = { command: ["node"], count: 2, ...(cwd && { cwd }) };
   expect(plan({ overrides }, { processes: {} })).toMatchObject({
     baseDir,

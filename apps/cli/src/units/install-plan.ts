@@ -26,10 +26,10 @@ export interface Typed {
 }
 
 export interface Surroundings {
-  /** The present folder. */
+  /** The present directory. */
   readonly here: string;
   readonly stored: Settings | undefined;
-  /** The base folder of the units that are already installed. */
+  /** The base directory of the units that are already installed. */
   readonly earlierBase: string | undefined;
 }
 
@@ -38,7 +38,7 @@ export interface InstallPlan {
   /** The type that gets `--listen` and `--trust-proxy`. */
   readonly listener: string;
   readonly baseDir: string;
-  /** The folders to create for the user. No stored setting has a part in them. */
+  /** The directories to create for the user. No stored setting has a part in them. */
   readonly folders: readonly string[];
   /** The settings with which the units will run. */
   readonly settings: Settings;
@@ -70,15 +70,15 @@ export function planInstall(typed: Typed, { here, stored, earlierBase }: Surroun
   const folder = fixedPart(settings.cwd ?? ".", baseDir);
   if (folder !== undefined && !isBelow(folder, baseDir)) {
     throw unchanged(
-      `the cwd of ${service} is ${printable(settings.cwd!)}, which does not lie below the base folder ${baseDir}`,
-      "Deploy a dister.yaml with another cwd. Or, if you trust that folder, name it or a folder above it in --base-dir.",
+      `the cwd of ${service} is ${printable(settings.cwd!)}, which does not lie below the base directory ${baseDir}`,
+      "Deploy a dister.yaml with another cwd. Or, if you trust that folder, name it or a directory above it in --base-dir.",
     );
   }
   const folders = typedFolder !== undefined && given?.fetch !== undefined ? [baseDir, typedFolder] : [baseDir];
   return { types, listener, baseDir, folders, settings, mustStore: !isStored && given !== undefined };
 }
 
-/** Returns the folder above the first variable of a `cwd`. Undefined if it starts with a variable, which can be any path. */
+/** Returns the directory above the first variable of a `cwd`. Undefined if it starts with a variable, which can be any path. */
 export function fixedPart(cwd: string, from: string): string | undefined {
   const variableAt = cwd.indexOf("$");
   if (variableAt === 0) return undefined;

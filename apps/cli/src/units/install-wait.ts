@@ -33,7 +33,7 @@ interface Observation {
   readonly isFinal?: boolean;
   /** True if no process can start, as after a failed fetch. */
   readonly lacksCode?: boolean;
-  /** True if the machine and the cluster disagree about the version. A deploy is refused then. */
+  /** True if the machine has drifted from the cluster's version. A deploy is refused then. */
   readonly isDrift?: boolean;
   readonly hint?: StartHint | undefined;
 }
@@ -157,7 +157,7 @@ async function observe(
   const silent = { problem: "the unit has not reported its processes to the cluster" };
   if (report?.headIndex !== headIndex) return silent;
   const { processes, problems, count, hint } = report;
-  // A machine that disagrees with the cluster is fine as long as it runs something.
+  // A machine that has drifted from the cluster is fine as long as it runs something.
   const lasting = problems.find(({ type }) => type === "outdated" || (type === "drift" && count === 0));
   if (lasting !== undefined) {
     const isDrift = lasting.type === "drift";

@@ -56,7 +56,7 @@ interface Checked {
 
 /** How much longer than the start of its processes the installation waits, so that `dister run` itself can start and register. */
 const REGISTER_MS = 15_000;
-/** Succeeds if the folder in `$1`, or the nearest one above it that exists, is writable. */
+/** Succeeds if the directory in `$1`, or the nearest one above it that exists, is writable. */
 const CAN_CREATE = 'until test -e "$1"; do set -- "$(dirname -- "$1")"; done; test -w "$1"';
 
 /**
@@ -174,7 +174,7 @@ function isDenied(error: unknown): boolean {
 }
 
 /**
- * Returns the user to whom root has given the base folder. It is never root, and never chosen for having called sudo: a deploy
+ * Returns the user to whom root has given the base directory. It is never root, and never chosen for having called sudo: a deploy
  * would then reach root through that user.
  */
 async function defaultUser({ system }: RunService, folder: string): Promise<string> {
@@ -226,8 +226,8 @@ async function provideFolders({ system, machine }: RunService, { plan, account }
   const releases = settings.fetch === undefined ? undefined : fixedPart(settings.cwd!, baseDir);
   if (releases === undefined) return;
   await system.runAs(account, ["sh", "-c", CAN_CREATE, "sh", releases]).catch(() => {
-    // Offer no `chown` for a stored path, which can be a link to any folder.
-    const help = `The base folder ${baseDir} should belong to that user`;
+    // Offer no `chown` for a stored path, which can be a link to any directory.
+    const help = `The base directory ${baseDir} should belong to that user`;
     throw setupError(`the user ${account.name} cannot create releases in ${printable(releases)}. ${help}`);
   });
 }
@@ -248,7 +248,7 @@ function unitOf(type: string, { request, plan, account, heldHosts }: Checked, io
     "--installed",
   ];
   const node = lastingPath("node", process.execPath, io);
-  // sudo replaces the PATH, which can then lack the folder of `node` and `npm`.
+  // sudo replaces the PATH, which can then lack the directory of `node` and `npm`.
   const folders = new Set([...(io.env["PATH"]?.split(":") ?? []), dirname(node)]);
   const insecure = io.env["DISTER_INSECURE"];
   return {

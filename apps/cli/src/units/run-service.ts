@@ -136,7 +136,7 @@ export class RunService {
   }
 
   /**
-   * Stops units, and removes their files. The state folders are removed too, because the variables that are saved there can
+   * Stops units, and removes their files. The state directories are removed too, because the variables that are saved there can
    * contain passwords. The token file goes with the last unit.
    */
   async remove(units: readonly InstalledUnit[]): Promise<void> {

@@ -79,7 +79,7 @@ export function unitName({ service, name, process = WEB }: UnitName): string {
   return process === WEB ? shared : `${shared}@${process}`;
 }
 
-/** Returns the paths of a unit: its file, that of its socket, its default state folder, and the token file that all process types share. */
+/** Returns the paths of a unit: its file, that of its socket, its default state directory, and the token file that all process types share. */
 export function unitPaths(name: UnitName) {
   return {
     unit: `${UNIT_FOLDER}/${unitName(name)}.service`,

@@ -30,7 +30,7 @@ export function assertKeysSuffice(keys: readonly PrivateKey[], variables: Variab
   }
 }
 
-/** Stores private keys in root's key folder, unless they are already there. */
+/** Stores private keys in root's key directory, unless they are already there. */
 export async function storeUnitKeys(keys: readonly PrivateKey[], report: (line: string) => void): Promise<void> {
   for (const key of keys) {
     if (!isStored(key, SYSTEM_KEY_FOLDER)) report(`wrote ${await storeKey(key, SYSTEM_KEY_FOLDER)}`);
@@ -38,8 +38,8 @@ export async function storeUnitKeys(keys: readonly PrivateKey[], report: (line: 
 }
 
 /**
- * Copies the private keys from root's key folder to each user whose installed service needs them, and removes all other copies.
- * Root remains the owner of the folders, so that no user can plant a symbolic link where root writes.
+ * Copies the private keys from root's key directory to each user whose installed service needs them, and removes all other copies.
+ * Root remains the owner of the directories, so that no user can plant a symbolic link where root writes.
  */
 export async function updateUnitKeys(env: Io["env"]): Promise<void> {
   if (!exists(SYSTEM_KEY_FOLDER)) return;

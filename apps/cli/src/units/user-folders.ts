@@ -1,5 +1,5 @@
-// What root does with the folders of a service's user. That user can replace any path below its own folder with a link at any
-// moment, so root changes only folders that nobody else can change, and leaves all other work to the user.
+// What root does with the directories of a service's user. That user can replace any path below its own directory with a link at any
+// moment, so root changes only directories that nobody else can change, and leaves all other work to the user.
 
 import { chmodSync, lchownSync, lstatSync, mkdirSync, rmdirSync, type Stats } from "node:fs";
 import { dirname } from "node:path";
@@ -8,9 +8,9 @@ import type { Account } from "../machine/as-user.ts";
 import type { System } from "../machine/system.ts";
 
 /**
- * Creates a folder for a user, with its parents, unless it exists. Returns true if the folder was created.
+ * Creates a directory for a user, with its parents, unless it exists. Returns true if the directory was created.
  * @param path - an absolute path without `..`.
- * @throws DisterError if the folder would lie below one that others than root can change, and the user cannot create it there.
+ * @throws DisterError if the directory would lie below one that others than root can change, and the user cannot create it there.
  */
 export async function createUserFolder(path: string, account: Account, system: System): Promise<boolean> {
   const chain = foldersDownTo(path);
@@ -31,8 +31,8 @@ export async function createUserFolder(path: string, account: Account, system: S
 }
 
 /**
- * Removes a user's folder, which lies in a folder of root. The user removes the content, and root only the empty folder.
- * @throws DisterError if the folder contains something that the user cannot remove.
+ * Removes a user's directory, which lies in a directory of root. The user removes the content, and root only the empty directory.
+ * @throws DisterError if the directory contains something that the user cannot remove.
  */
 export async function removeUserFolder(path: string, account: Account, system: System): Promise<void> {
   await system.runAs(account, ["sh", "-c", 'chmod -R u+rwx "$1"; find "$1" -mindepth 1 -delete', "sh", path]);
@@ -40,8 +40,8 @@ export async function removeUserFolder(path: string, account: Account, system: S
 }
 
 /**
- * Returns the id of the user to whom root has given this folder, or a folder above it. Undefined if there is no such user. The
- * owners further down do not count, because that user can link to the folder of anyone else.
+ * Returns the id of the user to whom root has given this directory, or a directory above it. Undefined if there is no such user. The
+ * owners further down do not count, because that user can link to the directory of anyone else.
  */
 export function chosenOwner(path: string): number | undefined {
   for (const folder of foldersDownTo(path)) {

@@ -39,7 +39,7 @@ export function acceptVersion({ service, head, bake }: deploy.Application): Acti
     verb: bake ? "Accept" : "Dismiss",
     title: bake ? `Accept ${name} of ${service}?` : `Dismiss the result of the bake of ${service}?`,
     effect: bake
-      ? "The bake ends, so nothing undoes this version any more. The processes of the version before it stop at once."
+      ? "The bake ends, so nothing rolls back this version any more. The processes of the version before it stop at once."
       : `The problem is no longer shown, and ${service} stays at ${name}.`,
     disabledReason: changeDenial(service),
     command: () => commandLine(bake ? "rollout accept" : "rollout dismiss", service),

@@ -39,10 +39,10 @@ export function rolloutTitle({ kind, release }: Pick<Rollout, "kind" | "release"
   return release === undefined ? "Deploy" : `Deploy of ${release}`;
 }
 
-/** Returns the status of a rollout for people. A rollout that has failed is shown as `undone`, or after mere doubt as `not deployed`. */
+/** Returns the status of a rollout for people. A rollout that has failed is shown as `rolled back`, or after mere doubt as `not deployed`. */
 export function statusText({ status, failure }: Pick<Rollout, "status" | "failure">): string {
   if (status !== "failed") return status;
-  return failure?.isInconclusive ? "not deployed" : "undone";
+  return failure?.isInconclusive ? "not deployed" : "rolled back";
 }
 
 export function rolloutTone({ status, failure }: Pick<Rollout, "status" | "failure">): string {

@@ -55,7 +55,7 @@ function LastChange({ application }: { application: WatchedApplication }) {
     <div>
       <span class="row">
         {isLater && <Badge state={rolloutTone(rollout)} text={statusText(rollout)} />}
-        {!isLater && verdict?.status === "rejected" && <Badge state="critical" text="rejected" />}
+        {!isLater && verdict?.status === "rejected" && <Badge state="critical" text="rolled back" />}
         {hasAlerts && <Badge state="critical" text="alert" />}
         {!isLater && mode !== undefined && mode !== "off" && <Badge state="trial" text={`bake: ${mode}`} />}
         <span>{visible(`${rolloutTitle(change)} by ${change.author}`)}</span>

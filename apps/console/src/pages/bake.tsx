@@ -18,8 +18,8 @@ import { Card, Notice } from "../parts/layout.tsx";
 import { Anomalies, Evidence, Retry } from "./traffic.tsx";
 
 const EFFECTS: Readonly<Record<BakePolicy["mode"], string>> = {
-  rollback: "The version is undone if it harms its visitors.",
-  warn: "Harm raises an alert, and nothing is undone.",
+  rollback: "The version is rolled back if it harms its visitors.",
+  warn: "Harm raises an alert, and nothing is rolled back.",
   off: "Nothing judges the version. Old processes stay for the pages that are open.",
 };
 
@@ -70,14 +70,14 @@ function Ended({ application }: { application: WatchedApplication }) {
   return (
     <Card
       title={`Bake of ${versionText(version)}`}
-      note={<Badge state="critical" text={isRejected ? "rejected" : "alert"} />}
+      note={<Badge state="critical" text={isRejected ? "rolled back" : "alert"} />}
       tools={<ActionButton action={acceptVersion(application)} />}
     >
       <div class="part stack rollout">
         {restored && (
           <div role="status" class="notice critical">
-            <strong>Rejected.</strong> {visible(`The version was undone, and ${restored} was restored`)}{" "}
-            <Ago time={at} />.<p class="reason">{visible(failure?.reason ?? "")}</p>
+            <strong>Rolled back.</strong> {visible(`${restored} was restored`)} <Ago time={at} />.
+            <p class="reason">{visible(failure?.reason ?? "")}</p>
           </div>
         )}
         <Alerts alerts={alerts} />

@@ -34,7 +34,7 @@ export function Processes({ application }: { application: WatchedApplication }) 
   const { service, instances, hasRecords } = application;
   // The card of the bake shows its problems.
   const problems = problemsOf(application)
-    .filter(({ type }) => type !== "rejected" && type !== "alert")
+    .filter(({ type }) => type !== "rolledBack" && type !== "alert")
     .slice(0, NOTICES_MAX);
   const rows = instances.flatMap((instance): Row[] => {
     const { processes = [] } = instance.report ?? {};

@@ -8,7 +8,7 @@ import { Ago, Badge } from "../parts/labels.tsx";
 import { Card } from "../parts/layout.tsx";
 import { Status } from "./rollout.tsx";
 
-const VERSION_TONES = { current: "passing", replaced: "unknown", "rolled back": "warning", rejected: "critical" };
+const VERSION_TONES = { current: "passing", replaced: "unknown", "rolled back": "warning" };
 
 /**
  * Shows who changed what in an application, and with what result, like `dister history`. It names the changed variables and
@@ -43,7 +43,7 @@ export function ServiceHistory({ application }: { application: WatchedApplicatio
 }
 
 function Result({ entry: { status, failure } }: { entry: HistoryEntry }) {
-  const isVersion = status === "current" || status === "replaced" || status === "rolled back" || status === "rejected";
+  const isVersion = status === "current" || status === "replaced" || status === "rolled back";
   return isVersion ? <Badge state={VERSION_TONES[status]} text={status} /> : <Status of={{ status, failure }} />;
 }
 

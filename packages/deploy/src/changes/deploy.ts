@@ -79,7 +79,7 @@ export interface DeployOptions
     RolloutOptions,
     ReleaseCommandOptions,
     FollowOptions {
-  /** Stores the version as soon as its release command has succeeded, without a canary, an old process afterwards, or a bake. Nothing undoes it then. */
+  /** Stores the version as soon as its release command has succeeded, without a canary, an old process afterwards, or a bake. Nothing rolls it back then. */
   readonly force?: boolean | undefined;
   /** Called before anything is changed. If it throws, nothing is. */
   readonly onPlan?: ((plan: Plan) => void) | undefined;
@@ -169,10 +169,10 @@ const JOB_POLL_MS = 1_000;
 /**
  * Changes the release, the settings, or the variables of an application. The new version is tried on more and more instances, and
  * is stored once all have stayed healthy. An outage of up to two minutes only pauses it.
- * @throws RolloutError if the version was undone, after the instances have returned.
+ * @throws RolloutError if the version was rolled back, after the instances have returned.
  * @throws DisterError `DISTER_ERR_INVALID` for wrong input, or if there are instances but none can try the version;
  * `DISTER_ERR_SERVICE_NOT_FOUND` for a release of an unknown application without settings; `DISTER_ERR_LOCK_HELD` while another
- * rollout runs; `DISTER_ERR_CONFLICT` while a machine and the cluster disagree, or the outcome of a release command is unknown;
+ * rollout runs; `DISTER_ERR_CONFLICT` while a machine has drifted, or the outcome of a release command is unknown;
  * `DISTER_ERR_UNKNOWN_OUTCOME` if the version may or
  * may not be stored; and the errors of the client.
  */

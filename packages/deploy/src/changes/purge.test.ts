@@ -18,7 +18,7 @@ test("a purge erases the earlier versions that still have variables, in the list
   expect(shop.get("now/head")).toEqual(head(version(4), { revision: 2, previous: erased(3), purgedBelow: 4 }));
 });
 
-test("a purge after a rollback leaves the change undone", async () => {
+test("a purge after a rollback leaves the change rolled back", async () => {
   const shop = new WrittenShop(version(1));
   shop.store(version(2), { previous: undefined, isUndone: true });
   await purgeOf(shop);

@@ -19,7 +19,7 @@ export interface PurgeOptions extends OperationOptions {
  * releases and settings stay, so a rollback to a release still works. Backups are not changed.
  * @returns the versions that have lost their variables, without them.
  * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_LOCK_HELD` during a rollout; `DISTER_ERR_CONFLICT` while a
- * machine and the cluster disagree; and the errors of the client.
+ * machine has drifted; and the errors of the client.
  */
 export async function purge(client: DeployClient, service: string, options: PurgeOptions = {}): Promise<Version[]> {
   const context = new Context(client, service, options, ["onPlan"]);

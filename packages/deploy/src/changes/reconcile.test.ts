@@ -25,7 +25,7 @@ test("the differences say what would change in the cluster, and who has been sil
     instance("vm3"),
   ];
   expect(differencesOf(application({ instances, isRestored: true }))).toMatchObject({
-    summary: expect.stringContaining("vm1 disagree"),
+    summary: expect.stringContaining("the cluster's version on vm1"),
     cluster: version(1),
     machines: [{ name: "vm1", version: version(2), changes: { release: { before: "v1", after: "v2" } } }],
     silent: ["vm2/mailer"],

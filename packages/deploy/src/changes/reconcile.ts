@@ -17,7 +17,7 @@ export interface Differences {
   readonly summary: string | undefined;
   /** The current version of the cluster, if it has one. */
   readonly cluster: Version | undefined;
-  /** What each disagreeing instance runs, and what would change in the cluster if that were taken. */
+  /** What each drifted instance runs, and what would change in the cluster if that were taken. */
   readonly machines: readonly { readonly name: string; readonly version: Version; readonly changes: Changes }[];
   /** After a restore: the names of the instances that have not reported since. */
   readonly silent: readonly string[];
@@ -45,7 +45,7 @@ export function differencesOf(application: Application): Differences {
 /**
  * Makes one version current for all machines, after a restore, a replaced cluster, or a local rollback. Look at
  * {@link differencesOf} first: a compromised machine can offer any version.
- * @throws DisterError `DISTER_ERR_INVALID` if nothing disagrees, or the named machine does not; and the errors of the client.
+ * @throws DisterError `DISTER_ERR_INVALID` if no machine has drifted, or the named machine has not; and the errors of the client.
  */
 export async function reconcile(
   client: DeployClient,

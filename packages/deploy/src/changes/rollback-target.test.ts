@@ -40,7 +40,7 @@ describe("the version that a rollback restores", () => {
   });
 
   test.for([{ hasLaterAttempt: true }, { head: head(V2, { isUndone: true }) }])(
-    "is none once the last change is undone, unless it is named (%#)",
+    "is none once the last change is rolled back, unless it is named (%#)",
     (fields) => {
       const way = wayOf([V1, V2], fields);
       const restored = [{}, { to: 1 }, { release: "v1" }].map((one) => restoredVersion(way, one, "new")?.number);

@@ -18,7 +18,7 @@ export interface RollbackSource {
   readonly head: Head;
   /** The versions that can be named, oldest first. */
   readonly versions: readonly Version[];
-  /** True if a change after the current version is being tried, or was undone. */
+  /** True if a change after the current version is being tried, or was rolled back. */
   readonly hasLaterAttempt: boolean;
   /** True if `versions` are those that one machine has saved. */
   readonly isLocal?: boolean;

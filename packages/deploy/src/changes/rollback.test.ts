@@ -43,27 +43,33 @@ describe("a rollback", () => {
     expect([plan.version?.release, plan.aborts, shop.writes.length]).toEqual([release, undefined, release ? 1 : 0]);
   });
 
-  test.for(["deploy", "restart"] as const)("during a %s only aborts it, even if a machine disagrees", async (kind) => {
-    const shop = twoVersions();
-    shop.putRollout(rollout(2, { status: "done" }));
-    shop.startRollout(3, { kind });
-    shop.listDrifted("vm1");
-    const updatedAt = shop.today;
-    const { plan } = await shop.rollback({ wait: false });
-    const further = { version: { number: 1 } };
-    expect(plan).toMatchObject({ service: "shop", before: version(2), aborts: { number: 3 }, further });
-    expect(plan.version).toBeUndefined();
-    expect(shop.get("rollouts/000000003")).toMatchObject({ updatedAt, failure: { reason: "rolled back by alice" } });
-  });
+  test.for(["deploy", "restart"] as const)(
+    "during a %s only aborts it, even if a machine has drifted",
+    async (kind) => {
+      const shop = twoVersions();
+      shop.putRollout(rollout(2, { status: "done" }));
+      shop.startRollout(3, { kind });
+      shop.listDrifted("vm1");
+      const updatedAt = shop.today;
+      const { plan } = await shop.rollback({ wait: false });
+      const further = { version: { number: 1 } };
+      expect(plan).toMatchObject({ service: "shop", before: version(2), aborts: { number: 3 }, further });
+      expect(plan.version).toBeUndefined();
+      expect(shop.get("rollouts/000000003")).toMatchObject({ updatedAt, failure: { reason: "rolled back by alice" } });
+    },
+  );
 
-  test.for([{ to: 1 }, { release: "v1" }])("with %j also aborts a rollout, unless a machine disagrees", async (way) => {
-    const shop = twoVersions();
-    shop.startRollout(3);
-    shop.listDrifted("vm1");
-    await expect(shop.rollback(way)).rejects.toMatchObject(refusal("CONFLICT"));
-    shop.cluster.instances.clear();
-    expect((await shop.rollback(way)).plan).toMatchObject({ aborts: { number: 3 }, version: { restores: 1 } });
-  });
+  test.for([{ to: 1 }, { release: "v1" }])(
+    "with %j also aborts a rollout, unless a machine has drifted",
+    async (way) => {
+      const shop = twoVersions();
+      shop.startRollout(3);
+      shop.listDrifted("vm1");
+      await expect(shop.rollback(way)).rejects.toMatchObject(refusal("CONFLICT"));
+      shop.cluster.instances.clear();
+      expect((await shop.rollback(way)).plan).toMatchObject({ aborts: { number: 3 }, version: { restores: 1 } });
+    },
+  );
 
   test("during the very first rollout aborts it, and waits only until the instances have left the trial", async () => {
     const shop = new WrittenShop();

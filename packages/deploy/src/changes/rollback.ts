@@ -45,9 +45,9 @@ export interface RollbackResult {
 
 /**
  * Returns an application to an earlier version. Without a destination, it undoes the last change that changed something; during a
- * rollout, it only aborts that rollout. It is safe to repeat: if the last change is already undone, it changes nothing.
+ * rollout, it only aborts that rollout. It is safe to repeat: if the last change is already rolled back, it changes nothing.
  * @throws DisterError `DISTER_ERR_INVALID` if there is no such version; `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_CONFLICT` while
- * a machine and the cluster disagree; `DISTER_ERR_UNKNOWN_OUTCOME`, after which the call can be repeated; and the errors of the
+ * a machine has drifted; `DISTER_ERR_UNKNOWN_OUTCOME`, after which the call can be repeated; and the errors of the
  * client.
  */
 export async function rollback(

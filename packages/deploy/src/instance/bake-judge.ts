@@ -16,7 +16,7 @@ import type { ClusterParts } from "./reconciler.ts";
 
 /** Something that a person must learn of. */
 export interface Notice extends RolloutFailure {
-  readonly event: "rejected" | "alert";
+  readonly event: "rolledBack" | "alert";
   /** The command runs with the directory and the variables of this head's current version. */
   readonly head: Head;
   readonly command: string | undefined;
@@ -93,7 +93,7 @@ export class BakeJudge {
     if (head === undefined || alert?.notifier !== this.#options.startId || alert.runId === this.#announcedRollout)
       return;
     this.#announcedRollout = alert.runId;
-    const event = alert.runId === head.current.runId ? "alert" : "rejected";
+    const event = alert.runId === head.current.runId ? "alert" : "rolledBack";
     this.#options.onNotice({
       ...alert.failure,
       event,
@@ -232,7 +232,7 @@ export class BakeJudge {
 function noticesOf({ head, verdict, alerts }: Write): Notice[] {
   const subject = { head, command: head.bake?.notify, version: head.current, restored: bakeTargetOf(head) };
   const notices: Notice[] = alerts.map((alert) => ({ ...alert, event: "alert", ...subject }));
-  if (verdict?.failure !== undefined) notices.push({ ...verdict.failure, event: "rejected", ...subject });
+  if (verdict?.failure !== undefined) notices.push({ ...verdict.failure, event: "rolledBack", ...subject });
   return notices;
 }
 

@@ -60,7 +60,7 @@ export function planLocalRollback(
 
 /**
  * Returns all process types of an application on this machine to a saved version, and waits until they run it. The machine then
- * disagrees with the cluster, until `reconcile` decides. Call it as the user of the service, and never as root in its place.
+ * has drifted from the cluster, until `reconcile` decides. Call it as the user of the service, and never as root in its place.
  * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND` if the directories have no state of the application; `DISTER_ERR_INVALID` if
  * there is no such version; `DISTER_ERR_DISK`.
  */

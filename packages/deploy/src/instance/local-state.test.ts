@@ -20,20 +20,20 @@ const ATTEMPT = { runId: "run6", number: 6 };
 
 test.for<[string, string, Partial<LocalState>, Head | undefined, boolean?]>([
   ["no head, and has none", "follow", { head: undefined }, undefined],
-  ["no head, but has one", "disagree", {}, undefined],
+  ["no head, but has one", "drift", {}, undefined],
   ["its first head", "follow", { head: undefined }, head(5), true],
-  ["a first head that it has rejected", "disagree", { head: undefined, rejected: "run5" }, head(5)],
+  ["a first head that it has rejected", "drift", { head: undefined, rolledBack: "run5" }, head(5)],
   ["its own head", "follow", {}, head(5)],
   ["a later head", "follow", {}, head(6)],
   ["an earlier head", "stale", {}, head(4)],
-  ["a later head that it has rejected", "disagree", { rejected: "run6" }, head(6)],
+  ["a later head that it has rejected", "drift", { rolledBack: "run6" }, head(6)],
   ["its version from a backup", "follow", {}, head(5, { revision: 1 }), true],
-  ["another version from a backup", "disagree", {}, head(6), true],
-  ["another history", "disagree", {}, other(2)],
+  ["another version from a backup", "drift", {}, head(6), true],
+  ["another history", "drift", {}, other(2)],
   ["another history with its version", "follow", {}, other(5)],
-  ["a history that continues its own", "follow", { rejected: "run6" }, other(6, [at("old", 1), at("main", 5)])],
-  ["a history that branched off before its head", "disagree", {}, other(6, [at("main", 4), at("old", 9)])],
-  ["the head that it has left", "disagree", LOCAL, head(5)],
+  ["a history that continues its own", "follow", { rolledBack: "run6" }, other(6, [at("old", 1), at("main", 5)])],
+  ["a history that branched off before its head", "drift", {}, other(6, [at("main", 4), at("old", 9)])],
+  ["the head that it has left", "drift", LOCAL, head(5)],
   ["a head before the one that it has left", "stale", LOCAL, head(4)],
 ])("a machine that sees %s: %s", ([, relation, fields, seen, isRestored = false]) => {
   expect(relationTo(localState(fields), { head: seen, isRestored })).toBe(relation);
@@ -41,7 +41,7 @@ test.for<[string, string, Partial<LocalState>, Head | undefined, boolean?]>([
 
 describe("a machine that follows", () => {
   const trial = (kind: Version["kind"]) => ({ version: version(7, { kind }), headIndex: 0, steps: {} });
-  const before = localState({ attempt: ATTEMPT, rejected: "run6" });
+  const before = localState({ attempt: ATTEMPT, rolledBack: "run6" });
 
   test("remembers an attempt and a rejection until the head has moved on", () => {
     expect(afterFollowing(before, stored({ head: head(5), counts: { web: 3 } }))).toEqual({
@@ -67,9 +67,9 @@ describe("a machine that follows", () => {
 
 test("the last five versions that have worked are saved, newest first, and each once", () => {
   const proven = [1, 2, 3, 4, 5, 6, 4].map((number) => worked(version(number)));
-  const after = proven.reduce(afterWorking, localState({ rejected: "run9" }));
+  const after = proven.reduce(afterWorking, localState({ rolledBack: "run9" }));
   expect(after).toEqual(
-    localState({ rejected: "run9", worked: [4, 6, 5, 3, 2].map((number) => worked(version(number))) }),
+    localState({ rolledBack: "run9", worked: [4, 6, 5, 3, 2].map((number) => worked(version(number))) }),
   );
 });
 
@@ -86,23 +86,23 @@ describe("a local rollback", () => {
     const supersedes = Array.from({ length: 100 }, (_, index) => at(`old${index}`, 1));
     const present = head(5, { supersedes, purgedBelow: 2, previous: version(4) });
     const after = afterOrder(
-      localState({ head: present, counts: { web: 3 }, attempt: ATTEMPT, rejected: "run0" }),
+      localState({ head: present, counts: { web: 3 }, attempt: ATTEMPT, rolledBack: "run0" }),
       order,
     );
     const left = [at("main", 5), ...supersedes.slice(0, 99)];
     const own = head(4, { ...at("local", 0), supersedes: left, isUndone: true, purgedBelow: 2 });
-    expect(after).toEqual(localState({ head: own, counts: { web: 3 }, rejected: "run6" }));
+    expect(after).toEqual(localState({ head: own, counts: { web: 3 }, rolledBack: "run6" }));
     expect(afterOrder(after, order)).toEqual(after);
   });
 
   test.for([head(4), undefined])("with no version to leave only rejects the last attempt (%#)", (present) => {
     const before = localState({ head: present, attempt: ATTEMPT });
-    expect(afterOrder(before, order)).toEqual({ ...before, rejected: "run6" });
+    expect(afterOrder(before, order)).toEqual({ ...before, rolledBack: "run6" });
   });
 });
 
 test("all that a machine remembers outlasts its restart", () => {
-  const all = localState({ counts: { web: 3 }, worked: [worked(version(4))], attempt: ATTEMPT, rejected: "run6" });
+  const all = localState({ counts: { web: 3 }, worked: [worked(version(4))], attempt: ATTEMPT, rolledBack: "run6" });
   const state = { host: "10.0.0.1", port: 65_535, localState: all, outcome: { runId: "run5", result: "done" } };
   expect(parseRunState(JSON.stringify(state))).toEqual(state);
   const least = {

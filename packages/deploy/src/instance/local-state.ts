@@ -46,9 +46,9 @@ export interface Order {
  * How a machine treats what it sees in the cluster:
  * - `follow`: it takes the head.
  * - `stale`: it has seen a later head already, so a node is behind. It waits.
- * - `disagree`: it keeps what it runs, until a person decides.
+ * - `drift`: it keeps what it runs, until a person decides.
  */
-export type Relation = "follow" | "stale" | "disagree";
+export type Relation = "follow" | "stale" | "drift";
 
 export const NO_LOCAL_STATE: LocalState = { counts: {}, worked: [] };
 const WORKED_MAX = 5;
@@ -58,23 +58,23 @@ export const LOCAL_STATE = object<LocalState>({
   counts: COUNTS,
   worked: list(object<WorkedVersion>({ version: VERSION, cwd: text, directory: optional(text) }), WORKED_MAX),
   attempt: optional(object({ runId: text, number: integer() })),
-  rejected: optional(text),
+  rolledBack: optional(text),
 });
 export const ORDER = object<Order>({ id: text, version: VERSION });
 
 export function relationTo(
-  { head: own, rejected }: LocalState,
+  { head: own, rolledBack }: LocalState,
   { head, isRestored }: Pick<DeployState, "head" | "isRestored">,
 ): Relation {
-  if (head === undefined) return own === undefined ? "follow" : "disagree";
-  if (own === undefined) return head.current.runId === rejected ? "disagree" : "follow";
+  if (head === undefined) return own === undefined ? "follow" : "drift";
+  if (own === undefined) return head.current.runId === rolledBack ? "drift" : "follow";
   const isSameVersion = head.current.runId === own.current.runId;
-  if (isRestored) return isSameVersion ? "follow" : "disagree";
+  if (isRestored) return isSameVersion ? "follow" : "drift";
   if (head.supersedes.some((position) => reaches(position, own))) return "follow";
   const next = { history: head.history, revision: head.revision + 1 };
   if ([own, ...own.supersedes].some((position) => reaches(position, next))) return "stale";
-  if (head.current.runId === rejected) return "disagree";
-  return head.history === own.history || isSameVersion ? "follow" : "disagree";
+  if (head.current.runId === rolledBack) return "drift";
+  return head.history === own.history || isSameVersion ? "follow" : "drift";
 }
 
 /** Whether a position is at or after another one, in the same history. */
@@ -94,7 +94,7 @@ export function afterFollowing(localState: LocalState, { head, counts, trial }: 
   const seen = trial &&
     trial.version.kind !== "restart" && { runId: trial.version.runId, number: trial.version.number };
   const attempt = seen || (hasMovedOn ? undefined : localState.attempt);
-  return { head, counts, worked, attempt, rejected: hasMovedOn ? undefined : localState.rejected };
+  return { head, counts, worked, attempt, rolledBack: hasMovedOn ? undefined : localState.rolledBack };
 }
 
 /** Returns the local state after a version has proved to work. */
@@ -110,8 +110,8 @@ export function afterWorking(localState: LocalState, proven: WorkedVersion): Loc
 /** Returns the local state after a local rollback. Applying the same order twice changes nothing more. */
 export function afterOrder(localState: LocalState, { id, version }: Order): LocalState {
   const { head, attempt } = localState;
-  const rejected = attempt?.runId ?? localState.rejected;
-  if (head === undefined || head.current.runId === version.runId) return { ...localState, rejected };
+  const rolledBack = attempt?.runId ?? localState.rolledBack;
+  if (head === undefined || head.current.runId === version.runId) return { ...localState, rolledBack };
   const supersedes = [{ history: head.history, revision: head.revision }, ...head.supersedes].slice(0, SUPERSEDED_MAX);
   const own: Head = {
     history: id,
@@ -121,5 +121,5 @@ export function afterOrder(localState: LocalState, { id, version }: Order): Loca
     isUndone: true,
     purgedBelow: head.purgedBelow,
   };
-  return { ...localState, head: own, attempt: undefined, rejected };
+  return { ...localState, head: own, attempt: undefined, rolledBack };
 }

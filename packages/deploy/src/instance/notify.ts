@@ -22,8 +22,8 @@ export async function notify(
   const { service, spec, signal } = place;
   const version = versionText(failed);
   const message =
-    event === "rejected"
-      ? `${service}: ${version} was rejected, and ${versionText(restored!)} is restored: ${reason}`
+    event === "rolledBack"
+      ? `${service}: ${version} was rolled back, and ${versionText(restored!)} is restored: ${reason}`
       : `${service}: ${version} may be broken: ${reason}`;
   log(message);
   if (command === undefined) return;

@@ -203,7 +203,7 @@ describe("a trial", () => {
   });
 
   test.for<[string, Partial<LocalState>, Version]>([
-    ["rolled back", { rejected: "run3" }, version(3)],
+    ["rolled back", { rolledBack: "run3" }, version(3)],
     ["changes the protocol", {}, version(3, TCP)],
     ["only one process", {}, version(3, { settings: { processes: { web: { command: "x", port: 80 } } } })],
   ])("is refused with the reason %j", async ([problem, localState, tried]) => {

@@ -50,7 +50,7 @@ const REFUSED_RETRY_MS = 30_000;
 
 /**
  * Follows the head of an application. A machine with a local state starts from it, and changes it only as `relationTo` allows. A
- * *fresh* machine has none, and starts nothing until it has seen that no other machine disagrees with the cluster.
+ * *fresh* machine has none, and starts nothing until it has seen that no other machine has drifted from the cluster.
  */
 export class Reconciler {
   readonly #parts: ClusterParts;
@@ -115,14 +115,15 @@ export class Reconciler {
 
   #onTrial(trial: Trial): Pick<DesiredState, "trial" | "step" | "judging"> {
     const { type, startId } = this.#options;
-    const { rejected } = this.#keeper.localState;
+    const { rolledBack } = this.#keeper.localState;
     const { version, steps } = trial;
     const spec = this.#specFor(version);
     const strategy = spec.program.strategy === "recreate" ? "recreate" : (trial.strategy ?? spec.program.strategy);
     const otherProtocol = this.#fits(version)
       ? undefined
       : "it changes the protocol, which only a deploy with --force can do";
-    const problem = version.runId === rejected ? "it was rolled back on that machine" : (otherProtocol ?? spec.problem);
+    const problem =
+      version.runId === rolledBack ? "it was rolled back on that machine" : (otherProtocol ?? spec.problem);
     // Without the cluster, nobody can judge or stop a canary. An instance that has switched keeps the version.
     const step = this.#isCutOff && steps[startId] !== "switch" ? "fetch" : steps[startId]!;
     const judging = this.#options.protocol === "http" ? trialJudging(trial, step, type) : undefined;
@@ -143,7 +144,8 @@ export class Reconciler {
 
   /** Returns how this machine would run a version of the cluster, or undefined if it would run no process of it. */
   runnable(version: Version): ProcessSpec | undefined {
-    const isKnown = !this.#isFresh && this.followed !== undefined && version.runId !== this.#keeper.localState.rejected;
+    const isKnown =
+      !this.#isFresh && this.followed !== undefined && version.runId !== this.#keeper.localState.rolledBack;
     const spec = isKnown ? specOf(version, this.#options) : undefined;
     return spec?.problem === undefined && spec?.program.command.length ? spec : undefined;
   }
@@ -190,10 +192,10 @@ export class Reconciler {
     return this.#now && relationTo(this.#keeper.localState, this.#now) !== "stale" ? this.#now.headIndex : undefined;
   }
 
-  /** Says how this machine disagrees with the cluster, or returns undefined. */
+  /** Says how this machine has drifted from the cluster, or returns undefined. */
   get drift(): string | undefined {
     const now = this.#now;
-    if (now === undefined || relationTo(this.#keeper.localState, now) !== "disagree") return undefined;
+    if (now === undefined || relationTo(this.#keeper.localState, now) !== "drift") return undefined;
     const cluster =
       now.head === undefined
         ? "has no version"

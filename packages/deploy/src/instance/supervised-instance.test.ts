@@ -179,8 +179,8 @@ describe("the report of an instance", () => {
 
   test("names no kept version if the machine has only rejected the cluster's", async () => {
     const site = await Site.running(0);
-    const rejected = (await site.read()).head!.current.runId;
-    const { open, txn } = rig(site, { localState: { ...NO_LOCAL_STATE, rejected } });
+    const rolledBack = (await site.read()).head!.current.runId;
+    const { open, txn } = rig(site, { localState: { ...NO_LOCAL_STATE, rolledBack } });
     await open();
     const { value } = txn.mock.lastCall![0].then![0] as { value: string };
     expect([value.includes("disagreement"), value.includes("kept")]).toEqual([true, false]);

@@ -8,7 +8,7 @@ import type { BakePolicy } from "./policy.ts";
 import { FAILURE, type RolloutFailure } from "./rollout.ts";
 import type { Head, Version } from "./version.ts";
 
-/** A bake that is running. Its key exists from the commit until the verdict, or until the next head. */
+/** A bake that is running. Its key exists from the promotion until the verdict, or until the next head. */
 export interface Bake {
   /** The `runId` of the version. */
   readonly runId: string;
@@ -19,7 +19,7 @@ export interface Bake {
   /** The value of `elapsedMs` until which processes of the former version stay for their pages. */
   readonly formerUntilMs: number;
   readonly analysis: AnalysisState;
-  /** The former version has failed in a comparison, so nothing is compared or undone any more. */
+  /** The former version has failed in a comparison, so nothing is compared or rolled back any more. */
   readonly isFormerBroken?: true | undefined;
   /** What looks wrong, and could not be decided. */
   readonly alerts: readonly RolloutFailure[];

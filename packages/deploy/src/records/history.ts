@@ -28,8 +28,8 @@ export interface Lists {
 export interface HistoryEntry extends Pick<Version, "kind" | "release" | "author" | "at" | "message" | "restores"> {
   /** The number of the version. An attempt has none. */
   readonly number?: number | undefined;
-  /** `current`, `replaced`, `rolled back`, and `rejected` describe a version. The others are the status of a rollout. */
-  readonly status: "current" | "replaced" | "rolled back" | "rejected" | Exclude<Rollout["status"], "done">;
+  /** `current`, `replaced`, and `rolled back` describe a version. The others are the status of a rollout. */
+  readonly status: "current" | "replaced" | "rolled back" | Exclude<Rollout["status"], "done">;
   /** The name of the token that stored the version. Unlike `author`, the cluster vouches for it. */
   readonly token?: string | undefined;
   /** Absent if the version before is no longer kept. The variables are left out if either version was purged. */
@@ -109,7 +109,7 @@ export function wasRolledBack({ number }: Version, versions: readonly Version[])
   return last !== undefined && last.restores !== number;
 }
 
-/** Returns the versions and the attempts that were undone or are running, newest first. */
+/** Returns the versions and the attempts that were rolled back or are running, newest first. */
 export function historyOf({ head, versions, rollouts }: Pick<DeployState, "head"> & Lists): HistoryEntry[] {
   const stored = versions.map((version, at) => {
     const { number, kind, release, author, at: time, message, restores, token, isPurged } = version;
@@ -117,7 +117,8 @@ export function historyOf({ head, versions, rollouts }: Pick<DeployState, "head"
     const compared = before?.isPurged || isPurged ? { ...before!, variables: version.variables } : before;
     const changes = before && changesBetween(compared!, version);
     const earlier = wasRolledBack(version, versions) ? "rolled back" : "replaced";
-    const status = number === head?.current.number ? "current" : versions[at + 1]?.isRejection ? "rejected" : earlier;
+    const status =
+      number === head?.current.number ? "current" : versions[at + 1]?.isRejection ? "rolled back" : earlier;
     const entry: HistoryEntry = { number, status, kind, release, author, token, at: time, message, restores, isPurged };
     return { order: number, entry: { ...entry, changes } };
   });

@@ -10,7 +10,7 @@ export interface AnalysisPolicy {
   /** Whether a cookie keeps a page and its requests on one version. */
   readonly hasCookies: boolean;
   /**
-   * How many of the browsers that call the program have got their page from it. With `none`, no old process stays after the commit.
+   * How many of the browsers that call the program have got their page from it. With `none`, no old process stays after the promotion.
    * With `most`, a browser's request without a cookie comes from a page that is older than the deploy.
    */
   readonly pages: "none" | "some" | "most";
@@ -18,7 +18,7 @@ export interface AnalysisPolicy {
   readonly uncompared?: readonly string[] | undefined;
 }
 
-/** The policy after the commit. */
+/** The policy after the promotion. */
 export interface BakePolicy extends AnalysisPolicy {
   /**
    * - `rollback`: an anomaly starts a comparison with the former version, which can reject the new version.
@@ -30,7 +30,7 @@ export interface BakePolicy extends AnalysisPolicy {
   readonly isFormerFinal?: true | undefined;
   /** The `runId` of the version with which the bake compares, and to which it returns. */
   readonly formerId: string;
-  /** A shell command that is run after a rejection or an alert. */
+  /** A shell command that is run after an automatic rollback or an alert. */
   readonly notify?: string | undefined;
 }
 

@@ -11,17 +11,24 @@ const CONTENT = instance("vm4");
 const containing = (text: string) => expect.stringContaining(text);
 
 test.each<[string, Partial<Application>, string | undefined]>([
-  ["an instance keeps another version", { instances: [DRIFTED, LATE, CONTENT] }, "and vm1 disagree"],
+  ["an instance keeps another version", { instances: [DRIFTED, LATE, CONTENT] }, "the cluster's version on vm1"],
   ["instances have not seen the present head", { instances: [LATE, SILENT] }, undefined],
   ["the same after a restore", { instances: [LATE, SILENT, CONTENT], isRestored: true }, "vm2, vm3 did not confirm"],
   ["all have confirmed a restored head", { instances: [CONTENT], isRestored: true }, undefined],
-  ["one dissents and one is silent", { instances: [DRIFTED, SILENT], isRestored: true }, "and vm1 disagree"],
+  [
+    "one dissents and one is silent",
+    { instances: [DRIFTED, SILENT], isRestored: true },
+    "the cluster's version on vm1",
+  ],
 ])("whether machines and cluster disagree if %s", (_name, fields, text) => {
   expect(driftText(application(fields))).toEqual(text && containing(text));
 });
 
 test("drift is a conflict with its reason and advice", () => {
-  const expected = { ...refusal("CONFLICT", "dister reconcile shop"), details: { reason: containing("vm1 disagree") } };
+  const expected = {
+    ...refusal("CONFLICT", "dister reconcile shop"),
+    details: { reason: containing("the cluster's version on vm1") },
+  };
   expect(() => assertAgreement(application({ instances: [DRIFTED] }))).toThrow(expect.objectContaining(expected));
 });
 

@@ -38,17 +38,17 @@ export function unconfirmed({ instances, headIndex, isRestored }: Application): 
   return isRestored ? instances.filter(({ report }) => report?.headIndex !== headIndex) : [];
 }
 
-/** Says how the machines and the cluster disagree, or returns undefined if they agree. */
+/** Says which machines have drifted, or may have. Returns undefined if none has. */
 export function driftText(application: Application): string | undefined {
   const { service } = application;
   const drifted = driftedInstances(application);
-  if (drifted.length > 0) return `the cluster and ${namesText(drifted)} disagree about the version of ${service}`;
+  if (drifted.length > 0) return `${service} has drifted from the cluster's version on ${namesText(drifted)}`;
   const silent = unconfirmed(application);
   if (silent.length === 0) return undefined;
   return `the cluster was restored from old data, and ${namesText(silent)} did not confirm its version of ${service}`;
 }
 
-/** @throws DisterError `DISTER_ERR_CONFLICT` if the machines and the cluster disagree. */
+/** @throws DisterError `DISTER_ERR_CONFLICT` if a machine has drifted. */
 export function assertAgreement(application: Application): void {
   const text = driftText(application);
   if (text === undefined) return;
@@ -67,9 +67,9 @@ export function problemsOf(application: Application): Problem[] {
   const details = `Run \`${commandLine("rollout status", service)}\` for the details.`;
   for (const { type, text } of bakeProblems(application)) {
     const advice =
-      type === "rejected"
+      type === "rolledBack"
         ? `${details} Deploy a repair, or dismiss this with \`${commandLine("rollout dismiss", service)}\`.`
-        : `${details} Undo the version with \`${commandLine("rollback", service)}\`, or keep it with ${accept}.`;
+        : `${details} Roll back the version with \`${commandLine("rollback", service)}\`, or keep it with ${accept}.`;
     problems.push({ type, service, title: `${service} ${text}`, advice });
   }
   if (unconfirmed(application).length > 0 && driftedInstances(application).length === 0) {
@@ -107,18 +107,18 @@ export function bakeProblems({
   bake,
   verdict,
   alert,
-}: Pick<DeployState, "head" | "bake" | "verdict" | "alert">): { type: "rejected" | "alert"; text: string }[] {
+}: Pick<DeployState, "head" | "bake" | "verdict" | "alert">): { type: "rolledBack" | "alert"; text: string }[] {
   if (alert !== undefined && verdict?.status !== "rejected") {
     const cause = `${versionText(alert)}: ${alert.failure.reason}`;
     const isHalted = alert.runId === head?.current.runId;
     const own = isHalted
       ? { type: "alert" as const, text: `still runs the failed ${cause}` }
-      : { type: "rejected" as const, text: `has rolled back ${cause}` };
+      : { type: "rolledBack" as const, text: `has rolled back ${cause}` };
     return [own, ...bakeProblems({ head, bake, verdict })];
   }
   if (verdict?.status === "rejected") {
     const reason = verdict.failure?.reason ?? "no reason is known";
-    return [{ type: "rejected", text: `has rejected ${versionText(verdict.version)}: ${reason}` }];
+    return [{ type: "rolledBack", text: `has rolled back ${versionText(verdict.version)}: ${reason}` }];
   }
   const { alerts = [] } = bake ?? verdict ?? {};
   return alerts.map(({ reason }) => ({
@@ -148,7 +148,7 @@ function instanceProblems(service: string, { type, id, name, state, report }: Ru
   };
   // Each instance repeats the problems of a bake, for the metrics.
   return (report?.problems ?? []).flatMap(({ type: problem, text }) =>
-    problem === "rejected" || problem === "alert"
+    problem === "rolledBack" || problem === "alert"
       ? []
       : { type: problem, service, id: name, title: `${service} on ${name} ${text}`, advice: advice[problem] },
   );

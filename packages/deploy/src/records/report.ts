@@ -63,7 +63,7 @@ export interface InstanceReport {
   readonly traffic?: TrafficReport | undefined;
   /** Present while a rollout has chosen this instance. */
   readonly trial?: TrialReport | undefined;
-  /** Present while the machine disagrees with the cluster: what it keeps instead, so that a person can choose that. */
+  /** Present while the machine has drifted from the cluster: what it keeps instead, so that a person can choose that. */
   readonly kept?: { readonly head: Head; readonly counts: Counts } | undefined;
 }
 

@@ -31,7 +31,7 @@ export interface BakeStep {
   readonly isNews: boolean;
 }
 
-/** Returns the record with which a bake begins, or undefined if there is nothing to do after the commit. */
+/** Returns the record with which a bake begins, or undefined if there is nothing to do after the promotion. */
 export function startBake(runId: string, policy: BakePolicy, analysis: AnalysisState): Bake | undefined {
   const formerUntilMs = hasOldPages(policy) ? OLD_PAGES_MS : 0;
   if (policy.mode === "off" && formerUntilMs === 0) return undefined;
@@ -94,11 +94,11 @@ export function bakeSummary({ bake, instances }: Application): Summary | undefin
   return bake && summaryOf(judgedCounts(instances, bake.runId), bake.analysis);
 }
 
-/** Returns the end of an alert's text, which says why the version was not undone. */
+/** Returns the end of an alert's text, which says why the version was not rolled back. */
 function alertNote(former: string, facts: { isFormerBroken: true | undefined; isFormerMissing: boolean }): string {
-  if (facts.isFormerBroken) return `. ${former} no longer works, so nothing was undone`;
+  if (facts.isFormerBroken) return `. ${former} no longer works, so nothing was rolled back`;
   if (!facts.isFormerMissing) return "";
-  return `. No visitor has reached ${former} for a comparison, so nothing was undone. If it cannot start, the log of dister run says why`;
+  return `. No visitor has reached ${former} for a comparison, so nothing was rolled back. If it cannot start, the log of dister run says why`;
 }
 
 function isComparing({ open }: AnalysisState): boolean {

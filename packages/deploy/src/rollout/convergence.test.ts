@@ -15,7 +15,7 @@ const GOAL = { runId: "run2" };
 const UNDO = { runId: "run3", returning: ["a"] };
 const FAILING = [{ state: "failing", output: "status 503" }] as ProcessReport[];
 const problem = (type: InstanceReport["problems"][number]["type"]): Report => ({ problems: [{ type, text: type }] });
-const reconciler = (name: string, report: Report = {}, fields: Partial<RunningInstance> = {}) =>
+const instanceWith = (name: string, report: Report = {}, fields: Partial<RunningInstance> = {}) =>
   instance(name, fields, { headIndex: 7, running: "run2", wanted: "run2", ...report });
 const following = (instances: RunningInstance[], goal: Goal, counts = {}) =>
   followingOf(stored({ head: head(2), headIndex: 7, instances, counts }), goal);
@@ -36,20 +36,20 @@ test.for<[string, Report, Goal, string]>([
   ["still replaces a failing process", { isChanging: true, processes: FAILING }, GOAL, "waiting"],
   ["fails its check", { processes: FAILING }, GOAL, "status 503"],
   ["lacks a process", { count: 2 }, GOAL, "waiting"],
-  ["still reports the undone trial", { trial: { id: "run3", beat: 1 } }, UNDO, "waiting"],
-  ["still runs the undone trial", { running: "run3" }, UNDO, "waiting"],
+  ["still reports the rolled back trial", { trial: { id: "run3", beat: 1 } }, UNDO, "waiting"],
+  ["still runs the rolled back trial", { running: "run3" }, UNDO, "waiting"],
   ["is returning from a trial", { isChanging: true }, UNDO, "waiting"],
   ["is broken after an undo", { isChanging: true, isHealthy: false }, UNDO, "followed"],
   ["is in a later rollout after an undo", { isChanging: true, trial: { id: "run4", beat: 1 } }, UNDO, "followed"],
   ["has returned from a trial", { readyCount: 0 }, UNDO, "followed"],
 ])("the standing of an instance that %s", ([, report, goal, expected]) => {
-  const { followed, waiting, behind } = following([reconciler("a", report)], goal);
+  const { followed, waiting, behind } = following([instanceWith("a", report)], goal);
   const standings = [...followed.map(() => "followed"), ...waiting.map(() => "waiting")];
   expect([...standings, ...behind.map(({ reason }) => reason)]).toEqual([expect.stringContaining(expected)]);
 });
 
 test("only the process types and instances of the goal count, and one that has disappeared is behind", () => {
-  const instances = [reconciler("a"), reconciler("b", { scale: 3 }, { type: "api" })];
+  const instances = [instanceWith("a"), instanceWith("b", { scale: 3 }, { type: "api" })];
   const gone = [{ name: "c", reason: expect.stringContaining("has stopped") }];
   const scaled = following(instances, { types: ["api"], expected: ["b", "c"] }, { api: 3 });
   expect(scaled).toEqual({ followed: ["b"], waiting: [], behind: gone });
@@ -57,20 +57,20 @@ test("only the process types and instances of the goal count, and one that has d
 });
 
 test("an absent instance is behind at once, and does not make the expected ones count as gone", () => {
-  const instances = [reconciler("a"), reconciler("b", {}, { state: "absent", report: undefined })];
+  const instances = [instanceWith("a"), instanceWith("b", {}, { state: "absent", report: undefined })];
   const { behind } = following(instances, { ...GOAL, expected: ["a", "b"] });
   expect(behind).toEqual([{ name: "b", reason: expect.stringContaining("is absent") }]);
 });
 
 test("only processes of the awaited version count as ready", () => {
   const partial = { count: 3, readyCount: 2, isChanging: true };
-  const others = [reconciler("b", { ...partial, running: "run1" }), reconciler("c", {}, { report: undefined })];
-  expect(following([reconciler("a", partial), ...others], GOAL).waiting).toEqual([
+  const others = [instanceWith("b", { ...partial, running: "run1" }), instanceWith("c", {}, { report: undefined })];
+  expect(following([instanceWith("a", partial), ...others], GOAL).waiting).toEqual([
     { name: "a", readyCount: 2, count: 3 },
     { name: "b", readyCount: 0, count: 3 },
     { name: "c", readyCount: 0, count: 0 },
   ]);
-  expect(following([reconciler("a", partial)], UNDO).waiting).toEqual([{ name: "a", readyCount: 2, count: 3 }]);
+  expect(following([instanceWith("a", partial)], UNDO).waiting).toEqual([{ name: "a", readyCount: 2, count: 3 }]);
 });
 
 /** Waits for instances with these reports, which the test can change. A stage has 40 s by default, and a fetch 20 s. */
@@ -84,7 +84,7 @@ function waitFor(reports: Record<string, Report>, goal: Goal = {}, stageTimeoutM
       async *list() {
         if (seen.error) throw seen.error;
         for (const { id, lease } of listed()) {
-          const { report } = reconciler(id, { headIndex: 0, ...reports[id] });
+          const { report } = instanceWith(id, { headIndex: 0, ...reports[id] });
           yield { key: instanceReportKey("shop", lease), lease, value: JSON.stringify(report) };
         }
       },

@@ -27,7 +27,7 @@ export interface RolloutRules extends TimeLimits {
   readonly names: Names;
   /** How the visitors judge the version. Absent if no requests are judged. */
   readonly policy?: Omit<BakePolicy, "pages"> | undefined;
-  /** Why the bake cannot undo the version, although the settings ask for that. */
+  /** Why the bake cannot roll back the version, although the settings ask for that. */
   readonly warnReason?: string | undefined;
   /** The rollout fails if its canaries get fewer requests than this, even after it has waited beyond the soak for more. */
   readonly minRequests?: number | undefined;
@@ -68,7 +68,7 @@ export function timeLimitsOf(settings: Settings, given: RolloutSettings): TimeLi
 
 /**
  * Returns the rules for trying a version on these instances.
- * @param change - the new version, the current version, and the version that a rollback would restore after the commit.
+ * @param change - the new version, the current version, and the version that a rollback would restore after the promotion.
  * @param given - settings that replace those of the version for this rollout only.
  * @throws DisterError `DISTER_ERR_INVALID` if the rollout could not do what the settings ask for.
  */
@@ -175,7 +175,7 @@ export function forcedRules(version: Version, given: RolloutSettings): RolloutRu
 /** Says why a rejection could not be a rollback to the version that runs now, or returns undefined. */
 function obstacleToUndo({ version, before, previous }: Parameters<typeof rulesFor>[0]): string | undefined {
   if (before === undefined) return "there is no earlier version";
-  if (isSameContent(before, version)) return "a restart changes nothing that could be undone";
+  if (isSameContent(before, version)) return "a restart changes nothing that could be rolled back";
   if (previous?.runId !== before.runId) return "the machines could not run the version before it";
   // A stolen token of a machine could otherwise bring back a password that was replaced.
   const sealed = [before, version].flatMap(({ variables }) =>

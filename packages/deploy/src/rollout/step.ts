@@ -340,7 +340,7 @@ function isSoaked(state: RolloutState, instances: readonly RunningInstance[]): b
   const { step: present } = state.stages[state.at]!;
   const overtimeMs = passedMs - unconfirmedMs! - soakOf(rules.soakMs, present);
   const counts = judgedCounts(instances, rules.version.runId);
-  // The limit also holds up the commit, because the canaries may have been skipped.
+  // The limit also holds up the promotion, because the canaries may have been skipped.
   const shortage = rules.policy && requestShortage(counts, rules.minRequests);
   const isWaiting =
     analysis.open.some((one) => isCompared(state, one)) ||
@@ -349,7 +349,7 @@ function isSoaked(state: RolloutState, instances: readonly RunningInstance[]): b
   const isLastSwitch = !state.stages
     .slice(state.at + 1)
     .some((stage) => chooseFor(stage, rules, instances, stepsOf(state)).length > 0);
-  // An anomaly holds up the canaries and the commit. It goes on into the bake unless it is widespread.
+  // An anomaly holds up the canaries and the promotion. It goes on into the bake unless it is widespread.
   const isHeld = state.regression !== undefined || (isWaiting && (present === "compare" || isLastSwitch));
   const failure =
     isHeld && overtimeMs >= INCONCLUSIVE_MS ? (state.regression ?? state.inconclusive ?? shortage) : undefined;

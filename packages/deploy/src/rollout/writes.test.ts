@@ -64,7 +64,7 @@ describe("the next head", () => {
 
   const restart = version(6, { release: "v5", kind: "restart" });
   test.for([
-    ["a deploy can be undone", { isUndone: true }, version(6), { previous: version(5) }],
+    ["a deploy can be rolled back", { isUndone: true }, version(6), { previous: version(5) }],
     ["a rollback cannot", { previous: version(4) }, version(6, { kind: "rollback" }), { isUndone: true }],
     ["a restart keeps the way back", { previous: version(4) }, restart, { previous: version(4) }],
     ["a restart keeps a rollback final", { isUndone: true }, restart, { isUndone: true }],

@@ -159,9 +159,13 @@ export const ROLLOUT_SETTINGS = {
     kind: choice("rollback", "warn", "off"),
     argument: "mode",
     description:
-      "What follows from harm after the commit: rollback, warn, or off (default: rollback; see release-command)",
+      "What follows from harm after the promotion: rollback, warn, or off (default: rollback; see release-command)",
   },
-  notify: { kind: COMMAND, argument: "command", description: "Shell command to run after a rejection or an alert" },
+  notify: {
+    kind: COMMAND,
+    argument: "command",
+    description: "Shell command to run after an automatic rollback or an alert",
+  },
   expect: {
     kind: text("a path, or a method and a path, such as 'POST /checkout'", /^([A-Z]{3,7} )?\/[!-~]{0,199}$/),
     argument: "route",

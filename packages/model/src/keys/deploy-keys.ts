@@ -16,10 +16,18 @@ export const WEB = "web";
  * - `drift`: it keeps another version than the cluster's, after a restore or a local rollback.
  * - `unsaved`: it cannot write its state file.
  * - `failing`: most of its latest requests have failed.
- * - `rejected`, `alert`: the last bake of its application has undone a version, or has raised an alert.
+ * - `rolledBack`, `alert`: the last bake of its application has rolled back a version, or has raised an alert.
  */
 export type ReportedProblem = (typeof REPORTED_PROBLEMS)[number];
-export const REPORTED_PROBLEMS = ["crashLoop", "outdated", "drift", "unsaved", "failing", "rejected", "alert"] as const;
+export const REPORTED_PROBLEMS = [
+  "crashLoop",
+  "outdated",
+  "drift",
+  "unsaved",
+  "failing",
+  "rolledBack",
+  "alert",
+] as const;
 
 export function isDeployKey(key: string): boolean {
   return key.startsWith(DEPLOY_PREFIX);

@@ -17,6 +17,7 @@ const STORED_NAMES = new Map([
   ["responseTimeout", "replyTimeout"],
   ["responseTimeoutMs", "replyTimeoutMs"],
   ["rollback", "undo"],
+  ["rolledBack", "rejected"],
 ]);
 const NAMES_IN_CODE = new Map([...STORED_NAMES].map(([name, stored]) => [stored, name]));
 /** The fields whose values are such names, too. */

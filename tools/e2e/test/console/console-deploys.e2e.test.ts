@@ -89,11 +89,11 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     await expectAccessible();
   });
 
-  test("of a harmful release is undone, and shows the counts and the last lines in a tab that is opened later", async () => {
+  test("of a harmful release is rolled back, and shows the counts and the last lines in a tab that is opened later", async () => {
     expect(await web.deploy("v3")).toBe("failed");
     await open(url, "", secret);
     await follow("web: Deploy of v3");
-    await see("Undone in stage 4 of 7");
+    await see("Rolled back in stage 4 of 7");
     await Promise.all([stage(3, "passed"), stage(4, "failed"), stage(5, "not reached")]);
     await see(/POST \/checkout: Cannot read/);
     await see("dister deploy web v3 --expect 'POST /checkout'");
@@ -101,7 +101,7 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     const { new: fresh, old } = (await latest())!.traffic!;
     expect(await figures("New")).toEqual([fresh.requests, fresh.errors]);
     expect(await figures("Old")).toEqual([old.requests, 0]);
-    await page.locator(".history li", { hasText: /undone.*Deploy of v3.*POST \/checkout failed for/ }).waitFor();
+    await page.locator(".history li", { hasText: /rolled back.*Deploy of v3.*POST \/checkout failed for/ }).waitFor();
     expect(await page.content()).not.toContain("hunter2");
     expect((await current()).release).toBe("v1");
     await expectAccessible();
@@ -188,7 +188,7 @@ describe.runIf(hasBrowser)("a bake in the console", () => {
       .getByRole("row", { name: /vm1.*\(#\d+\) [1-9][\d,]* \d/ })
       .waitFor();
     expect(await web.deploy("v2", QUICK)).toBe("done");
-    await see("The version is undone if it harms its visitors.");
+    await see("The version is rolled back if it harms its visitors.");
     await route(/GET \/price works/);
     await expectAccessible();
     expect(await act("Accept")).toBe("dister rollout accept web");

@@ -60,7 +60,7 @@ async function saveRejection() {
   await page.getByText("still to come").waitFor();
   await save("bake");
   web.customers.areBuying = true;
-  await page.getByText("Rejected.").waitFor();
+  await page.getByText("Rolled back.").waitFor();
   await save("bake-rejected");
 }
 

@@ -287,7 +287,7 @@ test("valid reports are shown, with the token that registered their instance", a
   expect(await dister("deploy shop r2 --dry-run")).toContain("compare (100%)");
   expect(await dister("service checks shop")).toContain("vm1 was registered by the token machine");
   await publish({ ...BASE, verdict: VERDICT }, "good");
-  expect(await dister("rollout status shop")).toContain("rejected: r");
+  expect(await dister("rollout status shop")).toContain("rolled back: r");
   await publish({ ...BASE, kept: KEPT }, "good");
   expect(await dister("reconcile shop")).toContain("On vm1: r0 (#2)");
 });

@@ -215,7 +215,7 @@ export class RejectionRules {
     for (const { begun } of this.#effective) {
       const { number } = begun!.head.current;
       const status = entries.find((entry) => entry.number === number)?.status;
-      if (status !== "rejected" && number > now.head!.current.number - LISTED_COUNT)
+      if (status !== "rolled back" && number > now.head!.current.number - LISTED_COUNT)
         world.fail("final-rejections", `the history shows the rejected #${number} as ${status}`);
     }
   }

@@ -223,7 +223,7 @@ export class Run {
     const { world, ledger } = this.#parts;
     const { host, random, name } = this.application;
     const event = variables["DISTER_EVENT"];
-    if (event === "rejected") ledger.rejections.noteNotice(name, runId, variables["DISTER_MESSAGE"]!);
+    if (event === "rolledBack") ledger.rejections.noteNotice(name, runId, variables["DISTER_MESSAGE"]!);
     world.count(`runs of notify with the event ${event}`);
     await host.sleep(random.between(1, 200));
     return random.chance(0.2) ? "exited with code 1" : undefined;

@@ -25,7 +25,7 @@ describe.concurrent("deploy", () => {
       return isOver;
     });
     const text = await deploy;
-    expect(text).toMatch(/^exit 10\nrelease: r2\nadded: FAILS\n.*compare \(100%\): failed\n/s);
+    expect(text).toMatch(/^exit 10\ncluster: [^\n]+\nrelease: r2\nadded: FAILS\n.*compare \(100%\): failed\n/s);
     expect(text).toMatch(/\nnew +(\d+) +\1\nold +[\d,]+ +0\nThe old version answered \1 GET requests? that failed/);
     expect(text).toMatch(
       / {2}\| no database.*\n\nfailed: .*failed for \d+ of \d+ requests with r2.*\n.*\n.*repeat the command with:\n {2}--expect 'GET \/'/,
@@ -40,9 +40,9 @@ describe.concurrent("deploy", () => {
       /^exit 0.*\nnew +0 +0\n.*good runs r2 \(#2\) on 1 instance.*\nwarning: the change got no requests.*\nr2 \(#2\) is baking/s,
     );
     expect((await ask(port)).env).toMatchObject({ RELEASE: "r2", NAME: "b" });
-    expect(await outputOf("deploy", "good", "r2")).toMatch(/^exit 0\nunchanged/);
+    expect(await outputOf("deploy", "good", "r2")).toMatch(/^exit 0\ncluster: [^\n]+\nunchanged/);
     expect(await outputOf("rollback", "good")).toMatch(
-      /^exit 0\nrolling good back from r2 \(#2\) to #1\nrelease: r2 -> \(none\)\nchanged: NAME\n/,
+      /^exit 0\ncluster: [^\n]+\nrolling good back from r2 \(#2\) to #1\nrelease: r2 -> \(none\)\nchanged: NAME\n/,
     );
     expect((await ask(port)).env["NAME"]).toBe("a");
     expect(await outputOf("history", "good")).toMatch(
@@ -86,7 +86,7 @@ describe.concurrent("rollback during a rollout", () => {
     await settled(service, 1, "#2");
     const change = dister(["env", "set", service, "NAME=c", "--strategy", "rolling", ...LONG_SOAK]);
     await change.seen(/soaking/);
-    expect(await outputOf("rollback", service, ...version)).toMatch(/^exit 0\naborting the rollout/);
+    expect(await outputOf("rollback", service, ...version)).toMatch(/^exit 0\ncluster: [^\n]+\naborting the rollout/);
     expect([(await ask(port)).env["NAME"], await change.ended]).toEqual([name, 11]);
   });
 });
@@ -120,7 +120,7 @@ describe.concurrent("dister.yaml", () => {
     await settled("site", 2, "#1");
     const { port } = (await instancesOf("site"))[0]!;
     expect(await deploy("r2", "new")).toMatch(
-      /^exit 0\nrelease: r1 -> r2\nweb.command: .* old -> .* new\n.*on 2 instances/s,
+      /^exit 0\ncluster: [^\n]+\nrelease: r1 -> r2\nweb.command: .* old -> .* new\n.*on 2 instances/s,
     );
     expect(await ask(port)).toMatchObject({ args: ["new"], cwd: join(folder, "site", "r2") });
     expect(await outputOf("scale", "site", "web=2")).toMatch(/^exit 0.*1 of 1 instance followed/s);

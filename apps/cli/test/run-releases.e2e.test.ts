@@ -76,7 +76,7 @@ describe.concurrent("a release", () => {
       const gate = join(folder, `gate-of-${service}`);
       const build = `BUILD=echo building with $PASSWORD; until [ -e ${gate} ]; do sleep 0.1; done`;
       const command = dister(["deploy", service, "r2", build, "PASSWORD=swordfish", option]);
-      await command.seen(/^fetch on \S+ \| building with \[PASSWORD\]$/m);
+      await expect.poll(() => command.out + command.err).toMatch(/^fetch on \S+ \| building with \[PASSWORD\]$/m);
       writeFileSync(gate, "");
       expect(await command.ended).toBe(0);
       expect(command.out + command.err).not.toMatch(/earlier error|swordfish/);

@@ -30,7 +30,7 @@ describe.concurrent("rollout", () => {
     const io = rollOut("good", "NAME=b", "-m", "why");
     expect(await io.ended).toBe(0);
     expect(io.out).toMatch(
-      /^changed: NAME\n\nbake: rollback .*\n\nfetch: .*\ncompare \(100%\): passed\nswitch \(1\): changing 1 instance\n.*\ndone: good runs #2 on 1 instance/s,
+      /^cluster: [^\n]+\nchanged: NAME\n\nstrategy: [^\n]+\nbake: rollback .*\n\nfetch: .*\ncompare \(100%\): passed\nswitch \(1\): changing 1 instance\n.*\ndone: good runs #2 on 1 instance/s,
     );
     await settled("good", 2, "#2");
     expect(lines().filter((line) => line === "start b")).toHaveLength(2);

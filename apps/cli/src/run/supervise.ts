@@ -274,7 +274,8 @@ function watchFirstStart(
     else if (!hasWorked) report?.(new DisterError("DISTER_ERR_INVALID", {}, { message: error.message }));
     throw error;
   };
-  const launcher: Launcher = {
+  const launcher: Required<Launcher> = {
+    fetchOutput: (fetchId) => inner.fetchOutput(fetchId),
     fetch: (spec, signal) => inner.fetch(spec, signal),
     run: (task) => inner.run(task),
     resolveDirectory(spec) {

@@ -60,6 +60,15 @@ describe.skipIf(!canBootMachines())("a year of daily work from a laptop", () => 
     expect(await company.laptop.sh("find / -xdev -name 'shop.*.key'")).toBe("");
   });
 
+  test("root needs no SSH in a clone on a server, although its dister.yaml names hosts", async () => {
+    await vm2.sh("git clone -q git://vm3/shop.git /root/clone; grep -q ^hosts: /root/clone/dister.yaml");
+    await eventually(() => vm2.sh("cd /root/clone; dister status"));
+    expect(await vm2.sh("cd /root/clone; dister restart --dry-run")).toContain("cluster: the node of this machine");
+    expect((await vm2.attempt("cd /root/clone; dister rollback --local --dry-run")).stdout).toContain("Dry run");
+    const { code, stderr } = await vm2.attempt("dister ps --file /root/clone/dister.yaml");
+    expect([code, stderr]).toEqual([2, expect.stringContaining("Choose the cluster with --ssh")]);
+  });
+
   test("a deploy runs its migration, and moves the link to the current release", async () => {
     company.edit("shop/migrations/0002_orders.py", migration("0001_reports", "create table orders (id int)"));
     releases.push(await company.commit());

@@ -39,7 +39,7 @@ describe.concurrent("rollout", () => {
     const again = rollOut("good", "NAME=b");
     expect([await again.ended, again.out]).toEqual([
       0,
-      "unchanged: good already has this as #2; 1 of 1 instance followed\n",
+      expect.stringMatching(/^cluster: .+\nunchanged: good already has this as #2; 1 of 1 instance followed\n$/),
     ]);
   });
 

@@ -78,6 +78,7 @@ describe.concurrent("a rollout", () => {
       10,
       expect.stringMatching(/check for 6 s .*\/up gets status 404/),
     ]);
+    expect(change.out).toContain("#2 is starting; last check: status 404");
     expect((await fetch(`http://127.0.0.1:${port}/up`)).status).toBe(200);
   });
 

@@ -1,6 +1,7 @@
 /** Keeps the processes of a program alive behind one port. `dister run` is built on it. */
 
 export type { Anomaly, Symptom, Totals, TrafficReport, Unit } from "./core/counts.ts";
+export type { FetchOutput } from "./core/fetch-output.ts";
 export type {
   CheckResult,
   Exit,

@@ -5,6 +5,7 @@ import { OUTPUT } from "./process-report.ts";
 export interface FetchOutput {
   /** Distinguishes the attempts of one machine. */
   readonly pid: number;
+  /** False once the command has ended. */
   readonly isRunning: boolean;
   /** The last lines, within `OUTPUT_LIMITS`, and with the values of the variables masked. */
   readonly output: readonly string[];

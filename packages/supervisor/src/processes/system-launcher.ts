@@ -126,7 +126,7 @@ export class SystemLauncher implements Launcher {
     );
   }
 
-  /** See {@link Launcher.fetchOutput}. */
+  /** Returns the output of a fetch command, while it runs and for a few seconds afterward. */
   fetchOutput(fetchId: string | undefined): FetchOutput | undefined {
     return this.#fetchOutputs.get(fetchId);
   }

@@ -24,7 +24,7 @@ export interface LocalState {
   /** The last trial that this machine has seen, unless the head has moved on since. */
   readonly attempt?: Pick<Version, "runId" | "number"> | undefined;
   /** The `runId` of a trial that a local rollback has ended. */
-  readonly rejected?: string | undefined;
+  readonly rolledBack?: string | undefined;
 }
 
 export interface WorkedVersion {

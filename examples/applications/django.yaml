@@ -13,7 +13,7 @@ cwd: /srv/shop/$RELEASE
 # The fetch gets no sealed variables, but collectstatic loads the settings, so give it a stand-in for each one that they read.
 # gunicorn serves no static files: use WhiteNoise, or point nginx at STATIC_ROOT below /srv/shop/current.
 fetch: >-
-  git clone -q "$REPO" . && git checkout -q "$RELEASE"
+  git clone -q "$REPO" . && git checkout -q "$COMMIT"
   && python3 -m venv .venv
   && .venv/bin/pip install -r requirements.txt
   && SECRET_KEY=unused DB_PASSWORD=unused .venv/bin/python manage.py collectstatic --noinput

@@ -14,7 +14,7 @@ cwd: /srv/shop/$RELEASE
 # With NODE_ENV=production, npm leaves out the dev dependencies that the build needs, unless it gets --include=dev.
 # npm keeps its cache in HOME, so the user of the service needs a home folder that it can write.
 fetch: >-
-  git clone -q "$REPO" . && git checkout -q "$RELEASE"
+  git clone -q "$REPO" . && git checkout -q "$COMMIT"
   && npm ci --include=dev
   && npm run build
 

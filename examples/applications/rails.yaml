@@ -15,7 +15,7 @@ cwd: /srv/shop/$RELEASE
 # The fetch gets no sealed variables, but assets:precompile starts Rails, which fails if anything reads a missing SECRET_KEY_BASE.
 # Puma does not create the folder of its pid file.
 fetch: >-
-  git clone -q "$REPO" . && git checkout -q "$RELEASE"
+  git clone -q "$REPO" . && git checkout -q "$COMMIT"
   && bundle install
   && SECRET_KEY_BASE=unused bin/rails assets:precompile
   && mkdir -p tmp/pids

@@ -61,7 +61,7 @@ async function onBake(service: string, rolloutFields: object = {}) {
     alert: (alert: RolloutFailure) => client.kv.setJson(keys.bake, { ...progress, alerts: [alert] }),
     end: (verdict: object) => client.kv.setJson(keys.verdict, { runId, at, alerts: [], ...verdict }),
     async wait(...options: string[]) {
-      const io = start("deploy", service, "r2", "--wait", ...options);
+      const io = start("env", "set", service, "A=1", "--wait", ...options);
       await expect.poll(() => io.out + io.err).toContain("unchanged");
       return io;
     },

@@ -40,7 +40,7 @@ describe.concurrent("deploy", () => {
       /^exit 0.*\nnew +0 +0\n.*good runs r2 \(#2\) on 1 instance.*\nwarning: the change got no requests.*\nr2 \(#2\) is baking/s,
     );
     expect((await ask(port)).env).toMatchObject({ RELEASE: "r2", NAME: "b" });
-    expect(await outputOf("deploy", "good", "r2")).toMatch(/^exit 0\nunchanged/);
+    expect(await outputOf("env", "set", "good", "NAME=b")).toMatch(/^exit 0\nunchanged/);
     expect(await outputOf("rollback", "good")).toMatch(
       /^exit 0\nrolling good back from r2 \(#2\) to #1\nrelease: r2 -> \(none\)\nchanged: NAME\n/,
     );

@@ -49,6 +49,7 @@ describe.concurrent("a release", () => {
     const options = ["--cwd", `${service}/$RELEASE`, "--fetch", fetch, "--keep-releases", "2", ...more];
     return startRun(service, [...options, "--", process.execPath, "main.cjs"], { REPO });
   }
+  const withoutIds = (names: string) => names.replace(/-[0-9A-F]{8}\b/g, "-ID");
   const served = async (service: string) => (await ask((await instancesOf(service))[0]!.port!)).cwd;
 
   test("is awaited, fetched by a rollout, shown for each process, and removed when it is old", async ({ expect }) => {
@@ -57,10 +58,10 @@ describe.concurrent("a release", () => {
     expect(output.err).toContain("waiting for the first release");
     for (const release of ["r1", "r2", "r3"]) {
       expect(await rollOut("shop", `RELEASE=${release}`)).toMatchObject({ status: "done" });
-      expect(await served("shop")).toBe(join(folder, "shop", release));
+      expect(withoutIds(await served("shop"))).toBe(join(folder, "shop", `${release}-ID`));
     }
     expect(await settled("shop", 1, "#3")).toMatchObject([{ release: "r3" }]);
-    await until(() => readdirSync(join(folder, "shop")).join() === ".dister,current,r2,r3");
+    await until(() => withoutIds(readdirSync(join(folder, "shop")).join()) === ".dister,current,r2-ID,r3-ID");
   });
 
   test("that fails halfway through its fetch, or crashes, is undone with its last lines", async ({ expect }) => {
@@ -85,7 +86,7 @@ describe.concurrent("a release", () => {
     expect(await rollOut("mended", "RELEASE=release/1.2+7")).toMatchObject({ status: "failed" });
     git("tag", "--force", "release/1.2+7", "r2");
     expect(await rollOut("mended", "RELEASE=release/1.2+7")).toMatchObject({ status: "done" });
-    expect(await served("mended")).toBe(join(folder, "mended", "release~1.2+7"));
+    expect(withoutIds(await served("mended"))).toBe(join(folder, "mended", "release~1.2+7-ID"));
   });
 
   test("that has never passed its check is fetched again, although its processes run in its folder", async ({

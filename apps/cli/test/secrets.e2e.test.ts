@@ -133,10 +133,10 @@ test("a fetch gets no sealed values, and neither it nor the program inherits a c
   const { env, succeed } = await withPassword("built");
   await succeed(["deploy", "built", "r1", "COLOR=red"]);
   mkdirSync(join(folder, "built"));
-  const options = ["--cwd", "built/$RELEASE", "--fetch", "env > seen", "--", ...program];
+  const options = ["--cwd", "built/$RELEASE", "--fetch", "env > ../seen", "--", ...program];
   const run = startRun("built", options, { ...env, DISTER_SECRET: "of-the-node", DISTER_CLIENTSECRET: "of-the-node" });
   await settled("built", 1, "#2");
-  const seen = readFileSync(join(folder, "built/r1/seen"), "utf8");
+  const seen = readFileSync(join(folder, "built/seen"), "utf8");
   expect(seen).toContain("COLOR=red");
   expect(seen).not.toMatch(/^DB=|first-password|of-the-node/m);
   expect(JSON.stringify(await ask((await instancesOf("built"))[0]!.port!))).not.toContain("of-the-node");

@@ -68,10 +68,13 @@ export {
 } from "./records/rollout.ts";
 export {
   type Changes,
+  type Code,
   type Content,
   type Counts,
   changesBetween,
+  codeText,
   type Head,
+  hashOf,
   NO_VERSION,
   scaledCount,
   type Version,

@@ -334,7 +334,7 @@ describe("without a rollout", () => {
 
   test("the same content and a dry run make no version, but a restart does", async () => {
     const site = await Site.running(1);
-    expect(await site.deploy({ release: "v1", variables: { A: "1" } })).toMatchObject({
+    expect(await site.deploy({ settings: SETTINGS, variables: { A: "1" } })).toMatchObject({
       status: "unchanged",
       following: { followed: ["vm1"] },
     });
@@ -370,7 +370,9 @@ describe("without a rollout", () => {
     for (const change of [{ release: "v1", settings: SETTINGS }, { variables: { A: "2" } }, V2])
       await site.deploy(change);
     const [first, second, third] = (await site.read()).versions;
-    expect([first!.fetchId, second!.fetchId, third!.fetchId]).toEqual([first!.runId, first!.runId, third!.runId]);
+    expect([first!.fetchId, second!.fetchId, third!.fetchId]).toEqual(
+      [first, first, third].map((one) => one!.runId.slice(0, 8)),
+    );
   });
 
   test.for([

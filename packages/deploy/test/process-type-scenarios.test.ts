@@ -66,13 +66,13 @@ test("a version that came while web was scaled to 0 does not replace the one to 
   expect(web.runs).toBe("v1 v1");
 });
 
-test("a plan warns of a type that is scaled to 0, and of a release that is not fetched again", async () => {
+test("a plan warns of a type that is scaled to 0, and of a directory that stays shared", async () => {
   const { site } = await withWorker();
-  await site.deploy({ release: "v2" });
+  await site.deploy({ release: "v2", settings: { ...settings, shared: ["data"] } });
   await site.finish(scale(site.client, "shop", { web: 0 }, site.parts));
-  const { plan } = await site.deploy({ release: "v1" }, { dryRun: true });
+  const { plan } = await site.deploy({ release: "v1", settings }, { dryRun: true });
   expect(plan.warnings).toEqual([
     expect.stringContaining("scaled to 0"),
-    expect.stringContaining("v1 was deployed before"),
+    expect.stringContaining("goes on sharing data"),
   ]);
 });

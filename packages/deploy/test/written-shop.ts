@@ -25,7 +25,7 @@ export function version(number: number, fields: Partial<Version> = {}): Version 
     number,
     kind: "deploy",
     runId: `run ${number}`,
-    fetchId: `fetch ${number}`,
+    fetchId: `fetch of ${fields.release ?? `v${number}`}`,
     release: `v${number}`,
     variables: { A: `${number}` },
     settings: SETTINGS,

@@ -21,6 +21,7 @@ export {
   WEB,
 } from "./keys/deploy-keys.ts";
 export {
+  COMMIT_VARIABLE,
   CURRENT_LINK,
   disputedLines,
   type Environment,
@@ -31,6 +32,7 @@ export {
   releaseFolderName,
   releasePart,
   releaseProblem,
+  SHARED_DIRECTORY,
   sortedVariables,
   type Variables,
   variableProblem,

@@ -1,4 +1,13 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { getPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { Writable } from "node:stream";
@@ -194,30 +203,29 @@ describe("releases", () => {
     },
   );
 
-  test.runIf(hasProc())(
-    "are fetched again by a later deploy, unless they have worked as a stored version",
-    async () => {
-      const { instance, fetched } = machine();
-      const { launcher, version } = instance("web");
-      for (const fetchId of ["first", "first", "second"]) await launcher.fetch({ ...version("v1"), fetchId }, NEVER);
-      await launcher.keepRelease(version("v1"));
-      await instance("worker").launcher.fetch({ ...version("v1"), fetchId: "third" }, NEVER);
-      expect(fetched()).toBe("v1\nv1\n");
-    },
-  );
-
-  test("are not fetched again under the feet of a process", async () => {
-    const { launcher, version, fetch, start } = machine().instance("web");
-    await fetch("v1");
-    const running = await start("v1");
+  test("get a directory for each fetch, while a process runs in one that has only the name", async () => {
+    const { instance, fetched, directories, path } = machine();
+    const { launcher, version, deploy, start } = instance("web");
+    await deploy("main");
+    const running = await start("main");
     onTestFinished(() => running.stop());
-    const { program, ...rest } = version("v1");
-    const impatient = {
-      ...rest,
-      fetchId: "second",
-      program: { ...program, releases: { ...program.releases, fetchTimeoutMs: 200 } },
-    };
-    expect((await launcher.fetch(impatient, NEVER))?.reason).toContain("still runs in");
+    for (const fetchId of ["A", "A", "B"]) await launcher.fetch({ ...version("main"), fetchId }, NEVER);
+    const last = { ...version("main"), fetchId: "B" };
+    await instance("worker").launcher.fetch(last, NEVER);
+    expect([directories(), fetched()]).toEqual([["main", "main-A", "main-B"], "main\n".repeat(3)]);
+    await launcher.linkRelease(last);
+    expect(realpathSync(path("current", "app"))).toBe(launcher.resolveDirectory(last));
+  });
+
+  test("that somebody else provides have only their name", () => {
+    const { instance, path } = machine();
+    const { launcher, version } = instance("web", { fetch: undefined });
+    mkdirSync(path("v1", "app"), { recursive: true });
+    expect(launcher.resolveDirectory({ ...version("v1"), fetchId: "A" })).toBe(realpathSync(path("v1", "app")));
+  });
+
+  test("are fetched with their name in COMMIT, if the commit is unknown", async () => {
+    expect(await machine().instance("web").fetch("v1", 'test "$COMMIT" = v1')).toBeUndefined();
   });
 
   test.runIf(hasProc())(
@@ -250,6 +258,7 @@ describe("releases", () => {
     await web.deploy("v3", "v4", "v5");
     expect(directories()).toEqual(["v1", "v2", "v4", "v5"]);
     await running.stop();
+    await (await web.start("v5")).stop();
     await web.deploy("v5");
     await eventually(() => expect(directories()).toEqual(["v1", "v4", "v5"]));
   });

@@ -38,6 +38,8 @@ processes:
 const INSTALL = "dister run shop --install --user shop --listen 3000";
 const UNITS = "/etc/systemd/system";
 
+const directoryOf = (release: string): unknown => expect.stringMatching(`^/srv/shop/releases/${release}-[0-9A-F]{8}$`);
+
 describe.skipIf(!canBootMachines())("a service with two process types under systemd", () => {
   let work: string;
   let network: Network;
@@ -117,10 +119,10 @@ describe.skipIf(!canBootMachines())("a service with two process types under syst
 
   test("without a majority, rollback --local returns both types to the earlier release", async () => {
     await vm1.sh(`cd /opt/ci; ${pipeline} deploy shop v2`);
-    expect([await page(), await workerRelease()]).toEqual(["v2", "/srv/shop/releases/v2"]);
+    expect([await page(), await workerRelease()]).toEqual(["v2", directoryOf("v2")]);
     await vm2.sh("systemctl stop disterd");
     expect(await vm1.sh("dister rollback shop --local")).toContain("shop on this machine is back at v1");
-    expect([await page(), await workerRelease()]).toEqual(["v1", "/srv/shop/releases/v1"]);
+    expect([await page(), await workerRelease()]).toEqual(["v1", directoryOf("v1")]);
     expect(await vm1.sh("find /var/lib/dister-shop* ! -user shop")).toBe("");
   });
 
@@ -131,7 +133,7 @@ describe.skipIf(!canBootMachines())("a service with two process types under syst
     await vm1.reboot();
     await vm1.sh(`rm -r ${UNITS}/disterd.service.d; systemctl daemon-reload`);
     expect(await page()).toBe("v1");
-    await expect.poll(workerRelease).toBe("/srv/shop/releases/v1");
+    await expect.poll(workerRelease).toEqual(directoryOf("v1"));
     const stops = await vm1.sh("journalctl --boot=-1 -o cat -u 'dister-*' -u disterd | grep ^Stopp | tail -n 4");
     expect(stops).toMatch(/^(Stopped dister-shop.*\n){2}Stopping disterd\./);
 

@@ -195,7 +195,7 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     expect((await vm1.attempt(installIn("/opt"))).stderr).toContain("the user shop cannot create releases in /opt");
     expect(await vm1.sh(installIn("/srv/blog"))).toContain("blog has no process to run yet");
     await vm1.sh(`${ADMIN} deploy blog r1 --soak 6s`);
-    expect(await vm1.sh("stat -c %U /srv/blog/r1; cat /srv/blog/r1/name")).toBe("shop\nr1");
+    expect(await vm1.sh("stat -c %U /srv/blog/r1-*; cat /srv/blog/r1-*/name")).toBe("shop\nr1");
     expect(await vm1.sh(installIn("/srv/blog"))).toContain("blog is passing");
     await vm1.sh("dister run blog --uninstall");
   });

@@ -65,7 +65,7 @@ describe.skipIf(!canBootMachines())("a year of daily work from a laptop", () => 
     releases.push(await company.commit());
     expect(await company.alice(deployLines())).toMatch(/Applying shop.0002_orders... OK.*passing/s);
     await expectAllServe(releases[1]);
-    await eventually(async () => expect(await vm2.sh("readlink /srv/shop/current")).toBe(releases[1]));
+    await eventually(async () => expect(await vm2.sh("readlink /srv/shop/current")).toContain(`${releases[1]}-`));
   });
 
   test("a migration that fails changes no process, and shows its error without the password", async () => {
@@ -105,7 +105,10 @@ describe.skipIf(!canBootMachines())("a year of daily work from a laptop", () => 
     expect(await company.alice(command!)).toContain("[X] 0002_orders");
     const typed = 'test -t 0 && echo "$(id -un) $PWD $DB_PASSWORD"; exit 3';
     const { code, stdout } = await company.attempt(`echo '${typed}' | script -qec '${shell}' /dev/null`);
-    expect([code, stdout]).toEqual([3, expect.stringContaining(`shop /srv/shop/${releases[1]} ${DB_PASSWORD}`)]);
+    expect([code, stdout.replace(/-[0-9A-F]{8} /, " ")]).toEqual([
+      3,
+      expect.stringContaining(`shop /srv/shop/${releases[1]} ${DB_PASSWORD}`),
+    ]);
   });
 
   test("a command ends on its host when the laptop's command is killed, and a release folder does not lead to SSH", async () => {

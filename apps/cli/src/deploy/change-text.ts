@@ -1,6 +1,13 @@
 // The texts that all changes share: what differs, and who has followed.
 
-import { type Content, changesBetween, type Following, outcomeOf, type Version } from "@dister/deploy/browser";
+import {
+  type Content,
+  changesBetween,
+  codeText,
+  type Following,
+  outcomeOf,
+  type Version,
+} from "@dister/deploy/browser";
 import { countText, isSealed, unsealedNames } from "@dister/model";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";
@@ -26,8 +33,11 @@ export function changeLines(
     return names.length > 0 ? `${kind}: ${names.join(", ")}` : [];
   });
   const unsealed = unsealedNames(before.variables, after.variables);
+  const [oldCode, newCode] = [codeText(before), codeText(after)];
+  const releaseLine =
+    oldCode === newCode ? `release: another deploy of ${newCode}` : arrow("release", oldCode, newCode);
   return [
-    ...(release ? [arrow("release", release.before, release.after)] : []),
+    ...(release ? [releaseLine] : []),
     ...settings.map((change) => arrow(change.name, change.before, change.after)),
     ...variableLines,
     ...(unsealed.length > 0 ? [`warning: no longer sealed, but stored as plain text: ${unsealed.join(", ")}`] : []),
@@ -35,8 +45,8 @@ export function changeLines(
 }
 
 /** Returns a version for `--json`, without its variables. */
-export function shownVersion({ number, release, kind, restores }: Version) {
-  return { number, release, kind, restores };
+export function shownVersion({ number, release, commit, kind, restores }: Version) {
+  return { number, release, commit, kind, restores };
 }
 
 /**

@@ -35,6 +35,7 @@ import { bakeStartLines, policyText } from "./bake-text.ts";
 import { replyAfterBake } from "./bake-wait.ts";
 import { changeLines, DRY_RUN, followedReply, shownVersion } from "./change-text.ts";
 import { RolloutDisplay } from "./display.ts";
+import { commitLines } from "./git-commit.ts";
 import { outcomeText, planText, verdictText } from "./rollout-text.ts";
 import { settingWords } from "./setting-options.ts";
 import { strategyLines } from "./strategy-text.ts";
@@ -42,6 +43,7 @@ import { addressWarnings } from "./traffic-text.ts";
 
 /** The options of all commands that store a decision. */
 export interface DecisionFlags {
+  readonly file?: string;
   readonly message?: string;
   readonly dryRun?: boolean;
   readonly showValues?: boolean;
@@ -103,8 +105,9 @@ export function watching({ io, json }: Session, { message, dryRun }: DecisionFla
 
 /** Prints how two versions differ. With `--json`, the result contains that instead. */
 export function showChanges(before: Content, after: Content, flags: DecisionFlags, { io, json }: Session): void {
-  const lines = changeLines(before, after, flags);
-  if (!json && lines.length > 0) io.stdout.write(`${lines.join("\n")}\n\n`);
+  if (json) return;
+  const lines = [...changeLines(before, after, flags), ...commitLines({ before, after }, flags.file ?? ".", io)];
+  if (lines.length > 0) io.stdout.write(`${lines.join("\n")}\n\n`);
 }
 
 /**

@@ -10,6 +10,7 @@ import type { Session } from "../session/session.ts";
 import { warn } from "../terminal/output.ts";
 import { type ChangeFlags, type DecisionFlags, repeatedCommand, runChange, showDecided } from "./change.ts";
 import { type DestroyRequest, destroy } from "./destroy.ts";
+import { codeToDeploy } from "./git-commit.ts";
 import { abortRollout, acceptVersion, showHistory, showRollout } from "./history.ts";
 import { processTable } from "./process-table.ts";
 import { type ReconcileFlags, type RollbackFlags, reconcile, rollBack, rollBackLocally, scale } from "./rollback.ts";
@@ -44,8 +45,9 @@ export function addDeploy(program: Command, session: Session): void {
           );
         const file = readDeployFile(project, checked, session.io);
         const service = await serviceOf(checked, session);
-        const release = given ?? (await (await import("./git-commit.ts")).presentCommit(project!.path, session.io));
-        const change = { service, release, variables, settings: file?.settings };
+        const code = codeToDeploy(given, { path: project?.path ?? ".", fetch: file?.settings.fetch }, session.io);
+        const { release } = code;
+        const change = { service, ...code, variables, settings: file?.settings };
         // The value of a variable can be a secret.
         const command = words.length > 0 ? undefined : repeatedCommand(["deploy", service, release], flags);
         await showDecided(session, (client) =>

@@ -17,10 +17,11 @@ const NAMES_SHOWN = 5;
 export async function showHistory(client: Client, service: string): Promise<Reply> {
   const data = deploy.historyOf(await deploy.readWithLists(client, service));
   const rows = data.map((entry) => {
-    const { number, release, at, author, token, status, message, failure, isPurged } = entry;
-    const note = [message, failure?.reason, isPurged && "variables erased"].filter(Boolean).join("; ");
+    const { number, kind, commitSubject, at, author, token, status, message, failure, isPurged } = entry;
+    const subject = kind === "deploy" && commitSubject !== message && commitSubject;
+    const note = [subject, message, failure?.reason, isPurged && "variables erased"].filter(Boolean).join("; ");
     return [
-      release,
+      deploy.codeText(entry),
       number && `#${number}`,
       sinceText(at),
       token ? `${author} (${token})` : author,

@@ -41,6 +41,11 @@ function plantingProblem(path: string, io: Io): string | undefined {
   return isForeign && isOpen ? "another user owns it, in a folder that everyone can write" : undefined;
 }
 
+/** Says why root must not use a file that the program of an installed service may control. Undefined for other users. */
+export function rootProblem(path: string, io: Io): string | undefined {
+  return isRoot() && installedUnits().length > 0 ? writerProblem(path, io) : undefined;
+}
+
 export function fileName(path: string): string {
   return path === "-" ? "standard input" : path;
 }

@@ -32,7 +32,13 @@ describe("the plan of a deploy", () => {
   test("has the new version with all that the change leaves alone, and is announced before anything is written", async () => {
     const shop = withV1();
     const stamp = { author: "alice", at: shop.today, message: "why" };
-    const drafted = version(1, { number: 2, release: "v2", runId: NEW_ID, fetchId: NEW_ID, ...stamp });
+    const drafted = version(1, {
+      number: 2,
+      release: "v2",
+      runId: NEW_ID,
+      fetchId: expect.stringMatching(/^[0-9A-F]{8}$/),
+      ...stamp,
+    });
     const onPlan = vi.fn(() => shop.writes.length);
     const { status, plan } = await shop.deploy(V2, { message: "why", onPlan });
     const changes = changesBetween(version(1), drafted);
@@ -66,7 +72,7 @@ describe("the plan of a deploy", () => {
   test("has no stages and keeps the current version if nothing changes", async () => {
     const shop = withV1();
     shop.list("vm1", { running: "run 1" });
-    const { plan } = await shop.deploy({ release: "v1" });
+    const { plan } = await shop.deploy({ settings: SETTINGS });
     expect([plan.version, plan.stages, shop.writes]).toEqual([version(1), [], []]);
   });
 

@@ -1,30 +1,17 @@
 // Makes a new version: tries it with a rollout, and stores it if it passes.
 
 import type { Operation } from "@dister/client";
-import { CURRENT_LINK, commandLine, deployKeys, durationText, releasePart, releaseProblem } from "@dister/model";
+import { commandLine, deployKeys, durationText, releasePart } from "@dister/model";
 import type { Strategy } from "@dister/supervisor/internal/reports";
 import { checkFields, checkFunction, DisterError, isDisterError } from "@dister/types/internal";
 import type { Application, RunningInstance } from "../records/application.ts";
-import {
-  awaitsJob,
-  checkApplication,
-  type DeployClient,
-  readApplication,
-  releaseJobOf,
-} from "../records/application.ts";
+import { checkApplication, type DeployClient, readApplication, releaseJobOf } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import type { BakePolicy } from "../records/policy.ts";
 import { assertAgreement, namesText } from "../records/problems.ts";
 import { jobText } from "../records/release-job.ts";
 import type { Rollout, Stage } from "../records/rollout.ts";
-import {
-  type Changes,
-  changesBetween,
-  isSameContent,
-  NO_VERSION,
-  type Version,
-  versionText,
-} from "../records/version.ts";
+import { type Changes, changesBetween, NO_VERSION, type Version, versionText } from "../records/version.ts";
 import { continuedBake, type NextBake } from "../rollout/continued-bake.ts";
 import { awaitConvergence, type Following, type FollowOptions } from "../rollout/convergence.ts";
 import { RolloutDriver, type RolloutOptions, TRIAL_TTL_MS } from "../rollout/driver.ts";
@@ -32,7 +19,6 @@ import { Context, isOutage, type OperationOptions, refused } from "../rollout/op
 import {
   activeInstances,
   forcedRules,
-  isCurrentRejected,
   previewStages,
   type RolloutRules,
   rulesFor,
@@ -60,6 +46,7 @@ import {
   valueProblem,
 } from "../settings/settings.ts";
 import { ROLLOUT_SETTINGS } from "../settings/table.ts";
+import { checkCode, draft } from "./draft.ts";
 import { planJob, type ReleaseCommandOptions } from "./release-command.ts";
 import { checkEdits, editedVariables, type VariableEdits } from "./variables.ts";
 
@@ -68,6 +55,10 @@ export interface Change extends VariableEdits {
   readonly service: string;
   /** The name of the code, such as a Git tag. */
   readonly release?: string | undefined;
+  /** The full hash of the commit that `release` stands for, which becomes `$COMMIT`. Without it, each deploy fetches the release again. */
+  readonly commit?: string | undefined;
+  /** The first line of that commit's message, for the history. */
+  readonly commitSubject?: string | undefined;
   /** Replaces all stored settings. `parseDeployFile` of `@dister/deploy/file` reads them from a dister.yaml. */
   readonly settings?: Settings | undefined;
 }
@@ -146,6 +137,7 @@ export class RolloutError extends DisterError {
   }
 }
 
+const CHANGE_FIELDS = ["service", "release", "commit", "commitSubject", "settings", "variables", "secret", "prune"];
 const OPTIONS = [
   ...Object.keys(ROLLOUT_SETTINGS),
   "verify",
@@ -177,11 +169,9 @@ const JOB_POLL_MS = 1_000;
  * may not be stored; and the errors of the client.
  */
 export async function deploy(client: DeployClient, change: Change, options: DeployOptions = {}): Promise<DeployResult> {
-  checkFields("change", change, ["service", "release", "settings", "variables", "secret", "prune"]);
+  checkFields("change", change, CHANGE_FIELDS);
   const { release, settings } = change;
-  const wrongRelease = release === undefined ? undefined : releaseProblem(typeof release === "string" ? release : "");
-  if (wrongRelease !== undefined) throw refused(wrongRelease);
-  if (release === CURRENT_LINK) throw refused(`a release cannot be named ${release}, because a link has that name`);
+  checkCode(change);
   const wrongSetting = settings === undefined ? undefined : settingsProblem(settings);
   if (wrongSetting !== undefined) throw refused(`settings.${wrongSetting.path.join(".")}: ${wrongSetting.message}`);
   checkEdits(change);
@@ -320,27 +310,12 @@ async function planChange(
   const current = before ?? NO_VERSION;
   const earlier = versions.filter(({ number }) => number < current.number).reverse();
   const { variables, warnings } = await context.persist(() => editedVariables(context, [current, ...earlier], request));
-  const { kind, release = current.release, settings = current.settings } = request;
   const runId = context.newId();
-  // A release that does not work may have been mended under the same name.
-  const isStuck = stored.isHeld && !awaitsJob(stored);
-  const isRetry = request.release !== undefined && (isStuck || isCurrentRejected(instances));
-  const fetchId = release === current.release && !isRetry ? current.fetchId : runId;
-  const drafted: Version = {
-    number: nextVersionNumber(stored),
-    kind,
-    runId,
-    fetchId,
-    release,
-    variables,
-    settings,
-    ...context.stamp,
-  };
+  const skipsReleaseCommand = options.releaseCommand === "skip";
+  const { kind, content, isUnchanged } = draft(stored, { ...request, variables, skipsReleaseCommand }, runId);
+  const drafted: Version = { number: nextVersionNumber(stored), kind, runId, ...content, ...context.stamp };
   if (JSON.stringify(drafted).length > VERSION_CHARS_MAX)
     throw refused(`the variables and settings of a version can have at most ${VERSION_CHARS_MAX} characters in all`);
-  const skipsHold = stored.isHeld && options.releaseCommand === "skip";
-  const isUnchanged =
-    kind !== "restart" && !isRetry && !skipsHold && head?.haltedAt === undefined && isSameContent(current, drafted);
   const version = isUnchanged ? current : drafted;
   const changes = changesBetween(current, version);
   const job = isUnchanged ? NO_JOB : planJob(context, { application: stored, version }, options);
@@ -423,11 +398,7 @@ function assertCanTry({ service, instances, others }: Stored, { settings }: Vers
   }
 }
 
-function planWarnings(
-  { instances, others, versions, counts }: Stored,
-  { settings, release }: Version,
-  changes: Changes,
-): string[] {
+function planWarnings({ instances, others, head, counts }: Stored, { settings }: Version, changes: Changes): string[] {
   const overriding = instances.filter(({ report }) => report?.overrides.length);
   const lists = new Set(overriding.map(({ report }) => report!.overrides.join(", ")));
   const warnings = [...lists].map((list) => {
@@ -439,8 +410,11 @@ function planWarnings(
     warnings.push(`no machine runs the process type ${nowhere.join(", ")}`);
   const idle = Object.keys(settings.processes).filter((type) => counts[type] === 0);
   if (idle.length > 0) warnings.push(`no process tries the change for ${idle.join(", ")}, which is scaled to 0`);
-  if (changes.release !== undefined && settings.fetch !== undefined && versions.some((one) => one.release === release))
-    warnings.push(`${release} was deployed before, so a machine that still has its files does not fetch it again`);
+  const unshared = head?.current.settings.shared?.filter((path) => !settings.shared?.includes(path)) ?? [];
+  if (unshared.length > 0)
+    warnings.push(
+      `each machine goes on sharing ${unshared.join(", ")}, until you move that out of its shared directory`,
+    );
   if (others.length > 0)
     warnings.push(
       `the change does not reach ${namesText(others.map((name) => ({ name })))}, which dister run has not registered`,

@@ -89,3 +89,33 @@ describe("the way further back", () => {
     expect(furtherBack(way)).toEqual({ version: V1, command: "dister rollback shop v1 --local" });
   });
 });
+
+describe("among several fetches of one name", () => {
+  const main = (number: number, hash?: string) =>
+    version(number, { release: "main", fetchId: `0000000${number}`, commit: hash?.padEnd(40, "0"), variables: {} });
+  const way = wayOf([version(1, { release: "0123456789ab" }), main(2, "abcd1"), main(3, "abcd2"), main(4, "ef01")]);
+
+  test.for([
+    ["main", undefined],
+    ["ef01", undefined],
+    ["abcd1", 2],
+    ["main-00000003", 3],
+    ["0123456", 1],
+    ["0123456789ab".padEnd(40, "c"), 1],
+  ] as const)("a rollback to %s restores the version %s", ([release, number]) => {
+    expect(restoredVersion(way, { release }, "new")?.number).toBe(number);
+  });
+
+  test("a hash that fits two commits is refused", () => {
+    expect(() => restoredVersion(way, { release: "abcd" }, "new")).toThrow("Give more digits");
+  });
+
+  test.for<[string, Version[]]>([
+    ["abcd100", [main(1, "abcd1"), main(2, "abcd2")]],
+    ["main-00000001", [main(1, "abcd1"), main(2, "abcd1")]],
+    ["main-00000001", [purged(main(1)), main(2)]],
+    ["--to 1", [version(1, { release: "main" }), main(2)]],
+  ])("the way further back is %s (%#)", ([words, versions]) => {
+    expect(furtherBack(wayOf(versions))?.command).toBe(`dister rollback shop ${words}`);
+  });
+});

@@ -6,7 +6,7 @@ import type { DeployClient } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import { assertAgreement } from "../records/problems.ts";
 import type { Rollout } from "../records/rollout.ts";
-import { type Changes, changesBetween, NO_VERSION, type Version } from "../records/version.ts";
+import { type Changes, changesBetween, codeOf, NO_VERSION, type Version } from "../records/version.ts";
 import { continuedBake } from "../rollout/continued-bake.ts";
 import { awaitConvergence, type Following, type FollowOptions, type Goal } from "../rollout/convergence.ts";
 import { Context, type OperationOptions } from "../rollout/operation.ts";
@@ -116,14 +116,13 @@ function planRollback(context: Context, stored: Stored, destination: Destination
   const way = { service, head, versions, hasLaterAttempt: rollouts.some(isAttempt) };
   const restored = restoredVersion(way, destination, context.newId());
   if (restored === undefined) return { service, before, aborts, further: furtherBack(way) };
-  const { runId, fetchId, release, variables, settings, number: restores } = restored;
+  const { runId, variables, settings, number: restores } = restored;
   const number = nextVersionNumber(stored);
   const version: Version = {
     number,
     kind: "rollback",
     runId,
-    fetchId,
-    release,
+    ...codeOf(restored),
     variables,
     settings,
     restores,

@@ -96,16 +96,16 @@ test.for<[Partial<ProcessSettings>, object]>([
 });
 
 test("a spec names its version, and has the release among its variables if there is one", () => {
-  expect(specOf(numbered(2, { kind: "rollback", fetchId: "first", variables: { RELEASE: "x", A: "1" } }), WEB)).toEqual(
-    {
-      id: "run2",
-      label: "#2",
-      program: expect.objectContaining({ cwd: "." }),
-      variables: { RELEASE: "v2", A: "1" },
-      fetchId: "first",
-      isRollback: true,
-    },
-  );
+  expect(
+    specOf(numbered(2, { kind: "rollback", fetchId: "0123ABCD", variables: { RELEASE: "x", A: "1" } }), WEB),
+  ).toEqual({
+    id: "run2",
+    label: "#2",
+    program: expect.objectContaining({ cwd: "." }),
+    variables: { RELEASE: "v2", A: "1" },
+    fetchId: "0123ABCD",
+    isRollback: true,
+  });
   const { variables, isRollback, program } = specOf(numbered(2, { release: undefined }), WEB);
   expect([Object.keys(variables), isRollback, program.command.at(-1)]).toEqual([["KEY"], false, "exec server"]);
 });
@@ -129,11 +129,25 @@ test.for<[Overrides, string[]]>([
   [{ port: 80 }, ["count"]],
 ])("the overrides %j remove the stored settings %j", ([overrides, removed]) => {
   const web = { command: "x", check: "/up", checkCommand: "ping", checkHeader: ["Host: a"], count: 2 };
-  const settings = { cwd: "/srv/$RELEASE", fetch: "get", fetchTimeout: 7, keepReleases: 8, processes: { web } };
+  const settings = {
+    cwd: "/srv/$RELEASE",
+    fetch: "get",
+    fetchTimeout: 7,
+    shared: ["data"],
+    keepReleases: 8,
+    processes: { web },
+  };
   const effective = effectiveSettings(numbered(2, { settings }), { type: "web", overrides });
   expect(Object.entries(effective).flatMap(([name, value]) => (value === undefined ? name : []))).toEqual(removed);
 });
 
 test("a fetch that is given for a fixed directory is a problem", () => {
   expect(spec({}, { cwd: "/here", fetch: "get" }).problem).toContain("fetch needs $RELEASE");
+});
+
+test("a release of 0.3.0 keeps the directory with its name, and a variable COMMIT keeps its value", () => {
+  const commit = "a".repeat(40);
+  expect(specOf(numbered(2, { fetchId: "0123456789ABCDEF" }), WEB).fetchId).toBeUndefined();
+  expect(specOf(numbered(2, { commit }), WEB).variables["COMMIT"]).toBe(commit);
+  expect(specOf(numbered(2, { commit, variables: { COMMIT: "own" } }), WEB).variables["COMMIT"]).toBe("own");
 });

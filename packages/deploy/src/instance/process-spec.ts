@@ -1,9 +1,9 @@
 // Turns a version into what a supervisor runs for one process type on one machine. All defaults of the settings are here.
 
-import { RELEASE_VARIABLE, releasePart, WEB } from "@dister/model";
+import { COMMIT_VARIABLE, RELEASE_VARIABLE, releasePart, WEB } from "@dister/model";
 import type { ProcessCheck, ProcessSpec, Program } from "@dister/supervisor";
 import { shellCommand } from "@dister/supervisor/internal/processes";
-import type { Version } from "../records/version.ts";
+import { directoryIdOf, type Version } from "../records/version.ts";
 import { DEFAULT_FETCH_TIMEOUT_MS, DEFAULT_START_TIMEOUT_MS } from "../rollout/plan.ts";
 import {
   type Overrides,
@@ -34,15 +34,15 @@ const SIMPLE_COMMAND = /^(?!exec\b)[\w./-]+(?: [^;&|()`\n]*)?$/;
 
 /** Returns the settings of a version for one process type, with the overrides. Without a command, no process runs. */
 export function effectiveSettings({ settings }: Version, { type, overrides }: Role): Overrides {
-  const { cwd, fetch, fetchTimeout, keepReleases } = settings;
-  const stored: Overrides = { cwd, fetch, fetchTimeout, keepReleases, ...processSettings(settings, type) };
+  const { cwd, fetch, fetchTimeout, keepReleases, shared } = settings;
+  const stored: Overrides = { cwd, fetch, fetchTimeout, keepReleases, shared, ...processSettings(settings, type) };
   // An override also replaces the stored settings that it would contradict.
   const hasOwnCheck = (overrides.check ?? overrides.checkCommand) !== undefined || overrides.protocol === "none";
   const hasFixedDirectory = overrides.cwd !== undefined && releasePart(overrides.cwd) === undefined;
   return {
     ...stored,
     ...(hasOwnCheck && { check: undefined, checkCommand: undefined, checkHeader: undefined }),
-    ...(hasFixedDirectory && { fetch: undefined }),
+    ...(hasFixedDirectory && { fetch: undefined, shared: undefined }),
     ...(ownStrategy(overrides) === "recreate" && { count: undefined }),
     ...overrides,
     strategy: ownStrategy(overrides) ?? strategyOf(settings, type),
@@ -67,7 +67,7 @@ export function lacksRelease(version: Version, role: Role): boolean {
 
 /** @param worked - the versions that have run here. One of them may know the directory. */
 export function specOf(version: Version, role: Role, worked: readonly WorkedVersion[] = []): ProcessSpec {
-  const { runId, number, release, fetchId, kind } = version;
+  const { runId, number, release, commit, kind } = version;
   const settings = effectiveSettings(version, role);
   // A version without a release has no code, so it is like a version that lacks this process type.
   const program = programOf(lacksRelease(version, role) ? {} : settings);
@@ -75,8 +75,12 @@ export function specOf(version: Version, role: Role, worked: readonly WorkedVers
     id: runId,
     label: `#${number}`,
     program,
-    variables: release === undefined ? version.variables : { ...version.variables, [RELEASE_VARIABLE]: release },
-    fetchId,
+    // A variable of the user's own with the name COMMIT keeps its value.
+    variables:
+      release === undefined
+        ? version.variables
+        : { ...(commit && { [COMMIT_VARIABLE]: commit }), ...version.variables, [RELEASE_VARIABLE]: release },
+    fetchId: directoryIdOf(version),
     directory: worked.find((one) => one.version.runId === runId && one.cwd === program.cwd)?.directory,
     isRollback: kind === "rollback",
     problem: (releaseContradiction(settings) ?? processContradiction(settings))?.message,
@@ -110,6 +114,7 @@ function programOf(settings: Overrides): Program {
       fetch: settings.fetch,
       fetchTimeoutMs: settings.fetchTimeout ?? DEFAULT_FETCH_TIMEOUT_MS,
       keepCount: settings.keepReleases ?? 5,
+      shared: settings.shared,
     },
   };
 }

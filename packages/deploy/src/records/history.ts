@@ -25,7 +25,8 @@ export interface Lists {
 }
 
 /** One version, or one attempt that has made none. It contains no values of variables. */
-export interface HistoryEntry extends Pick<Version, "kind" | "release" | "author" | "at" | "message" | "restores"> {
+export interface HistoryEntry
+  extends Pick<Version, "kind" | "release" | "commit" | "commitSubject" | "author" | "at" | "message" | "restores"> {
   /** The number of the version. An attempt has none. */
   readonly number?: number | undefined;
   /** `current`, `replaced`, `rolled back`, and `rejected` describe a version. The others are the status of a rollout. */
@@ -119,12 +120,29 @@ export function historyOf({ head, versions, rollouts }: Pick<DeployState, "head"
     const earlier = wasRolledBack(version, versions) ? "rolled back" : "replaced";
     const status = number === head?.current.number ? "current" : versions[at + 1]?.isRejection ? "rejected" : earlier;
     const entry: HistoryEntry = { number, status, kind, release, author, token, at: time, message, restores, isPurged };
-    return { order: number, entry: { ...entry, changes } };
+    return {
+      order: number,
+      entry: { ...entry, commit: version.commit, commitSubject: version.commitSubject, changes },
+    };
   });
   const attempts = rollouts.flatMap(({ rollout }) => {
-    const { number, status, kind, release, author, updatedAt: at, message, changes, failure } = rollout;
+    const {
+      number,
+      status,
+      kind,
+      release,
+      commit,
+      commitSubject,
+      author,
+      updatedAt: at,
+      message,
+      changes,
+      failure,
+    } = rollout;
     if (status === "done") return [];
-    return [{ order: number, entry: { status, kind, release, author, at, message, changes, failure } }];
+    return [
+      { order: number, entry: { status, kind, release, commit, commitSubject, author, at, message, changes, failure } },
+    ];
   });
   // The sort is stable, so attempts stay before the version that finally got their number.
   return [...attempts, ...stored]

@@ -8,7 +8,7 @@ import {
   type Variables,
   variableProblem,
 } from "@dister/model";
-import { integer, list, object, oneOf, optional, parse, text, time, when } from "@dister/model/shape";
+import { integer, list, matching, object, oneOf, optional, parse, text, time, when } from "@dister/model/shape";
 import { LIMITS } from "@dister/types/internal";
 import {
   NO_SETTINGS,
@@ -21,10 +21,20 @@ import {
 import { PROCESS_SETTINGS } from "../settings/table.ts";
 import { BAKE_POLICY, type BakePolicy } from "./policy.ts";
 
-/** What a version consists of. */
-export interface Content {
+/** Which code a version runs. */
+export interface Code {
   /** The name of the code, which the processes get in the variable `RELEASE`. */
   readonly release?: string | undefined;
+  /** Identifies the code, which a name such as `main` does not. Versions with the same id run in the same directory. */
+  readonly fetchId?: string | undefined;
+  /** The full hash of the commit that the name stood for at the deploy, if that is known. */
+  readonly commit?: string | undefined;
+  /** The first line of that commit's message. */
+  readonly commitSubject?: string | undefined;
+}
+
+/** What a version consists of. */
+export interface Content extends Code {
   /** The environment variables. Sealed values are still sealed. */
   readonly variables: Variables;
   readonly settings: Settings;
@@ -38,8 +48,6 @@ export interface Version extends Content {
   readonly kind: "deploy" | "env" | "restart" | "rollback" | "reconcile";
   /** A random id. A rollback takes it over from the version that it restores, so that processes of that version can stay. */
   readonly runId: string;
-  /** The `runId` of the deploy that introduced the release. A machine fetches the release once for this id. */
-  readonly fetchId?: string | undefined;
   /** Who made the version, in the words of their client. */
   readonly author: string;
   /** When it was made: ISO 8601, by the clock of that client. */
@@ -84,6 +92,7 @@ export type Counts = Readonly<Record<string, number>>;
 
 /** What differs between two versions. It contains no values of variables. */
 export interface Changes {
+  /** Present if the code differs. For two fetches of one release, both names are the same. */
   readonly release?: { readonly before?: string | undefined; readonly after?: string | undefined } | undefined;
   readonly variables: EnvironmentChanges;
   readonly settings: readonly SettingChange[];
@@ -103,10 +112,16 @@ export const NO_VERSION: Version = {
 /** The most histories in {@link Head.supersedes}. */
 export const SUPERSEDED_MAX = 100;
 
+/** The length of a `fetchId`. Those of 0.3.0 are longer. */
+export const FETCH_ID_CHARS = 8;
+
 export const KIND = oneOf("deploy", "env", "restart", "rollback", "reconcile");
 export const RELEASE = optional(
   when<string>((name) => releaseProblem(text(name)) === undefined && text(name) === name),
 );
+/** The full hash of a Git commit, with SHA-1 or SHA-256. */
+export const COMMIT_HASH = /^(?:[0-9a-f]{40}|[0-9a-f]{64})$/;
+export const COMMIT_FIELDS = { commit: optional(matching(COMMIT_HASH)), commitSubject: optional(text) };
 const TRUE = optional(oneOf(true));
 
 const VARIABLES = when<Variables>((variables) =>
@@ -119,6 +134,7 @@ export const VERSION = object<Version>({
   runId: text,
   fetchId: optional(text),
   release: RELEASE,
+  ...COMMIT_FIELDS,
   variables: VARIABLES,
   settings: when((settings) => settingsProblem(settings) === undefined),
   author: text,
@@ -180,9 +196,39 @@ export function shortNames(
     : { new: `#${newer.number}`, old: oldNumber };
 }
 
+/** Returns only the fields that say which code a version runs. */
+export function codeOf({ release, fetchId, commit, commitSubject }: Code): Code {
+  return { release, fetchId, commit, commitSubject };
+}
+
+/** Whether two versions run the same fetch of the same release. */
+export function isSameRelease(a: Code, b: Code): boolean {
+  return a.release === b.release && a.fetchId === b.fetchId;
+}
+
+/** Returns the id in the name of a release's directory. A release that 0.3.0 has deployed has none, and keeps its directory. */
+export function directoryIdOf({ fetchId }: Code): string | undefined {
+  return fetchId?.length === FETCH_ID_CHARS ? fetchId : undefined;
+}
+
+/** Returns as much of a commit's hash as is known. 0.3.0 stored no commit, but named a release after the start of its hash. */
+export function hashOf({ commit, release = "" }: Code): string | undefined {
+  return commit ?? /^[0-9a-f]{7,64}$/.exec(release)?.[0];
+}
+
+/** Abbreviates the hash of a commit, as Git does. */
+export function shortHash(commit: string): string {
+  return commit.slice(0, 7);
+}
+
+/** Names code for people: `main at 3f9c1a2`, or only the release if the commit is unknown or adds nothing. */
+export function codeText({ release, commit }: Code): string | undefined {
+  return commit === undefined || commit.startsWith(release ?? "") ? release : `${release} at ${shortHash(commit)}`;
+}
+
 export function changesBetween(before: Content, after: Content): Changes {
   return {
-    release: before.release === after.release ? undefined : { before: before.release, after: after.release },
+    release: isSameRelease(before, after) ? undefined : { before: before.release, after: after.release },
     variables: environmentChanges(before.variables, after.variables),
     settings: settingChanges(before.settings, after.settings),
   };

@@ -4,7 +4,7 @@ import { NO_ANALYSIS } from "../judge/analysis.ts";
 import type { DeployState } from "../records/application.ts";
 import type { Bake } from "../records/bake.ts";
 import type { BakePolicy } from "../records/policy.ts";
-import { type Head, isSameContent, type Version } from "../records/version.ts";
+import { type Head, isSameContent, isSameRelease, type Version } from "../records/version.ts";
 import { type RolloutSettings, strategyOf } from "../settings/settings.ts";
 
 /** The bake that is stored together with a head. */
@@ -53,8 +53,4 @@ function nextTarget({ current, previous, bakeTarget }: Head, version: Version, n
   if (target === undefined || (isSameContent(current, version) && !target.isPurged)) return target;
   if (isSameRelease(target, version)) return undefined;
   return { ...target, runId: newId, variables: version.variables, isPurged: undefined };
-}
-
-function isSameRelease(a: Version, b: Version): boolean {
-  return a.release === b.release && a.fetchId === b.fetchId;
 }

@@ -99,7 +99,7 @@ export class RolloutDriver {
     options: RolloutOptions,
   ) {
     const { stored, version, rules, job = NO_JOB } = change;
-    const { number, kind, runId, release, author, message, at } = version;
+    const { number, kind, runId, release, commit, commitSubject, author, message, at } = version;
     const { rollouts } = deployKeys(context.service);
     this.#context = context;
     this.#options = options;
@@ -115,6 +115,8 @@ export class RolloutDriver {
       kind,
       runId,
       release,
+      commit,
+      commitSubject,
       author,
       message,
       startedAt: at,

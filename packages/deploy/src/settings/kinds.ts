@@ -74,6 +74,16 @@ export function text(expected: string, pattern = /\S/): Kind<string> {
   };
 }
 
+const PATH = text("a path inside the release without variables, such as data or public/uploads", /^[^$\n\r]+$/);
+
+/** A relative path that cannot leave its directory. */
+export const INNER_PATH: Kind<string> = {
+  ...PATH,
+  fromText: (given) => given.replace(/^\.\/|\/$/g, ""),
+  isValid: (value): value is string =>
+    PATH.isValid(value) && value.split("/").every((name) => !["", ".", ".."].includes(name)),
+};
+
 export function choice<const Value extends string>(...choices: readonly Value[]): Kind<Value> {
   return {
     expected: `one of ${choices.join(", ")}`,

@@ -41,6 +41,10 @@ test.each<[string, unknown, string]>([
   ["a worker with the check tcp", web({ protocol: "none", check: "tcp" }), "processes.web.check"],
   ["a header for the check tcp", web({ check: "tcp", checkHeader: ["A: b"] }), "processes.web.checkHeader"],
   ["a wrong setting of the rollout", { ...web({}), soak: -1 }, "soak"],
+  ["a shared directory without releases", { ...web({}), shared: ["data"] }, "shared"],
+  ["a shared directory above the release", { ...web({}), cwd: "$RELEASE", shared: ["a/../.."] }, "shared"],
+  ["an absolute shared directory", { ...web({}), cwd: "$RELEASE", shared: ["/etc"] }, "shared"],
+  ["a shared directory in another", { ...web({}), cwd: "$RELEASE", shared: ["a/b", "a"] }, "shared"],
   ["a wrong setting of the release", { ...web({}), keepReleases: 1 }, "keepReleases"],
   ["a fetch into a fixed directory", { ...web({}), fetch: "x", cwd: "/srv" }, "fetch"],
 ])("settings with %s are refused at the right place", (_name, settings, path) => {

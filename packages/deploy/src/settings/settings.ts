@@ -121,10 +121,14 @@ function processProblem(process: ProcessSettings, strategy: Strategy): SettingsP
   return valueProblem(PROCESS_SETTINGS, process) ?? processContradiction({ ...process, strategy });
 }
 
-export function releaseContradiction({ fetch, cwd = "" }: ReleaseSettings): SettingsProblem | undefined {
-  if (fetch === undefined || releasePart(cwd) !== undefined) return undefined;
-  const message = "fetch needs $RELEASE in cwd, such as '/srv/shop/$RELEASE'. In a shell, use single quotes";
-  return { path: ["fetch"], message };
+export function releaseContradiction({ fetch, shared = [], cwd = "" }: ReleaseSettings): SettingsProblem | undefined {
+  const inner = shared.find((path) => shared.some((other) => path.startsWith(`${other}/`)));
+  if (inner !== undefined)
+    return { path: ["shared"], message: `${inner} lies in another shared directory. Leave it out` };
+  if (releasePart(cwd) !== undefined || (fetch === undefined && shared.length === 0)) return undefined;
+  const name = fetch === undefined ? "shared" : "fetch";
+  const message = `${name} needs $RELEASE in cwd, such as '/srv/shop/$RELEASE'. In a shell, use single quotes`;
+  return { path: [name], message };
 }
 
 export function processContradiction(process: Partial<ProcessSettings>): SettingsProblem | undefined {

@@ -1,7 +1,7 @@
 // Declares each setting once, for dister.yaml, for the options of the command line, and for the stored versions.
 // A setting `stopTimeout` is `stop-timeout` in the file, and `--stop-timeout` on the command line.
 
-import { choice, duration, FLAG, integer, type Kind, MEMORY, SIGNAL, text } from "./kinds.ts";
+import { choice, duration, FLAG, INNER_PATH, integer, type Kind, MEMORY, SIGNAL, text } from "./kinds.ts";
 
 export interface Setting<Value = unknown> {
   readonly kind: Kind<Value>;
@@ -57,6 +57,12 @@ export const RELEASE_SETTINGS = {
     kind: integer(2, 1_000),
     argument: "n",
     description: "Number of deployed releases whose directories are kept (default: 5)",
+  },
+  shared: {
+    kind: INNER_PATH,
+    argument: "directory",
+    list: "repeated",
+    description: "Directory in a release that outlives releases on each machine, such as public/uploads",
   },
 } as const satisfies SettingTable;
 

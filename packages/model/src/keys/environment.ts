@@ -23,6 +23,10 @@ export interface EnvironmentChanges {
 export const RELEASE_VARIABLE = "RELEASE";
 /** The name of the link to the release that a machine serves. It lies where a release of this name would. */
 export const CURRENT_LINK = "current";
+/** The name of the directory whose content outlives releases. It lies where a release of this name would. */
+export const SHARED_DIRECTORY = "shared";
+/** The variable with the hash of the commit that a release stands for. */
+export const COMMIT_VARIABLE = "COMMIT";
 
 /** One variable. For dotenv text, `offset` is where its line starts, and `written` is its value with any quotes, and a comment that has such a quote. */
 type Entry = readonly [name: string, value: string, offset?: number, written?: string];

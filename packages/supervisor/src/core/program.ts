@@ -69,6 +69,8 @@ export interface ReleaseRules {
   readonly fetchTimeoutMs: number;
   /** How many of the most recent releases that have proved to work are kept on disk. */
   readonly keepCount: number;
+  /** The directories that outlive releases, as paths relative to the directory of a release. */
+  readonly shared?: readonly string[] | undefined;
 }
 
 /** A version that a supervisor is asked to run. */
@@ -79,7 +81,7 @@ export interface ProcessSpec {
   readonly label: string;
   readonly program: Program;
   readonly variables: Variables;
-  /** A release that has never worked on this machine is fetched again, unless it was fetched with this id. */
+  /** Gives a fetched release a directory of its own, `RELEASE-FETCHID`. Without it, the directory has the name of the release. */
   readonly fetchId?: string | undefined;
   /** The working directory in which this version has run before, with links resolved. */
   readonly directory?: string | undefined;

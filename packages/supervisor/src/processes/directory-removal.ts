@@ -34,7 +34,8 @@ async function removeAround(path: string, mounts: readonly string[]): Promise<vo
   for (const name of await readdir(path)) await removeAround(join(path, name), mounts);
 }
 
-function isWithin(path: string, directory: string): boolean {
+/** Whether a path is a directory, or lies below it. */
+export function isWithin(path: string, directory: string): boolean {
   return `${path}/`.startsWith(`${directory}/`);
 }
 

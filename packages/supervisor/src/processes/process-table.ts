@@ -99,6 +99,11 @@ export function targetOf(pid: number, descriptor: number): string | undefined {
   return unlessGone(() => readlinkSync(`/proc/${pid}/fd/${descriptor}`));
 }
 
+/** Returns the working directory of a process, with links resolved. */
+export function workingDirectoryOf(pid: number): string | undefined {
+  return unlessGone(() => readlinkSync(`/proc/${pid}/cwd`));
+}
+
 function unlessGone<T>(read: () => T): T | undefined {
   try {
     return read();

@@ -23,14 +23,13 @@ test.runIf(hasProc())(
   "a release is complete only between the end of its fetch and the next one, and leaves no record",
   async () => {
     const { path, directory } = setUp();
-    const stateOf = () => [directory.state, directory.fetchId];
-    expect(stateOf()).toEqual(["unknown", undefined]);
+    expect(directory.state).toEqual("unknown");
     await directory.create();
     writeFileSync(path("v1", "file"), "");
-    await directory.complete("first");
-    expect(stateOf()).toEqual(["complete", "first"]);
+    await directory.complete();
+    expect(directory.state).toEqual("complete");
     await directory.create();
-    expect([stateOf(), readdirSync(directory.path)]).toEqual([["partial", undefined], []]);
+    expect([directory.state, readdirSync(directory.path)]).toEqual(["partial", []]);
     expect([await directory.remove(), readdirSync(path(), { recursive: true })]).toEqual([true, [".dister"]]);
   },
 );
@@ -40,7 +39,7 @@ test("a release whose directory is gone is not complete, and a link in its place
   await directory.create();
   writeFileSync(path(".dister", "v1.done"), "first");
   rmSync(directory.path, { recursive: true });
-  expect([directory.state, directory.fetchId]).toEqual(["partial", undefined]);
+  expect(directory.state).toEqual("partial");
   symlinkSync(path(".dister"), directory.path);
   expect([await directory.remove(), existsSync(directory.path)]).toEqual([false, true]);
 });

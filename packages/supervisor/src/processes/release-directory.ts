@@ -3,10 +3,11 @@
 import { execFile } from "node:child_process";
 import { createHash, randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { lstat, mkdir, readFile, readlink, realpath, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { basename, dirname, join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { syncDirectory } from "@dister/types/internal/system";
 import { removeDirectory } from "./directory-removal.ts";
@@ -14,12 +15,12 @@ import { removeDirectory } from "./directory-removal.ts";
 const run = promisify(execFile);
 /** Outside of Linux, a lock is one of these ports on loopback. */
 const LOCK_PORTS = { first: 28_000, count: 1_000 };
+const LOCK_POLL_MS = 100;
 
 /**
  * The directory of one release. Its state is stored in two marker files in the directory `.dister`, beside the releases:
  * - `NAME.made` is on disk before the release's directory exists, and identifies the directory that dister has created.
- * - `NAME.done` is written after all files of the release are on disk, and is removed before them. It contains the id of
- *   the fetch.
+ * - `NAME.done` is written after all files of the release are on disk, and is removed before them.
  *
  * The caller must hold the lock for `create`, `complete`, and `remove`.
  */
@@ -48,11 +49,6 @@ export class ReleaseDirectory {
     return existsSync(this.#done) && existsSync(this.path) ? "complete" : "partial";
   }
 
-  /** The id that {@link complete} has received. Undefined unless the release is complete. */
-  get fetchId(): string | undefined {
-    return this.state === "complete" ? readFileSync(this.#done, "utf8") : undefined;
-  }
-
   /**
    * Takes the lock of this release, or returns undefined if it is held. The lock is a socket, so the system frees it when its
    * process is killed.
@@ -75,6 +71,15 @@ export class ReleaseDirectory {
     }
   }
 
+  /** Waits for the lock of this release. @throws Error if the signal aborts meanwhile. */
+  async lock(signal?: AbortSignal): Promise<Disposable> {
+    for (;;) {
+      const lock = await this.tryLock();
+      if (lock !== undefined) return lock;
+      await delay(LOCK_POLL_MS, undefined, { signal });
+    }
+  }
+
   /** Makes an empty directory, in place of what an earlier fetch has left. @throws Error if somebody else has made the directory. */
   async create(): Promise<void> {
     await this.remove();
@@ -89,10 +94,10 @@ export class ReleaseDirectory {
     await rename(fresh, this.path);
   }
 
-  async complete(fetchId: string): Promise<void> {
+  async complete(): Promise<void> {
     // One call flushes the whole file system, which is much faster than one call for each file.
     await run("sync", ["-f", this.path]);
-    await writeDurably(this.#done, fetchId);
+    await writeDurably(this.#done, "");
   }
 
   /** Makes a link beside this directory point to it, in one step. Anything else than a link stays where it is. */
@@ -129,6 +134,7 @@ async function identityOf(path: string): Promise<string | undefined> {
   return stats && `${stats.ino} ${stats.birthtimeNs}`;
 }
 
-function ignoreMissing(error: NodeJS.ErrnoException): undefined {
+/** For `catch`: turns the error of a missing file into undefined. */
+export function ignoreMissing(error: NodeJS.ErrnoException): undefined {
   if (error.code !== "ENOENT") throw error;
 }

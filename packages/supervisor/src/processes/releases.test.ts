@@ -1,16 +1,18 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { hasProc } from "@dister/testing/internal";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { NEVER, specOf, temporaryFolder } from "../../test/launching.ts";
 import type { ProcessSpec } from "../core/program.ts";
 import { ReleaseDirectory } from "./release-directory.ts";
 import { Releases } from "./releases.ts";
 
-function versionOf(fetch: string | undefined, fetchId = "first"): ProcessSpec {
-  return { ...specOf({ releases: { fetch, fetchTimeoutMs: 0, keepCount: 1 } }), fetchId };
+function versionOf(fetch: string | undefined): ProcessSpec {
+  return specOf({ releases: { fetch, fetchTimeoutMs: 0, keepCount: 1 } });
 }
 
-const [FETCHING, LATER, COPYING] = [versionOf("get"), versionOf("get", "second"), versionOf(undefined, "second")];
+const [FETCHING, COPYING] = [versionOf("get"), versionOf(undefined)];
 
 /** Returns an instance beside releases that were fetched for `FETCHING`, and that no instance uses. */
 async function setUp(...names: string[]) {
@@ -43,10 +45,9 @@ test("a complete release is ready at once only if this instance holds it, and th
   const { releases, directory, uses } = await setUp("v1", "v2");
   expect([FETCHING, COPYING].map((version) => releases.takeIfReady(directory("v1"), version))).toEqual([false, false]);
   await releases.pin(directory("v1"));
-  expect(releases.takeIfReady(directory("v1"), LATER)).toBe(false);
   expect([FETCHING, COPYING].map((version) => releases.takeIfReady(directory("v1"), version))).toEqual([true, true]);
   await releases.pin(directory("v2"));
-  expect(uses()).toEqual({ saved: [], wanted: ["v1"], pinned: ["v2"], running: [] });
+  expect(uses()).toEqual({ saved: [], wanted: ["v1"], pinned: ["v2"], running: [], latest: [] });
 });
 
 test("without a fetch command, an unknown directory is ready, and nothing is recorded beside it", async () => {
@@ -109,21 +110,21 @@ test("a release counts as running until its last process has ended", async () =>
 });
 
 test.runIf(hasProc())(
-  "a later deploy fetches a release again that others only want, pin, or have saved under another name",
+  "a release stays while a link leads to it, or a process without a record works in it",
   async () => {
-    const { writeOther, fetch } = await setUp("v1");
-    writeOther('{"wanted":["v1"],"pinned":["v1"],"saved":["v0"],"running":["v0"]}');
-    expect((await fetch("v1", LATER))?.reason).toBe("get");
+    const { releases, directory, left, path } = await setUp("v1", "v2", "v3", "v4");
+    await directory("v1").linkFrom(path("current"));
+    mkdirSync(path("v2", "app"));
+    const command = spawn("sleep", ["600"], { cwd: path("v2", "app") });
+    onTestFinished(() => void command.kill());
+    await releases.keepSaved(directory("v4"), FETCHING);
+    expect(left()).toEqual(["current", "v1", "v2", "v4"]);
+    command.kill();
+    await once(command, "exit");
+    await releases.keepSaved(directory("v4"), FETCHING);
+    expect(left()).toEqual(["current", "v1", "v4"]);
   },
 );
-
-test("one instance's record is enough to keep a release from being fetched again, even an incomplete record", async () => {
-  const { writeOther, fetch } = await setUp("v1");
-  writeOther('{"running":["v1"]}');
-  await expect(fetch("v1", LATER)).rejects.toThrow("still runs in");
-  writeOther('{"saved":["v1"]}');
-  expect(await fetch("v1", LATER)).toBeUndefined();
-});
 
 test.runIf(hasProc())(
   "a partly fetched release needs a fetch command, and is not emptied before an orphaned fetch has ended",
@@ -139,14 +140,17 @@ test.runIf(hasProc())(
   },
 );
 
-test("an abort ends the wait for a lock, and the wait for the processes of an earlier deploy", async () => {
-  const { directory, fetch, writeOther } = await setUp("v1", "v2");
+test("an abort ends the wait for a lock", async () => {
+  const { directory, fetch } = await setUp("v1");
   using _lock = await directory("v1").tryLock();
   await expect(fetch("v1", FETCHING, AbortSignal.abort())).rejects.toThrow("aborted");
-  writeOther('{"running":["v2"]}');
-  const patient = {
-    ...specOf({ releases: { fetch: "get", fetchTimeoutMs: 600_000, keepCount: 1 } }),
-    fetchId: "b",
-  };
-  await expect(fetch("v2", patient, AbortSignal.abort())).rejects.toThrow("aborted");
+});
+
+test("data is expected where a program ran last or 0.3.0 saved a release, and not where a task runs", async () => {
+  const { releases, directory, path, writeOther } = await setUp("v1");
+  writeOther('{"saved":["v1","v0"]}');
+  releases.keepUntil(directory("v2"), Promise.resolve());
+  releases.keepUntil(directory("v3"), new Promise(() => {}), "task");
+  await releases.keepSaved(directory("v4"), COPYING);
+  expect(new Set(releases.latestPaths(directory("v1")))).toEqual(new Set([path("v1"), path("v2")]));
 });

@@ -1,21 +1,25 @@
 // Fetches each release once for all `dister run` of a machine, and removes the releases that none of them needs.
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { mkdir } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+import { mkdir, readlink, realpath } from "node:fs/promises";
+import { basename, dirname, join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { isResourceExhaustion } from "../core/blame.ts";
 import type { FetchFailure } from "../core/launcher.ts";
 import type { ProcessSpec } from "../core/program.ts";
-import { ReleaseDirectory, writeDurably } from "./release-directory.ts";
+import { isWithin } from "./directory-removal.ts";
+import { hasProcessTable, mapInTurns, runningProcesses, workingDirectoryOf } from "./process-table.ts";
+import { ignoreMissing, ReleaseDirectory, writeDurably } from "./release-directory.ts";
 
 /** The names of the directories that one instance needs, the newest first. They are stored in `.dister/OWNER.uses`. */
-type Uses = Readonly<Record<"saved" | "wanted" | "pinned" | "running", readonly string[]>>;
+interface Uses extends Readonly<Record<"saved" | "wanted" | "pinned" | "running", readonly string[]>> {
+  /** Where the program runs, or else where it ran last, and so where its data is. Tasks do not count. */
+  readonly latest: readonly string[];
+}
 
-const NO_USES: Uses = { saved: [], wanted: [], pinned: [], running: [] };
+const NO_USES: Uses = { saved: [], wanted: [], pinned: [], running: [], latest: [] };
 /** The number of releases that can be wanted at the same time: the stored version and a trial. */
 const WANTED_COUNT = 2;
-const LOCK_POLL_MS = 100;
 /**
  * How long to wait before reusing a partly fetched directory. If its `dister run` was killed, the guard process needs this time to
  * end the fetch.
@@ -27,13 +31,14 @@ const ORPHAN_MS = 1_000;
  *
  * Invariant: an instance records that it uses a directory before it takes the directory's lock to see whether the release is complete.
  * A directory is removed only under its lock, and only if no record lists it. So no instance loses a release that it has found
- * complete.
+ * complete. A directory also stays while a link beside it leads there, or any visible process works in it, as for `dister exec`.
  */
 export class Releases {
   readonly #owner: string;
   readonly #log: (line: string) => void;
   /** The release of each running process, with one entry per process. */
-  readonly #running = new Set<ReleaseDirectory>();
+  readonly #running = new Set<{ readonly name: string; readonly kind: "program" | "task" }>();
+  #latest: Uses["latest"] | undefined;
   #writes: Promise<unknown> = Promise.resolve();
 
   /** @param owner - distinguishes this instance from others that share the directories. It stays the same across restarts. */
@@ -48,7 +53,7 @@ export class Releases {
    */
   takeIfReady(directory: ReleaseDirectory, spec: ProcessSpec): boolean {
     const isHeld =
-      Object.values(this.#ownUses(directory)).flat().includes(directory.name) && isCurrent(directory, spec);
+      Object.values(this.#ownUses(directory)).flat().includes(directory.name) && directory.state === "complete";
     const isReady = isHeld || (directory.state === "unknown" && spec.program.releases.fetch === undefined);
     if (isReady) this.#record(directory, "wanted", WANTED_COUNT).catch(this.#warn);
     return isReady;
@@ -65,33 +70,53 @@ export class Releases {
     fill: (command: string) => Promise<FetchFailure | undefined>,
     signal: AbortSignal,
   ): Promise<FetchFailure | undefined> {
-    const { fetch: command, fetchTimeoutMs } = spec.program.releases;
+    const { fetch: command } = spec.program.releases;
     await mkdir(directory.records, { recursive: true });
     // A release that is on disk can run even if the disk is full, which matters to a rollback.
     await this.#record(directory, "wanted", WANTED_COUNT).catch((error: Error) => {
-      if (!isCurrent(directory, spec)) throw error;
+      if (directory.state !== "complete") throw error;
     });
-    using _lock = await waitForLock(directory, signal);
-    if (isCurrent(directory, spec)) return undefined;
+    using _lock = await directory.lock(signal);
+    if (directory.state === "complete") return undefined;
     if (command === undefined) throw new Error("this release is partly fetched, and this version has no fetch command");
     if (directory.state === "partial") await delay(ORPHAN_MS, undefined, { signal });
-    await waitUntilIdle(directory, fetchTimeoutMs, signal);
     await this.#removeUnused(directory).catch(this.#warn);
     await directory.create();
     const failure = await fill(command);
-    if (failure === undefined) await directory.complete(spec.fetchId ?? "");
+    if (failure === undefined) await directory.complete();
     else await directory.remove().catch(this.#warn);
     return failure;
   }
 
   /** Keeps a release for as long as a process runs in it. */
-  keepUntil(directory: ReleaseDirectory, ended: Promise<unknown>): void {
-    this.#running.add(directory);
-    this.#record(directory).catch(this.#warn);
+  keepUntil(directory: ReleaseDirectory, ended: Promise<unknown>, kind: "program" | "task" = "program"): void {
+    const entry = { name: directory.name, kind };
+    this.#running.add(entry);
+    this.#recordRunning(directory);
     void ended.then(() => {
-      this.#running.delete(directory);
-      this.#record(directory).catch(this.#warn);
+      this.#running.delete(entry);
+      this.#recordRunning(directory);
     });
+  }
+
+  #recordRunning(directory: ReleaseDirectory): void {
+    const programs = [...this.#running].filter(({ kind }) => kind === "program");
+    if (programs.length > 0) this.#latest = [...new Set(programs.map(({ name }) => name))];
+    this.#record(directory).catch(this.#warn);
+  }
+
+  /** Returns the paths of the releases, beside the given one, in which the program of any instance runs or ran last. */
+  latestPaths({ records }: ReleaseDirectory): string[] {
+    const recorded = allUses(records).flatMap(({ latest }) => latest);
+    return [...recorded, ...(this.#latest ?? [])].map((name) => join(dirname(records), name));
+  }
+
+  /** Names something that runs in a release, for people. Returns undefined if nothing does. */
+  async userOf({ path, name, records }: ReleaseDirectory): Promise<string | undefined> {
+    const pid = await processIn(path);
+    if (pid !== undefined) return `pid ${pid}`;
+    const file = usesFiles(records).find((one) => readUses(one).running.includes(name));
+    return file && `a process that ${file} lists`;
   }
 
   /**
@@ -114,12 +139,17 @@ export class Releases {
    * lists the releases with running processes. If `list` is given, `directory` also moves to the front of that list, which
    * keeps `count` names.
    */
-  #record(directory: ReleaseDirectory, list?: Exclude<keyof Uses, "running">, count?: number): Promise<void> {
+  #record(
+    directory: ReleaseDirectory,
+    list?: Exclude<keyof Uses, "running" | "latest">,
+    count?: number,
+  ): Promise<void> {
     const write = async (): Promise<void> => {
       // If the directory `.dister` does not exist, no instance fetches or removes releases here, so there is nothing to record.
       if (!existsSync(directory.records)) return;
       const before = this.#ownUses(directory);
-      const uses = { ...before, running: [...new Set([...this.#running].map(({ name }) => name))] };
+      const running = [...new Set([...this.#running].map(({ name }) => name))];
+      const uses = { ...before, running, latest: this.#latest ?? before.latest };
       if (list !== undefined) uses[list] = [...new Set([directory.name, ...before[list]])].slice(0, count);
       const text = JSON.stringify(uses);
       if (text !== JSON.stringify(before)) await writeDurably(this.#usesPath(directory), text);
@@ -139,6 +169,7 @@ export class Releases {
       using lock = await directory.tryLock();
       const used = allUses(records).flatMap((uses) => Object.values(uses).flat());
       if (lock === undefined || used.includes(directory.name)) continue;
+      if ((await isLinked(directory.path)) || (await processIn(directory.path)) !== undefined) continue;
       if (await directory.remove().catch(this.#warn)) this.#log(`removed the old release ${directory.path}`);
     }
   }
@@ -161,40 +192,33 @@ export class Releases {
 }
 
 function readUses(path: string): Uses {
-  return { ...NO_USES, ...(JSON.parse(readFileSync(path, "utf8")) as Uses) };
+  const stored = JSON.parse(readFileSync(path, "utf8")) as Partial<Uses>;
+  // The records of 0.3.0 lack `latest`.
+  return { ...NO_USES, latest: stored.saved?.slice(0, 1) ?? [], ...stored };
+}
+
+function usesFiles(records: string): string[] {
+  const names = existsSync(records) ? readdirSync(records).filter((name) => name.endsWith(".uses")) : [];
+  return names.map((name) => join(records, name));
 }
 
 function allUses(records: string): Uses[] {
-  const names = readdirSync(records).filter((name) => name.endsWith(".uses"));
-  return names.map((name) => readUses(join(records, name)));
+  return usesFiles(records).map(readUses);
 }
 
-/**
- * Whether a directory contains the files that a version needs. A release that an earlier deploy has fetched counts only if it has
- * worked here as a stored version. Otherwise it may have been mended since, under the same name.
- */
-function isCurrent(directory: ReleaseDirectory, { fetchId = "", program }: ProcessSpec): boolean {
-  if (directory.state !== "complete") return false;
-  if (directory.fetchId === fetchId || program.releases.fetch === undefined) return true;
-  return allUses(directory.records).some(({ saved }) => saved.includes(directory.name));
+/** Whether a link beside a directory, such as `current`, leads to it. */
+async function isLinked(path: string): Promise<boolean> {
+  const parent = dirname(path);
+  const links = readdirSync(parent, { withFileTypes: true }).filter((entry) => entry.isSymbolicLink());
+  const targets = await Promise.all(links.map(({ name }) => readlink(join(parent, name)).catch(ignoreMissing)));
+  return targets.some((target) => target !== undefined && resolve(parent, target) === path);
 }
 
-/** Waits until no process of an earlier deploy runs in a directory. @throws Error after the time limit. */
-async function waitUntilIdle(directory: ReleaseDirectory, limitMs: number, signal: AbortSignal): Promise<void> {
-  const isInUse = (): boolean => allUses(directory.records).some(({ running }) => running.includes(directory.name));
-  for (let waitedMs = 0; directory.state === "complete" && isInUse(); waitedMs += LOCK_POLL_MS) {
-    if (waitedMs >= limitMs)
-      throw new Error(
-        `a process of an earlier deploy still runs in ${directory.path}. Deploy the release under another name`,
-      );
-    await delay(LOCK_POLL_MS, undefined, { signal });
-  }
-}
-
-async function waitForLock(directory: ReleaseDirectory, signal: AbortSignal): Promise<Disposable> {
-  for (;;) {
-    const lock = await directory.tryLock();
-    if (lock !== undefined) return lock;
-    await delay(LOCK_POLL_MS, undefined, { signal });
-  }
+/** Returns the pid of another process that works in or below a directory, as far as the system shows that to this user. */
+async function processIn(path: string): Promise<number | undefined> {
+  const real = await realpath(path).catch(ignoreMissing);
+  if (real === undefined || !hasProcessTable()) return undefined;
+  const others = (await runningProcesses()).filter(({ pid }) => pid !== process.pid);
+  const [found] = await mapInTurns(others, ({ pid }) => (isWithin(workingDirectoryOf(pid) ?? "", real) ? [pid] : []));
+  return found;
 }

@@ -1,20 +1,10 @@
 // Runs the program of a supervisor as real processes: with their ports, their environment, and their checks.
 
 import { realpathSync, statSync } from "node:fs";
-import { dirname, relative, resolve } from "node:path";
 import { type ProbeResult, tcpProbe, webProbe } from "@dister/health";
-import {
-  CURRENT_LINK,
-  durationText,
-  isSealed,
-  RELEASE_VARIABLE,
-  RUN_VARIABLE,
-  releaseFolderName,
-  releasePart,
-  releaseProblem,
-} from "@dister/model";
+import { COMMIT_VARIABLE, durationText, isSealed, RELEASE_VARIABLE, RUN_VARIABLE } from "@dister/model";
 import { sleep, writtenAddress } from "@dister/types/internal";
-import { assertPrivatePath, pathProblem, systemClock } from "@dister/types/internal/system";
+import { pathProblem, systemClock } from "@dister/types/internal/system";
 import { isResourceExhaustion } from "../core/blame.ts";
 import type {
   CheckResult,
@@ -32,8 +22,10 @@ import { maskedLines } from "./masking.ts";
 import { CapturedOutput, type CaptureOptions, type LineSink, OutputBudget } from "./output.ts";
 import { type ClaimedPort, claimPort } from "./ports.ts";
 import { codeOfSignal, type ProcessTree, shellCommand, startTree, type TreeOptions } from "./process-tree.ts";
-import { ReleaseDirectory } from "./release-directory.ts";
+import type { ReleaseDirectory } from "./release-directory.ts";
+import { type ReleaseLayout, releaseLayout, VARIABLE, workingPath } from "./release-layout.ts";
 import { Releases } from "./releases.ts";
+import { SharedDirectories } from "./shared-directories.ts";
 import { hintFinder } from "./start-hints.ts";
 import { waitForOrphans } from "./tree-stop.ts";
 
@@ -68,7 +60,6 @@ export interface LauncherOptions {
 const NOT_LISTENING = `the program does not listen on ${HOST} at the port in $PORT`;
 const NO_HANDLER =
   "a worker was ended by SIGTERM, and may have lost a job. If it stops gracefully on another signal, as programs from PM2 do on SIGINT, set stop-signal";
-const VARIABLE = /\$(?:\{(\w+)\}|(\w+))/g;
 /** Milliseconds for which a program without a check must run. */
 const UNCHECKED_MS = 1_000;
 /** Milliseconds for which a port stays claimed after its process has ended, so that no late request reaches another program. */
@@ -134,40 +125,50 @@ export class SystemLauncher implements Launcher {
 
   #provideRelease(spec: ProcessSpec, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
     try {
-      const directory = this.#releaseDirectory(spec);
-      if (directory === undefined) return undefined;
-      if (!this.#releases.takeIfReady(directory, spec)) return this.#fetch(directory, spec, signal);
+      const layout = releaseLayout(spec, this.#options);
+      if (layout === undefined) return undefined;
+      const shared = this.#sharedDirectories(layout, spec);
+      const link = () =>
+        shared.prepare(signal).then(
+          () => undefined,
+          ({ message }: Error) => ({ reason: message, output: [] }),
+        );
+      const hasLinks = shared.paths.length > 0;
+      if (!this.#releases.takeIfReady(layout.release, spec))
+        return this.#fetch(layout.release, spec, signal).then((failure) => failure ?? (hasLinks ? link() : undefined));
       // Called for its error: if nobody has copied the release here, fail before an exclusive process is stopped for it.
       this.resolveDirectory(spec);
-      return undefined;
+      return hasLinks ? link() : undefined;
     } catch (error) {
       return Promise.resolve({ reason: (error as Error).message, output: [] });
     }
   }
 
+  #sharedDirectories(layout: ReleaseLayout, spec: ProcessSpec): SharedDirectories {
+    return new SharedDirectories({ releases: this.#releases, log: this.#log }, layout, spec);
+  }
+
   /** Records that a version works, so that its release stays on disk, and removes older releases. Rejects if it cannot write. */
   async keepRelease(spec: ProcessSpec): Promise<void> {
-    const directory = this.#usableReleaseDirectory(spec);
+    const directory = this.#usableLayout(spec)?.release;
     if (directory !== undefined) await this.#releases.keepSaved(directory, spec);
   }
 
   /** Keeps a version's release on disk, however many follow, until another version is pinned. Rejects if it cannot write. */
   async pinRelease(spec: ProcessSpec): Promise<void> {
-    const directory = this.#usableReleaseDirectory(spec);
+    const directory = this.#usableLayout(spec)?.release;
     if (directory !== undefined) await this.#releases.pin(directory);
   }
 
   /** Points the link `current`, which lies where a release of that name would, to a version's release. Rejects if it cannot write. */
   async linkRelease(spec: ProcessSpec): Promise<void> {
-    const directory = this.#usableReleaseDirectory(spec);
-    const variables = { ...spec.variables, [RELEASE_VARIABLE]: CURRENT_LINK };
-    const link = this.#usableReleaseDirectory({ ...spec, variables });
-    if (directory !== undefined && link !== undefined) await directory.linkFrom(link.path);
+    const layout = this.#usableLayout(spec);
+    await layout?.release.linkFrom(layout.currentLink);
   }
 
-  #usableReleaseDirectory(spec: ProcessSpec): ReleaseDirectory | undefined {
+  #usableLayout(spec: ProcessSpec): ReleaseLayout | undefined {
     try {
-      return this.#releaseDirectory(spec);
+      return releaseLayout(spec, this.#options);
     } catch {
       // A version that cannot have a directory here has nothing to keep.
       return undefined;
@@ -175,24 +176,30 @@ export class SystemLauncher implements Launcher {
   }
 
   resolveDirectory(spec: ProcessSpec): string {
-    const path = this.#expand(spec.program.cwd, spec);
+    const path = workingPath(spec, this.#options);
     if (!isDirectory(path)) throw new Error(`the directory ${maskedLines([path], spec.variables)[0]} does not exist`);
     return realpathSync(path);
   }
 
-  async start({ number, spec, directory }: Launch): Promise<RunningProcess> {
+  async start(launch: Launch): Promise<RunningProcess> {
+    const { spec } = launch;
+    const layout = releaseLayout(spec, this.#options);
+    if (layout?.release.state === "partial")
+      throw new Error(`${spec.variables[RELEASE_VARIABLE]} is not completely fetched`);
+    if (spec.program.strategy === "recreate") await this.#waitForOrphans(spec.program.stopTimeoutMs);
+    if (layout === undefined) return await this.#spawn(launch);
+    return await this.#sharedDirectories(layout, spec).whileLinked(() => this.#spawn(launch, layout.release));
+  }
+
+  async #spawn({ number, spec, directory }: Launch, releaseDirectory?: ReleaseDirectory): Promise<RunningProcess> {
     const { program, variables } = spec;
     const { command, stopSignal, stopTimeoutMs: graceMs } = program;
     const inherited = this.#options.env;
-    const releaseDirectory = this.#releaseDirectory(spec);
-    if (releaseDirectory?.state === "partial")
-      throw new Error(`${variables[RELEASE_VARIABLE]} is not completely fetched`);
     const cwd = isDirectory(directory) ? directory : this.resolveDirectory(spec);
     if (cwd !== directory) this.#note(`${directory} no longer exists, so processes start in ${cwd}`);
     const problem = pathProblem(cwd, { isShared: true });
     if (problem !== undefined) this.#note(`warning: other users can replace the code of the program: ${problem}`);
     const opened = await this.#open(variables);
-    if (program.strategy === "recreate") await this.#waitForOrphans(graceMs);
     const { ports, release } = await claimPorts(program);
     const address: Variables = ports["PORT"] === undefined ? ports : { ...ports, HOST: opened["HOST"] ?? HOST };
     const own: Variables = { ...address, DISTER_PROCESS: String(number) };
@@ -231,12 +238,12 @@ export class SystemLauncher implements Launcher {
     let output: CapturedOutput | undefined;
     const execute = async (): Promise<string | undefined> => {
       const cwd = this.resolveDirectory(spec);
-      const releaseDirectory = this.#releaseDirectory(spec);
+      const releaseDirectory = releaseLayout(spec, this.#options)?.release;
       const env = { ...this.#options.env, PWD: cwd, ...(await this.#open(spec.variables)), ...variables };
       const options = { env, cwd, stdin: "ignore", output: "capture", graceMs: TASK_GRACE_MS } as const;
       const tree = await startTree(shellCommand(command), options);
       output = this.#capture(tree, spec, { mark: name, keptLineCount });
-      if (releaseDirectory !== undefined) this.#releases.keepUntil(releaseDirectory, tree.ended);
+      if (releaseDirectory !== undefined) this.#releases.keepUntil(releaseDirectory, tree.ended, "task");
       const code = await finish(tree, timeoutMs, new AbortController().signal);
       await output.exited;
       return code === 0 ? undefined : code === undefined ? `took more than ${durationText(timeoutMs)}` : endText(code);
@@ -264,42 +271,19 @@ export class SystemLauncher implements Launcher {
     await this.#orphansEnded;
   }
 
-  /** Returns a part of a version's `cwd` as an absolute path, with its variables replaced. */
-  #expand(path: string, { program: { cwd }, variables }: ProcessSpec): string {
-    const { env, directory, isConfined } = this.#options;
-    const expanded = path.replace(VARIABLE, (_all, braced, plain) => {
-      const name: string = braced ?? plain;
-      const value = variables[name] ?? env[name];
-      if (!value) throw new Error(`the directory ${cwd} needs the variable ${name}`);
-      if (isSealed(value)) throw new Error(`the directory ${cwd} cannot use the sealed variable ${name}`);
-      if (name !== RELEASE_VARIABLE) return value;
-      const problem = releaseProblem(value);
-      if (problem !== undefined) throw new Error(problem);
-      return releaseFolderName(value);
-    });
-    const absolute = resolve(directory, expanded);
-    if (isConfined && /^\.\.(?:\/|$)/.test(relative(directory, absolute))) {
-      throw new Error(`the directory ${cwd} does not lie below ${directory}. Change cwd, or this machine's --base-dir`);
-    }
-    return absolute;
-  }
-
-  /** Returns the directory of a version's release. Undefined if its working directory does not depend on `RELEASE`. */
-  #releaseDirectory(spec: ProcessSpec): ReleaseDirectory | undefined {
-    const part = releasePart(spec.program.cwd);
-    if (part === undefined) return undefined;
-    const directory = new ReleaseDirectory(this.#expand(part, spec));
-    // Check that the directories are private, because another user could otherwise plant a release under the name of the next deploy.
-    for (const path of [dirname(directory.path), directory.records]) assertPrivatePath(path, { isShared: true });
-    return directory;
-  }
-
   async #fetch(directory: ReleaseDirectory, spec: ProcessSpec, signal: AbortSignal): Promise<FetchFailure | undefined> {
     const { variables, program } = spec;
     const release = variables[RELEASE_VARIABLE];
     const { fetchTimeoutMs } = program.releases;
     const plain = Object.fromEntries(Object.entries(variables).filter(([, value]) => !isSealed(value)));
-    const env = { ...this.#options.env, ...plain, PWD: directory.path, ...WITHHELD_FROM_FETCH };
+    // If the commit is unknown, the name of the release stands in for it, so that one command serves both cases.
+    const env = {
+      ...this.#options.env,
+      [COMMIT_VARIABLE]: release,
+      ...plain,
+      PWD: directory.path,
+      ...WITHHELD_FROM_FETCH,
+    };
     const options = { env, cwd: directory.path, stdin: "ignore", output: "capture", graceMs: 0 } as const;
     const fill = async (command: string): Promise<FetchFailure | undefined> => {
       this.#log(`fetching ${release} into ${directory.path}`);

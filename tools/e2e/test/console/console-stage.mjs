@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { connect } from "@dister/client";
 import { startTestCluster } from "@dister/daemon/testing";
 import { deploy } from "@dister/deploy";
+import { readApplication } from "@dister/deploy/browser";
 import { until } from "@dister/testing/internal";
 import { chromium } from "playwright-core";
 import { sendVisitors } from "../../../../examples/demo/visitors.mjs";
@@ -93,7 +94,9 @@ export async function startWeb({ url, secret }, names) {
     processes: { web: { command: [process.execPath, "shop.cjs"], check: "/up" } },
   };
   /** Replaces the release and all variables. */
-  const deployRelease = (release, given = {}) => {
+  const deployRelease = async (name, given = {}) => {
+    // A deploy that names the current release would restart it.
+    const release = (await readApplication(client, "web")).head?.current.release === name ? undefined : name;
     const { variables = { CURRENCY: "EUR", DB_PASSWORD: "hunter2" }, ...options } = given;
     const change = { service: "web", release, settings, variables, prune: true };
     return statusOf(deploy(client, change, { author: "ada@ci", ...options }));

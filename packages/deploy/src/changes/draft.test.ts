@@ -1,0 +1,53 @@
+import { expect, test } from "vitest";
+import { SETTINGS, version, WrittenShop } from "../../test/written-shop.ts";
+import type { Version } from "../records/version.ts";
+import type { Change } from "./deploy.ts";
+
+const [A, B] = ["a".repeat(40), "b".repeat(40)];
+const settings = { ...SETTINGS, fetch: 'get "$COMMIT"' };
+const BY_NAME = { settings: { ...SETTINGS, fetch: 'get "$RELEASE"' } };
+const MAIN = { release: "main", commit: A };
+
+test.for<[string, string, Omit<Change, "service">, Partial<Version>?]>([
+  ["the same commit", "nothing", MAIN],
+  [
+    "a hash that the fetch takes as the release",
+    "nothing",
+    { release: "aaaaaaa", commit: A },
+    { ...BY_NAME, release: "aaaaaaa" },
+  ],
+  ["the same commit with another soak", "a version", { ...MAIN, settings: { ...settings, soak: 0 } }],
+  ["only a variable", "a version", { variables: { B: "1" } }],
+  ["another commit", "a fetch", { ...MAIN, commit: B }],
+  ["another name", "a fetch", { ...MAIN, release: "v1" }],
+  ["an unknown commit", "a fetch", { release: "main" }],
+  ["a commit that was never known", "a fetch", { release: "main" }, { commit: undefined }],
+  ["a commit that the fetch ignores", "a fetch", MAIN, BY_NAME],
+  ["the same commit with a variable", "a fetch", { ...MAIN, variables: { B: "1" } }],
+  ["another fetch command", "a fetch", BY_NAME],
+  ["another cwd", "a fetch", { ...MAIN, settings: { ...settings, cwd: "/opt/$RELEASE" } }],
+])("a deploy of %s makes %s", async ([, expected, change, fields]) => {
+  const current = version(1, { ...MAIN, settings, ...fields });
+  const { plan } = await new WrittenShop(current).deploy(change, { dryRun: true });
+  const { number, fetchId, commit } = plan.version;
+  expect(number).toBe(expected === "nothing" ? 1 : 2);
+  expect(fetchId !== current.fetchId).toBe(expected === "a fetch");
+  expect(plan.changes.release !== undefined).toBe(expected === "a fetch");
+  expect(commit).toBe(change.release === undefined ? A : change.commit);
+});
+
+test.for([
+  [{ release: "shared" }, "cannot be named shared"],
+  [{ release: "main", commit: "abcdef0" }, "full hash"],
+  [{ commit: A }, "needs a release"],
+] as const)("a deploy of %j is refused", async ([change, message]) => {
+  await expect(new WrittenShop(version(1)).deploy(change)).rejects.toThrow(message);
+});
+
+test("a deploy of the current name restarts a directory that the user provides, unless a machine has its own fetch", async () => {
+  const shop = new WrittenShop(version(1));
+  const planned = async () => (await shop.deploy({ release: "v1" }, { dryRun: true })).plan.version;
+  expect(await planned()).toMatchObject({ number: 2, kind: "restart", fetchId: version(1).fetchId });
+  shop.list("vm1", { overrides: ["fetch"] });
+  expect((await planned()).fetchId).not.toBe(version(1).fetchId);
+});

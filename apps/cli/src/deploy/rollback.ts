@@ -122,7 +122,7 @@ function rollbackReply({ plan, following }: RollbackResult, subject: string): Re
   const data = { service, status, version: shownVersion(version ?? before), changes, further: further?.command };
   const stays = before === NO_VERSION ? `${subject} has no version` : `${subject} stays at ${versionText(before)}`;
   const decided = {
-    restored: `${subject} is back at ${version?.release ?? `#${version?.restores}`}`,
+    restored: `${subject} is back at ${deploy.codeText(version ?? {}) ?? `#${version?.restores}`}`,
     aborted: `the rollout is aborted, and ${stays}`,
     unchanged: `unchanged: nothing was rolled back, and ${stays}`,
   }[status];

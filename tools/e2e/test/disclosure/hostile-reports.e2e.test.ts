@@ -61,6 +61,8 @@ const VERSION: Required<Omit<Version, "isPurged" | "isRejection">> = {
   kind: "rollback",
   runId: "other",
   fetchId: "f",
+  commit: "a".repeat(40),
+  commitSubject: "subject",
   release: "r0",
   variables: { A: "1" },
   settings: { cwd: "/srv", processes: { web: { command: "c" } } },
@@ -126,6 +128,8 @@ const BAKE: Required<Bake> = {
 const VERDICT: Required<Verdict> = { runId: JUDGED_ID, status: "rejected", at, failure: FAILURE, alerts: [FAILURE] };
 const ROLLOUT: Required<Rollout> = {
   isHalted: undefined,
+  commit: "a".repeat(40),
+  commitSubject: "subject",
   number: 2,
   kind: "deploy",
   runId: "tried",

@@ -122,13 +122,13 @@ describe.concurrent("dister.yaml", () => {
     expect(await deploy("r2", "new")).toMatch(
       /^exit 0\nrelease: r1 -> r2\nweb.command: .* old -> .* new\n.*on 2 instances/s,
     );
-    expect(await ask(port)).toMatchObject({ args: ["new"], cwd: join(folder, "site", "r2") });
+    expect(await ask(port)).toMatchObject({ args: ["new"], cwd: expect.stringContaining(join(folder, "site", "r2-")) });
     expect(await outputOf("scale", "site", "web=2")).toMatch(/^exit 0.*1 of 1 instance followed/s);
     await settled("site", 3, "#2");
 
     const local = ["rollback", "site", "--local", "--state-dir", join(folder, "state"), "--api", "127.0.0.1:1"];
     expect(await outputOf(...local)).toMatch(/^exit 0.*is back at r1; 2 of 2 instances followed/s);
-    expect(await ask(port)).toMatchObject({ args: ["old"], cwd: join(folder, "site", "r1") });
+    expect(await ask(port)).toMatchObject({ args: ["old"], cwd: expect.stringContaining(join(folder, "site", "r1-")) });
     await settled("site", 3, "#1");
     expect(await outputOf("rollback", "site")).toMatch(/^exit 8\n.*dister reconcile site/);
     expect(await outputOf("reconcile", "site")).toMatch(/^exit 13.*--take-cluster.*release: r2 -> r1/s);

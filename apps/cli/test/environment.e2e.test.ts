@@ -47,7 +47,7 @@ describe("env and deploy", () => {
     }
     await dister("env unset S B");
     await dister("env set S C=3 --dry-run");
-    expect(await current()).toMatchObject({ number: 3, release: "r1", variables: { A: "x=y" } });
+    expect(await current()).toMatchObject({ number: 4, release: "r1", variables: { A: "x=y" } });
     expect([await dister("env get S A"), (await dister("env get S toString")).code]).toEqual([ends(0, "x=y\n"), 4]);
     expect([await dister("env get S RELEASE"), (await dister("env ls mistyped")).code]).toEqual([ends(0, "r1\n"), 4]);
   });

@@ -1,4 +1,4 @@
-// Two real programs that keep their state in their own files. Each has a page at `/`, and stores orders with a title.
+// Two real programs that keep their state in their own files. Each has a page, and stores orders with a title.
 
 import { cpSync } from "node:fs";
 import { join } from "node:path";
@@ -13,6 +13,7 @@ export interface StatefulProgram {
   readonly files: Readonly<Record<string, string>>;
   /** Files with which the page fails, while the check passes. */
   readonly brokenFiles: Readonly<Record<string, string>>;
+  readonly page: string;
   readonly check: string;
   /** A script that runs once after the first start. */
   readonly setUp?: string;
@@ -52,9 +53,16 @@ export const NODE_RED: StatefulProgram = {
     "flows.json": flows(200),
   },
   brokenFiles: { "flows.json": flows(500) },
+  page: "/",
   check: "/up",
   orders: "/orders",
 };
+
+const GITEA_SETTINGS = [
+  "[server]\nHTTP_ADDR = 127.0.0.1\nDISABLE_SSH = true",
+  "[database]\nDB_TYPE = sqlite3",
+  "[security]\nINSTALL_LOCK = true\nPASSWORD_HASH_ALGO = pbkdf2_v1",
+].join("\n");
 
 export const GITEA: StatefulProgram = {
   name: "Gitea",
@@ -62,13 +70,10 @@ export const GITEA: StatefulProgram = {
   install: async (local) => cpSync(GITEA_PROGRAM!, join(local, "bin/gitea")),
   files: {
     "start.sh": 'exec gitea --work-path "$PWD" web --port "$PORT"',
-    "custom/conf/app.ini": [
-      "[server]\nHTTP_ADDR = 127.0.0.1\nDISABLE_SSH = true",
-      "[database]\nDB_TYPE = sqlite3",
-      "[security]\nINSTALL_LOCK = true\nPASSWORD_HASH_ALGO = pbkdf2_v1",
-    ].join("\n"),
+    "custom/conf/app.ini": GITEA_SETTINGS,
   },
-  brokenFiles: { "custom/templates/home.tmpl": "{{index .NoSuchList 1}}" },
+  brokenFiles: { "custom/conf/app.ini": `${GITEA_SETTINGS}\n[repository]\nROOT = mistyped` },
+  page: "/api/v1/repos/alice/orders/tags",
   check: "/api/healthz",
   setUp: `dister exec -- sh -c 'gitea --work-path "$PWD" admin user create --username ${LOGIN.replace(":", " --password ")} --email alice@example.invalid --must-change-password=false'
     curl -fsS -u ${LOGIN} --json '{"name":"orders"}' 127.0.0.1:3000/api/v1/user/repos`,

@@ -12,7 +12,7 @@ const REPOSITORY = "git://127.0.0.1/shop.git";
 /** Each visitor opens the page and places an order. The script prints the outcome of each order. */
 const VISITORS = `for (let number = 1; ; number++) {
   const headers = { "x-forwarded-for": "127.1." + (number >> 8) + "." + (number & 255) };
-  await fetch("http://127.0.0.1:3000/", { headers }).then((reply) => reply.text(), () => {});
+  await fetch("http://127.0.0.1:3000" + process.argv[3], { headers }).then((reply) => reply.text(), () => {});
   const order = {
     method: "POST",
     headers: { ...headers, "content-type": "application/json", authorization: "Basic " + btoa("${LOGIN}") },
@@ -41,7 +41,7 @@ for (const program of [NODE_RED, GITEA]) {
     let good: string;
 
     const acknowledged = () => visitors.output.match(/(?<=^acknowledged )order-\d+(?=\n)/gm) ?? [];
-    const pageStatus = () => machine.sh("curl -so /dev/null -w '%{http_code}' 127.0.0.1:3000");
+    const pageStatus = () => machine.sh(`curl -so /dev/null -w '%{http_code}' 127.0.0.1:3000${program.page}`);
 
     /** Pushes a commit to `main`, and returns its short hash. */
     function push(subject: string, files: StatefulProgram["files"] = {}): Promise<string> {
@@ -79,7 +79,7 @@ for (const program of [NODE_RED, GITEA]) {
       await machine.sh(`cd ~/shop; dister init; useradd --create-home shop; dister deploy shop main
         dister run shop --install --user shop --listen 3000; ${program.setUp ?? ""}`);
       machine.write("/root/visitors.mjs", VISITORS);
-      visitors = machine.start(`exec node /root/visitors.mjs ${program.orders}`);
+      visitors = machine.start(`exec node /root/visitors.mjs ${program.orders} ${program.page}`);
       await until(
         () => acknowledged().length >= 20,
         () => visitors.output,

@@ -1,4 +1,4 @@
-import { HOSTS_RULE, isSshHost } from "@dister/deploy/browser";
+import { HOSTS_RULE, isSshHost } from "@dister/deploy/internal/browser";
 import { Argument, Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { addAudit, addRole, addToken } from "./access/commands.ts";
 import { addOwner } from "./access/owner-commands.ts";

@@ -4,7 +4,7 @@ import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { reservePorts } from "@dister/daemon/testing";
-import { openState, SupervisedInstance } from "@dister/deploy/instance";
+import { openState, SupervisedInstance } from "@dister/deploy/internal/instance";
 import { type CheckResult, HEALTH_PATH } from "@dister/supervisor";
 import { ScriptedLauncher } from "@dister/supervisor/internal/testing";
 import { eventually, isOpen, isRunning, until } from "@dister/testing/internal";

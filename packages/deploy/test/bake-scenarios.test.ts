@@ -2,7 +2,7 @@
 
 import { deployKeys } from "@dister/model";
 import { describe, expect, test } from "vitest";
-import { accept, awaitBake, BAKE, bakeSummary, type DeployOptions, purge } from "../src/index.ts";
+import { accept, awaitBake, BAKE, bakeSummary, type DeployOptions, purge } from "../src/internal.ts";
 import { SETTINGS, Site } from "./site.ts";
 
 const KEYS = deployKeys("shop");

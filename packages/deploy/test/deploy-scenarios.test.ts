@@ -7,7 +7,7 @@ import {
   restart,
   scale,
   type VerifiedStage,
-} from "../src/index.ts";
+} from "../src/internal.ts";
 import { SETTINGS, Site } from "./site.ts";
 
 const V2 = { release: "v2" };

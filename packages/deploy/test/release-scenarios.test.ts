@@ -2,7 +2,7 @@
 
 import { deployKeys } from "@dister/model";
 import { describe, expect, test } from "vitest";
-import * as api from "../src/index.ts";
+import * as api from "../src/internal.ts";
 import { SETTINGS, Site } from "./site.ts";
 
 const settings = { ...SETTINGS, releaseCommand: "migrate" };

@@ -1,7 +1,7 @@
 // The cases of strategies and continued bakes that `pnpm sim --commands` does not draw.
 
 import { describe, expect, test } from "vitest";
-import { accept, purge, type RolloutError, type Settings, scale } from "../src/index.ts";
+import { accept, deploy, purge, type RolloutError, type Settings, scale } from "../src/internal.ts";
 import { SETTINGS, Site } from "./site.ts";
 
 const RECREATE: Settings = { ...SETTINGS, strategy: "recreate", processes: { web: { command: "server" } } };
@@ -95,6 +95,14 @@ describe("the bake of a release", () => {
     expect(site.machines[0]!.router.save().routes[0]!.requests.baseline).toEqual({ callers: 50 });
   });
 
+  test("goes on if its commit is fetched again", async () => {
+    const site = await Site.running(1, { ...SETTINGS, fetch: "build $COMMIT" });
+    const code = { release: "v2", commit: "a".repeat(40) };
+    await site.deploy(code);
+    const { plan } = await site.deploy({ ...code, variables: { A: "2" } });
+    expect([plan.changes.release !== undefined, plan.bake?.continuesAgainst]).toEqual([true, "v1 (#1)"]);
+  });
+
   test("goes on after a purge, and keeps no purged value", async () => {
     const site = await Site.running(1);
     await site.deploy({ release: "v2", variables: { A: "2" } });
@@ -147,4 +155,13 @@ test("a deploy names a skipped instance that still serves old code", async () =>
     status: "done",
     following: { behind: [{ name: "vm2" }] },
   });
+});
+
+test("a deploy is refused while an instance runs the dister run of 0.3.0, but a change of variables is not", async () => {
+  const { client, cluster, parts } = await Site.running(1);
+  const [key, report] = [...cluster.records].find(([name]) => name.includes("/reports/"))!;
+  cluster.records.set(key, { ...report, value: String(report.value).replace('"strategy":"canary",', "") });
+  const plan = (change: object) => deploy(client, { service: "shop", ...change }, { ...parts, dryRun: true });
+  await expect(plan({ release: "v2" })).rejects.toThrow("vm1 still runs the dister run of 0.3.0");
+  expect((await plan({ variables: { A: "2" } })).status).toBe("planned");
 });

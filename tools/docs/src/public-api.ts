@@ -20,6 +20,7 @@ const PUBLIC_PACKAGES = [
   "packages/client",
   "packages/server",
   "packages/supervisor",
+  "packages/deploy",
   "packages/testing",
   "apps/daemon",
 ];

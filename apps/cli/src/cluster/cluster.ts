@@ -1,5 +1,5 @@
 import type { Client, WriteOptions } from "@dister/client";
-import { type Problem, problemsOf } from "@dister/deploy/browser";
+import { type Problem, problemsOf } from "@dister/deploy/internal/browser";
 import { DisterError, isHexId } from "@dister/types/internal";
 import { readAllLocally } from "../service/applications.ts";
 import { EXIT } from "../terminal/exit-code.ts";

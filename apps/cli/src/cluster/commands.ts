@@ -1,4 +1,4 @@
-import type { RunningInstance } from "@dister/deploy/browser";
+import type { RunningInstance } from "@dister/deploy/internal/browser";
 import type { Command } from "commander";
 import { withArrivals } from "../service/arriving-requests.ts";
 import { type WaitFlags, withWait } from "../service/commands.ts";

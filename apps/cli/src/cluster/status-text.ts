@@ -1,4 +1,4 @@
-import type { Problem } from "@dister/deploy/browser";
+import type { Problem } from "@dister/deploy/internal/browser";
 import { bytesText, countText, durationText, UNITS_MS } from "@dister/model";
 import { type ClientStatus, type MemberStatus, type NodeProblem, STATUS } from "@dister/types/internal";
 import { callersTable, ownersTable } from "../access/usage-table.ts";

@@ -2,8 +2,8 @@
 
 import { readFileSync } from "node:fs";
 import { hostname, userInfo } from "node:os";
-import { claimPeriod, isOutage, type Version, versionText } from "@dister/deploy/browser";
-import { readSavedVersion, type SavedVersion, specOf } from "@dister/deploy/instance";
+import { claimPeriod, isOutage, type Version, versionText } from "@dister/deploy/internal/browser";
+import { readSavedVersion, type SavedVersion, specOf } from "@dister/deploy/internal/instance";
 import { formatDuration, type Variables, WEB } from "@dister/model";
 import { keyFolders, openVariables } from "@dister/secrets";
 import { SystemLauncher } from "@dister/supervisor";

@@ -1,6 +1,6 @@
 // The texts of a bake: its policy in a plan, its progress, and its verdict.
 
-import type { Plan } from "@dister/deploy";
+import type { Plan } from "@dister/deploy/internal";
 import {
   type Application,
   BAKE,
@@ -13,7 +13,7 @@ import {
   recordedCommand,
   type Summary,
   versionText,
-} from "@dister/deploy/browser";
+} from "@dister/deploy/internal/browser";
 import { commandLine, countText, durationText, numberText } from "@dister/model";
 import { printable } from "../terminal/table.ts";
 import { lastOutputLines, retryLines } from "./failure-text.ts";

@@ -1,7 +1,7 @@
 // `--wait`: stays with a version until its bake has ended.
 
 import type { Client } from "@dister/client";
-import type { Plan } from "@dister/deploy";
+import type { Plan } from "@dister/deploy/internal";
 import {
   type Application,
   awaitBake,
@@ -9,7 +9,7 @@ import {
   type Version,
   versionText,
   type WaitOptions,
-} from "@dister/deploy/browser";
+} from "@dister/deploy/internal/browser";
 import { commandLine } from "@dister/model";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";

@@ -7,7 +7,7 @@ import {
   type Following,
   outcomeOf,
   type Version,
-} from "@dister/deploy/browser";
+} from "@dister/deploy/internal/browser";
 import { countText, isSealed, unsealedNames } from "@dister/model";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";

@@ -11,7 +11,7 @@ import type {
   RolloutProgress,
   RolloutSettings,
   VerifiedStage,
-} from "@dister/deploy";
+} from "@dister/deploy/internal";
 import {
   type Content,
   NO_VERSION,
@@ -21,7 +21,7 @@ import {
   ROLLOUT_SETTINGS,
   versionText,
   withoutRepeats,
-} from "@dister/deploy/browser";
+} from "@dister/deploy/internal/browser";
 import { commandLine, shellQuoted, type Variables } from "@dister/model";
 import { shellCommand, startTree } from "@dister/supervisor/internal/processes";
 import { isDisterError } from "@dister/types/internal";
@@ -141,7 +141,7 @@ export async function runChange(
   flags: ChangeFlags,
   session: Session,
 ): Promise<Reply> {
-  const { deploy, restart, RolloutError } = await import("@dister/deploy");
+  const { deploy, restart, RolloutError } = await import("@dister/deploy/internal");
   const { io } = session;
   const { service } = change;
   using watch = watching(session, flags);

@@ -1,6 +1,6 @@
 // The commands that change an application, or show it.
 
-import { PROCESS_SETTINGS, PROCESS_TYPE, ROLLOUT_SETTINGS, readSetting } from "@dister/deploy/browser";
+import { PROCESS_SETTINGS, PROCESS_TYPE, ROLLOUT_SETTINGS, readSetting } from "@dister/deploy/internal/browser";
 import { variableProblem } from "@dister/model";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { SHOW_VALUES } from "../kv/hidden.ts";

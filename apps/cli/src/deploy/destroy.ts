@@ -1,7 +1,7 @@
 // `dister destroy`: removes an application from its machines and from the cluster, after it has listed what goes.
 
 import type { Client } from "@dister/client";
-import { namesText, type RunningInstance, readWithLists, versionText } from "@dister/deploy/browser";
+import { namesText, type RunningInstance, readWithLists, versionText } from "@dister/deploy/internal/browser";
 import { commandLine, countText, deployKeys, publicKeyKey, serviceOfProcess } from "@dister/model";
 import { DisterError } from "@dister/types/internal";
 import { deployRule, runRule } from "../access/run-rules.ts";

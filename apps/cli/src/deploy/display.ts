@@ -1,5 +1,5 @@
-import type { RolloutProgress } from "@dister/deploy";
-import { type Application, activityOf, bakeSummary, type Following } from "@dister/deploy/browser";
+import type { RolloutProgress } from "@dister/deploy/internal";
+import { type Application, activityOf, bakeSummary, type Following } from "@dister/deploy/internal/browser";
 import { checkLines, FetchLines, type NamedActivity } from "../terminal/activity-lines.ts";
 import { colored } from "../terminal/colors.ts";
 import { hintLines } from "../terminal/hint-lines.ts";

@@ -1,6 +1,6 @@
 // The texts that help a person to act on a failure: the last output of the version, and how to deploy it all the same.
 
-import { expectAdvice, type Retry, type RolloutFailure, withoutRepeats } from "@dister/deploy/browser";
+import { expectAdvice, type Retry, type RolloutFailure, withoutRepeats } from "@dister/deploy/internal/browser";
 import { plainLine, printable } from "../terminal/table.ts";
 
 /** Says how to deploy a version that its visitors have spoken against. Returns no lines for any other failure. */

@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { type Code, hashOf } from "@dister/deploy/browser";
+import { type Code, hashOf } from "@dister/deploy/internal/browser";
 import { countText } from "@dister/model";
 import { usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";

@@ -1,7 +1,7 @@
 // `dister history`, and `dister rollout status`, `abort`, `accept`, and `dismiss`.
 
 import type { Client } from "@dister/client";
-import * as deploy from "@dister/deploy/browser";
+import * as deploy from "@dister/deploy/internal/browser";
 import { commandLine } from "@dister/model";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";

@@ -11,7 +11,7 @@ import {
   releaseJobOf,
   scaledCount,
   type Totals,
-} from "@dister/deploy/browser";
+} from "@dister/deploy/internal/browser";
 import { bytesText, commandLine, durationText, numberText } from "@dister/model";
 import { DisterError } from "@dister/types/internal";
 import { readAllLocally, readLocally } from "../service/applications.ts";

@@ -22,7 +22,7 @@ export async function readProject(named: string | undefined, io: Io): Promise<Pr
   const distrust = named === undefined ? plantingProblem(path, io) : undefined;
   if (distrust !== undefined) return { path, text: "", service: undefined, hosts: [], distrust };
   const text = await readText(path, io);
-  const { readDestination } = await import("@dister/deploy/destination");
+  const { readDestination } = await import("@dister/deploy/internal/destination");
   const { service, hosts, problem } = readDestination(text);
   if (problem !== undefined) throw usageError(printable(`${fileName(path)}: ${problem}`));
   return { path, text, service, hosts };

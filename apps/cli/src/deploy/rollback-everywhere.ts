@@ -1,6 +1,6 @@
 // `dister rollback --local` for all hosts. It needs no node.
 
-import type { Destination, Following } from "@dister/deploy/browser";
+import type { Destination, Following } from "@dister/deploy/internal/browser";
 import { commandLine } from "@dister/model";
 import { askRemote, failureLine, noHost } from "../ssh/ssh.ts";
 import { EXIT } from "../terminal/exit-code.ts";

@@ -3,14 +3,14 @@
 import { userInfo } from "node:os";
 import { resolve } from "node:path";
 import type { Client } from "@dister/client";
-import * as deploy from "@dister/deploy/browser";
+import * as deploy from "@dister/deploy/internal/browser";
 import {
   type Destination,
   NO_VERSION,
   type RollbackPlan,
   type RollbackResult,
   versionText,
-} from "@dister/deploy/browser";
+} from "@dister/deploy/internal/browser";
 import { commandLine, shellQuoted } from "@dister/model";
 import { stateFolder } from "../files/state-folder.ts";
 import type { Session } from "../session/session.ts";
@@ -82,7 +82,7 @@ export async function rollBackLocally(request: RollbackRequest, session: Session
 }
 
 async function rollBackOwnStates(request: RollbackRequest, session: Session): Promise<Reply> {
-  const { rollbackLocally } = await import("@dister/deploy/instance");
+  const { rollbackLocally } = await import("@dister/deploy/internal/instance");
   const { service, release, to, stateDir: directories = [stateFolder(session.io.env)] } = request;
   using watch = watching(session, request);
   const result = await rollbackLocally(service, {

@@ -1,6 +1,6 @@
 // The texts of a rollout: its change, its stages, its counts, and its outcome.
 
-import type { Plan, RolloutProgress } from "@dister/deploy";
+import type { Plan, RolloutProgress } from "@dister/deploy/internal";
 import {
   type Application,
   currentStage,
@@ -16,7 +16,7 @@ import {
   type Summary,
   summaryOf,
   versionText,
-} from "@dister/deploy/browser";
+} from "@dister/deploy/internal/browser";
 import { commandLine, countText, durationText, formatDuration } from "@dister/model";
 import { writtenAddress } from "@dister/types/internal";
 import { printable, simpleTable } from "../terminal/table.ts";

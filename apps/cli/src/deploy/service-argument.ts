@@ -1,6 +1,6 @@
 // The first argument of the commands for an application. Beside a dister.yaml, it can be left out.
 
-import { applicationProblem } from "@dister/deploy/browser";
+import { applicationProblem } from "@dister/deploy/internal/browser";
 import { type Command, InvalidArgumentError } from "commander";
 import { readNonEmpty } from "../session/arguments.ts";
 import type { Session } from "../session/session.ts";

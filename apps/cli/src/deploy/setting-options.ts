@@ -1,6 +1,6 @@
 // Turns the settings of `@dister/deploy` into options of a command.
 
-import { readSetting, type Setting, type SettingTable, writtenName } from "@dister/deploy/browser";
+import { readSetting, type Setting, type SettingTable, writtenName } from "@dister/deploy/internal/browser";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { accumulating, readDuration, readList } from "../session/arguments.ts";
 

@@ -1,5 +1,5 @@
-import type { Plan } from "@dister/deploy";
-import { OLD_PAGES_MS, type Strategy } from "@dister/deploy/browser";
+import type { Plan } from "@dister/deploy/internal";
+import { OLD_PAGES_MS, type Strategy } from "@dister/deploy/internal/browser";
 import { durationText } from "@dister/model";
 
 /** Returns a line for each strategy in a plan, which says for how long two versions will run. */

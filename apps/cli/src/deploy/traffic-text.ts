@@ -7,7 +7,7 @@ import {
   type RunningInstance,
   type Summary,
   type Totals,
-} from "@dister/deploy/browser";
+} from "@dister/deploy/internal/browser";
 import { countText, numberText } from "@dister/model";
 import { formatTable, printable } from "../terminal/table.ts";
 

@@ -3,7 +3,7 @@
 
 import { networkInterfaces } from "node:os";
 import type { Client } from "@dister/client";
-import type { InstanceAddress, OwnMachine, Protocol, StateKeeper } from "@dister/deploy/instance";
+import type { InstanceAddress, OwnMachine, Protocol, StateKeeper } from "@dister/deploy/internal/instance";
 import { isLoopback, retry } from "@dister/model";
 import { claimPort, HEALTH_PATH, type LocalProxy, type ProxyOptions, startProxy } from "@dister/supervisor";
 import { PROXY_PORTS } from "@dister/supervisor/internal";

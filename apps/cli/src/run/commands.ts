@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { PROCESS_SETTINGS, PROCESS_TYPE, PROCESS_TYPE_RULE, RELEASE_SETTINGS } from "@dister/deploy/browser";
+import { PROCESS_SETTINGS, PROCESS_TYPE, PROCESS_TYPE_RULE, RELEASE_SETTINGS } from "@dister/deploy/internal/browser";
 import { LIMITS, SERVICE_NAME } from "@dister/types/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { readService } from "../deploy/service-argument.ts";

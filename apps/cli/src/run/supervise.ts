@@ -6,7 +6,7 @@ import { createServer } from "node:net";
 import { resolve } from "node:path";
 import type { Client } from "@dister/client";
 import { shrinkHeap } from "@dister/daemon/internal";
-import { NO_VERSION } from "@dister/deploy/browser";
+import { NO_VERSION } from "@dister/deploy/internal/browser";
 import {
   DEFAULT_DRAIN_TIMEOUT_MS,
   likelyProtocol,
@@ -16,7 +16,7 @@ import {
   type StateKeeper,
   SupervisedInstance,
   statePath,
-} from "@dister/deploy/instance";
+} from "@dister/deploy/internal/instance";
 import { durationText, RUN_VARIABLE, type RunInstance, releasePart, serviceOfProcess } from "@dister/model";
 import { keyFolders, openVariables } from "@dister/secrets";
 import { type Launcher, type LauncherOptions, lossySink, SystemLauncher } from "@dister/supervisor";

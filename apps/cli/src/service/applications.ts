@@ -7,7 +7,7 @@ import {
   applicationProblem,
   isSupervised,
   readApplication,
-} from "@dister/deploy/browser";
+} from "@dister/deploy/internal/browser";
 import { processOfService } from "@dister/model";
 import { isDisterError } from "@dister/types/internal";
 

@@ -3,7 +3,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@dister/client";
-import type { RunningInstance } from "@dister/deploy/browser";
+import type { RunningInstance } from "@dister/deploy/internal/browser";
 import { countText, durationText } from "@dister/model";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";

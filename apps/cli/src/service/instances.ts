@@ -1,5 +1,5 @@
 import type { Client, ModeResult, WriteOptions } from "@dister/client";
-import type { RunningInstance } from "@dister/deploy/browser";
+import type { RunningInstance } from "@dister/deploy/internal/browser";
 import { formatDuration, serviceOfProcess } from "@dister/model";
 import type { InstanceMode } from "@dister/types/internal";
 import { writtenAddress } from "@dister/types/internal";

@@ -1,7 +1,7 @@
 // `dister service rm`. A program that holds a lease registers its instance again, so a removal alone does not end that instance.
 
 import type { Client, Instance } from "@dister/client";
-import { isSupervised } from "@dister/deploy/browser";
+import { isSupervised } from "@dister/deploy/internal/browser";
 import { commandLine, countText, processOfService } from "@dister/model";
 import { isDisterError } from "@dister/types/internal";
 import { refused } from "../terminal/failure.ts";

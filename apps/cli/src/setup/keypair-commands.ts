@@ -2,7 +2,7 @@
 
 import { rmSync } from "node:fs";
 import type { Client } from "@dister/client";
-import { publishedKeys, readApplication } from "@dister/deploy";
+import { publishedKeys, readApplication } from "@dister/deploy/internal";
 import { parseSealed, publicKeyKey } from "@dister/model";
 import { createPrivateKey, keyFiles, keyFolders, keyIdOf, publicKeyOf, SYSTEM_KEY_FOLDER } from "@dister/secrets";
 import { onDisk } from "@dister/types/internal/system";

@@ -1,6 +1,6 @@
 // What every wait shows about its instances: the output of the fetch, and the last result of the check.
 
-import type { Activity } from "@dister/deploy/browser";
+import type { Activity } from "@dister/deploy/internal/browser";
 import { JobLines } from "./job-lines.ts";
 import { printable } from "./table.ts";
 

@@ -1,4 +1,4 @@
-import { withoutRepeats } from "@dister/deploy/browser";
+import { withoutRepeats } from "@dister/deploy/internal/browser";
 import type { StartHint } from "@dister/supervisor/internal/reports";
 
 /** Returns the lines that say why the processes of an instance do not start, with their output. */

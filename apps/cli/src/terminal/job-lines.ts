@@ -1,4 +1,4 @@
-import type { ReleaseJob } from "@dister/deploy/browser";
+import type { ReleaseJob } from "@dister/deploy/internal/browser";
 import { countText } from "@dister/model";
 import { plainLine, printable } from "./table.ts";
 

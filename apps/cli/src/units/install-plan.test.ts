@@ -1,4 +1,4 @@
-import type { Settings } from "@dister/deploy/browser";
+import type { Settings } from "@dister/deploy/internal/browser";
 import { expect, test } from "vitest";
 import { planInstall, type Typed } from "./install-plan.ts";
 

@@ -10,7 +10,7 @@ import {
   RELEASE_SETTINGS,
   type Settings,
   settingChanges,
-} from "@dister/deploy/browser";
+} from "@dister/deploy/internal/browser";
 import { commandLine, WEB } from "@dister/model";
 import { setupError } from "../machine/machine.ts";
 import { printable } from "../terminal/table.ts";

@@ -10,7 +10,7 @@ import {
   jobText,
   readApplication,
   releaseJobOf,
-} from "@dister/deploy/browser";
+} from "@dister/deploy/internal/browser";
 import { commandLine, serviceOfProcess } from "@dister/model";
 import type { StartHint } from "@dister/supervisor/internal/reports";
 import { isInUnit } from "../machine/linux-process.ts";

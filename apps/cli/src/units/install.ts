@@ -10,7 +10,7 @@ import {
   type Settings,
   timeLimitsOf,
   type Version,
-} from "@dister/deploy";
+} from "@dister/deploy/internal";
 import { commandLine, durationText, isLoopback, serviceOfProcess } from "@dister/model";
 import { keyFiles, SYSTEM_KEY_FOLDER } from "@dister/secrets";
 import { isDisterError } from "@dister/types/internal";

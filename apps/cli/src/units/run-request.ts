@@ -8,7 +8,7 @@ import {
   processContradiction,
   RELEASE_SETTINGS,
   releaseContradiction,
-} from "@dister/deploy/browser";
+} from "@dister/deploy/internal/browser";
 import { WEB } from "@dister/model";
 import { InvalidArgumentError } from "commander";
 

@@ -1,6 +1,6 @@
 // The systemd unit that `dister run --install` writes for one process type of a service.
 
-import { PROCESS_TYPE } from "@dister/deploy/browser";
+import { PROCESS_TYPE } from "@dister/deploy/internal/browser";
 import { serviceOfProcess, WEB } from "@dister/model";
 import { setupError } from "../machine/machine.ts";
 import { commandLine, quoted, shellLine } from "../machine/unit.ts";

@@ -1,6 +1,6 @@
 // The abort of a rollout, the end of a bake, and the rollback of an application. Each is one write, so it needs no open tab.
 
-import * as deploy from "@dister/deploy/browser";
+import * as deploy from "@dister/deploy/internal/browser";
 import { commandLine, deployKeys } from "@dister/model";
 import { caller, client, denied } from "../live/session.ts";
 import { changesText } from "../model/applications.ts";

@@ -1,5 +1,5 @@
 import type { Instance, Service } from "@dister/client";
-import { isSupervised } from "@dister/deploy/browser";
+import { isSupervised } from "@dister/deploy/internal/browser";
 import { commandLine, countText, shellQuoted } from "@dister/model";
 import { isInUse } from "@dister/types/internal";
 import { client, denied, prefixes } from "../live/session.ts";

@@ -1,5 +1,5 @@
 import type { KvRecord, Service, Watched } from "@dister/client";
-import { applicationOf, deployStateOf, type Lists, listsOf } from "@dister/deploy/browser";
+import { applicationOf, deployStateOf, type Lists, listsOf } from "@dister/deploy/internal/browser";
 import { deployKeys, serviceOfProcess } from "@dister/model";
 import { signal } from "@preact/signals";
 import { useMemo } from "preact/hooks";

@@ -11,7 +11,7 @@ import {
   type RunningInstance,
   type Totals,
   versionText,
-} from "@dister/deploy/browser";
+} from "@dister/deploy/internal/browser";
 import { countText, processOfService } from "@dister/model";
 import type { ShownService } from "./services.ts";
 

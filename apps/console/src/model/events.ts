@@ -1,5 +1,5 @@
 import type { WatchEvent } from "@dister/client";
-import { START_NOTES } from "@dister/deploy/browser";
+import { START_NOTES } from "@dister/deploy/internal/browser";
 import { countText, reportedNote } from "@dister/model";
 import { hrefOf } from "./address.ts";
 import { progressText, rolloutTitle, rolloutTone, type ServiceRollout, statusText } from "./rollouts.ts";

@@ -1,4 +1,4 @@
-import type { Totals } from "@dister/deploy/browser";
+import type { Totals } from "@dister/deploy/internal/browser";
 import { numberText } from "@dister/model";
 
 /** Matches invisible characters, and characters that reorder the surrounding text. Tabs and line feeds do not match. */

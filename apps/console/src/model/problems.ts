@@ -1,5 +1,5 @@
 import type { HealthReport } from "@dister/client";
-import { type Application, problemsOf } from "@dister/deploy/browser";
+import { type Application, problemsOf } from "@dister/deploy/internal/browser";
 import { serviceProblems } from "@dister/model";
 import { NODE_PROBLEMS, type NodeProblem, SEVERITIES } from "@dister/types/internal";
 import { hrefOf } from "./address.ts";

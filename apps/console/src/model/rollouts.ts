@@ -7,7 +7,7 @@ import {
   type RunningInstance,
   type Summary,
   summaryOf,
-} from "@dister/deploy/browser";
+} from "@dister/deploy/internal/browser";
 import type { WatchedApplication } from "./applications.ts";
 
 /** For how long after its end a rollout is still shown with its stages. */

@@ -1,4 +1,4 @@
-import { bakeMode, versionText } from "@dister/deploy/browser";
+import { bakeMode, versionText } from "@dister/deploy/internal/browser";
 import { countText } from "@dister/model";
 import { hrefOf } from "../model/address.ts";
 import { isStarting, latelyOf, type WatchedApplication } from "../model/applications.ts";

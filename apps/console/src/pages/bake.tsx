@@ -7,7 +7,7 @@ import {
   changesBetween,
   type RolloutFailure,
   versionText,
-} from "@dister/deploy/browser";
+} from "@dister/deploy/internal/browser";
 import { countText, durationText, numberText } from "@dister/model";
 import { acceptVersion } from "../actions/rollouts.ts";
 import type { WatchedApplication } from "../model/applications.ts";

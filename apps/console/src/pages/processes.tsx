@@ -1,4 +1,4 @@
-import { type ProcessReport, problemsOf, type RunningInstance } from "@dister/deploy/browser";
+import { type ProcessReport, problemsOf, type RunningInstance } from "@dister/deploy/internal/browser";
 import { bytesText } from "@dister/model";
 import { applicationDenial } from "../live/use-applications.ts";
 import { isStarting, type WatchedApplication } from "../model/applications.ts";

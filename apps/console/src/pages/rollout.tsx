@@ -5,7 +5,7 @@ import {
   type RunningInstance,
   releaseWarning,
   versionText,
-} from "@dister/deploy/browser";
+} from "@dister/deploy/internal/browser";
 import { countText, durationText, numberText, serviceOfProcess } from "@dister/model";
 import { abortRollout } from "../actions/rollouts.ts";
 import { hrefOf } from "../model/address.ts";

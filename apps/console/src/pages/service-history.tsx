@@ -1,4 +1,4 @@
-import { type HistoryEntry, historyOf, versionText } from "@dister/deploy/browser";
+import { type HistoryEntry, historyOf, versionText } from "@dister/deploy/internal/browser";
 import { changeDenial, rollBackService } from "../actions/rollouts.ts";
 import { changesText, followingText, type WatchedApplication } from "../model/applications.ts";
 import { visible } from "../model/format.ts";

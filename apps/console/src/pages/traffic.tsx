@@ -11,7 +11,7 @@ import {
   type Totals,
   type Version,
   withoutRepeats,
-} from "@dister/deploy/browser";
+} from "@dister/deploy/internal/browser";
 import { numberText } from "@dister/model";
 import { errorsText, visible } from "../model/format.ts";
 import { Code, Copyable } from "../parts/code.tsx";

@@ -1,12 +1,11 @@
 // Makes a new version: tries it with a rollout, and stores it if it passes.
 
 import type { Operation } from "@dister/client";
-import { commandLine, deployKeys, durationText, releasePart } from "@dister/model";
+import { commandLine, deployKeys, releasePart } from "@dister/model";
 import type { Strategy } from "@dister/supervisor/internal/reports";
 import { checkFields, checkFunction, DisterError, isDisterError } from "@dister/types/internal";
-import type { Application, RunningInstance } from "../records/application.ts";
+import type { Application } from "../records/application.ts";
 import { checkApplication, type DeployClient, readApplication, releaseJobOf } from "../records/application.ts";
-import { readWithLists } from "../records/history.ts";
 import type { BakePolicy } from "../records/policy.ts";
 import { assertAgreement, namesText } from "../records/problems.ts";
 import { jobText } from "../records/release-job.ts";
@@ -14,7 +13,7 @@ import type { Rollout, Stage } from "../records/rollout.ts";
 import { type Changes, changesBetween, NO_VERSION, type Version, versionText } from "../records/version.ts";
 import { continuedBake, type NextBake } from "../rollout/continued-bake.ts";
 import { awaitConvergence, type Following, type FollowOptions } from "../rollout/convergence.ts";
-import { RolloutDriver, type RolloutOptions, TRIAL_TTL_MS } from "../rollout/driver.ts";
+import { RolloutDriver, type RolloutOptions } from "../rollout/driver.ts";
 import { Context, isOutage, type OperationOptions, refused } from "../rollout/operation.ts";
 import {
   activeInstances,
@@ -47,6 +46,7 @@ import {
 } from "../settings/settings.ts";
 import { ROLLOUT_SETTINGS } from "../settings/table.ts";
 import { checkCode, draft } from "./draft.ts";
+import { readWhenReady } from "./ready.ts";
 import { planJob, type ReleaseCommandOptions } from "./release-command.ts";
 import { checkEdits, editedVariables, type VariableEdits } from "./variables.ts";
 
@@ -105,6 +105,7 @@ export interface PlannedBake extends Pick<BakePolicy, "mode" | "isFormerFinal"> 
   readonly continuesAgainst?: string | undefined;
 }
 
+/** How a change has ended, unless it has failed. */
 export interface DeployResult {
   /**
    * - `done`: the version has passed its rollout, and is stored.
@@ -149,13 +150,8 @@ const OPTIONS = [
 ];
 /** The most characters of a version as JSON. The head contains two versions, and a report can contain a head. */
 const VERSION_CHARS_MAX = 131_072;
-/** How long the trial of a dead rollout can last. The cluster ends a lease after about two TTLs at the latest. */
-const DEAD_TRIAL_MS = 2.5 * TRIAL_TTL_MS;
-/** How long a rollout waits for the first report of an instance that has just registered, in milliseconds. */
-const FIRST_REPORT_MS = 5_000;
 /** How long a rollout that its caller has aborted still waits to see the instances return, in milliseconds. */
 const ABORT_WAIT_MS = 2_000;
-const POLL_MS = 200;
 const JOB_POLL_MS = 1_000;
 
 /**
@@ -248,51 +244,6 @@ async function firstRead(context: Context): Promise<Application> {
     if (!isOutage(error) || isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE")) throw error;
     return context.persist(read);
   });
-}
-
-/** Reads the application, once an earlier rollout has ended and the instances have finished earlier changes. */
-async function readWhenReady(context: Context, options: DeployOptions): Promise<Stored> {
-  const { client, service, clock } = context;
-  let first: Stored | undefined;
-  let hasTold = false;
-  for (let waitedMs = 0; ; waitedMs += POLL_MS) {
-    const stored = await context.persist((call) => readWithLists(client, service, call));
-    if (options.dryRun) return stored;
-    if (stored.trialIndex !== 0) {
-      const { author = "another command" } = stored.trial?.version ?? {};
-      if (first === undefined)
-        context.onWait(`waiting for the rollout by ${author}, which ends within seconds if its command has died`);
-      // A trial that is written again belongs to a command that is alive.
-      if (waitedMs > DEAD_TRIAL_MS || stored.trialIndex !== (first ?? stored).trialIndex) {
-        const message = `a rollout of ${service} by ${author} is running; see "${commandLine("rollout status", service)}"`;
-        throw new DisterError("DISTER_ERR_LOCK_HELD", { name: service }, { message });
-      }
-    } else {
-      const { stageTimeoutMs } = timeLimitsOf((stored.head?.current ?? NO_VERSION).settings, options);
-      const isAwaited = (instance: RunningInstance): boolean =>
-        instance.report?.headIndex === stored.headIndex
-          ? waitedMs < stageTimeoutMs && options.soak !== 0 && isSettling(instance)
-          : waitedMs < FIRST_REPORT_MS && instance.state !== "absent";
-      const awaited = stored.instances.find(isAwaited);
-      if (options.force || awaited === undefined) return stored;
-      if (!hasTold && waitedMs >= FIRST_REPORT_MS) {
-        hasTold = true;
-        context.onWait(
-          `waiting up to ${durationText(stageTimeoutMs)} for ${awaited.name} to finish starting its processes`,
-        );
-      }
-    }
-    first ??= stored;
-    const startMs = clock.nowMs();
-    await context.pause(POLL_MS);
-    waitedMs += Math.min(clock.nowMs() - startMs - POLL_MS, POLL_MS);
-  }
-}
-
-/** Whether an instance is in the middle of a change or a start. A rollout would mistake it for a broken instance. */
-function isSettling({ report }: RunningInstance): boolean {
-  const { isChanging, isHealthy, processes } = report!;
-  return (isChanging && isHealthy) || processes.some(({ state, lastEnd }) => state === "starting" && !lastEnd);
 }
 
 async function planChange(

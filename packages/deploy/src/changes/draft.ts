@@ -62,7 +62,9 @@ export function draft(application: Application, wish: Wish, runId: string): Draf
   const content = { ...code, variables, settings };
   const endsHold = application.isHeld && wish.skipsReleaseCommand;
   if (endsHold || !isSameContent(current, content)) return { kind, content, isUnchanged: false };
-  return { kind: "restart", content, isUnchanged: kind !== "restart" && need === "nothing" };
+  // A version that has halted must pass a rollout before any command succeeds with it.
+  const isHalted = application.head?.haltedAt !== undefined;
+  return { kind: "restart", content, isUnchanged: kind !== "restart" && need === "nothing" && !isHalted };
 }
 
 /**

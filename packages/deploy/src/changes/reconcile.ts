@@ -32,6 +32,7 @@ export interface ReconcileResult {
   readonly following?: Following | undefined;
 }
 
+/** Returns the versions that machines keep instead of the current one. Their texts come from those machines. */
 export function differencesOf(application: Application): Differences {
   const cluster = application.head?.current;
   const machines = driftedInstances(application).map(({ name, report }) => {

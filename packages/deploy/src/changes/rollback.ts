@@ -14,6 +14,7 @@ import { timeLimitsOf } from "../rollout/plan.ts";
 import { closeRollout, headWith, nextVersionNumber, type Stored, storeHead, unchanged } from "../rollout/writes.ts";
 import { type Destination, furtherBack, restoredVersion } from "./rollback-target.ts";
 
+/** Where a rollback goes, and how its caller follows it. */
 export interface RollbackOptions extends OperationOptions, Destination, FollowOptions {
   /** Called before anything is changed. If it throws, nothing is. */
   readonly onPlan?: ((plan: RollbackPlan) => void) | undefined;
@@ -37,6 +38,7 @@ export interface RollbackPlan {
   readonly further?: { readonly version: Version; readonly command: string } | undefined;
 }
 
+/** What a rollback has done. `outcomeOf` says whether it has changed anything. */
 export interface RollbackResult {
   readonly plan: RollbackPlan;
   /** Which instances run the version. Check `behind`, which is no error. Absent after a dry run, and without `wait`. */

@@ -69,6 +69,14 @@ export async function editedVariables(
     for (const [name, value] of secrets) next.set(name, await seal({ service, name, value }, publicKey));
   }
   const variables = sortedVariables(next);
+  return { variables, warnings: secretWarnings(secrets, { before, variables }) };
+}
+
+/** @throws DisterError `DISTER_ERR_INVALID` if a new secret also occurs in a plain value. */
+function secretWarnings(
+  secrets: ReadonlyMap<string, string>,
+  { before, variables }: Record<"before" | "variables", Variables>,
+): string[] {
   const warnings: string[] = [];
   for (const [name, secret] of secrets) {
     const copy = plainCopyOf(secret, variables);
@@ -78,7 +86,7 @@ export async function editedVariables(
     if (copy !== undefined) warnings.push(advice);
     if (wasPlain) warnings.push(`${name} was stored as plain text, and may be in backups. Change that password`);
   }
-  return { variables, warnings };
+  return warnings;
 }
 
 /**

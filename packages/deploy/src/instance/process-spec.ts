@@ -1,7 +1,7 @@
 // Turns a version into what a supervisor runs for one process type on one machine. All defaults of the settings are here.
 
 import { COMMIT_VARIABLE, RELEASE_VARIABLE, releasePart, WEB } from "@dister/model";
-import type { ProcessCheck, ProcessSpec, Program } from "@dister/supervisor";
+import type { ProcessCheck, ProcessSpec, Program, Timing } from "@dister/supervisor";
 import { shellCommand } from "@dister/supervisor/internal/processes";
 import { directoryIdOf, type Version } from "../records/version.ts";
 import { DEFAULT_FETCH_TIMEOUT_MS, DEFAULT_START_TIMEOUT_MS } from "../rollout/plan.ts";
@@ -101,21 +101,27 @@ function programOf(settings: Overrides): Program {
     port: protocol === "none" ? "none" : port,
     extraPorts: settings.extraPort ?? [],
     check,
-    // A check command runs less often, because a command such as `celery inspect ping` needs a second or more of CPU time.
-    checkIntervalMs: settings.checkInterval ?? (check.type === "command" ? 10_000 : 1_000),
-    checkTimeoutMs: settings.checkTimeout ?? (check.type === "command" ? 20_000 : 5_000),
-    startTimeoutMs: settings.startTimeout ?? DEFAULT_START_TIMEOUT_MS,
-    hangTimeoutMs: settings.hangTimeout ?? 30_000,
-    // With `recreate`, a process gets a short drain, because new requests wait until its last connection has ended.
-    drainTimeoutMs: settings.drainTimeout ?? (strategy === "recreate" ? 5_000 : DEFAULT_DRAIN_TIMEOUT_MS),
+    ...timingOf(settings, check),
     stopSignal: settings.stopSignal ?? "SIGTERM",
-    stopTimeoutMs: settings.stopTimeout ?? 30_000,
     releases: {
       fetch: settings.fetch,
       fetchTimeoutMs: settings.fetchTimeout ?? DEFAULT_FETCH_TIMEOUT_MS,
       keepCount: settings.keepReleases ?? 5,
       shared: settings.shared,
     },
+  };
+}
+
+function timingOf(settings: Overrides, check: ProcessCheck): Timing {
+  return {
+    // A check command runs less often, because a command such as `celery inspect ping` needs a second or more of CPU time.
+    checkIntervalMs: settings.checkInterval ?? (check.type === "command" ? 10_000 : 1_000),
+    checkTimeoutMs: settings.checkTimeout ?? (check.type === "command" ? 20_000 : 5_000),
+    startTimeoutMs: settings.startTimeout ?? DEFAULT_START_TIMEOUT_MS,
+    hangTimeoutMs: settings.hangTimeout ?? 30_000,
+    // With `recreate`, a process gets a short drain, because new requests wait until its last connection has ended.
+    drainTimeoutMs: settings.drainTimeout ?? (settings.strategy === "recreate" ? 5_000 : DEFAULT_DRAIN_TIMEOUT_MS),
+    stopTimeoutMs: settings.stopTimeout ?? 30_000,
   };
 }
 

@@ -10,7 +10,7 @@ import { type DeployState, deployStateOf, instanceName, readApplication } from "
 import { bakeTargetOf, OLD_PAGES_MS } from "../records/bake.ts";
 import { driftText } from "../records/problems.ts";
 import type { Trial } from "../records/rollout.ts";
-import { NO_VERSION, scaledCount, type Version, versionFor, versionText } from "../records/version.ts";
+import { isSameSource, NO_VERSION, scaledCount, type Version, versionFor, versionText } from "../records/version.ts";
 import { isOutage } from "../rollout/operation.ts";
 import { bakeJudging, haltedJudging, trialJudging } from "./judging.ts";
 import { afterFollowing, afterOrder, afterWorking, type LocalState, relationTo } from "./local-state.ts";
@@ -128,7 +128,7 @@ export class Reconciler {
     const step = this.#isCutOff && steps[startId] !== "switch" ? "fetch" : steps[startId]!;
     const judging = this.#options.protocol === "http" ? trialJudging(trial, step, type) : undefined;
     const { head, bake } = this.#now!;
-    const isReleaseBaking = bake !== undefined && version.fetchId === head!.current.fetchId;
+    const isReleaseBaking = bake !== undefined && isSameSource(version, head!.current);
     const keepsBaseline = isReleaseBaking || head?.haltedAt !== undefined;
     return {
       trial: { ...spec, program: { ...spec.program, strategy }, problem },

@@ -56,6 +56,7 @@ export function assertAgreement(application: Application): void {
   throw new DisterError("DISTER_ERR_CONFLICT", { reason: text }, { message });
 }
 
+/** Returns what an operator must act on, each with its advice. */
 export function problemsOf(application: Application): Problem[] {
   const { service, head, counts, instances } = application;
   const problems = [

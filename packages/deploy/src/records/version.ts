@@ -206,6 +206,11 @@ export function isSameRelease(a: Code, b: Code): boolean {
   return a.release === b.release && a.fetchId === b.fetchId;
 }
 
+/** Whether two versions have the same source code. A second fetch of a commit has, although it is another release. */
+export function isSameSource(a: Code, b: Code): boolean {
+  return isSameRelease(a, b) || (a.commit !== undefined && a.commit === b.commit);
+}
+
 /** Returns the id in the name of a release's directory. A release that 0.3.0 has deployed has none, and keeps its directory. */
 export function directoryIdOf({ fetchId }: Code): string | undefined {
   return fetchId?.length === FETCH_ID_CHARS ? fetchId : undefined;

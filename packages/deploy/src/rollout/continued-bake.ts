@@ -4,7 +4,7 @@ import { NO_ANALYSIS } from "../judge/analysis.ts";
 import type { DeployState } from "../records/application.ts";
 import type { Bake } from "../records/bake.ts";
 import type { BakePolicy } from "../records/policy.ts";
-import { type Head, isSameContent, isSameRelease, type Version } from "../records/version.ts";
+import { type Head, isSameContent, isSameRelease, isSameSource, type Version } from "../records/version.ts";
 import { type RolloutSettings, strategyOf } from "../settings/settings.ts";
 
 /** The bake that is stored together with a head. */
@@ -24,7 +24,7 @@ export function continuedBake(
   version: Version,
   given: RolloutSettings & { readonly newId: string },
 ): NextBake | undefined {
-  if (head?.bake === undefined || bake === undefined || !isSameRelease(version, head.current)) return undefined;
+  if (head?.bake === undefined || bake === undefined || !isSameSource(version, head.current)) return undefined;
   const target = nextTarget(head, version, given.newId);
   const wanted =
     given.bake ?? (version.settings.bake === head.current.settings.bake ? undefined : version.settings.bake);

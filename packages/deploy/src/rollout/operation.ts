@@ -29,6 +29,7 @@ export interface OperationOptions {
   readonly onWait?: ((reason: string) => void) | undefined;
   /** Replacements for the real clock and random numbers, for tests and simulations. */
   readonly clock?: Clock | undefined;
+  /** The source of the ids of versions and requests. */
   readonly rng?: Rng | undefined;
 }
 

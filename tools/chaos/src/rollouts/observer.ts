@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Client } from "@dister/client";
-import { problemsOf, readApplication, type Trial, type Version } from "@dister/deploy";
-import { parseRunState, statePath } from "@dister/deploy/instance";
+import { problemsOf, readApplication, type Trial, type Version } from "@dister/deploy/internal";
+import { parseRunState, statePath } from "@dister/deploy/internal/instance";
 import { DEPLOY_PREFIX, deployKeys } from "@dister/model";
 import { isInUse } from "@dister/types/internal";
 import { CANARY_SERVICES, type InstanceEvent, NEVER_MS, type SeenTrial, type StoredValue } from "./evidence.ts";

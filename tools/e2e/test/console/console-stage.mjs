@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { connect } from "@dister/client";
 import { startTestCluster } from "@dister/daemon/testing";
 import { deploy } from "@dister/deploy";
-import { readApplication } from "@dister/deploy/browser";
+import { readApplication } from "@dister/deploy/internal/browser";
 import { until } from "@dister/testing/internal";
 import { chromium } from "playwright-core";
 import { sendVisitors } from "../../../../examples/demo/visitors.mjs";

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "@dister/client";
-import { deploy } from "@dister/deploy";
+import { deploy } from "@dister/deploy/internal";
 import { instanceReportKey } from "@dister/model";
 import type { WebSocket } from "playwright-core";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";

@@ -15,7 +15,7 @@ import {
   type TrialReport,
   type Verdict,
   type Version,
-} from "@dister/deploy";
+} from "@dister/deploy/internal";
 import { deployKeys, instanceReportKey } from "@dister/model";
 import { reservePort, sampleOf } from "@dister/testing/internal";
 import { afterAll, expect, test } from "vitest";

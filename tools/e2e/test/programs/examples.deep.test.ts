@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
-import { readApplication } from "@dister/deploy";
+import { readApplication } from "@dister/deploy/internal";
 import { type Child, reservePort, until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { installed, startServer } from "../../../../packages/health/test/real/process.ts";

@@ -1,5 +1,5 @@
-import type { InstanceReport, Version } from "@dister/deploy";
-import { planLocalRollback } from "@dister/deploy/instance";
+import type { InstanceReport, Version } from "@dister/deploy/internal";
+import { planLocalRollback } from "@dister/deploy/internal/instance";
 import { deployKeys, instanceReportKey, serviceOfProcess } from "@dister/model";
 import { drawHexId, isDisterError } from "@dister/types/internal";
 import { Application } from "../applications/application.ts";

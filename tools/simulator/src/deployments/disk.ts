@@ -1,4 +1,4 @@
-import { type Order, parseRunState, type RunState, type StateDisk } from "@dister/deploy/instance";
+import { type Order, parseRunState, type RunState, type StateDisk } from "@dister/deploy/internal/instance";
 import type { Application } from "../applications/application.ts";
 import type { World } from "../applications/world.ts";
 

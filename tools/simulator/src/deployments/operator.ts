@@ -15,7 +15,7 @@ import {
   rollback,
   scale,
   type Version,
-} from "@dister/deploy";
+} from "@dister/deploy/internal";
 import { sealedText } from "@dister/model";
 import { isDisterError } from "@dister/types/internal";
 import type { Application } from "../applications/application.ts";

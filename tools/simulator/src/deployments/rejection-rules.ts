@@ -1,5 +1,13 @@
 import type { KvRecord } from "@dister/client";
-import { type Bake, deployStateOf, type Head, historyOf, listsOf, type Verdict, type Version } from "@dister/deploy";
+import {
+  type Bake,
+  deployStateOf,
+  type Head,
+  historyOf,
+  listsOf,
+  type Verdict,
+  type Version,
+} from "@dister/deploy/internal";
 import { deployKeys, isSealed } from "@dister/model";
 import type { Rule } from "../applications/rules.ts";
 import type { World } from "../applications/world.ts";

@@ -1,11 +1,11 @@
-import { BAKE, type Version } from "@dister/deploy";
+import { BAKE, type Version } from "@dister/deploy/internal";
 import {
   type InstanceOptions,
   type LocalState,
   type RunState,
   StateKeeper,
   SupervisedInstance,
-} from "@dister/deploy/instance";
+} from "@dister/deploy/internal/instance";
 import { deployKeys } from "@dister/model";
 import type { Counting, FetchFailure, Launch, ProcessSpec, SavedTable, Task, Traffic } from "@dister/supervisor";
 import { invariantChecker } from "@dister/supervisor/internal/testing";
@@ -304,6 +304,7 @@ export class Run {
     const old = others.filter((one) => one.runId === wanted && one.startedMs < startedMs && one.retiredMs > startedMs);
     const hasStandby =
       old.some((one) => one.hasPassed) &&
+      this.processes.every((one) => one.runId !== runId || one.launch.spec.program.strategy === "canary") &&
       this.processes.every((one) => !one.isExclusive && !one.isSurplus) &&
       others.every((one) => one.defectEndMs === 0);
     const isInformed = this.hasClusterSince(undoneMs - TTL_MS);

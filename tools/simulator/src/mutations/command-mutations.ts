@@ -28,7 +28,7 @@ export const COMMAND_MUTATIONS: readonly Mutation[] = [
     name: "change-ends-the-bake",
     bug: "a change that keeps the release ends its bake",
     file: `${DEPLOY}/rollout/continued-bake.ts`,
-    find: "!isSameRelease(version, head.current)",
+    find: "!isSameSource(version, head.current)",
     replace: "true",
     detectedBy: ["bakes-belong-to-releases"],
   },

@@ -147,48 +147,60 @@ export const PROCESS_SETTINGS = {
 
 /** The settings that say how a new version is tried. */
 export const ROLLOUT_SETTINGS = {
+  /** The sizes of the stages, such as `["1", "50%", "100%"]`. */
   stages: {
     kind: text("a number of instances, or a percentage from 1% to 100%", /^([1-9]\d{0,5}|[1-9]\d?%|100%)$/),
     argument: "sizes",
     list: "commas",
     description: "How many instances run the change after each stage (default: 1,50%,100%)",
   },
+  /** The time for which the new version is watched, in milliseconds. */
   soak: time("How long the canaries are watched, and then the switch; 0 skips the canaries (default: 30s)", 0),
+  /** The longest time without progress, in milliseconds. */
   stageTimeout: time("Fail a stage that makes no progress for this long (default: 2m, or twice start-timeout)", 1_000),
+  /** As an option, it chooses between `canary` and `rolling`, and never replaces `recreate`. */
   strategy: STRATEGY,
+  /** Set it only if the old version can read what the new version has written. */
   autoRollback: { kind: FLAG, description: "With recreate: roll back even after the new version has served" },
+  /** False turns off the cookie, and the old processes that stay for open pages. */
   skewProtection: {
     kind: FLAG,
     description: "Keep a page and its requests on one version, with a cookie (default: true)",
   },
+  /** What follows from harm after the promotion. */
   bake: {
     kind: choice("rollback", "warn", "off"),
     argument: "mode",
     description:
       "What follows from harm after the promotion: rollback, warn, or off (default: rollback; see release-command)",
   },
+  /** A shell command that one instance runs after an automatic rollback or an alert. */
   notify: {
     kind: COMMAND,
     argument: "command",
     description: "Shell command to run after an automatic rollback or an alert",
   },
+  /** The routes that are not judged, such as `["POST /checkout"]`. */
   expect: {
     kind: text("a path, or a method and a path, such as 'POST /checkout'", /^([A-Z]{3,7} )?\/[!-~]{0,199}$/),
     argument: "route",
     list: "repeated",
     description: "Route that changes on purpose, and is not judged",
   },
+  /** The rollout waits up to two minutes beyond its soak for this many requests. */
   minRequests: {
     kind: integer(0, Number.MAX_SAFE_INTEGER),
     argument: "count",
     description: "Fail if the new version gets fewer requests than this",
   },
+  /** Further statuses that count as failures, such as `["429"]` or `["4xx"]`. */
   failOn: {
     kind: text("a status such as 429, or a class such as 4xx", /^[2-5](\d\d|xx)$/),
     argument: "statuses",
     list: "commas",
     description: "Statuses below 500 that also count as failures, such as 429 or 4xx",
   },
+  /** The time without a reply after which a request has failed, in milliseconds. */
   responseTimeout: time("Count a request as failed if it gets no reply for this long (default: 10s)", 100),
 } as const satisfies SettingTable;
 

@@ -194,7 +194,7 @@ export class SupervisedInstance {
   get #fetchOutput(): InstanceReport["fetch"] {
     const { trial, followed, current } = this.#reconciler;
     // The cluster's version differs from the machine's while it waits for its release command, which needs the code too.
-    const { fetchId } = trial?.version ?? followed?.head?.current ?? current;
+    const { fetchId } = specOf(trial?.version ?? followed?.head?.current ?? current, this.#options);
     return this.#parts.launcher.fetchOutput?.(fetchId);
   }
 

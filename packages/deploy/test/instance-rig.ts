@@ -22,7 +22,7 @@ export function rig(site: Site, state: RunState = {}) {
   const disk = new MemoryDisk();
   const keeper = new StateKeeper({ disk, clock, log }, state);
   const launcher = new ScriptedLauncher(clock);
-  const drain = vi.fn<Registration["drain"]>();
+  const drain = vi.fn<Registration["drain"]>().mockResolvedValue({ pending: [] } as never);
   const leave = vi.fn<(reason: unknown) => void>();
   const connection = site.cluster.connect(link);
   const register = vi.spyOn(client, "register").mockImplementation(async (...given) => {

@@ -126,7 +126,7 @@ export class Registrar {
     const { log } = this.#parts;
     if (this.#state.name !== "registered") return;
     try {
-      const { pending = [] } = (await this.#state.registration.drain(this.drainLimits)) ?? {};
+      const { pending } = await this.#state.registration.drain(this.drainLimits);
       if (pending.length > 0) log(`the drain was not acknowledged in time by ${pending.join(", ")}`);
     } catch (error) {
       log(`cannot drain this instance: ${(error as Error).message}`);

@@ -73,9 +73,9 @@ export const GITEA: StatefulProgram = {
     "custom/conf/app.ini": GITEA_SETTINGS,
   },
   brokenFiles: { "custom/conf/app.ini": `${GITEA_SETTINGS}\n[repository]\nROOT = mistyped` },
-  page: "/api/v1/repos/alice/orders/tags",
+  page: "/api/v1/repos/alice/orders/commits",
   check: "/api/healthz",
   setUp: `dister exec -- sh -c 'gitea --work-path "$PWD" admin user create --username ${LOGIN.replace(":", " --password ")} --email alice@example.invalid --must-change-password=false'
-    curl -fsS -u ${LOGIN} --json '{"name":"orders"}' 127.0.0.1:3000/api/v1/user/repos`,
+    curl -fsS -u ${LOGIN} --json '{"name":"orders","auto_init":true}' 127.0.0.1:3000/api/v1/user/repos`,
   orders: "/api/v1/repos/alice/orders/issues",
 };

@@ -209,7 +209,7 @@ export class MemoryCluster {
       return lease.id;
     };
     const leave = async () => await lease?.release().catch(() => undefined);
-    return { written, leave, setWeight: (next: number) => (wantedWeight = next), drain: async () => ({}) };
+    return { written, leave, setWeight: (next: number) => (wantedWeight = next), drain: async () => ({ pending: [] }) };
   }
 
   async *#watch(link: Link, read: () => KvRecord[], signal: AbortSignal) {

@@ -72,7 +72,7 @@ export const GITEA: StatefulProgram = {
     "start.sh": 'exec gitea --work-path "$PWD" web --port "$PORT"',
     "custom/conf/app.ini": GITEA_SETTINGS,
   },
-  brokenFiles: { "custom/conf/app.ini": `${GITEA_SETTINGS}\n[repository]\nROOT = mistyped` },
+  brokenFiles: { "custom/conf/app.ini": `${GITEA_SETTINGS}\n[repository]\nROOT = /home/shop/mistyped` },
   page: "/api/v1/repos/alice/orders/commits",
   check: "/api/healthz",
   setUp: `dister exec -- sh -c 'gitea --work-path "$PWD" admin user create --username ${LOGIN.replace(":", " --password ")} --email alice@example.invalid --must-change-password=false'

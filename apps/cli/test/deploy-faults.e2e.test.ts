@@ -20,8 +20,8 @@ describe.concurrent("a rollout", () => {
   test("takes all requests from a failed version before any old process has started again", async ({ expect }) => {
     const gate = ["sh", "-c", 'while test -e slow-start; do sleep 0.1; done; exec "$@"', "sh"];
     const { port } = await startService("slow", 3, "--", ...gate, ...program);
-    const change = dister(["env", "set", "slow", "NAME=b", "--strategy", "rolling", "--soak", "1h"]);
-    await change.seen(/soaking/);
+    const change = dister(["env", "set", "slow", "NAME=b", "--soak", "0", "--verify", "sleep 3600"]);
+    await change.seen(/verifying/);
     writeFileSync(join(folder, "slow-start"), "");
     await abortRollout(client, "slow");
     await until(async () => (await nameAt(port)) === "a");

@@ -86,7 +86,7 @@ describe("env and deploy", () => {
     ["deploy S ../x", "", "the name of a release"],
     ["env set S RELEASE=r2", "", "only a deploy changes it"],
     ["deploy S r2 --file -", FILE("staging"), "is for the service staging, and not for S"],
-    ["deploy S r2 --file -", `${FILE("x")}cwd: [a]`, "standard input:4: cwd must be a path"],
+    ["deploy S r2 --file -", `${FILE("x")}cwd: [a]`, "standard input:5: cwd must be a path"],
     ["deploy S r2 --file missing.yaml", "", "missing.yaml"],
     ["deploy S r2 --stages 0", "", "a number of instances"],
     ["scale S web", "", "TYPE=COUNT"],
@@ -119,7 +119,7 @@ describe("rollback", () => {
     expect(await dister("rollback S -m why")).toEqual(
       ends(0, "from r3 (#3) to r2 (#2)\nrelease: r3 -> r2\nremoved: A\n"),
     );
-    expect(await dister("rollback S")).toEqual(ends(0, "To go further back, to r1 (#1), run: dister rollback S r1"));
+    expect(await dister("rollback S")).toEqual(ends(15, "To go further back, to r1 (#1), run: dister rollback S r1"));
     expect(await current()).toMatchObject({ number: 4, restores: 2, message: "why" });
     expect(await dister("rollback S --to #1")).toEqual(ends(0, "S is back at r1"));
   });

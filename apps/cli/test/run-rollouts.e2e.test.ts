@@ -45,8 +45,8 @@ describe.concurrent("rollout", () => {
 
   test("is undone if a changed process ends, and run goes on with the stored value", async ({ expect }) => {
     const { lines, port } = await startService("crashing", 1);
-    const io = rollOut("crashing", "NAME=b", "--soak", "1h", "--strategy", "rolling", "--json");
-    await until(() => io.err.includes("soaking"));
+    const io = rollOut("crashing", "NAME=b", "--soak", "0", "--verify", "sleep 3600", "--json");
+    await until(() => io.err.includes("verifying"));
     await fetch(`http://127.0.0.1:${port}/exit`, { method: "POST" });
     expect(await io.ended).toBe(10);
     expect(JSON.parse(io.out)).toMatchObject({ result: 0, code: "DISTER_ERR_ROLLOUT", data: { status: "failed" } });

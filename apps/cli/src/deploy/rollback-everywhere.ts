@@ -20,7 +20,12 @@ export interface LocalRollback extends Destination {
 
 /** What a local rollback prints with `--json`. */
 interface Result {
-  readonly version: { readonly number: number; readonly release?: string; readonly restores?: number };
+  readonly version: {
+    readonly number: number;
+    readonly release?: string;
+    readonly commit?: string;
+    readonly restores?: number;
+  };
   readonly following?: Following;
   readonly further?: string;
 }
@@ -61,7 +66,9 @@ export async function rollBackHosts(hosts: readonly string[], request: LocalRoll
   const name = request.release ?? nameOf(goal);
   const concerned = plans.filter(({ exitCode }) => exitCode !== EXIT.notFound);
   const data = { service, version: goal };
-  const destination = request.release === undefined ? { to: numberOf(goal) } : { release: request.release };
+  // A name such as `main` can mean another commit on each host.
+  const destination =
+    request.release === undefined ? { to: numberOf(goal) } : { release: goal.commit ?? request.release };
   if (request.dryRun) {
     const checks = await Promise.all(
       concerned.map((plan) => (plan.data ? ask(plan.host, destination, { dryRun: true }) : Promise.resolve(plan))),

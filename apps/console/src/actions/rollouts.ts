@@ -56,7 +56,7 @@ export function acceptVersion({ service, head, bake }: deploy.Application): Acti
  * has no variables, so only its release is restored.
  */
 export async function rollBackService(service: string, entry: deploy.HistoryEntry): Promise<Action> {
-  const release = entry.isPurged ? entry.release : undefined;
+  const release = entry.isPurged ? (entry.commit ?? entry.release) : undefined;
   const destination = release === undefined ? { to: entry.number } : { release };
   const { plan } = await deploy.rollback(client, service, { ...destination, dryRun: true });
   if (plan.version === undefined) throw new Error(`The current version of ${service} is the same as this one.`);

@@ -127,10 +127,13 @@ function Outcome({ rollout, returningCount }: { rollout: Rollout; returningCount
   const doubt = rollout.failure?.isInconclusive
     ? "The version was not shown to be harmful, but neither to be safe. "
     : "";
+  const afterFailure = rollout.isHalted
+    ? "The change stays on the instances that have switched, until you roll it back or accept it."
+    : `The change was not stored; ${instances}.`;
   const effect =
     status === "done"
       ? `All stages have passed, and ${versionText(rollout)} was stored.`
-      : `${doubt}The change was not stored; ${instances}. ${releaseWarning(rollout) ?? ""}`.trimEnd();
+      : `${doubt}${afterFailure} ${releaseWarning(rollout) ?? ""}`.trimEnd();
   return (
     <div role="status" class={`notice ${rolloutTone(rollout)}`}>
       <strong>{visible(word.charAt(0).toUpperCase() + word.slice(1) + place)}.</strong> {visible(effect)}

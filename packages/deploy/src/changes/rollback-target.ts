@@ -73,15 +73,17 @@ export function restoredVersion(way: RollbackSource, { release, to }: Destinatio
   );
 }
 
-/** Returns the newest version before the current content that was never rolled back, and the command that restores it. */
+/** Returns the release before the current one, or else the content before, and the command that restores it. It skips what was rolled back. */
 export function furtherBack(way: RollbackSource): { version: Version; command: string } | undefined {
   const { service, head, versions, isLocal } = way;
   const { current } = head;
   const differs = (one: Version): boolean =>
     one.isPurged ? !isSameRelease(one, current) : !isSameContent(one, current);
-  const version = versions.findLast(
+  const earlier = versions.filter(
     (one) => one.number < current.number && differs(one) && !wasRolledBack(one, versions),
   );
+  const version =
+    earlier.findLast((one) => one.release !== undefined && !isSameRelease(one, current)) ?? earlier.at(-1);
   if (version === undefined) return undefined;
   const name = isSameRelease(version, current) ? undefined : exactName(way, version);
   const command =

@@ -35,7 +35,10 @@ export class TrafficReporter {
       return last.report;
     const counts = this.#proxy.report();
     // The output leaves this machine, so it is reported only if it may explain a failure.
-    const judged = counts.judged && { ...counts.judged, output: isSuspected ? outputOf() : undefined };
+    const judged = counts.judged && {
+      ...counts.judged,
+      output: isSuspected || counts.judged.processes !== undefined ? outputOf() : undefined,
+    };
     const report = { ...counts, judged };
     const isSame = last !== undefined && isDeepStrictEqual(last.report, report);
     this.#last = { report: isSame ? last.report : report, atMs: nowMs, question };

@@ -140,7 +140,7 @@ export function historyOf({ head, versions, rollouts }: Pick<DeployState, "head"
       changes,
       failure,
     } = rollout;
-    if (status === "done") return [];
+    if (status === "done" || rollout.isHalted) return [];
     return [
       { order: number, entry: { status, kind, release, commit, commitSubject, author, at, message, changes, failure } },
     ];

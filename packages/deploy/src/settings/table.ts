@@ -33,7 +33,7 @@ const COMMAND = text("a shell command");
 const STRATEGY = {
   kind: choice("canary", "rolling", "recreate"),
   argument: "name",
-  description: "Two versions run at once for minutes (canary), for seconds (rolling), or never (recreate)",
+  description: "Two versions run at once for minutes (canary), briefly (rolling), or never (recreate)",
 };
 
 function time(description: string, minMs: number, maxMs = DAY_MS) {

@@ -126,7 +126,7 @@ describe.concurrent("a rollout", () => {
     const deploy = dister(["deploy", "plain", "r1", "--strategy", "rolling", ...SOAK]);
     expect([await deploy.ended, deploy.err + deploy.out]).toEqual([
       0,
-      expect.stringMatching(/only that variable changes.*had no canaries/s),
+      expect.stringMatching(/only that variable changes.*got no requests/s),
     ]);
   });
 });

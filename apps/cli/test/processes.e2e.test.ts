@@ -74,7 +74,7 @@ async function dister(token: keyof typeof secrets, ...argv: string[]) {
 
 test("ps lists the processes of all machines, escapes their reports, and says what to do about problems", async () => {
   expect((await dister("root", "ps")).out.split("\n")).toEqual([
-    "Service  Type  Instance  Health    Requests  Errors  Process  Pid  Release  Version  State           Age  LocalState  Restarts  Last end",
+    "Service  Type  Instance  Health    Requests  Errors  Process  Pid  Release  Version  State           Age  Memory  Restarts  Last end",
     "mail     web   vm1       draining         -       -        -    -  -        -        -                 -       -         -  -",
     "shop     web   vm1       passing      1,200       3        1   41  -        #7       serving  1 h 30 min       -         0  -",
     "shop     web   vm2       passing          -       -        1    7  -        #7       failing       5 min       -         0  -",

@@ -4,6 +4,7 @@ import { dirname } from "node:path";
 import { hasProc } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { ProcessSpec, Program } from "../src/core/program.ts";
+import { ReleaseDirectory } from "../src/processes/release-directory.ts";
 import { launcherOf, NEVER, specOf, temporaryFolder } from "./launching.ts";
 
 const DATA = ["var/data"];
@@ -57,6 +58,17 @@ describe.runIf(hasProc())("a shared directory", () => {
     await web.run(version("v0"));
     expect([existsSync(path("v1")), filesIn("v0")]).toEqual([false, ["v1", "v2", "v3"]]);
   });
+
+  test.for([[], ["v1"]])(
+    "that comes a deploy too late keeps the release with the first data (rollback: %s)",
+    async (rollbacks) => {
+      const { web, version, old, path } = await withData("mkdir -p var/data && touch var/data/.keep");
+      await old.stop();
+      await (await web.run(version("v2"))).stop();
+      for (const name of ["v3", ...rollbacks, "v4", "v5", "v6"]) await (await web.run(version(name, DATA))).stop();
+      expect(["v1", "v2", "v3", "v4"].filter((name) => existsSync(path(name)))).toEqual(["v1"]);
+    },
+  );
 
   test("starts with the files of the first release, and those of later releases are set aside", async () => {
     const { web, version, filesIn, path } = machine('mkdir -p var/data && touch "var/data/$RELEASE"');
@@ -181,3 +193,20 @@ function startAndDie(spec: ProcessSpec, changeCount: number) {
     encoding: "utf8",
   });
 }
+
+test.for(["COMMIT", "RELEASE"])(
+  "a removed release of a branch that has moved never gets the newer code, by %s",
+  async (variable) => {
+    const remote = temporaryFolder()("remote");
+    const git = (...args: string[]) =>
+      spawnSync("git", ["-c", "user.name=a", "-c", "user.email=a@b.invalid", ...args], { encoding: "utf8" }).stdout;
+    const { web, version, path } = machine(`git clone -q ${remote} . && git checkout -q "$${variable}"`);
+    git("init", "-b", "main", remote);
+    git("-C", remote, "commit", "--allow-empty", "-m", "first");
+    expect(await web.refusal(version("main"))).toBeUndefined();
+    await new ReleaseDirectory(path("main")).remove();
+    git("-C", remote, "commit", "--allow-empty", "-m", "second");
+    const outcome = (await web.refusal(version("main"))) ?? git("-C", path("main"), "log", "-1", "--format=%s");
+    expect(outcome).toContain(variable === "COMMIT" ? "first" : "its name now means other code");
+  },
+);

@@ -40,7 +40,7 @@ export async function rollBack(client: Client, request: RollbackRequest, session
   using watch = watching(session, request);
   const { onWait, onFollowing } = watch;
   const options = { ...watch.options, ...announcing(request, session), release, to, onWait, onFollowing };
-  return rollbackReply(await deploy.rollback(client, service, options), service);
+  return rollbackReply(await deploy.rollback(client, service, options), service, request);
 }
 
 /** Root leaves this to the user of the installed units, because that user controls the saved versions and their directories. */
@@ -93,7 +93,7 @@ async function rollBackOwnStates(request: RollbackRequest, session: Session): Pr
     directories,
     onWait: watch.onWait,
   });
-  const reply = rollbackReply(result, `${service} on this machine`);
+  const reply = rollbackReply(result, `${service} on this machine`, request);
   if (result.plan.version === undefined || request.dryRun) return reply;
   const next = `Repeat this on the other machines. When the cluster is back, run "${commandLine("reconcile", service)}".`;
   return { ...reply, text: `${reply.text}\n${next}` };
@@ -118,7 +118,8 @@ function announcing(flags: RollbackFlags, session: Session) {
   };
 }
 
-function rollbackReply({ plan, following }: RollbackResult, subject: string): Reply {
+function rollbackReply({ plan, following }: RollbackResult, subject: string, { release, to }: Destination): Reply {
+  const isNamed = (release ?? to) !== undefined;
   const { service, before, aborts, version, changes, further } = plan;
   const status = version ? "restored" : aborts ? "aborted" : "unchanged";
   const data = { service, status, version: shownVersion(version ?? before), changes, further: further?.command };
@@ -126,7 +127,7 @@ function rollbackReply({ plan, following }: RollbackResult, subject: string): Re
   const decided = {
     restored: `${subject} is back at ${deploy.codeText(version ?? {}) ?? `#${version?.restores}`}`,
     aborted: `the rollout is aborted, and ${stays}`,
-    unchanged: `unchanged: nothing was rolled back, and ${stays}`,
+    unchanged: `unchanged: ${isNamed ? "that version is current" : "the last change has failed, or is already rolled back"}, so ${stays}`,
   }[status];
   const hint = further
     ? `\n${printable(`To go further back, to ${versionText(further.version)}, run: ${further.command}`)}`

@@ -22,6 +22,8 @@ const LOCK_POLL_MS = 100;
  * - `NAME.made` is on disk before the release's directory exists, and identifies the directory that dister has created.
  * - `NAME.done` is written after all files of the release are on disk, and is removed before them.
  *
+ * If the release is a Git checkout, `NAME.commit` contains its commit. That file outlives the directory, so that a second fetch gets the same code.
+ *
  * The caller must hold the lock for `create`, `complete`, and `remove`.
  */
 export class ReleaseDirectory {
@@ -31,6 +33,7 @@ export class ReleaseDirectory {
   readonly records: string;
   readonly #made: string;
   readonly #done: string;
+  readonly #commit: string;
 
   constructor(path: string) {
     this.path = path;
@@ -38,6 +41,7 @@ export class ReleaseDirectory {
     this.records = join(dirname(path), ".dister");
     this.#made = join(this.records, `${this.name}.made`);
     this.#done = join(this.records, `${this.name}.done`);
+    this.#commit = join(this.records, `${this.name}.commit`);
   }
 
   /**
@@ -94,7 +98,25 @@ export class ReleaseDirectory {
     await rename(fresh, this.path);
   }
 
+  /** Returns the commit that the first fetch into this directory has checked out, if any. */
+  firstCommit(): Promise<string | undefined> {
+    return readFile(this.#commit, "utf8").catch(ignoreMissing);
+  }
+
+  /** Returns the time of the file system at which the fetch was complete, in milliseconds. */
+  async completedMs(): Promise<number | undefined> {
+    return (await lstat(this.#done).catch(ignoreMissing))?.mtimeMs;
+  }
+
+  /** @throws Error if an earlier fetch into this directory has checked out another commit. */
   async complete(): Promise<void> {
+    const first = await this.firstCommit();
+    const commit = await commitIn(this.path);
+    if (first !== undefined && commit !== first)
+      throw new Error(
+        `the release was the commit ${first}, but its name now means other code. Deploy that commit, and use $COMMIT in fetch`,
+      );
+    if (commit !== undefined) await writeDurably(this.#commit, commit);
     // One call flushes the whole file system, which is much faster than one call for each file.
     await run("sync", ["-f", this.path]);
     await writeDurably(this.#done, "");
@@ -137,4 +159,11 @@ async function identityOf(path: string): Promise<string | undefined> {
 /** For `catch`: turns the error of a missing file into undefined. */
 export function ignoreMissing(error: NodeJS.ErrnoException): undefined {
   if (error.code !== "ENOENT") throw error;
+}
+
+async function commitIn(path: string): Promise<string | undefined> {
+  const repository = join(path, ".git");
+  if (!existsSync(repository)) return undefined;
+  const result = await run("git", ["--git-dir", repository, "rev-parse", "--verify", "HEAD"]).catch(() => undefined);
+  return result?.stdout.trim();
 }

@@ -10,6 +10,7 @@ import type { ProcessSpec } from "../core/program.ts";
 import { isWithin } from "./directory-removal.ts";
 import { hasProcessTable, mapInTurns, runningProcesses, workingDirectoryOf } from "./process-table.ts";
 import { ignoreMissing, ReleaseDirectory, writeDurably } from "./release-directory.ts";
+import { unsharedData } from "./shared-list.ts";
 
 /** The names of the directories that one instance needs, the newest first. They are stored in `.dister/OWNER.uses`. */
 interface Uses extends Readonly<Record<"saved" | "wanted" | "pinned" | "running", readonly string[]>> {
@@ -170,7 +171,10 @@ export class Releases {
       const used = allUses(records).flatMap((uses) => Object.values(uses).flat());
       if (lock === undefined || used.includes(directory.name)) continue;
       if ((await isLinked(directory.path)) || (await processIn(directory.path)) !== undefined) continue;
-      if (await directory.remove().catch(this.#warn)) this.#log(`removed the old release ${directory.path}`);
+      const data = await unsharedData(directory);
+      if (data !== undefined)
+        this.#log(`keeping ${directory.path} until you remove ${data}, which has data from before it was shared`);
+      else if (await directory.remove().catch(this.#warn)) this.#log(`removed the old release ${directory.path}`);
     }
   }
 

@@ -1,7 +1,7 @@
 // Links the directories of the setting `shared` into a release, and adopts the data that a program has written into its own release.
 
 import { randomUUID } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { lstat, mkdir, opendir, realpath, rename, rm, rmdir, symlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -12,6 +12,7 @@ import { maskedLines } from "./masking.ts";
 import { ignoreMissing, ReleaseDirectory, writeDurably } from "./release-directory.ts";
 import type { ReleaseLayout } from "./release-layout.ts";
 import type { Releases } from "./releases.ts";
+import { listedPaths, sharedListPath, UNSHARED } from "./shared-list.ts";
 import { type Place, planSharing, type SharingFacts } from "./shared-plan.ts";
 
 interface SharingParts {
@@ -38,19 +39,17 @@ export class SharedDirectories {
   readonly #layout: ReleaseLayout;
   readonly #program: Program;
   readonly #variables: ProcessSpec["variables"];
-  readonly #listPath: string;
 
   constructor(parts: SharingParts, layout: ReleaseLayout, { program, variables }: ProcessSpec) {
     this.#variables = variables;
     this.#parts = parts;
     this.#layout = layout;
     this.#program = program;
-    this.#listPath = join(layout.shared.records, `${layout.shared.name}.paths`);
   }
 
   /** The paths that the version names, and those that are listed on this machine. A directory precedes those in it. */
   get paths(): string[] {
-    return [...new Set([...(this.#program.releases.shared ?? []), ...this.#listed()])].sort();
+    return [...new Set([...(this.#program.releases.shared ?? []), ...listedPaths(this.#layout.shared.records)])].sort();
   }
 
   /**
@@ -79,10 +78,6 @@ export class SharedDirectories {
     return await shared.lock(signal);
   }
 
-  #listed(): string[] {
-    return existsSync(this.#listPath) ? (JSON.parse(readFileSync(this.#listPath, "utf8")) as string[]) : [];
-  }
-
   async #shareAll(moment: Moment): Promise<void> {
     try {
       for (const path of this.paths) await this.#share(path, moment);
@@ -98,8 +93,9 @@ export class SharedDirectories {
     if (!this.#program.releases.shared?.includes(path)) return await this.#follow(facts);
     const plan = planSharing(facts);
     if (plan.action === "refuse") throw new Error(plan.reason);
-    const listed = this.#listed();
-    if (!listed.includes(path)) await writeDurably(this.#listPath, JSON.stringify([...listed, path]));
+    const listed = listedPaths(this.#layout.shared.records);
+    if (!listed.includes(path))
+      await writeDurably(sharedListPath(this.#layout.shared.records), JSON.stringify([...listed, path]));
 
     if (plan.action === "adopt") {
       await this.#awaitStop(plan.source, moment);
@@ -131,7 +127,7 @@ export class SharedDirectories {
       if (user === undefined) return;
       const advice = stopsFirst
         ? "End that process, or scale its process type to 0, and deploy again"
-        : 'Deploy once with "strategy: recreate" for all process types';
+        : 'Deploy once with "strategy: recreate" for all process types in dister.yaml, and without count';
       if (performance.now() >= endMs)
         throw new Error(`${path} cannot move to the shared directory while ${user} runs in its release. ${advice}`);
       await delay(POLL_MS);
@@ -151,7 +147,7 @@ export class SharedDirectories {
   async #link({ path, content, leadsTo }: Place, target: string): Promise<void> {
     if (content === "shared" || leadsTo === target) return;
     if (content === "data") {
-      const aside = `${path}.unshared-${randomUUID().slice(0, 8)}`;
+      const aside = `${path}${UNSHARED}${randomUUID().slice(0, 8)}`;
       await rename(path, aside);
       this.#parts.log(`${path} is shared, so the files that this release had there are now in ${aside}`);
     } else if (content === "empty") await rmdir(path);

@@ -287,7 +287,7 @@ export class SystemLauncher implements Launcher {
     // If the commit is unknown, the name of the release stands in for it, so that one command serves both cases.
     const env = {
       ...this.#options.env,
-      [COMMIT_VARIABLE]: release,
+      [COMMIT_VARIABLE]: (await directory.firstCommit().catch(() => undefined)) ?? release,
       ...plain,
       PWD: directory.path,
       ...WITHHELD_FROM_FETCH,

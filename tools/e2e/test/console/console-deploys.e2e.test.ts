@@ -211,7 +211,7 @@ describe.runIf(hasBrowser)("a bake in the console", () => {
     await see(/^POST \/checkout failed for \d+ of \d+ visitors with v3/);
     await see(/POST \/checkout: Cannot read/);
     await see("dister deploy web v3 --expect 'POST /checkout'");
-    await historyShows(/^rejectedv3/);
+    await historyShows(/^rolled backv3/);
     await expectAccessible();
     expect(await act("Dismiss")).toBe("dister rollout dismiss web");
     await page.getByRole("heading", { name: "Bake of" }).waitFor({ state: "detached" });
@@ -268,7 +268,9 @@ describe.runIf(hasBrowser)("a rollback in the console", () => {
     await closed();
     await page.close();
     expect(await ended).toBe("aborted");
-    expect(await shell("dister rollback web")).toContain(`stays at v1 (#${number + 2}); 2 of 2 instances followed`);
+    expect(await shell("dister rollback web; test $? = 15")).toContain(
+      `stays at v1 (#${number + 2}); 2 of 2 instances followed`,
+    );
     expect(await web.price()).toBe("9.90 USD");
     expect(await shell("dister history web")).toMatch(new RegExp(`current +rollback to #${number} .*too cheap`));
   });

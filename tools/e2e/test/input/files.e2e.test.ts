@@ -64,7 +64,7 @@ const FORMATS: Readonly<Record<string, readonly (readonly [content: string, erro
     [`service: shop\nsaok: 1s\n${WEB}`, /f:2: there is no setting "saok"/],
     [`service: shop\n${WEB}soak: 30\n`, /f:4: soak must be a duration with a unit/],
     [`service: shop\n${WEB}check: /up\n`, /f:4: check belongs to a process type/],
-    [`service: shop\n${WEB}---\nservice: shop\n`, /f:4: .*documents/],
+    [`service: shop\n${WEB}---\nservice: shop\n`, /f:5: .*documents/],
     [`service: cart\n${WEB}`, /f is for the service cart/],
   ],
   "dister env import shop f": [
@@ -83,7 +83,7 @@ describe.each(Object.entries(FORMATS))("%s", (line, mistakes) => {
 });
 
 test.each([
-  ["dister.yaml", /dister\.yaml:4: there is no setting "saok"/],
+  ["dister.yaml", /dister\.yaml:5: there is no setting "saok"/],
   ["dister.yml", /dister\.yml would be ignored/],
 ])("a wrong %s in the working folder is refused, and nothing is stored", async (name, error) => {
   const cwd = folderWith({ [name]: `service: typo\n${WEB}saok: 1s\n` });

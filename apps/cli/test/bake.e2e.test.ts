@@ -43,7 +43,7 @@ test("a version is rejected during its bake: --wait fails, notify runs, and stat
 
   await until(() => visitor(true).then(() => isOver));
   const verdict =
-    /\| no coupon\n\nrolled back: POST \/checkout failed for \d+ of \d+ visitors with r2, and for 0 of \d+ with #1\n.*\n {2}--expect 'POST \/checkout'\n.*--force/s;
+    /\| no coupon \(\d+ times\)\n\nrolled back: POST \/checkout failed for \d+ of \d+ visitors with r2, and for 0 of \d+ with #1\n.*\n {2}--expect 'POST \/checkout'\n.*--force/s;
   expect([await deploy.ended, deploy.out]).toEqual([10, expect.stringMatching(verdict)]);
   await until(() => existsSync(notice));
   expect(readFileSync(notice, "utf8")).toBe("rolledBack POST /checkout\n");

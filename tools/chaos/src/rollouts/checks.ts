@@ -23,6 +23,8 @@ interface Gap {
 }
 
 const UNKNOWN_OUTCOME = 5;
+/** The exit code of a change that is stored, although a skipped instance has not followed. */
+const NOT_FOLLOWED = 14;
 
 export function rolloutViolations(evidence: Evidence): string[] {
   return [
@@ -133,7 +135,7 @@ function exitViolations({ rollouts, stored }: Evidence): string[] {
   return rollouts.flatMap(({ name, code }) => {
     if (name === undefined || code === null || code === UNKNOWN_OUTCOME) return [];
     const isStored = stored.some((value) => value.name === name);
-    if (isStored === (code === 0)) return [];
+    if (isStored === (code === 0 || code === NOT_FOLLOWED)) return [];
     return [`the rollout of ${name} has ended with code ${code}, and the value is ${isStored ? "" : "not "}stored`];
   });
 }

@@ -234,7 +234,8 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     await expectExit(stage.dister(["rollout", "abort", "shop"], pipeline), 0);
     await expectExit(restart, 11);
     await stage.reaches("first v1", 1);
-    await expectExit(stage.dister(["scale", "shop", "web=3"], pipeline), 0);
+    // The count is stored, but the instance keeps that of its command line.
+    await expectExit(stage.dister(["scale", "shop", "web=3"], pipeline), 14);
     // The last change is already undone, so only a rollback that names a version goes further back.
     await expectExit(stage.dister(["rollback", "shop", "--to", "1"], pipeline), 0);
     await stage.reaches("first v0", 1);

@@ -44,7 +44,7 @@ export class Application {
   readonly #world: World;
   readonly #platform: SimulatedPlatform;
   /** Longest time for which a watch can remain on a dead connection. */
-  readonly #silentMs: number;
+  readonly silentMs: number;
   #checkedMs: number;
 
   /**
@@ -67,7 +67,7 @@ export class Application {
     this.#platform = new SimulatedPlatform({ host: this.host, cluster: world.cluster, routes, random });
     const urls = positions.map((position) => `http://${hostAt(position)}:${DEFAULT_PORTS.api}`);
     const transport = random.chance(0.25) ? "http" : "websocket";
-    this.#silentMs = transport === "http" ? 2 * TIMEOUT_MS + 2_000 : SILENT_MS + 2_000;
+    this.silentMs = transport === "http" ? 2 * TIMEOUT_MS + 2_000 : SILENT_MS + 2_000;
     const token = secret ?? (transport === "http" ? UNUSED_TOKEN : "");
     const onError = (error: Error): void => {
       world.log(`${name} reports ${textOf(error)}`);
@@ -127,7 +127,7 @@ export class Application {
 
   /** True if its nodes have been usable since a time, and for so long before it that it has left every dead connection. */
   hasNodesSince(startMs: number): boolean {
-    const sinceMs = Math.max(FOUNDED_MS, startMs - this.#silentMs);
+    const sinceMs = Math.max(FOUNDED_MS, startMs - this.silentMs);
     return startMs > FOUNDED_MS && this.routes.every(({ disturbedMs }) => disturbedMs < sinceMs);
   }
 

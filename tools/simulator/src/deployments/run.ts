@@ -309,7 +309,9 @@ export class Run {
       others.every((one) => one.defectEndMs === 0);
     const isInformed = this.hasClusterSince(undoneMs - TTL_MS);
     // Without the cluster, a canary ends after one lease, and an instance that has switched keeps its version.
-    const limitMs = isInformed && hasStandby ? UNDO_MS : isInUse ? Number.POSITIVE_INFINITY : TTL_MS + UNDO_MS;
+    // A client that uses HTTP can need longer to notice that a long poll is lost, while its other calls succeed.
+    const unawareMs = Math.max(TTL_MS, this.application.silentMs);
+    const limitMs = isInformed && hasStandby ? UNDO_MS : isInUse ? Number.POSITIVE_INFINITY : unawareMs + UNDO_MS;
     const lateMs = world.nowMs - Math.max(undoneMs, this.#pausedUntilMs);
     if (lateMs > limitMs)
       world.fail("undone-trials", `${name} gets a request ${lateMs.toFixed(0)} ms after its trial was undone`);

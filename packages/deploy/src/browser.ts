@@ -77,6 +77,7 @@ export {
   codeText,
   type Head,
   hashOf,
+  isSameSource,
   NO_VERSION,
   scaledCount,
   type Version,

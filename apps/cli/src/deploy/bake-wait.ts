@@ -5,6 +5,7 @@ import type { Plan } from "@dister/deploy/internal";
 import {
   type Application,
   awaitBake,
+  isSameSource,
   type Retry,
   type Version,
   versionText,
@@ -77,6 +78,6 @@ function endingOf(service: string, version: Version, application: Application | 
 }
 
 /** A later change that keeps the release continues its bake, so the verdict on that change counts too. */
-function verdictOn({ release, fetchId }: Version, { verdict }: Application): Application["verdict"] {
-  return verdict?.version.release === release && verdict?.version.fetchId === fetchId ? verdict : undefined;
+function verdictOn(version: Version, { verdict }: Application): Application["verdict"] {
+  return verdict !== undefined && isSameSource(verdict.version, version) ? verdict : undefined;
 }

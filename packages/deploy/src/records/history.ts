@@ -117,9 +117,8 @@ export function historyOf({ head, versions, rollouts }: Pick<DeployState, "head"
     const before = versions[at - 1] ?? (number === 1 ? NO_VERSION : undefined);
     const compared = before?.isPurged || isPurged ? { ...before!, variables: version.variables } : before;
     const changes = before && changesBetween(compared!, version);
-    const earlier = wasRolledBack(version, versions) ? "rolled back" : "replaced";
-    const status =
-      number === head?.current.number ? "current" : versions[at + 1]?.isRejection ? "rolled back" : earlier;
+    const earlier = versions[at + 1]?.isRejection || wasRolledBack(version, versions) ? "rolled back" : "replaced";
+    const status = number === head?.current.number ? "current" : earlier;
     const entry: HistoryEntry = { number, status, kind, release, author, token, at: time, message, restores, isPurged };
     return {
       order: number,

@@ -137,7 +137,8 @@ export class RolloutDriver {
   /** The names of the instances that get requests or jobs, and have not taken part. */
   get skipped(): string[] {
     const inUse = this.#instances.filter(({ state }) => !["absent", "draining", "maintenance"].includes(state));
-    return inUse.map(({ name }) => name).filter((name) => !this.involved.includes(name));
+    const involved = new Set(this.involved);
+    return inUse.map(({ name }) => name).filter((name) => !involved.has(name));
   }
 
   /**

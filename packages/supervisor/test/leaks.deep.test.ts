@@ -6,7 +6,7 @@ import { runInNewContext } from "node:vm";
 import { ManualClock } from "@dister/testing";
 import { reservePorts } from "@dister/testing/internal";
 import { expect, test } from "vitest";
-import { REUSE_PERIOD_MS } from "../src/proxy/idle-pool.ts";
+import { IDLE_MS_MAX } from "../src/proxy/idle-pool.ts";
 import { startProxy } from "../src/proxy/proxy.ts";
 import { SWEEP_MS } from "../src/proxy/router.ts";
 
@@ -56,7 +56,7 @@ test("sockets and memory are back where they were after 100,000 requests whose c
     proxy.route({ kind: "hold" });
     await proxy.drain(programPort, 1_000);
     // This is far too short for any time limit of a caller.
-    clock.advance(REUSE_PERIOD_MS + SWEEP_MS);
+    clock.advance(IDLE_MS_MAX + SWEEP_MS);
     await expect.poll(() => [socketCount(), clock.pending]).toEqual([socketsBefore, 0]);
     collectGarbage();
     return process.memoryUsage().heapUsed;

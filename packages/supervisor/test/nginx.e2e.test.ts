@@ -1,134 +1,106 @@
-/** Compares what the program gets through nginx and through the proxy, and puts the proxy behind the cache of nginx. */
+// Compares what the program and the caller receive through nginx, through the proxy, and through both. It also puts the proxy behind
+// the cache of nginx.
+
 import { once } from "node:events";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer, get as httpGet, type IncomingMessage } from "node:http";
+import { existsSync, readFileSync } from "node:fs";
+import { createServer, get as httpGet, request as httpRequest, type IncomingMessage } from "node:http";
 import { connect } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { Child, reservePorts, until } from "@dister/testing/internal";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { type LocalProxy, startProxy } from "../src/proxy/proxy.ts";
+import { isDeepStrictEqual } from "node:util";
+import { reservePorts, startNginx, WEB_SERVERS } from "@dister/testing/internal";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { startProxy } from "../src/proxy/proxy.ts";
+import { type Case, METHODS, REPLIES, REQUESTS } from "./nginx-cases.ts";
 import { setUp } from "./proxy-stage.ts";
 import { JUDGING } from "./stage.ts";
 
-const NGINX = "/usr/sbin/nginx";
-const raw = (line: string, headers = "", body = "") => `${line}\r\nHost: shop\r\n${headers}\r\n${body}`;
-const get = (headers: string) => raw("GET / HTTP/1.1", headers);
-const post = (headers: string, body: string) => raw("POST / HTTP/1.1", headers, body);
-const CHUNKED = "Transfer-Encoding: chunked\r\n";
-const CHUNKS = "2\r\nab\r\n0\r\n\r\n";
+/** What a program or a caller has received: its first line, each header, its body, and so on. */
+type Received = Record<string, unknown>;
 
-/** A row with a difference has the status from nginx, the status from the proxy, and the reason. */
-const CASES: readonly (readonly [name: string, bytes: string, difference?: readonly [number, number, string]])[] = [
-  ["a path that is not normalized", raw("GET //a/../b%2f?c=%zz HTTP/1.1")],
-  ["bytes above 127 in the path", raw("GET /\xc3\xa9 HTTP/1.1")],
-  ["a space in the path", raw("GET /a b HTTP/1.1")],
-  ["a path above the root", raw("GET /../a HTTP/1.1"), [400, 200, "The proxy does not interpret paths."]],
-  ["an invalid escape", raw("GET /%zz HTTP/1.1"), [400, 200, "The proxy does not interpret paths."]],
-  ["an absolute URL", raw("GET http://shop/a HTTP/1.1"), [200, 200, "nginx reduces it to its path."]],
-  ["OPTIONS *", raw("OPTIONS * HTTP/1.1"), [400, 200, "The request is valid, so the program decides."]],
-  ["TRACE", raw("TRACE / HTTP/1.1"), [405, 200, "The request is valid, so the program decides."]],
-  // Both pass this request on, and the program of this test refuses it.
-  ["an unknown method", raw("BREW / HTTP/1.1")],
-  ["CONNECT", raw("CONNECT shop:443 HTTP/1.1"), [400, 405, "Both refuse it."]],
-  ["HTTP/1.0", raw("GET / HTTP/1.0")],
-  ["HTTP/2.0 as text", raw("GET / HTTP/2.0")],
-  ["no Host", "GET / HTTP/1.1\r\n\r\n"],
-  ["two Hosts", get("Host: other\r\n")],
-  ["a slash in the Host", "GET / HTTP/1.1\r\nHost: a/b\r\n\r\n"],
-  ["repeated, empty, and Latin-1 headers", get("X-A: 1\r\nx-a: \xe9\r\nX-B:\r\nX-Forwarded-For: a, b\r\n")],
-  ["900 headers", get("X-A: 1\r\n".repeat(900))],
-  ["28 kB of headers", get(`X-A: ${"a".repeat(7_000)}\r\n`.repeat(4))],
-  ["a header of 20 kB", get(`X-A: ${"a".repeat(20_000)}\r\n`), [400, 200, "The proxy limits only the sum."]],
-  ["a space before a colon", get("X-A : 1\r\n")],
-  ["a folded header", get("X-A: 1\r\n 2\r\n")],
-  ["a zero byte in a header", get("X-A: 1\x002\r\n")],
-  ["lines that end without CR", "GET / HTTP/1.1\nHost: shop\n\n", [200, 400, "The proxy is stricter."]],
-  ["an underscore in a name", get("X_A: 1\r\n"), [200, 200, "nginx drops the header."]],
-  ["a header named in Connection", get("Connection: X-A\r\nX-A: 1\r\n"), [200, 200, "nginx passes the header on."]],
-  ["a length named in Connection", post("Connection: Content-Length\r\nContent-Length: 2\r\n", "ab")],
-  ["an upgrade to h2c", get("Connection: Upgrade\r\nUpgrade: h2c\r\n")],
-  ["an upgrade with a body", post("Connection: Upgrade\r\nUpgrade: websocket\r\nContent-Length: 2\r\n", "ab")],
-  ["an unknown expectation", post("Expect: much\r\nContent-Length: 2\r\n", "ab")],
-  ["a POST without a length", post("", "")],
-  ["a GET with chunks", raw("GET / HTTP/1.1", CHUNKED, CHUNKS)],
-  ["chunk extensions and trailers", post(CHUNKED, "2;a=b\r\nab\r\n0\r\nX-A: 1\r\n\r\n")],
-  ["an invalid chunk size", post(CHUNKED, "zz\r\nab\r\n0\r\n\r\n")],
-  ["chunks in HTTP/1.0", raw("POST / HTTP/1.0", CHUNKED, CHUNKS)],
-  ["a length and chunks", post(`Content-Length: 3\r\n${CHUNKED}`, CHUNKS)],
-  ["two lengths", post("Content-Length: 2\r\nContent-Length: 1\r\n", "ab")],
-  ["a length with a sign", post("Content-Length: +2\r\n", "ab")],
-  ["chunked twice", post(CHUNKED + CHUNKED, CHUNKS), [400, 501, "Both refuse it."]],
-  ["an unknown coding", post("Transfer-Encoding: gzip, chunked\r\n", CHUNKS)],
-];
-
-/** Returns the function that stops nginx. */
-async function startNginx(port: number, location: string): Promise<() => Promise<void>> {
-  const directory = mkdtempSync(join(tmpdir(), "dister-nginx-"));
-  const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) => `${kind}_temp_path ${kind};`);
-  writeFileSync(
-    join(directory, "nginx.conf"),
-    `daemon off; master_process off; pid pid; error_log stderr; events {}
-    http { access_log off; ${paths.join(" ")} proxy_cache_path cache keys_zone=pages:1m;
-      server { listen 127.0.0.1:${port}; location / { ${location} } } }`,
-  );
-  const nginx = new Child([NGINX, "-p", directory, "-c", "nginx.conf"]);
-  await until(() => existsSync(join(directory, "pid")));
-  return async () => {
-    await nginx.signal("SIGKILL");
-    rmSync(directory, { recursive: true });
-  };
-}
+const NGINX = WEB_SERVERS.nginx;
+const DOCS = new URL("../../../docs/internals/proxy.md", import.meta.url);
 
 describe.skipIf(!existsSync(NGINX))("the proxy and nginx", () => {
-  let received: unknown[] = [];
+  let received: Received = {};
+  let rawReply: string | undefined;
   const program = createServer({ maxHeaderSize: 100_000 }, (request, response) => {
-    const { method, url, headersDistinct } = request;
-    // Each proxy chooses its own framing.
-    const framing = ["connection", "content-length", "transfer-encoding"];
-    const headers = Object.entries(headersDistinct).filter(([name]) => !framing.includes(name));
     const reply = (body: string): void => {
-      received.push({ method, url, headers, body });
-      response.end();
+      const { method, url, headers, trailers } = request;
+      received = { method, url, ...headers, body, trailers };
+      if (rawReply === undefined) response.end();
+      else request.socket.end(rawReply, "latin1");
     };
     text(request).then(reply, () => {});
   });
-  let ports: number[];
-  let stopNginx: () => Promise<void>;
-  let proxy: LocalProxy;
+  let ports: Record<"nginx" | "alone" | "behind nginx", number>;
 
-  async function send(port: number, bytes: string) {
-    received = [];
+  beforeAll(async () => {
+    const [port, programPort] = (await reservePorts(2)) as [number, number];
+    await once(program.listen(programPort, "127.0.0.1"), "listening");
+    const options = { hosts: ["127.0.0.1"], port, trustedPeers: [], holdMs: 0, isHealthy: () => true, log() {} };
+    const proxy = await startProxy({ protocol: "http", ...options });
+    proxy.route({ kind: "forward", ports: [programPort] });
+    const direct = await startNginx(programPort, "proxy_set_header Host $http_host;");
+    const front = await startNginx(port, "proxy_set_header Host $http_host;");
+    ports = { nginx: direct.port, alone: port, "behind nginx": front.port };
+    return async () => {
+      await Promise.all([direct.stop(), front.stop(), proxy.close(0)]);
+      program.close();
+    };
+  });
+
+  async function receivedByProgram(port: number, bytes: string): Promise<Received> {
+    [received, rawReply] = [{}, undefined];
     const socket = connect(port, "127.0.0.1");
     socket.write(bytes, "latin1");
     const [reply] = await once(socket, "data");
     socket.destroy();
-    return { status: Number(String(reply).split(" ")[1]), received };
+    return { status: Number(String(reply).split(" ")[1]), ...received };
   }
 
-  beforeAll(async () => {
-    ports = await reservePorts(3);
-    const [nginxPort, port, programPort] = ports as [number, number, number];
-    await once(program.listen(programPort, "127.0.0.1"), "listening");
-    const options = { hosts: ["127.0.0.1"], port, trustedPeers: [], holdMs: 0, isHealthy: () => true, log() {} };
-    proxy = await startProxy({ protocol: "http", ...options });
-    proxy.route({ kind: "forward", ports: [programPort] });
-    const location = `proxy_pass http://127.0.0.1:${programPort}; proxy_set_header Host $http_host;`;
-    stopNginx = await startNginx(nginxPort, location);
+  /** Whether a broken reply shows as 502 or as a broken connection depends on timing, so both count as `failed`. */
+  async function receivedByCaller(port: number, method: string): Promise<Received> {
+    const request = httpRequest({ host: "127.0.0.1", port, method, agent: false }).on("error", () => {});
+    try {
+      const [reply] = (await once(request.end(), "response")) as [IncomingMessage];
+      const body = await text(reply);
+      const { statusCode: status, statusMessage, trailers } = reply;
+      // nginx writes the headers Server and Date itself.
+      const headers = { ...reply.headers, server: undefined, date: undefined };
+      return status === 502 ? { status: "failed" } : { status, statusMessage, ...headers, body, trailers };
+    } catch {
+      return { status: "failed" };
+    }
+  }
+
+  /** Returns a line for each way in which the proxy changes what is received. */
+  async function compare(receive: (port: number) => Promise<Received>): Promise<string[]> {
+    const theirs = await receive(ports.nginx);
+    const lines: string[] = [];
+    for (const way of ["alone", "behind nginx"] as const) {
+      const ours = await receive(ports[way]);
+      const keys = Object.keys({ ...theirs, ...ours }).filter((key) => !isDeepStrictEqual(theirs[key], ours[key]));
+      for (const key of keys.includes("status") ? ["status"] : keys)
+        lines.push(`${way}: ${key} is ${JSON.stringify(ours[key])}, and not ${JSON.stringify(theirs[key])}`);
+    }
+    return lines;
+  }
+
+  function expectAsListed([, , difference]: Case, lines: readonly string[]): void {
+    if (difference === undefined) return expect(lines).toEqual([]);
+    expect(readFileSync(DOCS, "utf8")).toContain(`\n| ${difference} |`);
+    expect([...new Set(lines)].join("\n")).toMatchSnapshot();
+  }
+
+  test.for(REQUESTS)("pass on the same for a request with %s, or differ as listed", async (row) => {
+    expectAsListed(row, await compare((port) => receivedByProgram(port, row[1])));
   });
 
-  afterAll(async () => {
-    await Promise.all([stopNginx(), proxy.close(0)]);
-    program.close();
-  });
-
-  test.for(CASES)("agree on a request with %s, or differ as listed", async ([, bytes, difference]) => {
-    const theirs = await send(ports[0]!, bytes);
-    const ours = await send(ports[1]!, bytes);
-    if (difference === undefined) return expect(ours).toEqual(theirs);
-    expect([theirs.status, ours.status]).toEqual(difference.slice(0, 2));
-    expect(ours).not.toEqual(theirs);
+  test.for(REPLIES)("pass on the same for a reply with %s, or differ as listed", async (row) => {
+    rawReply = row[1];
+    const lines: string[] = [];
+    for (const method of METHODS) lines.push(...(await compare((port) => receivedByCaller(port, method))));
+    expectAsListed(row, lines);
   });
 });
 
@@ -144,8 +116,8 @@ test.skipIf(!existsSync(NGINX)).for([
   const ports = [programPort];
   const pair = { ...JUDGING, newPorts: ports, judgedPorts: ports, oldPorts: [], share: 1 };
   proxy.route({ kind: "forward", ports, pair });
-  const [port] = (await reservePorts(1)) as [number];
-  onTestFinished(await startNginx(port, `proxy_pass http://127.0.0.1:${options.port}; proxy_cache pages; ${rules}`));
+  const { port, stop } = await startNginx(options.port, `proxy_cache pages; ${rules}`);
+  onTestFinished(stop);
   /** Returns the cookies of three visitors. */
   const visit = async (path: string, accept: string) => {
     const cookies: (string | undefined)[] = [];

@@ -84,7 +84,6 @@ describe("a failure at the new version", () => {
     ["a status of 500", ({ reply }, request) => reply(request, 500)],
     ["a status that the user has named", ({ reply }, request) => reply(request, 429)],
     ["a broken connection", ({ router }, request) => router.failed(request)],
-    ["a hang", ({ clock }) => clock.advance(10_000)],
   ])("counts once if it is %s, and only a GET is repeated at the old version", ([, fail]) => {
     for (const [line, ports] of [
       ["GET /", [NEW, OLD]],
@@ -100,6 +99,15 @@ describe("a failure at the new version", () => {
       const counts = { new: { requests: 1, errors: 1 }, old: { requests: 0 }, repeated: ports.length - 1 };
       expect(stage.judged()).toMatchObject(counts);
     }
+  });
+
+  test.for([false, true])("includes a slow GET, which runs only once (promoted: %s)", (isPromoted) => {
+    const { clock, router, submit, judged } = duringTrial({ isPromoted, share: isPromoted ? 1 : 0.25 });
+    const request = submit("GET /report");
+    clock.advance(120_000);
+    expect([router.answered(request), request.ports, clock.pending]).toEqual([true, [NEW], 0]);
+    router.finish(request);
+    expect(judged()).toMatchObject({ new: { requests: 1, errors: 1 }, repeated: 0 });
   });
 
   test("is repeated once, also after the switch, and not after its reply has begun", () => {
@@ -164,12 +172,42 @@ describe("a failure at the new version", () => {
     expect(send("GET /reviews", [], 500, 404)).toEqual([NEW, OLD]);
   });
 
-  test("is not the end of a GET when the canary is drained", () => {
+  test("is final for a GET that outlasts the drain of the canary", () => {
     const { clock, router, submit } = duringTrial();
     const request = submit("GET /");
     void router.drain(NEW, 0);
     clock.advance(0);
-    expect(request.ports).toEqual([NEW, OLD]);
+    expect(request.ports).toEqual([NEW]);
+  });
+});
+
+describe("after the promotion", () => {
+  const PROMOTED = { share: 1, isPromoted: true };
+
+  test.for<[string, string[]]>([
+    ["GET /", ENTRY],
+    ["GET /api", []],
+    ["HEAD /api", []],
+    ["GET /api", [...CALL, cookieOf("new")]],
+    ["GET /a.js", [...CALL, cookieOf("new")]],
+  ])("no failure takes %s with %j to the old version", ([line, headers]) => {
+    const { send, submit, router } = duringTrial({ ...PROMOTED, failOn: ["403"] });
+    const broken = submit(line, headers);
+    router.failed(broken);
+    expect([send(line, headers, 500), send(line, headers, 403), broken.ports]).toEqual([[NEW], [NEW], [NEW]]);
+  });
+
+  test("a comparison gives the old version only the callers that it draws, also if the new one is in trouble", () => {
+    const { clock, send, submit } = duringTrial({ ...PROMOTED, anomalies: [ANOMALY] });
+    clock.advance(3_000);
+    send("POST /", [], 500);
+    expect(Array.from({ length: 20 }, () => submit("POST /").ports[0])).not.toContain(OLD);
+  });
+
+  test("an old page gets its assets also through a CDN, and its GET returns from a failure", () => {
+    const { send } = duringTrial(PROMOTED);
+    expect(send("GET /old-1a2b.js", [], 404, 200)).toEqual([NEW, OLD]);
+    expect(send("GET /api", [...CALL, cookieOf("old")], 500, 200)).toEqual([OLD, NEW]);
   });
 });
 
@@ -244,7 +282,7 @@ describe("a long poll", () => {
     { caller: "an app", headers: [], seconds: 20, limit: 30 },
     { caller: "a page", headers: [...CALL, cookieOf("new")], seconds: 100, limit: 90 },
   ])("of $caller that has taken $seconds s with the old version hangs after $limit s", (row) => {
-    const { clock, router, judge, submit, reply } = visitorStage();
+    const { clock, router, judge, judged, submit, reply } = visitorStage();
     for (let host = 0; host < 4; host++) {
       const poll = submit("GET /poll", [...row.headers, from(host)]);
       clock.advance(1_000 * row.seconds);
@@ -252,23 +290,23 @@ describe("a long poll", () => {
       router.finish(poll);
     }
     judge();
-    const { ports } = submit("GET /poll", row.headers);
+    submit("GET /poll", row.headers);
     clock.advance(1_000 * row.limit - 250);
-    expect(ports).toEqual([NEW]);
+    expect(judged().new.errors).toBe(0);
     clock.advance(1_000);
-    expect(ports).toEqual([NEW, OLD]);
+    expect(judged().new.errors).toBe(1);
   });
 
   test("of the new version does not raise its own time limit", () => {
-    const { clock, judge, warm, submit, reply } = visitorStage();
+    const { clock, judge, judged, warm, submit, reply } = visitorStage();
     warm("GET /poll");
     judge();
     const slow = submit("GET /poll");
     clock.advance(9_000);
     reply(slow);
-    const { ports } = submit("GET /poll");
+    submit("GET /poll");
     clock.advance(10_000);
-    expect(ports).toEqual([NEW, OLD]);
+    expect(judged().new.errors).toBe(1);
   });
 });
 
@@ -292,12 +330,12 @@ describe("a missing asset", () => {
     expect([request.ports, send("GET /a.js", [], 404)]).toEqual([[NEW, OLD], [OLD]]);
   });
 
-  test("returns if it hangs at the other version", () => {
+  test("stays at the other version if it is slow there", () => {
     const { clock, submit, reply } = duringTrial({ share: 0 });
     const request = submit("GET /a.js");
     reply(request, 404);
     clock.advance(10_000);
-    expect(request.ports).toEqual([OLD, NEW, OLD]);
+    expect(request.ports).toEqual([OLD, NEW]);
   });
 });
 

@@ -39,6 +39,7 @@ export const JUDGING: Judging = {
   expect: [],
   hasPreview: false,
   canCompare: true,
+  isPromoted: false,
   hasCookies: true,
   isMarking: true,
   unmarkedPages: "old",

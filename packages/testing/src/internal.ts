@@ -7,5 +7,6 @@ export { hasProc, isLocalAddress, isRunning } from "./system/machine.ts";
 export { isOpen, type ReservedPort, reservePort, reservePorts } from "./system/ports.ts";
 export { sampleOf, sampleSize } from "./system/sample.ts";
 export { eventually, until } from "./system/until.ts";
+export { startCaddy, startNginx, WEB_SERVERS, type WebServer } from "./system/web-servers.ts";
 export { withFlags } from "./system/with-flags.ts";
 export { drawWrongCall, WRONG_VALUES, type WrongCall, worksOrIsRefused, wrongCalls } from "./wrong-values.ts";

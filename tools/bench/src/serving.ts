@@ -1,5 +1,6 @@
 // What a request costs a team that keeps nginx: the same Express program with two processes, under PM2's cluster mode and under
-// `dister run`. It needs nginx and wrk on the PATH, and installs PM2 and Express into a temporary folder.
+// `dister run` with and without its setting `keepalive`. It needs nginx and wrk on the PATH,
+// and installs PM2 and Express into a temporary folder.
 
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -36,6 +37,18 @@ const TICK_US = 10_000;
 /** The port of a process manager, and the ports at which nginx passes requests to it. */
 type Ports = Record<"own" | "default" | "keepalive", number>;
 
+interface Contender {
+  readonly ports: Ports;
+  readonly pid: number;
+}
+
+interface Row {
+  readonly workMs: string;
+  /** How nginx is configured. */
+  readonly mode: "default" | "keepalive";
+  readonly method: string;
+}
+
 const run = promisify(execFile);
 const folder = mkdtempSync(join(tmpdir(), "dister-bench-"));
 const env = { PATH: process.env["PATH"]!, HOME: folder, NODE_ENV: "production" };
@@ -46,9 +59,9 @@ function start(command: readonly string[], variables: Record<string, string> = {
   return children.at(-1)!;
 }
 
-async function threePorts(): Promise<Ports> {
+async function contender(startAt: (port: number) => Child): Promise<Contender> {
   const ports = await reservePorts(3);
-  return { own: ports[0]!, default: ports[1]!, keepalive: ports[2]! };
+  return { ports: { own: ports[0]!, default: ports[1]!, keepalive: ports[2]! }, pid: startAt(ports[0]!).pid };
 }
 
 function nginxConfig(all: readonly Ports[]): string {
@@ -86,24 +99,34 @@ async function measure(url: string, method: string, proxyPid: number) {
   };
 }
 
-async function compare(name: string, urls: readonly string[], method: string, proxyPid: number): Promise<void> {
-  const all = await alternate(urls, Number(values.rounds) + 1, (url) => measure(url, method, proxyPid));
+/** Prints one row: the rate of the first contender, and for each other one its ratio and its CPU time. */
+async function compare(contenders: readonly Contender[], { workMs, mode, method }: Row): Promise<void> {
+  const all = await alternate(contenders, Number(values.rounds) + 1, ({ ports, pid }) =>
+    measure(`http://127.0.0.1:${ports[mode]}/${workMs}`, method, pid),
+  );
   // The first round only warms the compilers up.
-  const [theirs = [], ours = []] = all.map((rounds) => rounds.slice(1));
-  const rates = [theirs, ours].map((rounds) => median(rounds.map(({ perSecond }) => perSecond)).toFixed(0));
-  const ratio = median(ours.map(({ perSecond }, round) => perSecond / theirs[round]!.perSecond));
-  console.log(tableRow(name, [...rates, ratio.toFixed(2), median(ours.map(({ proxyUs }) => proxyUs)).toFixed(0)]));
+  const [theirs = [], ...ours] = all.map((rounds) => rounds.slice(1));
+  const cells = ours.flatMap((rounds) => [
+    median(rounds.map(({ perSecond }, round) => perSecond / theirs[round]!.perSecond)).toFixed(2),
+    median(rounds.map(({ proxyUs }) => proxyUs)).toFixed(0),
+  ]);
+  console.log(
+    tableRow(`${workMs} ms, ${mode}, ${method}`, [
+      median(theirs.map(({ perSecond }) => perSecond)).toFixed(0),
+      ...cells,
+    ]),
+  );
 }
 
-function startDister(script: string, service: string, port: number): Child {
+function startDister(script: string, args: readonly string[], port: number): Child {
   const options = [`--listen=${port}`, "--check=/0", "--count=2", "--", process.execPath, "app.cjs"];
-  return start([process.execPath, script, "run", service, ...options], {
+  return start([process.execPath, script, "run", ...args, ...options], {
     DISTER_URL: `http://127.0.0.1:${node.ports[0]}`,
   });
 }
 
-function startPm2(port: number): void {
-  start([process.execPath, "node_modules/pm2/bin/pm2-runtime", "start", "app.cjs", "--instances", "2"], {
+function startPm2(port: number): Child {
+  return start([process.execPath, "node_modules/pm2/bin/pm2-runtime", "start", "app.cjs", "--instances", "2"], {
     PORT: String(port),
     PM2_DISABLE_VERSION_CHECK: "true",
     PM2_DISCRETE_MODE: "true",
@@ -113,27 +136,27 @@ function startPm2(port: number): void {
 const node = await System.dister("dister", { nodes: 1 });
 try {
   await run("npm", ["install", "--no-audit", "--no-fund", "--prefer-offline", "--prefix", folder, ...PACKAGES]);
-  const rival = await threePorts();
-  const dister = await threePorts();
   writeFileSync(join(folder, "app.cjs"), PROGRAM);
   writeFileSync(join(folder, "post.lua"), POST_SCRIPT);
-  writeFileSync(join(folder, "nginx.conf"), nginxConfig([rival, dister]));
-  const { pid } = startDister(DISTER, "shop", dister.own);
-  if (values.against === undefined) startPm2(rival.own);
-  else startDister(values.against, "rival", rival.own);
+  const { against } = values;
+  const contenders = [
+    await contender((port) => (against === undefined ? startPm2(port) : startDister(against, ["rival"], port))),
+    await contender((port) => startDister(DISTER, ["shop"], port)),
+    await contender((port) => startDister(DISTER, ["kept", "--keepalive"], port)),
+  ];
+  writeFileSync(join(folder, "nginx.conf"), nginxConfig(contenders.map(({ ports }) => ports)));
   start(["nginx", "-p", folder, "-c", "nginx.conf"]);
-  for (const ports of [rival, dister])
+  for (const { ports } of contenders)
     await until(async () => (await fetch(`http://127.0.0.1:${ports.default}/0`).catch(() => undefined))?.ok);
 
   const rivalName = values.against === undefined ? "PM2" : "other";
-  console.log(tableRow("work, nginx, request", [`${rivalName}/s`, "dister/s", "ratio", "proxy µs"]));
+  console.log(tableRow("work, nginx, request", [`${rivalName}/s`, "dister", "proxy µs", "keepalive", "proxy µs"]));
   for (const workMs of values.work.split(",")) {
     for (const mode of ["default", "keepalive"] as const) {
-      const urls = [rival, dister].map((ports) => `http://127.0.0.1:${ports[mode]}/${workMs}`);
-      for (const method of ["GET", "POST"]) await compare(`${workMs} ms, ${mode}, ${method}`, urls, method, pid);
+      for (const method of ["GET", "POST"]) await compare(contenders, { workMs, mode, method });
     }
   }
-  console.log(`dister run has needed at most ${memoryMibOf(pid, "VmHWM").toFixed(0)} MiB`);
+  console.log(`dister run has needed at most ${memoryMibOf(contenders[1]!.pid, "VmHWM").toFixed(0)} MiB`);
 } finally {
   for (const child of children.reverse()) await child.signal("SIGTERM");
   await node.stop();

@@ -9,6 +9,7 @@ import {
   bakeSummary,
   changesBetween,
   type Retry,
+  type Rollout,
   type RolloutFailure,
   recordedCommand,
   type Summary,
@@ -16,6 +17,7 @@ import {
 } from "@dister/deploy/internal/browser";
 import { commandLine, countText, durationText, numberText } from "@dister/model";
 import { printable } from "../terminal/table.ts";
+import { timeText } from "../terminal/units.ts";
 import { lastOutputLines, retryLines } from "./failure-text.ts";
 import { anomalyLines, coverageLines, routeTable, totalsLines } from "./traffic-text.ts";
 
@@ -66,6 +68,24 @@ export function bakeStartLines(
     ...(traffic ? coverageLines(traffic) : []),
     next,
     `To keep the version without further watching, run "${commandLine("rollout accept", service)}".`,
+  ];
+}
+
+/** Says whether the previous version still serves after a promotion, until when, and how to stop it. */
+export function oldCodeLines({ service, bake }: Plan, { updatedAt, oldPagesMs }: Rollout): string[] {
+  const lines: string[] = [];
+  if (oldPagesMs !== undefined) {
+    const end = timeText(new Date(Date.parse(updatedAt) + oldPagesMs).toISOString());
+    lines.push(
+      `The old version still serves the pages that are open, for ${durationText(oldPagesMs)} (until about ${end}).`,
+    );
+  }
+  if (bake?.mode === "rollback" && (oldPagesMs !== undefined || !bake.isFormerFinal))
+    lines.push("If a route looks broken, the bake sends some callers to the old version for a comparison.");
+  if (lines.length === 0) return [];
+  return [
+    ...lines,
+    `To stop the old version for good, as after a security fix, run "${commandLine("rollout accept", service)}".`,
   ];
 }
 

@@ -21,6 +21,7 @@ export function haltedJudging(runId: string): Judging {
   return {
     ...ONLY_COUNTING,
     id: runId,
+    isPromoted: true,
     responseTimeoutMs: DEFAULT_RESPONSE_TIMEOUT_MS,
     failOn: [],
     expect: [],
@@ -36,11 +37,13 @@ export function trialJudging({ version, judging }: Trial, step: TrialStep, type:
       ...rulesOf(judging),
       ...ONLY_COUNTING,
       id: version.runId,
+      isPromoted: false,
       anomalies: ownAnomalies(judging.anomalies, type),
     };
   return {
     ...rulesOf(judging),
     id: version.runId,
+    isPromoted: false,
     hasPreview: judging.hasPreview,
     canCompare: true,
     isMarking: step !== "fetch",
@@ -61,6 +64,7 @@ export function bakeJudging(
   const judging: Judging = {
     ...rulesOf(policy),
     id: runId,
+    isPromoted: true,
     hasPreview: false,
     canCompare,
     isMarking: hasOldPages,

@@ -99,6 +99,7 @@ function programOf(settings: Overrides): Program {
     memoryBytesMax: settings.maxMemory,
     strategy,
     port: protocol === "none" ? "none" : port,
+    keepalive: settings.keepalive,
     extraPorts: settings.extraPort ?? [],
     check,
     ...timingOf(settings, check),

@@ -54,6 +54,8 @@ export interface Rollout
   readonly failure?: RolloutFailure | undefined;
   /** True if the version has failed, and stays on the instances that have switched, because its strategy is `recreate`. */
   readonly isHalted?: true | undefined;
+  /** For how many milliseconds after the promotion old processes go on serving their pages. Absent if they stop at once. */
+  readonly oldPagesMs?: number | undefined;
   /** What the proxies had counted when this record was written. The reports of the instances contain the live counts. */
   readonly traffic?: Summary | undefined;
   /** What the user should know although it did not fail the rollout, such as too little traffic, or a machine that was skipped. */
@@ -136,6 +138,7 @@ const ROLLOUT = object<Rollout>({
   soakMs: integer(),
   failure: optional(FAILURE),
   isHalted: optional(oneOf(true)),
+  oldPagesMs: optional(integer()),
   // If instances report huge counts, their sum may be out of range. The rest of the rollout must stay readable then.
   traffic: orNothing(SUMMARY),
   warnings: optional(TEXTS),

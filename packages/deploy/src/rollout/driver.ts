@@ -274,8 +274,10 @@ export class RolloutDriver {
   }
 
   async #promote(warnings: readonly string[]): Promise<Rollout | undefined> {
-    const done: Rollout = { ...this.#recordOf(this.#state), status: "done", warnings };
-    return await this.#store(done, storeHead(this.#stored, this.#headAt(done), this.#nextBake()));
+    const bake = this.#nextBake();
+    const oldPagesMs = bake?.progress.formerUntilMs || undefined;
+    const done: Rollout = { ...this.#recordOf(this.#state), status: "done", warnings, oldPagesMs };
+    return await this.#store(done, storeHead(this.#stored, this.#headAt(done), bake));
   }
 
   #nextBake(): NextBake | undefined {

@@ -104,6 +104,7 @@ export const PROCESS_SETTINGS = {
     argument: "port",
     description: "The fixed port of a program that ignores $PORT; implies the strategy recreate",
   },
+  keepalive: { kind: FLAG, description: "Let GET requests share connections to the program, which is faster" },
   extraPort: {
     kind: text(
       "the name of a variable other than PORT and HOST, such as METRICS_PORT",

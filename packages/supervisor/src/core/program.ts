@@ -56,6 +56,8 @@ export interface Program extends Timing {
   readonly port: "free" | "none" | number;
   /** Names of variables that get further free ports. */
   readonly extraPorts: readonly string[];
+  /** Whether the proxy may send several GETs over one connection to a process. Default: false. */
+  readonly keepalive?: boolean | undefined;
   readonly check: ProcessCheck;
   readonly stopSignal: NodeJS.Signals;
   /** How releases are fetched and kept. Used only if `cwd` contains `$RELEASE`. */

@@ -51,6 +51,11 @@ export function pairOf(
   return { ...judging, newPorts, oldPorts, judgedPorts, share: shares[trial?.step ?? "switch"] };
 }
 
+/** The setting belongs to a version, so a canary tries it like any other change. */
+export function keepalivePortsOf({ processes }: Layout<Child, SlotView>): number[] {
+  return portsOf(processes.filter(({ version }) => version.spec.program.keepalive));
+}
+
 /** Returns undefined if none of the processes has a port. Those of a version that was rolled back are the last choice. */
 function forwardTo(children: readonly Child[], target: VersionState | undefined): Routing | undefined {
   const isUndone = ({ version }: Child): boolean =>

@@ -8,7 +8,7 @@ import { Layout } from "./layout.ts";
 import type { Action } from "./plan/draft.ts";
 import { plan } from "./plan/plan.ts";
 import type { ProcessSpec } from "./program.ts";
-import { pairOf, routingOf } from "./routing.ts";
+import { keepalivePortsOf, pairOf, routingOf } from "./routing.ts";
 import { type Slot, Slots } from "./slots.ts";
 import {
   type ActualState,
@@ -277,7 +277,9 @@ export class Supervisor {
     const pair = judging && pairOf(layout, judging, this.#versions.trial);
     // Before the first version can run, the proxy keeps holding its requests.
     const isAboutToStart = this.#goal.target === undefined && this.#fetches.count > 0 && this.#proven !== undefined;
-    return isAboutToStart ? { kind: "hold", pair } : { ...routingOf(layout), pair };
+    return isAboutToStart
+      ? { kind: "hold", pair }
+      : { ...routingOf(layout), pair, keepalivePorts: keepalivePortsOf(layout) };
   }
 
   /** Schedules a pass for the next time at which a decision can change without an event. */

@@ -20,6 +20,8 @@ export interface Judging {
   readonly hasPreview: boolean;
   /** False if an anomaly must send no further caller to the old version. */
   readonly canCompare: boolean;
+  /** True once the new version is stored. Its replies are then final, also if they are failures. */
+  readonly isPromoted: boolean;
   /** Whether a cookie keeps a page and its requests on one version. */
   readonly hasCookies: boolean;
   /** Whether each page gets that cookie. Otherwise only a comparison sets it. */
@@ -43,7 +45,11 @@ export interface Pair extends Judging {
 }
 
 /** Where the proxy sends new requests. */
-export type Routing = { readonly pair?: Pair | undefined } & (
+export type Routing = {
+  readonly pair?: Pair | undefined;
+  /** The processes whose program has `keepalive`. */
+  readonly keepalivePorts?: readonly number[] | undefined;
+} & (
   | {
       readonly kind: "forward";
       /** The ports of the processes, at 127.0.0.1. The list is never empty. */

@@ -1,7 +1,8 @@
 /** One attempt to have one process answer an HTTP request. What follows from its outcome is decided in exchange.ts. */
 import type { Capacity } from "./capacity.ts";
+import { wantsKeepAlive } from "./headers.ts";
 import type { IdlePool } from "./idle-pool.ts";
-import { BadMessage, fieldValue, parseReply, type ReplyHead } from "./message-head.ts";
+import { BadMessage, parseReply, type ReplyHead } from "./message-head.ts";
 import { MessageReader } from "./message-reader.ts";
 import type { RetryCause } from "./routed-request.ts";
 import { isBlocked, ProgramSocket, reset } from "./sockets.ts";
@@ -31,8 +32,8 @@ export interface AttemptOptions {
 const INTERIM_COUNT_MAX = 16;
 
 /**
- * Only a GET that can be repeated may use a connection again, and only after a reply that leaves no doubt where it has ended. Any
- * other request has a connection of its own, as with nginx by default.
+ * Each request has a connection of its own, as with nginx by default. With `keepalive`, a GET that can be repeated may use a
+ * connection again, after a reply that leaves no doubt where it has ended.
  */
 export class Attempt {
   readonly socket: ProgramSocket;
@@ -53,12 +54,11 @@ export class Attempt {
     const { port, pool } = options;
     this.#options = options;
     this.#listener = listener;
-    this.asksKeepAlive = options.mayReuse && pool.admitsGet(port);
+    this.asksKeepAlive = options.mayReuse && pool.hasKeepalive(port);
     const idle = this.asksKeepAlive ? pool.take(port) : undefined;
     this.#isReused = idle !== undefined;
     this.#state = this.#isReused ? "awaiting-reply" : "connecting";
     this.socket = idle ?? new ProgramSocket(port, options.capacity).once("connect", this.#onWritable);
-    if (this.asksKeepAlive && !this.#isReused) pool.adopt(this.socket);
     this.socket.on("drain", this.#onWritable).on("data", this.#onData).on("end", this.#onEnd).on("close", this.#onEnd);
   }
 
@@ -77,11 +77,9 @@ export class Attempt {
 
   /** Gives the connection up after a complete reply. */
   finish(): void {
-    const { pool, port } = this.#options;
-    if (this.reader.unreadBytes > 0) pool.distrust(port);
-    if (!this.#staysAlive) return this.cancel();
+    if (!this.#staysAlive || this.reader.unreadBytes > 0) return this.cancel();
     this.detach();
-    pool.put(this.socket);
+    this.#options.pool.put(this.socket);
   }
 
   /** Hands the socket over, for example after an upgrade to a WebSocket. */
@@ -107,10 +105,7 @@ export class Attempt {
       if (this.isOpen) this.#listener.onBytes();
     } catch (error) {
       if (!(error instanceof BadMessage)) throw error;
-      // On a connection that was used before, an invalid head is probably the late rest of the last reply.
-      const isStray = this.#isReused && this.#state === "awaiting-reply";
-      if (isStray) this.#options.pool.distrust(this.#options.port);
-      this.#fail(isStray ? "unread" : "broken", error.message);
+      this.#fail("broken", error.message);
     }
   };
 
@@ -121,11 +116,9 @@ export class Attempt {
     if (reply.status >= 200) {
       this.#state = reply.framing === "close" ? "reading-until-close" : "reading-body";
       this.reader.startBody(reply.framing);
-      const connection = fieldValue(reply.fields, "connection")?.toLowerCase();
-      if (connection !== undefined) this.#options.pool.trust(this.#options.port);
       // Some programs send a body after a reply that must not have one, so only a reply with a body counts.
       const hasClearEnd = reply.framing !== "close" && reply.framing !== 0;
-      this.#staysAlive = this.asksKeepAlive && connection === "keep-alive" && hasClearEnd;
+      this.#staysAlive = this.asksKeepAlive && hasClearEnd && wantsKeepAlive(reply);
     } else if (++this.#interimCount > INTERIM_COUNT_MAX) throw new BadMessage("there are too many interim replies");
     this.#listener.onHead(reply);
   }

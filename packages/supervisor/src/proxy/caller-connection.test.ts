@@ -95,7 +95,11 @@ test("the rest of an upload is dropped after an early reply, so that its connect
 test("a flood of idle connections displaces only itself", async () => {
   const finishes: (() => void)[] = [];
   const limits = { connectionCount: 8, heldBytes: 1_000_000 };
-  const { call, logged } = await setUp((_, response) => void finishes.push(() => response.end("done")), "http", limits);
+  const { call, logged, clock } = await setUp(
+    (_, response) => void finishes.push(() => response.end("done")),
+    "http",
+    limits,
+  );
   const slow = call(get());
   await until(() => finishes.length > 0);
   const idle = Array.from({ length: 30 }, () => call(""));
@@ -103,7 +107,27 @@ test("a flood of idle connections displaces only itself", async () => {
   await call(get(HEALTH_PATH)).gets("200 OK");
   finishes[0]!();
   await slow.gets("done");
-  expect(logged).toEqual([expect.stringContaining("8 connections are open")]);
+  clock.advance(1_000);
+  expect(logged).toEqual([expect.stringMatching(/idle connections.* limit of 8/)]);
+});
+
+test("a trusted caller may pause its download for any time, and unfinished bodies do not displace it", async () => {
+  const body = Buffer.alloc(16 << 20);
+  const limits = { connectionCount: 8, heldBytes: 1_000_000 };
+  const { call, clock } = await setUp(
+    ({ url }, response) => void (url === "/file" && response.end(body)),
+    "http",
+    limits,
+  );
+  const { socket, closed } = call(get("/file", "Connection: close\r\n"));
+  socket.removeAllListeners("data").pause();
+  await until(() => socket.bytesRead > 0);
+  const bodies = Array.from({ length: 30 }, () => call(post("Content-Length: 9\r\n")));
+  await until(() => bodies.filter((caller) => caller.socket.closed).length >= 23);
+  clock.advance(10 * CALLER_IDLE_MS);
+  socket.resume();
+  await closed;
+  expect(socket.bytesRead).toBeGreaterThan(body.length);
 });
 
 test("when the buffers are full, the oldest unfinished head gets 503", async () => {

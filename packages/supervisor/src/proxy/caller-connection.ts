@@ -1,7 +1,7 @@
 /** The side of the HTTP proxy that faces a caller: it reads the requests of one connection, and serves them one after another. */
 import type { Socket } from "node:net";
 import type { Clock, Timer } from "@dister/types/internal";
-import type { Activity, Slot } from "./capacity.ts";
+import type { ConnectionRecord, Phase } from "./capacity.ts";
 import { type Caller, Exchange, type ExchangeContext } from "./exchange.ts";
 import { ownReplyText, requestText } from "./headers.ts";
 import { BadMessage, fieldValue, parseRequest } from "./message-head.ts";
@@ -37,7 +37,7 @@ export class CallerConnection implements Caller {
   /** The address that the proxy puts into the forwarding headers. Undefined for a trusted caller, whose own headers are kept. */
   readonly #untrustedPeer: string | undefined;
   readonly #context: ConnectionContext;
-  readonly #slot: Slot;
+  readonly #record: ConnectionRecord;
   #state: "idle" | "exchanging" | "tunnel" | "ended" = "idle";
   /** The request that is being served. */
   #request: RequestTraits | undefined;
@@ -50,7 +50,7 @@ export class CallerConnection implements Caller {
     this.#context = context;
     this.socket = socket;
     this.#untrustedPeer = untrustedPeer;
-    this.#slot = context.capacity.admit((cause) => this.#evict(cause));
+    this.#record = context.capacity.admit((cause) => this.#evict(cause));
     socket.on("data", this.#onData).on("drain", this.#onDrain).on("end", this.#onEnd);
     socket.on("close", () => this.#close());
   }
@@ -71,7 +71,7 @@ export class CallerConnection implements Caller {
   }
 
   closeUnlessLasting(): void {
-    if (this.#slot.activity !== "lasting") this.socket.destroy();
+    if (this.#record.phase !== "lasting") this.socket.destroy();
   }
 
   advance(): void {
@@ -86,7 +86,7 @@ export class CallerConnection implements Caller {
   }
 
   prolong(): boolean {
-    return this.#context.capacity.prolong(this.#slot);
+    return this.#context.capacity.prolong(this.#record);
   }
 
   complete(keepsAlive: boolean): void {
@@ -95,14 +95,14 @@ export class CallerConnection implements Caller {
     this.#state = keepsAlive ? "idle" : "ended";
     const isSettled = this.reader.isBodyComplete && this.reader.unreadBytes + this.socket.writableLength === 0;
     if (isLastAsked && isSettled) return void this.socket.destroy();
-    if (!keepsAlive) this.socket.end();
-    this.#context.capacity.progress(this.#slot, "waiting");
+    if (!keepsAlive) this.socket.end(this.#onDrain);
+    this.#context.capacity.progress(this.#record);
     this.#restartGrace();
     this.#update();
   }
 
   answer(status: number, keepsAlive = this.canKeepAlive): void {
-    if (this.#exchange?.hasReplyBegun) return this.reset();
+    if (this.#exchange?.hasReplyBegun) return this.#reset();
     this.socket.write(ownReplyText(status, { hasBody: this.#request?.method !== "HEAD", keepsAlive }));
     this.complete(keepsAlive);
   }
@@ -111,10 +111,17 @@ export class CallerConnection implements Caller {
     this.#state = "tunnel";
     this.socket.off("data", this.#onData).off("drain", this.#onDrain).off("end", this.#onEnd);
     if (this.reader.unreadBytes > 0) program.write(this.reader.readRest());
-    splice(this.socket, program, this.#context.capacity, this.#slot);
+    splice(this.socket, program, this.#context.capacity, this.#record);
   }
 
-  reset(): void {
+  cut(): void {
+    const { phase } = this.#record;
+    const reason = phase === "lasting" ? "the process stops" : "the process stops, and its drain-timeout has passed";
+    this.#context.capacity.logClosing(phase, reason);
+    this.#reset();
+  }
+
+  #reset(): void {
     reset(this.socket);
     this.#close();
   }
@@ -174,19 +181,32 @@ export class CallerConnection implements Caller {
     if (hasBacklog && this.#canTakeBytes) this.#context.turns.add(this);
     // The bytes of a head are no progress, so a head that trickles in has the same time limit as silence.
     const isMoving = this.#state === "exchanging" || (this.#state === "idle" && !reader.isBodyComplete);
-    if (isMoving) capacity.progress(this.#slot, this.#activity);
-    capacity.hold(this.#slot, reader.heldBytes + heldBytesOf(socket) + (this.#exchange?.heldBytes ?? 0));
-    capacity.setBlocked(this.#slot, isBlocked(socket) || this.#exchange?.isProgramBlocked === true);
+    if (isMoving) capacity.progress(this.#record);
+    const phase = this.#phase;
+    capacity.update(this.#record, {
+      phase,
+      heldBytes: reader.heldBytes + heldBytesOf(socket) + (this.#exchange?.heldBytes ?? 0),
+      isBlocked: socket.writableLength > 0 || this.#exchange?.isProgramBlocked === true,
+      hasTimeLimit: phase !== "lasting" && this.#hasTimeLimit,
+    });
   }
 
   get #canTakeBytes(): boolean {
     return this.#exchange?.canSend ?? (!this.reader.isBodyComplete || !isBlocked(this.socket));
   }
 
-  get #activity(): Activity {
-    if (this.#slot.activity === "lasting") return "lasting";
-    const awaitsBody = !this.reader.isBodyComplete && this.#canTakeBytes;
-    return awaitsBody || isBlocked(this.socket) ? "waiting" : "working";
+  get #phase(): Phase {
+    const exchange = this.#exchange;
+    if (exchange !== undefined && this.#record.phase === "lasting") return "lasting";
+    if (exchange?.hasReplyBegun || this.socket.writableLength > 0) return "reply";
+    if (exchange !== undefined) return this.reader.isBodyComplete ? "unanswered" : "request";
+    return this.reader.unreadBytes > 0 ? "request" : "idle";
+  }
+
+  /** A trusted proxy may read as slowly as it likes: nginx pauses for as long as its visitor needs for a gigabyte. */
+  get #hasTimeLimit(): boolean {
+    if (this.socket.writableLength > 0) return this.#untrustedPeer !== undefined;
+    return this.#exchange === undefined || (!this.reader.isBodyComplete && this.#canTakeBytes);
   }
 
   #restartGrace(): void {
@@ -208,7 +228,7 @@ export class CallerConnection implements Caller {
 
   #evict(cause: "timeout" | "crowded"): void {
     const isAnswered = this.#state === "tunnel" || this.#exchange?.hasReplyBegun || this.socket.writableLength > 0;
-    if (isAnswered) return this.reset();
+    if (isAnswered) return this.#reset();
     // A caller without a request gets no status, which it could take for the reply to a request that it is just sending.
     if (this.#exchange !== undefined || this.reader.unreadBytes > 0)
       this.socket.write(ownReplyText(cause === "timeout" ? 408 : 503, { hasBody: true, keepsAlive: false }));
@@ -227,7 +247,7 @@ export class CallerConnection implements Caller {
   }
 
   #close(): void {
-    this.#context.capacity.release(this.#slot);
+    this.#context.capacity.release(this.#record);
     this.#graceTimer?.cancel();
     this.#endExchange();
     this.reader.readRest();

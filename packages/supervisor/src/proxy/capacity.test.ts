@@ -1,6 +1,14 @@
 import { ManualClock } from "@dister/testing";
 import { expect, test } from "vitest";
-import { type Activity, CALLER_IDLE_MS, CAPACITY, Capacity, capacityFor } from "./capacity.ts";
+import {
+  CALLER_IDLE_MS,
+  CAPACITY,
+  Capacity,
+  type ConnectionRecord,
+  type ConnectionState,
+  capacityFor,
+  type Phase,
+} from "./capacity.ts";
 
 function setUp(connectionCount: number, heldBytes = 100_000) {
   const clock = new ManualClock();
@@ -14,117 +22,98 @@ function setUp(connectionCount: number, heldBytes = 100_000) {
     isSystemFull: () => capacity.count > system.countMax,
     log: (line) => logged.push(line),
   });
-  const open = (name: string, activity: Activity = "waiting", bytes = 0) => {
-    const slot = capacity.admit((cause) => evicted.push(cause === "timeout" ? `${name} late` : name));
-    capacity.progress(slot, activity);
-    capacity.hold(slot, bytes);
-    return slot;
+  const update = (record: ConnectionRecord, state: Partial<ConnectionState> = {}) =>
+    capacity.update(record, { phase: record.phase, heldBytes: 0, isBlocked: false, hasTimeLimit: false, ...state });
+  const open = (name: string, phase: Phase = "idle", state: Partial<ConnectionState> = {}) => {
+    const record = capacity.admit((cause) => evicted.push(cause === "timeout" ? `${name} late` : name));
+    update(record, { phase, ...state });
+    return record;
   };
-  const openBlocked = (names: string) =>
-    Array.from(names, (name) => {
-      const slot = open(name);
-      capacity.setBlocked(slot, true);
-      return slot;
-    });
-  return { clock, capacity, limits, system, evicted, logged, open, openBlocked };
+  const openBlocked = (names: string) => Array.from(names, (name) => open(name, "reply", { isBlocked: true }));
+  return { clock, capacity, limits, system, evicted, logged, open, openBlocked, update };
 }
 
-test.for([
-  ["waiting", "working"],
-  ["working", "waiting"],
-] as const)("a flood of %s connections displaces its own oldest, and spares a %s one", ([flood, other]) => {
-  const { open, evicted, logged } = setUp(4);
-  open("socket", "lasting");
-  open("other", other);
-  for (const name of "abcd") open(name, flood);
-  expect([evicted, logged.length]).toEqual([["a", "b"], 1]);
+const ORDER = ["idle", "request", "unanswered", "reply", "lasting"] as const;
+
+test.for(["connectionCount", "heldBytes"] as const)(
+  "at the limit %s, connections go by phase, and the oldest first",
+  (limit) => {
+    const { open, evicted, limits } = setUp(100);
+    for (const age of ["old", "young"])
+      for (const phase of ORDER.toReversed()) open(`${age} ${phase}`, phase, { heldBytes: 10 });
+    limits[limit] = 1;
+    open("new");
+    expect(evicted).toEqual(ORDER.flatMap((phase) => [`old ${phase}`, `young ${phase}`]));
+  },
+);
+
+test.for(ORDER.slice(0, -1))("a flood in the phase %s displaces only itself, and is logged in one line", (flood) => {
+  const { open, evicted, logged, clock } = setUp(256);
+  for (const phase of ORDER.filter((one) => one !== flood)) for (const name of "abcde") open(name, phase);
+  for (let count = 0; count < 300; count++) open("flood", flood);
+  clock.advance(2_000);
+  expect(evicted).toEqual(Array(64).fill("flood"));
+  expect(logged).toEqual([expect.stringMatching(/closed 64 of the .* limit of 256 connections/)]);
 });
 
-test("a connection that makes progress goes to the back of the queue", () => {
-  const { open, evicted, capacity } = setUp(2);
-  const moving = open("moving");
-  open("stuck");
-  capacity.progress(moving, "waiting");
+test("a body that trickles in does not become younger", () => {
+  const { open, evicted, capacity, update } = setUp(2);
+  const trickling = open("trickling", "request");
+  open("later", "request");
+  capacity.progress(trickling);
+  update(trickling);
   open("new");
-  expect(evicted).toEqual(["stuck"]);
+  expect(evicted).toEqual(["trickling"]);
 });
 
-test("a lower limit applies at the next connection, and long-lived connections go last", () => {
-  const { open, evicted, limits } = setUp(10);
-  for (const name of "ab") open(name, "lasting");
-  open("c");
-  limits.connectionCount = 2;
-  open("d");
-  expect(evicted).toEqual(["c", "a"]);
-});
-
-test("when the buffers are full, the connection that has held much for the longest time goes first", () => {
-  const { open, evicted, capacity } = setUp(100);
-  open("small", "working", 2_000);
-  const flowing = open("flowing", "waiting", 40_000);
-  open("stuck", "lasting", 40_000);
-  capacity.hold(flowing, 0);
-  capacity.hold(flowing, 40_000);
-  open("new", "waiting", 40_000);
-  expect(evicted).toEqual(["stuck"]);
-});
-
-test("many small buffers are bounded too, and an evicted connection holds nothing any more", () => {
-  const { open, evicted, capacity } = setUp(100, 25_000);
-  const [first] = ["a", "b", "c"].map((name) => open(name, "waiting", 10_000));
-  capacity.hold(first!, 1_000_000);
-  capacity.progress(first!, "working");
-  expect([evicted, capacity.count]).toEqual([["a"], 2]);
-});
-
-test("an upload is spared if small buffers fill most of the room", () => {
-  const { open, evicted } = setUp(100);
-  for (const name of "abcdefgh") open(name, "working", 10_000);
-  open("upload", "waiting", 40_000);
-  expect(evicted).toEqual(["a", "b"]);
-});
-
-test("long-lived connections that fill the buffers make way for a request", () => {
-  const { open, evicted, capacity } = setUp(100);
+test("when the buffers are full, the oldest bytes go, and an evicted connection holds nothing any more", () => {
+  const { open, evicted, capacity, update } = setUp(100);
+  const much = { heldBytes: 40_000 };
+  open("request", "unanswered", { heldBytes: 500 });
   expect(capacity.isTight).toBe(false);
-  for (const name of "abcde") open(name, "lasting", 20_000);
-  open("request", "working", 500);
-  expect([evicted, capacity.isTight]).toEqual([["a"], true]);
+  const flowing = open("flowing", "reply", much);
+  const stuck = open("stuck", "reply", much);
+  update(flowing);
+  update(flowing, much);
+  open("new", "reply", much);
+  update(stuck, much);
+  expect([evicted, capacity.count, capacity.isTight]).toEqual([["stuck"], 3, true]);
 });
 
 test("when the system is full, the longest blocked connections go until it has room", () => {
-  const { open, openBlocked, evicted, logged, capacity, system } = setUp(100);
+  const { open, openBlocked, evicted, logged, update, system, clock } = setUp(100);
   open("idle");
   const [flowing, stuck] = openBlocked("abcdefghijkl");
-  capacity.setBlocked(flowing!, false);
-  capacity.setBlocked(flowing!, true);
-  capacity.setBlocked(stuck!, true);
+  update(flowing!);
+  for (const record of [flowing!, stuck!]) update(record, { isBlocked: true });
   system.countMax = 12;
   openBlocked("m");
-  expect([evicted, logged]).toEqual([["b", "c"], [expect.stringContaining("tcp_mem")]]);
+  expect(evicted).toEqual(["b", "c"]);
+  clock.advance(1_000);
+  expect(logged).toEqual([expect.stringMatching(/2 of the replies.*tcp_mem/)]);
 });
 
 test("if the system fills later and stays full, the eight newest blocked connections stay", () => {
   const { openBlocked, evicted, capacity, clock, system } = setUp(100);
-  const closed = openBlocked("abcdefghijk").at(-1)!;
-  capacity.release(closed);
-  capacity.setBlocked(closed, true);
+  capacity.release(openBlocked("abcdefghijk").at(-1)!);
   system.countMax = 0;
   clock.advance(1_000);
   expect(evicted).toEqual(["a", "b"]);
 });
 
-test("only a connection that waits for its caller has a time limit", () => {
-  const { open, evicted, clock, capacity } = setUp(10);
-  open("early");
-  const others = [open("request", "working"), open("socket", "lasting")];
+test("a time limit begins again with progress, and its end is logged unless the connection is idle", () => {
+  const { open, evicted, logged, clock, capacity } = setUp(10);
+  open("idle", "idle", { hasTimeLimit: true });
+  const unlimited = open("unlimited", "reply");
+  const moving = open("moving", "reply", { hasTimeLimit: true });
   clock.advance(5_000);
-  open("later");
+  for (const record of [unlimited, moving]) capacity.progress(record);
   clock.advance(CALLER_IDLE_MS - 1);
-  expect(evicted).toEqual(["early late"]);
+  expect(evicted).toEqual(["idle late"]);
   clock.advance(10 * CALLER_IDLE_MS);
-  for (const slot of others) capacity.release(slot);
-  expect([evicted, clock.pending]).toEqual([["early late", "later late"], 0]);
+  capacity.release(unlimited);
+  expect([evicted, clock.pending]).toEqual([["idle late", "moving late"], 0]);
+  expect(logged).toEqual([expect.stringMatching(/1 of the replies.*--trust-proxy/)]);
 });
 
 test("the connections need at most two descriptors each, and leave a reserve", () => {

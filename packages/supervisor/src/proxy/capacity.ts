@@ -19,22 +19,34 @@ export interface CapacityLimits {
   readonly heldBytes: number;
 }
 
-/**
- * What a connection is doing.
- * - `waiting`: it waits for its caller to send or to read.
- * - `working`: it waits for the program.
- * - `lasting`: it is a tunnel or a stream of events, which may be silent for any time.
- */
-export type Activity = "waiting" | "working" | "lasting";
+/** What a connection can be, in the order in which connections are closed at a limit, and with the names for the log. */
+const PHASES = {
+  idle: "idle connections",
+  request: "unfinished requests",
+  unanswered: "unanswered requests",
+  reply: "replies under way",
+  /** A tunnel or a stream of events, which may be silent for any time. */
+  lasting: "long-lived connections",
+};
+export type Phase = keyof typeof PHASES;
 
 /** The record of one connection. Only {@link Capacity} changes it. */
-export interface Slot {
-  activity: Activity;
-  /** When the connection last made progress. */
-  sinceMs: number;
-  heldBytes: number;
-  /** Must close the connection and free its memory at once. The slot has already been given up. */
+export interface ConnectionRecord {
+  phase: Phase;
+  /** When the time limit for the caller has begun to run. Undefined while the caller has no time limit. */
+  waitingSinceMs: number | undefined;
+  /** Must close the connection and free its memory at once. The record has already been released. */
   readonly evict: (cause: "timeout" | "crowded") => void;
+}
+
+export interface ConnectionState {
+  readonly phase: Phase;
+  /** The bytes that wait in the proxy. */
+  readonly heldBytes: number;
+  /** Whether the caller or the program has stopped taking bytes. Several megabytes then wait in the buffers of the system. */
+  readonly isBlocked: boolean;
+  /** Whether the caller must make progress within {@link CALLER_IDLE_MS}. */
+  readonly hasTimeLimit: boolean;
 }
 
 export const CAPACITY: CapacityLimits = { connectionCount: 8_192, heldBytes: 32 << 20 };
@@ -47,14 +59,13 @@ export const CALLER_IDLE_MS = 130_000;
 const LASTING_SHARE = 7 / 8;
 /** The descriptors that the proxy leaves to checks, to the pipes of processes, to files, and to the cluster. */
 const RESERVED_FILES = { share: 0.5, countMax: 2_048 };
-/** The most bytes that a connection of each size class holds. */
-const SIZE_CLASSES = [0, 2 << 10, 8 << 10, 24 << 10, Number.POSITIVE_INFINITY];
+/** A phase that uses less than this share of a limit is skipped. Otherwise a proxy full of replies would close each new request. */
+const SPARED_SHARE = 1 / 32;
 /** The share of the bytes from which the buffers count as tight. */
 const TIGHT_SHARE = 1 / 8;
 /** This many blocked connections stay even if the system is full, because another program may have filled it. */
 const SPARED_BLOCKED_COUNT = 8;
 const SWEEP_MS = 1_000;
-const LOG_PAUSE_MS = 60_000;
 
 /** Returns the limits for a process that can have this many open files. */
 export function capacityFor(openFilesMax: number): CapacityLimits {
@@ -62,25 +73,18 @@ export function capacityFor(openFilesMax: number): CapacityLimits {
   return { ...CAPACITY, connectionCount: Math.min(CAPACITY.connectionCount, Math.ceil(usable / 2)) };
 }
 
-/**
- * At a limit, the connection that has been stuck for the longest time makes way. An ordinary caller keeps making progress, so a
- * flood displaces its own connections.
- *
- * Invariant: each slot is in the set of its activity, and each set is ordered by `sinceMs`.
- */
+/** Invariant: an open connection is in `#connections`, and each {@link Usage} lists it only under its present phase. */
 export class Capacity {
   readonly #clock: Clock;
   readonly #options: CapacityOptions;
   #limits: CapacityLimits;
-  readonly #slots = { waiting: new Set<Slot>(), working: new Set<Slot>(), lasting: new Set<Slot>() };
-  /** For each size class: its slots in the order in which they have entered it, and the sum of their bytes. */
-  readonly #classes = SIZE_CLASSES.map((bytesMax) => ({ bytesMax, slots: new Set<Slot>(), heldBytes: 0 }));
-  #heldBytes = 0;
-  /** The slots whose receiver takes no more bytes, in the order in which that began. */
-  readonly #blocked = new Set<Slot>();
+  readonly #connections = new Usage();
+  readonly #bytes = new Usage();
+  readonly #blocked = new Usage();
+  /** The lines that the next sweep logs, each with its number of connections. */
+  readonly #unlogged = new Map<string, number>();
   /** Set while there are connections. */
   #timer: Timer | undefined;
-  #quietUntilMs = 0;
 
   constructor(clock: Clock, options: CapacityOptions) {
     this.#clock = clock;
@@ -90,114 +94,94 @@ export class Capacity {
 
   /** The number of open connections. */
   get count(): number {
-    const { waiting, working, lasting } = this.#slots;
-    return waiting.size + working.size + lasting.size;
+    return this.#connections.total;
   }
 
   get lastingCount(): number {
-    return this.#slots.lasting.size;
+    return this.#connections.phases.get("lasting")!.total;
   }
 
   /** Whether connections should read in small pieces, so that many slow callers fit into the buffers. */
   get isTight(): boolean {
-    return this.#heldBytes > this.#limits.heldBytes * TIGHT_SHARE;
+    return this.#bytes.total > this.#limits.heldBytes * TIGHT_SHARE;
   }
 
-  /** Returns the slot of a new connection, which is `waiting`. If the proxy is full, another connection is evicted first. */
-  admit(evict: Slot["evict"]): Slot {
+  /** Returns the record of a new connection, which is idle. If the proxy is full, another connection is evicted first. */
+  admit(evict: ConnectionRecord["evict"]): ConnectionRecord {
     this.#makeRoom(1);
-    const slot: Slot = { activity: "waiting", sinceMs: this.#clock.nowMs(), heldBytes: 0, evict };
-    this.#slots.waiting.add(slot);
+    const record: ConnectionRecord = { phase: "idle", waitingSinceMs: this.#clock.nowMs(), evict };
+    this.#connections.set(record, 1);
     this.#timer ??= this.#clock.setTimer(SWEEP_MS, () => this.#sweep());
-    return slot;
+    return record;
   }
 
   /** Makes a connection long-lived for the rest of its exchange. Returns false if there are too many such connections. */
-  prolong(slot: Slot): boolean {
-    if (slot.activity === "lasting") return true;
+  prolong(record: ConnectionRecord): boolean {
+    if (record.phase === "lasting") return true;
     if (this.lastingCount + 1 > this.#limits.connectionCount * LASTING_SHARE) {
-      this.#note(`${this.lastingCount} long-lived connections are open, which is the limit. Further ones are refused`);
+      this.logClosing("lasting", `${this.lastingCount} are already open, which is the limit`);
       return false;
     }
-    this.progress(slot, "lasting");
+    this.update(record, { phase: "lasting", heldBytes: 0, isBlocked: false, hasTimeLimit: false });
     this.#options.onChange?.();
     return true;
   }
 
-  /** Records that a connection has made progress, or has changed its activity. */
-  progress(slot: Slot, activity: Activity): void {
-    if (!this.#slots[slot.activity].delete(slot)) return;
-    slot.activity = activity;
-    slot.sinceMs = this.#clock.nowMs();
-    this.#slots[activity].add(slot);
+  /** Records that a caller has made progress, so that its time limit begins again. */
+  progress(record: ConnectionRecord): void {
+    if (record.waitingSinceMs !== undefined) record.waitingSinceMs = this.#clock.nowMs();
   }
 
-  /** Records how many bytes wait in the proxy for a connection. That can evict any connection, including this one. */
-  hold(slot: Slot, heldBytes: number): void {
-    if (heldBytes === slot.heldBytes || !this.#slots[slot.activity].has(slot)) return;
-    this.#setHeld(slot, heldBytes);
-    while (this.#heldBytes > this.#limits.heldBytes) {
-      this.#note("the buffers of the proxy are full. The longest stuck connections are closed");
-      // Take the size class that fills most of the room, so that a flood of small buffers spares an upload, and the other way round.
-      const fullest = this.#classes.reduce((most, one) => (one.heldBytes > most.heldBytes ? one : most));
-      this.#evict(first(fullest.slots)!, "crowded");
-    }
+  /** Records what a connection does and holds. That can evict any connection, including this one. */
+  update(record: ConnectionRecord, { phase, heldBytes, isBlocked, hasTimeLimit }: ConnectionState): void {
+    if (!this.#connections.has(record)) return;
+    if (phase !== record.phase) this.#remove(record);
+    const isNewlyBlocked = isBlocked && !this.#blocked.has(record);
+    record.phase = phase;
+    record.waitingSinceMs = hasTimeLimit ? (record.waitingSinceMs ?? this.#clock.nowMs()) : undefined;
+    this.#connections.set(record, 1);
+    this.#bytes.set(record, heldBytes);
+    this.#blocked.set(record, isBlocked ? 1 : 0);
+    while (this.#bytes.total > this.#limits.heldBytes) this.#evict(this.#bytes, "the buffers of the proxy are full");
+    if (isNewlyBlocked) this.#relieveSystem();
   }
 
-  /**
-   * Records whether the caller or the program has stopped taking bytes. Several megabytes then wait in the buffers of the system,
-   * where {@link hold} does not count them. That can evict other connections.
-   */
-  setBlocked(slot: Slot, isBlocked: boolean): void {
-    if (!isBlocked) return void this.#blocked.delete(slot);
-    if (this.#blocked.has(slot) || !this.#slots[slot.activity].has(slot)) return;
-    this.#blocked.add(slot);
-    this.#relieveSystem();
-  }
-
-  /** Gives up the slot of a closed connection. Does nothing if the slot was given up before. */
-  release(slot: Slot): void {
-    if (!this.#slots[slot.activity].delete(slot)) return;
-    this.#setHeld(slot, 0);
-    this.#blocked.delete(slot);
+  /** Forgets a closed connection. Does nothing if it was released before. */
+  release(record: ConnectionRecord): void {
+    if (!this.#connections.has(record)) return;
+    this.#remove(record);
     this.#options.onChange?.();
     if (this.count > 0) return;
+    this.#flushLog();
     this.#timer?.cancel();
     this.#timer = undefined;
   }
 
-  /** The oldest slot of the more crowded activity, so that a flood of one kind spares the other. Long-lived connections go last. */
-  get #longestStuck(): Slot {
-    const { waiting, working, lasting } = this.#slots;
-    return first(waiting.size >= working.size ? waiting : working) ?? first(lasting)!;
+  /** Logs that a connection is about to be closed. Equal lines are counted, and logged once a second. */
+  logClosing(phase: Phase, reason: string): void {
+    const line = `of the ${PHASES[phase]}, because ${reason}.`;
+    this.#unlogged.set(line, (this.#unlogged.get(line) ?? 0) + 1);
   }
 
-  #setHeld(slot: Slot, heldBytes: number): void {
-    const before = this.#classes.find(({ bytesMax }) => slot.heldBytes <= bytesMax)!;
-    const after = this.#classes.find(({ bytesMax }) => heldBytes <= bytesMax)!;
-    if (after !== before) before.slots.delete(slot);
-    if (heldBytes > 0) after.slots.add(slot);
-    before.heldBytes -= slot.heldBytes;
-    after.heldBytes += heldBytes;
-    this.#heldBytes += heldBytes - slot.heldBytes;
-    slot.heldBytes = heldBytes;
+  #flushLog(): void {
+    for (const [line, count] of this.#unlogged) this.#options.log(`The proxy has closed ${count} ${line}`);
+    this.#unlogged.clear();
+  }
+
+  #remove(record: ConnectionRecord): void {
+    for (const usage of [this.#connections, this.#bytes, this.#blocked]) usage.set(record, 0);
   }
 
   #makeRoom(newCount: number): void {
     this.#limits = this.#options.limits(this.count);
-    while (this.count + newCount > this.#limits.connectionCount) {
-      this.#note(`${this.count} connections are open, which is the limit. The longest stuck ones are closed`);
-      this.#evict(this.#longestStuck, "crowded");
-    }
+    const { connectionCount } = this.#limits;
+    while (this.count + newCount > connectionCount)
+      this.#evict(this.#connections, `it has reached its limit of ${connectionCount} connections`);
   }
 
   #relieveSystem(): void {
-    while (this.#blocked.size > SPARED_BLOCKED_COUNT && this.#options.isSystemFull()) {
-      this.#note(
-        "the machine's memory for TCP (net.ipv4.tcp_mem) is nearly full. The longest stuck connections are closed",
-      );
-      this.#evict(first(this.#blocked)!, "crowded");
-    }
+    while (this.#blocked.total > SPARED_BLOCKED_COUNT && this.#options.isSystemFull())
+      this.#evict(this.#blocked, "the machine's memory for TCP (net.ipv4.tcp_mem) is nearly full");
   }
 
   /**
@@ -206,28 +190,54 @@ export class Capacity {
    */
   #sweep(): void {
     const nowMs = this.#clock.nowMs();
-    for (const slot of this.#slots.waiting) {
-      if (nowMs - slot.sinceMs < CALLER_IDLE_MS) break;
-      this.#evict(slot, "timeout");
+    for (const { amounts } of this.#connections.phases.values()) {
+      for (const record of amounts.keys())
+        if (nowMs - (record.waitingSinceMs ?? nowMs) >= CALLER_IDLE_MS) this.#timeOut(record);
     }
     this.#makeRoom(0);
     this.#relieveSystem();
+    this.#flushLog();
     if (this.count > 0) this.#timer = this.#clock.setTimer(SWEEP_MS, () => this.#sweep());
   }
 
-  #evict(slot: Slot, cause: Parameters<Slot["evict"]>[0]): void {
-    this.release(slot);
-    slot.evict(cause);
+  #timeOut(record: ConnectionRecord): void {
+    const advice = record.phase === "reply" ? ". A proxy that is named in --trust-proxy may read at any speed" : "";
+    if (record.phase !== "idle")
+      this.logClosing(record.phase, `the caller has stalled for ${CALLER_IDLE_MS / 1_000} s${advice}`);
+    this.release(record);
+    record.evict("timeout");
   }
 
-  #note(line: string): void {
-    const nowMs = this.#clock.nowMs();
-    if (nowMs < this.#quietUntilMs) return;
-    this.#quietUntilMs = nowMs + LOG_PAUSE_MS;
-    this.#options.log(line);
+  #evict({ nextToClose }: Usage, reason: string): void {
+    this.logClosing(nextToClose.phase, reason);
+    this.release(nextToClose);
+    nextToClose.evict("crowded");
   }
 }
 
-function first(slots: ReadonlySet<Slot>): Slot | undefined {
-  return slots.values().next().value;
+/** How much each connection uses of one limited resource. Each phase lists its connections from the oldest use to the newest. */
+class Usage {
+  total = 0;
+  readonly phases = new Map(
+    Object.keys(PHASES).map((phase) => [phase, { total: 0, amounts: new Map<ConnectionRecord, number>() }]),
+  );
+
+  /** The oldest connection of the first phase that is not spared. The total must be above zero. */
+  get nextToClose(): ConnectionRecord {
+    const { amounts } = [...this.phases.values()].find(({ total }) => total >= this.total * SPARED_SHARE)!;
+    return amounts.keys().next().value!;
+  }
+
+  has(record: ConnectionRecord): boolean {
+    return this.phases.get(record.phase)!.amounts.has(record);
+  }
+
+  set(record: ConnectionRecord, amount: number): void {
+    const phase = this.phases.get(record.phase)!;
+    const change = amount - (phase.amounts.get(record) ?? 0);
+    phase.total += change;
+    this.total += change;
+    if (amount === 0) phase.amounts.delete(record);
+    else phase.amounts.set(record, amount);
+  }
 }

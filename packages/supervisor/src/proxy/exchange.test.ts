@@ -77,12 +77,13 @@ test.for([
   ["ends before its last chunk", "1\r\nb\r\n"],
 ])("a reply that %s never looks complete", async ([, rest]) => {
   const head = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n@\r\n";
-  const { call, requests } = await setUp(({ socket }) => void socket.write(head));
+  const { call, requests, logged } = await setUp(({ socket }) => void socket.write(head));
   const caller = call(get());
   await caller.gets("@");
   requests[0]!.socket.end(rest!);
   await caller.closed;
   expect(caller.text).not.toContain("\r\n0\r\n");
+  expect(logged).toEqual([expect.stringContaining("broke off its reply")]);
 });
 
 test.for([

@@ -38,7 +38,8 @@ export interface Caller {
   answer(status: number): void;
   /** Joins the connection to a process that has accepted an upgrade. The router keeps the request until the tunnel closes. */
   tunnel(program: ProgramSocket): void;
-  reset(): void;
+  /** Resets the connection, because its process stops. */
+  cut(): void;
 }
 
 /** One HTTP request in the proxy. It has at most one attempt at a time. */
@@ -136,7 +137,7 @@ export class Exchange implements RoutedRequest, AttemptListener {
   }
 
   cut(): void {
-    this.#caller.reset();
+    this.#caller.cut();
   }
 
   onWritable(): void {
@@ -196,10 +197,8 @@ export class Exchange implements RoutedRequest, AttemptListener {
       this.#wasRepeated = true;
       return router.retry(this, cause);
     }
-    if (!this.hasReplyBegun)
-      log(
-        `The process at port ${this.#attempt!.socket.port} did not answer a ${this.#request.method} request: ${reason}`,
-      );
+    const failure = this.hasReplyBegun ? "broke off its reply to" : "did not answer";
+    log(`The process at port ${this.#attempt!.socket.port} ${failure} a ${this.#request.method} request: ${reason}`);
     if (!router.failed(this)) this.#caller.answer(502);
   }
 

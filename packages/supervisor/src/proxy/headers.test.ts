@@ -41,7 +41,8 @@ test("Connection removes the headers that it names, except Host and those of a t
 
 test.for<[string, string[], string[]]>([
   ...["GET", "HEAD", "DELETE", "OPTIONS", "TRACE"].map((method): [string, [], []] => [method, [], []]),
-  ["POST", [], ["Content-Length: 0"]],
+  ["POST", [], []],
+  ["DELETE", ["Content-Length: 0"], ["Content-Length: 0"]],
   ["GET", ["content-length: 004"], ["Content-Length: 4"]],
   ["POST", ["transfer-encoding: CHUNKED"], [CHUNKED]],
   ["POST", ["trailer: X-Sum", CHUNKED], [CHUNKED, "Trailer: X-Sum"]],

@@ -14,8 +14,6 @@ const HOP_BY_HOP = new Set([
 ]);
 /** Headers that say who the original caller is. CGI and WSGI read an underscore in a name as a hyphen. */
 const FORWARDING = /^(?:x[-_]forwarded[-_]|x[-_]real[-_]ip$|forwarded$)/;
-/** The methods whose requests need no Content-Length. Some programs refuse any other method without one. */
-const USUALLY_WITHOUT_BODY = new Set(["GET", "HEAD", "DELETE", "OPTIONS", "TRACE"]);
 /** The most items of a `Connection` header that are read. */
 const OPTIONS_MAX = 16;
 
@@ -35,8 +33,8 @@ export function trustedAddresses(peers: readonly string[], loopback = "127.0.0.0
   return (address) => address === "127.0.0.1" || list.check(address, familyOf(address));
 }
 
-/** Whether the caller of a request wants to send another one on the same connection. */
-export function wantsKeepAlive({ fields, isHttp10 }: RequestHead): boolean {
+/** Whether the sender of a message wants to keep the connection for another request. */
+export function wantsKeepAlive({ fields, isHttp10 }: RequestHead | ReplyHead): boolean {
   const options = connectionOptions(fields);
   return !options.includes("close") && (!isHttp10 || options.includes("keep-alive"));
 }
@@ -70,7 +68,7 @@ export function requestText(request: RequestHead, untrustedPeer: string | undefi
     if (host !== undefined) text += `X-Forwarded-Host: ${host}\r\n`;
   }
   if (framing === "chunked") text += chunkedHeaders(fields);
-  else if (framing > 0 || !USUALLY_WITHOUT_BODY.has(method)) text += `Content-Length: ${framing}\r\n`;
+  else if (fieldValue(fields, "content-length") !== undefined) text += `Content-Length: ${framing}\r\n`;
   const protocol = upgradeOf(request);
   if (protocol !== undefined) text += `Upgrade: ${protocol}\r\n`;
   // Unlike `+`, `join` returns a plain string, which needs no more memory than its length.

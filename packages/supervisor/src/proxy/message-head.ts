@@ -35,6 +35,7 @@ export interface RequestHead {
 export interface ReplyHead {
   readonly status: number;
   readonly statusText: string;
+  readonly isHttp10: boolean;
   readonly fields: readonly Field[];
   readonly framing: Framing;
   /** The Content-Length, if it is valid and applies. The reply to a HEAD has one without a body. */
@@ -59,7 +60,7 @@ const FIELD_LINE: Readonly<Record<Grammar, RegExp>> = {
   lenient: /^[!-9;-~\x80-\xff]+:[^\0\r\n]*$/,
 };
 /** Fifteen digits always fit into a safe integer. */
-const LENGTH = /^\d{1,15}$/;
+const LENGTH = /^0*\d{1,15}$/;
 
 /**
  * @param lines - the lines of the head without their ends, and without the empty line after them.
@@ -89,13 +90,14 @@ export function parseReply(lines: readonly string[], method: string): ReplyHead 
   const [, digits, statusText = ""] = STATUS_LINE.exec(lines[0] ?? "") ?? [];
   if (digits === undefined) throw new BadMessage("the reply does not start with a valid status line");
   const status = Number(digits);
-  const fields = parseFields(lines.slice(1), "lenient");
+  const fields = parseFields(lines.slice(1).map(repaired), "lenient");
   const coding = fieldValue(fields, "transfer-encoding")?.toLowerCase() ?? "identity";
-  if (coding !== "chunked" && coding !== "identity") throw new BadMessage("the Transfer-Encoding is not chunked");
-  const length = coding === "chunked" ? undefined : replyLength(fields);
+  const isChunked = coding.split(", ").every((one) => one === "chunked");
+  if (!isChunked && coding !== "identity") throw new BadMessage("the Transfer-Encoding is not chunked");
+  const length = isChunked ? undefined : replyLength(fields);
   const isEmpty = method === "HEAD" || status < 200 || status === 204 || status === 304;
-  const framing = isEmpty ? 0 : coding === "chunked" ? coding : (length ?? "close");
-  return { status, statusText, fields, framing, length };
+  const framing = isEmpty ? 0 : isChunked ? "chunked" : (length ?? "close");
+  return { status, statusText, isHttp10: lines[0]!.startsWith("HTTP/1.0"), fields, framing, length };
 }
 
 /** @throws BadMessage */
@@ -105,6 +107,17 @@ export function parseFields(lines: readonly string[], grammar: Grammar): Field[]
     const colon = line.indexOf(":");
     return { key: line.slice(0, colon).toLowerCase(), value: withoutSpaces(line, colon + 1), line };
   });
+}
+
+/** An invalid trailer of a reply is dropped, because the body before it is complete. @throws BadMessage */
+export function parseTrailers(lines: readonly string[], grammar: Grammar): Field[] {
+  return parseFields(grammar === "strict" ? lines : lines.filter((line) => FIELD_LINE.lenient.test(line)), grammar);
+}
+
+/** Repairs the two faults that nginx forgives in the header of a reply: a second CR at its end, and a missing colon. */
+function repaired(line: string): string {
+  if (line.endsWith("\r")) return line.slice(0, -1);
+  return line.includes(":") ? line : `${line}:`;
 }
 
 /** Returns the value of a header. The values of a repeated header are joined with a comma and a space. */

@@ -1,5 +1,5 @@
 /** Cuts the bytes of a connection into heads and bodies. It knows no socket, and its work is in proportion to its input. */
-import { BadMessage, type Field, type Framing, type Grammar, parseFields } from "./message-head.ts";
+import { BadMessage, type Field, type Framing, type Grammar, parseTrailers } from "./message-head.ts";
 
 /**
  * The most bytes and lines of a head, and of the trailers. nginx allows 32 kB and 1,000 headers by default, and adds some headers
@@ -11,7 +11,10 @@ const CHUNK_LINE_BYTES_MAX = 4_096;
 /** The most chunks that one call of `readBody` decodes, so that a flood of tiny chunks can be spread over time. */
 const CHUNKS_PER_READ = 128;
 /** Twelve digits always fit into a safe integer. Extensions are dropped. */
-const CHUNK_LINE = /^([\da-f]{1,12})(?:[\t ]*;[\t -~\x80-\xff]*)?$/i;
+const CHUNK_LINE: Readonly<Record<Grammar, RegExp>> = {
+  strict: /^([\da-f]{1,12})(?:[\t ]*;[\t -~\x80-\xff]*)?$/i,
+  lenient: /^0*([\da-f]{1,12})(?:$|[\t ;])/i,
+};
 const LINE_END = /\r?\n/;
 const CR = 13;
 const LF = 10;
@@ -144,7 +147,7 @@ export class MessageReader {
     if (this.#expected === "trailers") {
       const lines = this.readLines();
       if (lines === undefined) return;
-      this.#trailers = parseFields(lines, this.#grammar);
+      this.#trailers = parseTrailers(lines, this.#grammar);
       this.#expected = "nothing";
       return;
     }
@@ -156,7 +159,7 @@ export class MessageReader {
       this.#expected = "chunk-line";
       return;
     }
-    const size = CHUNK_LINE.exec(line)?.[1];
+    const size = CHUNK_LINE[this.#grammar].exec(line)?.[1];
     if (size === undefined) throw new BadMessage("the size of a chunk is not valid");
     this.#dataBytes = Number.parseInt(size, 16);
     this.#expected = this.#dataBytes === 0 ? "trailers" : "data";

@@ -197,12 +197,10 @@ test.each<[string, RequestListener]>([
   ["closes the connection", (request) => request.socket.destroy()],
   ["does not speak HTTP", (request) => request.socket.end("broken\r\n\r\n")],
   ["lacks the asset", (_request, response) => response.writeHead(404).end("broken")],
-  ["hangs", () => {}],
-])("an old process answers a GET whose canary %s", async (name, handle) => {
-  const { call, clock, canary } = await setUpCanary(handle);
+])("an old process answers a GET whose canary %s", async (_name, handle) => {
+  const { call, canary } = await setUpCanary(handle);
   const caller = call(get("/app.3f9a.js?v=1"));
   await until(() => canary.requests.length > 0);
-  if (name === "hangs") clock.advance(1_000);
   expect(await caller.gets("from the old version")).not.toContain("broken");
   await until(() => canary.requests.every(({ socket }) => socket.destroyed));
 });

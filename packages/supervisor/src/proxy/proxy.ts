@@ -42,7 +42,7 @@ export interface ProxyOptions {
   readonly port: number;
   /** The sockets for these addresses, if another process holds them. */
   readonly held?: HeldPort | undefined;
-  /** Addresses or CIDR ranges whose X-Forwarded-* headers are passed on, besides loopback. */
+  /** Addresses or CIDR ranges of trusted proxies, besides loopback. Their X-Forwarded-* headers are passed on, and they may read slowly. */
   readonly trustedPeers: readonly string[];
   /**
    * The most milliseconds for which a request waits until a process is available. After that the request gets status 503, or with
@@ -139,25 +139,26 @@ class ListeningProxy implements LocalProxy {
       // The preview also works while no old process serves, because the new version may be the cure for that.
       this.#routePreview(routing.pair);
     }
-    if (this.#state !== "closed") this.#router.route(routing);
+    if (this.#state === "closed") return;
+    this.#context.pool.setPorts(routing.keepalivePorts ?? []);
+    this.#router.route(routing);
   }
 
   async drain(port: number, limitMs: number): Promise<void> {
     await this.#router.drain(port, limitMs);
-    this.#context.pool.close(port);
+    this.#context.pool.closeAll();
   }
 
   disconnect(port: number): void {
     this.#router.disconnect(port);
-    this.#context.pool.forget(port);
   }
 
   answerCount(port: number): number {
     return this.#router.answerCount(port);
   }
 
-  checked(isJudged: boolean, hasIncident: boolean): void {
-    this.#router.checked(isJudged, hasIncident);
+  checked(isJudged: boolean, hasIncident: boolean, isCrash?: boolean): void {
+    this.#router.checked(isJudged, hasIncident, isCrash);
   }
 
   report(): TrafficReport {

@@ -69,7 +69,8 @@ interface Progress {
  * is *held*, with a timer for its next try. Held requests get their processes in the order in which they began to wait.
  *
  * While two versions run, a request can take a *detour* to a process that gets no ordinary requests. If a request can be repeated,
- * it returns from a failed detour, and goes to the old version after a failure at the new one.
+ * it returns from a failed detour, and until the promotion it goes to the old version after a failure at the new one. No request is
+ * repeated for being slow.
  */
 export class Router implements Traffic, Counting<SavedTable> {
   readonly #clock: Clock;
@@ -239,16 +240,13 @@ export class Router implements Traffic, Counting<SavedTable> {
   }
 
   /** Records that an open request has failed at its process. Returns true if it is repeated at another process. */
-  failed(request: RoutedRequest, kind: "error" | "hang" = "error"): boolean {
+  failed(request: RoutedRequest): boolean {
     const progress = this.#requests.get(request);
     if (progress?.backend === undefined) return false;
     const isRepeatable = request.kind === "repeatable" || request.kind === "asset";
     const other = isRepeatable && progress.waitingSinceMs !== undefined ? this.#retryBackend(progress) : undefined;
     const isRepeated = other !== undefined;
-    if (progress.seen)
-      this.#observer.failed(progress.seen, { isHang: kind === "hang", isRepeated }, this.#clock.nowMs());
-    // A long-lived connection ends with its process, and its caller then opens another.
-    progress.isError = !isRepeated && !progress.backend.lasting.has(request);
+    this.#countFailure(request, progress, { isHang: false, isRepeated });
     if (isRepeated) this.#move(request, progress, other === "any" ? this.#backends.choose(this.#listed) : other);
     return isRepeated;
   }
@@ -300,12 +298,19 @@ export class Router implements Traffic, Counting<SavedTable> {
       : undefined;
   }
 
+  #countFailure(request: RoutedRequest, progress: Progress, failure: { isHang: boolean; isRepeated: boolean }): void {
+    if (progress.seen) this.#observer.failed(progress.seen, failure, this.#clock.nowMs());
+    // A long-lived connection ends with its process, and its caller then opens another.
+    progress.isError = !failure.isRepeated && !progress.backend!.lasting.has(request);
+  }
+
   /** Returns the process that is to repeat a failed request, or `any` for an ordinary one. Each request is retried in this way once. */
   #retryBackend(progress: Progress): Backend | "any" | undefined {
     const { backend, isDetour, wasRetried, seen } = progress;
     const isNew = this.#observer.sideAt(backend!.port) === "new";
+    if (wasRetried || (isNew && this.#pair!.isPromoted)) return undefined;
     // The old version would answer a route that it lacks with 404, which callers and caches take for a lasting answer.
-    if (wasRetried || (isNew && seen !== undefined && this.#observer.needsNewVersion(seen))) return undefined;
+    if (isNew && seen !== undefined && this.#observer.needsNewVersion(seen)) return undefined;
     const other = (isNew ? this.#chooseAt(this.#pair!.oldPorts) : undefined) ?? (isDetour ? "any" : undefined);
     progress.wasRetried = other !== undefined;
     return other;
@@ -327,9 +332,9 @@ export class Router implements Traffic, Counting<SavedTable> {
   #findHangs(): void {
     const nowMs = this.#clock.nowMs();
     let isNeeded = false;
-    for (const [request, progress] of [...this.#requests]) {
-      const { seen, backend, waitingSinceMs, isDetour } = progress;
-      if (seen === undefined || backend?.lasting.has(request) || (seen.state === "over" && !isDetour)) continue;
+    for (const [request, progress] of this.#requests) {
+      const { seen, backend, waitingSinceMs } = progress;
+      if (seen === undefined || backend?.lasting.has(request) || seen.state === "over") continue;
       isNeeded = true;
       if (waitingSinceMs === undefined) {
         if (seen.state === "answered" && this.#observer.isSlow(seen, nowMs, UNFINISHED_MS))
@@ -337,7 +342,8 @@ export class Router implements Traffic, Counting<SavedTable> {
       } else if (request.isUploading) {
         progress.waitingSinceMs = nowMs;
         seen.startMs = nowMs;
-      } else if (this.#observer.isHanging(seen, nowMs - waitingSinceMs)) this.failed(request, "hang");
+      } else if (this.#observer.isHanging(seen, nowMs - waitingSinceMs))
+        this.#countFailure(request, progress, { isHang: true, isRepeated: false });
     }
     this.#sweep = isNeeded ? this.#clock.setTimer(SWEEP_MS, () => this.#findHangs()) : undefined;
   }
@@ -414,7 +420,7 @@ export class Router implements Traffic, Counting<SavedTable> {
   }
 
   #cut(request: RoutedRequest): void {
-    if (this.failed(request)) return;
+    this.#countFailure(request, this.#requests.get(request)!, { isHang: false, isRepeated: false });
     this.finish(request);
     request.cut();
   }

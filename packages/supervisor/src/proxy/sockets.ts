@@ -1,7 +1,7 @@
 /** What both protocols do with sockets: connect to a process, join two sockets, and break a connection off. */
 import { type ServerOpts, Socket, type SocketConstructorOpts } from "node:net";
 import { isResourceExhaustion } from "../core/blame.ts";
-import type { Capacity, Slot } from "./capacity.ts";
+import type { Capacity, ConnectionRecord } from "./capacity.ts";
 import { joined } from "./message-reader.ts";
 
 type Written = (error?: Error | null) => void;
@@ -87,14 +87,19 @@ export function heldBytesOf(caller: Socket): number {
 }
 
 /** Passes bytes in both directions, with backpressure. A half-close is passed on as a half-close, and a failure as a reset. */
-export function splice(caller: Socket, program: ProgramSocket, capacity: Capacity, slot: Slot): void {
+export function splice(caller: Socket, program: ProgramSocket, capacity: Capacity, record: ConnectionRecord): void {
   const pass = (from: Socket, to: Socket): void => {
     const update = (): void => {
       setPaused(from, isBlocked(to));
-      // After the program has ended its side, the caller gets only the time of any idle connection.
-      if (program.readableEnded) capacity.progress(slot, "waiting");
-      capacity.hold(slot, heldBytesOf(caller) + program.writableLength);
-      capacity.setBlocked(slot, isBlocked(caller) || isBlocked(program));
+      // After the last byte of the program, the caller gets only the time of any idle connection.
+      const isOver = program.readableEnded && caller.writableLength === 0;
+      capacity.progress(record);
+      capacity.update(record, {
+        phase: isOver ? "idle" : "lasting",
+        heldBytes: heldBytesOf(caller) + program.writableLength,
+        isBlocked: isBlocked(caller) || isBlocked(program),
+        hasTimeLimit: isOver,
+      });
     };
     from.on("data", (bytes) => {
       to.write(bytes);
@@ -104,7 +109,7 @@ export function splice(caller: Socket, program: ProgramSocket, capacity: Capacit
     });
     to.on("drain", update);
     const end = (): void => {
-      to.end();
+      to.end(update);
       update();
     };
     if (from.readableEnded) end();

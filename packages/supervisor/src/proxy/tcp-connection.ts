@@ -7,11 +7,11 @@ import { ProgramSocket, reset, splice } from "./sockets.ts";
 /** Joins a caller's connection to a process. The first bytes from the process count as its answer. */
 export function forwardConnection(caller: Socket, router: Router, capacity: Capacity): void {
   let connecting: Socket | undefined;
-  const slot = capacity.admit(() => reset(caller));
+  const record = capacity.admit(() => reset(caller));
   // Putting the first bytes back stops the reading until the process is there.
   const keep = (bytes: Buffer): void => {
     caller.pause().unshift(bytes);
-    capacity.hold(slot, bytes.length);
+    capacity.update(record, { phase: "lasting", heldBytes: bytes.length, isBlocked: false, hasTimeLimit: false });
   };
   const request: RoutedRequest = {
     start(port) {
@@ -23,7 +23,7 @@ export function forwardConnection(caller: Socket, router: Router, capacity: Capa
         program.off("close", retry);
         if (caller.destroyed) return reset(program);
         caller.off("data", keep);
-        splice(caller, program, capacity, slot);
+        splice(caller, program, capacity, record);
         program.once("data", () => router.answered(request));
       });
     },
@@ -31,11 +31,11 @@ export function forwardConnection(caller: Socket, router: Router, capacity: Capa
     cut: () => reset(caller),
   };
   caller.on("close", () => {
-    capacity.release(slot);
+    capacity.release(record);
     router.finish(request);
     connecting?.destroy();
   });
-  if (!capacity.prolong(slot)) return reset(caller);
+  if (!capacity.prolong(record)) return reset(caller);
   caller.once("data", keep);
   router.submit(request);
 }

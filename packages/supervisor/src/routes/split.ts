@@ -51,9 +51,9 @@ const WAITING_SLACK = 1.5;
 const REST_MS = 1_000;
 
 /**
- * A request goes to the version of the page that has caused it. Any other request is drawn, unless the new version is in trouble.
- * Whether a request is drawn depends only on earlier requests, so each draw is fair. Only drawn requests can show trouble, because
- * anybody can send others to the version of their choice.
+ * A request goes to the version of the page that has caused it. Any other request is drawn, unless the new version is in trouble
+ * before its promotion. Whether a request is drawn depends only on earlier requests, so each draw is fair. Only drawn requests can
+ * show trouble, because anybody can send others to the version of their choice.
  */
 export class Split {
   readonly #rng: Pick<Rng, "next">;
@@ -105,12 +105,17 @@ export class Split {
     if (outcome === "lost") this.#restEndMs = nowMs + REST_MS;
   }
 
-  #draw({ kind }: Arrival, { newPorts, oldPorts, share: wanted }: Pair, { round, nowMs }: Moment): Assignment {
+  #draw(
+    { kind }: Arrival,
+    { newPorts, oldPorts, share: wanted, isPromoted }: Pair,
+    { round, nowMs }: Moment,
+  ): Assignment {
     const smaller = Math.min(newPorts.length, oldPorts.length);
     if (kind === undefined || kind === "asset" || smaller === 0) return UNASSIGNED;
     if (wanted === 0 || (wanted === 1 && round === 0)) return UNASSIGNED;
     const isCrowded = this.#waiting.new - Math.round(this.#waiting.explained) >= this.#excessMax;
-    if (isCrowded || (kind === "single" && nowMs < this.#restEndMs)) return { side: "old", round: 0 };
+    const isInTrouble = isCrowded || (kind === "single" && nowMs < this.#restEndMs);
+    if (isInTrouble && !isPromoted) return { side: "old", round: 0 };
     // A comparison gives both versions equally many callers, and no more than the smaller group of processes can carry.
     if (round > 0 && this.#rng.next() >= (2 * smaller) / (newPorts.length + oldPorts.length)) return UNASSIGNED;
     const share = round > 0 ? 0.5 : wanted;

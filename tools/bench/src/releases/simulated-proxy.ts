@@ -81,7 +81,7 @@ export class SimulatedExchange implements RoutedRequest {
 
   #pass(reply: Reply): void {
     const { router, visits } = this.#context;
-    const head = { ...reply, statusText: "", framing: reply.body.length, length: reply.body.length };
+    const head = { ...reply, statusText: "", isHttp10: false, framing: reply.body.length, length: reply.body.length };
     const answer = answerOf(head, this.visit, this.#self);
     if (!router.answered(this, answer)) return;
     const cookie = router.cookieFor(this, answer);

@@ -128,6 +128,7 @@ const BAKE: Required<Bake> = {
 const VERDICT: Required<Verdict> = { runId: JUDGED_ID, status: "rejected", at, failure: FAILURE, alerts: [FAILURE] };
 const ROLLOUT: Required<Rollout> = {
   isHalted: undefined,
+  oldPagesMs: undefined,
   commit: "a".repeat(40),
   commitSubject: "subject",
   number: 2,

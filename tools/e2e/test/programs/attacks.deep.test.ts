@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
-import { Child, reservePort, until } from "@dister/testing/internal";
+import { Child, reservePort, startCaddy, startNginx, until, WEB_SERVERS } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { ATTACKS } from "./attacker.ts";
 import { Site } from "./site.ts";
@@ -16,6 +16,8 @@ import { Site } from "./site.ts";
 const MEMORY_MIB_MAX = 200;
 /** Near its limit, the system resets connections at random, and so only some runs would show a lost request. */
 const TCP_MEMORY_SHARE_MAX = 0.95;
+/** The size of `/file` in patient-shop.cjs, which is more than the buffers of the system take. */
+const FILE_BYTES = 64 << 20;
 const TCP_LIMITS_FILE = "/proc/sys/net/ipv4/tcp_mem";
 
 let cluster: TestCluster;
@@ -25,12 +27,20 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-async function startShop() {
+/** nginx passes WebSockets on. Its temporary files are small, because each unread download would otherwise take a gigabyte of the disk. */
+const NGINX_DIRECTIVES = `proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection $http_connection;
+  proxy_max_temp_file_size 1m;`;
+const FRONTS = { nginx: (port: number) => startNginx(port, NGINX_DIRECTIVES), caddy: startCaddy };
+
+async function startShop(front?: keyof typeof FRONTS) {
   const site = new Site(cluster, `attacked-${++siteCount}`);
   const { port } = await reservePort();
   site.copy("patient-shop.cjs");
   await site.run(["--listen", String(port), "--check", "/", "--count", "2", "--", "node", "patient-shop.cjs"]);
-  return { site, port };
+  if (front === undefined) return { site, port };
+  const server = await FRONTS[front](port);
+  onTestFinished(server.stop);
+  return { site, port: server.port };
 }
 
 /** Sends one request on a new connection, as nginx does. Returns what went wrong, if anything did. */
@@ -99,6 +109,27 @@ describe.runIf(process.platform === "linux")("ordinary callers lose no request",
     await expectUnharmed(shop, name);
   });
 });
+
+describe.for(["nginx", "caddy"] as const)("behind %s", (front) => {
+  test.skipIf(!existsSync(WEB_SERVERS[front])).for(Object.keys(ATTACKS))(
+    "ordinary callers lose no request to %s",
+    async (name) => {
+      await expectUnharmed(await startShop(front), name);
+    },
+  );
+});
+
+test.runIf(process.platform === "linux")(
+  "downloads go on while bodies that trickle in use up the open files",
+  async () => {
+    const shop = await startShop();
+    await shop.site.execute(["prlimit", "--nofile=1024", `--pid=${shop.site.pid}`]);
+    const downloads = await Promise.all(Array.from({ length: 5 }, () => fetch(`http://127.0.0.1:${shop.port}/file`)));
+    await expectUnharmed(shop, "bodies that trickle in");
+    for (const download of downloads) expect((await download.arrayBuffer()).byteLength).toBe(FILE_BYTES);
+    expect(shop.site.log).toMatch(/closed \d+ of the unfinished requests/);
+  },
+);
 
 test.runIf(process.platform === "linux")(
   "if idle connections already fill the open files, the proxy recovers, and blames no process",

@@ -13,6 +13,7 @@ const ROUTES = {
   "/sink": (request, response) => request.resume().on("end", () => response.end()),
   "/never": () => {},
   "/download": (_request, response) => sendForever(response),
+  "/file": (_request, response) => response.end(Buffer.alloc(64 << 20)),
   "/events": (_request, response) => response.writeHead(200, { "Content-Type": "text/event-stream" }).flushHeaders(),
   "/crash": () => process.exit(1),
 };

@@ -46,7 +46,7 @@ test("sockets and memory are back where they were after 100,000 requests whose c
       socket.write(REQUESTS[index % REQUESTS.length]!, () => index % 3 === 0 && !socket.destroyed && leave());
     });
   const heapBytesAfter = async (count: number): Promise<number> => {
-    proxy.route({ kind: "forward", ports: [programPort] });
+    proxy.route({ kind: "forward", ports: [programPort], keepalivePorts: [programPort] });
     let next = 0;
     const callInTurn = async () => {
       while (next < count) await call(next++);

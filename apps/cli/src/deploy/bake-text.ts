@@ -12,7 +12,6 @@ import {
   type Rollout,
   type RolloutFailure,
   recordedCommand,
-  type Summary,
   versionText,
 } from "@dister/deploy/internal/browser";
 import { commandLine, countText, durationText, numberText } from "@dister/model";
@@ -51,13 +50,17 @@ export function policyText({ bake, stages }: Plan): string {
   return `bake: ${mode}${reason === undefined ? "" : `, because ${reason}`} (${EFFECTS[mode]})`;
 }
 
-/** Says what follows after a rollout has stored its version. Returns no lines if nothing judges that version. */
-export function bakeStartLines(
-  { service, version, bake }: Plan,
-  traffic: Summary | undefined,
-  { isAwaited }: { readonly isAwaited: boolean },
-): string[] {
-  if (bake === undefined || bake.mode === "off") return [];
+/** Says what follows after a rollout has stored its version: its bake, and what the old version still does. */
+export function bakeStartLines(plan: Plan, rollout: Rollout, { isAwaited }: { readonly isAwaited: boolean }): string[] {
+  const { service, version, bake } = plan;
+  const { traffic } = rollout;
+  const old = oldCodeLines(plan, rollout);
+  const effect =
+    old.length > 0
+      ? "end the bake and stop the old version, as after a security fix"
+      : "keep the version without further watching";
+  const ending = [...old, `To ${effect}, run "${commandLine("rollout accept", service)}".`];
+  if (bake === undefined || bake.mode === "off") return old.length > 0 ? ending : [];
   const next = isAwaited
     ? "Waiting for its end. Ctrl-C ends only the waiting."
     : `"${commandLine("rollout status", service)}" shows the bake, and --wait makes a command stay until its end.`;
@@ -67,12 +70,12 @@ export function bakeStartLines(
     `That lasts for ${LENGTH}.`,
     ...(traffic ? coverageLines(traffic) : []),
     next,
-    `To keep the version without further watching, run "${commandLine("rollout accept", service)}".`,
+    ...ending,
   ];
 }
 
-/** Says whether the previous version still serves after a promotion, until when, and how to stop it. */
-export function oldCodeLines({ service, bake }: Plan, { updatedAt, oldPagesMs }: Rollout): string[] {
+/** Says whether the previous version still serves after a promotion, and until when. */
+function oldCodeLines({ bake }: Plan, { updatedAt, oldPagesMs }: Rollout): string[] {
   const lines: string[] = [];
   if (oldPagesMs !== undefined) {
     const end = timeText(new Date(Date.parse(updatedAt) + oldPagesMs).toISOString());
@@ -82,11 +85,7 @@ export function oldCodeLines({ service, bake }: Plan, { updatedAt, oldPagesMs }:
   }
   if (bake?.mode === "rollback" && (oldPagesMs !== undefined || !bake.isFormerFinal))
     lines.push("If a route looks broken, the bake sends some callers to the old version for a comparison.");
-  if (lines.length === 0) return [];
-  return [
-    ...lines,
-    `To stop the old version for good, as after a security fix, run "${commandLine("rollout accept", service)}".`,
-  ];
+  return lines;
 }
 
 /** Says in one line how far the running bake is. Returns undefined if there is none. */

@@ -32,7 +32,7 @@ import { CommandError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { type Reply, warn } from "../terminal/output.ts";
 import { plainLine, printable } from "../terminal/table.ts";
-import { bakeStartLines, oldCodeLines, policyText } from "./bake-text.ts";
+import { bakeStartLines, policyText } from "./bake-text.ts";
 import { replyAfterBake } from "./bake-wait.ts";
 import { changeLines, DRY_RUN, followedReply, shownVersion } from "./change-text.ts";
 import { RolloutDisplay } from "./display.ts";
@@ -223,9 +223,7 @@ function replyTo({ status, plan, rollout, following }: DeployResult, { wait = fa
     );
   if (rollout !== undefined) {
     const next =
-      purge && !wait && bake?.continuesAgainst === undefined
-        ? []
-        : [...bakeStartLines(plan, rollout.traffic, { isAwaited: wait }), ...oldCodeLines(plan, rollout)];
+      purge && !wait && bake?.continuesAgainst === undefined ? [] : bakeStartLines(plan, rollout, { isAwaited: wait });
     const text = ["", outcomeText(service, rollout), ...(next.length > 0 ? ["", ...next] : [])].join("\n");
     return { data: { ...data, ...rollout }, text, hasStates: true };
   }

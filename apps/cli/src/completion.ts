@@ -1,5 +1,6 @@
 import type { Client } from "@dister/client";
 import type { Command, Option } from "commander";
+import { BASH_COMPLETION, FISH_COMPLETION, ZSH_COMPLETION } from "./scripts/index.ts";
 
 export const SHELLS = ["bash", "zsh", "fish"] as const;
 export type Shell = (typeof SHELLS)[number];
@@ -9,25 +10,9 @@ export type Shell = (typeof SHELLS)[number];
  * if nothing matches.
  */
 export const SCRIPTS: Readonly<Record<Shell, string>> = {
-  bash: `_dister() {
-  local word
-  COMPREPLY=()
-  while IFS= read -r word; do COMPREPLY+=("$word"); done < <(dister completion bash --line "\${COMP_LINE:0:COMP_POINT}" 2>/dev/null)
-  [[ \${COMPREPLY[0]} != */ ]] || compopt -o nospace 2>/dev/null
-}
-complete -o default -F _dister dister`,
-  zsh: `_dister() {
-  local -a found=(\${(f)"$(dister completion zsh --line "\${words[1,CURRENT-1]} $QIPREFIX$PREFIX" 2>/dev/null)"})
-  (( $#found )) || { _files; return }
-  compadd -- \${found:#*/}
-  compadd -S '' -- \${(M)found:#*/}
-}
-compdef _dister dister`,
-  fish: `function __dister_complete
-  set -l found (dister completion fish --line (commandline -cp | string collect) 2>/dev/null)
-  set -q found[1]; and printf '%s\\n' $found; or __fish_complete_path (commandline -ct)
-end
-complete -c dister -f -a '(__dister_complete)'`,
+  bash: BASH_COMPLETION.trimEnd(),
+  zsh: ZSH_COMPLETION.trimEnd(),
+  fish: FISH_COMPLETION.trimEnd(),
 };
 
 /** A suggestion for the next word of a command line. */

@@ -1,4 +1,5 @@
 import type { Options } from "tsup";
+import { inlinedScripts } from "./scripts.ts";
 
 /**
  * How every library is built: one ESM file for each entry, and a map to the sources, which are published too. `declarations.ts`
@@ -11,6 +12,7 @@ export function library(...entry: string[]): Options {
     clean: true,
     target: "node20",
     sourcemap: true,
+    esbuildPlugins: [inlinedScripts],
     esbuildOptions: (options) => {
       options.sourcesContent = false;
       options.conditions = ["@dister/source"];

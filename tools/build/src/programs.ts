@@ -10,6 +10,7 @@ import { dirname, join, resolve } from "node:path";
 import type { Plugin } from "esbuild";
 import type { Options } from "tsup";
 import { SBOM_FILE, writeLicenses } from "./licenses.ts";
+import { inlinedScripts } from "./scripts.ts";
 
 /** The root of this repository. */
 export const ROOT: string = join(import.meta.dirname, "../../..");
@@ -85,6 +86,7 @@ export function programs(names: readonly Program[], sources: Sources = {}): Opti
       openingParts(Object.values(mains)),
       librariesInParts(root),
       withoutFileSearch,
+      inlinedScripts,
       accompanyingFiles(names),
       ...plugins,
     ],

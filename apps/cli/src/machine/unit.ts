@@ -93,11 +93,16 @@ export function commandLine(command: readonly string[]): string {
 }
 
 /**
- * Returns the value of `ExecStart=` for a shell script. systemd joins its lines, and replaces specifiers such as `%n` in it. The
- * script must contain no single quote and no backslash.
+ * Returns the value of `ExecStart=` for a shell script. The unit contains the script without its comments, so that it also works
+ * while the package is missing.
+ * @param args - words that need no quotes. systemd replaces specifiers such as `%n` in them.
  */
-export function shellLine(script: string): string {
-  return `/bin/sh -c '${script.replaceAll("$", "$$$$").replaceAll("\n", " \\\n  ")}'`;
+export function shellLine(script: string, args: readonly string[] = []): string {
+  const lines = script
+    .split("\n")
+    .filter((line) => line !== "" && !line.trimStart().startsWith("#"))
+    .map((line) => line.replace(/['\\]/g, "\\$&").replace(/[$%]/g, "$&$&"));
+  return [`/bin/sh -c '${lines.join("\\n\\\n  ")}'`, "sh", ...args].join(" ");
 }
 
 /**

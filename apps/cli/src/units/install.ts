@@ -18,6 +18,7 @@ import type { Account } from "../machine/as-user.ts";
 import { lastingPath } from "../machine/lasting-path.ts";
 import { assertUsable, currentFolder } from "../machine/linux-process.ts";
 import { listenFailure, setupError } from "../machine/machine.ts";
+import { CAN_CREATE, REFUSE_CONNECTIONS } from "../scripts/index.ts";
 import { ownKeys, readKeyLine } from "../secrets/key-line.ts";
 import { clientName, type GlobalOptions } from "../session/connection.ts";
 import type { Io } from "../terminal/io.ts";
@@ -56,8 +57,6 @@ interface Checked {
 
 /** How much longer than the start of its processes the installation waits, so that `dister run` itself can start and register. */
 const REGISTER_MS = 15_000;
-/** Succeeds if the directory in `$1`, or the nearest one above it that exists, is writable. */
-const CAN_CREATE = 'until test -e "$1"; do set -- "$(dirname -- "$1")"; done; test -w "$1"';
 
 /**
  * Writes and starts a systemd unit for each process type, and resolves when their instances are healthy. The request is validated
@@ -191,7 +190,8 @@ async function hostsToHold({ system, machine }: RunService, request: RunRequest,
   const without = (reason: string): undefined => {
     machine.report(`warning: port ${listen.port} will refuse connections while dister run restarts, because ${reason}`);
   };
-  const hasPerl = await system.run("perl", ["-e", "1"]).then(
+  // Without arguments, the script only loads its modules.
+  const hasPerl = await system.run("perl", ["-e", REFUSE_CONNECTIONS]).then(
     () => true,
     () => false,
   );

@@ -4,6 +4,7 @@ import { PROCESS_TYPE } from "@dister/deploy/internal/browser";
 import { serviceOfProcess, WEB } from "@dister/model";
 import { setupError } from "../machine/machine.ts";
 import { commandLine, quoted, shellLine } from "../machine/unit.ts";
+import { CLEAN_UP_UNIT, DRAIN_AT_SHUTDOWN } from "../scripts/index.ts";
 import { RESTART_PAUSE_MS, socketSettings } from "./socket-unit.ts";
 
 /**
@@ -49,22 +50,6 @@ export const SYSTEMD_VERSION_MIN = 247;
 export const STOP_LIMIT_MS = 3_600_000;
 /** The unit that keeps the node running at a shutdown, until the units of `dister run` have drained their instances. */
 export const DRAIN_UNIT = "disterd-drain.service";
-
-/**
- * Runs as root when `dister run` has ended, and kills what is left in the unit, unless a guard is still giving a process its time
- * to finish. A deliberate stop closes the socket and waits for the guards; a restart does not wait. A process that poses as a guard
- * can only delay this.
- */
-const CLEAN_UP = `PATH=/usr/bin:/bin;
-members() { grep -lsxF "$(grep -F "/%n" /proc/self/cgroup)" /proc/[0-9]*/cgroup | cut -d / -f 3; };
-has_guard() { for pid in $(members); do grep -qsxzF dister-guard /proc/$pid/cmdline && return; done; false; };
-if systemctl list-jobs --no-legend "%n" | grep -q " stop "; then
-systemctl stop --job-mode=ignore-dependencies "%N.socket" 2> /dev/null;
-while has_guard; do sleep 0.2; done;
-fi;
-for pid in $(members); do
-if [ $pid != $$ ] && [ -e /proc/$pid ]; then has_guard || exec systemctl kill --signal=KILL "%n"; break; fi;
-done`;
 
 /**
  * Returns the name of the systemd unit, without `.service`: `dister-shop` for the type `web`, and `dister-shop@mailer` for the type
@@ -155,7 +140,7 @@ RestartKillSignal=SIGTERM
 TimeoutStopSec=${STOP_LIMIT_MS / 1_000}
 # If dister run is killed, a guard of each process stops it within its stop-timeout. The command kills whatever has no guard.
 KillMode=process
-ExecStopPost=-+${shellLine(CLEAN_UP)}
+ExecStopPost=-+${shellLine(CLEAN_UP_UNIT, ["%N"])}
 # A frozen dister run is killed, and started again.
 WatchdogSec=20
 WatchdogSignal=SIGKILL
@@ -186,7 +171,7 @@ After=disterd.service
 [Service]
 Type=oneshot
 RemainAfterExit=yes
-ExecStop=/bin/sh -c 'test "$$(systemctl is-system-running)" != stopping || systemctl stop "dister-*.service"'
+ExecStop=${shellLine(DRAIN_AT_SHUTDOWN)}
 TimeoutStopSec=${STOP_LIMIT_MS / 1_000}
 `;
 

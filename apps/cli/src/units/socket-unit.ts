@@ -2,6 +2,7 @@
 
 import { writtenAddress } from "@dister/types/internal";
 import { shellLine } from "../machine/unit.ts";
+import { DECIDE_PORT } from "../scripts/index.ts";
 
 /** The time for which connections wait for a `dister run` that does not get started. Then the port refuses them. */
 export const FAILING_MS_MAX = 10_000;
@@ -65,15 +66,14 @@ Backlog=4096
 `;
 }
 
-/** Runs between two starts, when systemd still shows how the last one has ended. Times are in microseconds since the boot. */
-const DECIDE = `show() { systemctl show --value --property "$1" "%i.service"; };
-failing=${MARKS}/%i.failing closed=${MARKS}/%i.closed;
-if [ "$(show Result)" = success ] || [ "$(show StatusText)" = ${STARTED_STATUS} ]; then exec rm -f "$failing" "$closed"; fi;
-[ -s "$failing" ] || show ExecMainStartTimestampMonotonic > "$failing";
-[ $(($(show ExecMainExitTimestampMonotonic) - $(cat "$failing"))) -ge ${(FAILING_MS_MAX - 2 * RESTART_PAUSE_MS) * 1_000} ] || exit 0;
-[ -e "$closed" ] || echo "%i.service keeps failing, so its port refuses connections until it has started.";
-echo ${PORT_CLOSED_VARIABLE}=yes > "$closed";
-systemctl stop --no-ask-password --job-mode=ignore-dependencies "%i.socket" 2> /dev/null`;
+/** The arguments of scripts/decide-port.sh. */
+const DECIDE_ARGUMENTS = [
+  "%i",
+  MARKS,
+  STARTED_STATUS,
+  PORT_CLOSED_VARIABLE,
+  String((FAILING_MS_MAX - 2 * RESTART_PAUSE_MS) * 1_000),
+];
 
 /** The text of {@link PORT_UNIT}. */
 export const PORT_UNIT_TEXT = `# \`dister run --install\` wrote this file. It runs before each start of a unit of dister run, and closes the port of a unit that
@@ -87,7 +87,7 @@ StartLimitIntervalSec=0
 Type=oneshot
 RuntimeDirectory=disterd-port
 RuntimeDirectoryPreserve=yes
-ExecStart=${shellLine(DECIDE)}
+ExecStart=${shellLine(DECIDE_PORT, DECIDE_ARGUMENTS)}
 `;
 
 function portUnitOf(name: string): string {

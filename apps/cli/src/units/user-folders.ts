@@ -6,6 +6,7 @@ import { dirname } from "node:path";
 import { onDisk, pathProblem } from "@dister/types/internal/system";
 import type { Account } from "../machine/as-user.ts";
 import type { System } from "../machine/system.ts";
+import { EMPTY_DIRECTORY } from "../scripts/index.ts";
 
 /**
  * Creates a directory for a user, with its parents, unless it exists. Returns true if the directory was created.
@@ -35,7 +36,7 @@ export async function createUserFolder(path: string, account: Account, system: S
  * @throws DisterError if the directory contains something that the user cannot remove.
  */
 export async function removeUserFolder(path: string, account: Account, system: System): Promise<void> {
-  await system.runAs(account, ["sh", "-c", 'chmod -R u+rwx "$1"; find "$1" -mindepth 1 -delete', "sh", path]);
+  await system.runAs(account, ["sh", "-c", EMPTY_DIRECTORY, "sh", path]);
   onDisk("remove", path, () => rmdirSync(path));
 }
 

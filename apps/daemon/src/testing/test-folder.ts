@@ -3,25 +3,12 @@ import { mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Child } from "@dister/testing/internal";
+import { CLEANER } from "./scripts/index.ts";
 
 /** The bundle of `disterd` lies in `dist`. This module runs either from there or from its source file. */
 const DISTERD = import.meta.filename.endsWith(".ts")
   ? join(import.meta.filename, "../../../dist/disterd.cjs")
   : join(import.meta.filename, "../disterd.cjs");
-
-/**
- * The script of the cleaner process. It reads lists of process ids from its input. When the input ends, it kills the processes of
- * the last list, and removes the folder.
- */
-const CLEANER = `
-let pids = [];
-process.on("SIGUSR1", () => {});
-require("node:readline").createInterface({ input: process.stdin })
-  .on("line", (line) => (pids = JSON.parse(line)))
-  .on("close", () => {
-    for (const pid of pids) try { process.kill(pid, "SIGKILL"); } catch {}
-    require("node:fs").rmSync(process.argv[1], { recursive: true, force: true, maxRetries: 10 });
-  });`;
 
 /** The command line that runs `disterd`. */
 export function daemonCommand(args: readonly string[], program: string = DISTERD): string[] {

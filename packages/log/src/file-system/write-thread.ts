@@ -1,6 +1,7 @@
 import { getSystemErrorName } from "node:util";
 import { Worker } from "node:worker_threads";
 import { type FilePart, invariant } from "@dister/types/internal";
+import { WRITE_LOOP } from "./scripts/index.ts";
 
 /**
  * Positions in the array of integers that is shared with the thread. `started` and `ended` count the jobs; `errno` is 0 after a
@@ -15,31 +16,6 @@ const PART_HEADER_BYTES = 16;
  */
 const SHARED_BYTES_MAX = 64 * 1024 * 1024;
 
-/** The source code of the thread. It is a string, because a separate file would have to be shipped with every bundle. */
-const PROGRAM = `
-const { fdatasyncSync, writeSync } = process.getBuiltinModule("node:fs");
-const { slots, shared } = process.getBuiltinModule("node:worker_threads").workerData;
-for (let job = 0; ; ) {
-  while (Atomics.load(slots, ${SLOT.started}) === job) Atomics.wait(slots, ${SLOT.started}, job);
-  const descriptor = slots[${SLOT.descriptor}];
-  const headers = new Float64Array(shared, 0, 2 * slots[${SLOT.partCount}]);
-  try {
-    for (let at = 0, offset = headers.byteLength; at < headers.length; offset += headers[at + 1], at += 2) {
-      const bytes = new Uint8Array(shared, offset, headers[at + 1]);
-      for (let done = 0; done < bytes.length; ) {
-        done += writeSync(descriptor, bytes, done, bytes.length - done, headers[at] + done);
-      }
-    }
-    fdatasyncSync(descriptor);
-  } catch (error) {
-    if (error.errno === undefined) throw error;
-    slots[${SLOT.errno}] = error.errno;
-  }
-  job = (job + 1) | 0;
-  Atomics.store(slots, ${SLOT.ended}, job);
-  Atomics.notify(slots, ${SLOT.ended});
-}`;
-
 /**
  * A thread that writes parts of a file and then syncs the file, one job at a time. The thread pool of Node.js would need a round
  * trip for each system call, which costs as much CPU time as the call itself. Messages to a worker cost as much, so jobs are
@@ -53,12 +29,12 @@ export class WriteThread {
   #failure: Error | undefined;
 
   constructor() {
-    this.#worker = new Worker(PROGRAM, {
+    this.#worker = new Worker(WRITE_LOOP, {
       // Start the thread without the command-line options and the preloaded modules of this process.
       eval: true,
       execArgv: [],
       env: {},
-      workerData: { slots: this.#slots, shared: this.#shared },
+      workerData: { SLOT, slots: this.#slots, shared: this.#shared },
       resourceLimits: { maxYoungGenerationSizeMb: 1 },
     });
     this.#worker.on("error", (error: Error) => (this.#failure ??= error));

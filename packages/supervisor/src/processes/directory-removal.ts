@@ -4,13 +4,9 @@ import { execFile } from "node:child_process";
 import { chmod, readdir, readFile, realpath } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { REMOVE_DIRECTORY } from "./scripts/index.ts";
 
 const run = promisify(execFile);
-/**
- * Makes directories writable, such as those of Go's module cache. A directory that cannot be entered is changed at once, and the others
- * in batches. Files stay as they are, because they can be hard links to the files of others.
- */
-const UNLOCK = String.raw`find "$1" -type d \( ! -perm -500 -exec chmod u+rwx {} \; -o ! -perm -200 -exec chmod u+w {} + \)`;
 
 /** @throws Error if something is mounted in the directory. All the rest is removed then. */
 export async function removeDirectory(path: string): Promise<void> {
@@ -25,8 +21,7 @@ async function removeAround(path: string, mounts: readonly string[]): Promise<vo
   if (mounts.includes(path)) return;
   if (!mounts.some((mount) => isWithin(mount, path))) {
     // Another process does the work, because removing many thousand files here would delay the proxy.
-    const remove = `rm -rf "$1" 2>/dev/null || { ${UNLOCK} 2>/dev/null; rm -rf "$1"; }`;
-    await run("/bin/sh", ["-c", remove, "dister-remove", path]);
+    await run("/bin/sh", ["-c", REMOVE_DIRECTORY, "dister-remove", path]);
     return;
   }
   // If this user may not change the directory, the removal of its entries reports that.

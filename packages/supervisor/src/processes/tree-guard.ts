@@ -1,7 +1,19 @@
+// Starts scripts/guard.sh, which is explained here because `ps` shows the whole text of the script.
+//
+// The first line of its input is the target and its stop signal. Each further line is the time
+// until SIGKILL in seconds, or is empty to dismiss the guard. The input ends when this process does. `send` signals the target
+// first, and then each marked process outside of it once. The order matters, because a shell whose child is killed first would go
+// on with its next command.
+//
+// Descriptors 3 and 4 are the pipes of a captured output. The guard copies them to 5 and 6 after this process has ended, so that
+// a program that logs while it stops does not die of SIGPIPE. If that copy fails or falls behind, the rest is discarded. The guard
+// ends soon after the tree, which tells the next `dister run` that an exclusive program can start.
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { isResourceExhaustion } from "../core/blame.ts";
 import { effectiveUser, readProcessFile } from "./process-table.ts";
+import { GUARD } from "./scripts/index.ts";
 
 /** A shell that ends a tree of processes when this process cannot, because it is killed or paused. */
 export interface Guard {
@@ -11,47 +23,6 @@ export interface Guard {
   dismiss(this: void): void;
 }
 
-/**
- * The shell script of the guard. The first line of its input is the target and its stop signal. Each further line is the time
- * until SIGKILL in seconds, or is empty to dismiss the guard. The input ends when this process does. `send` signals the target
- * first, and then each marked process outside of it once. The order matters, because a shell whose child is killed first would go
- * on with its next command.
- *
- * Descriptors 3 and 4 are the pipes of a captured output. The guard copies them to 5 and 6 after this process has ended, so that
- * a program that logs while it stops does not die of SIGPIPE. If that copy fails or falls behind, the rest is discarded. The guard
- * ends soon after the tree, which tells the next `dister run` that an exclusive program can start.
- */
-const SCRIPT = `# guard of dister
-trap '' HUP INT QUIT TERM USR1 USR2
-id=$1 grace=$2 captured=$3 timer= copies=
-send() {
-  signal=$1 found=false files=$(grep -ls "$id" /proc/[0-9]*/environ)
-  kill -s "$signal" -- "$target" && found=true
-  for file in $files; do
-    read -r stat < "\${file%/*}/stat" || continue
-    set -- "\${stat%% *}" \${stat##*) }
-    [ "$1" = "$target" ] || [ "-$4" = "$target" ] || { kill -s "$signal" "$1" && found=true; }
-  done
-  $found
-}
-read -r target stop
-[ "$target" ] || exit
-while read -r seconds; do
-  [ "$seconds" ] || kill -s KILL 0
-  [ "$timer" ] && kill -s ALRM "$timer" && wait "$timer"
-  { sleep "$seconds" & trap "kill -s KILL $!; wait; exit" ALRM; wait $! && send KILL && send KILL; } &
-  timer=$!
-done
-if $captured; then
-  { cat >&5; cat; } <&3 & copies=$!
-  { cat >&6; cat; } <&4 & copies="$copies $!"
-  exec 5>&- 6>&-
-fi
-send "$stop"
-{ sleep "$grace"; send KILL && send KILL; kill -s KILL 0; } &
-while kill -s 0 -- "$target" || send 0; do sleep 0.1; done
-[ "$copies" ] && wait $copies
-kill -s KILL 0`;
 const NAME = "dister-guard";
 const NO_GUARD: Guard = { watch() {}, killAfter() {}, dismiss() {} };
 
@@ -69,7 +40,7 @@ export function guardedTree(pid: number): string | undefined {
  */
 export async function startGuard(id: string, graceMs: number, readers?: readonly number[]): Promise<Guard> {
   if (process.platform === "win32") return NO_GUARD;
-  const args = ["-c", SCRIPT, NAME, id, String(graceMs / 1_000), String(readers !== undefined)];
+  const args = ["-c", GUARD, NAME, id, String(graceMs / 1_000), String(readers !== undefined)];
   const outputs = readers === undefined ? [] : [...readers, 1, 2];
   // The guard gets its own process group: signals to this process's group must not end it, and its `kill 0` must reach only its
   // own timers.

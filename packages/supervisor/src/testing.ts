@@ -149,7 +149,9 @@ export class ScriptedProcess implements RunningProcess {
     if (behavior === "finishes") this.#exit({ isClean: true, reason: "exited with code 0" });
   }
 
-  async check(signal: AbortSignal): Promise<CheckResult> {
+  async check(signal: AbortSignal, hasRecentReply = false): Promise<CheckResult> {
+    const onlyConnects = hasRecentReply && this.launch.spec.program.check.type === "reply";
+    if (this.#behavior === "hangs" && onlyConnects) return { outcome: "passed", output: "" };
     if (this.#behavior === "works") return { outcome: "passed", output: "" };
     if (this.#behavior === "fails") return { outcome: "failed", output: `status ${this.status}`, status: this.status };
     if (this.#behavior !== "hangs") return { outcome: "unreachable", output: "nothing listens" };

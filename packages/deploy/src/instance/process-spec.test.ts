@@ -18,7 +18,7 @@ test("the defaults are those that the help names", () => {
     strategy: "canary",
     port: "free",
     extraPorts: [],
-    check: { type: "tcp" },
+    check: { type: "reply", headers: [] },
     checkIntervalMs: 1_000,
     checkTimeoutMs: 5_000,
     startTimeoutMs: 60_000,
@@ -87,6 +87,8 @@ test("each setting reaches the program", () => {
 });
 
 test.for<[Partial<ProcessSettings>, object]>([
+  [{ protocol: "tcp" }, { check: { type: "tcp" } }],
+  [{ checkHeader: ["Host: a"] }, { check: { type: "reply", headers: ["Host: a"] } }],
   [{ check: "none" }, { check: { type: "none" } }],
   [{ check: "tcp" }, { check: { type: "tcp" } }],
   [{ check: "/up" }, { check: { type: "http", headers: [] }, checkIntervalMs: 1_000 }],

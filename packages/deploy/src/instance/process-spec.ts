@@ -126,8 +126,9 @@ function timingOf(settings: Overrides, check: ProcessCheck): Timing {
   };
 }
 
-function checkOf({ protocol, check, checkHeader = [], checkCommand }: Overrides): ProcessCheck {
+function checkOf({ protocol = "http", check, checkHeader = [], checkCommand }: Overrides): ProcessCheck {
   if (checkCommand !== undefined) return { type: "command", command: checkCommand };
   if (check?.startsWith("/")) return { type: "http", path: check, headers: checkHeader };
+  if (check === undefined && protocol === "http") return { type: "reply", headers: checkHeader };
   return { type: check === "none" || protocol === "none" ? "none" : "tcp" };
 }

@@ -127,7 +127,7 @@ export const PROCESS_SETTINGS = {
   check: {
     kind: text("a path that starts with /, or tcp, or none", /^(\/(?!\/)[!-~]*|tcp|none)$/),
     argument: "path",
-    description: "Path that must answer with a status of 2xx; or tcp, or none (default: tcp)",
+    description: "Path that must answer with a status of 2xx; or tcp, or none (default: any HTTP reply)",
   },
   checkHeader: {
     kind: text("a name, a colon, and a value, such as 'Host: shop.example'", /^[\w-]+:[ -~]*$/),

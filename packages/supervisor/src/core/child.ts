@@ -30,6 +30,8 @@ const FAILED_CHECKS_MAX = 2;
 const START_CHECK_FACTOR = 20;
 /** A process that has answered no request must pass its checks for this long, so that its start counts as a success. */
 const STARTED_MS = 2_000;
+/** For so long, a reply spares a process the request of the default check, which most programs write to their log. */
+const RECENT_REPLY_MS = 5_000;
 /**
  * The time between two measurements of a process's memory, and the least change that is reported. A process is replaced for its
  * memory only at a minimum age, so that a limit which is too low does not replace it all the time.
@@ -81,6 +83,8 @@ export class Child implements ProcessView {
   /** The value of `#waitedMs` since which all checks of a starting process have found a wrong path. */
   #wrongPathSinceMs: number | undefined;
   #answerCount = 0;
+  /** When the process was last seen to answer a caller, or the request of a check. */
+  #repliedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: ChildParts, { id, slot, number, role, version }: Placement) {
     this.#parts = parts;
@@ -201,7 +205,7 @@ export class Child implements ProcessView {
     const { signal } = this.#retired;
     for (let lastMs = clock.nowMs(); !signal.aborted; ) {
       const startMs = clock.nowMs();
-      const result = await process.check(signal);
+      const result = await this.#check(process, signal);
       if (signal.aborted) return;
       // A longer time between two results means that this machine was paused, which is no fault of the process.
       const elapsedMs = Math.min(clock.nowMs() - lastMs, timing.checkIntervalMs + timing.checkTimeoutMs);
@@ -213,6 +217,14 @@ export class Child implements ProcessView {
       const intervalMs = timing.checkIntervalMs / (this.state === "starting" ? START_CHECK_FACTOR : 1);
       await sleep(clock, Math.max(0, startMs + intervalMs - clock.nowMs()), signal);
     }
+  }
+
+  async #check(process: RunningProcess, signal: AbortSignal): Promise<CheckResult> {
+    const { clock } = this.#parts;
+    const hasRecentReply = clock.nowMs() - this.#repliedAtMs < RECENT_REPLY_MS;
+    const result = await process.check(signal, hasRecentReply);
+    if (!hasRecentReply && result.outcome === "passed") this.#repliedAtMs = clock.nowMs();
+    return result;
   }
 
   async #measureUntilRetired(process: RunningProcess): Promise<void> {
@@ -244,6 +256,7 @@ export class Child implements ProcessView {
     const timing = this.#timing;
     // Replies make up for a check that has timed out, but not a closed port, behind which a stream can go on for ever.
     const hasReplied = this.#hasAnsweredRequests();
+    if (hasReplied) this.#repliedAtMs = clock.nowMs();
     const hasAnswered = outcome === "timeout" ? hasReplied : outcome !== "unreachable";
     this.isBusy = this.state === "serving" && outcome === "timeout" && !hasAnswered;
     if (outcome === "passed") {

@@ -31,8 +31,11 @@ export interface RunningProcess {
   readonly port: number | undefined;
   /** Resolves when its main process has ended. Never rejects. */
   readonly exited: Promise<Exit>;
-  /** Runs the program's check once, within a time limit. Resolves early if the signal aborts. Never rejects. */
-  check(signal: AbortSignal): Promise<CheckResult>;
+  /**
+   * Runs the program's check once, within a time limit. Resolves early if the signal aborts. Never rejects.
+   * @param hasRecentReply - if true, a check of the type `reply` sends no request, and only connects to the port.
+   */
+  check(signal: AbortSignal, hasRecentReply?: boolean): Promise<CheckResult>;
   /**
    * Returns the last lines that the program has printed, within `OUTPUT_LIMITS`, and with the values of its environment variables
    * masked.

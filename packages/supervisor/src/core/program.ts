@@ -17,10 +17,15 @@ export interface Timing {
   readonly stopTimeoutMs: number;
 }
 
+/** The path that a check of the type `reply` asks for. No program needs to know it. */
+export const ALIVE_PATH = "/.dister/alive";
+
 /** How a process shows that it works. */
 export type ProcessCheck =
   /** A GET of the path must return a status of 2xx. Each header has the form `Name: value`. */
   | { readonly type: "http"; readonly path: string; readonly headers: readonly string[] }
+  /** Any reply is a sign of life. A process without recent replies gets a `HEAD` request for `/.dister/alive`, with these headers. */
+  | { readonly type: "reply"; readonly headers: readonly string[] }
   /** The process's port must accept a connection. */
   | { readonly type: "tcp" }
   /** A shell command, with the environment and the directory of the process, must exit with code 0. */

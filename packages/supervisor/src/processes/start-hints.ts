@@ -3,7 +3,7 @@
 import { systemClock } from "@dister/types/internal/system";
 import type { CheckResult } from "../core/launcher.ts";
 import type { StartHint } from "../core/process-report.ts";
-import type { Program } from "../core/program.ts";
+import { ALIVE_PATH, type Program } from "../core/program.ts";
 import { isWrongPath } from "../core/wrong-path.ts";
 import { misplacedText, readListeners, unixSocketText } from "./listeners.ts";
 import type { CapturedOutput } from "./output.ts";
@@ -28,6 +28,7 @@ export function hintFinder(
     const own = (await readListeners()).filter(({ inode }) => sockets.has(inode));
     const text =
       wrongPathText(program, result) ??
+      silenceText(program, result) ??
       misplacedText(own, port) ??
       (own.length === 0 ? await unixSocketText(sockets) : undefined);
     if (text === hint?.text) return;
@@ -45,4 +46,10 @@ export function hintFinder(
 function wrongPathText({ check }: Program, result: CheckResult): string | undefined {
   if (check.type !== "http" || !isWrongPath(result)) return undefined;
   return `the check of ${check.path} gets status ${result.status}. Unless the program is still starting, name a path that answers with 200 in the setting check (--check)`;
+}
+
+/** Names the request of the default check, which the user has not chosen, and may not know. */
+function silenceText({ check }: Program, { outcome }: CheckResult): string | undefined {
+  if (check.type !== "reply" || outcome !== "timeout") return undefined;
+  return `HEAD ${ALIVE_PATH} gets no reply, and any status would do. Unless the program is still starting, set check (--check) to a path or to tcp`;
 }

@@ -16,7 +16,7 @@ import type {
   RunningTask,
   Task,
 } from "../core/launcher.ts";
-import type { ProcessSpec, Program, Variables } from "../core/program.ts";
+import { ALIVE_PATH, type ProcessSpec, type Program, type Variables } from "../core/program.ts";
 import { endText, exitOf } from "./exits.ts";
 import { FetchOutputs } from "./fetch-outputs.ts";
 import { accepts, HOST, isOpenToAll, readListeners } from "./listeners.ts";
@@ -338,8 +338,8 @@ export class SystemLauncher implements Launcher {
       exited: output.exited.then((code) => exitOf(tree, code, { hasPassed, hasPort: port !== undefined, startMs })),
       lastLines: () => output.lastLines(),
       memoryBytes: () => tree.processes.memoryBytes().catch(() => undefined),
-      check: async (signal) => {
-        let result = await checkOnce(program, { port, options, hasPassed }, signal);
+      check: async (signal, hasRecentReply = false) => {
+        let result = await checkOnce(program, { port, options, hasPassed, hasRecentReply }, signal);
         if (!hasPassed && result.outcome === "passed" && port !== undefined)
           result = (await this.#checkListener(port, tree).catch(unknownResult)) ?? result;
         hasPassed ||= result.outcome === "passed";
@@ -387,9 +387,16 @@ export class SystemLauncher implements Launcher {
   }
 }
 
+interface CheckedProcess {
+  readonly port: number | undefined;
+  readonly options: TreeOptions;
+  readonly hasPassed: boolean;
+  readonly hasRecentReply: boolean;
+}
+
 async function checkOnce(
   program: Program,
-  { port = 0, options, hasPassed }: { port: number | undefined; options: TreeOptions; hasPassed: boolean },
+  { port = 0, options, hasPassed, hasRecentReply }: CheckedProcess,
   signal: AbortSignal,
 ): Promise<CheckResult> {
   const { check, checkTimeoutMs: timeoutMs } = program;
@@ -397,6 +404,11 @@ async function checkOnce(
     case "http": {
       const url = `http://${writtenAddress(HOST, port)}${check.path}`;
       return resultOf(await webProbe({ url, headers: check.headers.join("\n"), expect: "2xx", timeoutMs, signal }));
+    }
+    case "reply": {
+      if (hasRecentReply) return resultOf(await tcpProbe({ host: HOST, port, timeoutMs, signal }));
+      const url = `http://${writtenAddress(HOST, port)}${ALIVE_PATH}`;
+      return signOfLife(await webProbe({ url, method: "HEAD", headers: check.headers.join("\n"), timeoutMs, signal }));
     }
     case "tcp":
       return resultOf(await tcpProbe({ host: HOST, port, timeoutMs, signal }));
@@ -463,6 +475,12 @@ function resultOf({ ok, failure, output, status }: ProbeResult): CheckResult {
   // No network lies between this process and its program, so the trouble is that of this process.
   if (failure === "unreachable" || failure === "notRun") return { outcome: "unknown", output };
   return { outcome: "unreachable", output: failure === "refused" ? NOT_LISTENING : output };
+}
+
+/** Any status passes. So do a malformed reply and a closed connection, because a frozen process causes neither. */
+function signOfLife(result: ProbeResult): CheckResult {
+  const { failure, output } = result;
+  return failure === "rejected" || failure === "broken" ? { outcome: "passed", output } : resultOf(result);
 }
 
 function unknownResult({ message }: Error): CheckResult {

@@ -172,7 +172,7 @@ export class Observer {
 
   /** Called once for each request, when the proxy is done with it. */
   finished(seen: Observation, { isError, isEmpty }: { isError: boolean; isEmpty: boolean }, nowMs: number): void {
-    this.#totals.add(isError, nowMs);
+    this.#totals.add(isError || this.#hasGivenUp(seen, nowMs), nowMs);
     this.ended(seen, isEmpty, nowMs);
   }
 
@@ -181,9 +181,13 @@ export class Observer {
     if (seen.state === "answered") {
       const isBlank = isEmpty && seen.visit.isPageLoad && seen.answer!.status === 200;
       this.#count(seen, this.isSlow(seen, nowMs) ? "slow" : isBlank ? "empty" : undefined, nowMs);
-    } else if (seen.state === "waiting" && this.isSlow(seen, nowMs, GIVE_UP_MS))
-      this.failed(seen, { isHang: false, isRepeated: false }, nowMs);
+    } else if (this.#hasGivenUp(seen, nowMs)) this.failed(seen, { isHang: false, isRepeated: false }, nowMs);
     else this.discard(seen, nowMs);
+  }
+
+  /** Whether a caller who leaves now has waited unusually long for a reply. */
+  #hasGivenUp(seen: Observation, nowMs: number): boolean {
+    return seen.state === "waiting" && this.isSlow(seen, nowMs, GIVE_UP_MS);
   }
 
   /** Leaves a request out of the counts, because its outcome says nothing about a version. */

@@ -1071,6 +1071,9 @@ importers:
 
   tools/simulator:
     dependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../build
       '@dister/client':
         specifier: workspace:*
         version: link:../../packages/client

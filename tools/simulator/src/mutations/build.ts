@@ -1,6 +1,7 @@
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { inlinedScripts } from "@dister/build";
 import { build, type Plugin } from "esbuild";
 import type { Mutation } from "./mutation.ts";
 
@@ -27,7 +28,7 @@ export async function buildMutant(mutation: Mutation): Promise<string> {
     // For the dependencies that are CommonJS.
     banner: { js: 'const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);' },
     logLevel: "silent",
-    plugins: [externalDatabase(), applyMutation(mutation)],
+    plugins: [externalDatabase(), inlinedScripts, applyMutation(mutation)],
   });
   return outfile;
 }

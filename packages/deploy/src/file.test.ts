@@ -60,7 +60,7 @@ test.for([
   [`${HEAD}    protocol: none\n    port: 80`, 6, "Leave out port"],
   [`${HEAD}    protocol: none\n    check: /up`, 6, "use check-command"],
   [`${HEAD}    check: /up\n    check-command: "true"`, 6, "exclude each other"],
-  [`${HEAD}    check-header: "A: b"`, 5, "needs a path in check"],
+  [`${HEAD}    check-header: "A: b"\n    check: tcp`, 5, "needs a path in check"],
   [`${HEAD}    command: again`, 5, "unique"],
   [`${HEAD}    cwd: /srv`, 5, "cwd belongs at the top"],
   [`${HEAD}    listen: 80`, 5, 'listen belongs to a machine. Give it to "dister run"'],

@@ -17,6 +17,7 @@ test.each<[string, object]>([
   ["a list of 20 items", web({ extraPort: many(20, "A") })],
   ["a fixed port for one process", web({ port: 80, count: 1 })],
   ["several processes that are not exclusive", web({ exclusive: false, count: 2 })],
+  ["a header for the default check", web({ checkHeader: ["Host: a"] })],
   ["a worker without a check", web({ protocol: "none", check: "none" })],
   ["a worker with a command as its check", web({ protocol: "none", checkCommand: "true" })],
 ])("settings can have %s", (_name, settings) => {

@@ -147,8 +147,8 @@ export function processContradiction(process: Partial<ProcessSettings>): Setting
     return at("check", "check needs a port. For a worker, use check-command");
   if (check !== undefined && checkCommand !== undefined)
     return at("checkCommand", "check and check-command exclude each other");
-  if (checkHeader !== undefined && !check?.startsWith("/"))
-    return at("checkHeader", "check-header needs a path in check");
+  if (checkHeader !== undefined && !hasHttpCheck(process))
+    return at("checkHeader", "check-header needs a path in check, or the default check of the protocol http");
   return undefined;
 }
 
@@ -188,4 +188,8 @@ function textsOf(table: SettingTable, values: object): [name: string, text: stri
 
 function isObject(value: unknown): boolean {
   return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+function hasHttpCheck({ protocol = "http", check, checkCommand }: Partial<ProcessSettings>): boolean {
+  return check === undefined ? protocol === "http" && checkCommand === undefined : check.startsWith("/");
 }

@@ -128,7 +128,7 @@ export interface JudgedCounts {
   readonly output?: readonly string[] | undefined;
 }
 
-/** What a proxy reports at all times. An error is a status of 500 or more, a broken reply, or a hang, that has reached the caller. */
+/** What a proxy reports at all times. An error is a status of 500 or more, a broken reply, a hang, or a caller who gave up waiting. */
 export interface TrafficReport {
   /** Since the start of the proxy. */
   readonly total: Totals;

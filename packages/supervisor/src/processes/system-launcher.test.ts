@@ -189,6 +189,40 @@ describe("a check", () => {
     expect([await isImmediate(first), await isImmediate(running.check(NEVER))]).toEqual([true, true]);
   });
 
+  test.for([
+    ["status 404", "HTTP/1.1 404 Not Found\r\nContent-Length: 9\r\n\r\n"],
+    ["status 501", "HTTP/1.0 501 Unsupported method\r\n\r\n"],
+    ["a body that a reply to HEAD must not have", "HTTP/1.1 200 OK\r\n\r\nhello"],
+    ["another protocol", "-ERR unknown command\r\n"],
+    ["a closed connection", ""],
+  ] as const)("by default takes %s as a sign of life", async ([, reply]) => {
+    const check = { type: "reply", headers: ["Host: shop.invalid"] } as const;
+    const running = await setUp().start(specOf({ port: "free", check, checkTimeoutMs: 600_000 }));
+    let request = "";
+    const server = createServer((socket) => {
+      socket.on("error", () => {});
+      socket.once("data", (bytes) => {
+        request = String(bytes);
+        socket.end(reply);
+      });
+    });
+    onTestFinished(() => void server.close());
+    await once(server.listen(running.port, "127.0.0.1"), "listening");
+    expect((await running.check(NEVER)).outcome).toBe("passed");
+    expect(request).toMatch(/^HEAD \/\.dister\/alive .*host: shop\.invalid/is);
+  });
+
+  test("by default needs a reply, and after a recent one only an open port", async () => {
+    const check = { type: "reply", headers: [] } as const;
+    const running = await setUp().start(specOf({ port: "free", check, checkTimeoutMs: 100 }));
+    await expect.poll(() => running.check(NEVER, true)).toMatchObject({ outcome: "unreachable" });
+    const server = createServer((socket) => socket.resume());
+    onTestFinished(() => void server.close());
+    await once(server.listen(running.port, "127.0.0.1"), "listening");
+    await expect.poll(() => running.check(NEVER, true)).toMatchObject({ outcome: "passed" });
+    expect((await running.check(NEVER)).outcome).toBe("timeout");
+  });
+
   test("with http sends each header, and accepts only 2xx", async () => {
     const check = { type: "http", path: "/", headers: ["A: 1", "B: 2"] } as const;
     const running = await setUp().start(specOf({ port: "free", check, checkTimeoutMs: 600_000 }));

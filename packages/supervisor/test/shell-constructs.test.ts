@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { hasProc, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { startTree } from "../src/processes/process-tree.ts";
-import { temporaryFolder } from "./launching.ts";
+import { launcherOf, specOf, temporaryFolder } from "./launching.ts";
 
 /** It dies of a second signal, and of a closed output. */
 const WORKER = `const fs = require("node:fs");
@@ -57,7 +57,7 @@ describe.runIf(hasProc())("a worker", () => {
     ["bash", "exec > >(sort >> log); $W; echo after", "after job printed"],
   ] as const)("finishes its job below %s -c %s", async ([shell, script, expected]) => {
     const { tree, log } = await start(shell, script);
-    await tree.stop("SIGTERM");
+    await tree.stop("SIGTERM", 50);
     expect(log().split(" ").sort().join(" ")).toBe(expected);
   });
 
@@ -89,5 +89,34 @@ describe.runIf(hasProc())("a worker", () => {
     await until(() => existsSync(path("reloaded")));
     await tree.stop("SIGTERM");
     expect(log()).toBe("job printed");
+  });
+});
+
+describe.runIf(hasProc())("a script that traps the stop signal", () => {
+  /** The job dies of the signal. It lasts until the witness has got the signal, which is sent to all receivers at once. */
+  const JOB = ": > job.up; until [ -e signaled ]; do sleep 0.05 || exit; done; echo finished";
+  const WITNESS = "trap ': > signaled; exit' TERM; : > witness.up; while :; do sleep 0.05; done";
+
+  async function logAfterStop(shell: string, command: string, port: "none" | "free"): Promise<string> {
+    const path = temporaryFolder();
+    const SCRIPT = `exec > log; trap 'over=1' TERM; until [ $over ]; do ${command}; done; echo stopped`;
+    const line = `sh -c "$WITNESS" & ${shell} -c "$SCRIPT"; wait`;
+    const spec = specOf({ command: ["sh", "-c", line], port, stopTimeoutMs: 3_600_000 }, { JOB, WITNESS, SCRIPT });
+    const running = await launcherOf().start({ number: 1, spec, directory: path() });
+    await until(() => existsSync(path("job.up")) && existsSync(path("witness.up")));
+    await running.stop();
+    return readFileSync(path("log"), "utf8");
+  }
+
+  const commands = ['sh -c "$JOB"', 'sh -c "$JOB" | cat', 'echo "$JOB" | sh', 'out=$(sh -c "$JOB"); echo "$out"'];
+  test.for(["sh", "bash"].flatMap((shell) => commands.map((command) => [shell, command] as const)))(
+    "in %s finishes its running job %s",
+    async ([shell, command]) => {
+      expect(await logAfterStop(shell, command, "none")).toBe("finished\nstopped\n");
+    },
+  );
+
+  test("does not delay the signal for a server", async () => {
+    expect(await logAfterStop("sh", "sh -c ': > job.up; exec sleep 3600'", "free")).toBe("stopped\n");
   });
 });

@@ -52,8 +52,9 @@ export interface ProcessTree {
    * Sends SIGTERM to all processes, and SIGKILL after `graceMs`. Resolves as `ended`; a second call sends nothing.
    * @param programSignal - is first sent to the program alone, so that it can stop its workers in its own way. The rest of a
    *   shell command then gets a few seconds to finish, before it gets the signal too. SIGTERM follows for what is left.
+   * @param jobMs - if a shell traps `programSignal`, its running command gets that signal only after this time. Default: 0.
    */
-  stop(programSignal?: NodeJS.Signals): Promise<number>;
+  stop(programSignal?: NodeJS.Signals, jobMs?: number): Promise<number>;
   /** Kills all processes after this time, even if this process is paused. Replaces the time of an earlier call. */
   killAfter(ms: number): void;
   /** Tells what the processes are and have, on systems with `/proc`. */
@@ -124,7 +125,7 @@ export async function startTree(command: readonly string[], options: TreeOptions
       ended: stopper.ended,
       signal: (signal) => void stopper.signal(signal),
       signalProgram: (signal) => stopper.signalProgram(signal),
-      stop: (signal) => stopper.stop(signal),
+      stop: (signal, jobMs) => stopper.stop(signal, jobMs),
       killAfter: guard.killAfter,
       processes,
     };

@@ -24,6 +24,15 @@ export interface SignalPlan {
   readonly receivers: readonly Process[];
   /** The processes that should end by themselves after the receivers: launchers, later commands of a pipeline, and background jobs. */
   readonly waiting: readonly Process[];
+  /** The running commands that `sparesCommands` has left out. They are also in `waiting`. */
+  readonly spared: readonly Process[];
+}
+
+export interface SignalRules {
+  /** Gives the signal to every shell, so that no further command starts. */
+  readonly endsShells?: boolean;
+  /** Leaves out the running command of a shell with a trap for the signal. The shell runs its trap when that command has ended. */
+  readonly sparesCommands?: boolean;
 }
 
 const SHELL = /^(?:ba|da|a|z|k)?sh$/;
@@ -35,34 +44,41 @@ const COMMAND_LINE_CHARS_MAX = 200;
  * - A process that reads the output of another one, such as `tee`, ends when its input does.
  * - A shell with a trap for the signal gets it too, and its background jobs are left to that trap.
  * @param isRoot - chooses the processes at which the search starts.
- * @param endsShells - gives the signal to every shell, so that no further command starts.
  */
 export function planSignal(
   processes: readonly Process[],
   isRoot: (process: Process) => boolean,
-  endsShells = false,
+  { endsShells = false, sparesCommands = false }: SignalRules = {},
 ): SignalPlan {
   const children = groupsOf(processes, ({ parent }) => [parent]);
   const writers = groupsOf(processes, ({ outputs }) => new Set(outputs));
   const readers = new Set(processes.filter((one) => writers.get(one.input ?? "")?.some((writer) => writer !== one)));
   const receivers: Process[] = [];
+  const spared: Process[] = [];
   const waiting = new Set(readers);
   const visited = new Set(processes.filter(isRoot));
   // The loop also visits the processes that it adds.
   for (const process of visited) {
     if (readers.has(process)) continue;
     const below = process.kind === "program" ? [] : (children.get(process.pid) ?? []);
-    const isJob = (child: Process): boolean => child.hasBackgroundInput && !process.hasBackgroundInput;
-    const isTrapping = process.trap === "yes" || (process.trap === "maybe" && below.some(isJob));
+    const { isTrapping, jobs, commands } = splitByTrap(process, below);
     const isIdle = below.every((child) => readers.has(child));
     if (isIdle || isTrapping || (endsShells && process.kind === "shell")) receivers.push(process);
     else waiting.add(process);
-    for (const child of below) (isTrapping && isJob(child) ? waiting : visited).add(child);
+    for (const job of jobs) waiting.add(job);
+    if (sparesCommands && process.trap === "yes") spared.push(...commands.filter((one) => !readers.has(one)));
+    else for (const command of commands) visited.add(command);
   }
   // Processes that read from each other in a circle would otherwise get no signal.
-  if (receivers.length === 0)
-    return { receivers: [...visited].filter((one) => readers.has(one)), waiting: [...waiting] };
-  return { receivers, waiting: [...waiting] };
+  if (receivers.length === 0) receivers.push(...[...visited].filter((one) => readers.has(one)));
+  return { receivers, waiting: [...waiting, ...spared], spared };
+}
+
+/** Separates the background jobs that are left to the trap of a process from its other children. */
+function splitByTrap({ trap, hasBackgroundInput }: Process, children: readonly Process[]) {
+  const isJob = (child: Process): boolean => trap !== "no" && child.hasBackgroundInput && !hasBackgroundInput;
+  const jobs = children.filter(isJob);
+  return { isTrapping: trap === "yes" || jobs.length > 0, jobs, commands: children.filter((child) => !isJob(child)) };
 }
 
 export function describeProcess(stat: ProcessStat, signal: NodeJS.Signals): Process {

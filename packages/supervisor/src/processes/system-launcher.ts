@@ -347,7 +347,8 @@ export class SystemLauncher implements Launcher {
       },
       stop: async () => {
         const signalMs = systemClock.nowMs();
-        const code = await tree.stop(stopSignal);
+        // Only a worker has a job to finish. The requests of a server have been drained by now.
+        const code = await tree.stop(stopSignal, port === undefined ? stopTimeoutMs / 2 : 0);
         if (port === undefined && stopSignal === "SIGTERM" && code === codeOfSignal(stopSignal)) this.#note(NO_HANDLER);
         if (systemClock.nowMs() - signalMs < stopTimeoutMs) return;
         this.#log(

@@ -3,7 +3,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { isResourceExhaustion } from "../core/blame.ts";
 import { isAlive, mapInTurns, type ProcessStat, runningProcesses } from "./process-table.ts";
-import { type Process, planSignal, type SignalPlan } from "./signal-plan.ts";
+import { type Process, planSignal, type SignalPlan, type SignalRules } from "./signal-plan.ts";
 import { guardedTree } from "./tree-guard.ts";
 import { send, TreeProcesses } from "./tree-processes.ts";
 
@@ -59,38 +59,50 @@ export class TreeStopper {
     this.#sent = this.#sent.then(() => this.#signalBelow(({ pid }) => pid === this.#firstPid, signal));
   }
 
-  stop(programSignal?: NodeJS.Signals): Promise<number> {
-    if (!this.#isStopping) void this.#stop(this.#state === "running" ? programSignal : undefined);
+  stop(programSignal?: NodeJS.Signals, jobMs = 0): Promise<number> {
+    if (!this.#isStopping) void this.#stop(this.#state === "running" ? programSignal : undefined, jobMs);
     this.#isStopping = true;
     return this.ended;
   }
 
-  async #stop(programSignal: NodeJS.Signals | undefined): Promise<void> {
+  async #stop(programSignal: NodeJS.Signals | undefined, jobMs: number): Promise<void> {
     if (programSignal === undefined || !this.#processes.isVisible) {
       this.#killAfter(this.#graceMs);
       await this.signal(programSignal ?? "SIGTERM");
       return;
     }
     // The grace begins with the signal, which a lack of descriptors can delay.
-    let plan = await this.#signalBelow(({ pid }) => pid === this.#firstPid, programSignal);
+    let plan = await this.#signalBelow(({ pid }) => pid === this.#firstPid, programSignal, {
+      sparesCommands: jobMs > 0,
+    });
     this.#killAfter(this.#graceMs);
+    if (plan.spared.length > 0) await this.#waitForJob(plan, programSignal, jobMs);
     while (plan.receivers.length > 0) {
       await waitForEnd(plan.receivers);
       const left = new Set(plan.waiting.map(identityOf));
       await this.#endOrphans(left);
       await this.#linger(plan, programSignal);
-      plan = await this.#signalBelow((process) => left.has(identityOf(process)), programSignal, true);
+      plan = await this.#signalBelow((process) => left.has(identityOf(process)), programSignal, { endsShells: true });
     }
     await this.signal("SIGTERM");
   }
 
-  async #signalBelow(isRoot: (process: Process) => boolean, signal: NodeJS.Signals, endsShells = false) {
+  async #signalBelow(isRoot: (process: Process) => boolean, signal: NodeJS.Signals, rules?: SignalRules) {
     const processes = await patiently(async () =>
       this.#state === "ended" ? [] : await this.#processes.describe(signal),
     );
-    const plan = planSignal(processes, isRoot, endsShells);
+    const plan = planSignal(processes, isRoot, rules);
     for (const { pid } of plan.receivers) send(pid, signal);
     return plan;
+  }
+
+  /** Waits for the receivers. The spared commands get the signal after `jobMs`, because they may be programs that never end. */
+  async #waitForJob({ receivers, spared }: SignalPlan, signal: NodeJS.Signals, jobMs: number): Promise<void> {
+    const commands = new Set(spared.map(identityOf));
+    const isSpared = (process: Process): boolean => commands.has(identityOf(process));
+    const timer = setTimeout(() => void this.#signalBelow(isSpared, signal), jobMs);
+    await waitForEnd(receivers);
+    clearTimeout(timer);
   }
 
   /** Ends the processes that the program has left behind, while a command that reads their output still runs. */

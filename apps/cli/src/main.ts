@@ -1,4 +1,4 @@
-import { fstatSync, writeFileSync } from "node:fs";
+import { fstatSync, writeFileSync, writeSync } from "node:fs";
 import { basename, relative } from "node:path";
 import { keepDebuggerClosed } from "@dister/daemon/internal";
 import { becomeUser, HELPER_ARGUMENT } from "./machine/as-user.ts";
@@ -6,6 +6,7 @@ import { run } from "./run.ts";
 import { FROM_SSH, startPulse } from "./ssh/ssh.ts";
 import { EXIT } from "./terminal/exit-code.ts";
 import { ENDING_SIGNALS, type Io } from "./terminal/io.ts";
+import { logFile } from "./terminal/log-file.ts";
 
 /** The command that runs this program, for hints. */
 function commandOf(script: string): string {
@@ -26,10 +27,17 @@ function writeToFile(text: string | Uint8Array): void {
   }
 }
 
+function warnOfLostLines({ message }: Error): void {
+  io.stderr.write(`dister: cannot write to standard output, lines are lost: ${message}\n`);
+}
+
+const isFile = (descriptor: number): boolean => fstatSync(descriptor).isFile();
+
 const io: Io = {
-  stdout: fstatSync(1).isFile() ? { write: writeToFile } : process.stdout,
+  stdout: isFile(1) ? { write: writeToFile } : process.stdout,
+  stdoutLog: isFile(1) ? logFile((bytes) => writeSync(1, bytes), warnOfLostLines) : process.stdout,
   outputLost: outputLost.signal,
-  stderr: process.stderr,
+  stderr: isFile(2) ? logFile((bytes) => writeSync(2, bytes)) : process.stderr,
   // A getter, because opening standard input has side effects, such as draining a pipe.
   get stdin() {
     return process.stdin;

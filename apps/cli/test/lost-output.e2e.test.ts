@@ -1,13 +1,14 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { type Client, connect } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
-import { beforeAll, describe, expect, test } from "vitest";
+import { Child, until } from "@dister/testing/internal";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 
 const MAIN = fileURLToPath(new URL("../dist/dister.cjs", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "dister-output-"));
@@ -66,5 +67,45 @@ describe.runIf(process.platform === "linux")("a lost output", () => {
 
   test("for errors keeps the outcome", async () => {
     expect((await shell("dister kv get missing 2> /dev/full")).code).toBe(4);
+  });
+});
+
+describe.runIf(process.platform === "linux")("a log in a file that was full", () => {
+  /** The limit of a file's size. It also applies to the data of a node, so the log starts as a large sparse file. */
+  const BYTES_MAX = 2 ** 30;
+  const DAEMON = join(MAIN, "../disterd.cjs");
+  const worker = (name: string): string =>
+    `"${MAIN}" run ${name} --protocol none --state-dir ${name} -- sh -c 'while sleep 0.05; do echo tick; echo tick >&2; done'`;
+
+  /** Starts a command whose log has room for one byte, and empties the log once a write has failed. Returns a reader of the log. */
+  async function overflow(command: string, redirection: string, hasFailed: (errors: string) => boolean) {
+    const cwd = mkdtempSync(join(folder, "full-"));
+    const path = join(cwd, "log");
+    writeFileSync(path, "");
+    truncateSync(path, BYTES_MAX - 1);
+    const script = `ulimit -f ${BYTES_MAX / 512}; exec "${process.execPath}" ${command} ${redirection} log`;
+    const child = new Child(["sh", "-c", script], { env: { PATH: process.env["PATH"]!, DISTER_URL: url }, cwd });
+    onTestFinished(async () => void (await child.signal("SIGTERM")));
+    await until(() => statSync(path).size === BYTES_MAX && hasFailed(child.output));
+    truncateSync(path);
+    return { child, log: () => readFileSync(path, "utf8") };
+  }
+  const saysLost = (output: string): boolean => output.includes("lines are lost");
+
+  test("resumes as the standard output of dister run", async () => {
+    const { log } = await overflow(worker("out"), ">>", saysLost);
+    await expect.poll(log).toMatch(/^\ndister: \d+ lines were lost.*tick/s);
+  });
+
+  test("resumes as the standard error of dister run", async () => {
+    const { log } = await overflow(worker("err"), "2>>", (output) => output.includes("tick"));
+    await expect.poll(log).toMatch(/^\ndister: \d+ lines were lost.*tick/s);
+  });
+
+  test("resumes as the standard output of disterd", async () => {
+    const { child, log } = await overflow(`"${DAEMON}" @@FLAGS`, ">>", saysLost);
+    await child.signal("SIGTERM");
+    expect(child.output).toMatch(/standard output again, \d+ lines were lost/);
+    expect(log()).toMatch(/^\n\{"level"/);
   });
 });

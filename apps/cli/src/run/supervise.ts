@@ -83,7 +83,7 @@ interface Lasting {
  */
 export async function supervise(given: RunRequest, { client, urls }: Connection, io: Io): Promise<number> {
   const request = withAbsoluteFolder(given, io);
-  const sinks = [lossySink(io.stdout), lossySink(io.stderr)] as const;
+  const sinks = [lossySink(io.stdoutLog ?? io.stdout), lossySink(io.stderr)] as const;
   const log = (line: string): void => sinks[1](Buffer.from(`dister: ${printable(line)}\n`));
   const options = launcherOptions(request, io);
   const key = instanceKey(request, urls);

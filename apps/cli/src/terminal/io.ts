@@ -5,8 +5,10 @@ export const PASSED_SIGNALS: readonly NodeJS.Signals[] = [...ENDING_SIGNALS, "SI
 
 /** The streams, environment variables, and signals of one run of the command line. Tests can replace them. */
 export interface Io {
-  /** Receives the result only. */
+  /** Receives the result only. A result must have no gap, so nothing more is written to a file after a failure. */
   readonly stdout: Output;
+  /** Standard output for a log, which resumes after a failure and says what was lost. Default: `stdout`. */
+  readonly stdoutLog?: Output;
   /** Aborts when standard output fails, so that a command that only prints can end. */
   readonly outputLost?: AbortSignal;
   /** Receives errors and notes. */

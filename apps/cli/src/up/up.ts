@@ -48,7 +48,7 @@ interface LocalNode {
  */
 export async function up(options: UpOptions, io: Io, daemon?: string): Promise<ExitCode> {
   const { json = false } = options;
-  const output = json ? io.stderr : io.stdout;
+  const output = json ? io.stderr : (io.stdoutLog ?? io.stdout);
   const ending = new AbortController();
   const { signal } = ending;
   const nodes = nodesOf(options);

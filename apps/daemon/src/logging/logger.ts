@@ -34,13 +34,14 @@ const FILES = { bytesMax: 20_000_000, filesMax: 10 };
 const READ_LINES_MAX = 5;
 const STANDARD_OUTPUT = 1;
 const STANDARD_ERROR = 2;
+const LINE_FEED = 0x0a;
 /** Milliseconds to wait before writing again to a full pipe. */
 const RETRY_MS = 10;
 
 const writeAsync = promisify(write);
 
 /**
- * Opens a log and an audit trail of JSON lines on standard output or in files. A write failure is reported once on standard
+ * Opens a log and an audit trail of JSON lines on standard output or in files. A write failure and its end are reported on standard
  * error; the node continues.
  * @throws DisterError `DISTER_ERR_CONFIG` if the folder cannot be written.
  */
@@ -50,9 +51,7 @@ export async function openLogger({ folder, level, fields }: LoggerOptions): Prom
   const report = (text: string): void => queue.add(errors, `disterd: ${text}\n`);
   const queue = new LogQueue(report);
   process.once("exit", () => queue.flushNow());
-  const standard = descriptorOutput(STANDARD_OUTPUT, ({ message }) =>
-    report(`cannot write the log to standard output, lines are lost: ${message}`),
-  );
+  const standard = descriptorOutput(STANDARD_OUTPUT, report);
   const open = async (name: string): Promise<Output> => (folder === "" ? standard : logFiles({ folder, name }, report));
   // Refusals go to separate files. Any caller can cause them, and must not be able to push the lines of writes out of the files.
   const events = await open("disterd");
@@ -95,28 +94,45 @@ function priorityOf(line: string): string {
 
 /**
  * Returns an output that writes to a file descriptor. It avoids `process.stdout`, which blocks for files and terminals.
- * @param onFailure - called for the first failure.
+ * @param report - receives a message when writing fails, and when it works again.
  */
-function descriptorOutput(descriptor: number, onFailure: (error: Error) => void): Output {
-  let hasFailed = false;
+function descriptorOutput(descriptor: number, report: (text: string) => void): Output {
+  let lostCount = 0;
+  /** True if the last line in the output is incomplete. The next write then starts with a newline. */
+  let isPartial = false;
   return {
     async write(lines) {
-      for (let bytes = Buffer.from(lines); bytes.length > 0; ) {
-        try {
-          bytes = bytes.subarray((await writeAsync(descriptor, bytes)).bytesWritten);
-        } catch (error) {
-          if ((error as NodeJS.ErrnoException).code === "EAGAIN") {
-            await setTimeout(RETRY_MS);
-            continue;
-          }
-          if (!hasFailed) onFailure(error as Error);
-          hasFailed = true;
-          return;
+      let bytes = Buffer.from(lines);
+      try {
+        if (isPartial) await writeSome(descriptor, Buffer.of(LINE_FEED));
+        isPartial = false;
+        while (bytes.length > 0) {
+          const length = await writeSome(descriptor, bytes);
+          isPartial = bytes[length - 1] !== LINE_FEED;
+          bytes = bytes.subarray(length);
         }
+        if (lostCount > 0) report(`the log is written to standard output again, ${lostCount} lines were lost`);
+        lostCount = 0;
+      } catch (error) {
+        if (lostCount === 0)
+          report(`cannot write the log to standard output, lines are lost: ${(error as Error).message}`);
+        lostCount += bytes.filter((byte) => byte === LINE_FEED).length;
       }
     },
     writeNow: (lines) => void writeSync(descriptor, lines),
   };
+}
+
+/** Writes the start of the bytes, and returns its length. Waits while a pipe is full. */
+async function writeSome(descriptor: number, bytes: Buffer): Promise<number> {
+  for (;;) {
+    try {
+      return (await writeAsync(descriptor, bytes)).bytesWritten;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "EAGAIN") throw error;
+      await setTimeout(RETRY_MS);
+    }
+  }
 }
 
 function logFiles(place: { folder: string; name: string }, report: (text: string) => void): Promise<Output> {

@@ -103,7 +103,11 @@ describe.runIf(process.platform === "linux")("a log in a file that was full", ()
   });
 
   test("resumes as the standard output of disterd", async () => {
-    const { child, log } = await overflow(`"${DAEMON}" @@FLAGS`, ">>", saysLost);
+    const { child, log } = await overflow(
+      `"${DAEMON}" --MinNode=1 --SavePath=data --Listen=127.0.0.1 --RaftPort=0 --ReplPort=0 --ApiPort=0`,
+      ">>",
+      saysLost,
+    );
     await child.signal("SIGTERM");
     expect(child.output).toMatch(/standard output again, \d+ lines were lost/);
     expect(log()).toMatch(/^\n\{"level"/);

@@ -137,6 +137,14 @@ describe.concurrent("a process", () => {
     expect((await settled("hanging", 1, "#1"))[0]!.lastEnd?.reason).toMatch(/^did not answer for 1 s/);
   });
 
+  test("that hangs is also replaced with the default check", async ({ expect }) => {
+    const options = ["--hang-timeout", "1s", "--drain-timeout", "0", "--stop-timeout", "0"];
+    const { port, pids } = await startService("blocked", 1, ...options);
+    await expect(post(port, "/hang")).rejects.toThrow();
+    await until(() => !isRunning(pids[0]!));
+    expect((await settled("blocked", 1, "#1"))[0]!.lastEnd?.reason).toMatch(/^did not answer for 1 s/);
+  });
+
   test("that answers its check with an error is critical, but keeps running and answering", async ({ expect }) => {
     const { port, pids, output } = await startService("ill", 1, "--check", "/up");
     await ask(port, "/ill");

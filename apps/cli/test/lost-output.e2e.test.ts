@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { type Client, connect } from "@dister/client";
-import { startTestNode } from "@dister/daemon/testing";
-import { Child, until } from "@dister/testing/internal";
+import { reservePorts, startTestNode } from "@dister/daemon/testing";
+import { Child, eventually, until } from "@dister/testing/internal";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 
 const MAIN = fileURLToPath(new URL("../dist/dister.cjs", import.meta.url));
@@ -103,13 +103,17 @@ describe.runIf(process.platform === "linux")("a log in a file that was full", ()
   });
 
   test("resumes as the standard output of disterd", async () => {
+    const [port] = await reservePorts(1);
     const { child, log } = await overflow(
-      `"${DAEMON}" --MinNode=1 --SavePath=data --Listen=127.0.0.1 --RaftPort=0 --ReplPort=0 --ApiPort=0`,
+      `"${DAEMON}" --MinNode=1 --SavePath=data --Listen=127.0.0.1 --RaftPort=0 --ReplPort=0 --ApiPort=${port}`,
       ">>",
       saysLost,
     );
-    await child.signal("SIGTERM");
-    expect(child.output).toMatch(/standard output again, \d+ lines were lost/);
+    // A write causes an audit line.
+    const own = connect({ urls: `http://127.0.0.1:${port}` });
+    onTestFinished(() => own.close());
+    await eventually(() => own.kv.set("a", "1"));
+    await expect.poll(() => child.output).toMatch(/standard output again, \d+ lines were lost/);
     expect(log()).toMatch(/^\n\{"level"/);
   });
 });

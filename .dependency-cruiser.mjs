@@ -149,6 +149,7 @@ const LAYERS = {
   "apps/daemon": ["process", "version\\.ts", "machine", "logging", "config", "offline", "node", "testing"],
   "apps/cli": [
     "version\\.ts",
+    "scripts",
     "terminal",
     "ssh",
     "session",

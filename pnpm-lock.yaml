@@ -778,6 +778,9 @@ importers:
       '@dister/types':
         specifier: workspace:*
         version: link:../types
+      path-to-regexp:
+        specifier: ^8.4.2
+        version: 8.4.2
     devDependencies:
       '@dister/build':
         specifier: workspace:*

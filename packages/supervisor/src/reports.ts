@@ -11,6 +11,7 @@ export {
   type Hit,
   type JudgedCounts,
   ROUTE,
+  ROUTES_MAX,
   type Row,
   type Sample,
   SYMPTOMS,
@@ -34,4 +35,5 @@ export {
   type StartHint,
 } from "./core/process-report.ts";
 export type { Strategy } from "./core/program.ts";
+export { isRoutePattern } from "./core/route-pattern.ts";
 export type { TrialStep } from "./core/versions.ts";

@@ -208,6 +208,44 @@ describe("the table", () => {
     expect(routesOf(stage)).toEqual(["*", "GET /*"]);
   });
 
+  test.for([
+    ["/T", "GET /*"],
+    ["/api/T", "GET /api/*"],
+    ["/reset/12/T", "GET /reset/*/*"],
+  ] as const)("keeps out the tokens in %s that pass for words, and counts their visitors at %s", ([path, route]) => {
+    const stage = visitorStage();
+    for (const [host, token] of ["kalomi", "burate", "fodanu"].entries())
+      for (let at = 0; at < 19; at++) stage.send(`GET ${path.replace("T", token)}`, [from(2 * host + (at % 2))]);
+    expect(routesOf(stage)).toEqual(["*", route]);
+  });
+
+  test("gives the route of a pattern a row at its first visitor, so that sound pages do not hide it", () => {
+    const { warm, send, judge, recent } = visitorStage();
+    judge({ share: 1 }, ["/shop/payment"]);
+    warm("POST /shop/basket", NEW_PAGE);
+    send("POST /shop/payment", NEW_PAGE, 500);
+    expect([recent("POST /shop/payment"), recent("POST /shop/*")]).toEqual([
+      { callers: 1, failure: 1 },
+      { callers: 8 },
+    ]);
+  });
+
+  test("keeps the rows that new patterns confirm or divide, and removes those that they replace", () => {
+    const stage = visitorStage();
+    for (const path of ["/orders/1/ship", "/shop/basket", "/api/kalomine"]) stage.warm(`GET ${path}`);
+    stage.judge({}, ["/orders/:id/ship", "/shop/basket", "/api/:key"]);
+    expect(routesOf(stage)).toEqual(["*", "GET /orders/*/ship", "GET /shop/*"]);
+  });
+
+  test("leaves out an expected path before and after the promotion has given it a pattern", () => {
+    const { send, judge, recent } = visitorStage();
+    for (const routes of [[], ["/shop/payment"]]) {
+      judge({ share: 1, expect: ["/shop/payment"] }, routes);
+      send("POST /shop/payment", NEW_PAGE, 500);
+    }
+    expect(recent()).toEqual({ callers: 0 });
+  });
+
   test("outlasts a restart in the middle of a bake, also if it is saved after the proxy has stopped", async () => {
     const before = switched();
     before.send("POST /cart", NEW_PAGE, 500);

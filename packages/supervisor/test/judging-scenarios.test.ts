@@ -38,6 +38,15 @@ async function committed(program: Partial<Program>, need?: "pages") {
   return scene;
 }
 
+test("the patterns of a version name the routes from its promotion on, and not during its trial", async () => {
+  const { want, trial, route } = await beforeTrial({ routes: ["/old"] });
+  const v2 = { ...trial.trial, program: { ...trial.trial.program, routes: ["/new"] } };
+  await want({ ...trial, trial: v2 }, 5);
+  expect(route().routes).toEqual(["/old"]);
+  await want({ stored: v2, judging: JUDGING }, 1);
+  expect(route().routes).toEqual(["/new"]);
+});
+
 describe("after the commit, the old version", () => {
   test("keeps its standbys for older pages, and loses them when they are no longer wanted", async () => {
     const { want, bake, numbers, served, route } = await committed({ count: 4 }, "pages");

@@ -30,13 +30,13 @@ export function visitorStage(table?: SavedTable) {
   const clock = new ManualClock();
   const chance = { value: 0.1 };
   const router = new Router(clock, { holdMs: 1_000, atDrainLimit: "cut", rng: { next: () => chance.value }, table });
-  const visits = new VisitReader("dister-app", (address) => address === "127.0.0.9");
+  const visits = new VisitReader("dister-app", (address) => address === "127.0.0.9", router.routeOf.bind(router));
   router.route({ kind: "forward", ports: [OLD] });
 
   /** Starts a trial, or changes it. With a share of 1, the instance has switched. */
-  const judge = (change: Partial<Pair> = {}): void => {
+  const judge = (change: Partial<Pair> = {}, routes?: readonly string[]): void => {
     const pair = { ...JUDGING, newPorts: [NEW], judgedPorts: [NEW], oldPorts: [OLD], share: 0.25, ...change };
-    router.route({ kind: "forward", ports: pair.share === 1 ? [NEW] : [OLD], pair });
+    router.route({ kind: "forward", ports: pair.share === 1 ? [NEW] : [OLD], pair, routes });
   };
   const submit = (line: string, headers: readonly string[] = []) => {
     const host = headers.some((header) => header.startsWith("Host:")) ? [] : ["Host: shop.example"];

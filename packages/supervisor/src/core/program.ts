@@ -63,6 +63,8 @@ export interface Program extends Timing {
   readonly extraPorts: readonly string[];
   /** Whether the proxy may send several GETs over one connection to a process. Default: false. */
   readonly keepalive?: boolean | undefined;
+  /** Patterns that name routes, such as `POST /orders/:id/refund`. They apply once the version is stored. Invalid ones are ignored. */
+  readonly routes?: readonly string[] | undefined;
   readonly check: ProcessCheck;
   readonly stopSignal: NodeJS.Signals;
   /** How releases are fetched and kept. Used only if `cwd` contains `$RELEASE`. */

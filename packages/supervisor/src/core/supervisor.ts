@@ -275,11 +275,13 @@ export class Supervisor {
     const layout = new Layout(this.#goal, this.#actual);
     const { judging } = this.#wanted;
     const pair = judging && pairOf(layout, judging, this.#versions.trial);
+    // A trial is counted by the patterns of the stored version, so that both versions and the baseline have the same routes.
+    const routes = this.#versions.stored?.spec.program.routes;
     // Before the first version can run, the proxy keeps holding its requests.
     const isAboutToStart = this.#goal.target === undefined && this.#fetches.count > 0 && this.#proven !== undefined;
     return isAboutToStart
-      ? { kind: "hold", pair }
-      : { ...routingOf(layout), pair, keepalivePorts: keepalivePortsOf(layout) };
+      ? { kind: "hold", pair, routes }
+      : { ...routingOf(layout), pair, routes, keepalivePorts: keepalivePortsOf(layout) };
   }
 
   /** Schedules a pass for the next time at which a decision can change without an event. */

@@ -49,6 +49,8 @@ export type Routing = {
   readonly pair?: Pair | undefined;
   /** The processes whose program has `keepalive`. */
   readonly keepalivePorts?: readonly number[] | undefined;
+  /** The patterns that name the routes of both versions. */
+  readonly routes?: readonly string[] | undefined;
 } & (
   | {
       readonly kind: "forward";

@@ -107,7 +107,11 @@ class ListeningProxy implements LocalProxy {
     const { protocol, service = "app", table, holdMs, trustedPeers, isHealthy, log } = options;
     const atDrainLimit = protocol === "http" ? "cut" : "leave";
     const router = new Router(clock, { holdMs, table, rng: systemRng, atDrainLimit });
-    const visits = new VisitReader(cookieName(service), trustedAddresses(trustedPeers, "127.0.0.1"));
+    const visits = new VisitReader(
+      cookieName(service),
+      trustedAddresses(trustedPeers, "127.0.0.1"),
+      router.routeOf.bind(router),
+    );
     const limits = options.limits === undefined ? systemLimits(clock) : () => options.limits!;
     const capacity = new Capacity(clock, { limits, isSystemFull, log, onChange: () => this.#endWaitsIfIdle() });
     this.#clock = clock;

@@ -105,10 +105,16 @@ export class Router implements Traffic, Counting<SavedTable> {
     this.#overflow = overflow;
     this.#isUndone = isUndone;
     this.#pair = routing.pair;
+    this.#observer.table.declare(routing.routes ?? []);
     this.#observer.follow(routing.pair, this.#clock.nowMs());
     // End the drains of a process that is back in use, so that an earlier drain does not cut its requests.
     for (const backend of this.#listed) if (!before.includes(backend)) endDrains(backend);
     for (const request of [...this.#held.keys()]) this.#wake(request);
+  }
+
+  /** Returns the name of a request's route, by the patterns of the present routing. */
+  routeOf(method: string, path: string): string {
+    return this.#observer.table.patterns.routeOf(method, path);
   }
 
   drain(port: number, limitMs: number): Promise<void> {

@@ -23,6 +23,7 @@ const SHARED_DIRECTIVE = /^(?:public|private|s-maxage)/i;
 export class VisitReader {
   readonly cookieName: string;
   readonly #isBalancer: (address: string) => boolean;
+  readonly #routeOf: typeof routeName;
   /**
    * How many requests of a balancer have lacked each header. If it writes only one of them, a visitor can forge the other. But no
    * visitor can remove a header, so the one that is missing less often is the balancer's.
@@ -30,9 +31,10 @@ export class VisitReader {
   readonly #missing = { forwardedFor: 0, realIp: 0 };
 
   /** @param isBalancer - whether an address in `X-Forwarded-For` is that of a further balancer. */
-  constructor(cookieName: string, isBalancer: (address: string) => boolean) {
+  constructor(cookieName: string, isBalancer: (address: string) => boolean, routeOf = routeName) {
     this.cookieName = cookieName;
     this.#isBalancer = isBalancer;
+    this.#routeOf = routeOf;
   }
 
   /** @param untrustedPeer - the address of the caller, unless that is a trusted balancer. */
@@ -46,7 +48,7 @@ export class VisitReader {
     // A form of the site's own page belongs to that page.
     const mayLoad = method === "GET" || (method === "POST" && site !== undefined && !isFromPage);
     return {
-      route: routeName(method, pathOf(target)),
+      route: this.#routeOf(method, pathOf(target)),
       isPageLoad: mayLoad && destination === "page",
       // Such a page gets no cookie, so it must come from the version that will get its calls.
       isFromPage: isFromPage || destination === "side page",

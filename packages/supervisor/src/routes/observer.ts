@@ -6,7 +6,6 @@ import type { Pair, Side } from "../core/traffic.ts";
 import type { Vote } from "./counter.ts";
 import { EvidenceFiles } from "./evidence.ts";
 import { RecentTotals } from "./recent-totals.ts";
-import { expectedRoute, isExpected } from "./route-name.ts";
 import type { RouteRecord, RouteTable } from "./route-table.ts";
 import { type Arrival, type Assignment, cookieFor, Split, UNASSIGNED } from "./split.ts";
 import type { Answer } from "./visit.ts";
@@ -29,7 +28,6 @@ interface Judged {
   readonly id: string;
   readonly split: Split;
   readonly files: EvidenceFiles;
-  readonly expected: readonly string[];
   readonly totals: Record<Side, { requests: number; errors: number }>;
   readonly processes: { checks: number; crashes: number };
   repeated: number;
@@ -64,6 +62,8 @@ export class Observer {
   #hiddenCount = 0;
   #pair: Pair | undefined;
   #judged: Judged | undefined;
+  /** The routes that change on purpose with the version that is being judged. */
+  #expected: ReadonlySet<string> = new Set();
 
   constructor(table: RouteTable, rng: Pick<Rng, "next">) {
     this.table = table;
@@ -77,6 +77,7 @@ export class Observer {
   /** Sets the two versions that run, or undefined if no version is being judged. */
   follow(pair: Pair | undefined, nowMs: number): void {
     this.#pair = pair;
+    this.#expected = new Set(pair?.expect.flatMap((given) => this.table.patterns.routesMeantBy(given)));
     if (pair?.id !== this.#judged?.id) {
       // After a restart, the saved counts of a version stay until it is known whether that version is still being judged.
       this.table.judge(pair?.id ?? "");
@@ -84,7 +85,6 @@ export class Observer {
         id: pair.id,
         split: new Split(this.#rng),
         files: new EvidenceFiles(),
-        expected: pair.expect.map(expectedRoute),
         totals: { new: { requests: 0, errors: 0 }, old: { requests: 0, errors: 0 } },
         processes: { checks: 0, crashes: 0 },
         repeated: 0,
@@ -286,19 +286,19 @@ export class Observer {
       const totals = judged.totals[isJudged ? "new" : "old"];
       totals.requests++;
       if (symptom === "failure") totals.errors++;
-      if (isExpected(visit.route, judged.expected)) return;
+      if (this.#expected.has(visit.route)) return;
     }
     this.#countAtRoute(seen, symptom, nowMs);
   }
 
   #countAtRoute(seen: Observation, symptom: Symptom | undefined, nowMs: number): void {
-    const { visit, assignment, judged, isJudged, kind } = seen;
+    const { visit, assignment, isJudged, kind } = seen;
     const { table } = this;
     const voter = voterOf(seen);
     // A route that always fails needs its own row too. Otherwise it would make the row of its coarser form look worse and worse.
     if (symptom !== "refusal" || kind === "asset") table.nominate(visit.route, visit.address ?? voter);
     const record = table.find(visit.route);
-    if (judged !== undefined && record !== undefined && isExpected(record.route, judged.expected)) return;
+    if (record !== undefined && this.#expected.has(record.route)) return;
     const records = record === undefined ? [table.all] : [table.all, record];
     const vote = { voter, symptom, isJudged, nowMs };
     this.#vote(seen, "visitors", records, vote);

@@ -1,7 +1,7 @@
 import { SeededRng } from "@dister/testing";
 import { expect, test } from "vitest";
 import { ROUTE } from "../core/counts.ts";
-import { coarserRoute, expectedRoute, isExpected, pathOf, routeName } from "./route-name.ts";
+import { coarserRoute, pathOf, routeName } from "./route-name.ts";
 
 const UUID = "3f2b8c1e-9a4d-4e7b-b1c2-5d6e7f8a9b0c";
 const JWT = "eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiIxIn0.c2lnbmF0dXJl";
@@ -40,7 +40,7 @@ const SHAPES = {
     /static/admin/css/base.5af66c1b1797.css             /static/*.css`,
   WordPress: `
     /?p=12                                              /
-    /hello-world/                                       /*
+    /hello-world/                                       /hello-world
     /how-to-bake-bread/                                 /*
     /2024/05/17/cats/                                   /*/*
     /category/recipes/                                  /category/*
@@ -88,6 +88,12 @@ const SHAPES = {
     /products/12/blue-shirt                             /products/*/*
     /products/12/reviews                                /products/*/reviews
     /checkouts/cn/Z2NwLXVzLWVhc3Qx/information          /checkouts/*/*
+    /place-order                                        /place-order
+    /contact-us                                         /contact-us
+    /orders/12/refund                                   /orders/*/refund
+    /orders/${UUID}/ship                                /orders/*/ship
+    /orders/12/alice.odt                                /orders/*/*
+    /orders/12/alice.pdf                                /orders/*/*.pdf
     /Account/Login                                      /Account/Login`,
   APIs: `
     POST /graphql                                       /graphql
@@ -104,8 +110,12 @@ const SHAPES = {
     /de                                                 /*
     /de/products/hut                                    /*/products/*
     /pt-BR/products/chap%C3%A9u                         /*/products/*
+    /bestellung/12/best%C3%A4tigen                      /bestellung/*/bestätigen
+    /produkte/k%C3%A4se                                 /produkte/*
+    /%E5%95                                             /*
+    /a%1B%E2%80%AEb                                     /*
     /fr/panier                                          /*/panier
-    /%E5%95%86%E5%93%81/12                              /*/*`,
+    /%E5%95%86%E5%93%81/12                              /商品/*`,
 };
 
 test.for(Object.entries(SHAPES))("the paths of %s get the names of their routes", ([, lines]) => {
@@ -151,20 +161,8 @@ test("the longest name fits into a report, and an unusual method has no name of 
 test("the coarser form of a route lacks the name that may be a user's", () => {
   const routes = ["GET /alice/*", "GET /api/v1/orders", "POST /checkout", "GET /*"];
   expect(routes.map(coarserRoute)).toEqual(["GET /*/*", "GET /api/v1/*", undefined, undefined]);
-});
-
-test.for([
-  ["POST /checkout", "POST /checkout", true],
-  ["post /checkout", "POST /checkout", true],
-  ["checkout", "POST /checkout", true],
-  ["checkout", "GET /", false],
-  ["GET /checkout", "POST /checkout", false],
-  ["/products/12?a=b", "GET /products/*", true],
-  ["https://shop.example/products/12", "GET /products/*", true],
-  ["GET /products/*", "GET /products/*", true],
-  ["POST /cart/add.js", "POST /cart/add.js", true],
-  ["/cart", "GET /api/cart", false],
-  ["*", "*", false],
-] as const)("to expect %s covers the route %s: %s", ([given, route, isCovered]) => {
-  expect(isExpected(route, [expectedRoute(given)])).toBe(isCovered);
+  expect(["GET /products/*/hat", "GET /james/*/issues"].map(coarserRoute)).toEqual([
+    "GET /products/*/*",
+    "GET /*/*/issues",
+  ]);
 });

@@ -2,6 +2,7 @@ import { integer, list, object, optional, text } from "@dister/model/shape";
 import { ALL_ROUTES, ROUTE, ROUTES_MAX, type Row, TALLY, type Tally, type Unit } from "../core/counts.ts";
 import { Counter, NO_CALLERS } from "./counter.ts";
 import { coarserRoute } from "./route-name.ts";
+import { RoutePatterns } from "./route-patterns.ts";
 
 /** All that the table knows about one route. */
 export interface RouteRecord {
@@ -39,8 +40,8 @@ interface SavedRoute {
 }
 
 /**
- * A route gets a row once this many addresses have used it, or one has sent this many requests. So a name that only one person
- * uses now and then stays on the machine.
+ * A route without a pattern gets a row once this many addresses have used it, or one has sent this many requests. So a name that
+ * only one person uses now and then stays on the machine.
  */
 const ADMISSION = { addresses: 3, requests: 20 };
 /** The most routes that wait for a row. */
@@ -71,6 +72,7 @@ export class RouteTable {
   readonly pages: Counter;
   readonly calls: Counter;
   #judgedId: string | undefined;
+  #patterns = new RoutePatterns();
   readonly #records = new Map<string, RouteRecord>();
   readonly #candidates = new Map<string, { readonly addresses: number[]; requests: number }>();
 
@@ -84,6 +86,17 @@ export class RouteTable {
     this.calls = counterOf("visitors", saved?.calls);
   }
 
+  get patterns(): RoutePatterns {
+    return this.#patterns;
+  }
+
+  /** Sets the patterns. A row that they replace is removed, because it would get no more visitors, and its name may be private. */
+  declare(patterns: readonly string[]): void {
+    if (patterns.join("\n") === this.#patterns.texts.join("\n")) return;
+    this.#patterns = new RoutePatterns(patterns);
+    for (const route of this.#records.keys()) if (this.#patterns.replaces(route)) this.#records.delete(route);
+  }
+
   /** Sets the version to which the recent counts belong. The counts of the version before it are settled. */
   judge(id: string): void {
     if (id === this.#judgedId) return;
@@ -93,16 +106,17 @@ export class RouteTable {
     this.calls.settle();
   }
 
-  /** Returns the row of a route, or else the row of its coarser form. */
+  /** Returns the row of a route, or else the row of its coarser form. The route of a pattern has no such form. */
   find(route: string): RouteRecord | undefined {
-    return this.#records.get(route) ?? this.#records.get(coarserRoute(route) ?? route);
+    const own = this.#records.get(route);
+    return own !== undefined || this.#patterns.declares(route) ? own : this.#records.get(coarserRoute(route) ?? route);
   }
 
   /** Notes that a caller has used a route that really exists. That may give the route, or its coarser form, a row. */
   nominate(route: string, address: number): void {
     if (this.#records.has(route)) return;
     const coarser = coarserRoute(route);
-    if (this.#isAdmitted(route, address)) this.#add(route);
+    if (this.#patterns.declares(route) || this.#isAdmitted(route, address)) this.#add(route);
     else if (coarser !== undefined && !this.#records.has(coarser) && this.#isAdmitted(coarser, address))
       this.#add(coarser);
   }
@@ -165,7 +179,8 @@ export class RouteTable {
     const records = [...this.#records.values()];
     const siblings = new Map<string, number>();
     for (const { shape } of records) siblings.set(shape, (siblings.get(shape) ?? 0) + 1);
-    const need = ({ visitors, shape }: RouteRecord): number => visitors.callers / siblings.get(shape)!;
+    const need = ({ route, visitors, shape }: RouteRecord): number =>
+      visitors.callers / (this.#patterns.declares(route) ? 1 : siblings.get(shape)!);
     return records.reduce((least, one) => (need(one) < need(least) ? one : least));
   }
 }

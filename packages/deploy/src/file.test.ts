@@ -54,6 +54,8 @@ test.for([
   [`${HEAD}    port: 80\n    strategy: rolling`, 6, "a fixed port needs the strategy recreate"],
   [`${HEAD}    protocol: udp`, 5, "one of http, tcp, none"],
   [`${HEAD}    check: up`, 5, "a path that starts with /"],
+  [`${HEAD}    routes:\n      - /a/:id\n      - /b/<id>`, 7, "routes must be a pattern such as"],
+  [`${HEAD}    routes: [${"/a,".repeat(101)}]`, 5, "up to 100 items"],
   [`${HEAD}    extra-port: [ADMIN, PORT]`, 5, "other than PORT and HOST"],
   [`${HEAD}    strategy: recreate\n    count: 2`, 6, "recreate allows only one process"],
   [`${HEAD}    count: 2\n    port: 80`, 5, "port allows only one process"],

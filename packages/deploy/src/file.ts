@@ -1,7 +1,7 @@
 /** Reads dister.yaml. This is an entry of its own, because it loads `yaml` and `zod`. */
 
 import { DisterError } from "@dister/types/internal";
-import { type Document, isMap, isNode, isScalar, LineCounter, parseDocument } from "yaml";
+import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
 import { z } from "zod";
 import { applicationProblem } from "./records/application.ts";
 import { HOSTS_RULE, isSshHost, SSH_HOST } from "./settings/hosts.ts";
@@ -193,6 +193,8 @@ function offsetOf(document: Document, path: readonly PropertyKey[]): number {
   const name = path.at(-1);
   const node = isMap(parent) ? parent.items.find(({ key }) => isScalar(key) && key.value === name)?.key : undefined;
   if (isNode(node)) return node.range![0];
+  const item = isSeq(parent) ? parent.items[Number(name)] : undefined;
+  if (isNode(item)) return item.range![0];
   return path.length === 0 ? 0 : offsetOf(document, path.slice(0, -1));
 }
 

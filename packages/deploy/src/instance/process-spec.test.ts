@@ -74,7 +74,7 @@ const WEB = { type: "web", overrides: {} };
 
 test("each setting reaches the program", () => {
   const times = { checkInterval: 1, checkTimeout: 2, startTimeout: 3, hangTimeout: 4, drainTimeout: 5, stopTimeout: 6 };
-  const same = { count: 0, maxSurge: 2, stopSignal: "SIGINT" } as const;
+  const same = { count: 0, maxSurge: 2, routes: ["/a"], stopSignal: "SIGINT" } as const;
   const web = { command: "x", ...times, ...same, extraPort: ["ADMIN"], check: "/up", checkHeader: ["Host: a"] };
   const settings = { cwd: "/srv/$RELEASE", fetch: "get", fetchTimeout: 7, keepReleases: 8, processes: { web } };
   expect(specOf(numbered(2, { settings }), WEB).program).toMatchObject({

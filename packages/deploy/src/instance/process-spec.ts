@@ -101,6 +101,7 @@ function programOf(settings: Overrides): Program {
     port: protocol === "none" ? "none" : port,
     keepalive: settings.keepalive,
     extraPorts: settings.extraPort ?? [],
+    routes: settings.routes,
     check,
     ...timingOf(settings, check),
     stopSignal: settings.stopSignal ?? "SIGTERM",

@@ -1,6 +1,7 @@
 // The kinds of values that a setting can have. Each kind reads the text of an option or a file, and validates a stored value.
 
 import { formatDuration, parseDuration } from "@dister/model";
+import { isRoutePattern } from "@dister/supervisor/internal/reports";
 
 export interface Kind<Value> {
   /** The valid values, to complete the sentence "Expected …". */
@@ -82,6 +83,15 @@ export const INNER_PATH: Kind<string> = {
   fromText: (given) => given.replace(/^\.\/|\/$/g, ""),
   isValid: (value): value is string =>
     PATH.isValid(value) && value.split("/").every((name) => !["", ".", ".."].includes(name)),
+};
+
+export const ROUTE_PATTERN: Kind<string> = {
+  ...text(
+    "a pattern such as 'POST /orders/:id/refund' or '/files/*path', of up to 190 characters. " +
+      "The method is optional, and in capitals. A segment has plain text and at most one :name, and only the last can be *name",
+    /^([A-Z]+ )?\//,
+  ),
+  isValid: (value): value is string => typeof value === "string" && isRoutePattern(value),
 };
 
 export function choice<const Value extends string>(...choices: readonly Value[]): Kind<Value> {

@@ -101,13 +101,12 @@ export function settingsProblem(given: unknown): SettingsProblem | undefined {
 
 /** Returns the first value that its setting does not allow. */
 export function valueProblem(table: SettingTable, values: object): SettingsProblem | undefined {
-  for (const [name, { kind, list }] of Object.entries(table)) {
+  for (const [name, { kind, list, itemsMax = LIST_ITEMS_MAX }] of Object.entries(table)) {
     const value: unknown = Reflect.get(values, name);
     const isValid = (item: unknown): boolean => kind.isValid(item);
-    const isList = Array.isArray(value) && value.length <= LIST_ITEMS_MAX && value.every(isValid);
+    const isList = Array.isArray(value) && value.length <= itemsMax && value.every(isValid);
     if (value === undefined || (list === undefined ? isValid(value) : isList)) continue;
-    const expected =
-      list === undefined ? kind.expected : `a list of up to ${LIST_ITEMS_MAX} items, each ${kind.expected}`;
+    const expected = list === undefined ? kind.expected : `a list of up to ${itemsMax} items, each ${kind.expected}`;
     return { path: [name], message: `${writtenName(name)} must be ${expected}` };
   }
   return undefined;

@@ -37,6 +37,13 @@ test.each<[string, string[], string[]]>([
   ["count", [], ["", " 1", "1e2", "0x1", "1.0"]],
   ["stopSignal", ["SIGTERM", "SIGINT", "SIGQUIT", "SIGHUP", "SIGUSR1", "SIGUSR2", "SIGWINCH", "SIGKILL"], ["SIGSTOP"]],
   ["expect", ["/", "/search", "POST /checkout", "GET /products/*"], ["checkout", "post /x", "GET /a b", "*"]],
+  ["expect", ["GET /корзина"], ["/a\u202eb", "/a\u009bb"]],
+  [
+    "routes",
+    ["/", "POST /a/:id/b", "/@:user/:id.json", "/корзина/*rest"],
+    ["a", "get /a", "/a b", "//a", "/a/*", "/a/:"],
+  ],
+  ["routes", ["/a".repeat(95)], ["/a".repeat(96), "/{id}", "/<id>", "/:a-:b", "/*a/*b", "/:a(x+)", "/a?b", "/a%20b"]],
   ["autoRollback", [], ["yes", "TRUE", ""]],
   ["soak", [], ["30", "", "soon"]],
 ])("%s takes its valid texts as they are, and refuses others", (name, valid, invalid) => {

@@ -1,7 +1,19 @@
 // Declares each setting once, for dister.yaml, for the options of the command line, and for the stored versions.
 // A setting `stopTimeout` is `stop-timeout` in the file, and `--stop-timeout` on the command line.
 
-import { choice, duration, FLAG, INNER_PATH, integer, type Kind, MEMORY, SIGNAL, text } from "./kinds.ts";
+import { ROUTES_MAX } from "@dister/supervisor/internal/reports";
+import {
+  choice,
+  duration,
+  FLAG,
+  INNER_PATH,
+  integer,
+  type Kind,
+  MEMORY,
+  ROUTE_PATTERN,
+  SIGNAL,
+  text,
+} from "./kinds.ts";
 
 export interface Setting<Value = unknown> {
   readonly kind: Kind<Value>;
@@ -9,6 +21,8 @@ export interface Setting<Value = unknown> {
   readonly argument?: string;
   /** How an option takes several values: it is repeated, or the values are separated by commas. A file has a list for both. */
   readonly list?: "repeated" | "commas";
+  /** The most items of a list. Default: 20. */
+  readonly itemsMax?: number;
   /** What the setting means, with its default. */
   readonly description: string;
 }
@@ -114,6 +128,13 @@ export const PROCESS_SETTINGS = {
     list: "repeated",
     description: "Variable to set to an additional free port",
   },
+  routes: {
+    kind: ROUTE_PATTERN,
+    argument: "pattern",
+    list: "repeated",
+    itemsMax: ROUTES_MAX,
+    description: "Pattern that names a route, such as 'POST /orders/:id/refund'",
+  },
   stopSignal: {
     kind: SIGNAL,
     argument: "signal",
@@ -183,7 +204,10 @@ export const ROLLOUT_SETTINGS = {
   },
   /** The routes that are not judged, such as `["POST /checkout"]`. */
   expect: {
-    kind: text("a path, or a method and a path, such as 'POST /checkout'", /^([A-Z]{3,7} )?\/[!-~]{0,199}$/),
+    kind: text(
+      "a path, or a method and a path, such as 'POST /checkout'",
+      /^([A-Z]{3,7} )?\/[!-~\p{L}\p{M}\p{N}]{0,199}$/u,
+    ),
     argument: "route",
     list: "repeated",
     description: "Route that changes on purpose, and is not judged",

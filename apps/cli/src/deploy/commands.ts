@@ -1,7 +1,7 @@
 // The commands that change an application, or show it.
 
 import { PROCESS_SETTINGS, PROCESS_TYPE, ROLLOUT_SETTINGS, readSetting } from "@dister/deploy/internal/browser";
-import { variableProblem } from "@dister/model";
+import { variableProblem, WEB } from "@dister/model";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { SHOW_VALUES } from "../kv/hidden.ts";
 import { readInteger, readNonEmpty, readPath, repeatable } from "../session/arguments.ts";
@@ -131,8 +131,8 @@ function addRollback(program: Command, session: Session): void {
     });
 }
 
-/** Adds `rollout`, `reconcile`, and `destroy`. */
-export function addRareCommands(program: Command, session: Session): void {
+/** Adds `rollout` and its subcommands. */
+function addRollout(program: Command, session: Session): void {
   const rollout = program.command("rollout").description("Show or abort the rollout of a service, or end its bake");
   forService(rollout.command("status"))
     .description("Show the latest rollout of a service, its bake, and what each instance runs")
@@ -156,6 +156,20 @@ export function addRareCommands(program: Command, session: Session): void {
     .action(
       withService(session, (service) => session.write(({ client }) => dismissVerdict(client, service, session.io))),
     );
+  forService(rollout.command("route"))
+    .description("Show which route a request gets, by the patterns of dister.yaml or else of the stored version")
+    .argument("[request...]", "A path or a URL, after an optional method (default: GET)")
+    .option("--process <type>", "The process type (default: web)", readNonEmpty)
+    .addHelpText("after", examples("dister rollout route shop /shop/basket 'POST /orders/12/refund'"))
+    .action(async (service: string | undefined, requests: string[], flags: { readonly process?: string }) => {
+      const { showRoutes } = await import("./route.ts");
+      await showRoutes([service, ...requests], flags.process ?? WEB, session);
+    });
+}
+
+/** Adds `rollout`, `reconcile`, and `destroy`. */
+export function addRareCommands(program: Command, session: Session): void {
+  addRollout(program, session);
   deciding(program.command("reconcile"))
     .description("Show how the machines differ from the cluster after a restore or a local rollback, and decide")
     .option("--take <machine>", "Make the version of this machine the current one", readNonEmpty)

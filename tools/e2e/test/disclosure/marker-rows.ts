@@ -94,6 +94,7 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
     fails("dister env set shop CRASH=$N --soak 0", /cannot log in with \[DB\] and \[VAULT\]/),
   ],
   "rollout status": ["dister rollout status shop; dister rollout status cart"],
+  "rollout route": ["dister rollout route shop /orders/12"],
   "rollout abort": [fails("dister rollout abort shop", /no rollout/)],
   "rollout dismiss": [fails("dister rollout dismiss shop", /to dismiss/)],
   "rollout accept": [fails("dister rollout accept shop", /baking/), fails("dister rollout accept cart", /running/)],

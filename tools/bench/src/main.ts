@@ -31,6 +31,7 @@ const BENCHMARKS = [
   { name: "rollback", file: "tools/bench/src/rollback.ts", measures: "a rollback beside a start of the program" },
   { name: "releases", file: "tools/bench/src/releases/main.ts", measures: "which good and bad releases are undone" },
   { name: "redmine", file: "tools/bench/src/redmine/main.ts", measures: "the same for releases of a real Redmine" },
+  { name: "routes", file: "tools/bench/src/routes/main.ts", measures: "which routes the default rule keeps apart" },
 ];
 
 const [wanted, ...options] = process.argv.slice(2);

@@ -226,3 +226,9 @@ test("a proxy does not start with a trusted peer that is no address", async () =
     code: "ERR_INVALID_ADDRESS",
   });
 });
+
+test("a crash of the new version is counted", async () => {
+  const { proxy, judged } = await setUpCanary(() => {});
+  proxy.checked(true, true, true);
+  expect(judged().processes).toEqual({ checks: 1, crashes: 1 });
+});

@@ -2,7 +2,6 @@
 import type { Socket } from "node:net";
 import type { Clock } from "@dister/types/internal";
 import { systemClock, systemRng } from "@dister/types/internal/system";
-import type { TrafficReport } from "../core/counts.ts";
 import type { Counting, Observed, Pair, Routing, Traffic } from "../core/traffic.ts";
 import { cookieName } from "../routes/cookie.ts";
 import type { SavedTable } from "../routes/route-table.ts";
@@ -81,10 +80,10 @@ export async function startProxy(options: ProxyOptions, clock: Clock = systemClo
 }
 
 /**
- * The proxy is *running* until `close`, then *closing* while it waits for its callers, and then *closed*. Only a running proxy opens
- * its port, and a closed one ignores routes.
+ * A router with a port. It is *running* until `close`, then *closing* while it waits for its callers, and then *closed*. Only a
+ * running proxy opens its port, and a closed one ignores routes.
  */
-class ListeningProxy implements LocalProxy {
+class ListeningProxy extends Router implements LocalProxy {
   readonly #clock: Clock;
   #options: ProxyOptions;
   readonly #context: ConnectionContext;
@@ -105,24 +104,17 @@ class ListeningProxy implements LocalProxy {
 
   constructor(options: ProxyOptions, clock: Clock) {
     const { protocol, service = "app", table, holdMs, trustedPeers, isHealthy, log } = options;
-    const atDrainLimit = protocol === "http" ? "cut" : "leave";
-    const router = new Router(clock, { holdMs, table, rng: systemRng, atDrainLimit });
-    const visits = new VisitReader(
-      cookieName(service),
-      trustedAddresses(trustedPeers, "127.0.0.1"),
-      router.routeOf.bind(router),
-    );
+    super(clock, { holdMs, table, rng: systemRng, atDrainLimit: protocol === "http" ? "cut" : "leave" });
+    const isBalancer = trustedAddresses(trustedPeers, "127.0.0.1");
+    const visits = new VisitReader(cookieName(service), isBalancer, this.routeOf.bind(this));
+    const pool = new IdlePool(clock);
     const limits = options.limits === undefined ? systemLimits(clock) : () => options.limits!;
     const capacity = new Capacity(clock, { limits, isSystemFull, log, onChange: () => this.#endWaitsIfIdle() });
     this.#clock = clock;
     this.#options = options;
-    this.#context = { clock, router, capacity, visits, pool: new IdlePool(clock), turns: new Turns(), isHealthy, log };
+    this.#context = { clock, router: this, capacity, visits, pool, turns: new Turns(), isHealthy, log };
     this.#isTrusted = trustedAddresses(trustedPeers);
     this.#listener = new Listener(clock, options, (socket) => this.#accept(socket));
-  }
-
-  get #router(): Router {
-    return this.#context.router;
   }
 
   listen(): Promise<void> {
@@ -134,7 +126,7 @@ class ListeningProxy implements LocalProxy {
     await Promise.all([this.#listener.move([host]), this.#preview?.move(host)]);
   }
 
-  route(routing: Routing): void {
+  override route(routing: Routing): void {
     if (this.#state === "running") {
       const isRefusing = routing.kind === "refuse";
       void this.#listener.set(isRefusing ? "refusing" : "open");
@@ -145,41 +137,17 @@ class ListeningProxy implements LocalProxy {
     }
     if (this.#state === "closed") return;
     this.#context.pool.setPorts(routing.keepalivePorts ?? []);
-    this.#router.route(routing);
+    super.route(routing);
   }
 
-  async drain(port: number, limitMs: number): Promise<void> {
-    await this.#router.drain(port, limitMs);
+  override async drain(port: number, limitMs: number): Promise<void> {
+    await super.drain(port, limitMs);
     this.#context.pool.closeAll();
   }
 
-  disconnect(port: number): void {
-    this.#router.disconnect(port);
-  }
-
-  answerCount(port: number): number {
-    return this.#router.answerCount(port);
-  }
-
-  checked(isJudged: boolean, hasIncident: boolean, isCrash?: boolean): void {
-    this.#router.checked(isJudged, hasIncident, isCrash);
-  }
-
-  report(): TrafficReport {
-    return this.#router.report();
-  }
-
-  hasNews(): boolean {
-    return this.#router.hasNews();
-  }
-
-  save(): SavedTable {
-    return this.#router.save();
-  }
-
-  observed(): Observed {
+  override observed(): Observed {
     const previewPort = this.#preview === undefined ? undefined : this.#preview.#listener.port;
-    return { ...this.#router.observed(), previewPort };
+    return { ...super.observed(), previewPort };
   }
 
   async close(limitMs: number): Promise<void> {
@@ -189,8 +157,10 @@ class ListeningProxy implements LocalProxy {
     await this.#listener.set("closed");
     this.#setClosing(CLOSE_GRACE_MS);
     await this.#waitForCallers(limitMs);
+    // The router stops by way of a last route, which a closed proxy would ignore.
+    const stopped = this.stop();
     this.#state = "closed";
-    await this.#router.stop();
+    await stopped;
     this.#context.pool.closeAll();
     for (const caller of this.#callers) caller.closeUnlessLasting();
   }
@@ -219,7 +189,7 @@ class ListeningProxy implements LocalProxy {
 
   #accept(socket: Socket): void {
     socket.on("error", ignoreError);
-    if (this.#options.protocol === "tcp") return forwardConnection(socket, this.#router, this.#context.capacity);
+    if (this.#options.protocol === "tcp") return forwardConnection(socket, this, this.#context.capacity);
     // A socket has no address if its caller has already reset it.
     const address = socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, "");
     if (address === undefined) return void socket.destroy();

@@ -24,6 +24,8 @@ const BLOCK = "x".repeat(65_536);
 /** More connections than the proxy takes. */
 const FLOOD = 10_000;
 const OPENED_AT_ONCE = 50;
+/** An attack opens no further connections after this time. It has then saturated its target, as pipelined requests do with nginx. */
+const OPENING_MS_MAX = 45_000;
 const FULL_STRENGTH_MS = 3_000;
 
 export const ATTACKS: Readonly<Record<string, Attack>> = {
@@ -43,6 +45,13 @@ export const ATTACKS: Readonly<Record<string, Attack>> = {
     first: head("GET /never", "a:\r\n".repeat(1_000)),
   },
   "unanswered requests with 15 kB of headers": { connectionCount: FLOOD, first: head("GET /never", padding(15_000)) },
+  // nginx refuses the large heads of other attacks, and passes these three on.
+  "plain unanswered requests": { connectionCount: FLOOD, first: head("GET /never") },
+  "plain unanswered requests with 7 kB of headers": {
+    connectionCount: FLOOD,
+    first: head("GET /never", padding(7_000)),
+  },
+  "plain WebSockets": { connectionCount: FLOOD, first: head("GET /", UPGRADE), reads: true },
   "pipelined requests whose replies are not read": {
     connectionCount: 100,
     first: "",
@@ -106,7 +115,7 @@ async function attack(port: number, { connectionCount, first, repeated, pauseMs 
     if (reads) socket.resume();
     return new Promise((resolve) => socket.on("connect", resolve).on("close", resolve));
   };
-  for (let count = 0; count < connectionCount; count += OPENED_AT_ONCE) {
+  for (let count = 0; count < connectionCount && performance.now() < OPENING_MS_MAX; count += OPENED_AT_ONCE) {
     await Promise.all(Array.from({ length: Math.min(OPENED_AT_ONCE, connectionCount - count) }, open));
     // The proxy accepts connections in their order, so this keeps the attack from merely filling the queue of the system.
     await fetch(`http://127.0.0.1:${port}/.dister/health`, { headers: { connection: "close" } }).catch(() => {});

@@ -40,6 +40,7 @@ export {
 export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./keys/folder-page.ts";
 export { changedNameLines, hiddenLines, isEnvironment } from "./keys/hidden-values.ts";
 export { exportLine, isExported } from "./keys/key-export.ts";
+export { isEarlyClaim, parseClaims, withClaim } from "./keys/period-claims.ts";
 export { prefixIncludes, skipsDeployKeys } from "./keys/reserved-prefix.ts";
 export {
   isSealed,

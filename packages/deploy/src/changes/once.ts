@@ -1,8 +1,7 @@
 // Lets one machine run a command that is scheduled on several.
 
-import { deployKeys } from "@dister/model";
-import { integer, list, object, parse, text } from "@dister/model/shape";
-import { checkInteger } from "@dister/types/internal";
+import { deployKeys, isEarlyClaim, parseClaims, withClaim } from "@dister/model";
+import { checkInteger, DisterError } from "@dister/types/internal";
 import { checkApplication, type DeployClient } from "../records/application.ts";
 import { Context, type OperationOptions } from "../rollout/operation.ts";
 
@@ -17,19 +16,10 @@ export interface PeriodClaim {
   readonly machine: string;
 }
 
-interface Claim {
-  readonly period: number;
-  readonly machine: string;
-}
-
-/** Several periods are kept, so that a machine with a wrong clock neither repeats a period nor blocks later ones. */
-const KEPT_COUNT = 20;
-const CLAIMS = list(object<Claim>({ period: integer(), machine: text }), KEPT_COUNT);
-
 /**
  * Claims the present period of a job. It waits through an outage of up to two minutes.
  * @returns undefined if the caller is to run the command, and otherwise the machine that has claimed the period.
- * @throws the errors of the client.
+ * @throws DisterError `DISTER_ERR_CONFLICT` if the period has not begun for the servers; and the errors of the client.
  */
 export async function claimPeriod(
   client: DeployClient,
@@ -44,13 +34,18 @@ export async function claimPeriod(
   const digits = [...new Uint8Array(hash, 0, 16)].map((byte) => byte.toString(16).padStart(2, "0"));
   const key = deployKeys(service).once + digits.join("");
   const period = Math.floor(atMs / periodMs);
+  const read = () => context.persist((call) => client.kv.record(key, call));
   for (;;) {
-    const record = await context.persist((call) => client.kv.record(key, call));
-    const claims = parse(CLAIMS, record?.value) ?? [];
-    const other = claims.find((claim) => claim.period === period);
+    const record = await read();
+    const claims = parseClaims(record?.value);
+    const other = claims.find((claim) => claim.period === period && !isEarlyClaim(claim, periodMs));
     if (other !== undefined) return other.machine;
-    const value = JSON.stringify([{ period, machine }, ...claims].slice(0, KEPT_COUNT));
+    const value = JSON.stringify(withClaim(claims, { period, machine }));
     const compare = [{ key, modifyIndex: record?.modifyIndex ?? 0 }];
-    if ((await context.write(compare, [{ op: "put", key, value, autoPurge: true }])) !== undefined) return undefined;
+    if ((await context.write(compare, [{ op: "put", key, value, autoPurge: true }])) !== undefined) break;
   }
+  const own = parseClaims((await read())?.value).find((claim) => claim.period === period && claim.machine === machine);
+  if (own === undefined || !isEarlyClaim(own, periodMs)) return undefined;
+  const reason = "the clock of this machine is more than a minute ahead of the servers";
+  throw new DisterError("DISTER_ERR_CONFLICT", { reason }, { message: reason });
 }

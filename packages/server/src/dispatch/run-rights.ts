@@ -1,9 +1,18 @@
 // The writes that the rule `run APP` allows: a machine's own instances, their reports, their turns, the judging of a bake,
-// and the progress of a release command.
+// the progress of a release command, and the claims of `dister exec --once`.
 // They are checked in two steps. `allows` answers for the permissions of a request, which are only names. `confine` then examines
 // the command that the request writes, so it covers every API.
 
-import { commandLine, deployKeys, instanceReportKey, isAbsent, processOfService, shellQuoted } from "@dister/model";
+import {
+  commandLine,
+  deployKeys,
+  instanceReportKey,
+  isAbsent,
+  parseClaims,
+  processOfService,
+  shellQuoted,
+  withClaim,
+} from "@dister/model";
 import {
   ANONYMOUS,
   type Command,
@@ -22,8 +31,10 @@ import {
   type TxnCommand,
   type TxnOperation,
 } from "@dister/types/internal";
+import { isAllowedJobStep } from "./job-steps.ts";
 
 type State = Pick<StateReader, "lease" | "appliedLogId" | "instance">;
+type StateWithKeys = State & Pick<StateReader, "kv" | "kvPage">;
 
 interface Runner {
   /** The applications that the caller's rules name with `run`. */
@@ -47,8 +58,7 @@ export class RunRights {
   allows(need: Exclude<Permission, { right: "lease" }>, state: State): boolean {
     const { right, name, isPrefix, instance: id } = need;
     if (name === undefined || isPrefix || id === null) return false;
-    if (right === "kv:write")
-      return this.#isTurn(name) || this.#isPeriod(name) || this.#isProgressKey(name) || this.#isOwnReport(name, state);
+    if (right === "kv:write") return this.#isTurn(name) || this.#isProgressKey(name) || this.#isOwnReport(name, state);
     if (right !== "service:write" || !this.#runner.applications.includes(processOfService(name).application))
       return false;
     const instance = id === undefined ? undefined : state.instance({ service: name, id });
@@ -56,11 +66,11 @@ export class RunRights {
   }
 
   /**
-   * Returns the command to write for a request that {@link allows} has accepted. For a command about instances, the state must be
-   * current. The result cannot change an instance that another caller registers before the command is applied.
+   * Returns the command to write for a request that {@link allows} has accepted. The state must be current if
+   * {@link dependsOnState} says so. The result cannot change an instance that another caller registers before the command is applied.
    * @throws DisterError `DISTER_ERR_DENIED`; `DISTER_ERR_INSTANCE_NOT_FOUND` for a change of the mode of a missing instance.
    */
-  confine(command: Command, state: State): Command {
+  confine(command: Command, state: StateWithKeys, wallMs: number): Command {
     switch (command.type) {
       case "instanceSet":
         return this.#confineRegistration(command, state);
@@ -68,6 +78,8 @@ export class RunRights {
         return { ...command, instances: command.instances.filter((name) => this.#mayChange(name, state)) };
       case "instanceMode":
         return { ...command, changes: command.changes.filter((change) => this.#maySetMode(change, state)) };
+      case "txn":
+        return this.#confineTransaction(command, state, wallMs);
       default:
         this.#assertOther(command);
         return command;
@@ -82,27 +94,69 @@ export class RunRights {
     if (command.type === "kvAdd") this.#assertPut(command.key, undefined);
     if (command.type === "kvDelete" || command.type === "kvPurge")
       for (const key of command.keys) this.#assertNoProgressKey(key);
-    if (command.type === "txn") this.#assertTransaction(command);
     // A session can last forever, and can leave its keys behind when it ends.
     if (command.type === "leaseAdd" && !has("kv:write") && !has("service:write")) {
       throw this.#denial("kv:write or service:write. The rule run allows leases, but no sessions of Consul");
     }
   }
 
-  #assertTransaction(txn: TxnCommand): void {
-    if (this.#runner.applications.some((application) => isProgress(txn, application))) return;
+  /** Whether the result of {@link confine} depends on who has registered an instance, or on a job or the claims of periods. */
+  dependsOnState(command: Command): boolean {
+    const { type } = command;
+    if (type !== "txn") return type === "instanceSet" || type === "instanceDelete" || type === "instanceMode";
+    const [first] = command.then;
+    return first?.type === "put" && (this.#isPeriod(first.key) || this.#applicationOfJob(first.key) !== undefined);
+  }
+
+  #confineTransaction(txn: TxnCommand, state: StateWithKeys, wallMs: number): TxnCommand {
+    const claim = this.#asPeriodClaim(txn, state, wallMs);
+    if (claim !== undefined) return claim;
+    const hasForm = this.#runner.applications.some((application) => isProgress(txn, application));
+    if (hasForm && !this.#isWrongJobStep(txn, state)) return txn;
     for (const one of [...txn.then, ...txn.else]) this.#assertOperation(one);
+    return txn;
+  }
+
+  /** Takes only the newest claim from a transaction, and adds it to the stored ones. Returns undefined for any other transaction. */
+  #asPeriodClaim(txn: TxnCommand, state: StateWithKeys, wallMs: number): TxnCommand | undefined {
+    const [put, ...others] = txn.then;
+    if (put?.type !== "put" || others.length > 0 || txn.else.length > 0) return undefined;
+    const { key } = put;
+    if (!this.#isPeriod(key) || this.#runner.has("kv:write", key)) return undefined;
+    const [given] = parseClaims(put.value);
+    if (given === undefined || requiredVersion(txn, key, state) === undefined) return undefined;
+    const claim = { ...given, claimer: this.#runner.owner, claimedMs: Math.floor(wallMs) };
+    const value = JSON.stringify(withClaim(parseClaims(state.kv(key)?.value), claim));
+    return { ...txn, then: [{ type: "put", key, value, autoPurge: true }] };
+  }
+
+  /** @param txn - a transaction that {@link isProgress} has accepted. */
+  #isWrongJobStep(txn: TxnCommand, state: StateWithKeys): boolean {
+    const [put, ...others] = txn.then;
+    if (put?.type !== "put") return false;
+    const application = this.#applicationOfJob(put.key);
+    if (application === undefined) return false;
+    const version = requiredVersion(txn, put.key, state);
+    // Such a write changes nothing. Its caller must learn that it has lost a race, or get the reply to a repeated request.
+    if (version === "earlier") return false;
+    const step = { application, caller: this.#runner.owner, value: put.value, endsHold: others.length > 0 };
+    return version === undefined || !isAllowedJobStep(step, state);
+  }
+
+  #applicationOfJob(key: string): string | undefined {
+    return this.#runner.applications.find((application) => key === deployKeys(application).job);
   }
 
   #assertNoProgressKey(key: string): void {
     if (!this.#isProgressKey(key) || this.#runner.has("kv:write", key)) return;
     throw this.#denial(
-      `kv:write for '${key}'. The rule run allows only the judging of a bake that is running, and the report of a release command`,
+      `kv:write for '${key}'. The rule run allows only the judging of a bake that is running, the claim of a release command or a period, and the report of its own release command`,
     );
   }
 
-  /** Whether {@link isProgress} decides about a key. */
+  /** Whether a key can be written only by the transactions that `#confineTransaction` knows. */
   #isProgressKey(key: string): boolean {
+    if (this.#isPeriod(key)) return true;
     return this.#runner.applications.some((application) => {
       const { bake, verdict, job, hold } = deployKeys(application);
       return [bake, verdict, job, hold].some((one) => one === key);
@@ -120,7 +174,7 @@ export class RunRights {
   /** A report must be attached to the lease after which it is named, so that it cannot outlast its instance. */
   #assertPut(key: string, lease: LeaseId | undefined): void {
     const { applications, has } = this.#runner;
-    if (has("kv:write", key) || this.#isPeriod(key)) return;
+    if (has("kv:write", key)) return;
     if (lease !== undefined && applications.some((application) => key === instanceReportKey(application, lease)))
       return;
     throw this.#denial(
@@ -231,9 +285,17 @@ function isProgress({ compare, then, else: otherwise }: TxnCommand, application:
   return otherwise.length === 0 && allowed.some(({ existing, steps }) => requires(existing) && isGiven(steps));
 }
 
-/** Whether the result of {@link RunRights.confine} depends on who has registered an instance. */
-export function changesInstances({ type }: Command): boolean {
-  return type === "instanceSet" || type === "instanceDelete" || type === "instanceMode";
+/** Says which version of a key a transaction requires. Undefined if it could succeed at a version that is not written yet. */
+function requiredVersion(
+  { compare }: TxnCommand,
+  key: string,
+  state: StateWithKeys,
+): "present" | "earlier" | undefined {
+  const condition = compare.find(({ field, name, is }) => field === "modifyIndex" && name === key && is === "=");
+  if (condition === undefined) return undefined;
+  const index = Number(condition.to);
+  if (index === (state.kv(key)?.modifyIndex ?? 0)) return "present";
+  return index <= logIdIndex(state.appliedLogId()) ? "earlier" : undefined;
 }
 
 /** Returns the token name to which an instance belongs: the owner of its lease or, without a lease, the name that first wrote it. */

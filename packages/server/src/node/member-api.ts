@@ -11,7 +11,6 @@ import { Dispatcher } from "../dispatch/dispatcher.ts";
 import type { Policy } from "../dispatch/policy.ts";
 import { RecentAudit } from "../dispatch/recent-audit.ts";
 import type { AccessControl } from "../dispatch/request-auth.ts";
-import { changesInstances } from "../dispatch/run-rights.ts";
 import { UnappliedRules } from "../dispatch/unapplied-rules.ts";
 import { Backups } from "../features/admin/backups.ts";
 import { adminHandlers } from "../features/admin/handlers.ts";
@@ -82,7 +81,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const { member, peers, metrics, accounts } = cluster;
 
   const reads = new Reads({ state, member });
-  const writes = memberWrites(self.id, { member, state, reads });
+  const writes = memberWrites(self.id, { member, state, reads, clock });
   const recentAudit = new RecentAudit();
   const control = memberControl(components, { member, reads, recentAudit }, options);
 
@@ -200,7 +199,12 @@ function memberControl(
 
 function memberWrites(
   self: NodeId,
-  { member, state, reads }: { member: ClusterParts["member"]; state: NodeComponents["state"]; reads: Reads },
+  {
+    member,
+    state,
+    reads,
+    clock,
+  }: Pick<NodeComponents, "state" | "clock"> & { member: ClusterParts["member"]; reads: Reads },
 ): Writes {
   /** Returns the member that runs on the machine of a caller. */
   const memberAt = (address: string): NodeId | undefined =>
@@ -210,13 +214,13 @@ function memberWrites(
   return {
     write(command, { address, requestId, auth } = { address: "" }) {
       const propose = (policy?: Policy): Promise<CommandOutcome> => {
-        const confined = policy?.run?.confine(command, state) ?? command;
+        const confined = policy?.run?.confine(command, state, clock.wallMs()) ?? command;
         const narrowed = hasWideDeletion(confined) ? sparingDeployKeys(confined, state) : confined;
         const final = withCheckingMember(narrowed, memberAt(address));
         return member.services.gateway.write(final, requestId, policy?.authorization);
       };
       const write = (policy?: Policy): Promise<CommandOutcome> => {
-        const needsCurrentState = hasWideDeletion(command) || (policy?.run !== undefined && changesInstances(command));
+        const needsCurrentState = hasWideDeletion(command) || policy?.run?.dependsOnState(command);
         if (!needsCurrentState) return propose(policy);
         return Promise.resolve(reads.ready("linearizable")).then(() => propose(policy));
       };

@@ -13,14 +13,12 @@ fetch: git clone https://git.invalid/shop.git . && git checkout "$RELEASE"
 stages: 1, 100%
 fail-on: [429, 4xx]
 strategy: rolling
-verify: ./smoke-test
 processes:
   web: { command: [java, -Dversion=1.10, 1.10], check: /up, count: 2, check-header: "Host: a, b" }
   mail-2: { command: node mailer.js, protocol: none, stop-timeout: 10m, stop-signal: int, drain-timeout: 0 }
 `;
   expect(parseDeployFile(text)).toEqual({
     service: "shop",
-    verify: "./smoke-test",
     settings: {
       cwd: "/srv/shop/releases/$RELEASE",
       fetch: 'git clone https://git.invalid/shop.git . && git checkout "$RELEASE"',
@@ -78,11 +76,11 @@ test.for([
   [`${HEAD}  mailer: { command: " " }`, 5, "command must be a shell command"],
   [`${HEAD}  mailer: { command: "a\\0b" }`, 5, "command must be a shell command"],
   [`${HEAD}    check: /up\n    cout: 2\n    count: x`, 6, 'no setting "cout"'],
-  [`${HEAD}sook: 1s`, 5, "The settings here are service, hosts, processes, verify, cwd, fetch, fetch-timeout"],
+  [`${HEAD}sook: 1s`, 5, "The settings here are service, hosts, processes, cwd, fetch, fetch-timeout"],
   [`${HEAD}command: x`, 5, "command belongs to a process type"],
   [`${HEAD}stop-timeout: 1s`, 5, "stop-timeout belongs to a process type"],
   [`${HEAD}    fail-on: 429`, 5, "fail-on belongs at the top"],
-  [`${HEAD}verify: ""`, 5, "verify must be a shell command"],
+  [`${HEAD}verify: ./smoke-test`, 5, "verify was replaced by the option --verify"],
   [`${HEAD}soak: [1s]`, 5, "soak must be a duration"],
   [`${HEAD}stages: { a: 1 }`, 5, "stages must be a number of instances"],
   [`${HEAD}  Mailer: { command: x }`, 5, "the name of a process type"],

@@ -13,8 +13,6 @@ export interface DeployFile {
   readonly service: string;
   /** What is stored with a version. */
   readonly settings: Settings;
-  /** A shell command that tests the new version. It runs where the deploy runs, and so is never stored. */
-  readonly verify?: string | undefined;
 }
 
 const FILE_CHARS_MAX = 65_536;
@@ -36,6 +34,7 @@ const REPLACED = new Map([
   ["exclusive", '"strategy: recreate"'],
   ["probation", "bake, whose modes are rollback, warn, and off"],
   ["reply-timeout", "response-timeout"],
+  ["verify", "the option --verify, so that whoever can change this file cannot run a command with your token"],
 ]);
 const NO_STRATEGY = `say whether two copies of your program may run at once. Add one of these lines:
   strategy: recreate  # never: it has state in memory or in its own files, such as SQLite, or a fixed port
@@ -54,7 +53,6 @@ const FILE = z.strictObject(
   {
     service: z.string("service must name the application, such as: service: shop"),
     hosts: z.custom((given) => [given].flat().length > 0 && [given].flat().every(isSshHost), HOSTS_RULE).optional(),
-    verify: z.string("verify must be a shell command").min(1, "verify must be a shell command").optional(),
     processes: z.record(z.string(), PROCESS, "processes must list the process types by name, such as web"),
     ...fieldsOf(SHARED_SETTINGS),
   },
@@ -87,7 +85,7 @@ export function parseDeployFile(text: string, name = "dister.yaml"): DeployFile 
     const unknown = issue.keys[0]!;
     throw invalid(offsetOf(document, [...issue.path, unknown]), unknownText(unknown, issue.path.length === 0));
   }
-  const { service, hosts: _hosts, verify, processes, ...shared } = parsed.data;
+  const { service, hosts: _hosts, processes, ...shared } = parsed.data;
   const wrongName = applicationProblem(service);
   if (wrongName !== undefined) throw invalid(offsetOf(document, ["service"]), wrongName);
   if (Object.keys(processes).length === 0)
@@ -98,7 +96,7 @@ export function parseDeployFile(text: string, name = "dister.yaml"): DeployFile 
   const settings = { ...withStoredNames(shared), processes: Object.fromEntries(types) } as Settings;
   const problem = settingsProblem(settings);
   if (problem === undefined && settings.strategy === undefined) throw invalid(0, NO_STRATEGY);
-  if (problem === undefined) return { service, settings, verify };
+  if (problem === undefined) return { service, settings };
   // The second name of a path is a process type, which is written as it is.
   const path = problem.path.map((part, at) => (at === 1 ? part : writtenName(part)));
   throw invalid(offsetOf(document, path), problem.message);
@@ -123,7 +121,6 @@ export function deployFileSchema(): object {
         pattern: SSH_HOST.source,
         items: { type: "string", pattern: SSH_HOST.source },
       },
-      verify: { description: "Shell command that must succeed during and after each soak", type: "string" },
       processes: {
         description: "The process types by name",
         type: "object",
@@ -206,6 +203,6 @@ function unknownText(name: string, isAtTop: boolean): string {
   if (isAtTop && ofProcess.includes(name)) return `${name} belongs to a process type, below processes`;
   if (!isAtTop && shared.includes(name)) return `${name} belongs at the top of the file`;
   if (name === "env") return 'the file contains no variables. Set them with "dister env set"';
-  const known = isAtTop ? ["service", "hosts", "processes", "verify", ...shared] : ofProcess;
+  const known = isAtTop ? ["service", "hosts", "processes", ...shared] : ofProcess;
   return `there is no setting ${JSON.stringify(name)}. The settings here are ${known.join(", ")}`;
 }

@@ -190,14 +190,14 @@ describe.skipIf(!canBootMachines())("a service with two process types under syst
   });
 
   test("a dister.yaml that the program has planted is not deployed by root, and its verify does not run", async () => {
-    for (const [extra, options] of [
-      ["", ""],
-      [`verify: ${MARK}`, "--file dister.yaml"],
+    for (const [extra, options, refusal] of [
+      [`verify: ${MARK}`, "--file dister.yaml", "verify was replaced by the option"],
+      ["", "", "/srv/shop belongs to another user"],
     ]) {
       vm1.write("/opt/planted.yaml", `${FILE}\n${extra}`);
       await vm1.sh("sudo -u shop cp /opt/planted.yaml /srv/shop/dister.yaml");
       const { stderr } = await vm1.attempt(`cd /srv/shop; dister deploy shop v5 ${options} --dry-run`);
-      expect(stderr).toContain("/srv/shop belongs to another user");
+      expect(stderr).toContain(refusal);
     }
     await vm1.sh(
       "mkdir /opt/own; cp /opt/planted.yaml /opt/own/dister.yaml; chown -R ci: /opt/own; chmod -R g+w /opt/own",

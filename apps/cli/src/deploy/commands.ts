@@ -46,16 +46,14 @@ export function addDeploy(program: Command, session: Session): void {
           throw new InvalidArgumentError(
             `name both the service and the release: dister deploy ${project?.service ? `${project.service} ${checked}` : "SERVICE RELEASE"}`,
           );
-        const file = readDeployFile(project, checked, session.io);
+        const file = readDeployFile(project, checked);
         const service = await serviceOf(checked, session);
         const code = codeToDeploy(given, { path: project?.path ?? ".", fetch: file?.settings.fetch }, session.io);
         const { release } = code;
         const change = { service, ...code, variables, secret: flags.secret, settings: file?.settings };
         // The value of a variable can be a secret.
         const command = edits.length > 0 ? undefined : repeatedCommand(["deploy", service, release], flags);
-        await showDecided(session, (client) =>
-          runChange(client, change, { verify: file?.verify, ...flags, command }, session),
-        );
+        await showDecided(session, (client) => runChange(client, change, { ...flags, command }, session));
       },
     );
 }

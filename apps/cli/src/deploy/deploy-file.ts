@@ -5,40 +5,30 @@ import { type DeployFile, parseDeployFile } from "@dister/deploy/file";
 import { isDisterError } from "@dister/types/internal";
 import type { Project } from "../session/session.ts";
 import { usageError } from "../terminal/failure.ts";
-import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
 import { isRoot } from "../units/installed-units.ts";
-import { DEFAULT_FILE, fileName, writerProblem } from "./project.ts";
+import { DEFAULT_FILE, fileName } from "./project.ts";
 
 /**
  * Returns undefined if there is no file.
  * @throws CommandError if the file is wrong, belongs to another service, or must not be used by root.
  */
-export function readDeployFile(
-  project: Project | undefined,
-  service: string | undefined,
-  io: Io,
-): DeployFile | undefined {
+export function readDeployFile(project: Project | undefined, service: string | undefined): DeployFile | undefined {
   if (project === undefined) {
     if (!existsSync("dister.yml")) return undefined;
     throw usageError(`dister.yml would be ignored. Rename it to ${DEFAULT_FILE}, or name it with --file`);
   }
   const { path, text, distrust } = project;
-  const refusal = (what: string, problem: string) =>
-    usageError(
-      printable(
-        `${isRoot() ? "root" : "dister"} does not ${what}, because ${problem}. If you trust the file, add: --file - < ${path}`,
-      ),
-    );
-  if (distrust !== undefined) throw refusal(`deploy ${path} unasked`, distrust);
+  if (distrust !== undefined) {
+    const refusal = `${isRoot() ? "root" : "dister"} does not deploy ${path} unasked, because ${distrust}`;
+    throw usageError(printable(`${refusal}. If you trust the file, add: --file - < ${path}`));
+  }
   let file: DeployFile;
   try {
     file = parseDeployFile(text, fileName(path));
   } catch (error) {
     throw isDisterError(error) ? usageError(error.message.split("\n").map(printable).join("\n")) : error;
   }
-  const problem = file.verify !== undefined && path !== "-" && isRoot() ? writerProblem(path, io) : undefined;
-  if (problem !== undefined) throw refusal(`run the verify command of ${path}`, problem);
   if (file.service === (service ?? file.service)) return file;
   throw usageError(
     printable(

@@ -47,7 +47,7 @@ export function fileName(path: string): string {
 }
 
 /** Says who else than root and the caller of sudo can change a file, or returns undefined. */
-export function writerProblem(path: string, { env }: Io): string | undefined {
+function writerProblem(path: string, { env }: Io): string | undefined {
   const caller = { uid: Number(env["SUDO_UID"] ?? 0), gid: Number(env["SUDO_GID"] ?? 0) };
   return pathProblem(path, { caller, mustExist: true });
 }

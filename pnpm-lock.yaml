@@ -146,6 +146,9 @@ importers:
       jsonc-parser:
         specifier: 'catalog:'
         version: 3.3.1
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.4
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -156,6 +159,9 @@ importers:
       '@dister/testing':
         specifier: workspace:*
         version: link:../../packages/testing
+      '@types/ws':
+        specifier: 'catalog:'
+        version: 8.18.2
       tsup:
         specifier: 'catalog:'
         version: 9.0.0(@microsoft/api-extractor@7.61.0(@types/node@24.19.2))(jiti@2.7.0)(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)

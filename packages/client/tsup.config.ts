@@ -42,7 +42,13 @@ export default defineConfig([
     removeNodeProtocol: false,
     clean: ["!browser.js", "!internal.*"],
   },
-  { ...bundle, entry: ["src/internal.ts"], format: ["esm", "cjs"], target: "node20" },
+  {
+    ...bundle,
+    entry: ["src/internal.ts", "src/internal.node.ts"],
+    splitting: false,
+    format: ["esm", "cjs"],
+    target: "node20",
+  },
   {
     ...bundle,
     entry: { browser: "src/index.ts" },

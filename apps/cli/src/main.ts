@@ -70,5 +70,7 @@ keepDebuggerClosed();
 process.on("SIGUSR2", () => {});
 
 const argv = process.argv.slice(2);
+// Windows would otherwise look for `git` and `ssh` in the present directory first, which can be a clone.
+if (process.platform === "win32") process.env["NoDefaultCurrentDirectoryInExePath"] = "1";
 if (argv[0] === FROM_SSH) startPulse();
 void (argv[0] === HELPER_ARGUMENT ? becomeUser() : run(argv, io)).then((code) => (process.exitCode = code));

@@ -146,9 +146,11 @@ describe("through SSH", () => {
 
   test("the console is served until a signal", async () => {
     const command = checkout("viewed", "hosts: [one]")("exec dister console --no-open");
-    const [url = ""] = await command.prints(/http:\S+\//);
+    const [, url = "", key] = await command.prints(/(http:\S+)#token=(\S+)\n/);
     expect(url).toMatch(/\/ui\/$/);
-    expect((await fetch(new URL("/health/live", url))).status).toBe(200);
+    const headers = { authorization: `Bearer ${key}` };
+    expect((await fetch(new URL("/health/live", url), { headers })).status).toBe(200);
+    expect((await fetch(new URL("/health/live", url))).status).toBe(403);
     expect((await command.signal("SIGINT")).code).toBe(0);
     await expect(fetch(url)).rejects.toThrow("fetch failed");
   });

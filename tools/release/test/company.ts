@@ -96,7 +96,7 @@ export class Company {
   }
 
   async #setUpSsh(): Promise<void> {
-    const [onEachMachine, [createToken]] = blocksOf(GUIDE, "Set up SSH") as [string[], [string]];
+    const [onEachMachine, [createToken, printCa]] = blocksOf(GUIDE, "Set up SSH") as [string[], [string, string]];
     const key = await this.laptop.sh(`useradd -m alice; mkdir /home/alice/.ssh; cd /home/alice/.ssh
       ssh-keygen -q -N '' -f id_ed25519 -t ed25519; cat id_ed25519.pub`);
     for (const machine of this.servers) {
@@ -105,10 +105,11 @@ export class Company {
     }
     await this.laptop.sh("ssh-keyscan -t ed25519 vm1 vm2 vm3 > /home/alice/.ssh/known_hosts");
     this.laptop.write("/home/alice/token", await this.servers[0].sh(createToken));
+    this.laptop.write("/home/alice/ca.pem", await this.servers[0].sh(printCa));
   }
 }
 
 function asAlice(script: string): string {
   const quoted = `'cd ${CHECKOUT}; ${script.replaceAll("'", String.raw`'\''`)}'`;
-  return `sudo -H -u alice DISTER_TOKEN_FILE=/home/alice/token bash -ec ${quoted}`;
+  return `sudo -H -u alice DISTER_TOKEN_FILE=/home/alice/token DISTER_CA_FILE=/home/alice/ca.pem bash -ec ${quoted}`;
 }

@@ -4,7 +4,7 @@ import { parseDuration } from "@dister/model";
 import { type Command, InvalidArgumentError } from "commander";
 import { forService, serviceOf } from "../deploy/service-argument.ts";
 import { readTypes } from "../run/commands.ts";
-import { DAY_MS, durationOption, readInteger, readNonEmpty, readPort } from "../session/arguments.ts";
+import { DAY_MS, durationOption, readInteger, readNonEmpty } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import type { ConsoleFlags } from "./console.ts";
@@ -19,7 +19,6 @@ export function addInspection(program: Command, session: Session): void {
   program
     .command("console")
     .description("Open the web console in a browser; with hosts, through SSH")
-    .option("--port <port>", "The port on this machine, for the way through SSH (default: a free one)", readPort)
     .option("--no-open", "Only print the link")
     .addHelpText("after", examples("dister console", "dister console --ssh deploy@vm1.example.com"))
     .action(async (flags: ConsoleFlags) => {

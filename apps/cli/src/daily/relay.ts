@@ -1,19 +1,21 @@
 // `dister relay`, the end of a tunnel on a host. It prints one line, and then speaks HTTP/2 on its standard input and output. Each
-// stream is one connection to the node of this machine.
+// stream is one connection to the node of this machine, or to a server.
 
 import { createPublicKey } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { createServer, type ServerHttp2Stream } from "node:http2";
 import net from "node:net";
 import { type Duplex, pipeline } from "node:stream";
 import tls from "node:tls";
-import { isLoopback, localNodeKeyPath } from "@dister/model";
+import { localTrustFile, readFallback } from "@dister/client/internal/node";
+import { isLoopback } from "@dister/model";
+import { memberProblem } from "@dister/types/internal";
 import { apiUrls, ownToken } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
 import { socketFor } from "../ssh/socket-for.ts";
 import { repeatWithSudo } from "../ssh/sudo.ts";
-import type { Greeting } from "../ssh/tunnel.ts";
+import type { Greeting, Target } from "../ssh/tunnel.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import { isRoot } from "../units/installed-units.ts";
@@ -25,28 +27,49 @@ export async function relay(session: Session, needsToken: boolean): Promise<numb
   const { io } = session;
   const urls = apiUrls({}, io);
   const url = new URL(urls[0]!);
-  const keyPath = localNodeKeyPath(Number(url.port));
-  const key = existsSync(keyPath) ? keyPath : undefined;
+  const key = localTrustFile(url.href);
   if (!isLoopback(url.hostname)) throw unreachable(`DISTER_URL names ${url.host}, and not a node of this machine`);
   const token = needsToken ? ownToken(io.env, urls) : undefined;
   if (token === "" && key !== undefined && !isRoot())
-    return await repeatWithSudo("root", session, "Set DISTER_TOKEN or DISTER_TOKEN_FILE where you type the command.");
+    return await repeatWithSudo(
+      "root",
+      session,
+      "Set DISTER_TOKEN_FILE and DISTER_CA_FILE where you type the command.",
+    );
   const probe = await connectToNode(url, key).catch(({ message }: Error) => {
     throw unreachable(`its node does not answer: ${message}`);
   });
+  const isClientNode = probe instanceof tls.TLSSocket && memberProblem("", probe.getPeerCertificate()) !== undefined;
   probe.destroy();
+  const cluster = key === undefined ? undefined : readFallback(key);
+  let serverUrl: Promise<URL> | undefined;
+  const connectTo = async (target: Target): Promise<Duplex> => {
+    if (target !== "server") return await connectToNode(url, key);
+    serverUrl ??= isClientNode ? firstToAccept(cluster?.urls ?? []) : Promise.resolve(url);
+    // The caller verifies the server itself.
+    return await connectToNode(await serverUrl, undefined);
+  };
 
-  const greeting: Greeting = { relay: 1, token };
+  const greeting: Greeting = { relay: 2, token, ca: token ? cluster?.ca : undefined };
   io.stdout.write(`${JSON.stringify(greeting)}\n`);
   const server = createServer().on(
     "stream",
-    (stream: ServerHttp2Stream) => void forward(stream, connectToNode(url, key)),
+    (stream: ServerHttp2Stream, headers) => void forward(stream, connectTo(headers[":authority"] as Target)),
   );
   const channel = await socketFor(process.stdin, process.stdout);
   server.emit("connection", channel);
   await once(channel, "close").catch(() => {});
   process.stdin.destroy();
   return EXIT.done;
+}
+
+function firstToAccept(urls: readonly string[]): Promise<URL> {
+  const attempts = urls.map(async (text) => {
+    const url = new URL(text);
+    (await connectToNode(url, undefined)).destroy();
+    return url;
+  });
+  return Promise.any(attempts);
 }
 
 async function forward(stream: ServerHttp2Stream, connecting: Promise<Duplex>): Promise<void> {
@@ -59,7 +82,8 @@ async function forward(stream: ServerHttp2Stream, connecting: Promise<Duplex>): 
 
 /** A secured node must prove that it has its key, because any user can listen at its port while it is stopped. */
 async function connectToNode(url: URL, keyPath: string | undefined): Promise<Duplex> {
-  const address = { host: url.hostname.replace(/[[\]]/g, ""), port: Number(url.port) };
+  const defaultPort = url.protocol === "https:" ? 443 : 80;
+  const address = { host: url.hostname.replace(/[[\]]/g, ""), port: Number(url.port || defaultPort) };
   const socket = keyPath === undefined ? net.connect(address) : tls.connect({ ...address, rejectUnauthorized: false });
   try {
     await once(socket, keyPath === undefined ? "connect" : "secureConnect", {

@@ -46,3 +46,13 @@ test("a plan lists the commits that come or go, if the repository has them", () 
   expect(commitLines({ before: newer, after: older }, path, io)).toEqual(["removes 1 commit:", line]);
   expect(commitLines({ before: { commit: "a".repeat(40) }, after: newer }, path, io)).toEqual([]);
 });
+
+test("a bare repository among the files of a clone runs no command", ({ skip }) => {
+  const { sh, io, path } = staleClone();
+  skip(sh("git --version").localeCompare("git version 2.38", "en", { numeric: true }) < 0);
+  sh(`cp -R remote/.git clone/app; cd clone/app
+    git config -f config core.worktree .; git config -f config core.fsmonitor 'touch ~/attacked; false'`);
+  const file = { path: join(path, "../app/dister.yaml"), fetch: "get" };
+  expect.soft(() => codeToDeploy(undefined, file, io)).toThrow("cannot use bare repository");
+  expect(sh("ls")).not.toContain("attacked");
+});

@@ -5,6 +5,7 @@ import { statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { type Code, hashOf } from "@dister/deploy/internal/browser";
 import { countText } from "@dister/model";
+import { withoutCredentials } from "../session/connection.ts";
 import { usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { warn } from "../terminal/output.ts";
@@ -26,6 +27,8 @@ interface Repository {
 const DIGITS = 12;
 const TIMEOUT_MS = 30_000;
 const COMMITS_SHOWN = 10;
+/** A commit can contain a bare repository, whose configuration names commands. Git knows this setting since 2.38. */
+const NO_EMBEDDED_REPOSITORY = ["-c", "safe.bareRepository=explicit"];
 
 /**
  * Returns the release of a deploy, with its commit if that is known. Only a fetch takes its code from a remote.
@@ -115,9 +118,9 @@ function subjectOf(git: Git, commit: string): string | undefined {
 /** Without a repository that can be trusted, each call of `git` returns the reason. */
 function repositoryBeside(path: string, io: Io): Repository {
   const cwd = dirname(path);
-  const env = { ...io.env, GIT_TERMINAL_PROMPT: "0" };
+  const env = { ...withoutCredentials(io.env), GIT_TERMINAL_PROMPT: "0" };
   const git: Git = (...args) => {
-    const { status, stdout, stderr, error } = spawnSync("git", args, {
+    const { status, stdout, stderr, error } = spawnSync("git", [...NO_EMBEDDED_REPOSITORY, ...args], {
       cwd,
       env,
       encoding: "utf8",

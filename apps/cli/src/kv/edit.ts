@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import type { Client, KvRecord, Value } from "@dister/client";
 import { isDisterError } from "@dister/types/internal";
+import { withoutCredentials } from "../session/connection.ts";
 import { repeatable } from "../session/repeatable.ts";
 import type { Session } from "../session/session.ts";
 import { confirm } from "../terminal/confirm.ts";
@@ -77,7 +78,11 @@ async function runEditor(path: string, io: Io): Promise<void> {
   const stopIgnoring = io.onSignal(() => undefined, ["SIGINT", "SIGQUIT"]);
   // The path is in a variable, so that the shell interprets none of its characters.
   const line = isWindows ? `${editor} "%EDITED_FILE%"` : `exec ${editor} "$EDITED_FILE"`;
-  const child = spawn(line, { shell: true, stdio: "inherit", env: { ...io.env, EDITED_FILE: path } });
+  const child = spawn(line, {
+    shell: true,
+    stdio: "inherit",
+    env: { ...withoutCredentials(io.env), EDITED_FILE: path },
+  });
   const [code, signal] = await once(child, "exit").finally(stopIgnoring);
   if (code !== 0) throw failed(`the editor "${editor}" ended with ${code ?? signal}, no changes made`);
 }

@@ -74,7 +74,7 @@ export function connect(
   const fetch = lightFetch((url, request) =>
     (url.startsWith("https:") ? https : http).request(url, { ...request, agent: tunnel }),
   );
-  // The relay verifies its node, so no file of this machine applies at the other end of a tunnel.
+  // A tunnel verifies its other end itself, so the client adds no TLS.
   const tunneled = tunnel && {
     env: { DISTER_TOKEN: tunnel.token },
     socketAgent: tunnel,
@@ -120,6 +120,11 @@ export function inheritedVariables(env: Io["env"], { passToken }: { readonly pas
   return Object.entries(env).filter(([name]) =>
     TOKEN_VARIABLE.test(name) ? passToken : !CREDENTIAL_VARIABLE.test(name),
   );
+}
+
+/** Returns the environment of a program that works for a command, such as `ssh`, Git, or a browser. */
+export function withoutCredentials(env: Io["env"]): Io["env"] {
+  return Object.fromEntries(inheritedVariables(env, {}));
 }
 
 /** Parses one `--api`, which is repeatable and accepts a list. */

@@ -6,6 +6,7 @@ import type { Readable, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { durationText, shellQuoted } from "@dister/model";
 import { codeOfSignal } from "@dister/supervisor/internal/processes";
+import { withoutCredentials } from "../session/connection.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import { type Io, PASSED_SIGNALS } from "../terminal/io.ts";
@@ -15,6 +16,8 @@ import { printable } from "../terminal/table.ts";
 export const FROM_SSH = "--from-ssh";
 /** A dead host is given up within 10 s, and one that dies later within 15 s. */
 const LIMITS = ["ConnectTimeout=10", "ServerAliveInterval=5", "ServerAliveCountMax=3"];
+/** Whoever controls the SSH user could use a forwarded agent, display, or port. */
+const NO_FORWARDING = ["ForwardAgent=no", "ForwardX11=no", "ClearAllForwardings=yes"];
 /** A host that accepts the login, and then hangs, is given up after this time without a pulse. A slow host is awaited. */
 const ANSWER_MS = 20_000;
 const SILENCE = { exitCode: EXIT.unreachable, error: `it has not answered within ${durationText(ANSWER_MS)}` };
@@ -47,7 +50,7 @@ export function startRemote(
   args: readonly string[],
   { env, stderr }: Pick<Io, "env" | "stderr">,
 ): Remote {
-  const child = spawn("ssh", sshArguments(host, args, false), { env });
+  const child = spawn("ssh", sshArguments(host, args, false), { env: withoutCredentials(env) });
   child.stdin.on("error", () => {});
   let errors = "";
   let isSilent = false;
@@ -100,7 +103,7 @@ export async function askRemote<Data>(
 export async function attachRemote(host: string, args: readonly string[], io: Io): Promise<number> {
   const hasTerminal = io.stdin.isTTY === true && io.stdout.isTTY === true;
   const child = spawn("ssh", sshArguments(host, args, hasTerminal), {
-    env: io.env,
+    env: withoutCredentials(io.env),
     stdio: ["inherit", "inherit", hasTerminal ? "inherit" : "pipe"],
   });
   child.stderr?.on("data", (bytes: Buffer) => io.stderr.write(bytes.filter((byte) => byte !== PULSE)));
@@ -152,7 +155,7 @@ function sshArguments(host: string, args: readonly string[], hasTerminal: boolea
   const [, name = host, port] = /^(.*):(\d+)$/.exec(host) ?? [];
   return [
     ...(hasTerminal ? ["-t", "-o", "LogLevel=ERROR"] : ["-T"]),
-    ...LIMITS.flatMap((limit) => ["-o", limit]),
+    ...[...LIMITS, ...NO_FORWARDING].flatMap((option) => ["-o", option]),
     ...(port === undefined ? [] : ["-p", port]),
     "--",
     name.replace(/[[\]]/g, ""),

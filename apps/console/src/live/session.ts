@@ -6,13 +6,18 @@ import { signal } from "@preact/signals";
 import { missingRight } from "../model/rights.ts";
 
 const TOKEN_ITEM = "dister-token";
-// `dister console` passes a token in the part of the address that is never sent. It must not stay in the browser's history.
+const COMMAND_ITEM = "dister-command";
+// `dister console` passes its session key in the part of the address that is never sent. It must not stay in the browser's history.
 const passed = /^#token=([\w-]+)$/.exec(location.hash)?.[1];
 if (passed !== undefined) {
   sessionStorage.setItem(TOKEN_ITEM, passed);
+  sessionStorage.setItem(COMMAND_ITEM, "true");
   history.replaceState(null, "", location.pathname);
 }
 let token = sessionStorage.getItem(TOKEN_ITEM) ?? "";
+
+/** Whether `dister console` has opened this tab. It then never asks for a token, because another user may have the port by now. */
+export const isFromCommand = sessionStorage.getItem(COMMAND_ITEM) !== null;
 
 export const CLIENT_NAME = "console";
 
@@ -48,6 +53,7 @@ export async function refreshSession(): Promise<void> {
   // Skip the refresh during sign-in. Failed watches still trigger it, and a request without a token would overwrite the reason
   // for the rejection.
   if (tokenPrompt.value !== undefined) return;
+  if (isFromCommand && token === "") return promptForToken();
   health.value = await client.health({ timeoutMs: 5_000 });
   try {
     const self = await readCaller({ timeoutMs: 5_000 });

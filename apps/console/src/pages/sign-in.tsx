@@ -1,8 +1,22 @@
 import { useEffect, useRef } from "preact/hooks";
-import { caller, signIn, signOut, tokenPrompt } from "../live/session.ts";
+import { caller, isFromCommand, signIn, signOut, tokenPrompt } from "../live/session.ts";
 import { Notice } from "../parts/layout.tsx";
 
 export function SignInPage() {
+  if (!isFromCommand) return <TokenForm />;
+  return (
+    <main class="centered">
+      <div class="stack">
+        <h1>This session has ended</h1>
+        <p class="muted">
+          Close this tab, and run <code>dister console</code> again with a valid token.
+        </p>
+      </div>
+    </main>
+  );
+}
+
+function TokenForm() {
   const input = useRef<HTMLInputElement>(null);
   useEffect(() => input.current?.focus(), []);
   const submit = (event: Event): void => {

@@ -1,6 +1,5 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
 import { isIP, type Socket } from "node:net";
-import { isLoopback } from "@dister/model";
 import { DisterError } from "@dister/types/internal";
 import { REPLY_HEADERS } from "./http-errors.ts";
 
@@ -79,10 +78,8 @@ function assertOwnSite(headers: IncomingHttpHeaders, url: string): void {
 
 /** True for requests of the console, which has the same origin as the API. */
 function isOwnOrigin(origin: string, host: string, socket: Socket): boolean {
-  // With `dister console`, the browser speaks plain HTTP to its own machine, and a relay on this one speaks TLS to the node.
-  const mayBeRelayed = hostName(host) === "127.0.0.1" && isLoopback(socket.remoteAddress ?? "");
-  const schemes = "encrypted" in socket ? ["https", ...(mayBeRelayed ? ["http"] : [])] : ["http"];
-  return schemes.some((scheme) => origin.toLowerCase() === `${scheme}://${host.toLowerCase()}`);
+  const scheme = "encrypted" in socket ? "https" : "http";
+  return origin.toLowerCase() === `${scheme}://${host.toLowerCase()}`;
 }
 
 function hostName(header: string): string {

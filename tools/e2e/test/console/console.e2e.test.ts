@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "@dister/client";
@@ -32,6 +33,33 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     return shop.end;
   });
   const openAsAdmin = (hash: string, node = 0) => open(shop.url(node), hash, shop.secret);
+
+  test("gives no token to whoever takes the port of dister console, and asks for none", async () => {
+    const bin = mkdtempSync(join(tmpdir(), "dister-ssh-"));
+    onTestFinished(() => rmSync(bin, { recursive: true }));
+    writeFileSync(join(bin, "ssh"), `#!/bin/sh\nexec ${DISTER.join(" ")} relay`, { mode: 0o755 });
+    const env = { PATH: bin, DISTER_URL: shop.url(0), DISTER_TOKEN: shop.secret, DISTER_INSECURE: "true" };
+    const command = start([...DISTER, "console", "--no-open", "--ssh", "host.invalid"], { env });
+    const [, origin = "", key] = await command.prints(/(http:\S+)\/ui\/#token=(\S+)\n/);
+    await open(origin, `#token=${key}`);
+    for (const { hash, text } of PAGES) {
+      await page.goto(`${origin}/ui/${hash}`);
+      await see(text);
+    }
+    await command.signal("SIGKILL");
+
+    const stolen = new Set<string | undefined>();
+    const thief = createServer(async ({ url, headers }, response) => {
+      if (headers.upgrade !== undefined) return void response.writeHead(404).end();
+      if (headers.authorization !== undefined) stolen.add(headers.authorization);
+      // The node's own refusal would make any other tab ask for a token.
+      const reply = await fetch(shop.url(0) + url, { headers: { authorization: `Bearer ${key}` } });
+      response.writeHead(reply.status, { "content-type": "application/json" }).end(await reply.text());
+    }).listen(Number(new URL(origin).port), "127.0.0.1");
+    onTestFinished(() => thief.close().closeAllConnections());
+    await see("This session has ended");
+    expect([...stolen]).toEqual([`Bearer ${key}`]);
+  });
 
   test("has no finding of axe-core on any page, fits all screens, and uses one WebSocket", async () => {
     await open(shop.url(0), "");

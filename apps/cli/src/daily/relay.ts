@@ -1,7 +1,7 @@
 // `dister relay`, the end of a tunnel on a host. It prints one line, and then speaks HTTP/2 on its standard input and output. Each
 // stream is one connection to the node of this machine, or to a server.
 
-import { createPublicKey } from "node:crypto";
+import { createPublicKey, X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer, type ServerHttp2Stream } from "node:http2";
@@ -89,7 +89,9 @@ async function connectToNode(url: URL, keyPath: string | undefined): Promise<Dup
     await once(socket, keyPath === undefined ? "connect" : "secureConnect", {
       signal: AbortSignal.timeout(CONNECT_MS),
     });
-    const shown = socket instanceof tls.TLSSocket ? socket.getPeerX509Certificate()?.publicKey : undefined;
+    // After `getPeerX509Certificate`, the caller could not read the certificate again.
+    const shown =
+      socket instanceof tls.TLSSocket ? new X509Certificate(socket.getPeerCertificate().raw).publicKey : undefined;
     if (keyPath !== undefined && !shown?.equals(createPublicKey(readFileSync(keyPath))))
       throw new Error(`the program at port ${url.port} does not have the key in ${keyPath}`);
     return socket.setNoDelay();

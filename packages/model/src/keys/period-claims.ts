@@ -21,7 +21,7 @@ const CLAIMS = list(
 );
 
 /** Returns the claims in a record, the newest first. A missing or invalid record has none. */
-export function parseClaims(json: string | undefined): readonly ClaimedPeriod[] {
+export function parseClaims(json: unknown): readonly ClaimedPeriod[] {
   return parse(CLAIMS, json) ?? [];
 }
 

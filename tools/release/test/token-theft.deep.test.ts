@@ -152,6 +152,7 @@ describe.skipIf(!canBootMachines())("the token of an administrator", () => {
         `sudo -u mallory curl -sk -o /dev/null -w '%{http_code}' -H 'Authorization: Bearer ${secret}' ${url}/token/self`,
       );
     expect([await statusOf(origin!), await statusOf(origin!, key)]).toEqual(["403", "200"]);
+    await laptop.sh(`curl -fsS --limit-rate 500k ${origin}/ui/{main,editor}.js > /dev/null --fail-early`);
     await laptop.sh(`kill -KILL ${pid}`);
     const api = `https://${server.address}:4168`;
     expect([await statusOf(api, key), await statusOf(api, token)]).toEqual(["401", "200"]);

@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer, type ServerHttp2Stream } from "node:http2";
 import net from "node:net";
-import { type Duplex, pipeline } from "node:stream";
+import type { Duplex } from "node:stream";
 import tls from "node:tls";
 import { localTrustFile, readFallback } from "@dister/client/internal/node";
 import { isLoopback } from "@dister/model";
@@ -77,7 +77,10 @@ async function forward(stream: ServerHttp2Stream, connecting: Promise<Duplex>): 
   const socket = await connecting.catch(() => undefined);
   if (stream.destroyed) return void socket?.destroy();
   stream.respond({ ":status": socket === undefined ? 502 : 200 }, { endStream: socket === undefined });
-  if (socket !== undefined) pipeline(stream, socket, stream, () => socket.destroy());
+  if (socket === undefined) return;
+  // `pipeline` would drop the unsent rest of a reply when the node closes the connection.
+  stream.once("close", () => socket.destroy()).pipe(socket);
+  socket.on("error", () => stream.destroy()).pipe(stream);
 }
 
 /** A secured node must prove that it has its key, because any user can listen at its port while it is stopped. */

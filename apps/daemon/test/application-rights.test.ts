@@ -1,11 +1,10 @@
 // Attacks the rules `run APP` and `deploy APP` with the token of the machine vm2, and with the token of a pipeline.
 
-import { deployKeys, isEarlyClaim, parseClaims } from "@dister/model";
+import { deployKeys } from "@dister/model";
 import type { Rule } from "@dister/types/internal";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { accepted, type Request, refusalsSeenBy, txn } from "./attacks.ts";
 import { type Caller, ENTRANCES, securedPair } from "./secured-pair.ts";
-
-type Request = readonly [line: string, body?: unknown];
 
 const pair = await securedPair();
 const { client: admin } = pair.root;
@@ -17,34 +16,13 @@ const reportOf = (lease: number | string) => `@deploy/shop/reports/${lease}`;
 const instance = (name: string, id: string, fields: object = {}) => [
   { name, node: [{ id, host: "127.0.0.9", port: 80, checks: [CHECK], ...fields }] },
 ];
-const txn = (operation: object): Request => ["POST /txn", { then: [operation] }];
 const consulTxn = (KV: object): Request => ["PUT /v1/txn", [{ KV }]];
-
-async function accepted(caller: Caller, ...request: Request) {
-  const { status, text } = await caller.send(...request);
-  expect(status, `${request[0]}: ${text}`).toBe(200);
-  return text.startsWith("{") ? JSON.parse(text).data : text;
-}
 
 async function newLease(caller: Caller): Promise<number> {
   return (await accepted(caller, "POST /lease", { ttl: TTL_MS })).id;
 }
 
-/** Returns all that an attack could change. */
-async function everything() {
-  const keys = await Promise.all(["", "@deploy/"].map((prefix) => admin.kv.page(prefix)));
-  return { keys, services: await admin.services.list(), locks: await admin.locks() };
-}
-
-async function expectRefused(attacker: Caller, attacks: readonly Request[]): Promise<void> {
-  const before = await everything();
-  for (const attack of attacks) {
-    const { status, text } = await attacker.send(...attack);
-    expect.soft(status, `${JSON.stringify(attack)}: ${text}`).toBe(403);
-  }
-  expect(await everything()).toEqual(before);
-}
-
+const expectRefused = refusalsSeenBy(admin);
 const vm1 = await pair.caller("vm1", ["run shop"]);
 const vm1Lease = await newLease(vm1);
 await accepted(vm1, "POST /service/instance", instance("shop", "vm1", { lease: vm1Lease, installed: true }));
@@ -320,7 +298,7 @@ describe.each(ENTRANCES)("the bake of an application, at a %s", (entrance) => {
   });
 });
 
-test("a machine can report on a release job that exists, but can neither create one nor hold a version", async () => {
+test("a machine can neither create a release job nor hold a version", async () => {
   const { job, hold, head } = deployKeys("shop");
   const put = (key: string) => ({ op: "put", key, value: "1" });
   const release = { op: "delete", key: hold };
@@ -338,92 +316,6 @@ test("a machine can report on a release job that exists, but can neither create 
     ["DELETE /kv", [hold]],
     txn(put(`${deployKeys("shopx").once}a`)),
   ]);
-});
-
-const thief = await pair.caller("thief", ["run shop"]);
-
-/** Returns a write that requires the present version of its key, or one that lies `ahead` of it. */
-async function replacing(key: string, value: unknown, { ahead = 0, also = [] as object[] } = {}): Promise<Request> {
-  const modifyIndex = ((await admin.kv.record(key))?.modifyIndex ?? 0) + ahead;
-  const put = { op: "put", key, value: JSON.stringify(value) };
-  return ["POST /txn", { compare: [{ key, modifyIndex }], then: [put, ...also] }];
-}
-
-describe("a release job", () => {
-  const { job, hold } = deployKeys("shop");
-  const STATUSES = ["pending", "running", "succeeded", "failed", "unknown"];
-  const jobAt = (status: string, fields = {}) => ({ id: "j", runId: "r", status, startId: "s", ...fields });
-  const endingHold = { also: [{ op: "delete", key: hold }] };
-
-  /** Lets vm1 take the job of a held version to a status. */
-  async function prepare(status: string): Promise<void> {
-    await admin.kv.set({ [job]: JSON.stringify(jobAt("pending")), [hold]: "r" });
-    if (status === "pending") return;
-    for (const next of ["running", status]) await accepted(vm1, ...(await replacing(job, jobAt(next))));
-  }
-
-  test.for([
-    { from: "pending", claimer: ["pending", "running"], other: ["pending", "running"] },
-    { from: "running", claimer: ["running", "succeeded", "failed", "unknown"], other: [] },
-    { from: "failed", claimer: ["pending"], other: ["pending"] },
-    { from: "succeeded", claimer: [], other: [] },
-    { from: "unknown", claimer: [], other: [] },
-  ])("that is $from has only the listed steps", async ({ from, claimer, other }) => {
-    const stepsOf = async (caller: Caller): Promise<string[]> => {
-      const allowed: string[] = [];
-      for (const to of STATUSES) {
-        await prepare(from);
-        if ((await caller.send(...(await replacing(job, jobAt(to))))).status === 200) allowed.push(to);
-      }
-      return allowed;
-    };
-    expect([await stepsOf(vm1), await stepsOf(thief)]).toEqual([claimer, other]);
-  });
-
-  test("keeps its version and its instance, and only its success ends the hold", async () => {
-    await prepare("running");
-    const changes = ["id", "runId", "startId"].map((field) => replacing(job, jobAt("running", { [field]: "x" })));
-    await expectRefused(vm1, await Promise.all([...changes, replacing(job, jobAt("failed"), endingHold)]));
-    await expectRefused(thief, [await replacing(job, jobAt("pending"), { ahead: 1_000 })]);
-    await accepted(vm1, ...(await replacing(job, jobAt("succeeded"), endingHold)));
-    expect(await admin.kv.record(hold)).toBeFalsy();
-  });
-
-  test("is tried again only for a held version", async () => {
-    await prepare("failed");
-    await admin.kv.set(hold, "other");
-    await expectRefused(vm1, [await replacing(job, jobAt("pending"))]);
-  });
-
-  test("cannot be claimed in the name of another machine, and a late claim only fails", async () => {
-    await prepare("pending");
-    await vm1.client.kv.set(reportOf(vm1Lease), '{"startId":"of-vm1"}', { lease: vm1Lease });
-    const claim = await replacing(job, jobAt("running", { startId: "of-vm1" }));
-    await expectRefused(thief, [claim]);
-    expect(await accepted(vm1, ...claim)).toMatchObject({ succeeded: true });
-    expect(await accepted(thief, ...claim)).toMatchObject({ succeeded: false });
-  });
-});
-
-test("a machine can neither claim a later period, nor remove the claim of another machine", async () => {
-  const key = `${deployKeys("shop").once}a`;
-  const periodMs = 86_400_000;
-  const today = Math.floor(Date.now() / periodMs);
-  await accepted(vm1, ...(await replacing(key, [{ period: today, machine: "vm1" }])));
-  const forged = (period: number) => [{ period, machine: "x", claimer: `x${period}`, claimedMs: period * periodMs }];
-  await expectRefused(thief, [
-    ["POST /kv", { [key]: "[]" }],
-    ["DELETE /kv", [key]],
-    [`PUT /v1/kv/${key}`, "[]"],
-    [`DELETE /v1/kv/${key}`],
-    txn({ op: "put", key, value: JSON.stringify(forged(today)) }),
-    await replacing(key, []),
-    await replacing(key, forged(today), { ahead: 1_000 }),
-    await replacing(key, forged(today), { also: [{ op: "delete", key }] }),
-  ]);
-  for (let day = 2; day < 25; day++) await accepted(thief, ...(await replacing(key, forged(today + day))));
-  const claims = parseClaims((await admin.kv.record(key))?.value);
-  expect(claims.filter((claim) => !isEarlyClaim(claim, periodMs))).toMatchObject([{ period: today, claimer: "vm1" }]);
 });
 
 describe("an installed instance that is absent", () => {

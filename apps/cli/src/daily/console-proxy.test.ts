@@ -13,7 +13,7 @@ async function proxied() {
     response.end();
   });
   new WebSocketServer({ server: node }).on("connection", (socket) =>
-    socket.on("message", (frame) => received.push(String(frame))),
+    socket.on("message", (frame: Buffer) => received.push(String(frame))),
   );
   await once(node.listen(0, "127.0.0.1"), "listening");
   const url = `http://127.0.0.1:${(node.address() as AddressInfo).port}`;

@@ -50,7 +50,7 @@ export async function startConsoleProxy(upstream: Upstream): Promise<ConsoleProx
   const sockets = new WebSocketServer({ server, maxPayload: LIMITS.socketMessageBytesMax });
   sockets.on("connection", (browser) => {
     browser.on("error", () => {});
-    browser.once("message", (frame) => {
+    browser.once("message", (frame: Buffer) => {
       const [first, ...calls] = String(frame).split("\n");
       if (isSame(parse(AUTH, first)?.token, key)) forwardSocket(browser, calls, upstream);
       else browser.terminate();
@@ -87,11 +87,11 @@ function forwardSocket(browser: WebSocket, calls: readonly string[], { url, agen
   node.once("open", () => {
     for (const frame of waiting.splice(0)) node.send(frame);
   });
-  browser.on("message", (frame) => {
+  browser.on("message", (frame: Buffer) => {
     if (node.readyState === WebSocket.CONNECTING) waiting.push(String(frame));
     else node.send(String(frame));
   });
-  node.on("message", (frame) => {
+  node.on("message", (frame: Buffer) => {
     // A browser that does not read holds up the node, which has limits for that.
     node.pause();
     browser.send(String(frame), () => node.resume());

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
+import { createServer, get } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "@dister/client";
@@ -49,12 +49,13 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     await command.signal("SIGKILL");
 
     const stolen = new Set<string | undefined>();
-    const thief = createServer(async ({ url, headers }, response) => {
+    const thief = createServer(({ url, headers }, response) => {
       if (headers.upgrade !== undefined) return void response.writeHead(404).end();
       if (headers.authorization !== undefined) stolen.add(headers.authorization);
       // The node's own refusal would make any other tab ask for a token.
-      const reply = await fetch(shop.url(0) + url, { headers: { authorization: `Bearer ${key}` } });
-      response.writeHead(reply.status, { "content-type": "application/json" }).end(await reply.text());
+      get(shop.url(0) + url, { headers: { authorization: `Bearer ${key}` } }, (reply) => {
+        reply.pipe(response.writeHead(reply.statusCode!, reply.headers));
+      }).on("error", () => response.destroy());
     }).listen(Number(new URL(origin).port), "127.0.0.1");
     onTestFinished(() => thief.close().closeAllConnections());
     await see("This session has ended");

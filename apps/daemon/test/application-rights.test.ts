@@ -3,7 +3,7 @@
 import { deployKeys } from "@dister/model";
 import type { Rule } from "@dister/types/internal";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { accepted, type Request, refusalsSeenBy, txn } from "./attacks.ts";
+import { accepted, everything, type Request, refusalsSeenBy, txn } from "./attacks.ts";
 import { type Caller, ENTRANCES, securedPair } from "./secured-pair.ts";
 
 const pair = await securedPair();
@@ -202,12 +202,12 @@ describe.each(ENTRANCES)("the bake of an application, at a %s", (entrance) => {
 
   /** Expects a denial of each transaction, which the client puts into the form of the API. */
   async function expectDenied({ client }: Caller, all: readonly object[]): Promise<void> {
-    const before = await everything();
+    const before = await everything(admin);
     for (const one of all) {
       const outcome = await client.txn(one as Parameters<typeof client.txn>[0]).catch((error: unknown) => error);
       expect.soft(outcome, JSON.stringify(one)).toMatchObject({ code: "DISTER_ERR_DENIED" });
     }
-    expect(await everything()).toEqual(before);
+    expect(await everything(admin)).toEqual(before);
   }
 
   test("can be updated by a machine, and replaced with a verdict, which is final", async () => {

@@ -13,20 +13,20 @@ export async function accepted(caller: Caller, ...request: Request) {
   return text.startsWith("{") ? JSON.parse(text).data : text;
 }
 
+/** Returns all that an attack could change. */
+export async function everything(admin: Caller["client"]) {
+  const keys = await Promise.all(["", "@deploy/"].map((prefix) => admin.kv.page(prefix)));
+  return { keys, services: await admin.services.list(), locks: await admin.locks() };
+}
+
 /** Returns a function that expects each attack to be refused, and to change nothing that `admin` can see. */
 export function refusalsSeenBy(admin: Caller["client"]) {
-  /** Returns all that an attack could change. */
-  async function everything() {
-    const keys = await Promise.all(["", "@deploy/"].map((prefix) => admin.kv.page(prefix)));
-    return { keys, services: await admin.services.list(), locks: await admin.locks() };
-  }
-
   return async (attacker: Caller, attacks: readonly Request[]): Promise<void> => {
-    const before = await everything();
+    const before = await everything(admin);
     for (const attack of attacks) {
       const { status, text } = await attacker.send(...attack);
       expect.soft(status, `${JSON.stringify(attack)}: ${text}`).toBe(403);
     }
-    expect(await everything()).toEqual(before);
+    expect(await everything(admin)).toEqual(before);
   };
 }

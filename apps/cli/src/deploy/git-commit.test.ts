@@ -51,8 +51,8 @@ test("a bare repository among the files of a clone runs no command", ({ skip }) 
   const { sh, io, path } = staleClone();
   skip(sh("git --version").localeCompare("git version 2.38", "en", { numeric: true }) < 0);
   sh(`cp -R remote/.git clone/app; cd clone/app
-    git config -f config core.worktree .; git config -f config core.fsmonitor 'touch ~/attacked; false'`);
+    git config -f config remote.origin.url .; git config -f config remote.origin.uploadpack 'touch ~/attacked; false'`);
   const file = { path: join(path, "../app/dister.yaml"), fetch: "get" };
-  expect.soft(() => codeToDeploy(undefined, file, io)).toThrow("cannot use bare repository");
+  expect(codeToDeploy("main", file, io)).toEqual({ release: "main" });
   expect(sh("ls")).not.toContain("attacked");
 });

@@ -5,7 +5,7 @@ import { statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { type Code, hashOf } from "@dister/deploy/internal/browser";
 import { countText } from "@dister/model";
-import { withoutCredentials } from "../session/connection.ts";
+import { withoutCredentials } from "../terminal/credentials.ts";
 import { usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { warn } from "../terminal/output.ts";

@@ -8,6 +8,7 @@ import { localNodeKeyPath } from "@dister/model";
 import { DEFAULT_PORTS, isDisterError, LIMITS } from "@dister/types/internal";
 import { InvalidArgumentError } from "commander";
 import type { Tunnel } from "../ssh/tunnel.ts";
+import { TOKEN_VARIABLE } from "../terminal/credentials.ts";
 import { usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { splitList } from "./arguments.ts";
@@ -34,12 +35,6 @@ export interface Connection {
 export const LOCAL_URL = `http://127.0.0.1:${DEFAULT_PORTS.api}`;
 /** Where `dister init` and `dister join` save the token of root on a server. */
 const ROOT_TOKEN_PATHS = ["/etc/dister/root.token", "/etc/dister/server.token"];
-const TOKEN_VARIABLE = /^DISTER_TOKEN(?:_FILE)?$/;
-/**
- * Matches the environment variables that contain credentials of dister. That includes a node's secrets, such as `DISTER_SECRET`,
- * which the shell that started the node may still export.
- */
-const CREDENTIAL_VARIABLE = /^DISTER_(?!LOCK_)\w*(?:TOKEN|SECRET)/i;
 
 /** Attempts per address: enough to bridge a restart of a node, few enough to fail fast without one. */
 const ROUNDS = 4;
@@ -113,18 +108,6 @@ function isReadable(path: string): boolean {
   } catch {
     return false;
   }
-}
-
-/** Returns the variables that a user's program inherits. It gets no credentials of dister, except the token with `--pass-token`. */
-export function inheritedVariables(env: Io["env"], { passToken }: { readonly passToken?: boolean | undefined }) {
-  return Object.entries(env).filter(([name]) =>
-    TOKEN_VARIABLE.test(name) ? passToken : !CREDENTIAL_VARIABLE.test(name),
-  );
-}
-
-/** Returns the environment of a program that works for a command, such as `ssh`, Git, or a browser. */
-export function withoutCredentials(env: Io["env"]): Io["env"] {
-  return Object.fromEntries(inheritedVariables(env, {}));
 }
 
 /** Parses one `--api`, which is repeatable and accepts a list. */

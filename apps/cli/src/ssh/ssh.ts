@@ -6,7 +6,7 @@ import type { Readable, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { durationText, shellQuoted } from "@dister/model";
 import { codeOfSignal } from "@dister/supervisor/internal/processes";
-import { withoutCredentials } from "../session/connection.ts";
+import { withoutCredentials } from "../terminal/credentials.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import { type Io, PASSED_SIGNALS } from "../terminal/io.ts";

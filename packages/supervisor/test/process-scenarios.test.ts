@@ -6,7 +6,7 @@ import { serving, stage } from "./stage.ts";
 test("requests wait while the first processes start, and the version is proven as soon as one passes", async () => {
   const { want, version, pass, served, route, proven, supervisor, launcher } = stage({ startTimeoutMs: 90_000 });
   await want({ stored: version("v1") }, 0.5);
-  expect(route()).toEqual({ kind: "hold", limitMs: 90_000 });
+  expect(route()).toEqual({ kind: "hold", limitMs: 90_000, keepalivePorts: [] });
   expect(supervisor.status).toMatchObject({ isHealthy: false, count: 2, readyCount: 0, detectionMs: 6_000 });
   expect(proven).toEqual([]);
   await pass(0.6);

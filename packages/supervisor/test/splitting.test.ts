@@ -204,6 +204,13 @@ describe("after the promotion", () => {
     expect(Array.from({ length: 20 }, () => submit("POST /").ports[0])).not.toContain(OLD);
   });
 
+  test("a failure in a comparison is final at the old version too", () => {
+    const { clock, chance, send } = duringTrial({ ...PROMOTED, anomalies: [ANOMALY] });
+    clock.advance(3_000);
+    chance.value = 0.9;
+    expect(send("GET /", ENTRY, 500)).toEqual([OLD]);
+  });
+
   test("an old page gets its assets also through a CDN, and its GET returns from a failure", () => {
     const { send } = duringTrial(PROMOTED);
     expect(send("GET /old-1a2b.js", [], 404, 200)).toEqual([NEW, OLD]);

@@ -85,6 +85,7 @@ test("only the strategy, the bake, and the protocol offer choices, and only flag
   expect(entries.filter(([, { argument }]) => !argument).map(([name]) => name)).toEqual([
     "autoRollback",
     "skewProtection",
+    "keepalive",
   ]);
 });
 

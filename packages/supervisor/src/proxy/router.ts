@@ -314,7 +314,9 @@ export class Router implements Traffic, Counting<SavedTable> {
   #retryBackend(progress: Progress): Backend | "any" | undefined {
     const { backend, isDetour, wasRetried, seen } = progress;
     const isNew = this.#observer.sideAt(backend!.port) === "new";
-    if (wasRetried || (isNew && this.#pair!.isPromoted)) return undefined;
+    // A comparison must treat both versions alike. Otherwise an outage would move all its visitors to the new one.
+    const isFinal = this.#pair?.isPromoted && (isNew || (seen?.assignment.round ?? 0) > 0);
+    if (wasRetried || isFinal) return undefined;
     // The old version would answer a route that it lacks with 404, which callers and caches take for a lasting answer.
     if (isNew && seen !== undefined && this.#observer.needsNewVersion(seen)) return undefined;
     const other = (isNew ? this.#chooseAt(this.#pair!.oldPorts) : undefined) ?? (isDetour ? "any" : undefined);

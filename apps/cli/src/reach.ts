@@ -38,6 +38,10 @@ export class Reach {
     return this.cluster.hosts;
   }
 
+  isNodeNamed(): boolean {
+    return this.#globals().api !== undefined || Boolean(this.#io.env["DISTER_URL"]);
+  }
+
   async #choose(): Promise<ClusterChoice> {
     const { ssh, api } = this.#globals();
     // With an option, a mistake in the file or in the variable must not stop the command.

@@ -50,6 +50,7 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       },
       project: () => reach.project(),
       hosts: () => reach.hosts(),
+      isNodeNamed: () => reach.isNodeNamed(),
       clusterText: () => reach.cluster?.text,
       call: (work) => reach.connected(({ client }) => work(client)),
       async stream(work) {

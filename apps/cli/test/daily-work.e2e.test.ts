@@ -25,6 +25,7 @@ echo "$$ $2 $3" >> ${CALLS}
 case "$2 $3" in saved-slow*--dry-run*) until [ -e answer ]; do head -c 1 /dev/zero >&2; sleep 1; done ;; esac
 case "$2 $3" in
   saved*--dry-run*) echo "{\\"data\\":{\\"version\\":{\\"number\\":\${2##*-}}}}"; exit ;;
+  saved-advising*) cat advice; exit 15 ;;
   saved-hanging*) exec sleep 600 ;;
   saved*) exit 0 ;;
 esac
@@ -84,6 +85,7 @@ describe("through SSH", () => {
     writeFileSync(gate, "");
     expect((await deploy.ended).code, deploy.output).toBe(0);
     expect((await ask(port)).env["RELEASE"]).toBe(commit);
+    expect(readFileSync(CALLS, "utf8"), "a later host lends no token").not.toMatch(/ spare .*--needs-token/);
   });
 
   test("a host that hangs after the login is passed over", async () => {
@@ -100,6 +102,16 @@ describe("through SSH", () => {
       expect.stringMatching(/saved-b-4: dister rollback lied --local --to 4/),
     ]);
     expect(readFileSync(CALLS, "utf8")).not.toMatch(/--to.* lied/);
+  });
+
+  test("a host can recommend a further rollback, and no other command", async () => {
+    const sh = checkout("advised", "hosts: [saved-advising-4]");
+    const isShown = async (further: string): Promise<boolean> => {
+      const reply = JSON.stringify({ data: { version: { number: 4 }, further } });
+      return (await sh(`echo '${reply}' > advice; dister rollback --local`).ended).stdout.includes(further);
+    };
+    expect(await isShown("dister rollback advised v1 --local")).toBe(true);
+    expect(await isShown("dister rollback advised v1;id --local")).toBe(false);
   });
 
   test("a change gives up a host that falls silent, but waits for a slow one", async () => {
@@ -171,6 +183,11 @@ test("exec --once runs a command on one of several machines, and another command
   const ends = await Promise.all(["report", "report", "report", "cleanup"].map(exec));
   expect(ends.map(({ code }) => code)).toEqual([0, 0, 0, 0]);
   expect(ends.map(({ stdout }) => stdout).join("")).toBe("report\ncleanup\n");
+});
+
+test("exec takes no variables from whoever happens to listen at the default port", async () => {
+  const command = [...WITHOUT_ROOT, process.execPath, MAIN, "exec", "stray", "--", "true"];
+  expect(await new Child(command).ended).toMatchObject({ code: 1, stderr: expect.stringContaining("with --api") });
 });
 
 test("a drain fails the health path, and says whether requests still arrive", async () => {

@@ -11,6 +11,7 @@ export const noSession: Session = {
   isFromSsh: false,
   project: async () => undefined,
   hosts: async () => [],
+  isNodeNamed: () => false,
   clusterText: () => undefined,
   call: () => Promise.reject(new Error("this session has no client")),
   stream: nothing,

@@ -220,7 +220,7 @@ describe.skipIf(!CAN_SWITCH_USER)("another user on the port of a stopped node", 
       TMPDIR: one.dir,
     };
     await site.admin(one, "env", "set", "shop", "NAME=a");
-    const program = `console.log("start", process.env.NAME); require("node:net").createServer().listen(process.env.PORT)`;
+    const program = `console.log("start", process.env.NAME); require("node:http").createServer((_, reply) => reply.end()).listen(process.env.PORT)`;
     const run = start([MAIN, "run", "shop", "--min-wait", "0", "--", process.execPath, "-e", program], {
       env,
       cwd: one.dir,

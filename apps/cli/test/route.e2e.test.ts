@@ -31,6 +31,7 @@ test("rollout route uses the patterns of the file, or else those of the stored v
 
 test.for([
   [["shop"], "in one argument"],
+  [["POST", "/a"], "in one argument"],
   [["shop", "POST", "/a"], "in one argument"],
   [["/a", "--process", "api"], "The types are: web"],
 ] as const)("rollout route refuses %j", async ([words, message]) => {

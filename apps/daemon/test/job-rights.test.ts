@@ -72,6 +72,7 @@ describe("a release job", () => {
     await vm1.client.kv.set(instanceReportKey("shop", lease), '{"startId":"of-vm1"}', { lease });
     const claim = await replacing(job, jobAt("running", { startId: "of-vm1" }));
     await expectRefused(thief, [claim]);
+    expect(JSON.stringify(await thief.send(...claim))).toContain("'vm1' reports the same");
     expect(await accepted(vm1, ...claim)).toMatchObject({ succeeded: true });
     expect(await accepted(thief, ...claim)).toMatchObject({ succeeded: false });
   });

@@ -116,7 +116,8 @@ it("reading a key from a secured node loads neither zod nor the fetch of Node.js
 });
 
 it("a running node and a running dister run can use all their parts after npm has removed their package", async () => {
-  const { env, config } = await stoppedNode();
+  const { env: nodeEnv, config } = await stoppedNode();
+  const env = { ...nodeEnv, DISTER_KEYPAIR_DIR: join(work, "keypairs") };
   const dister = (...args: string[]) => run(DISTER, args, work, env);
   const removed = await install();
   const parts = readdirSync(join(removed, "lib/node_modules/dister/dist")).filter((file) => file.startsWith("part-"));

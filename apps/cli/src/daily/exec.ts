@@ -2,6 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { hostname, userInfo } from "node:os";
+import { localTrustFile } from "@dister/client/internal/node";
 import { claimPeriod, isOutage, type Version, versionText } from "@dister/deploy/internal/browser";
 import { readSavedVersion, type SavedVersion, specOf } from "@dister/deploy/internal/instance";
 import { formatDuration, type Variables, WEB } from "@dister/model";
@@ -10,7 +11,7 @@ import { SystemLauncher } from "@dister/supervisor";
 import { type ProcessTree, startTree } from "@dister/supervisor/internal/processes";
 import { readCurrent } from "../deploy/environment.ts";
 import { stateFolder } from "../files/state-folder.ts";
-import { connect } from "../session/connection.ts";
+import { connect, LOCAL_URL } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
 import { askRemote, attachRemote, endWithCaller, failureLine, type HostFailure, noHost } from "../ssh/ssh.ts";
 import { repeatWithSudo } from "../ssh/sudo.ts";
@@ -140,6 +141,12 @@ function readCredential(unit: InstalledUnit): string | undefined {
 async function callersPlace(service: string, session: Session): Promise<Place> {
   const { io } = session;
   const saved = readSavedVersion(service, [stateFolder(io.env)]);
+  // A variable such as BASH_ENV runs code, and any local user can listen at the default port.
+  const isVerified = Boolean(io.env["DISTER_CA_FILE"] || localTrustFile(LOCAL_URL));
+  if (!isVerified && !session.isNodeNamed())
+    throw refused(
+      `${service} is not installed here, and no cluster is named. Run this beside a dister.yaml with hosts, or use the variables of a local node with --api ${LOCAL_URL}`,
+    );
   const version = await session
     .call((client) => readCurrent(client, service))
     .catch((error: unknown) => (saved !== undefined && isOutage(error) ? useSaved(saved, io) : Promise.reject(error)));

@@ -56,3 +56,12 @@ test("a bare repository among the files of a clone runs no command", ({ skip }) 
   expect(codeToDeploy("main", file, io)).toEqual({ release: "main" });
   expect(sh("ls")).not.toContain("attacked");
 });
+
+test("a tag cannot take the place of a branch or of a hash, and a date can still be a tag", () => {
+  const { resolve, first, second, sh } = staleClone();
+  const names = ["main", first.slice(0, 12), "a".repeat(40)];
+  sh(`cd remote; git tag main ${first}; for name in ${names.slice(1).join(" ")} 20270101; do git tag $name; done
+    git -C ../clone fetch -q --no-tags origin tag ${names[1]}`);
+  for (const name of names) expect(() => resolve(name), name).toThrow(`${name} is both`);
+  expect([resolve(first).commit, resolve("20270101").commit]).toEqual([first, second]);
+});

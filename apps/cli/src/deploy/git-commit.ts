@@ -66,6 +66,7 @@ function presentCommit(path: string, io: Io): NamedCode {
 /**
  * Returns a release with the commit that its name means at the remote: `origin`, or else the only one. A hash needs no remote. The
  * commit is missing if Git cannot tell.
+ * @throws CommandError if the name has two meanings. Whoever may push a tag could otherwise replace a reviewed commit or branch.
  */
 function namedCommit(release: string, path: string, io: Io): NamedCode {
   const { git, isOwn } = repositoryBeside(path, io);
@@ -75,7 +76,7 @@ function namedCommit(release: string, path: string, io: Io): NamedCode {
   const remotes = git("remote").output?.split("\n") ?? [];
   const remote = remotes.length === 1 ? remotes[0] : remotes.find((name) => name === "origin");
   if (!remote) return { release };
-  // The order is that of Git: a tag precedes a branch. `^{}` is the commit of an annotated tag.
+  // `^{}` is the commit of an annotated tag.
   const refs = [`refs/tags/${release}^{}`, `refs/tags/${release}`, `refs/heads/${release}`];
   const { output = "", problem } = git("ls-remote", "--", remote, ...refs);
   if (problem !== undefined)
@@ -84,12 +85,28 @@ function namedCommit(release: string, path: string, io: Io): NamedCode {
       printable(`cannot ask ${remote} for the commit of ${release} (${problem}), so each machine resolves that name`),
     );
   const rows = output.split("\n").map((line) => line.split("\t"));
-  const commit = refs.map((ref) => rows.find(([, name]) => name === ref)?.[0]).find(Boolean);
+  const [peeled, tag, branch] = refs.map((ref) => rows.find(([, name]) => name === ref)?.[0]);
+  const commit = peeled ?? tag ?? branch;
   if (commit === undefined) return { release };
+  if (branch !== undefined && branch !== commit)
+    throw ambiguous(release, `a tag for ${commit}, and a branch at ${branch}`);
+  if (isHash(release, git) && !commit.startsWith(release))
+    throw ambiguous(release, `a hash, and the name of a tag or a branch at ${commit}`);
   // The plan and the history need the commits themselves. Fetching a hash changes no branch or tag.
   if (isOwn && subjectOf(git, commit) === undefined)
     git("fetch", "--quiet", "--no-tags", "--no-write-fetch-head", "--no-recurse-submodules", "--", remote, commit);
   return { release, commit, commitSubject: subjectOf(git, commit) };
+}
+
+/** A name of digits alone, such as a date, is a hash only if the repository has such an object. */
+function isHash(release: string, git: Git): boolean {
+  if (hashOf({ release }) === undefined) return false;
+  return /[a-f]/.test(release) || Boolean(git("rev-parse", `--disambiguate=${release}`).output);
+}
+
+function ambiguous(release: string, meanings: string): Error {
+  const advice = "Remove the wrong name at the remote, or fetch the commit that you mean and deploy its full hash";
+  return usageError(printable(`nothing was deployed, because ${release} is both ${meanings}. ${advice}`));
 }
 
 /** Lists the commits that a change adds and removes. Returns no lines unless the repository beside the file has both commits. */

@@ -60,7 +60,9 @@ export async function rollBackHosts(hosts: readonly string[], request: LocalRoll
   const ask = (host: string, { release, to }: Destination, { dryRun = false } = {}) =>
     askRemote<Result>(host, localRollbackWords({ ...request, release, to, dryRun }), io);
   const plans = await Promise.all(hosts.map((host) => ask(host, request, { dryRun: true })));
-  const choices = plans.flatMap(({ host, data }) => (data?.version ? { host, version: data.version } : []));
+  const choices = plans.flatMap(({ host, data }) =>
+    data?.version && Number.isSafeInteger(numberOf(data.version)) ? { host, version: data.version } : [],
+  );
   if (choices.length === 0) throw noHost(plans);
   const goal = chooseGoal(choices, request);
   const name = request.release ?? nameOf(goal);
@@ -91,7 +93,7 @@ export async function rollBackHosts(hosts: readonly string[], request: LocalRoll
     concerned.map(async (plan) => (plan.exitCode === EXIT.unreachable ? plan : await rollBack(plan.host))),
   );
   if (results.every(({ exitCode }) => exitCode === EXIT.unchanged)) {
-    const further = results[0]!.data?.further;
+    const further = checkedCommand(results[0]!.data?.further, service);
     const lines = [
       `unchanged: nothing was rolled back, and ${service} stays at ${name}`,
       ...(further ? [`To go further back, run: ${further}`] : []),
@@ -128,6 +130,13 @@ function chooseGoal(choices: readonly HostChoice[], { service, release }: LocalR
   throw refused(
     ["nothing was changed, because the hosts name different rollback targets. Choose:", ...lines].join("\n"),
   );
+}
+
+/** Returns the command that a host recommends, unless it is anything but a local rollback of the service. */
+function checkedCommand(command: unknown, service: string): string | undefined {
+  const start = `${commandLine("rollback", service)} `;
+  if (typeof command !== "string" || !command.startsWith(start)) return undefined;
+  return /^(?:--to \d+|\w[\w.+@/-]*) --local$/.test(command.slice(start.length)) ? command : undefined;
 }
 
 function nameOf(version: Result["version"]): string {

@@ -21,7 +21,8 @@ export async function showRoutes(
   session: Session,
 ): Promise<void> {
   const [service, requests] = await serviceAndRest(words, session, ([first]) => isRequest(first!));
-  if (requests.length === 0 || !requests.every(isRequest))
+  const isMethod = /^(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS)$/.test(service);
+  if (isMethod || requests.length === 0 || !requests.every(isRequest))
     throw usageError("name a path, or a method and a path in one argument, such as 'POST /orders/12/refund'");
   const project = await session.project();
   const file = project?.service === service ? readDeployFile(project, service) : undefined;

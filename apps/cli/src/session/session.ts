@@ -42,6 +42,8 @@ export interface Session {
   hosts(): Promise<readonly string[]>;
   /** Names the cluster of a command that has connected, and what has chosen that cluster. */
   clusterText(): string | undefined;
+  /** Whether `--api` or `DISTER_URL` names the node. */
+  isNodeNamed(): boolean;
   /** Returns the result of some calls, and closes their client. */
   call<T>(work: (client: Client) => Promise<T>): Promise<T>;
   /** Like `run`, for a command that needs no client. */

@@ -38,6 +38,8 @@ export class Tunnel extends Agent {
   /** The `ssh` that was started last. */
   #remote: Remote | undefined;
   #isClosed = false;
+  /** Only the first host can lend a token. What an earlier host has said must not act with the token of a later one. */
+  #needsToken: boolean;
 
   /**
    * @param token - the user's own token, or an empty text.
@@ -54,6 +56,7 @@ export class Tunnel extends Agent {
     this.#hosts = hosts;
     this.#io = io;
     this.token = token;
+    this.#needsToken = token === "";
     this.#ca = authorityFor(token, io.env);
   }
 
@@ -89,7 +92,7 @@ export class Tunnel extends Agent {
     const failures: HostFailure[] = [];
     for (const host of this.#hosts) {
       if (this.#isClosed) break;
-      const remote = startRemote(host, ["relay", ...(this.token === "" ? ["--needs-token"] : [])], this.#io);
+      const remote = startRemote(host, ["relay", ...(this.#needsToken ? ["--needs-token"] : [])], this.#io);
       this.#remote = remote;
       const greeting = await readGreeting(remote.stdout);
       if (greeting === undefined) {
@@ -111,7 +114,7 @@ export class Tunnel extends Agent {
 
   async #linkTo(host: string, remote: Remote, greeting: Greeting): Promise<ClientHttp2Session> {
     // A host can name the CA only for its own token.
-    const lent = this.token === "" ? greeting.token : undefined;
+    const lent = this.#needsToken ? greeting.token : undefined;
     const ca = this.#ca ?? (lent ? greeting.ca : undefined);
     if (ca !== undefined && greeting.relay === 1)
       throw new Error("its dister is too old for TLS through SSH. Upgrade it");
@@ -121,6 +124,7 @@ export class Tunnel extends Agent {
     session.on("error", () => {});
     if (ca !== undefined) (await connectThrough(session, ca)).destroy();
     this.#ca = ca;
+    this.#needsToken = false;
     if (lent) this.token = lent;
     // Without TLS, the SSH user of the next host could read the token of this one.
     if (lent && ca === undefined) this.#hosts = [host];

@@ -2,7 +2,7 @@
 
 import { deployKeys } from "@dister/model";
 import { object, oneOf, optional, parse, text } from "@dister/model/shape";
-import type { StateReader } from "@dister/types/internal";
+import { DisterError, type StateReader } from "@dister/types/internal";
 
 export interface JobStep {
   readonly application: string;
@@ -31,7 +31,10 @@ const JOB = object<Job>({
 });
 const REPORT = object<{ startId: string }>({ startId: text });
 
-/** Whether a step claims a pending job, reports on the caller's own job, or tries the job of a held version again. */
+/**
+ * Whether a step claims a pending job, reports on the caller's own job, or tries the job of a held version again.
+ * @throws DisterError `DISTER_ERR_DENIED` for a claim with the start id of another token.
+ */
 export function isAllowedJobStep(step: JobStep, state: Keys): boolean {
   const keys = deployKeys(step.application);
   const record = state.kv(keys.job);
@@ -43,7 +46,10 @@ export function isAllowedJobStep(step: JobStep, state: Keys): boolean {
   if (after.status === "pending")
     return after.runId === heldRunId && state.kv(keys.trial) === undefined && allowsRetry(before, after.runId);
   if (after.id !== before.id || after.runId !== before.runId) return false;
-  if (before.status === "pending") return after.status === "running" && !namesOtherInstance(after, step, state);
+  if (before.status === "pending") {
+    assertOwnStartId(after, step, state);
+    return after.status === "running";
+  }
   // A job has no author if it was claimed before the cluster had tokens.
   const claimer = record?.author ?? step.caller;
   return before.status === "running" && claimer === step.caller && after.startId === before.startId;
@@ -55,7 +61,12 @@ function allowsRetry(last: Job, runId: string): boolean {
 }
 
 /** An instance takes a claim with its start id for its own, and would run the command while the caller writes the outcome. */
-function namesOtherInstance({ startId }: Job, { application, caller }: JobStep, state: Keys): boolean {
+function assertOwnStartId({ startId }: Job, { application, caller }: JobStep, state: Keys): void {
   const reports = state.kvPage({ prefix: deployKeys(application).reports, after: "", limit: Number.MAX_SAFE_INTEGER });
-  return reports.some(({ author = caller, value }) => author !== caller && parse(REPORT, value)?.startId === startId);
+  const rival = reports.find(
+    ({ author = caller, value }) => author !== caller && parse(REPORT, value)?.startId === startId,
+  );
+  if (rival === undefined) return;
+  const need = `a start id of its own: token '${rival.author}' reports the same one, so one of the two tokens is stolen`;
+  throw new DisterError("DISTER_ERR_DENIED", { caller: `token '${caller}'`, need });
 }

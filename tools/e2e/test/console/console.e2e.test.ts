@@ -285,7 +285,8 @@ test.runIf(hasBrowser)("the console shows the same processes of a real dister ru
   const cluster = await startCluster(1);
   const folder = mkdtempSync(join(tmpdir(), "dister-console-"));
   const env = { DISTER_URL: cluster.url(0), XDG_STATE_HOME: folder };
-  const server = 'require("node:http").createServer().listen(process.env.PORT, process.env.HOST)';
+  const server =
+    'require("node:http").createServer((_, reply) => reply.end()).listen(process.env.PORT, process.env.HOST)';
   await using client = connect({ urls: cluster.url(0), timeoutMs: WAIT.timeout });
   await deploy(client, { service: "wiki", variables: { TITLE: "Wiki" } });
   const run = start([...DISTER, "run", "wiki", "--count", "2", "--", process.execPath, "-e", server], { env });

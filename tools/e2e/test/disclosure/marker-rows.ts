@@ -114,7 +114,11 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   "kv edit": [
     `${SCRATCH} VISUAL="${EDITOR}" dister kv edit tmp/env $FLAG`,
     asks("VISUAL=cat dister kv edit shop/env"),
-    fails(`echo '${SCRATCH} ${EDITOR} "$1"' > editor; VISUAL="sh editor" dister kv edit tmp/env`, /Meanwhile/),
+    // The editor inherits no token, and this one needs it to change the key meanwhile.
+    fails(
+      `export -p | grep DISTER_TOKEN > editor; echo '${SCRATCH} ${EDITOR} "$1"' >> editor; VISUAL="sh editor" dister kv edit tmp/env`,
+      /Meanwhile/,
+    ),
     fails(`VISUAL="sed -i.old s/:./:/" dister kv edit forms/json`, /no longer is/),
   ],
   "kv incr": [fails("dister kv incr shop/env", /integer/)],

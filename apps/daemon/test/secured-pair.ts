@@ -52,6 +52,7 @@ export async function securedPair() {
   await until(async () => (await viaClientNode.send("GET /kv")).status === 200);
   return {
     root,
+    callerWith,
     rootAt: (entrance: Entrance): Caller => (entrance === "server" ? root : viaClientNode),
     withoutToken: (): Caller => callerWith(""),
     async caller(name: string, rules: Rule[], entrance?: Entrance): Promise<Caller> {

@@ -60,6 +60,8 @@ const RENEWAL = /\/(?:session\/renew|check\/(?:pass|warn|fail|update))\/$/;
 const OPEN = /^GET \/v1\/(?:status\/|catalog\/datacenters)/;
 /** Routes with lists, which are empty for a caller without a token. */
 const LISTS = /^GET \/v1\/(?:kv\/|catalog\/|health\/|session\/|agent\/(?:services|checks|members|dister-briefing)$)/;
+/** No route is longer, so the rest of a path is a name. */
+const ROUTE_CHARS_MAX = 64;
 /** Query parameters that are refused, because ignoring them would give a wrong result. */
 const UNSUPPORTED = ["hash", "peer", "sameness-group"];
 
@@ -153,9 +155,7 @@ export class ConsulApi implements HttpAdapter {
   #match({ method, url }: AdapterRequest) {
     const [encoded = ""] = url.split("?", 1);
     const rest = encoded.startsWith("/v1/") ? decodedPath(encoded.slice("/v1/".length)) : "";
-    const path = [...this.#handlers.keys()].find((one) =>
-      one.endsWith("/") ? `${rest}/`.startsWith(one) : rest === one,
-    );
+    const path = this.#handlers.has(rest) ? rest : this.#prefixOf(`${rest}/`);
     if (rest.startsWith("acl/")) throw new ConsulError(401, "ACL support disabled: use `dister token`");
     if (path === undefined) throw new ConsulError(404, unsupported(encoded.slice(0, 200)).message);
     const methods = this.#handlers.get(path)!;
@@ -171,6 +171,15 @@ export class ConsulApi implements HttpAdapter {
     return { route: `${method} /v1/${path}`, handler, name: rest.slice(path.length), query };
   }
 
+  /** Returns the longest route that ends with a slash, and with which a path starts. */
+  #prefixOf(path: string): string | undefined {
+    for (let slash = path.lastIndexOf("/", ROUTE_CHARS_MAX); slash > 0; slash = path.lastIndexOf("/", slash - 1)) {
+      const prefix = path.slice(0, slash + 1);
+      if (this.#handlers.has(prefix)) return prefix;
+    }
+    return undefined;
+  }
+
   #assertSupported(query: URLSearchParams): void {
     this.#catalog.assertDatacenter(query.get("dc") ?? query.get("datacenter"));
     const name = UNSUPPORTED.find((one) => query.getAll(one).some(Boolean));
@@ -180,17 +189,24 @@ export class ConsulApi implements HttpAdapter {
   }
 }
 
-async function accountOrAnonymous(access: BackendCall): Promise<AccountName> {
+/** Returns no promise in the usual case, because a call is charged twice if its account is not known at once. */
+function accountOrAnonymous(access: BackendCall): AccountName | Promise<AccountName> {
   try {
-    return await access.identify();
+    const account = access.identify();
+    return account instanceof Promise ? account.catch(anonymousAfter) : account;
   } catch (error) {
-    if (isDisterError(error, "DISTER_ERR_TOKEN")) return ANONYMOUS;
-    throw error;
+    return anonymousAfter(error);
   }
+}
+
+function anonymousAfter(error: unknown): AccountName {
+  if (isDisterError(error, "DISTER_ERR_TOKEN")) return ANONYMOUS;
+  throw error;
 }
 
 /** Returns the URL to which Consul redirects a path with `//`, `/./`, or `/../`. Undefined for any other path. */
 function cleanedUrl(url: string): string | undefined {
+  if (!/\/[/.]/.test(url)) return undefined;
   const [path = ""] = url.split("?", 1);
   const cleaned = posix.normalize(path);
   return cleaned !== path && cleaned.startsWith("/v1/") ? cleaned + url.slice(path.length) : undefined;

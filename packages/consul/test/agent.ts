@@ -90,7 +90,7 @@ export class Agent {
       ? given
       : Buffer.from(typeof given === "string" ? given : JSON.stringify(given));
     const caller = { secret: undefined, address, channel: "loopback" } as const;
-    const { status, headers, body, bodyName } = await this.#api.handle({
+    const { status, headers, body, bodyKey } = await this.#api.handle({
       method,
       url: `/v1/${path}`,
       headers: {},
@@ -102,7 +102,7 @@ export class Agent {
       turn: async () => undefined,
     });
     const bytes = Buffer.from(body instanceof Uint8Array ? body : [...body].join(""));
-    return { status, headers, bodyName, bytes, text: bytes.toString(), index: Number(headers["X-Consul-Index"]) };
+    return { status, headers, bodyKey, bytes, text: bytes.toString(), index: Number(headers["X-Consul-Index"]) };
   }
 
   /** The JSON of a successful call. */

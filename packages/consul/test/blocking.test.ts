@@ -135,7 +135,7 @@ test("the queries that one change answers name the same body, and a later change
   const agent = await Agent.open();
   await agent.json("PUT kv/a", "1");
   const { index } = await agent.call("GET kv/a");
-  const nameAfter = async (path: string) => (await agent.call(`GET ${path}`)).bodyName;
+  const nameAfter = async (path: string) => JSON.stringify((await agent.call(`GET ${path}`)).bodyKey);
   await agent.json("PUT kv/a", "2".repeat(10_000));
   const name = await nameAfter(`kv/a?index=${index}&wait=1s`);
   await agent.json("PUT kv/other");

@@ -81,7 +81,7 @@ test.each(["kv/?keys", "health/state/any?", "health/service/shop?"])(
   "queries for %s share a body only with the same rights",
   async (path) => {
     const agent = await twoTeams();
-    const nameFor = async (token: string) => (await agent.call(`GET ${path}&token=${token}&index=1`)).bodyName;
+    const nameFor = async (token: string) => (await agent.call(`GET ${path}&token=${token}&index=1`)).bodyKey?.name;
     const names = await Promise.all(["shop", "root", "idle", ""].map(nameFor));
     expect(names.map((name) => names.indexOf(name))).toEqual([0, 1, 2, 2]);
     expect(await nameFor("twin")).toBe(names[0]);

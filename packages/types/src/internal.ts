@@ -277,6 +277,7 @@ export type {
   AdapterReply,
   AdapterRequest,
   AgentNode,
+  BodyKey,
   HttpAdapter,
   RelayedRequest,
 } from "./state/http-adapter.ts";

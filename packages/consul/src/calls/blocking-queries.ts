@@ -1,5 +1,5 @@
 import { WaitingWatches } from "@dister/model";
-import type { AdapterReply, AdapterRequest, Backend, Clock, Rng } from "@dister/types/internal";
+import type { AdapterReply, AdapterRequest, Backend, BodyKey, Clock, Rng } from "@dister/types/internal";
 import { durationMs } from "../base/duration.ts";
 import { ConsulError } from "../base/errors.ts";
 import { foldedName } from "../base/ids.ts";
@@ -27,6 +27,8 @@ export class BlockingQueries {
   readonly #components: Components;
   readonly #waiting: WaitingWatches;
   readonly #stopListening: readonly (() => void)[];
+  /** After a restore, an index can stand for another state. */
+  #resetCount = 0;
 
   constructor(components: Components) {
     const { state } = components.backend;
@@ -45,6 +47,7 @@ export class BlockingQueries {
         this.#waiting.changed(event.type === "service" ? { ...event, name: foldedName(event.name) } : event);
       }),
       state.onReset((logId) => {
+        this.#resetCount++;
         this.indexes.reset();
         this.#waiting.wakeAll(logId);
       }),
@@ -83,9 +86,10 @@ export class BlockingQueries {
       // A stale node may have missed changes.
       if (backend.freshness().isStale || backend.freshness().ageMs > maxStaleMs) await sync();
     }
-    const isShared = waits && index > known && !query.isSmall?.();
-    const bodyName = isShared && this.#bodyName(query, request.url, index, visible);
-    const reply = { ...query.reply(visible), ...(bodyName && { bodyName }) };
+    const isShared = query.right === "service:read" || (waits && index > known && !query.isSmall?.());
+    const sources = query.sources?.() ?? (isShared ? this.#sourcesAt(query, index) : undefined);
+    const bodyKey = sources && { name: bodyName(request.url, parameters, visible), sources };
+    const { status, headers: own, body } = query.reply(visible);
     await (query.needs && access.require(query.needs));
     const freshness = backend.freshness();
     // As in Consul, the age is 0 for the answers of a leader.
@@ -95,18 +99,17 @@ export class BlockingQueries {
       "X-Consul-KnownLeader": String(!freshness.isStale),
       "X-Consul-LastContact": String(isExact ? 0 : Math.ceil(freshness.ageMs)),
     };
-    return { ...reply, headers: { ...reply.headers, ...headers } };
+    return { status, headers: Object.assign(headers, own), body, bodyKey };
   }
 
   /**
-   * Returns a cache key that is equal for queries with the same reply body, so that they can share the body. For a query of keys,
+   * Returns the sources of a query that names none: of the whole catalog, or of a query that a change has woken. For a query of keys,
    * the query's `X-Consul-Index` identifies the content. For a catalog query, some fields can change without raising that index,
    * so the node's applied log index is used instead.
    */
-  #bodyName({ targets }: Query, url: string, index: number, { prefixes, names }: VisibleNames): string {
+  #sourcesAt({ targets }: Query, index: number): BodyKey["sources"] {
     const isExact = targets.every(({ type }) => type === "key" || type === "prefix");
-    const common = url.replaceAll(/(?<=[?&])(?:index|wait|token)=[^&]*&?/g, "");
-    return JSON.stringify([isExact ? index : this.indexes.applied, common, prefixes, names]);
+    return [this.#resetCount, isExact ? index : this.indexes.applied, this.#components.backend.members()];
   }
 
   stop(): void {
@@ -119,6 +122,11 @@ export class BlockingQueries {
 export function waitMsOf(parameters: URLSearchParams): number | undefined {
   const waitMs = durationMs(parameters.get("wait") || "0");
   return waitMs === undefined ? undefined : Math.min(waitMs || WAIT_MS, WAIT_MS_MAX);
+}
+
+function bodyName(url: string, parameters: URLSearchParams, { prefixes, names }: VisibleNames): string {
+  const asked = [...parameters].filter(([name]) => name !== "index" && name !== "wait" && name !== "token");
+  return JSON.stringify([url.split("?", 1)[0], asked, prefixes, names]);
 }
 
 function optionsOf(parameters: URLSearchParams) {

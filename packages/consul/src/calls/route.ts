@@ -1,5 +1,5 @@
 import type { CatalogNode, WaitTarget } from "@dister/model";
-import type { AdapterReply, Backend, BackendCall, Permission, Right } from "@dister/types/internal";
+import type { AdapterReply, Backend, BackendCall, BodyKey, Permission, Right } from "@dister/types/internal";
 import type { Fields } from "../base/fields.ts";
 import type { Catalog } from "./catalog.ts";
 import type { ChangeIndexes } from "./change-indexes.ts";
@@ -41,6 +41,8 @@ export interface Query {
   index(visible: VisibleNames): number;
   /** True if the query is so cheap to answer that it need not queue behind other work when the node is busy. */
   isSmall?(): boolean;
+  /** Returns all that the reply is made from, so that its bytes serve further requests until one of these changes. */
+  sources?(): BodyKey["sources"];
   /** Builds the reply. It must depend only on the URL and the visible names, because queries that agree in both share its bytes. */
   reply(visible: VisibleNames): AdapterReply;
 }

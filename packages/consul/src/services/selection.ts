@@ -17,7 +17,7 @@ export function allServices(index: () => number): Omit<Query, "reply"> {
  * watch, and the index function. {@link allServices} does the same for all services.
  */
 export function oneService(
-  { indexes, catalog }: RouteParts,
+  { backend, indexes, catalog }: RouteParts,
   name: string,
   field: "definedIndex" | "modifyIndex",
 ): Omit<Query, "reply"> {
@@ -27,6 +27,7 @@ export function oneService(
   return {
     right: "service:read",
     targets: [...services, { type: "members" }, { type: "machines" }],
+    sources: () => [backend.state.service(catalog.storedName(name)), catalog.nodes],
     index: (visible) => {
       const stored = catalog.storedName(name);
       // Try the lowercase name too, because a deleted service no longer has a stored name.

@@ -1,4 +1,5 @@
 import {
+  type BodyKey,
   type Command,
   type CommandOutcome,
   DisterError,
@@ -14,6 +15,7 @@ import type { Answer } from "../gateway/reads.ts";
 import type { Lazy } from "./json-chunks.ts";
 import type { ApiRequest } from "./request.ts";
 import { type AccessControl, RequestAuth } from "./request-auth.ts";
+import { Shared } from "./shared.ts";
 
 /** How a member writes commands to the cluster. */
 export interface Writes {
@@ -39,6 +41,9 @@ export type Handler<Name extends OperationName> = (
 export type Handlers<Subject extends string = string> = {
   readonly [Name in Extract<OperationName, `${Subject}.${string}`>]: Handler<Name>;
 };
+
+/** Stands for data that the transport already has. */
+const REUSED = new Shared(null, 0);
 
 /** What a handler gets for one request: the caller and its rights, a way to write, and fields to fill in for the reply. */
 export class Call {
@@ -94,6 +99,20 @@ export class Call {
     const { ageMs = Number.POSITIVE_INFINITY } = metadata;
     if (ageMs > maxStale) throw new DisterError("DISTER_ERR_STALE", { ageMs, allowed: maxStale });
     return value;
+  }
+
+  /**
+   * Returns the data of a read, for the handler to return. It is built only if the transport has not already encoded it from the
+   * same sources. The metadata must be complete by now.
+   * @param asked - the parameters on which the data depends.
+   */
+  cached<T>(asked: readonly unknown[], sources: BodyKey["sources"], build: () => T): T | Shared<null> {
+    const { request, metadata } = this;
+    // A body with an age is different each time.
+    if (request.reuseBody === undefined || metadata?.ageMs !== undefined) return build();
+    return request.reuseBody({ name: JSON.stringify([request.operation, asked, metadata]), sources })
+      ? REUSED
+      : build();
   }
 
   /**

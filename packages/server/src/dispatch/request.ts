@@ -1,5 +1,6 @@
 import {
   type ApiReply,
+  type BodyKey,
   type Caller,
   type ClusterId,
   DisterError,
@@ -62,6 +63,11 @@ export interface ApiRequest {
    * Returns the body, or a promise of it: bytes, a parsed value if it was part of a JSON message, or undefined if there is none.
    */
   body(limits: BodyLimits): unknown;
+  /**
+   * Names the body of a successful reply. Returns true if the transport still has that body from an earlier request, and will
+   * ignore the data that `send` gets.
+   */
+  reuseBody?(key: BodyKey): boolean;
   /** Keeps the connection open while the request waits for this long. */
   hold?(waitMs: number): void;
   /** Sends a value of a stream, and resolves when the caller can take more. */

@@ -21,6 +21,11 @@ export class SharedChunks {
     this.#bytesMax = bytesMax;
   }
 
+  /** All chunks, once the whole text is stored. */
+  get complete(): readonly Uint8Array[] | undefined {
+    return this.#state === "complete" ? this.#chunks : undefined;
+  }
+
   /**
    * Yields all chunks of the shared text.
    * @param own - the reader's own generator. Every reader's generator must yield the same chunks. Only the first reader's

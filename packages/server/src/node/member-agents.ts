@@ -84,7 +84,7 @@ export class MemberAgents {
    */
   joinFor({ address, channel }: Caller): (() => Promise<string>) | undefined {
     const host = address.replace(/^::ffff:/, "");
-    const isOwn = channel !== "proxy" && (isOwnMachine(host) || host === this.#address());
+    const isOwn = channel === "loopback" || (channel !== "proxy" && (isOwnMachine(host) || host === this.#address()));
     return isOwn ? () => this.own.join() : undefined;
   }
 

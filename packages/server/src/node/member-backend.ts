@@ -86,17 +86,10 @@ export class MemberBackend implements Backend {
     }
   }
 
-  open({ secret, address, channel }: Caller, name: string): BackendCall {
+  open(caller: Caller, name: string): BackendCall {
     const { control, writes } = this.#parts;
-    const caller = {
-      address,
-      channel,
-      // This is a getter because the cluster can get its first token during the request.
-      get secret() {
-        return control.authorizer.isOn ? secret : undefined;
-      },
-    };
-    const auth = new RequestAuth(control, caller, name);
+    const { secret, address } = caller;
+    const auth = new RequestAuth(control, new AdapterCaller(caller, control), name);
     /** Returns the caller's policy, or undefined for a caller without a token that has no rights. */
     const policyIfAny = (): Policy | undefined => {
       try {
@@ -135,5 +128,25 @@ export class MemberBackend implements Backend {
 
   async report(reports: readonly ServiceReport[]): Promise<void> {
     await sendReports(this.#parts, reports);
+  }
+}
+
+/** A caller whose token is ignored while the cluster has none. This is a class, because a literal with a getter is slow to create. */
+class AdapterCaller implements Caller {
+  readonly address: string;
+  readonly channel: Caller["channel"];
+  readonly #secret: string | undefined;
+  readonly #control: AccessControl;
+
+  constructor({ address, channel, secret }: Caller, control: AccessControl) {
+    this.address = address;
+    this.channel = channel;
+    this.#secret = secret;
+    this.#control = control;
+  }
+
+  /** The cluster can get its first token during the request. */
+  get secret(): string | undefined {
+    return this.#control.authorizer.isOn ? this.#secret : undefined;
   }
 }

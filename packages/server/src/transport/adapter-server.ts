@@ -1,5 +1,4 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { Readable } from "node:stream";
 import {
   type AdapterReply,
   type AdapterRequest,
@@ -14,10 +13,11 @@ import {
   isDisterError,
 } from "@dister/types/internal";
 import { KEYS_BODY } from "@dister/types/internal/api";
-import { type CallAccount, GENERATED_BYTES, SMALL_REPLY_BYTES } from "../dispatch/call-account.ts";
+import type { CallAccount } from "../dispatch/call-account.ts";
 import { identifyCaller } from "./caller.ts";
 import type { ApiOptions } from "./http-api.ts";
 import { HttpListener, type ListenerParts } from "./http-listener.ts";
+import { reservePayload } from "./large-replies.ts";
 import { allowedOrigin } from "./origin.ts";
 import { readBody } from "./request-bodies.ts";
 
@@ -112,11 +112,10 @@ export class AdapterServer {
     account.end();
   }
 
-  #send({ status, headers, body, bodyName }: AdapterReply, response: ServerResponse, account: CallAccount): void {
+  #send({ status, headers, body, bodyKey }: AdapterReply, response: ServerResponse, account: CallAccount): void {
     if (response.destroyed) return;
-    const payload = body instanceof Uint8Array ? body : this.#listener.replies.join(body, account, bodyName);
-    const bytes = payload instanceof Readable ? GENERATED_BYTES : payload.length;
-    if (bytes > SMALL_REPLY_BYTES) account.sending(bytes);
+    const payload = body instanceof Uint8Array ? body : this.#listener.replies.join(body, account, bodyKey);
+    reservePayload(payload, account);
     this.#listener.send(response, status, headers, payload);
   }
 }

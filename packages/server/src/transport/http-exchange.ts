@@ -1,6 +1,7 @@
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from "node:http";
 import {
   type ApiReply,
+  type BodyKey,
   type Caller,
   DisterError,
   type LogId,
@@ -17,6 +18,7 @@ import { type Chunk, Shared } from "../dispatch/shared.ts";
 import { identifyCaller } from "./caller.ts";
 import { errorHeaders, JSON_REPLY_TYPE, REPLY_HEADERS } from "./http-errors.ts";
 import type { HttpListener } from "./http-listener.ts";
+import { reservePayload } from "./large-replies.ts";
 import { readBody } from "./request-bodies.ts";
 import type { Match } from "./router.ts";
 
@@ -43,6 +45,8 @@ export class HttpExchange implements ApiRequest {
   readonly #listener: HttpListener;
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
+  #bodyKey: BodyKey | undefined;
+  #cachedBody: Uint8Array | undefined;
 
   constructor(listener: HttpListener, response: ServerResponse, { operation, route, query }: Match) {
     this.operation = operation;
@@ -82,6 +86,12 @@ export class HttpExchange implements ApiRequest {
       throw new DisterError("DISTER_ERR_MEDIA_TYPE", { got, allowed: "application/json" });
     }
     return readBody(this.#request, limits, this.account);
+  }
+
+  reuseBody(key: BodyKey): boolean {
+    this.#bodyKey = key;
+    this.#cachedBody = this.#listener.replies.cache.get(key);
+    return this.#cachedBody !== undefined;
   }
 
   hold(waitMs: number): void {
@@ -132,9 +142,14 @@ export class HttpExchange implements ApiRequest {
     if (ROUTES[this.operation].effect === "once") headers["cache-control"] = "no-store";
     const { data, encoding } = body;
     const { replies } = this.#listener;
+    if (this.#cachedBody !== undefined) {
+      const payload = replies.repeat(this.#cachedBody, this.account);
+      reservePayload(payload, this.account);
+      return this.#listener.send(this.#response, status, headers, payload);
+    }
     const value: unknown = data instanceof Shared ? data.value : data;
     if (bare === undefined || typeof value !== "string") {
-      const payload = replies.encode(bare === undefined ? body : data, this.account);
+      const payload = replies.encode(bare === undefined ? body : data, this.account, this.#bodyKey);
       return this.#listener.send(this.#response, status, headers, payload);
     }
     if (encoding !== undefined) headers["content-type"] = BYTES_TYPE;

@@ -1,9 +1,10 @@
 import { Readable } from "node:stream";
-import { type AccountName, type Clock, LIMITS, type Scheduler, sleep } from "@dister/types/internal";
+import { type AccountName, type BodyKey, type Clock, type Scheduler, sleep } from "@dister/types/internal";
 import type { Accounts } from "../dispatch/accounts.ts";
-import { type CallAccount, GENERATED_BYTES } from "../dispatch/call-account.ts";
-import { chunksOf, isSmall, jsonChunks } from "../dispatch/json-chunks.ts";
-import { type Chunk, SharedChunks, WeakValues } from "../dispatch/shared.ts";
+import { type CallAccount, GENERATED_BYTES, SMALL_REPLY_BYTES } from "../dispatch/call-account.ts";
+import { CHUNK_CHARS, chunksOf, isSmall, jsonChunks } from "../dispatch/json-chunks.ts";
+import type { Chunk } from "../dispatch/shared.ts";
+import { BodyCache } from "./body-cache.ts";
 
 /**
  * Maximum number of texts in one chunk. It bounds the work for short texts that take long to find, such as the names of folders.
@@ -14,8 +15,6 @@ const CHUNK_TEXTS = 200;
  * displace replies that nobody reads.
  */
 const FULL_MS = 10;
-/** How many bytes of a text its replies share at most. This covers the largest value in base64; a listing can be longer. */
-const SHARED_BYTES_MAX = 2 * LIMITS.valueBytesMax;
 /** How many chunks a reply holds in memory: its first two, the one being sent, and the next one as text and as bytes. */
 const CHUNK_COPIES = 5;
 
@@ -28,7 +27,7 @@ interface LargeRepliesParts {
 /** Encodes replies. A large one is encoded while its client reads it, in slices. */
 export class LargeReplies {
   readonly #parts: LargeRepliesParts;
-  readonly #texts = new WeakValues<SharedChunks>();
+  readonly cache = new BodyCache();
   /**
    * Requests queue up while large replies use too much memory. This holds the last request in the queue of each token. Callers
    * without a token share one queue.
@@ -40,7 +39,8 @@ export class LargeReplies {
   }
 
   /** @returns the JSON text of a small value, or a stream for a large one. */
-  encode(value: unknown, account: CallAccount): Chunk | Readable {
+  encode(value: unknown, account: CallAccount, key?: BodyKey): Chunk | Readable {
+    if (key !== undefined) return this.#stream(this.cache.fill(key, jsonChunks(value)), account);
     return isSmall(value) ? JSON.stringify(value) : this.#stream(jsonChunks(value), account);
   }
 
@@ -62,15 +62,17 @@ export class LargeReplies {
     if (this.#lastTurns.get(name) === turn) this.#lastTurns.delete(name);
   }
 
-  /**
-   * As {@link encode}, for the parts of a text.
-   * @param name - texts with the same name are equal, and share their bytes.
-   */
-  join(texts: Iterable<string>, account: CallAccount, name?: string): Chunk | Readable {
+  /** As {@link encode}, for the parts of a text. */
+  join(texts: Iterable<string>, account: CallAccount, key?: BodyKey): Chunk | Readable {
+    const cached = key && this.cache.get(key);
+    if (cached !== undefined) return this.repeat(cached, account);
     const own = chunksOf(texts, CHUNK_TEXTS);
-    if (name === undefined) return this.#stream(own, account);
-    const shared = this.#texts.get(name) ?? this.#texts.set(name, new SharedChunks(SHARED_BYTES_MAX));
-    return this.#stream(shared.read(own), account);
+    return this.#stream(key === undefined ? own : this.cache.fill(key, own), account);
+  }
+
+  /** Returns a body of the cache, or a stream of its parts if it is so long that its caller must be seen to make progress. */
+  repeat(body: Uint8Array, account: CallAccount): Chunk | Readable {
+    return body.length <= GENERATED_BYTES ? body : this.#stream(partsOf(body), account);
   }
 
   #stream(chunks: Iterator<Chunk, void>, account: CallAccount): Chunk | Readable {
@@ -110,4 +112,14 @@ function countChunk(chunk: Chunk, longest: number, account: CallAccount): number
   if (typeof chunk !== "string" || chunk.length <= Math.max(longest, GENERATED_BYTES)) return longest;
   account.sending(CHUNK_COPIES * (chunk.length - longest));
   return chunk.length;
+}
+
+/** Reserves the memory of an encoded body. @throws DisterError `DISTER_ERR_ACCOUNT`. */
+export function reservePayload(payload: Chunk | Readable, account: CallAccount): void {
+  const bytes = payload instanceof Readable ? GENERATED_BYTES : payload.length;
+  if (bytes > SMALL_REPLY_BYTES) account.sending(bytes);
+}
+
+function* partsOf(body: Uint8Array): Generator<Chunk, void> {
+  for (let at = 0; at < body.length; at += CHUNK_CHARS) yield body.subarray(at, at + CHUNK_CHARS);
 }

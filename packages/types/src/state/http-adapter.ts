@@ -55,8 +55,16 @@ export interface AdapterReply {
   readonly headers: Readonly<Record<string, string>>;
   /** Bytes, or parts of a text, which are generated while they are sent. */
   readonly body: Uint8Array | Iterable<string>;
-  /** A cache key for a body that many requests receive. Bodies with the same name must be equal, and are encoded only once. */
-  readonly bodyName?: string;
+  /** Present if other requests can get the same body, which is then encoded only once. */
+  readonly bodyKey?: BodyKey | undefined;
+}
+
+/** Identifies the body of a reply. Bodies with the same name and the same sources must be equal. */
+export interface BodyKey {
+  /** What was asked for, with the caller's rights if the body depends on them. */
+  readonly name: string;
+  /** Everything that the body is made from. Objects must be immutable, and are compared by identity. */
+  readonly sources: readonly (object | string | number | undefined)[];
 }
 
 /**

@@ -8,7 +8,6 @@ import {
 } from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { type Lazy, LazyFields } from "../../dispatch/json-chunks.ts";
-import type { Answer } from "../../gateway/reads.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import { prometheusTargets } from "./prometheus-targets.ts";
 import { foundService, markProtection, type ServiceReads } from "./service-reads.ts";
@@ -24,12 +23,12 @@ export function serviceReadHandlers(
   reads: ServiceReads,
   watches?: Pick<MemberWatches, "beforeRead">,
 ): Pick<Handlers, ServiceRead> {
-  const readOne = async (name: string, query: ServiceQuery, call: Call): Promise<Answer<Service | undefined>> => {
+  const readOne = async (name: string, query: ServiceQuery, call: Call) => {
     await watches?.beforeRead({ type: "service", name }, query, call);
     const answer = await reads.service(name, query.consistency, call, query.maxStale);
     const service = listed(call.accept(answer, query.maxStale));
     if (query.index !== undefined) await call.turn();
-    return { ...answer, value: service && filtered(service, query) };
+    return { ...answer, value: service, stored: answer.value };
   };
   const readAll = async (query: ServiceQuery, call: Call): Promise<readonly Service[]> => {
     await watches?.beforeRead({ type: "services" }, query, call);
@@ -44,9 +43,10 @@ export function serviceReadHandlers(
   return {
     "service.get": async ({ query }, call) => {
       const { name = "" } = query;
-      const service = foundService(name, await readOne(name, query, call));
+      const answer = await readOne(name, query, call);
+      const service = foundService(name, answer);
       markProtection(call, [service]);
-      return lazyView(service);
+      return call.cached([name, query.passing, query.tag], [answer.stored], () => lazyView(filtered(service, query)));
     },
     "service.list": async ({ query }, call) => {
       const { after = "", limit = LIMITS.pageKeysMax } = query;
@@ -66,7 +66,7 @@ export function serviceReadHandlers(
       if (!query.name) return prometheusTargets(await readAll(query, call));
       // An unknown service has no targets, so that Prometheus can be configured before it is registered.
       const { value: service } = await readOne(query.name, query, call);
-      return prometheusTargets(service === undefined ? [] : [service]);
+      return prometheusTargets(service === undefined ? [] : [filtered(service, query)]);
     },
   };
 }

@@ -107,10 +107,10 @@ async function measurePause(row: string, prepare: () => Promise<() => Promise<un
   const work = await prepare();
   await delay(1_000);
   const before = await term();
-  await system.takeStepsMs();
+  await system.askProbes<number>();
   await work();
   await delay(500);
-  const longestMs = (await system.takeStepsMs()).reduce((a, b) => Math.max(a, b));
+  const longestMs = (await system.askProbes<number>()).reduce((a, b) => Math.max(a, b));
   console.log(`${row.padEnd(56)} ${longestMs.toFixed(0)} ms, ${(await term()) - before} elections`);
 }
 
@@ -143,7 +143,7 @@ try {
   await system.stop();
 }
 
-system = await System.dister("dister", { isProbed: true });
+system = await System.dister("dister", { probe: "step-probe.ts" });
 try {
   const leased = (leases: readonly number[]) => (at: number) => ({ lease: leases[at] });
   for (const count of [1_000, 10_000]) {

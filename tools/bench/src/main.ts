@@ -13,6 +13,7 @@ const BENCHMARKS = [
   { name: "cluster", file: "tools/bench/src/cluster.ts", measures: "a cluster beside etcd or another commit" },
   { name: "footprint", file: "tools/bench/src/footprint.ts", measures: "memory, CPU time, and disk beside Consul" },
   { name: "discovery", file: "tools/bench/src/discovery.ts", measures: "plain HTTP and DNS beside Consul" },
+  { name: "write", file: "tools/bench/src/write.ts", measures: "a single write beside etcd, and its steps" },
   { name: "times", file: "tools/bench/src/times.ts", measures: "a start, a restart, and a failover" },
   { name: "growth", file: "tools/bench/src/growth.ts", measures: "a change in a small and in a large service" },
   { name: "stalls", file: "tools/bench/src/stalls.ts", measures: "how long large requests delay others" },

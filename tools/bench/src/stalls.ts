@@ -44,7 +44,7 @@ const LONG_MS = 10;
 const AFTER_MS = 300;
 
 const [consulPort] = await reservePorts(1);
-const system = await System.dister("dister", { firstFlags: [`--ConsulPort=${consulPort}`], isProbed: true });
+const system = await System.dister("dister", { firstFlags: [`--ConsulPort=${consulPort}`], probe: "step-probe.ts" });
 
 function register(from: number, count: number): Promise<string> {
   const instance = {
@@ -72,10 +72,10 @@ async function measure(name: string, work: () => Promise<unknown>, prepare = ():
   const rounds: number[][] = [];
   while (rounds.length < Number(values.rounds)) {
     await prepare();
-    await system.takeStepsMs();
+    await system.askProbes<number>();
     await work();
     await delay(AFTER_MS);
-    rounds.push(await system.takeStepsMs());
+    rounds.push(await system.askProbes<number>());
   }
   const longest = rounds.map((steps) => steps.reduce((a, b) => Math.max(a, b)));
   const all = rounds.flat();

@@ -12,7 +12,6 @@ import { EtcdClient } from "./etcd-client.ts";
 const NODES = 3;
 export const KEYS = 100_000;
 const READY_MS = 60_000;
-const PROBE = `--import=${new URL("./step-probe.ts", import.meta.url).href}`;
 
 /** With these settings, an agent of Consul uses only loopback, and does not look for updates. */
 export const CONSUL_SETTINGS = [
@@ -64,14 +63,14 @@ export class System {
   start(node: number): void {
     const [program, ...args] = this.#command(node, this.folderOf(node));
     this.#processes[node] = spawn(program!, args, {
-      stdio: args.includes(PROBE) ? ["ignore", "ignore", "ignore", "ipc"] : "ignore",
+      stdio: args[0]?.endsWith("-probe.ts") ? ["ignore", "ignore", "ignore", "ipc"] : "ignore",
     });
   }
 
-  /** Durations of the turns of all event loops since the last call, plus at most a millisecond. Requires `isProbed`. */
-  async takeStepsMs(): Promise<number[]> {
+  /** Returns what the probes of all nodes have recorded since the last call. Requires the option `probe`. */
+  async askProbes<T>(): Promise<T[]> {
     for (const child of this.#processes) child.send("take");
-    return (await Promise.all(this.#processes.map((child) => once(child, "message")))).flatMap(([steps]) => steps);
+    return (await Promise.all(this.#processes.map((child) => once(child, "message")))).flatMap(([found]) => found);
   }
 
   /** Ends a node; `isEmptied`: removes its data, too. */
@@ -98,13 +97,13 @@ export class System {
       nodes?: number;
       connect?: System["connect"];
       firstFlags?: readonly string[];
-      isProbed?: boolean;
+      probe?: "step-probe.ts" | "count-probe.ts";
     } = {},
   ): Promise<System> {
     const { root = ROOT, nodes = NODES, connect = (port: number) => HttpClient.connect(port) } = options;
+    const probe = options.probe ? [`--import=${new URL(options.probe, import.meta.url).href}`] : [];
     const program = options.program ?? [
       process.execPath,
-      ...(options.isProbed ? [PROBE] : []),
       await rebuildDaemon(join(root, "apps/daemon/dist"), { root }),
     ];
     const ports = await reservePorts(3 * nodes);
@@ -116,7 +115,7 @@ export class System {
         ports: ports.slice(nodes, 2 * nodes),
         peers,
         command: (node, folder) => [
-          ...program,
+          ...program.toSpliced(1, 0, ...probe),
           ...[`--Name=node${node}`, `--MinNode=${nodes}`, `--Peers=${peers.join(",")}`, "--Ip=127.0.0.1"],
           ...[`--SavePath=${folder}`, `--LogPath=${folder}-log`, "--Listen=127.0.0.1", `--ApiHosts=${HOST}`],
           ...[`--RaftPort=${ports[node]}`, `--ApiPort=${ports[nodes + node]}`, `--ReplPort=${ports[2 * nodes + node]}`],

@@ -1,6 +1,6 @@
 import { fstatSync, writeFileSync, writeSync } from "node:fs";
 import { basename, relative } from "node:path";
-import { keepDebuggerClosed } from "@dister/daemon/internal";
+import { keepTicksFast, keepDebuggerClosed } from "@dister/daemon/internal";
 import { becomeUser, HELPER_ARGUMENT } from "./machine/as-user.ts";
 import { run } from "./run.ts";
 import { FROM_SSH, startPulse } from "./ssh/ssh.ts";
@@ -66,6 +66,7 @@ process.once("beforeExit", () => {
   if (isDone) process.exitCode = EXIT.outputLost;
 });
 keepDebuggerClosed();
+keepTicksFast();
 // Scripts that rotate logs send this signal too. By default, it would end the process without a word.
 process.on("SIGUSR2", () => {});
 

@@ -13,6 +13,7 @@ import { startNotifier } from "./machine/systemd.ts";
 import { type Outputs, openNode, type RunningNode } from "./node/node.ts";
 import { openTerminal } from "./offline/terminal.ts";
 import { keepDebuggerClosed } from "./process/keep-debugger-closed.ts";
+import { keepTicksFast } from "./process/keep-ticks-fast.ts";
 import { shrinkHeap } from "./process/shrink-heap.ts";
 import { VERSION } from "./version.ts";
 
@@ -21,6 +22,7 @@ const STOP_MS = 8_000;
 
 async function main(): Promise<void> {
   keepDebuggerClosed();
+  keepTicksFast();
   // SQLite crashes older versions of Node.js without a message.
   assertNodeVersion();
   // A blocked disk occupies up to six threads of the pool, whose default size is four. Name lookups get at most half of the pool:

@@ -5,4 +5,5 @@
 
 export { isJournalStream } from "./journal-stream.ts";
 export { keepDebuggerClosed } from "./keep-debugger-closed.ts";
+export { keepTicksFast } from "./keep-ticks-fast.ts";
 export { shrinkHeap } from "./shrink-heap.ts";

@@ -17,7 +17,7 @@ import {
 } from "@dister/types/internal";
 import { ConsulError, errorReply, unsupported } from "./base/errors.ts";
 import { Fields, parseJson } from "./base/fields.ts";
-import { decodedPath } from "./base/ids.ts";
+import { decodedPath, pathOf } from "./base/ids.ts";
 import { BlockingQueries } from "./calls/blocking-queries.ts";
 import { Catalog } from "./calls/catalog.ts";
 import { assertPathName } from "./calls/path-name.ts";
@@ -137,7 +137,7 @@ export class ConsulApi implements HttpAdapter {
     } catch (error) {
       access?.end(isDisterError(error) ? error.code : "DISTER_ERR_INTERNAL");
       if (!isDisterError(error) && !request.signal.aborted) {
-        logger.error("request failed", { path: request.url.split("?", 1)[0]!.slice(0, 200), error });
+        logger.error("request failed", { path: pathOf(request.url).slice(0, 200), error });
       }
       return errorReply(error);
     }
@@ -153,7 +153,7 @@ export class ConsulApi implements HttpAdapter {
   }
 
   #match({ method, url }: AdapterRequest) {
-    const [encoded = ""] = url.split("?", 1);
+    const encoded = pathOf(url);
     const rest = encoded.startsWith("/v1/") ? decodedPath(encoded.slice("/v1/".length)) : "";
     const path = this.#handlers.has(rest) ? rest : this.#prefixOf(`${rest}/`);
     if (rest.startsWith("acl/")) throw new ConsulError(401, "ACL support disabled: use `dister token`");
@@ -207,7 +207,7 @@ function anonymousAfter(error: unknown): AccountName {
 /** Returns the URL to which Consul redirects a path with `//`, `/./`, or `/../`. Undefined for any other path. */
 function cleanedUrl(url: string): string | undefined {
   if (!/\/[/.]/.test(url)) return undefined;
-  const [path = ""] = url.split("?", 1);
+  const path = pathOf(url);
   const cleaned = posix.normalize(path);
   return cleaned !== path && cleaned.startsWith("/v1/") ? cleaned + url.slice(path.length) : undefined;
 }

@@ -43,8 +43,14 @@ export function defaultCheckId(serviceId: string, at: number, count: number): st
 
 export function decodedPath(path: string): string {
   try {
-    return decodeURIComponent(path);
+    return path.includes("%") ? decodeURIComponent(path) : path;
   } catch {
     throw new ConsulError(400, "Invalid URL path: expected UTF-8 in percent-encoding");
   }
+}
+
+/** Returns a request's URL without its query. */
+export function pathOf(url: string): string {
+  const end = url.indexOf("?");
+  return end < 0 ? url : url.slice(0, end);
 }

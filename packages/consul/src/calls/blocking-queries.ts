@@ -2,7 +2,7 @@ import { WaitingWatches } from "@dister/model";
 import type { AdapterReply, AdapterRequest, Backend, BodyKey, Clock, Rng } from "@dister/types/internal";
 import { durationMs } from "../base/duration.ts";
 import { ConsulError } from "../base/errors.ts";
-import { foldedName } from "../base/ids.ts";
+import { foldedName, pathOf } from "../base/ids.ts";
 import { ChangeIndexes } from "./change-indexes.ts";
 import type { Call, Query } from "./route.ts";
 import { VisibleNames } from "./visible-names.ts";
@@ -11,6 +11,7 @@ const WAIT_MS = 5 * 60_000;
 export const WAIT_MS_MAX = 10 * 60_000;
 /** A wait is extended by a random fraction up to this. It must stay below 1/15, after which clients hang up. */
 const JITTER = 1 / 20;
+const NOT_IN_QUESTION = ["index", "wait", "token"];
 
 interface Components {
   readonly backend: Backend;
@@ -57,7 +58,7 @@ export class BlockingQueries {
   async answer(
     query: Query,
     { query: parameters, access }: Call,
-    request: Pick<AdapterRequest, "signal" | "hold" | "turn" | "url">,
+    request: Pick<AdapterRequest, "signal" | "hold" | "turn" | "url" | "hasSmallBody">,
   ): Promise<AdapterReply> {
     const { backend, clock, rng } = this.#components;
     const { known, waitMs, isStale, maxStaleMs } = optionsOf(parameters);
@@ -70,10 +71,14 @@ export class BlockingQueries {
     // reply makes the client start again.
     const waits = known > 0 && known <= this.indexes.applied;
     if (waits) request.hold();
+    const asked = question(request.url, parameters);
+    const isCached = (): boolean =>
+      query.sources !== undefined &&
+      request.hasSmallBody?.(bodyKeyOf(asked, new VisibleNames(access, query.right), query.sources())) === true;
     let index: number;
     let visible: VisibleNames;
     for (;;) {
-      if (!query.isSmall?.()) await request.turn();
+      if (!query.isSmall?.(isCached)) await request.turn();
       // This throws if the token has been revoked.
       visible = new VisibleNames(access, query.right);
       // The content of a list depends on the caller's rights, so a change of the rules raises its index too.
@@ -86,9 +91,9 @@ export class BlockingQueries {
       // A stale node may have missed changes.
       if (backend.freshness().isStale || backend.freshness().ageMs > maxStaleMs) await sync();
     }
-    const isShared = query.right === "service:read" || (waits && index > known && !query.isSmall?.());
+    const isShared = query.right === "service:read" || (waits && index > known && !query.isSmall?.(isCached));
     const sources = query.sources?.() ?? (isShared ? this.#sourcesAt(query, index) : undefined);
-    const bodyKey = sources && { name: bodyName(request.url, parameters, visible), sources };
+    const bodyKey = sources && bodyKeyOf(asked, visible, sources);
     const { status, headers: own, body } = query.reply(visible);
     await (query.needs && access.require(query.needs));
     const freshness = backend.freshness();
@@ -124,9 +129,15 @@ export function waitMsOf(parameters: URLSearchParams): number | undefined {
   return waitMs === undefined ? undefined : Math.min(waitMs || WAIT_MS, WAIT_MS_MAX);
 }
 
-function bodyName(url: string, parameters: URLSearchParams, { prefixes, names }: VisibleNames): string {
-  const asked = [...parameters].filter(([name]) => name !== "index" && name !== "wait" && name !== "token");
-  return JSON.stringify([url.split("?", 1)[0], asked, prefixes, names]);
+/** Returns a URL without the parameters that have no effect on the body of its reply. */
+function question(url: string, parameters: URLSearchParams): string {
+  if (!NOT_IN_QUESTION.some((name) => parameters.has(name))) return url;
+  const rest = [...parameters].filter(([name]) => !NOT_IN_QUESTION.includes(name));
+  return `${pathOf(url)}?${new URLSearchParams(rest)}`;
+}
+
+function bodyKeyOf(asked: string, { prefixes, names }: VisibleNames, sources: BodyKey["sources"]): BodyKey {
+  return { name: JSON.stringify([asked, prefixes, names]), sources };
 }
 
 function optionsOf(parameters: URLSearchParams) {

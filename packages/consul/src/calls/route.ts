@@ -39,8 +39,11 @@ export interface Query {
    * that this node has applied.
    */
   index(visible: VisibleNames): number;
-  /** True if the query is so cheap to answer that it need not queue behind other work when the node is busy. */
-  isSmall?(): boolean;
+  /**
+   * True if the query is so cheap to answer that it need not queue behind other work when the node is busy.
+   * @param isCached - tells whether a short reply has already been encoded from the present {@link sources}.
+   */
+  isSmall?(isCached: () => boolean): boolean;
   /** Returns all that the reply is made from, so that its bytes serve further requests until one of these changes. */
   sources?(): BodyKey["sources"];
   /** Builds the reply. It must depend only on the URL and the visible names, because queries that agree in both share its bytes. */

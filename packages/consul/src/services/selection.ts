@@ -5,6 +5,9 @@ import type { Call, Query, RouteParts } from "../calls/route.ts";
 import type { VisibleNames } from "../calls/visible-names.ts";
 import type { Entry } from "../definitions/checks.ts";
 
+/** Even a query with a cached reply goes through the instances of its service. Up to this many take a few microseconds. */
+const FEW_INSTANCES = 50;
+
 /**
  * Returns the common fields of a blocking query over all services: the required right, the data to watch, and the index function.
  */
@@ -24,10 +27,12 @@ export function oneService(
   const services = [...new Set([foldedName(name), NODE_CHECKS_SERVICE])].map(
     (one) => ({ type: "service", name: one }) as const,
   );
+  const service = () => backend.state.service(catalog.storedName(name));
   return {
     right: "service:read",
     targets: [...services, { type: "members" }, { type: "machines" }],
-    sources: () => [backend.state.service(catalog.storedName(name)), catalog.nodes],
+    sources: () => [service(), catalog.nodes],
+    isSmall: (isCached) => (service()?.node.length ?? 0) <= FEW_INSTANCES && isCached(),
     index: (visible) => {
       const stored = catalog.storedName(name);
       // Try the lowercase name too, because a deleted service no longer has a stored name.

@@ -101,6 +101,7 @@ export class AdapterServer {
         hold: () => account.wait(),
         body: (bytesMax) => readBody(request, { ...KEYS_BODY, bytesMax }, account),
         turn: () => listener.replies.turn(account),
+        hasSmallBody: (key) => listener.replies.hasSmallBody(key),
       });
       this.#send(reply, response, account);
     } catch (error) {

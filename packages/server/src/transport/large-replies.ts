@@ -70,6 +70,11 @@ export class LargeReplies {
     return this.#stream(key === undefined ? own : this.cache.fill(key, own), account);
   }
 
+  hasSmallBody(key: BodyKey): boolean {
+    const cached = this.cache.get(key);
+    return cached !== undefined && cached.length <= SMALL_REPLY_BYTES;
+  }
+
   /** Returns a body of the cache, or a stream of its parts if it is so long that its caller must be seen to make progress. */
   repeat(body: Uint8Array, account: CallAccount): Chunk | Readable {
     return body.length <= GENERATED_BYTES ? body : this.#stream(partsOf(body), account);

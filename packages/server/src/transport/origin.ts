@@ -83,6 +83,6 @@ function isOwnOrigin(origin: string, host: string, socket: Socket): boolean {
 }
 
 function hostName(header: string): string {
-  const bracketed = /^\[([^\]]*)\](?::\d+)?$/.exec(header);
-  return (bracketed?.[1] ?? header.split(":", 1)[0]!).toLowerCase();
+  const [plain, bracketed] = /^\[([^\]]*)\](?::\d+)?$|^[^:]*/.exec(header)!;
+  return (bracketed ?? plain).toLowerCase();
 }

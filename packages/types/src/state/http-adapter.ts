@@ -48,6 +48,8 @@ export interface AdapterRequest {
    * change can wake thousands of waiting requests.
    */
   turn(): Promise<void>;
+  /** True if the server has this body cached, and needs neither time nor memory to send it. */
+  hasSmallBody?(key: BodyKey): boolean;
 }
 
 export interface AdapterReply {

@@ -20,6 +20,7 @@ export class RunningClock {
   readonly #timerMaxMs: number;
   #timer: Timer | null = null;
   #wake = (): void => {};
+  #setAtMs = 0;
   #dueMs = Number.POSITIVE_INFINITY;
   /** Total duration of all stalls, by which this clock lags behind the system clock. */
   #stalledMs = 0;
@@ -58,11 +59,13 @@ export class RunningClock {
     const nowMs = this.nowMs();
     const leftMs = atMs > nowMs ? Math.max(atMs - nowMs, DELAY_MS_MIN) : 0;
     const delayMs = Math.min(leftMs, this.#timerMaxMs);
-    // Keep the existing timer if it fires only a little early, because a busy node moves its deadline thousands of times per
-    // second.
+    // Keep an earlier timer if it is only a little early or has only just been set, because a busy node moves its deadline back
+    // and forth thousands of times per second.
     const earlyMs = nowMs + delayMs - this.#dueMs;
-    if (this.#dueMs > nowMs && earlyMs > -DELAY_MS_MIN && earlyMs < delayMs / 4) return;
+    const isInTime = this.#dueMs > nowMs && earlyMs > -DELAY_MS_MIN;
+    if (isInTime && Math.min(earlyMs, nowMs - this.#setAtMs) < delayMs / 4) return;
     this.#timer?.cancel();
+    this.#setAtMs = nowMs;
     this.#dueMs = nowMs + delayMs;
     this.#timer = this.#clock.setTimer(delayMs, () => {
       this.nowMs();

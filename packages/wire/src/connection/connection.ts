@@ -169,8 +169,8 @@ export class Connection {
    * either sent, or both sides see the connection close.
    */
   send(frame: Uint8Array): void {
-    if (this.#enqueue(frame, LIMITS.sendQueueBytesMax + RESERVE_BYTES)) return;
-    this.close("the send queue is full, because the peer does not read");
+    if (this.#enqueue(frame, LIMITS.sendQueueBytesMax + RESERVE_BYTES)) this.#flushSoon();
+    else this.close("the send queue is full, because the peer does not read");
   }
 
   /**
@@ -178,14 +178,24 @@ export class Connection {
    * @returns false if the frame is dropped: the connection is closed or `LIMITS.sendQueueBytesMax` is reached.
    */
   trySend(frame: Uint8Array): boolean {
+    const isQueued = this.tryQueue(frame);
+    if (isQueued) this.#flushSoon();
+    return isQueued;
+  }
+
+  /** As {@link trySend}, for a caller that calls {@link flush} itself. */
+  tryQueue(frame: Uint8Array): boolean {
     return this.#enqueue(frame, LIMITS.sendQueueBytesMax);
+  }
+
+  #flushSoon(): void {
+    this.#flushing ??= setImmediate(() => this.flush());
   }
 
   #enqueue(frame: Uint8Array, bytesMax: number): boolean {
     if (this.#closed !== undefined || this.queuedBytes + frame.length > bytesMax) return false;
     this.#queue.push(frame);
     this.#queueBytes += frame.length;
-    this.#flushing ??= setImmediate(() => this.flush());
     this.#grown();
     return true;
   }

@@ -85,12 +85,12 @@ export class PeerLink {
   }
 
   /**
-   * Sends the frame of a Raft message, or queues it while connecting. The frame is dropped if the peer is down or the queue is
-   * full, because Raft repeats what gets no reply. A full queue is logged once for each connection.
+   * Queues the frame of a Raft message until the connection is flushed or established. The frame is dropped if the peer is down
+   * or the queue is full, because Raft repeats what gets no reply. A full queue is logged once for each connection.
    */
-  send(frame: Uint8Array): void {
+  queue(frame: Uint8Array): void {
     if (this.#state === "up") {
-      if (this.#connection!.trySend(frame) || this.#hasDropped) return;
+      if (this.#connection!.tryQueue(frame) || this.#hasDropped) return;
       this.#hasDropped = true;
       const { side, peer, target } = this.#options;
       side.logger.warn("Raft messages dropped because the send queue is full", { peer, purpose: target.purpose });

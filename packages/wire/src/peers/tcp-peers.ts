@@ -174,7 +174,7 @@ export class TcpPeers implements Transport, PeerRpc {
     const frames = Array.from(messages, encodeRaftFrame);
     const peer = this.#peers.get(to);
     if (peer === undefined) return;
-    for (let at = 0; at < frames.length; at++) peer[messagePort(messages[at]!)].send(frames[at]!);
+    for (let at = 0; at < frames.length; at++) peer[messagePort(messages[at]!)].queue(frames[at]!);
     // Flush now. Raft has already batched the messages, and the peers should get them before this node writes its own log.
     peer.raft.connection?.flush();
     peer.repl.connection?.flush();

@@ -1,6 +1,6 @@
 import { fstatSync, writeFileSync, writeSync } from "node:fs";
 import { basename, relative } from "node:path";
-import { keepTicksFast, keepDebuggerClosed } from "@dister/daemon/internal";
+import { keepDebuggerClosed, keepTicksFast } from "@dister/daemon/internal";
 import { becomeUser, HELPER_ARGUMENT } from "./machine/as-user.ts";
 import { run } from "./run.ts";
 import { FROM_SSH, startPulse } from "./ssh/ssh.ts";

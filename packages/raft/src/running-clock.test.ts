@@ -69,3 +69,15 @@ it("a time just ahead is reached by one timer, also if rounding makes it slightl
   clock.wakeAt(atMs, wake);
   expect(held.dueMs - 1e-6).toBeGreaterThan(atMs);
 });
+
+it("a new timer is kept while the deadline moves back and forth, and an old one follows the deadline", () => {
+  clock.wakeAt(1_050, wake);
+  held.ms = 1_001;
+  clock.wakeAt(1_700, wake);
+  expect(held.dueMs).toBe(1_050);
+  held.ms = 1_040;
+  clock.wakeAt(1_700, wake);
+  expect(held.dueMs).toBe(1_140);
+  clock.wakeAt(1_060, wake);
+  expect(held.dueMs).toBe(1_060);
+});

@@ -1,46 +1,45 @@
 import { execFile, spawnSync } from "node:child_process";
+import { dirname } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
 
+async function bench(name: string, options: readonly string[], env = process.env): Promise<string> {
+  const script = new URL(`../src/${name}.ts`, import.meta.url).pathname;
+  const args = ["--conditions=@dister/source", script, ...options];
+  return (await promisify(execFile)(process.execPath, args, { env })).stdout;
+}
+
 test("a short benchmark of three nodes prints a row per workload", async () => {
-  const main = new URL("../src/cluster.ts", import.meta.url).pathname;
   const options = ["--kinds=put", "--connections=4", "--rounds=1", "--seconds=0.2", "--empty"];
-  const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", main, ...options]);
+  const stdout = await bench("cluster", options);
   expect(stdout).toMatch(/^put, 4 at once, dister +\d+ +[\d.]+/m);
 });
 
 test("a short benchmark through the client prints a row per cell, with its log entries", async () => {
-  const clients = new URL("../src/clients.ts", import.meta.url).pathname;
   const cells = "--cells=put:1,get:4,cas:4,lock:2,watch:6,watch-apart:6";
   const options = ["--systems=dister", cells, "--rounds=1", "--seconds=0.1"];
-  const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", clients, ...options]);
+  const stdout = await bench("clients", options);
   expect(stdout.match(/^[\w-]+:\d+, dister( +[\d.]+){6}$/gm)).toHaveLength(6);
   expect(stdout).toMatch(/^get:4, dister .* 0\.0\d$/m);
 });
 
 test("a short measurement of starts and failures prints a line per time", async () => {
-  const times = new URL("../src/times.ts", import.meta.url).pathname;
-  const { stdout } = await promisify(execFile)(process.execPath, [
-    "--conditions=@dister/source",
-    ...[times, "--keys=100", "--rounds=1", "--idle-seconds=0.1"],
-  ]);
+  const stdout = await bench("times", ["--keys=100", "--rounds=1", "--idle-seconds=0.1"]);
   expect(stdout.match(/\d+ ms, at most \d+ ms$/gm)).toHaveLength(3);
   expect(stdout).toMatch(/an idle node of three uses [\d.]+ % of a core/);
 });
 
 test("a small fleet prints its costs and times, and loses no instance", async () => {
-  const fleet = new URL("../src/fleet.ts", import.meta.url).pathname;
   const options = ["--connections=20", "--services=10", "--samples=5", "--ttl-seconds=6"];
-  const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", fleet, ...options]);
+  const stdout = await bench("fleet", options);
   expect(stdout.match(/^at rest, \w+: [\d.]+ % of a core, \d+ MiB$/gm)).toHaveLength(3);
   expect(stdout.match(/: p50 \d+ ms, p99 \d+ ms, at most \d+ ms; CPU time/gm)).toHaveLength(3);
   expect(stdout).toMatch(/^live instances lost: 0; watches that started again: 0$/m);
 });
 
 test("a few agents print the costs of an idle one and of the servers", async () => {
-  const agents = new URL("../src/agents.ts", import.meta.url).pathname;
   const options = ["--agents=2", "--checks=2", "--seconds=0.1"];
-  const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", agents, ...options]);
+  const stdout = await bench("agents", options);
   expect(stdout).toMatch(/^an idle agent: [\d.]+ % of a core, \d+ MiB\n2 agents: \d passing checks/);
   expect(stdout.match(/^\w+ in term \d+: [\d.]+ % of a core, \d+ MiB$/gm)).toHaveLength(3);
 });
@@ -48,11 +47,26 @@ test("a few agents print the costs of an idle one and of the servers", async () 
 test.skipIf(spawnSync("nginx", ["-v"]).status !== 0)(
   "with real processes behind nginx, a release that fails every request is undone, and a good release is stored",
   async () => {
-    const main = new URL("../src/releases/main.ts", import.meta.url).pathname;
     const times = ["--past=600", "--margin-seconds=1", "--watch-minutes=0"];
     const options = ["--real", "--cases=all-500,plain", "--loads=1x20", "--jobs=2", ...times];
-    const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", main, ...options]);
+    const stdout = await bench("releases/main", options);
     expect(stdout).toMatch(/^bad +all-500 +1 +0 +0 /m);
     expect(stdout).toMatch(/^good plain +0 +0 +1 /m);
+  },
+);
+
+test("the steps of a single write are counted at the leader and at a follower", async () => {
+  const stdout = await bench("write", ["--counts"]);
+  expect(stdout.match(/^ {2}syncs +\d+\.\d$/gm)).toHaveLength(2);
+});
+
+const consul = process.env["CONSUL_PROGRAM"];
+test.skipIf(consul === undefined || ["wrk", "dnsperf"].some((name) => spawnSync(name, ["-h"]).error))(
+  "a short comparison with Consul prints a ratio for each kind of request",
+  async () => {
+    const options = ["--rows=wakes|put|A, 5|balance", "--rounds=1", "--seconds=1"];
+    const env = { ...process.env, PATH: `${dirname(consul!)}:${process.env["PATH"]}` };
+    const stdout = await bench("discovery", options, env);
+    expect(stdout.match(/ \d+ +\d+ +\d+\.\d\d$/gm)).toHaveLength(4);
   },
 );

@@ -222,6 +222,20 @@ export const SHARE_ATTACKS = {
       expectRefusal(await flood(write, { count: 100, atOnce: 1 }), { naming: LIMITS.sessionRecordsBytesMax });
     },
   },
+  replyCacheBytesMax: {
+    "lists of a service, each under a long name of its own": async ({ writer, reader }) => {
+      await writer.must(register(instances(50), "shop1"));
+      const list = async (at: number): Promise<Answer> => {
+        const answer = await reader.send(
+          get(`/v1/health/service/shop1?wait=1s&x=${"!".repeat(7 * KIB)}${at}`),
+          "Consul",
+        );
+        expect(answer.status).toBe(200);
+        return answer;
+      };
+      await sendAll(list, { count: 5_000, atOnce: 8 });
+    },
+  },
   serviceCacheBytesMax: {
     "every kind of balancer for a share full of instances": async (target) => {
       const isRestarted = await roundRobin(target);

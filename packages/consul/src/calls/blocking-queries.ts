@@ -133,7 +133,7 @@ export function waitMsOf(parameters: URLSearchParams): number | undefined {
 function question(url: string, parameters: URLSearchParams): string {
   if (!NOT_IN_QUESTION.some((name) => parameters.has(name))) return url;
   const rest = [...parameters].filter(([name]) => !NOT_IN_QUESTION.includes(name));
-  return `${pathOf(url)}?${new URLSearchParams(rest)}`;
+  return `${pathOf(url)}?${new URLSearchParams(rest).toString()}`;
 }
 
 function bodyKeyOf(asked: string, { prefixes, names }: VisibleNames, sources: BodyKey["sources"]): BodyKey {

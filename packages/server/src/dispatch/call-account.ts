@@ -50,6 +50,7 @@ export class CallAccount {
   readonly #connection: Connection;
   readonly #call: Holding;
   #reply: Holding | undefined;
+  #onSent: (() => void) | undefined;
   #caller: AccountKey = UNKNOWN_CALLER;
   readonly #headBytes: number;
   #bodyBytes = 0;
@@ -150,7 +151,14 @@ export class CallAccount {
     };
   }
 
+  /** Sets the function that runs once, when the reply has been sent or given up. */
+  onSent(listener: () => void): void {
+    this.#onSent = listener;
+  }
+
   sent(): void {
+    this.#onSent?.();
+    this.#onSent = undefined;
     this.#replyBytes = 0;
     this.#reply?.release();
   }

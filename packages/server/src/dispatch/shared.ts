@@ -6,10 +6,9 @@ export type Chunk = string | Uint8Array;
  * and all readers send the same bytes.
  */
 export class SharedChunks {
-  readonly #bytesMax: number;
+  readonly #onChunk: (chunk: Uint8Array) => boolean;
   readonly #chunks: Uint8Array[] = [];
   #source: Iterator<Chunk, void> | undefined;
-  #bytes = 0;
   #failure: unknown;
   /**
    * `open`: more chunks can follow. `complete`: all chunks are stored. `cut`: the text is too long or its source has failed, so
@@ -17,8 +16,9 @@ export class SharedChunks {
    */
   #state: "open" | "complete" | "cut" = "open";
 
-  constructor(bytesMax = Number.POSITIVE_INFINITY) {
-    this.#bytesMax = bytesMax;
+  /** @param onChunk - gets each stored chunk, and returns whether there is room for more. */
+  constructor(onChunk: (chunk: Uint8Array) => boolean = () => true) {
+    this.#onChunk = onChunk;
   }
 
   /** All chunks, once the whole text is stored. */
@@ -47,6 +47,8 @@ export class SharedChunks {
       const { value, done } = source.next();
       if (done === true) {
         this.#state = "complete";
+        // A finished generator can still refer to its arguments.
+        this.#source = [].values();
         return false;
       }
       this.#chunks.push(typeof value === "string" ? Buffer.from(value) : value);
@@ -55,8 +57,7 @@ export class SharedChunks {
       this.#failure = error;
       return false;
     }
-    this.#bytes += this.#chunks.at(-1)!.length;
-    if (this.#bytes > this.#bytesMax) this.#state = "cut";
+    if (!this.#onChunk(this.#chunks.at(-1)!)) this.#state = "cut";
     return true;
   }
 }

@@ -143,9 +143,8 @@ export class HttpExchange implements ApiRequest {
     const { data, encoding } = body;
     const { replies } = this.#listener;
     if (this.#cachedBody !== undefined) {
-      const payload = replies.repeat(this.#cachedBody, this.account);
-      reservePayload(payload, this.account);
-      return this.#listener.send(this.#response, status, headers, payload);
+      reservePayload(this.#cachedBody, this.account);
+      return this.#listener.send(this.#response, status, headers, this.#cachedBody);
     }
     const value: unknown = data instanceof Shared ? data.value : data;
     if (bare === undefined || typeof value !== "string") {

@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 import { type AccountName, type BodyKey, type Clock, type Scheduler, sleep } from "@dister/types/internal";
 import type { Accounts } from "../dispatch/accounts.ts";
 import { type CallAccount, GENERATED_BYTES, SMALL_REPLY_BYTES } from "../dispatch/call-account.ts";
-import { CHUNK_CHARS, chunksOf, isSmall, jsonChunks } from "../dispatch/json-chunks.ts";
+import { chunksOf, isSmall, jsonChunks } from "../dispatch/json-chunks.ts";
 import type { Chunk } from "../dispatch/shared.ts";
 import { BodyCache } from "./body-cache.ts";
 
@@ -40,7 +40,7 @@ export class LargeReplies {
 
   /** @returns the JSON text of a small value, or a stream for a large one. */
   encode(value: unknown, account: CallAccount, key?: BodyKey): Chunk | Readable {
-    if (key !== undefined) return this.#stream(this.cache.fill(key, jsonChunks(value)), account);
+    if (key !== undefined) return this.#stream(this.cache.read(key, jsonChunks(value), account), account);
     return isSmall(value) ? JSON.stringify(value) : this.#stream(jsonChunks(value), account);
   }
 
@@ -64,20 +64,13 @@ export class LargeReplies {
 
   /** As {@link encode}, for the parts of a text. */
   join(texts: Iterable<string>, account: CallAccount, key?: BodyKey): Chunk | Readable {
-    const cached = key && this.cache.get(key);
-    if (cached !== undefined) return this.repeat(cached, account);
     const own = chunksOf(texts, CHUNK_TEXTS);
-    return this.#stream(key === undefined ? own : this.cache.fill(key, own), account);
+    return this.#stream(key === undefined ? own : this.cache.read(key, own, account), account);
   }
 
   hasSmallBody(key: BodyKey): boolean {
     const cached = this.cache.get(key);
     return cached !== undefined && cached.length <= SMALL_REPLY_BYTES;
-  }
-
-  /** Returns a body of the cache, or a stream of its parts if it is so long that its caller must be seen to make progress. */
-  repeat(body: Uint8Array, account: CallAccount): Chunk | Readable {
-    return body.length <= GENERATED_BYTES ? body : this.#stream(partsOf(body), account);
   }
 
   #stream(chunks: Iterator<Chunk, void>, account: CallAccount): Chunk | Readable {
@@ -123,8 +116,4 @@ function countChunk(chunk: Chunk, longest: number, account: CallAccount): number
 export function reservePayload(payload: Chunk | Readable, account: CallAccount): void {
   const bytes = payload instanceof Readable ? GENERATED_BYTES : payload.length;
   if (bytes > SMALL_REPLY_BYTES) account.sending(bytes);
-}
-
-function* partsOf(body: Uint8Array): Generator<Chunk, void> {
-  for (let at = 0; at < body.length; at += CHUNK_CHARS) yield body.subarray(at, at + CHUNK_CHARS);
 }

@@ -254,6 +254,8 @@ export const LIMITS = Object.freeze({
    * endpoints. Beyond it, the least recently used entries are removed.
    */
   serviceCacheBytesMax: 48 * MIB,
+  /** Memory for the encoded replies that one port keeps. Beyond it, the least recently used ones are removed. */
+  replyCacheBytesMax: 8 * MIB,
   /** Number of services that get their own metrics. Each needs several time series. */
   metricServicesMax: 1_000,
   /** Number of instances, across all services, that get their own metrics. */

@@ -22,8 +22,8 @@ it("shared chunks are generated once, by whichever reader is ahead", () => {
 });
 
 it("beyond the limit of shared chunks, each reader gets the rest from its own source", () => {
-  let bytes = 0;
-  const shared = new SharedChunks(({ length }) => (bytes += length) <= 3);
+  let count = 0;
+  const shared = new SharedChunks(() => ++count < 2);
   const texts = [[...shared.read(source([]))], [...shared.read(source([]))]];
   expect(texts.map((chunks) => chunks.join(""))).toEqual(["aabbccdd", "aabbccdd"]);
   expect(texts[0]!.filter((chunk) => typeof chunk !== "string")).toHaveLength(2);

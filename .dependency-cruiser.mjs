@@ -38,13 +38,13 @@ const APPS = {
 };
 // The two programs share the code for their own process. The command line imports nothing else of the daemon.
 const SHARED_BY_PROGRAMS = { "apps-cli": ["^apps/daemon/src/process/"] };
-const folder = (names) => names.map((name) => (name in APPS ? `^apps/${name}/` : `^packages/${name}/`));
+const directory = (names) => names.map((name) => (name in APPS ? `^apps/${name}/` : `^packages/${name}/`));
 const rule = (name, from, allowed) => ({
   name,
   severity: "error",
   comment: `${name} imports only ${allowed.join(", ") || "nothing of ours"}`,
   from: { path: from, pathNot: "\\.test\\.ts$|/test/|/bench/|/tsup\\.config\\.ts$" },
-  to: { path: "^(packages|apps|tools)/", pathNot: [from, ...folder(allowed), ...(SHARED_BY_PROGRAMS[name] ?? [])] },
+  to: { path: "^(packages|apps|tools)/", pathNot: [from, ...directory(allowed), ...(SHARED_BY_PROGRAMS[name] ?? [])] },
 });
 
 // The tests of a package load only that package, what it imports (also indirectly), `@dister/testing`, and the following. Tests
@@ -58,15 +58,15 @@ const withImports = (name) => [name, ...IMPORTS[name].flatMap(withImports)];
 const testRule = (name) => ({
   name: `tests-of-${name}`,
   severity: "error",
-  from: { path: folder([name]) },
+  from: { path: directory([name]) },
   to: {
     path: "^(packages|apps)/",
-    pathNot: folder([name, "testing", ...(ONLY_IN_TESTS[name] ?? [])].flatMap(withImports)),
+    pathNot: directory([name, "testing", ...(ONLY_IN_TESTS[name] ?? [])].flatMap(withImports)),
   },
 });
 
-// The folders of the store, each with those that it may import. `backup` also uses the list of tables in the root.
-const STORE_FOLDERS = {
+// The directories of the store, each with those that it may import. `backup` also uses the list of tables in the root.
+const STORE_DIRECTORIES = {
   codec: [],
   core: ["codec"],
   sqlite: ["codec", "core", "state-version\\.ts"],
@@ -82,7 +82,7 @@ const STORE_FOLDERS = {
   owners: ["codec", "core", "keys", "services", "leases", "machines", "requests"],
   backup: ["codec", "core", "snapshot", "keys", "services", "tables\\.ts", "state\\.ts", "state-version\\.ts"],
 };
-// The folders of the other packages, lowest first: each imports only those before it, and never the files in the root of `src`.
+// The directories of the other packages, lowest first: each imports only those before it, and never the files in the root of `src`.
 const LAYERS = {
   "packages/types": [
     "base",
@@ -124,7 +124,7 @@ const LAYERS = {
     "peers",
     "cluster/identity",
     "cluster/discovery",
-    "cluster/founding",
+    "cluster/bootstrap",
     "cluster/membership",
     "cluster/member-state\\.ts",
     "gateway",
@@ -173,12 +173,12 @@ const LAYERS = {
   ],
 };
 const layers = (names) => Object.fromEntries(names.map((name, at) => [name, names.slice(0, at)]));
-const folderRules = (root, folders) =>
-  Object.entries(folders).map(([folder, allowed]) => ({
-    name: `${root}/src/${folder}`,
+const directoryRules = (root, directories) =>
+  Object.entries(directories).map(([directory, allowed]) => ({
+    name: `${root}/src/${directory}`,
     severity: "error",
-    from: { path: `^${root}/src/${folder}(/|$)`, pathNot: "\\.test\\.ts$" },
-    to: { path: `^${root}/src/`, pathNot: `^${root}/src/(${[folder, ...allowed].join("|")})(/|$)` },
+    from: { path: `^${root}/src/${directory}(/|$)`, pathNot: "\\.test\\.ts$" },
+    to: { path: `^${root}/src/`, pathNot: `^${root}/src/(${[directory, ...allowed].join("|")})(/|$)` },
   }));
 
 export default {
@@ -188,8 +188,8 @@ export default {
     ...Object.entries(MAY).map(([name, allowed]) => rule(`packages-${name}`, `^packages/${name}/`, allowed)),
     ...Object.entries(APPS).map(([name, allowed]) => rule(`apps-${name}`, `^apps/${name}/`, allowed)),
     ...Object.keys(IMPORTS).map(testRule),
-    ...folderRules("packages/store", STORE_FOLDERS),
-    ...Object.entries(LAYERS).flatMap(([root, names]) => folderRules(root, layers(names))),
+    ...directoryRules("packages/store", STORE_DIRECTORIES),
+    ...Object.entries(LAYERS).flatMap(([root, names]) => directoryRules(root, layers(names))),
     {
       name: "features-know-no-transport",
       comment: "features get a call from the dispatcher, never a socket",

@@ -1,4 +1,4 @@
-// A node inside your own program: no other process, the data in a folder.
+// A node inside your own program: no other process, the data in a directory.
 import "./suitable-node.mjs";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +13,7 @@ let node = await createNode(config);
 await connect({ urls: node.url }).kv.set("greeting", "hello");
 await node.stop();
 
-node = await createNode(config); // The same folder: the same node, the same data.
+node = await createNode(config); // The same directory: the same node, the same data.
 console.log(await connect({ urls: node.url }).kv.get("greeting"));
 await node.stop();
 rmSync(SavePath, { recursive: true });

@@ -5,7 +5,7 @@ import { defineConfig } from "tsup";
 // This entry contains its part of `@dister/testing`, which is only a development dependency.
 const testing = { testing: "src/testing/index.ts" };
 
-// The three builds run at the same time, so none of them can clean the folder that they share.
+// The three builds run at the same time, so none of them can clean the directory that they share.
 rmSync("dist", { recursive: true, force: true });
 
 export default defineConfig([

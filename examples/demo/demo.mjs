@@ -13,13 +13,13 @@ const DISTER = join(import.meta.dirname, "../../apps/cli/bin/dister.js");
 /** Each instance stands for a machine. Instances need names only because they share this machine. */
 const INSTANCES = ["a", "b"];
 
-const folder = mkdtempSync(join(tmpdir(), "dister-demo-"));
+const directory = mkdtempSync(join(tmpdir(), "dister-demo-"));
 const ending = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => ending.abort());
 
 step("A cluster of three nodes");
 const cluster = await startTestCluster(3);
-const env = { ...process.env, DISTER_URL: cluster.urls.join(), DISTER_TOKEN: "", XDG_STATE_HOME: folder };
+const env = { ...process.env, DISTER_URL: cluster.urls.join(), DISTER_TOKEN: "", XDG_STATE_HOME: directory };
 const consoleUrl = `${cluster.urls[0]}/ui/#/services/shop`;
 console.log(`Follow the demo in the console: ${consoleUrl}`);
 const commands = [];
@@ -56,7 +56,7 @@ try {
   ending.abort();
   await Promise.all(commands);
   await cluster.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 }
 
 function step(title) {

@@ -102,7 +102,7 @@ spec:
             - { name: DISTER_MINNODE, value: "3" }
             - { name: DISTER_PEERS, value: dister-peers }
             - { name: DISTER_API_INSECURE, value: "true" }
-            - { name: DISTER_BACKUPS_FOLDER, value: /backups }
+            - { name: DISTER_BACKUPS_DIRECTORY, value: /backups }
             - { name: DISTER_BACKUPS_KEEP, value: "7" }
             - name: NAMESPACE
               valueFrom: { fieldRef: { fieldPath: metadata.namespace } }

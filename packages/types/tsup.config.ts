@@ -1,7 +1,12 @@
 import { library } from "@dister/build";
 import { defineConfig } from "tsup";
 
-const folders = ["api", "schemas", "system"];
+const directories = ["api", "schemas", "system"];
 export default defineConfig(
-  library("src/index.ts", "src/internal.ts", "src/system.ts", ...folders.map((folder) => `src/${folder}/index.ts`)),
+  library(
+    "src/index.ts",
+    "src/internal.ts",
+    "src/system.ts",
+    ...directories.map((directory) => `src/${directory}/index.ts`),
+  ),
 );

@@ -68,7 +68,7 @@ test("a join that was interrupted over an hour ago succeeds after dister node rm
   const token = await invite("client");
   await two.setUp("join", token);
   rmSync(obstacle, { recursive: true });
-  const later = join(site.folder, "later.cjs");
+  const later = join(site.directory, "later.cjs");
   writeFileSync(later, "const { now } = Date; Date.now = () => now() + 3_660_000;");
   site.env["NODE_OPTIONS"] = `--require=${later}`;
   await one.stop();
@@ -185,13 +185,13 @@ test("the copy of a client node joins under another name after dister leave --fo
 });
 
 test("a node gets the right for a service through a new invitation", async () => {
-  const folder = join(site.folder, "services");
-  mkdirSync(folder);
-  writeFileSync(join(folder, "web.json"), JSON.stringify({ service: { name: "web" } }));
+  const directory = join(site.directory, "services");
+  mkdirSync(directory);
+  writeFileSync(join(directory, "web.json"), JSON.stringify({ service: { name: "web" } }));
   const joinWithFiles = async (...options: string[]): Promise<void> => {
     await expectToJoin(two, await site.invite(one, "--role", "client", ...options));
     await two.stop();
-    two.configure({ Agent: { folder, tokenFile: join(two.dir, "node.token") } });
+    two.configure({ Agent: { directory, tokenFile: join(two.dir, "node.token") } });
     await done(two.start());
   };
   await joinWithFiles();
@@ -202,7 +202,7 @@ test("a node gets the right for a service through a new invitation", async () =>
 });
 
 test("a restored server needs the secret of its backup, and init ends once it has that", async () => {
-  const backup = join(site.folder, "last.backup");
+  const backup = join(site.directory, "last.backup");
   await done(site.admin(one, "snapshot", "save", backup));
   await one.stop();
   await done(two.setUp("init"));

@@ -6,7 +6,7 @@ import { until } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { ask, SOAK, supervisedServices } from "./supervised.ts";
 
-const { folder, startService, instancesOf, dister } = await supervisedServices();
+const { directory, startService, instancesOf, dister } = await supervisedServices();
 
 async function outputOf(...argv: string[]): Promise<string> {
   const io = dister(argv);
@@ -29,7 +29,7 @@ test("a version is rejected during its bake: --wait fails, notify runs, and stat
     visit(port, { "x-forwarded-for": `198.18.${++count >> 8}.${count & 255}` }, { buys });
   for (let number = 0; number < 30; number++) await visitor(true);
 
-  const notice = join(folder, "notice");
+  const notice = join(directory, "notice");
   const notify = `echo "$DISTER_EVENT $DISTER_ROUTE" > ${notice}.new && mv ${notice}.new ${notice}`;
   const deploy = dister(["deploy", "shop", "r2", "FAILS=checkout", "--wait", "--notify", notify, ...SOAK]);
   let isOver = false;

@@ -7,12 +7,12 @@ import { Site, type TestMachine } from "./machines.ts";
 const DAY_MS = 86_400_000;
 /** Of the Debian package `faketime`. It also moves the clock of OpenSSL. */
 const LIBRARY = (existsSync("/usr/lib") ? readdirSync("/usr/lib") : [])
-  .map((folder) => `/usr/lib/${folder}/faketime/libfaketimeMT.so.1`)
+  .map((directory) => `/usr/lib/${directory}/faketime/libfaketimeMT.so.1`)
   .find(existsSync);
 
 const site = new Site();
 afterAll(() => site.close());
-const offsetFile = join(site.folder, "offset");
+const offsetFile = join(site.directory, "offset");
 
 function setDay(day: number): void {
   writeFileSync(`${offsetFile}.new`, `+${day}d\n`);
@@ -36,7 +36,7 @@ test.skipIf(LIBRARY === undefined)(
       FAKETIME_DONT_FAKE_MONOTONIC: "1",
       FAKETIME_DISABLE_SHM: "1",
     });
-    const all = await site.found();
+    const all = await site.bootstrap();
     const [one, two, three, agent] = all;
     const live = async (days: readonly number[], ...running: readonly TestMachine[]): Promise<void> => {
       for (const day of days) {

@@ -160,7 +160,7 @@ describe("status", () => {
     ]);
   });
 
-  test("shows the fullest shares, and the largest callers of the resources that are in use", async () => {
+  test("shows the fullest quotas, and the largest callers of the resources that are in use", async () => {
     const owners = [{ owner: "shop", used: { ...byResource(() => 0), leases: 9 }, share: byResource(() => 10) }];
     const callers = [
       { caller: "(all)", resource: "waitBytes", used: 3_072, allowed: 8_192 },

@@ -11,16 +11,16 @@ import { FakeApi } from "./fake-api.ts";
 
 let api: FakeApi;
 let io: Capture;
-let folder: string;
+let directory: string;
 
 beforeEach(async () => {
   api = await FakeApi.start();
   io = new Capture({ DISTER_URL: api.url });
-  folder = mkdtempSync(join(tmpdir(), "dister-commands-"));
+  directory = mkdtempSync(join(tmpdir(), "dister-commands-"));
 });
 afterEach(async () => {
   await api.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const dister = (...argv: string[]): Promise<number> => run(argv, io);
@@ -48,7 +48,7 @@ describe("kv", () => {
 
   test("set reads a file or standard input without changes", async () => {
     api.on("POST /kv", { logid: 10_001, changed: 1 });
-    const file = join(folder, "value");
+    const file = join(directory, "value");
     writeFileSync(file, "\ufeffgrün\n");
     expect(await dister("kv", "set", "f", `@${file}`)).toBe(0);
     // Split within a character.
@@ -60,7 +60,7 @@ describe("kv", () => {
 
   test.each(["put", "set"])("%s reads @FILE, and stores a doubled @ as a single one", async (command) => {
     api.on("POST /kv", { logid: 10_001, changed: 1 });
-    const file = join(folder, "value");
+    const file = join(directory, "value");
     writeFileSync(file, "@content");
     for (const value of [[`@${file}`], ["--file", file], ["@@alice"], ["@@@"], ["a@@b"]]) {
       expect(await dister("kv", command, "k", ...value), io.err).toBe(0);
@@ -75,7 +75,7 @@ describe("kv", () => {
     expect(io.err).toContain(
       "invalid value: got more than 1048576 bytes from standard input, expected at most 1048576",
     );
-    expect(await dister("kv", "set", "a", `@${join(folder, "none")}`)).toBe(2);
+    expect(await dister("kv", "set", "a", `@${join(directory, "none")}`)).toBe(2);
     expect(io.err).toMatch(/cannot read the file \S*none \(ENOENT\)/);
     expect(api.requests).toEqual([]);
   });
@@ -266,6 +266,6 @@ test.each([
   ["--address", "10.0.0.256", "expected an address or a DNS name"],
   ["--group", "", "1 to 128 characters"],
 ])("init rejects %s '%s' as wrong usage", async (option, value, message) => {
-  expect(await dister("init", "--dir", folder, option, value)).toBe(2);
+  expect(await dister("init", "--dir", directory, option, value)).toBe(2);
   expect(io.err).toContain(message);
 });

@@ -22,13 +22,13 @@ beforeEach(async () => {
 
 const kv = (...argv: string[]): Promise<number> => run(["kv", ...argv], io);
 
-function folderWith(files: Record<string, Value>): string {
-  const folder = mkdtempSync(join(root, "folder-"));
+function directoryWith(files: Record<string, Value>): string {
+  const directory = mkdtempSync(join(root, "directory-"));
   for (const [name, value] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), value);
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), value);
   }
-  return folder;
+  return directory;
 }
 
 async function stored(): Promise<Record<string, Value>> {
@@ -44,25 +44,26 @@ function answer(text: string, meanwhile?: () => Promise<unknown>): void {
   io.stdin = Object.assign(typed(), { isTTY: true });
 }
 
-describe("kv import of a folder", () => {
-  const prune = (folder: string, ...more: string[]) => kv("import", folder, "--prefix", "shop/", "--prune", ...more);
+describe("kv import of a directory", () => {
+  const prune = (directory: string, ...more: string[]) =>
+    kv("import", directory, "--prefix", "shop/", "--prune", ...more);
   const KEYS = { "shop/same": "1", "shop/env": "A=1\n", "shop/old": "", shopping: "" };
   const FILES = { same: "1", env: "A=2\n" };
   beforeEach(() => client.kv.set(KEYS, { flags: "7" }).then(() => undefined));
 
   test("shows the difference, and writes only that, in one entry", async () => {
-    const folder = folderWith({ ...FILES, "a/logo": Uint8Array.of(0, 255), ".git/HEAD": "", "a/.gitkeep": "" });
-    symlinkSync("same", join(folder, "link"));
+    const directory = directoryWith({ ...FILES, "a/logo": Uint8Array.of(0, 255), ".git/HEAD": "", "a/.gitkeep": "" });
+    symlinkSync("same", join(directory, "link"));
     await client.kv.set("shop/leased", "", { ttlMs: 3_600_000 });
     const before = await stored();
-    expect(await prune(folder, "--dry-run", "--show-values")).toBe(0);
+    expect(await prune(directory, "--dry-run", "--show-values")).toBe(0);
     expect(io.out).toBe(
       "added shop/a/logo\nadded shop/link\nchanged shop/env\n--- shop/env\n+++ shop/env\n@@ -1,1 +1,1 @@\n-A=1\n+A=2\n" +
         "removed shop/old\ndry run: 2 added, 1 changed, 1 removed, 1 unchanged\n",
     );
-    expect([await prune(folder, "--check"), await stored()]).toEqual([8, before]);
+    expect([await prune(directory, "--check"), await stored()]).toEqual([8, before]);
 
-    expect([await prune(folder, "-m", "why"), await prune(folder, "--check")]).toEqual([0, 0]);
+    expect([await prune(directory, "-m", "why"), await prune(directory, "--check")]).toEqual([0, 0]);
     const written = { "shop/env": "A=2\n", "shop/link": "1", "shop/a/logo": Uint8Array.of(0, 255) };
     expect(await stored()).toEqual({ ...before, ...written, "shop/old": undefined });
     const { modifyIndex } = (await client.kv.record("shop/link"))!;
@@ -71,42 +72,46 @@ describe("kv import of a folder", () => {
   });
 
   test("removes nothing without --prune", async () => {
-    expect(await kv("import", folderWith({ ...FILES, zone: "" }), "--prefix", "shop/")).toBe(0);
+    expect(await kv("import", directoryWith({ ...FILES, zone: "" }), "--prefix", "shop/")).toBe(0);
     expect(await stored()).toHaveProperty(["shop/old"]);
   });
 
   test.each(["new", "env", "old", "same"])("writes nothing if the key %s changes meanwhile", async (name) => {
     answer("y", () => client.kv.set(`shop/${name}`, "other"));
-    expect(await prune(folderWith({ ...FILES, new: "" }))).toBe(8);
+    expect(await prune(directoryWith({ ...FILES, new: "" }))).toBe(8);
     expect(await stored()).toEqual({ ...KEYS, [`shop/${name}`]: "other" });
   });
 
   const withLink = (target: string) => () => {
-    const folder = folderWith({ ...FILES, ".git/config": "", "sub/a": "", "../secret": "" });
-    symlinkSync(target, join(folder, "link"));
-    return prune(folder);
+    const directory = directoryWith({ ...FILES, ".git/config": "", "sub/a": "", "../secret": "" });
+    symlinkSync(target, join(directory, "link"));
+    return prune(directory);
   };
   test.each([
-    ["an empty folder", () => prune(folderWith({ ".gitkeep": "" }), "--force"), "contains no keys"],
+    ["an empty directory", () => prune(directoryWith({ ".gitkeep": "" }), "--force"), "contains no keys"],
     ["empty input", () => prune("-", "--force"), "contains no keys"],
-    ["a missing folder", () => prune(join(root, "missing")), "ENOENT"],
-    ["the parent folder", () => prune(folderWith({ "shop/same": "1" })), "would remove 3 of 3 keys"],
-    ["no prefix", () => kv("import", folderWith(FILES), "--prune", "--force"), "ends with a slash"],
+    ["a missing directory", () => prune(join(root, "missing")), "ENOENT"],
+    ["the parent directory", () => prune(directoryWith({ "shop/same": "1" })), "would remove 3 of 3 keys"],
+    ["no prefix", () => kv("import", directoryWith(FILES), "--prune", "--force"), "ends with a slash"],
     [
       "an empty prefix",
-      () => kv("import", folderWith(FILES), "--prefix", "", "--prune", "--force"),
+      () => kv("import", directoryWith(FILES), "--prefix", "", "--prune", "--force"),
       "ends with a slash",
     ],
     [
       "a prefix without a slash",
-      () => kv("import", folderWith(FILES), "--prefix", "shop", "--prune"),
+      () => kv("import", directoryWith(FILES), "--prefix", "shop", "--prune"),
       "ends with a slash",
     ],
-    ["a large file", () => prune(folderWith({ ...FILES, z: "x".repeat(2 ** 20 + 1) })), "at most 1048576"],
-    ["a value too large for JSON", () => prune(folderWith({ ...FILES, z: "\u0001".repeat(2 ** 20) })), "bytes of JSON"],
-    ["a link to the outside", withLink("../secret"), "in the same folder"],
-    ["a link into .git", withLink(".git/config"), "in the same folder"],
-    ["a link to a folder", withLink("sub"), "a regular file"],
+    ["a large file", () => prune(directoryWith({ ...FILES, z: "x".repeat(2 ** 20 + 1) })), "at most 1048576"],
+    [
+      "a value too large for JSON",
+      () => prune(directoryWith({ ...FILES, z: "\u0001".repeat(2 ** 20) })),
+      "bytes of JSON",
+    ],
+    ["a link to the outside", withLink("../secret"), "in the same directory"],
+    ["a link into .git", withLink(".git/config"), "in the same directory"],
+    ["a link to a directory", withLink("sub"), "a regular file"],
     ["a broken link", withLink("missing"), "ENOENT"],
   ])("refuses %s", async (_name, command, text) => {
     expect(await command()).not.toBe(0);
@@ -114,7 +119,7 @@ describe("kv import of a folder", () => {
   });
 
   test("removes most keys with --force", async () => {
-    expect(await prune(folderWith({ a: "" }), "--force")).toBe(0);
+    expect(await prune(directoryWith({ a: "" }), "--force")).toBe(0);
     expect(await stored()).toEqual({ "shop/a": "", shopping: "" });
   });
 
@@ -177,7 +182,7 @@ describe("kv edit", () => {
   });
 
   test("does not remove a file of the user", async () => {
-    const file = join(folderWith({ draft: "1" }), "draft");
+    const file = join(directoryWith({ draft: "1" }), "draft");
     expect([await edit("true", "--file", file), await stored(), existsSync(file)]).toEqual([0, { k: "1" }, true]);
   });
 

@@ -12,10 +12,10 @@ import { Capture } from "./capture.ts";
 import { CAN_SWITCH_USER, OTHER_UID } from "./other-user.ts";
 import { ask, MAIN, supervisedServices } from "./supervised.ts";
 
-const { node, folder, program, startRun, startService, instancesOf, currentOf, settled, store } =
+const { node, directory, program, startRun, startService, instancesOf, currentOf, settled, store } =
   await supervisedServices();
-const bin = join(folder, "bin");
-const CALLS = join(folder, "ssh-calls");
+const bin = join(directory, "bin");
+const CALLS = join(directory, "ssh-calls");
 const SCRIPTS = {
   dister: `exec ${process.execPath} ${MAIN} "$@"`,
   ssh: `while [ "$1" != -- ]; do shift; done
@@ -35,11 +35,11 @@ cd /; DISTER_URL=${node.url} exec sh -c "exec $3"`,
 mkdirSync(bin);
 for (const [name, text] of Object.entries(SCRIPTS))
   writeFileSync(join(bin, name), `#!/bin/sh\n${text}`, { mode: 0o755 });
-chmodSync(folder, 0o755);
+chmodSync(directory, 0o755);
 
 /** Creates a Git repository with a dister.yaml, and returns a function that starts a shell script in it. */
 function checkout(service: string, ...lines: string[]) {
-  const cwd = join(folder, `checkout-of-${service}`);
+  const cwd = join(directory, `checkout-of-${service}`);
   mkdirSync(cwd);
   const web = { command: program, check: "/up" };
   const text = [`service: ${service}`, "strategy: canary", `processes: ${JSON.stringify({ web })}`, ...lines].join(
@@ -74,7 +74,7 @@ describe("through SSH", () => {
   });
 
   test("a bare deploy runs the release command of the present commit, and outlasts the loss of its host", async () => {
-    const gate = join(folder, "gate");
+    const gate = join(directory, "gate");
     const migrate = `echo migrating $RELEASE; until [ -e ${gate} ]; do sleep 0.1; done`;
     const sh = checkout("bare", "hosts: [lost, spare]", `release-command: ${JSON.stringify(migrate)}`, "soak: 0");
     const { port } = await startService("bare", 1);
@@ -129,7 +129,7 @@ describe("through SSH", () => {
       expect.stringMatching(/saved-hanging-4.*not answered within 20 s/),
     ]);
     await until(() => overloaded.output.includes("still waiting for saved-slow-4"));
-    writeFileSync(join(folder, "checkout-of-overloaded", "answer"), "");
+    writeFileSync(join(directory, "checkout-of-overloaded", "answer"), "");
     expect((await overloaded.ended).code, overloaded.output).toBe(0);
   });
 
@@ -168,7 +168,7 @@ describe("through SSH", () => {
   });
 });
 
-test.runIf(CAN_SWITCH_USER)("the file of another user in a folder such as /tmp is not used", async () => {
+test.runIf(CAN_SWITCH_USER)("the file of another user in a directory such as /tmp is not used", async () => {
   const sh = checkout("planted", "hosts: [one]", "verify: touch attacked");
   const { code, stderr } = await sh(`chown ${OTHER_UID} dister.yaml; chmod 1777 .; dister deploy planted v1`).ended;
   expect([code, stderr]).toEqual([2, expect.stringContaining("another user owns it")]);

@@ -7,7 +7,7 @@ import { hasProc, until } from "@dister/testing/internal";
 import { describe, test } from "vitest";
 import { ask, SOAK, supervisedServices } from "./supervised.ts";
 
-const { node, store, currentOf, folder, program, startRun, startService, instancesOf, settled, dister } =
+const { node, store, currentOf, directory, program, startRun, startService, instancesOf, settled, dister } =
   await supervisedServices();
 const { client } = node;
 const POST = { method: "POST" };
@@ -22,11 +22,11 @@ describe.concurrent("a rollout", () => {
     const { port } = await startService("slow", 3, "--", ...gate, ...program);
     const change = dister(["env", "set", "slow", "NAME=b", "--soak", "0", "--verify", "sleep 3600"]);
     await change.seen(/verifying/);
-    writeFileSync(join(folder, "slow-start"), "");
+    writeFileSync(join(directory, "slow-start"), "");
     await abortRollout(client, "slow");
     await until(async () => (await nameAt(port)) === "a");
     for (let count = 0; count < 20; count++) expect(await nameAt(port)).toBe("a");
-    rmSync(join(folder, "slow-start"));
+    rmSync(join(directory, "slow-start"));
     expect(await change.ended).toBe(11);
     await settled("slow", 3, "#1");
   });
@@ -107,9 +107,9 @@ describe.concurrent("a rollout", () => {
   });
 
   test("does not stop an exclusive process for a release that does not exist", async ({ expect }) => {
-    mkdirSync(join(folder, "r1"));
+    mkdirSync(join(directory, "r1"));
     await store("single", "RELEASE=r1");
-    startRun("single", ["--strategy", "recreate", "--cwd", `${folder}/$RELEASE`]);
+    startRun("single", ["--strategy", "recreate", "--cwd", `${directory}/$RELEASE`]);
     // The first measurement of the memory would otherwise arrive between the two reports that are compared.
     if (hasProc()) await until(async () => (await settled("single", 1, "#1"))[0]!.memoryBytes !== undefined);
     const before = await settled("single", 1, "#1");
@@ -118,7 +118,7 @@ describe.concurrent("a rollout", () => {
     expect(await settled("single", 1, "#1")).toEqual(before);
   });
 
-  test("does not pretend to deploy to a mistyped service, or to a program without release folders", async ({
+  test("does not pretend to deploy to a mistyped service, or to a program without release directories", async ({
     expect,
   }) => {
     await startService("plain", 1);

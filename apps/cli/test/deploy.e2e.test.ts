@@ -6,7 +6,7 @@ import { until, WITHOUT_ROOT } from "@dister/testing/internal";
 import { describe, test } from "vitest";
 import { ask, MAIN, SOAK, supervisedServices } from "./supervised.ts";
 
-const { node, store, folder, program, startRun, instancesOf, processesOf, startService, settled, dister } =
+const { node, store, directory, program, startRun, instancesOf, processesOf, startService, settled, dister } =
   await supervisedServices();
 const LONG_SOAK = ["--soak", "1h"];
 
@@ -94,14 +94,14 @@ describe.concurrent("rollback during a rollout", () => {
 describe.concurrent("dister.yaml", () => {
   /** Stores a file for a service, and returns the options that name it. */
   function fileOf(service: string, processes: object): string[] {
-    const path = join(folder, `${service}.yaml`);
+    const path = join(directory, `${service}.yaml`);
     writeFileSync(
       path,
       JSON.stringify({ service, cwd: `${service}/$RELEASE`, fetch: "true", soak: 0, strategy: "canary", processes }),
     );
     return ["--file", path];
   }
-  const run = (service: string, type: string) => startRun(service, ["--process", type, "--base-dir", folder, "--"]);
+  const run = (service: string, type: string) => startRun(service, ["--process", type, "--base-dir", directory, "--"]);
 
   test("brings a new command to two process types, which one rollback reverts, also without the cluster (V11)", async ({
     expect,
@@ -122,13 +122,19 @@ describe.concurrent("dister.yaml", () => {
     expect(await deploy("r2", "new")).toMatch(
       /^exit 0\ncluster: [^\n]+\nrelease: r1 -> r2\nweb.command: .* old -> .* new\n.*on 2 instances/s,
     );
-    expect(await ask(port)).toMatchObject({ args: ["new"], cwd: expect.stringContaining(join(folder, "site", "r2-")) });
+    expect(await ask(port)).toMatchObject({
+      args: ["new"],
+      cwd: expect.stringContaining(join(directory, "site", "r2-")),
+    });
     expect(await outputOf("scale", "site", "web=2")).toMatch(/^exit 0.*1 of 1 instance followed/s);
     await settled("site", 3, "#2");
 
-    const local = ["rollback", "site", "--local", "--state-dir", join(folder, "state"), "--api", "127.0.0.1:1"];
+    const local = ["rollback", "site", "--local", "--state-dir", join(directory, "state"), "--api", "127.0.0.1:1"];
     expect(await outputOf(...local)).toMatch(/^exit 0.*is back at r1; 2 of 2 instances followed/s);
-    expect(await ask(port)).toMatchObject({ args: ["old"], cwd: expect.stringContaining(join(folder, "site", "r1-")) });
+    expect(await ask(port)).toMatchObject({
+      args: ["old"],
+      cwd: expect.stringContaining(join(directory, "site", "r1-")),
+    });
     await settled("site", 3, "#1");
     expect(await outputOf("rollback", "site")).toMatch(/^exit 8\n.*dister reconcile site/);
     expect(await outputOf("reconcile", "site")).toMatch(/^exit 13.*--take-cluster.*release: r2 -> r1/s);
@@ -153,8 +159,8 @@ describe.concurrent("dister.yaml", () => {
   }) => {
     const file = fileOf("confined", { web: { command: program } });
     await outputOf("deploy", "confined", "r1", ...file);
-    mkdirSync(join(folder, "base"));
-    startRun("confined", ["--base-dir", join(folder, "base"), "--"]);
+    mkdirSync(join(directory, "base"));
+    startRun("confined", ["--base-dir", join(directory, "base"), "--"]);
     const [before] = await settled("confined", 1, "#1");
     writeFileSync(
       file[1]!,

@@ -1,4 +1,4 @@
-// Programs whose local node is down use the servers. The scene of tools/chaos shows the same with `dister run` on several machines.
+// Programs whose local node is down use the servers. The scenario of tools/chaos shows the same with `dister run` on several machines.
 
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -16,7 +16,7 @@ function published(machine: TestMachine): { urls: string[]; ca?: string } {
 }
 
 /** Sets up a server and an agent. */
-async function found(site: Site) {
+async function bootstrap(site: Site) {
   const server = site.add("one");
   const agent = site.add("agent");
   const { out } = await server.setUp("init");
@@ -28,7 +28,7 @@ async function found(site: Site) {
 const sharedSite = new Site();
 let shared: Awaited<ReturnType<typeof found>>;
 beforeAll(async () => {
-  shared = await found(sharedSite);
+  shared = await bootstrap(sharedSite);
 });
 afterAll(() => sharedSite.close());
 
@@ -156,7 +156,7 @@ test("a program on the port of a server gets a request only with the certificate
 test("the servers and the CA of a fallback follow the cluster", async () => {
   const site = new Site();
   onTestFinished(() => site.close());
-  const { server, agent, serverInvitation } = await found(site);
+  const { server, agent, serverInvitation } = await bootstrap(site);
   const two = site.add("two");
   expect(await two.setUp("join", serverInvitation)).toMatchObject({ code: 0 });
   await expect.poll(() => published(agent).urls).toEqual([secure(server), secure(two)]);

@@ -44,17 +44,17 @@ async function expectToLeave(machine: TestMachine): Promise<void> {
 
 /** Opens the Consul API, and adds service files with a script, a check of loopback, and a check of the machine. */
 async function addServiceFiles(machine: TestMachine): Promise<void> {
-  const folder = join(machine.dir, "services");
+  const directory = join(machine.dir, "services");
   const port = await freeBase("127.0.0.1");
   const script = { args: ["/bin/sh", "-c", "true"], interval: "1s" };
   const checks = [script, { tcp: `127.0.0.1:${port}`, interval: "1s" }, { ttl: "1h", status: "passing" }];
-  mkdirSync(folder);
+  mkdirSync(directory);
   writeFileSync(
-    join(folder, "web.json"),
+    join(directory, "web.json"),
     JSON.stringify({ service: { name: "web", port: 80, checks }, check: { name: "disk", ...script } }),
   );
-  writeFileSync(join(folder, "other.json"), JSON.stringify({ service: { name: "web-admin", port: 81 } }));
-  const Agent = { folder, tokenFile: join(machine.dir, "node.token") };
+  writeFileSync(join(directory, "other.json"), JSON.stringify({ service: { name: "web-admin", port: 81 } }));
+  const Agent = { directory, tokenFile: join(machine.dir, "node.token") };
   await restartWith(machine, { Agent, Consul: { host: "127.0.0.1", port } });
   consulUrls.set(machine, `http://127.0.0.1:${port}`);
   const pass = () => send(machine, machine.read("node.token"), "PUT /v1/agent/check/pass/service:web:3");

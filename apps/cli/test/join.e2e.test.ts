@@ -12,7 +12,7 @@ import { Site, type TestMachine } from "./machines.ts";
 
 const site = new Site();
 afterAll(() => site.close());
-const [one, two, three, agent] = await site.found().catch(async (error: unknown) => {
+const [one, two, three, agent] = await site.bootstrap().catch(async (error: unknown) => {
   await site.close();
   throw error;
 });
@@ -215,7 +215,7 @@ test("the secret and the CA are replaced as the guide describes, also for nodes 
 });
 
 test("a backup and the secrets bring the cluster back on a new machine, with its CA", async () => {
-  const backup = join(site.folder, "last.backup");
+  const backup = join(site.directory, "last.backup");
   expect(await site.admin(one, "snapshot", "save", backup)).toMatchObject({ code: 0 });
   expect(readFileSync(backup, "latin1")).not.toContain("BEGIN PRIVATE KEY");
   await Promise.all(site.machines.map((machine) => machine.stop()));

@@ -9,18 +9,18 @@ import { FakeApi } from "./fake-api.ts";
 
 let api: FakeApi;
 let io: Capture;
-let folder: string;
+let directory: string;
 
 beforeEach(async () => {
   api = await FakeApi.start();
   api.on("POST /kv", { logid: 1, changed: 1 }).on("DELETE /kv", { logid: 1, changed: 1 });
   api.on("POST /txn", { succeeded: true, logid: 2, changed: 2, results: [] });
   io = new Capture({ DISTER_URL: api.url });
-  folder = mkdtempSync(join(tmpdir(), "dister-kv-"));
+  directory = mkdtempSync(join(tmpdir(), "dister-kv-"));
 });
 afterEach(async () => {
   await api.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const dister = (...argv: string[]): Promise<number> => run(argv, io);
@@ -40,7 +40,7 @@ describe("kv put", () => {
   });
 
   test("sends text as text, and other bytes as base64", async () => {
-    const file = join(folder, "value");
+    const file = join(directory, "value");
     writeFileSync(file, Buffer.of(0xff, 0, 10));
     expect(await dister("kv", "put", "a", "--file", file)).toBe(0);
     io.stdin = input("a\0b");
@@ -163,7 +163,7 @@ describe("kv export", () => {
     const lines = '{"key":"a","value":"1"}\n{"key":"b","value":"/wAK","encoding":"base64"}\n';
     expect([io.out, io.err]).toEqual([lines, "omitted 1 key with a lease\n"]);
 
-    const file = join(folder, "keys");
+    const file = join(directory, "keys");
     expect(await dister("kv", "export", file, "--prefix", "x")).toBe(0);
     expect(readFileSync(file, "utf8")).toBe(lines);
     expect(await dister("kv", "export", file, "--prefix", "x")).toBe(2);
@@ -200,7 +200,7 @@ describe("kv import", () => {
     ['{"key":"b","value":"?","encoding":"hex"}', 'invalid encoding (line 3): got "hex", expected base64'],
     [Buffer.of(0xff), "invalid line 3: got invalid JSON (other bytes than UTF-8)"],
   ])("writes nothing if a line is %s", async (line, text) => {
-    const file = join(folder, "keys");
+    const file = join(directory, "keys");
     writeFileSync(file, Buffer.concat([Buffer.from(`${valid}\n`), Buffer.from(line)]));
     expect(await dister("kv", "import", file)).toBe(2);
     expect(io.err).toContain(`ERROR: ${text}`);
@@ -221,7 +221,7 @@ describe("txn", () => {
     io.stdin = input('{"compare":[]}');
     expect(await dister("txn", "--json")).toBe(0);
     api.on("POST /txn", { succeeded: false, logid: 2, changed: 0, results: [null] });
-    const file = join(folder, "txn.json");
+    const file = join(directory, "txn.json");
     writeFileSync(file, '{"else":[{"op":"get","key":"a"}]}');
     expect(await dister("txn", file)).toBe(8);
     expect(api.requests.map(({ body }) => body)).toEqual([{ compare: [] }, { else: [{ op: "get", key: "a" }] }]);

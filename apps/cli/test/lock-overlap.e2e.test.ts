@@ -10,7 +10,7 @@ import { sampleOf, until } from "@dister/testing/internal";
 import { beforeAll, describe, expect, test } from "vitest";
 
 const MAIN = fileURLToPath(new URL("../dist/dister.cjs", import.meta.url));
-const folder = mkdtempSync(join(tmpdir(), "dister-overlap-"));
+const directory = mkdtempSync(join(tmpdir(), "dister-overlap-"));
 let url: string;
 let client: Client;
 
@@ -19,10 +19,10 @@ beforeAll(async () => {
   ({ url } = node);
   client = connect({ urls: url });
   // It holds a lock of the kernel until its last process has ended, and ignores SIGTERM or needs a second for it.
-  const job = `exec 9> "$1.lock"; flock 9; trap "$2" TERM; : > "$1.started"; while [ -d ${folder} ]; do sleep 0.1; done`;
-  writeFileSync(join(folder, "job"), `#!/bin/sh\n${job}\n`, { mode: 0o755 });
+  const job = `exec 9> "$1.lock"; flock 9; trap "$2" TERM; : > "$1.started"; while [ -d ${directory} ]; do sleep 0.1; done`;
+  writeFileSync(join(directory, "job"), `#!/bin/sh\n${job}\n`, { mode: 0o755 });
   return async () => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
     await client.close();
     await node.stop();
   };
@@ -31,7 +31,7 @@ beforeAll(async () => {
 function lock(name: string, ...command: string[]): ChildProcess {
   const env = { ...process.env, DISTER_URL: url, NODE_OPTIONS: "--conditions=@dister/source" };
   const args = [MAIN, "lock", name, "--ttl", "8s", "--", ...command];
-  return spawn(process.execPath, args, { env, cwd: folder, stdio: "ignore" });
+  return spawn(process.execPath, args, { env, cwd: directory, stdio: "ignore" });
 }
 
 const LAUNCHERS = { shell: "JOB; echo done", background: "JOB &", session: "setsid JOB &" };
@@ -51,7 +51,7 @@ describe.runIf(process.platform === "linux")("lock", () => {
     const job = `./job ${name} '${one.ending === "SIGTERM" ? "sleep 1; exit" : ""}'`;
     const first = lock(name, "sh", "-c", one.script.replace("JOB", job));
     context.onTestFinished(() => void first.kill("SIGKILL"));
-    await until(() => existsSync(join(folder, `${name}.started`)));
+    await until(() => existsSync(join(directory, `${name}.started`)));
     const second = once(lock(name, "flock", "--nonblock", `${name}.lock`, "true"), "exit");
     await until(async () => (await client.locks({ prefix: name }))[0]?.waiting === 1);
     await ENDINGS[one.ending]!(first, name);
@@ -68,7 +68,7 @@ describe.runIf(process.platform === "linux")("lock", () => {
       "-c",
       `trap "exit 7" ${name}; ulimit -c 0; : > ${name}; while [ -f ${name} ]; do sleep 0.1; done`,
     );
-    await until(() => existsSync(join(folder, name)));
+    await until(() => existsSync(join(directory, name)));
     holder.kill(`SIG${name}`);
     expect(await once(holder, "exit")).toEqual([7, null]);
   });

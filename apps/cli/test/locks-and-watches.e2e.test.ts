@@ -15,7 +15,7 @@ import { Capture } from "./capture.ts";
 const MAIN = fileURLToPath(new URL("../dist/dister.cjs", import.meta.url));
 const NODE_OPTIONS = "--conditions=@dister/source";
 
-const folder = mkdtempSync(join(tmpdir(), "dister-locks-"));
+const directory = mkdtempSync(join(tmpdir(), "dister-locks-"));
 let url: string;
 
 beforeAll(async () => {
@@ -24,7 +24,7 @@ beforeAll(async () => {
   return node.stop;
 });
 afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /** Runs a command in this process. */
@@ -223,7 +223,7 @@ describe("watch", () => {
     await members.output.seen(/^node1 \(voter\)\n/);
     holder.child.kill("SIGTERM");
     await locks.output.seen(/Z seen: free\n/);
-    const file = join(folder, "web.json");
+    const file = join(directory, "web.json");
     writeFileSync(
       file,
       JSON.stringify({ name: "web", type: "ttl", node: [{ id: "a", host: "127.0.0.1", ttl: 60_000 }] }),
@@ -238,11 +238,11 @@ describe("watch", () => {
 describe("export and import", () => {
   test("restore text and bytes, also when the import is repeated", async () => {
     const bytes = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
-    const file = join(folder, "bytes");
+    const file = join(directory, "bytes");
     writeFileSync(file, bytes);
     expect(await dister("kv", "put", "e/bytes", "--file", file)).toMatchObject({ code: 0 });
     expect(await dister("kv", "put", "e/text", "a\u2028\n\u0001ü")).toMatchObject({ code: 0 });
-    const saved = join(folder, "saved");
+    const saved = join(directory, "saved");
     expect(await dister("kv", "export", saved, "--prefix", "e/")).toMatchObject({ code: 0 });
     expect(await dister("kv", "rm", "--prefix", "e/")).toMatchObject({ code: 0, out: "deleted 2 keys\n" });
     for (const summary of ["2 added", "2 unchanged"]) {

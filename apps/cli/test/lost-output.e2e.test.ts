@@ -11,7 +11,7 @@ import { Child, eventually, until } from "@dister/testing/internal";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 
 const MAIN = fileURLToPath(new URL("../dist/dister.cjs", import.meta.url));
-const folder = mkdtempSync(join(tmpdir(), "dister-output-"));
+const directory = mkdtempSync(join(tmpdir(), "dister-output-"));
 let url: string;
 let client: Client;
 
@@ -20,10 +20,10 @@ beforeAll(async () => {
   ({ url } = node);
   client = connect({ urls: url });
   await client.kv.set("large", "x".repeat(10_000));
-  writeFileSync(join(folder, "keys"), '{"key":"imported","value":"1"}\n');
-  writeFileSync(join(folder, "false"), '{"compare":[{"key":"large","exists":false}]}');
+  writeFileSync(join(directory, "keys"), '{"key":"imported","value":"1"}\n');
+  writeFileSync(join(directory, "false"), '{"compare":[{"key":"large","exists":false}]}');
   return async () => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
     await client.close();
     await node.stop();
   };
@@ -33,7 +33,7 @@ beforeAll(async () => {
 async function shell(line: string): Promise<{ code: number; err: string }> {
   const env = { ...process.env, DISTER_URL: url, NODE_OPTIONS: "--conditions=@dister/source" };
   const script = `dister() { exec "${process.execPath}" "${MAIN}" "$@"; }; ${line}`;
-  const child = spawn("sh", ["-c", script], { env, cwd: folder });
+  const child = spawn("sh", ["-c", script], { env, cwd: directory });
   child.stdout.destroy();
   const [err, [code]] = await Promise.all([text(child.stderr), once(child, "exit")]);
   return { code, err };
@@ -79,7 +79,7 @@ describe.runIf(process.platform === "linux")("a log in a file that was full", ()
 
   /** Starts a command whose log has room for one byte, and empties the log once a write has failed. Returns a reader of the log. */
   async function overflow(command: string, redirection: string, hasFailed: (errors: string) => boolean) {
-    const cwd = mkdtempSync(join(folder, "full-"));
+    const cwd = mkdtempSync(join(directory, "full-"));
     const path = join(cwd, "log");
     writeFileSync(path, "");
     truncateSync(path, BYTES_MAX - 1);

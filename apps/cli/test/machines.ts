@@ -29,7 +29,7 @@ export class TestMachine {
   constructor(site: Site, name: string, number: number) {
     this.#site = site;
     this.name = name;
-    this.dir = join(site.folder, name);
+    this.dir = join(site.directory, name);
     this.address = `${NETWORK}.${number}`;
   }
 
@@ -126,7 +126,7 @@ interface Outcome {
 
 /** The machines of one test. */
 export class Site {
-  readonly folder = mkdtempSync(join(tmpdir(), "dister-join-"));
+  readonly directory = mkdtempSync(join(tmpdir(), "dister-join-"));
   readonly machines: TestMachine[] = [];
   readonly env: Record<string, string | undefined> = {
     PATH: process.env["PATH"],
@@ -141,7 +141,7 @@ export class Site {
   }
 
   /** Types the four lines: three servers and a client node. */
-  async found(): Promise<[TestMachine, TestMachine, TestMachine, TestMachine]> {
+  async bootstrap(): Promise<[TestMachine, TestMachine, TestMachine, TestMachine]> {
     const [first, ...others] = [this.add("one"), this.add("two"), this.add("three"), this.add("agent")] as const;
     const { out, err } = await first.setUp("init");
     const tokens = out.match(/dister_join_\S+/g) ?? [];
@@ -187,7 +187,7 @@ export class Site {
 
   async close(): Promise<void> {
     await Promise.all(this.machines.map((machine) => machine.stop()));
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 }
 

@@ -105,9 +105,9 @@ test("a repetition of migrate writes only the difference, and keeps what is in u
 });
 
 test("migrate takes the token for Consul from the environment or a file", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "dister-migrate-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const file = join(folder, "token");
+  const directory = mkdtempSync(join(tmpdir(), "dister-migrate-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const file = join(directory, "token");
   writeFileSync(file, "secret\n");
   const { migrate } = await startConsul({ "acl/tokens": 403 }, "secret");
   expect((await migrate(["--dry-run"])).exitCode).toBe(9);
@@ -115,7 +115,7 @@ test("migrate takes the token for Consul from the environment or a file", async 
     expect((await migrate(["--dry-run"], env)).exitCode).toBe(0);
   }
   expect((await migrate(["--dry-run", "--consul-token-file", file])).out).toContain("this token cannot read");
-  expect((await migrate(["--consul-token-file", join(folder, "missing")])).exitCode).toBe(2);
+  expect((await migrate(["--consul-token-file", join(directory, "missing")])).exitCode).toBe(2);
 });
 
 test.each([

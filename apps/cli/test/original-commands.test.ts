@@ -8,16 +8,16 @@ import { FakeApi } from "./fake-api.ts";
 
 let api: FakeApi;
 let io: Capture;
-let folder: string;
+let directory: string;
 
 beforeEach(async () => {
   api = await FakeApi.start();
   io = new Capture({ DISTER_URL: api.url });
-  folder = await mkdtemp(join(tmpdir(), "dister-cli-"));
+  directory = await mkdtemp(join(tmpdir(), "dister-cli-"));
 });
 afterEach(async () => {
   await api.close();
-  await rm(folder, { recursive: true });
+  await rm(directory, { recursive: true });
 });
 
 const dister = (...argv: string[]): Promise<number> => run(argv, io);
@@ -294,7 +294,7 @@ describe("services, getservice and balance", () => {
 
 describe("addservice and delservice", () => {
   test("addservice sends the service of the file", async () => {
-    const file = join(folder, "service.json");
+    const file = join(directory, "service.json");
     const service = { name: "db", type: "tcp", node: [{ host: "127.0.0.1", port: 3306 }] };
     await writeFile(file, `\uFEFF${JSON.stringify(service)}`);
     api.on("POST /service", { logid: 10_001, changed: 1 });
@@ -309,23 +309,23 @@ describe("addservice and delservice", () => {
   });
 
   test("addservice reports a missing file", async () => {
-    expect(await dister("addservice", join(folder, "none.json"))).toBe(1);
+    expect(await dister("addservice", join(directory, "none.json"))).toBe(1);
     expect(io.err).toBe("service config file does not exist\n");
   });
 
   test("addservice reports the name of an invalid file", async () => {
-    const file = join(folder, "bad.json");
+    const file = join(directory, "bad.json");
     for (const text of ["{ // comment\n}", "17"]) {
       await writeFile(file, text);
       expect(await dister("addservice", file)).toBe(1);
       expect(io.err).toContain(`ERROR: cannot use ${file}: `);
     }
-    expect(await dister("addservice", folder)).toBe(1);
+    expect(await dister("addservice", directory)).toBe(1);
     expect(api.requests).toEqual([]);
   });
 
   test("addservice does not print passwords of an invalid file (X11)", async () => {
-    const file = join(folder, "bad.json");
+    const file = join(directory, "bad.json");
     await writeFile(file, '{"name":"db",\n"node":[{"pass": hunter2}]}');
     expect(await dister("addservice", file)).toBe(1);
     expect(io.err).toBe(`ERROR: cannot use ${file}: invalid JSON: line 2, column 18\n`);

@@ -22,7 +22,7 @@ import { fileURLToPath } from "node:url";
 import { Child } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { System } from "../src/machine/system.ts";
-import { chosenOwner, createUserFolder, removeUserFolder } from "../src/units/user-folders.ts";
+import { chosenOwner, createUserDirectory, removeUserDirectory } from "../src/units/user-directories.ts";
 import { Site, type TestMachine } from "./machines.ts";
 import { asOtherUser, CAN_SWITCH_USER, OTHER_UID } from "./other-user.ts";
 
@@ -30,7 +30,7 @@ const MAIN = fileURLToPath(new URL("../dist/dister.cjs", import.meta.url));
 
 const ACCOUNT = { name: "shop", uid: OTHER_UID, gid: OTHER_UID, home: "/" };
 
-describe.skipIf(!CAN_SWITCH_USER)("the user of a service, while root works on its folders", () => {
+describe.skipIf(!CAN_SWITCH_USER)("the user of a service, while root works on its directories", () => {
   const system = new System({});
   const script = process.argv[1]!;
   // Root starts its own script again to become the user.
@@ -41,44 +41,44 @@ describe.skipIf(!CAN_SWITCH_USER)("the user of a service, while root works on it
     process.argv[1] = script;
   });
 
-  /** Returns a folder of root with the folder `own` of the user, and with root's folder `etc`. */
-  function newFolders() {
+  /** Returns a directory of root with the directory `own` of the user, and with root's directory `etc`. */
+  function newDirectories() {
     const top = mkdtempSync(join(tmpdir(), "dister-root-"));
     onTestFinished(() => rmSync(top, { recursive: true }));
     chmodSync(top, 0o755);
     const own = join(top, "own");
     const etc = join(top, "etc");
-    for (const folder of [own, etc]) mkdirSync(folder, { mode: 0o755 });
+    for (const directory of [own, etc]) mkdirSync(directory, { mode: 0o755 });
     chownSync(own, OTHER_UID, OTHER_UID);
     return { top, own, etc };
   }
 
-  test("gets a new folder below a folder of root, and below its own", async () => {
-    const { top, own } = newFolders();
+  test("gets a new directory below a directory of root, and below its own", async () => {
+    const { top, own } = newDirectories();
     for (const path of [join(top, "srv/shop"), join(own, "a/b")]) {
-      expect(await createUserFolder(path, ACCOUNT, system)).toBe(true);
+      expect(await createUserDirectory(path, ACCOUNT, system)).toBe(true);
       expect(statSync(path).uid).toBe(OTHER_UID);
-      expect(await createUserFolder(path, ACCOUNT, system)).toBe(false);
+      expect(await createUserDirectory(path, ACCOUNT, system)).toBe(false);
     }
     expect(statSync(join(top, "srv")).uid).toBe(0);
   });
 
-  test("gets no folder through a link that it has planted", async () => {
-    const { own, etc } = newFolders();
+  test("gets no directory through a link that it has planted", async () => {
+    const { own, etc } = newDirectories();
     await asOtherUser("fs.symlinkSync(input.etc, input.own + '/app')", { own, etc }).ended;
-    await expect(createUserFolder(join(own, "app/releases"), ACCOUNT, system)).rejects.toThrow("as the user shop");
+    await expect(createUserDirectory(join(own, "app/releases"), ACCOUNT, system)).rejects.toThrow("as the user shop");
     expect(readdirSync(etc)).toEqual([]);
   });
 
-  test("gets no folder of root by swapping the new folder for a link", async () => {
-    const { own, etc } = newFolders();
+  test("gets no directory of root by swapping the new directory for a link", async () => {
+    const { own, etc } = newDirectories();
     const releases = join(own, "releases");
     const code = `console.log("swapping");
       for (;;) try { fs.rmdirSync(input.releases); fs.symlinkSync(input.etc, input.releases); } catch {}`;
     const attacker = asOtherUser(code, { releases, etc });
     await attacker.prints(/swapping/);
     for (let attempt = 0; attempt < 16; attempt++) {
-      await createUserFolder(releases, ACCOUNT, system).catch(() => {});
+      await createUserDirectory(releases, ACCOUNT, system).catch(() => {});
       spawnSync("rm", ["-f", releases]);
     }
     await attacker.signal("SIGKILL");
@@ -86,26 +86,26 @@ describe.skipIf(!CAN_SWITCH_USER)("the user of a service, while root works on it
   });
 
   test("cannot make root remove what the user could not remove itself", async () => {
-    const { own, etc } = newFolders();
+    const { own, etc } = newDirectories();
     writeFileSync(join(etc, "passwd"), "");
     const code = `fs.symlinkSync(input.etc, input.own + "/link"); fs.mkdirSync(input.own + "/closed/a", { recursive: true });
       fs.chmodSync(input.own + "/closed", 0)`;
     await asOtherUser(code, { own, etc }).ended;
-    // This is what root would see after a link has replaced a folder in the middle of the removal.
+    // This is what root would see after a link has replaced a directory in the middle of the removal.
     mkdirSync(join(own, "swapped"));
     writeFileSync(join(own, "swapped/passwd"), "");
-    await expect(removeUserFolder(own, ACCOUNT, system)).rejects.toThrow("as the user shop");
+    await expect(removeUserDirectory(own, ACCOUNT, system)).rejects.toThrow("as the user shop");
     expect([readdirSync(etc), readdirSync(own, { recursive: true })]).toEqual([
       ["passwd"],
       ["swapped", "swapped/passwd"],
     ]);
     rmSync(join(own, "swapped"), { recursive: true });
-    await removeUserFolder(own, ACCOUNT, system);
+    await removeUserDirectory(own, ACCOUNT, system);
     expect(existsSync(own)).toBe(false);
   });
 
   test("cannot choose the user of the next unit with a link", async () => {
-    const { top, own, etc } = newFolders();
+    const { top, own, etc } = newDirectories();
     chownSync(etc, OTHER_UID + 1, 0);
     await asOtherUser("fs.symlinkSync(input.etc, input.own + '/current')", { own, etc }).ended;
     symlinkSync(join(own, "current"), join(top, "link"));
@@ -122,11 +122,11 @@ describe.skipIf(!CAN_MOUNT)("whoever may deploy a service, when root runs exec",
   let one: TestMachine;
   let deployToken: string;
   let unitToken: string;
-  const inSite = (name: string): string => join(site.folder, name);
+  const inSite = (name: string): string => join(site.directory, name);
 
   beforeAll(async () => {
     site = new Site();
-    chmodSync(site.folder, 0o755);
+    chmodSync(site.directory, 0o755);
     one = site.add("one");
     expect(await one.setUp("init")).toMatchObject({ code: 0 });
     deployToken = (await site.admin(one, "token", "create", "ci", "--deploy", "shop")).out.trim();
@@ -148,7 +148,7 @@ describe.skipIf(!CAN_MOUNT)("whoever may deploy a service, when root runs exec",
       urls: [one.url],
       token: { id: "0", isCreated: false },
       caFile: inSite("node.pub"),
-      baseDir: site.folder,
+      baseDir: site.directory,
       stateDir: inSite("state"),
     };
     mkdirSync(inSite("etc/systemd/system"), { recursive: true });
@@ -165,7 +165,7 @@ describe.skipIf(!CAN_MOUNT)("whoever may deploy a service, when root runs exec",
   }
 
   /** Runs a script as root, on a machine that has the user `shop` and the unit of its service. */
-  function asRoot(script: string, { cwd = site.folder, hasInput = false } = {}): Child {
+  function asRoot(script: string, { cwd = site.directory, hasInput = false } = {}): Child {
     const env = {
       ...one.env,
       DISTER_TOKEN: one.read("root.token"),
@@ -214,10 +214,10 @@ describe.skipIf(!CAN_MOUNT)("whoever may deploy a service, when root runs exec",
     expect([(await print("")).stdout, (await print("--pass-token")).stdout]).toEqual(["", `${unitToken}\n`]);
   });
 
-  test("does not get into the present folder of root", async () => {
+  test("does not get into the present directory of root", async () => {
     const cwd = join(one.dir, "open");
     mkdirSync(cwd, { mode: 0o755 });
-    expect(await asRoot(exec("pwd"), { cwd }).ended).toMatchObject({ stdout: `${site.folder}\n`, stderr: "" });
+    expect(await asRoot(exec("pwd"), { cwd }).ended).toMatchObject({ stdout: `${site.directory}\n`, stderr: "" });
   });
 
   /** Runs a script on a new terminal, which stands for that of root. */

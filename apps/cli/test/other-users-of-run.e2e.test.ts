@@ -19,19 +19,22 @@ describe.skipIf(!CAN_SWITCH_USER)("another user of a machine with dister run", (
   beforeAll(async () => {
     site = new Site();
     // Every user can create files here, as in /tmp.
-    chmodSync(site.folder, 0o1777);
+    chmodSync(site.directory, 0o1777);
     one = site.add("one");
     expect(await one.setUp("init")).toMatchObject({ code: 0 });
   });
   afterAll(() => site.close());
 
   function dister(...args: string[]): Child {
-    const folders = { STATE_DIRECTORY: join(site.folder, "state"), DISTER_KEYPAIR_DIR: join(site.folder, "keys") };
+    const directories = {
+      STATE_DIRECTORY: join(site.directory, "state"),
+      DISTER_KEYPAIR_DIR: join(site.directory, "keys"),
+    };
     const env = {
       ...one.env,
-      ...folders,
+      ...directories,
       DISTER_TOKEN: one.read("root.token").trim(),
-      TMPDIR: site.folder,
+      TMPDIR: site.directory,
     };
     const child = new Child([process.execPath, MAIN, ...args], { env, cwd: one.dir, hasInput: true });
     onTestFinished(async () => void (await child.signal("SIGKILL")));
@@ -53,32 +56,32 @@ describe.skipIf(!CAN_SWITCH_USER)("another user of a machine with dister run", (
     ["that everyone can write", 0o777],
     ["that everyone can write, with the sticky bit", 0o1777],
     ["that this user has created first", undefined],
-  ])("cannot plant a saved version in a state folder %s", async (_name, mode) => {
+  ])("cannot plant a saved version in a state directory %s", async (_name, mode) => {
     const service = `saved-${mode}`;
-    const saved = join(site.folder, "state", `${service}.json`);
-    const folder = join(site.folder, service);
+    const saved = join(site.directory, "state", `${service}.json`);
+    const directory = join(site.directory, service);
     await site.admin(one, "env", "set", service, "NAME=honest");
     const honest = startRun(service, []);
     await until(() => existsSync(saved) && readFileSync(saved, "utf8").includes("honest"));
     await honest.signal("SIGTERM");
-    if (mode !== undefined) chmodSync(mkdirSync(folder, { recursive: true })!, mode);
-    await plant({ [join(folder, `${service}.json`)]: readFileSync(saved, "utf8").replace("honest", "planted") });
+    if (mode !== undefined) chmodSync(mkdirSync(directory, { recursive: true })!, mode);
+    await plant({ [join(directory, `${service}.json`)]: readFileSync(saved, "utf8").replace("honest", "planted") });
 
-    const run = startRun(service, ["--state-dir", folder]);
+    const run = startRun(service, ["--state-dir", directory]);
     await until(() => run.hasEnded || run.output.includes("planted"));
     expect(run.output).toMatch(/^\S* ?cannot trust .*chmod go-w"\n$/);
   });
 
   test("cannot plant the next release", async () => {
-    const folder = join(site.folder, "releases");
+    const directory = join(site.directory, "releases");
     await plant(
-      Object.fromEntries(["r1/a", ".dister/r1.made", ".dister/r1.done"].map((file) => [join(folder, file), ""])),
+      Object.fromEntries(["r1/a", ".dister/r1.made", ".dister/r1.done"].map((file) => [join(directory, file), ""])),
     );
     await site.admin(one, "env", "set", "built", "NAME=a");
     await site.admin(one, "deploy", "built", "r1");
-    const run = startRun("built", ["--cwd", `${folder}/$RELEASE`, "--fetch", "true"]);
+    const run = startRun("built", ["--cwd", `${directory}/$RELEASE`, "--fetch", "true"]);
     await run.prints(/giving up on|start \d/);
-    expect(run.output).toContain(`${folder} belongs to another user (uid ${OTHER_UID})`);
+    expect(run.output).toContain(`${directory} belongs to another user (uid ${OTHER_UID})`);
     expect(run.output).not.toMatch(/start \d/);
   });
 
@@ -117,11 +120,11 @@ describe.skipIf(!CAN_SWITCH_USER)("another user of a machine with dister run", (
     await run.prints(/sealed-marker.*\n/);
     const token = one.read("root.token").trim();
     expect(run.output).not.toContain(token);
-    await expect.poll(() => readFileSync(join(site.folder, "state/shop.json"), "utf8")).toContain("plain-marker");
+    await expect.poll(() => readFileSync(join(site.directory, "state/shop.json"), "utf8")).toContain("plain-marker");
 
     const pids = [run.pid, /start (\d+)/.exec(run.output)![1]];
     const files = [
-      ...readdirSync(site.folder, { recursive: true, encoding: "utf8" }).map((file) => join(site.folder, file)),
+      ...readdirSync(site.directory, { recursive: true, encoding: "utf8" }).map((file) => join(site.directory, file)),
       ...pids.flatMap((pid) => [`/proc/${pid}/cmdline`, `/proc/${pid}/environ`]),
     ];
     const code = `for (const file of input.files) try { console.log(fs.readFileSync(file, "utf8")); } catch {}`;

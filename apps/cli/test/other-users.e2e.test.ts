@@ -17,11 +17,11 @@ import { MAIN } from "./supervised.ts";
 const UNVERIFIED = "could not be verified";
 const TRANSPORTS = ["http", "websocket"] as const;
 
-/** Returns a machine that is not set up yet. Every user can create files in the folder of its site, as in /tmp. */
+/** Returns a machine that is not set up yet. Every user can create files in the directory of its site, as in /tmp. */
 function newSite() {
   const site = new Site();
   onTestFinished(() => site.close());
-  chmodSync(site.folder, 0o1777);
+  chmodSync(site.directory, 0o1777);
   return { site, one: site.add("one") };
 }
 
@@ -42,8 +42,8 @@ function start(args: readonly string[], options?: ConstructorParameters<typeof C
 
 describe.skipIf(!CAN_SWITCH_USER)("a node from dister init or dister join serves nobody without a token", () => {
   /**
-   * Tries every entrance again and again. Prints `served` or `refused` with its name, for each answer. It knocks fastest right after
-   * an entrance has opened, and waits for a closed port with plain connections, which are cheap.
+   * Tries every transport again and again. Prints `served` or `refused` with its name, for each answer. It knocks fastest right after
+   * a transport has opened, and waits for a closed port with plain connections, which are cheap.
    */
   const KNOCK = `const { host, api } = input;
     const http = (port, method, path, body) => () => new Promise((resolve, reject) => {
@@ -53,7 +53,7 @@ describe.skipIf(!CAN_SWITCH_USER)("a node from dister init or dister join serves
     });
     const resolver = new (require("node:dns").promises.Resolver)();
     resolver.setServers([host + ":" + (api + 9)]);
-    const entrances = {
+    const transports = {
       role: http(api, "POST", "/role", { name: "anonymous", rules: ["kv:read", "kv:write"] }),
       bootstrap: http(api, "POST", "/token/bootstrap", {}),
       metrics: http(api, "GET", "/metrics"),
@@ -81,7 +81,7 @@ describe.skipIf(!CAN_SWITCH_USER)("a node from dister init or dister join serves
       if (!waits.has(port)) waits.set(port, wait());
       return waits.get(port);
     };
-    Object.entries(entrances).map(async ([name, knock]) => {
+    Object.entries(transports).map(async ([name, knock]) => {
       let answerCount = 0;
       for (;;) {
         try {
@@ -103,14 +103,14 @@ describe.skipIf(!CAN_SWITCH_USER)("a node from dister init or dister join serves
       for (const name of ["role", "bootstrap", "metrics", "socket", ...adapters]) {
         await until(
           () => attacker.output.includes(name, from),
-          () => `an answer at the entrance ${name}`,
+          () => `an answer at the transport ${name}`,
         );
       }
       expect([...new Set(attacker.output.match(/served \w+/g))]).toEqual([]);
     };
   }
 
-  /** Starts the stopped node with the Consul API and DNS, while the other user tries all entrances. */
+  /** Starts the stopped node with the Consul API and DNS, while the other user tries all transports. */
   async function startUnderAttack({ url, dir }: TestMachine) {
     const host = new URL(url).hostname;
     const api = Number(new URL(url).port);
@@ -155,7 +155,7 @@ describe.skipIf(!CAN_SWITCH_USER)("a node from dister init or dister join serves
   test("after the restore of a backup without tokens, before and after dister token reset", async () => {
     const { site, one } = await newCluster();
     const open = await startTestNode();
-    const backup = join(site.folder, "open.backup");
+    const backup = join(site.directory, "open.backup");
     await site.dister(["service", "add", "shop", "127.0.0.1:80", "--check", "none", "--api", open.url]);
     await site.dister(["snapshot", "save", backup, "--api", open.url]);
     await Promise.all([open.stop(), one.stop()]);
@@ -269,31 +269,31 @@ describe.skipIf(!CAN_SWITCH_USER)("another user on the port of a stopped node", 
 });
 
 describe.skipIf(!CAN_SWITCH_USER)("the files and processes of a node", () => {
-  const plant = (folder: string, file: string, text: string) => {
-    const code = `fs.mkdirSync(input.folder, { recursive: true }); fs.writeFileSync(input.path, input.text)`;
-    return asOtherUser(code, { folder, path: join(folder, file), text }).ended;
+  const plant = (directory: string, file: string, text: string) => {
+    const code = `fs.mkdirSync(input.directory, { recursive: true }); fs.writeFileSync(input.path, input.text)`;
+    return asOtherUser(code, { directory, path: join(directory, file), text }).ended;
   };
 
-  test("init refuses a folder that another user has created first", async () => {
+  test("init refuses a directory that another user has created first", async () => {
     const { one } = newSite();
     await plant(one.dir, "secret", "a secret that the other user knows");
     expect((await one.setUp("init")).err).toContain("belongs to another user");
     expect(readdirSync(one.dir)).toEqual(["secret"]);
   });
 
-  test("disterd refuses a planted dister.json in the current folder, and warns about a planted data folder", async () => {
+  test("disterd refuses a planted dister.json in the current directory, and warns about a planted data directory", async () => {
     const { site, one } = newSite();
-    await plant(site.folder, "dister.json", "{}");
+    await plant(site.directory, "dister.json", "{}");
     await plant(one.dir, "file", "");
     const args = [DAEMON, "--RaftPort=0", "--ReplPort=0", "--ApiPort=0", `--SavePath=${one.dir}`];
-    const [outcome] = await start(args, { cwd: site.folder }).prints(/cannot trust dister.json|node started/);
+    const [outcome] = await start(args, { cwd: site.directory }).prints(/cannot trust dister.json|node started/);
     expect(outcome).toBe("cannot trust dister.json");
     const node = start(args, { cwd: "/" });
     await node.prints(/node started/);
     expect(node.output).toContain("other users can change a path of the node");
   });
 
-  test("another user can read no secret, even if the folder of the node is open", async () => {
+  test("another user can read no secret, even if the directory of the node is open", async () => {
     const { one } = newSite();
     mkdirSync(one.dir, { mode: 0o755 });
     await one.setUp("init");

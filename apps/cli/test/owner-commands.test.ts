@@ -20,14 +20,14 @@ test("owner end shows what an owner holds, and deletes it only without --dry-run
   expect(bodies()).toEqual([{ name: "shop", dryRun: true }, { name: "shop" }]);
 });
 
-test("--share takes numbers with units, and refuses other text", async () => {
+test("--quota takes numbers with units, and refuses other text", async () => {
   const { api, io, bodies } = await started();
   api.on("POST /role", { logid: 1, changed: 1 });
-  expect(await run(["role", "set", "r", "kv:read", "--share", "bytes=2MiB,leases=5", "--share", "claims=1"], io)).toBe(
+  expect(await run(["role", "set", "r", "kv:read", "--quota", "bytes=2MiB,leases=5", "--quota", "claims=1"], io)).toBe(
     0,
   );
   for (const wrong of ["much", "byte=1", "leases=1KiB"]) {
-    expect(await run(["role", "set", "r", "kv:read", "--share", wrong], io)).toBe(2);
+    expect(await run(["role", "set", "r", "kv:read", "--quota", wrong], io)).toBe(2);
   }
   expect(bodies()).toEqual([{ name: "r", rules: ["kv:read"], share: { bytes: 2 * 2 ** 20, leases: 5, claims: 1 } }]);
 });

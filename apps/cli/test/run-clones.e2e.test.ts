@@ -1,4 +1,4 @@
-// `dister run` on a machine that was cloned, or that had another address at its last start. The scene of tools/chaos has real machines.
+// `dister run` on a machine that was cloned, or that had another address at its last start. The scenario of tools/chaos has real machines.
 
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
@@ -9,7 +9,7 @@ import { until } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { supervisedServices } from "./supervised.ts";
 
-const { node, folder, startRun, startService, instancesOf, savedText } = await supervisedServices();
+const { node, directory, startRun, startService, instancesOf, savedText } = await supervisedServices();
 /** An address for documentation. Nothing connects to it, because a worker has no port. */
 const ELSEWHERE = "192.0.2.1";
 const WORKER = ["--protocol", "none"];
@@ -30,7 +30,7 @@ test("a clone with the same --host waits until the original has ended", async ()
 test("a remembered address that the machine does not have is replaced before the instance registers", async () => {
   await (await startService("moved", 1, ...WORKER)).stop();
   writeFileSync(
-    join(folder, "state/moved.json"),
+    join(directory, "state/moved.json"),
     savedText("moved").replace(/"host":"[^"]+"/, `"host":"${ELSEWHERE}"`),
   );
   let isReachable = false;

@@ -9,7 +9,7 @@ import { activityReporter, waitForUnit } from "../src/units/install-wait.ts";
 import type { Installation } from "../src/units/run-unit.ts";
 import { ask, MAIN, supervisedServices } from "./supervised.ts";
 
-const { node, folder, program, store, startRun, startService, instancesOf, rollOut } = await supervisedServices();
+const { node, directory, program, store, startRun, startService, instancesOf, rollOut } = await supervisedServices();
 const script = (code: string): string[] => ["--", process.execPath, "-e", code];
 const SERVER = 'require("node:http").createServer((_, response) => response.end("{}"))';
 
@@ -24,7 +24,7 @@ describe.runIf(process.platform === "linux")("a program that floods dister run",
     { name: "escapes", flood: String.raw`yes "$(printf '\033]%.0s' $(seq 48000))"`, bytes: 50e6 },
     { name: "children", flood: "for n in $(seq 500); do sleep 600 & done; echo started", bytes: 1 },
   ])("with $name leaves time and memory for the proxy", async ({ name, flood, bytes }) => {
-    const gate = join(folder, `${name}-gate`);
+    const gate = join(directory, `${name}-gate`);
     // The flood opens the pipe again, because Node.js makes the shared end non-blocking, which would end `yes`.
     const line = `(until [ -e ${gate} ]; do sleep 0.1; done; ${flood}) > /dev/stdout & exec "$@"`;
     const options = ["--check-command", "true", "--", "sh", "-c", line, "flood", ...program];
@@ -101,7 +101,7 @@ describe.runIf(process.platform === "linux")("a program that cannot be reached",
   });
 
   test("yet is explained during a deploy, and is not given up if it has only opened another port first", async () => {
-    const gate = join(folder, "gate");
+    const gate = join(directory, "gate");
     const code = `${SERVER}.listen(0, "127.0.0.1");
       console.log("warming up");
       const timer = setInterval(() => {
@@ -125,7 +125,7 @@ describe.runIf(process.platform === "linux")("a worker from PM2", () => {
   test("works unchanged below npm start, with the options of the guide", async () => {
     const guide = readFileSync(new URL("../../../docs/guides/from-pm2.md", import.meta.url), "utf8");
     await store("moved", /NODE_OPTIONS=--import=[^'`\s]+/.exec(guide)![0]);
-    const cwd = join(folder, "moved");
+    const cwd = join(directory, "moved");
     mkdirSync(cwd);
     writeFileSync(join(cwd, "package.json"), JSON.stringify({ scripts: { start: "node worker.js" } }));
     writeFileSync(join(cwd, "worker.js"), `${WORKER} process.send("ready"); console.log("sent");`);
@@ -146,9 +146,9 @@ describe.runIf(process.platform === "linux")("a worker from PM2", () => {
 test.runIf(process.platform === "linux")(
   "after kill -9 of dister run, an exclusive program starts only when its old copy has ended",
   async () => {
-    const gate = join(folder, "exclusive-gate");
+    const gate = join(directory, "exclusive-gate");
     const code = `const fs = require("node:fs");
-      const [lock, gate] = ${JSON.stringify([join(folder, "exclusive-lock"), gate])};
+      const [lock, gate] = ${JSON.stringify([join(directory, "exclusive-lock"), gate])};
       console.log(fs.existsSync(lock) ? "twice" : "alone");
       fs.writeFileSync(lock, "");
       let isStopping = false;
@@ -175,7 +175,7 @@ const AS_FIRST_PROCESS = ["--pid", "--fork", "--kill-child", "--mount-proc"];
 test.runIf(spawnSync("unshare", [...AS_FIRST_PROCESS, "true"]).status === 0)(
   "dister run as process 1 advises --init",
   async () => {
-    const env = { ...process.env, DISTER_URL: node.url, STATE_DIRECTORY: join(folder, "state") };
+    const env = { ...process.env, DISTER_URL: node.url, STATE_DIRECTORY: join(directory, "state") };
     const run = [process.execPath, MAIN, "run", "first", "--protocol", "none", "--", "sleep", "600"];
     const child = new Child(["unshare", ...AS_FIRST_PROCESS, ...run], { env });
     onTestFinished(async () => void (await child.signal("SIGKILL")));

@@ -11,7 +11,7 @@ import { isRunning, until } from "@dister/testing/internal";
 import { describe, test } from "vitest";
 import { ask, supervisedServices } from "./supervised.ts";
 
-const { node, store, folder, program, startRun, startService, instancesOf, settled, dister } =
+const { node, store, directory, program, startRun, startService, instancesOf, settled, dister } =
   await supervisedServices();
 const { kv } = node.client;
 
@@ -28,7 +28,7 @@ async function rollOut(service: string, text: string) {
 }
 
 describe.concurrent("a release", () => {
-  const REPO = join(folder, "repository");
+  const REPO = join(directory, "repository");
   const git = (...args: string[]) =>
     execFileSync("git", ["-C", REPO, "-c", "user.name=test", "-c", "user.email=test@dister.invalid", ...args], {
       stdio: "pipe",
@@ -59,10 +59,10 @@ describe.concurrent("a release", () => {
     expect(output.err).toContain("waiting for the first release");
     for (const release of ["r1", "r2", "r3"]) {
       expect(await rollOut("shop", `RELEASE=${release}`)).toMatchObject({ status: "done" });
-      expect(withoutIds(await served("shop"))).toBe(join(folder, "shop", `${release}-ID`));
+      expect(withoutIds(await served("shop"))).toBe(join(directory, "shop", `${release}-ID`));
     }
     expect(await settled("shop", 1, "#3")).toMatchObject([{ release: "r3" }]);
-    await until(() => withoutIds(readdirSync(join(folder, "shop")).join()) === ".dister,current,r2-ID,r3-ID");
+    await until(() => withoutIds(readdirSync(join(directory, "shop")).join()) === ".dister,current,r2-ID,r3-ID");
   });
 
   test.for([
@@ -74,7 +74,7 @@ describe.concurrent("a release", () => {
       await store(service, "RELEASE=r1\nBUILD=echo earlier error; exit 9");
       startFetching(service);
       await until(async () => (await instancesOf(service))[0]?.report?.hint !== undefined);
-      const gate = join(folder, `gate-of-${service}`);
+      const gate = join(directory, `gate-of-${service}`);
       const build = `BUILD=echo building with $PASSWORD; until [ -e ${gate} ]; do sleep 0.1; done`;
       const command = dister(["deploy", service, "r2", build, "PASSWORD=swordfish", option]);
       await expect.poll(() => command.out + command.err).toMatch(/^fetch on \S+ \| building with \[PASSWORD\]$/m);
@@ -106,10 +106,10 @@ describe.concurrent("a release", () => {
     expect(await rollOut("mended", "RELEASE=release/1.2+7")).toMatchObject({ status: "failed" });
     git("tag", "--force", "release/1.2+7", "r2");
     expect(await rollOut("mended", "RELEASE=release/1.2+7")).toMatchObject({ status: "done" });
-    expect(withoutIds(await served("mended"))).toBe(join(folder, "mended", "release~1.2+7-ID"));
+    expect(withoutIds(await served("mended"))).toBe(join(directory, "mended", "release~1.2+7-ID"));
   });
 
-  test("that has never passed its check is fetched again, although its processes run in its folder", async ({
+  test("that has never passed its check is fetched again, although its processes run in its directory", async ({
     expect,
   }) => {
     await store("first", "RELEASE=r1\nALLOWED_HOST=other.invalid");
@@ -119,8 +119,8 @@ describe.concurrent("a release", () => {
     await settled("first", 1, "#2");
   });
 
-  test("is fetched again in an empty folder after kill -9 during its fetch", async ({ expect }) => {
-    const slow = join(folder, "slow");
+  test("is fetched again in an empty directory after kill -9 during its fetch", async ({ expect }) => {
+    const slow = join(directory, "slow");
     writeFileSync(slow, "");
     await store("killed", `RELEASE=r1\nBUILD=if [ -e ${slow} ]; then touch half; echo pid $$; sleep 600; fi`);
     const { child, output, ended } = startFetching("killed");
@@ -165,6 +165,6 @@ describe.concurrent("the output of a program", () => {
     const { child, ended, lines } = await startService("last", 1, "--protocol", "none", "--", "sh", "-c", script);
     child.kill("SIGKILL");
     await ended;
-    expect([lines()[0], existsSync(join(folder, "stopped"))]).toEqual(["stopping", true]);
+    expect([lines()[0], existsSync(join(directory, "stopped"))]).toEqual(["stopping", true]);
   });
 });

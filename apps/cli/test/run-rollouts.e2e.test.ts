@@ -10,7 +10,7 @@ const {
   node,
   store,
   currentOf,
-  folder,
+  directory,
   program,
   startRun,
   startService,
@@ -162,9 +162,9 @@ describe.concurrent("restart", () => {
   test("follows a link that has moved, which a crash does not, and goes back if the new code fails", async ({
     expect,
   }) => {
-    const current = join(folder, "current");
+    const current = join(directory, "current");
     const release = (name: string, code: string): string => {
-      const path = join(folder, name);
+      const path = join(directory, name);
       mkdirSync(path);
       writeFileSync(join(path, "main.cjs"), code);
       symlinkSync(path, `${current}.next`);

@@ -12,8 +12,19 @@ import { systemClock } from "@dister/types/internal/system";
 import { describe, test } from "vitest";
 import { ask, supervisedServices } from "./supervised.ts";
 
-const { node, store, folder, program, startRun, startService, instancesOf, processesOf, settled, dister, savedText } =
-  await supervisedServices();
+const {
+  node,
+  store,
+  directory,
+  program,
+  startRun,
+  startService,
+  instancesOf,
+  processesOf,
+  settled,
+  dister,
+  savedText,
+} = await supervisedServices();
 const { services } = node.client;
 const post = (port: number, path: string) => fetch(`http://127.0.0.1:${port}${path}`, { method: "POST" });
 const untilClosed = (port: number) => until(async () => !(await isOpen(port)));
@@ -73,7 +84,8 @@ describe.concurrent("a change", () => {
       expect(ps.out).toMatch(/^refused on \S+ cannot run #2: a process exited with code 3\. It keeps trying/m);
     });
     expect([pids.every(isRunning), lines().includes("SIGTERM a")]).toEqual([true, false]);
-    if (process.platform !== "win32") expect(statSync(join(folder, "state", "refused.json")).mode & 0o777).toBe(0o600);
+    if (process.platform !== "win32")
+      expect(statSync(join(directory, "state", "refused.json")).mode & 0o777).toBe(0o600);
   });
 
   test("that passes its check and then keeps crashing is given up", async ({ expect }) => {
@@ -199,7 +211,7 @@ describe.concurrent("a program", () => {
   });
 
   test("without a port is checked by a command, and needs no stored version", async ({ expect }) => {
-    const mark = join(folder, "worker-is-well");
+    const mark = join(directory, "worker-is-well");
     writeFileSync(mark, "");
     startRun("worker", ["--protocol", "none", "--check-command", "test -e worker-is-well"]);
     await settled("worker", 1, "#0");
@@ -237,7 +249,7 @@ describe.concurrent("a start", () => {
     const { stop, id, port } = await startService("alone", 1, ...api);
     await stop();
 
-    // Another folder and another address of the cluster do not hide the saved version.
+    // Another directory and another address of the cluster do not hide the saved version.
     isCut = true;
     startRun("alone", ["--api", `localhost:${relayPort}`, "--cwd", "state"]);
     await eventually(async () => expect((await ask(port)).env["NAME"]).toBe("a"));
@@ -265,9 +277,9 @@ describe.concurrent("a start", () => {
     expect([await text(caller), await stopped]).toEqual([expect.stringMatching(/^HTTP\/1\.1 200/), 0]);
   });
 
-  test("works with a damaged state file, and with a state folder that cannot be written", async ({ expect }) => {
+  test("works with a damaged state file, and with a state directory that cannot be written", async ({ expect }) => {
     await (await startService("damaged", 1)).stop();
-    writeFileSync(join(folder, "state", "damaged.json"), savedText("damaged").slice(0, -9));
+    writeFileSync(join(directory, "state", "damaged.json"), savedText("damaged").slice(0, -9));
     const runs = [startRun("damaged"), startRun("damaged", ["--name", "b", "--state-dir", program[1]!])];
     await settled("damaged", 2, "#1");
     expect(runs.map(({ output }) => output.err)).toEqual([
@@ -321,7 +333,7 @@ test("the log says so when the cluster cannot reach the proxy, although the proc
   };
   const launcher = Object.assign(new ScriptedLauncher(systemClock), { start: async () => started });
   const log = (line: string) => lines.push(line);
-  const keeper = openState(join(folder, "state", "walled.json"), log);
+  const keeper = openState(join(directory, "state", "walled.json"), log);
   const instance = new SupervisedInstance(
     { client: node.client, clock: systemClock, rng: { next: Math.random }, launcher, keeper, log },
     {

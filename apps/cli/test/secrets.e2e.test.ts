@@ -1,4 +1,4 @@
-// Sealed values, with real `dister run` processes. Each folder of private keys stands for one machine.
+// Sealed values, with real `dister run` processes. Each directory of private keys stands for one machine.
 
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { Child, until, WITHOUT_ROOT } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { ask, MAIN, SOAK, supervisedServices } from "./supervised.ts";
 
-const { node, currentOf, folder, program, dister, startRun, settled, instancesOf, processesOf, savedText } =
+const { node, currentOf, directory, program, dister, startRun, settled, instancesOf, processesOf, savedText } =
   await supervisedServices();
 const { kv } = node.client;
 const QUICK = [...SOAK, "--stages", "100%"];
@@ -18,7 +18,7 @@ const SECOND = "second-password";
 const LOAD_PAUSE_MS = 25;
 
 function machine(name: string) {
-  const keys = join(folder, `keys-${name}`);
+  const keys = join(directory, `keys-${name}`);
   const env = { DISTER_KEYPAIR_DIR: keys };
   const attempt = async (argv: string[], input?: string) => {
     const io = dister(argv, input, env);
@@ -132,11 +132,11 @@ test("without its key, an exclusive program is not stopped for a change, and sti
 test("a fetch gets no sealed values, and neither it nor the program inherits a credential", async () => {
   const { env, succeed } = await withPassword("built");
   await succeed(["deploy", "built", "r1", "COLOR=red"]);
-  mkdirSync(join(folder, "built"));
+  mkdirSync(join(directory, "built"));
   const options = ["--cwd", "built/$RELEASE", "--fetch", "env > ../seen", "--", ...program];
   const run = startRun("built", options, { ...env, DISTER_SECRET: "of-the-node", DISTER_CLIENTSECRET: "of-the-node" });
   await settled("built", 1, "#2");
-  const seen = readFileSync(join(folder, "built/seen"), "utf8");
+  const seen = readFileSync(join(directory, "built/seen"), "utf8");
   expect(seen).toContain("COLOR=red");
   expect(seen).not.toMatch(/^DB=|first-password|of-the-node/m);
   expect(JSON.stringify(await ask((await instancesOf("built"))[0]!.port!))).not.toContain("of-the-node");

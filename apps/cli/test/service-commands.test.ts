@@ -8,16 +8,16 @@ import { FakeApi } from "./fake-api.ts";
 
 let api: FakeApi;
 let io: Capture;
-let folder: string;
+let directory: string;
 
 beforeEach(async () => {
   api = await FakeApi.start();
   io = new Capture({ DISTER_URL: api.url });
-  folder = await mkdtemp(join(tmpdir(), "dister-services-"));
+  directory = await mkdtemp(join(tmpdir(), "dister-services-"));
 });
 afterEach(async () => {
   await api.close();
-  await rm(folder, { recursive: true, force: true });
+  await rm(directory, { recursive: true, force: true });
 });
 
 const dister = (...argv: string[]): Promise<number> => run(argv, io);
@@ -215,7 +215,7 @@ describe("service checks", () => {
 
 describe("service add, rm, and drain", () => {
   test("add sends the instances of a file; --replace sends the complete service", async () => {
-    const file = join(folder, "web.json");
+    const file = join(directory, "web.json");
     const service = { name: "web", type: "tcp", node: [{ id: "a", host: "h", port: 1 }] };
     await writeFile(file, JSON.stringify(service));
     api.on("POST /service", { logid: 1, changed: 1 }).on("POST /service/instance", { logid: 2, changed: 1 });

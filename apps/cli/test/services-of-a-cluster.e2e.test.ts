@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "dister-cluster-"));
+const directory = mkdtempSync(join(tmpdir(), "dister-cluster-"));
 let cluster: TestCluster;
 let urls: readonly string[];
 /** The servers of the instances a, b, and c. */
@@ -19,14 +19,14 @@ beforeAll(async () => {
   cluster = await startTestCluster(3);
   ({ urls } = cluster);
   servers = await Promise.all(["a", "b", "c"].map(() => listening()));
-  file = join(folder, "web.json");
+  file = join(directory, "web.json");
   const node = servers.map((server, i) => ({ ...instanceAt(server, "abc"[i]!), tags: i === 1 ? ["blue"] : [] }));
   writeFileSync(file, JSON.stringify({ name: "web", type: "tcp", node }));
   return cluster.stop;
 });
 afterAll(() => {
   for (const server of servers) server.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 async function listening(): Promise<Server> {
@@ -81,7 +81,7 @@ describe("service commands on a running cluster", () => {
   });
 
   test("an instance keeps its mode when it is registered again, until drain --off", async () => {
-    const shown = join(folder, "shown.json");
+    const shown = join(directory, "shown.json");
     writeFileSync(shown, (await dister(["service", "get", "web"])).out);
     expect(await dister(["service", "add", shown])).toMatchObject({ code: 0 });
     expect(await counts()).toBe("web tcp 3 2 0 0 0 1 0 0 -");
@@ -108,7 +108,7 @@ describe("service commands on a running cluster", () => {
   });
 
   test("add keeps instances of other files, --replace removes them, and rm removes a service with its last instance", async () => {
-    const more = join(folder, "more.json");
+    const more = join(directory, "more.json");
     writeFileSync(more, JSON.stringify({ name: "web", type: "tcp", node: [instanceAt(servers[0]!, "d")] }));
     expect(await dister(["service", "add", more])).toMatchObject({ code: 0, out: "ok\n" });
     const { out } = await dister(["service", "get", "web", "--json"]);
@@ -123,7 +123,7 @@ describe("service commands on a running cluster", () => {
   });
 
   test("service checks has a row for each check of an instance", async () => {
-    const listed = join(folder, "listed.json");
+    const listed = join(directory, "listed.json");
     const node = [
       { ...instanceAt(servers[0]!, "a"), checks: [{ type: "tcp" }, { id: "app", type: "ttl", ttl: 600_000 }] },
       { id: "b", checks: [] },
@@ -135,7 +135,7 @@ describe("service commands on a running cluster", () => {
   });
 
   test("errors name the missing service or instance, or the invalid field", async () => {
-    const wrong = join(folder, "wrong.json");
+    const wrong = join(directory, "wrong.json");
     writeFileSync(wrong, JSON.stringify({ name: "web", type: "tcp", node: [{ id: "a", host: "h", port: "http" }] }));
     expect(await dister(["service", "add", wrong])).toMatchObject({
       code: 1,
@@ -156,7 +156,7 @@ describe("service commands on a running cluster", () => {
 });
 
 test("service import registers a file of Consul, and prints what it has not taken over but no secret", async () => {
-  const path = join(folder, "consul.json");
+  const path = join(directory, "consul.json");
   const check = { http: "http://localhost:1/", interval: "1h", header: { Authorization: ["s3cret"] } };
   writeFileSync(path, JSON.stringify({ service: { name: "imported", port: 1, token: "s3cret", check } }));
   for (const [flags, status] of [

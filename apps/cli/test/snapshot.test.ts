@@ -33,7 +33,7 @@ function backup(head: object = HEAD, format = 5): Buffer {
   return Buffer.concat([body, createHash("sha256").update(body).digest()]);
 }
 
-let folder: string;
+let directory: string;
 let file: string;
 let server: Server;
 let answer: (response: ServerResponse) => void;
@@ -43,8 +43,8 @@ let io: Capture;
 const stream = { "content-type": "application/octet-stream", "x-dister-logid": "90001" };
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "dister-save-"));
-  file = join(folder, "a.backup");
+  directory = mkdtempSync(join(tmpdir(), "dister-save-"));
+  file = join(directory, "a.backup");
   requests = [];
   answer = (response) => response.writeHead(200, stream).end(backup());
   server = createServer((request, response) => {
@@ -57,7 +57,7 @@ beforeEach(async () => {
 afterEach(async () => {
   server.closeAllConnections();
   await new Promise((resolve) => server.close(resolve));
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const dister = (...argv: string[]): Promise<number> => run(argv, io);
@@ -67,7 +67,7 @@ describe("snapshot save", () => {
     expect(await dister("snapshot", "save", file)).toBe(0);
     expect(readFileSync(file).equals(backup())).toBe(true);
     expect(statSync(file).mode & 0o777).toBe(0o600);
-    expect(readdirSync(folder)).toEqual(["a.backup"]);
+    expect(readdirSync(directory)).toEqual(["a.backup"]);
     expect(io.out).toContain("cluster 00000000000000CC, group g, log id 90001, 3 keys, 1 service, 293.2 KiB");
     expect(requests).toEqual(["/cluster/snapshot"]);
     io.out = "";
@@ -88,7 +88,7 @@ describe("snapshot save", () => {
     expect(io.err).toBe(`ERROR: ${file} already exists. Choose another name, or add --force to overwrite it\n`);
     expect(requests).toEqual([]);
     expect(readFileSync(file, "utf8")).toBe("mine");
-    expect(await dister("snapshot", "save", folder, "--force")).toBe(2);
+    expect(await dister("snapshot", "save", directory, "--force")).toBe(2);
     expect(await dister("snapshot", "save", file, "--force")).toBe(0);
     expect(readFileSync(file).equals(backup())).toBe(true);
   });
@@ -100,7 +100,7 @@ describe("snapshot save", () => {
     };
     expect(await dister("snapshot", "save", file)).toBe(2);
     expect(readFileSync(file, "utf8")).toBe("mine");
-    expect(readdirSync(folder)).toEqual(["a.backup"]);
+    expect(readdirSync(directory)).toEqual(["a.backup"]);
   });
 
   const complete = backup();
@@ -133,7 +133,7 @@ describe("snapshot save", () => {
     const code = await dister("snapshot", "save", file, "--force", "--timeout", "2s");
     expect([1, 3]).toContain(code);
     expect(io.err).toMatch(error);
-    expect(readdirSync(folder)).toEqual(["a.backup"]);
+    expect(readdirSync(directory)).toEqual(["a.backup"]);
     expect(readFileSync(file, "utf8")).toBe("before");
   });
 
@@ -141,11 +141,11 @@ describe("snapshot save", () => {
     answer = (response) => void response.writeHead(200, stream).write(backup().subarray(0, 100));
     expect(await dister("snapshot", "save", file, "--timeout", "300ms")).toBe(3);
     expect(io.err).toContain("the next chunk of the snapshot took longer than 300 ms");
-    expect(readdirSync(folder)).toEqual([]);
+    expect(readdirSync(directory)).toEqual([]);
   });
 
-  test("reports a missing folder and a target that is not a regular file", async () => {
-    expect(await dister("snapshot", "save", join(folder, "none", "a"))).toBe(1);
+  test("reports a missing directory and a target that is not a regular file", async () => {
+    expect(await dister("snapshot", "save", join(directory, "none", "a"))).toBe(1);
     expect(io.err).toContain("ENOENT");
     if (!existsSync("/dev/full")) return;
     expect(await dister("snapshot", "save", "/dev/full", "--force")).toBe(2);
@@ -154,7 +154,7 @@ describe("snapshot save", () => {
 
 describe("commands on stopped nodes run disterd", () => {
   const script = (code: string): string => {
-    const path = join(folder, "disterd.mjs");
+    const path = join(directory, "disterd.mjs");
     writeFileSync(path, code);
     return path;
   };

@@ -59,23 +59,23 @@ export async function ask(port: number | undefined, path = "/", init?: RequestIn
 /** Starts a node. The node and all commands end after the tests of the file. */
 export async function supervisedServices() {
   const node = await startTestNode();
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), "dister-run-")));
+  const directory = realpathSync(mkdtempSync(join(tmpdir(), "dister-run-")));
   const children: ChildProcess[] = [];
-  const program = [process.execPath, join(folder, "program.cjs")];
+  const program = [process.execPath, join(directory, "program.cjs")];
   writeFileSync(program[1]!, PROGRAM);
   afterAll(async () => {
     for (const child of children) child.kill("SIGKILL");
     await node.stop();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
 
   /** @param options - may end with `--` and a command. */
   function startRun(service: string, options: readonly string[] = [], variables: Record<string, string> = {}) {
     const args = ["run", service, ...withFlags(QUICK, options), ...(options.includes("--") ? [] : ["--", ...program])];
-    // A `dister run` that is killed leaves the folder of its socket behind, so TMPDIR is removed with the rest.
-    const own = { DISTER_URL: node.url, STATE_DIRECTORY: join(folder, "state"), TMPDIR: folder };
+    // A `dister run` that is killed leaves the directory of its socket behind, so TMPDIR is removed with the rest.
+    const own = { DISTER_URL: node.url, STATE_DIRECTORY: join(directory, "state"), TMPDIR: directory };
     const env = { ...process.env, ...own, ...variables };
-    const child = spawn(process.execPath, [MAIN, ...args], { cwd: folder, env });
+    const child = spawn(process.execPath, [MAIN, ...args], { cwd: directory, env });
     children.push(child);
     const output = new Capture();
     child.stdout.setEncoding("utf8").on("data", (text: string) => output.stdout.write(text));
@@ -149,11 +149,11 @@ export async function supervisedServices() {
 
   const rollOut = (service: string, value: string, ...options: string[]) =>
     dister(["env", "import", service, "--prune", ...withFlags(SOAK, options)], value);
-  const savedText = (service: string): string => readFileSync(join(folder, "state", `${service}.json`), "utf8");
+  const savedText = (service: string): string => readFileSync(join(directory, "state", `${service}.json`), "utf8");
 
   return {
     node,
-    folder,
+    directory,
     program,
     startRun,
     startService,

@@ -12,19 +12,19 @@ import { freeBase, isFree } from "./free-base.ts";
 
 const DAEMON = fileURLToPath(new URL("fake-daemon.mjs", import.meta.url));
 const HOST = "127.0.0.1";
-let folder: string;
+let directory: string;
 let basePort: number;
 let io: Capture;
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "dister-up-"));
+  directory = await mkdtemp(join(tmpdir(), "dister-up-"));
   basePort = await freeBase();
   io = new Capture({ PATH: process.env["PATH"] });
 });
-afterEach(() => rm(folder, { recursive: true, force: true }));
+afterEach(() => rm(directory, { recursive: true, force: true }));
 
 const up = (...more: readonly string[]): Promise<number> =>
-  run(["up", ...withFlags(["--data", folder, "--base-port", String(basePort)], more)], io, { daemon: DAEMON });
+  run(["up", ...withFlags(["--data", directory, "--base-port", String(basePort)], more)], io, { daemon: DAEMON });
 const pidsIn = (text: string): number[] =>
   [...text.matchAll(/^node\d +http:\S+ +(\d+)/gm)].map(([, pid]) => Number(pid));
 
@@ -38,11 +38,11 @@ test("up starts three nodes, prints their addresses and the process id of the le
   expect(io.out).toContain(`kill -9 ${pids[0]}    # the leader`);
   const [, printed] = /^node2 \| info starting (.*)$/m.exec(io.out)!;
   expect(JSON.parse(printed!)).toEqual({
-    cwd: join(folder, "node2"),
+    cwd: join(directory, "node2"),
     flags: {
       Name: "node2",
       Group: "default.group.dister",
-      SavePath: join(folder, "node2"),
+      SavePath: join(directory, "node2"),
       LogPath: "",
       MinNode: "3",
       Peers: `${HOST}:${basePort},${HOST}:${basePort + 10},${HOST}:${basePort + 20}`,
@@ -54,7 +54,7 @@ test("up starts three nodes, prints their addresses and the process id of the le
       ApiPort: String(basePort + 12),
     },
   });
-  expect((await stat(join(folder, "node2"))).mode & 0o777).toBe(0o700);
+  expect((await stat(join(directory, "node2"))).mode & 0o777).toBe(0o700);
   io.signal();
   expect(await ended).toBe(EXIT.done);
   expect(io.out).toContain("node3 | stopped\n");
@@ -72,7 +72,7 @@ test("up --json prints one document with the nodes, and other lines to standard 
     name: "node1",
     api: `http://${HOST}:${basePort + 2}`,
     ports: { raft: basePort, repl: basePort + 1, api: basePort + 2 },
-    data: join(folder, "node1"),
+    data: join(directory, "node1"),
     pid: expect.any(Number),
     leader: true,
   });
@@ -107,7 +107,7 @@ test("up fails if a node ends before the cluster is ready, and stops the others"
 
 test("the nodes of up end if up is killed", async () => {
   const script = fileURLToPath(new URL("up-child.ts", import.meta.url));
-  const args = ["--conditions=@dister/source", script, DAEMON, folder, String(basePort)];
+  const args = ["--conditions=@dister/source", script, DAEMON, directory, String(basePort)];
   const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
   child.stdout.setEncoding("utf8").on("data", (text: string) => io.stdout.write(text));
   await io.seen(/Ctrl-C/);
@@ -121,7 +121,7 @@ test("up fails if its nodes end, even if another cluster answers on the same por
   const first = up();
   await io.seen(/Ctrl-C/);
   const second = new Capture({ PATH: process.env["PATH"], FAKE: "node1:wrong-config" });
-  const args = ["up", "--data", folder, "--base-port", String(basePort)];
+  const args = ["up", "--data", directory, "--base-port", String(basePort)];
   expect(await run(args, second, { daemon: DAEMON })).toBe(EXIT.failed);
   expect(second.err).toMatch(/node\d ended before the cluster was ready/);
   io.signal();

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { build } from "tsup";
 import { page } from "../tsup.config.ts";
 
-/** Builds the page into a temporary folder. */
-export async function buildPage(): Promise<{ folder: string; remove(): void }> {
-  const folder = mkdtempSync(join(tmpdir(), "dister-page-"));
-  await build({ ...page(folder), config: false, silent: true });
-  return { folder, remove: () => rmSync(folder, { recursive: true }) };
+/** Builds the page into a temporary directory. */
+export async function buildPage(): Promise<{ directory: string; remove(): void }> {
+  const directory = mkdtempSync(join(tmpdir(), "dister-page-"));
+  await build({ ...page(directory), config: false, silent: true });
+  return { directory, remove: () => rmSync(directory, { recursive: true }) };
 }

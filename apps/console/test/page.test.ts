@@ -3,7 +3,7 @@ import { isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { brotliDecompressSync, gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { consoleFolder } from "../src/index.ts";
+import { consoleDirectory } from "../src/index.ts";
 import { buildPage } from "./built-page.ts";
 
 const KB = 1_000;
@@ -15,19 +15,19 @@ beforeAll(async () => {
 });
 afterAll(() => page.remove());
 
-const bytesOf = (name: string): Buffer => readFileSync(join(page.folder, name));
+const bytesOf = (name: string): Buffer => readFileSync(join(page.directory, name));
 const read = (name: string): string => bytesOf(name).toString();
 
-test("consoleFolder returns the absolute path of the built page", () => {
-  expect(isAbsolute(consoleFolder())).toBe(true);
-  expect(consoleFolder()).toBe(fileURLToPath(new URL("../dist/page", import.meta.url)));
+test("consoleDirectory returns the absolute path of the built page", () => {
+  expect(isAbsolute(consoleDirectory())).toBe(true);
+  expect(consoleDirectory()).toBe(fileURLToPath(new URL("../dist/page", import.meta.url)));
 });
 
 describe("the built page", () => {
   test("has five files, each with two compressed copies", () => {
     const names = [...AT_START, "editor.js"];
     const copies = names.flatMap((name) => [name, `${name}.br`, `${name}.gz`]);
-    expect(readdirSync(page.folder).toSorted()).toEqual([...copies, "LICENSES.txt", "sbom.cdx.json"].toSorted());
+    expect(readdirSync(page.directory).toSorted()).toEqual([...copies, "LICENSES.txt", "sbom.cdx.json"].toSorted());
     for (const name of names) {
       expect(gunzipSync(bytesOf(`${name}.gz`)).toString(), name).toBe(read(name));
       expect(brotliDecompressSync(bytesOf(`${name}.br`)).toString(), name).toBe(read(name));
@@ -59,9 +59,11 @@ describe("the built page", () => {
   });
 
   test("has sources that never convert text to markup", () => {
-    const folder = join(import.meta.dirname, "../src");
-    for (const name of globSync("**/*.{ts,tsx}", { cwd: folder })) {
-      expect(readFileSync(join(folder, name), "utf8"), name).not.toMatch(/(?:inner|outer|Adjacent|set)HTML|DOMParser/i);
+    const directory = join(import.meta.dirname, "../src");
+    for (const name of globSync("**/*.{ts,tsx}", { cwd: directory })) {
+      expect(readFileSync(join(directory, name), "utf8"), name).not.toMatch(
+        /(?:inner|outer|Adjacent|set)HTML|DOMParser/i,
+      );
     }
   });
 });

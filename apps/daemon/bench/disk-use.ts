@@ -8,16 +8,16 @@ import { overwrite } from "../test/overwriting.ts";
 const [millions = 8] = process.argv.slice(2).map(Number);
 const PAIRS = 100;
 const entries = (millions * 1_000_000) / PAIRS;
-const folder = mkdtempSync(join(tmpdir(), "dister-disk-use-"));
+const directory = mkdtempSync(join(tmpdir(), "dister-disk-use-"));
 const mib = (bytes: number): string => (bytes / 1024 / 1024).toFixed(0).padStart(6);
 
 try {
   console.log("| million writes | log MiB | log files | state.db MiB | its WAL MiB |\n| --- | --- | --- | --- | --- |");
-  const order = { folder, keys: 10_000, pairsPerEntry: PAIRS, entries, measureEvery: Math.ceil(entries / 16) };
+  const order = { directory, keys: 10_000, pairsPerEntry: PAIRS, entries, measureEvery: Math.ceil(entries / 16) };
   for await (const { writes, log, logFiles, database, writeAheadLog } of overwrite(order)) {
     const sizes = `${mib(log)} | ${String(logFiles).padStart(2)} | ${mib(database)} | ${mib(writeAheadLog)}`;
     console.log(`| ${(writes / 1e6).toFixed(1)} | ${sizes} |`);
   }
 } finally {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 }

@@ -19,7 +19,7 @@ describe("the exit code of a failed start", () => {
     ["DISTER_ERR_LOG_CORRUPT", undefined],
     ["DISTER_ERR_STORE", undefined],
     ["DISTER_ERR_DAMAGED", undefined, "SQLITE_CORRUPT", "SQLITE_NOTADB"],
-  ])("is 65 for a data folder that requires an operator: %s %s", (code, ...causes) => {
+  ])("is 65 for a data directory that requires an operator: %s %s", (code, ...causes) => {
     for (const cause of causes) expect(exitCodeOf(failure(code, cause))).toBe(65);
   });
 

@@ -41,7 +41,7 @@ async function main(): Promise<void> {
   const signals = new NodeSignals().listen();
   const sources = { cfg: options.get("cfg"), env: process.env };
   const config = loadConfig({ ...sources, flags });
-  const log = await openLogger({ folder: config.LogPath, level: config.LogLevel, fields: { pid: process.pid } });
+  const log = await openLogger({ directory: config.LogPath, level: config.LogLevel, fields: { pid: process.pid } });
   signals.logger = log.logger;
   log.logger.info("starting", { version: VERSION, node: process.version, savePath: config.SavePath });
   for (const variable of unknownVariables(process.env)) {
@@ -98,7 +98,7 @@ async function joinAgain(config: Config, outputs: Outputs, cause: DisterError): 
   const { aside } = await moveDataAside(config.SavePath);
   outputs.logger.error("data directory moved aside, joining as a new member", { reason: cause.message, aside });
   // Add the leader to `Peers`, and ignore `MinNode`. The first node of a cluster can have no peers and `MinNode` 1, and would
-  // otherwise found an empty cluster.
+  // otherwise bootstrap an empty cluster.
   const { leader } = cause.details;
   const Peers = typeof leader === "string" ? [...config.Peers, leader] : config.Peers;
   return openNode({ ...config, Peers, MinNode: 0 }, outputs);

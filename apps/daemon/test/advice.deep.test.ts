@@ -9,14 +9,14 @@ let cluster: DaemonCluster;
 afterEach(() => cluster.close());
 
 /** Starts servers with a key and a password, and returns the flag that names their backup. */
-async function found(count: number): Promise<string> {
+async function bootstrap(count: number): Promise<string> {
   cluster = await DaemonCluster.start(count, [], {}, { Secret: "a secret" });
   await api(cluster.url(0), "POST", "/kv", { key: "precious" });
   await api(cluster.url(0), "POST", "/service", [
     { name: "cache", type: "redis", node: [{ host: "127.0.0.1", port: 1, pass: "hunter2" }] },
   ]);
   for (const i of cluster.running) await expectData(i);
-  const backup = join(cluster.folder, "last.backup");
+  const backup = join(cluster.directory, "last.backup");
   writeFileSync(backup, Buffer.from(await (await fetch(`${cluster.url(0)}/cluster/snapshot`)).arrayBuffer()));
   return `--from=${backup}`;
 }
@@ -38,10 +38,10 @@ async function expectStart(i: number): Promise<void> {
 }
 
 test("the only server gets from a lost log to its backup, one message at a time", async () => {
-  const backup = await found(1);
+  const backup = await bootstrap(1);
   expect(await refusal(0, "reset")).toContain("stop the node first");
   await stopAll();
-  rmSync(join(cluster.dataFolder(0), "log"), { recursive: true });
+  rmSync(join(cluster.dataDirectory(0), "log"), { recursive: true });
   expect(await refusedStart(0)).toContain("or `dister snapshot restore`");
   expect((await cluster.offline(0, "restore")).stderr).toContain("Add --from FILE");
   expect(await refusal(0, "restore", backup)).toContain("run dister node reset to move it aside");
@@ -54,13 +54,13 @@ test("the only server gets from a lost log to its backup, one message at a time"
 });
 
 test("an interrupted restore or recovery is completed by the command that the node names", async () => {
-  const backup = await found(2);
+  const backup = await bootstrap(2);
   await stopAll();
-  const folder = cluster.dataFolder(0);
+  const directory = cluster.dataDirectory(0);
   await follow(0, "recover", "--yes");
-  renameSync(folder, `${folder}.recovering`);
-  mkdirSync(folder);
-  writeFileSync(join(folder, "lock"), "");
+  renameSync(directory, `${directory}.recovering`);
+  mkdirSync(directory);
+  writeFileSync(join(directory, "lock"), "");
   expect(await refusedStart(0)).toContain("run dister recover again");
   await follow(0, "recover");
   await expectStart(0);
@@ -68,29 +68,30 @@ test("an interrupted restore or recovery is completed by the command that the no
   expect(await refusal(0, "recover")).toContain("you can simply start it");
   await expectStart(0);
   await stopAll();
-  renameSync(folder, `${folder}.restoring`);
+  renameSync(directory, `${directory}.restoring`);
   expect(await refusedStart(0)).toContain("run it again");
   await follow(0, "restore", backup);
   await expectStart(0);
 });
 
 test("a survivor with a damaged log is recovered with --accept-damage", async () => {
-  await found(2);
+  await bootstrap(2);
   for (const key of ["victim", "later", "last"]) await api(cluster.url(0), "POST", "/kv", { [key]: key.repeat(1_000) });
   await stopAll();
-  const log = join(cluster.dataFolder(0), "log");
+  const log = join(cluster.dataDirectory(0), "log");
   const file = join(log, readdirSync(log).find((name) => name.endsWith(".dlog"))!);
   writeFileSync(file, readFileSync(file, "latin1").replace("victim", "damage"), "latin1");
-  for (const suffix of ["", "-wal", "-shm"]) rmSync(join(cluster.dataFolder(0), `state.db${suffix}`), { force: true });
+  for (const suffix of ["", "-wal", "-shm"])
+    rmSync(join(cluster.dataDirectory(0), `state.db${suffix}`), { force: true });
   expect(await refusal(0, "recover")).toContain("use --accept-damage");
   await follow(0, "recover", "--yes", "--accept-damage");
   await expectStart(0);
 });
 
 test("a survivor with a damaged database is recovered after a start has repaired it", async () => {
-  await found(2);
+  await bootstrap(2);
   for (const i of cluster.running) await cluster.kill(i, "SIGTERM");
-  writeFileSync(join(cluster.dataFolder(0), "state.db"), "damage".repeat(2_000));
+  writeFileSync(join(cluster.dataDirectory(0), "state.db"), "damage".repeat(2_000));
   expect(await refusal(0, "recover")).toContain("Starting the node repairs this");
   await cluster.run(0).prints(/node started/);
   await stopAll();
@@ -99,16 +100,16 @@ test("a survivor with a damaged database is recovered after a start has repaired
 });
 
 test("a member with a damaged identity joins again after a reset", async () => {
-  await found(3);
+  await bootstrap(3);
   await cluster.kill(2);
-  writeFileSync(join(cluster.dataFolder(2), "identity.json"), "{");
+  writeFileSync(join(cluster.dataDirectory(2), "identity.json"), "{");
   expect(await refusedStart(2)).toContain("`dister node reset`");
   await follow(2, "reset", "--yes");
   await expectStart(2);
 });
 
 test("a member becomes a client node after its removal and a reset", async () => {
-  await found(3);
+  await bootstrap(3);
   await cluster.kill(2, "SIGTERM");
   cluster.slots[2]!.config = { ...cluster.slots[2]!.config, Role: "client" };
   const [, id] = /run dister node rm (\w+) in its cluster, and then dister node reset/.exec(await refusedStart(2))!;
@@ -119,7 +120,7 @@ test("a member becomes a client node after its removal and a reset", async () =>
 });
 
 test("node add takes a node of another cluster, and a removed node, after a reset", async () => {
-  await found(1);
+  await bootstrap(1);
   const other = await cluster.add({ Secret: "a secret", MinNode: 1, Peers: [] });
   const add = () => api(cluster.url(0), "POST", "/node", [`127.0.0.1:${cluster.slots[other]!.ports.raft}`]);
   const resetAndAdd = async (): Promise<void> => {
@@ -138,14 +139,14 @@ test("node add takes a node of another cluster, and a removed node, after a rese
 });
 
 test("an agent registers a corrected service file, and its copy does so after a reset", async () => {
-  await found(1);
-  const folder = join(cluster.folder, "services");
+  await bootstrap(1);
+  const directory = join(cluster.directory, "services");
   const write = (port: unknown) =>
-    writeFileSync(join(folder, "web.json"), JSON.stringify({ service: { name: "web", port } }));
+    writeFileSync(join(directory, "web.json"), JSON.stringify({ service: { name: "web", port } }));
   const web = async () => JSON.stringify(await api(cluster.url(0), "GET", "/service?name=web"));
-  mkdirSync(folder);
+  mkdirSync(directory);
   write("eighty");
-  const config = { Secret: "a secret", Role: "client" as const, Agent: { folder } };
+  const config = { Secret: "a secret", Role: "client" as const, Agent: { directory } };
   const agent = await cluster.add(config);
   await expect
     .poll(async () => JSON.stringify(await api(cluster.url(agent), "GET", "/cluster/status")))
@@ -155,7 +156,7 @@ test("an agent registers a corrected service file, and its copy does so after a 
   await expect.poll(web).toContain("web@node2");
 
   const copy = await cluster.addSlot({ ...config, Name: "node2" });
-  cpSync(cluster.dataFolder(agent), cluster.dataFolder(copy), { recursive: true });
+  cpSync(cluster.dataDirectory(agent), cluster.dataDirectory(copy), { recursive: true });
   await cluster.run(copy).prints(/run dister node reset, and set another Name/);
   await cluster.kill(copy);
   await follow(copy, "reset", "--yes");
@@ -165,7 +166,7 @@ test("an agent registers a corrected service file, and its copy does so after a 
 });
 
 test("a node with nothing to recover is reset, or gets a backup", async () => {
-  const backup = await found(2);
+  const backup = await bootstrap(2);
   // Only a leader is certain to have its own removal in its log.
   const removed = await cluster.leader();
   expect(await api(cluster.url(removed), "DELETE", "/node", [cluster.slots[removed]!.name])).toMatchObject({

@@ -16,10 +16,10 @@ const LOST = "192.0.2.77";
 const HERE = "127.0.0.1";
 const Secret = "a secret that is long enough for a test";
 const Ports = { raft: 0, repl: 0, api: 0 };
-const folder = mkdtempSync(join(tmpdir(), "dister-advice-"));
-const file = (name: string): string => join(folder, name);
+const directory = mkdtempSync(join(tmpdir(), "dister-advice-"));
+const file = (name: string): string => join(directory, name);
 const Tls = { cert: file("one.pem"), key: file("one-key.pem"), ca: file("ca.pem") };
-await writeCertificate(folder, "one");
+await writeCertificate(directory, "one");
 writeFileSync(file("secret"), Secret, { mode: 0o600 });
 
 const neighbor = await createNode({ SavePath: file("neighbor"), Ports });
@@ -28,7 +28,7 @@ const free = await reservePort();
 afterAll(async () => {
   free.release();
   await neighbor.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 async function start(options: CreateNodeOptions = {}, Name = "one"): Promise<RunningNode> {
@@ -71,9 +71,9 @@ const ROWS: readonly Row[] = [
   ["Remove one of them", { Secret, SecretFile: file("secret") }, { Secret: "" }],
   ["Remove one of them", { Agent: { token: "a", tokenFile: file("secret") } }, { Agent: { token: "a" } }],
   [
-    "Choose a folder beside it",
-    { Backups: { folder: file("data/one/dister.db/b") } },
-    { Backups: { folder: file("data/one/b") } },
+    "Choose a directory beside it",
+    { Backups: { directory: file("data/one/dister.db/b") } },
+    { Backups: { directory: file("data/one/b") } },
   ],
   ["A server needs both, with different values", { ClientSecret: Secret }, { Secret: `not ${Secret}` }],
   ["Correct Group", { Group: "other" }, { Group: "default.group.dister" }],
@@ -94,10 +94,10 @@ test.each(sampleOf(ROWS, 4))(
   },
 );
 
-test("a client node starts after the advice on Backups.folder and Peers, and refers to a server", {
+test("a client node starts after the advice on Backups.directory and Peers, and refers to a server", {
   tags: "slow",
 }, async () => {
-  const Backups = { folder: file("data/backups") };
+  const Backups = { directory: file("data/backups") };
   await expect(start({ Role: "client", Backups }, "two")).rejects.toThrow("Set it on a server");
   const server = await startWithData({ Backups });
   await expect(start({ Role: "client" }, "two")).rejects.toThrow("List at least one server in Peers");

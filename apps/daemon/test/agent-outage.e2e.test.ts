@@ -27,9 +27,9 @@ async function start() {
     ((await asRoot("POST", "/token", { name, rules })) as { secret: string }).secret;
   const token = await tokenWith("web1", ["agent web1", "service:write filed"]);
   const program = await tokenWith("program", ["service:read", "service:write"]);
-  const folder = join(cluster.slots[SERVER]!.folder, "services");
-  mkdirSync(folder);
-  await cluster.add({ Role: "client", Name: "web1", Consul: { port: ports[AGENT]! }, Agent: { token, folder } });
+  const directory = join(cluster.slots[SERVER]!.directory, "services");
+  mkdirSync(directory);
+  await cluster.add({ Role: "client", Name: "web1", Consul: { port: ports[AGENT]! }, Agent: { token, directory } });
   const call = async (at: number, line: string, body?: unknown, secret = program) => {
     const [method, path] = line.split(" ") as [string, string];
     const init = { method, headers: { "X-Consul-Token": secret }, body: JSON.stringify(body) };
@@ -44,14 +44,14 @@ async function start() {
   const register = async (Name: string, more = {}) =>
     (await call(AGENT, "PUT agent/service/register", { Name, ...more })).status;
   expect(await register("old")).toBe(200);
-  return { cluster, asRoot, root, token, folder, call, put, passes, isListed, register };
+  return { cluster, asRoot, root, token, directory, call, put, passes, isListed, register };
 }
 
 test.each(sampleOf(["SIGKILL", "SIGSTOP"] as const, 1))(
   "after a %s of the server, an agent keeps requests through its own crash, and applies them later",
   async (signal) => {
     const { cluster, call, put, passes, register } = await start();
-    const file = join(cluster.dataFolder(AGENT), "agent.json");
+    const file = join(cluster.dataDirectory(AGENT), "agent.json");
     await until(async () => (await readFile(file, "utf8").catch(() => "")).includes('"ID":"old"'));
     const server = cluster.slots[SERVER]!.daemon!;
     server.process.kill(signal);
@@ -73,11 +73,11 @@ test.each(sampleOf(["SIGKILL", "SIGSTOP"] as const, 1))(
 );
 
 test("reload reads the service files, and leave removes a machine until its next start", async () => {
-  const { cluster, token, folder, put, passes, isListed } = await start();
+  const { cluster, token, directory, put, passes, isListed } = await start();
   for (const at of [SERVER, AGENT]) {
     for (const path of ["reload", "leave", "force-leave/web1"]) expect(await put(at, path), path).toBe(403);
   }
-  writeFileSync(join(folder, "a.json"), JSON.stringify({ service: { name: "filed" } }));
+  writeFileSync(join(directory, "a.json"), JSON.stringify({ service: { name: "filed" } }));
   expect(await put(AGENT, "reload", token)).toBe(200);
   await until(() => passes("filed"));
 

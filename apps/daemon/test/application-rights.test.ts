@@ -4,7 +4,7 @@ import { deployKeys } from "@dister/model";
 import type { Rule } from "@dister/types/internal";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { accepted, everything, type Request, refusalsSeenBy, txn } from "./attacks.ts";
-import { type Caller, ENTRANCES, securedPair } from "./secured-pair.ts";
+import { type Caller, securedPair, TRANSPORTS } from "./secured-pair.ts";
 
 const pair = await securedPair();
 const { client: admin } = pair.root;
@@ -101,11 +101,11 @@ const AGENT_ATTACKS: readonly Request[] = [
   ["PUT /v1/agent/check/register", { Name: "more", ServiceID: "local", TTL: "1h" }],
 ];
 
-describe.each(ENTRANCES)("at a %s", (entrance) => {
-  const attacks = entrance === "server" ? [...COMMON_ATTACKS, ...AGENT_ATTACKS] : COMMON_ATTACKS;
+describe.each(TRANSPORTS)("at a %s", (transport) => {
+  const attacks = transport === "server" ? [...COMMON_ATTACKS, ...AGENT_ATTACKS] : COMMON_ATTACKS;
 
   test("the rule run allows what dister run does", async () => {
-    const { client } = await pair.caller("vm2", ["run shop"], entrance);
+    const { client } = await pair.caller("vm2", ["run shop"], transport);
     expect(await client.ownAddress()).toBeTypeOf("string");
     expect((await client.kv.page("@deploy/shop/now/")).items).toHaveLength(1);
     for (const name of ["shop", "shop:mailer"]) {
@@ -125,7 +125,7 @@ describe.each(ENTRANCES)("at a %s", (entrance) => {
   });
 
   test("the token of vm2 changes nothing that belongs to others", async () => {
-    const vm2 = await pair.caller("vm2", ["run shop"], entrance);
+    const vm2 = await pair.caller("vm2", ["run shop"], transport);
     const lease = await newLease(vm2);
     const own = instance("shop", "vm2", { lease });
     await expectRefused(vm2, [
@@ -158,7 +158,7 @@ describe.each(ENTRANCES)("at a %s", (entrance) => {
   });
 
   test("the rule deploy allows writing the records of deploys", async () => {
-    const { client } = await pair.caller("pipeline", ["deploy shop"], entrance);
+    const { client } = await pair.caller("pipeline", ["deploy shop"], transport);
     const keys = ["now/scale", "versions/1", "rollouts/1"].map((name) => `@deploy/shop/${name}`);
     for (const key of keys) await client.kv.set(key, "1", { ifAbsent: true, ttlMs: TTL_MS });
     await client.kv.delete(keys);
@@ -168,7 +168,7 @@ describe.each(ENTRANCES)("at a %s", (entrance) => {
   });
 
   test("the token of a pipeline changes no instance, report, or turn", async () => {
-    const pipeline = await pair.caller("pipeline", ["deploy shop"], entrance);
+    const pipeline = await pair.caller("pipeline", ["deploy shop"], transport);
     const lease = await newLease(pipeline);
     await expectRefused(pipeline, [
       ...attacks,
@@ -179,7 +179,7 @@ describe.each(ENTRANCES)("at a %s", (entrance) => {
   });
 
   test.each<Rule>(["run shop", "deploy shop"])("a token with %s sees exactly its services", async (rule) => {
-    const caller = await pair.caller("reader", [rule], entrance);
+    const caller = await pair.caller("reader", [rule], transport);
     expect((await caller.client.services.listReadable()).map(({ name }) => name)).toEqual(["shop", "shop:mailer"]);
     const { text } = await caller.send("GET /v1/catalog/services");
     expect(Object.keys(JSON.parse(text))).toEqual(["shop", "shop:mailer"]);
@@ -187,7 +187,7 @@ describe.each(ENTRANCES)("at a %s", (entrance) => {
   });
 });
 
-describe.each(ENTRANCES)("the bake of an application, at a %s", (entrance) => {
+describe.each(TRANSPORTS)("the bake of an application, at a %s", (transport) => {
   const { bake, verdict, head } = deployKeys("shop");
   const put = (key: string, fields: object = {}) => ({ op: "put", key, value: "x", ...fields }) as const;
   const END = [{ op: "delete", key: bake }, put(verdict)] as const;
@@ -211,7 +211,7 @@ describe.each(ENTRANCES)("the bake of an application, at a %s", (entrance) => {
   }
 
   test("can be updated by a machine, and replaced with a verdict, which is final", async () => {
-    const { client } = await pair.caller("vm2", ["run shop"], entrance);
+    const { client } = await pair.caller("vm2", ["run shop"], transport);
     const write = async (modifyIndex: number, then: NonNullable<Parameters<typeof client.txn>[0]["then"]>) =>
       (await client.txn({ compare: [{ key: bake, modifyIndex }], then })).succeeded;
     const first = await begin();
@@ -223,7 +223,7 @@ describe.each(ENTRANCES)("the bake of an application, at a %s", (entrance) => {
   });
 
   test("cannot be changed by a machine with any other transaction", async () => {
-    const machine = await pair.caller("vm2", ["run shop"], entrance);
+    const machine = await pair.caller("vm2", ["run shop"], transport);
     const lease = await newLease(machine);
     const modifyIndex = await begin();
     const guard = [{ key: bake, modifyIndex }];
@@ -259,7 +259,7 @@ describe.each(ENTRANCES)("the bake of an application, at a %s", (entrance) => {
   });
 
   test.each(["running", "ended"])("that is %s cannot be written, deleted, or purged in another way", async (state) => {
-    const machine = await pair.caller("vm2", ["run shop"], entrance);
+    const machine = await pair.caller("vm2", ["run shop"], transport);
     const lease = await newLease(machine);
     await begin();
     if (state === "ended") await admin.txn({ then: [END[0], put(verdict, { value: "passed" })] });

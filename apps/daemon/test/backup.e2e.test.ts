@@ -41,7 +41,7 @@ async function keysOf(i: number): Promise<unknown> {
 async function save(i: number, name: string): Promise<string> {
   const response = await fetch(`${cluster.url(i)}/cluster/snapshot`);
   expect(response.status).toBe(200);
-  const path = join(cluster.folder, name);
+  const path = join(cluster.directory, name);
   writeFileSync(path, Buffer.from(await response.arrayBuffer()));
   return path;
 }
@@ -77,7 +77,7 @@ describe("a backup of three nodes", () => {
     expect((await cluster.offline(0, "restore", "--from", file)).stderr).toContain("already contains data");
     await Promise.all([0, 1, 2].map((i) => cluster.kill(i, "SIGTERM")));
     expect(await cluster.offline(0, "restore", "--from", file)).toMatchObject({ code: 1 });
-    for (const i of [0, 1, 2]) rmSync(cluster.dataFolder(i), { recursive: true });
+    for (const i of [0, 1, 2]) rmSync(cluster.dataDirectory(i), { recursive: true });
 
     await new Promise((resolve) => server.close(resolve));
     const restored = await cluster.offline(0, "restore", "--from", file, "--json");
@@ -104,19 +104,19 @@ describe("a backup of three nodes", () => {
   });
 
   it("is saved on a schedule, gives its keys back, and is restored beside its cluster only with --force", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "dister-backups-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const directory = mkdtempSync(join(tmpdir(), "dister-backups-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
     cluster = await DaemonCluster.start(1, ["--Secret=s3cret"]);
     await api(cluster.url(0), "POST", "/kv", { "shop/a": "1", "shop/b": "2", other: "3" });
     await api(cluster.url(0), "POST", "/kv?ttl=3600000", { "shop/leased": "4" });
     await cluster.kill(0, "SIGTERM");
-    cluster.slots[0]!.config = { MinNode: 1, Backups: { folder } };
+    cluster.slots[0]!.config = { MinNode: 1, Backups: { directory } };
     cluster.run(0);
-    await until(async () => readdirSync(folder).some((name) => name.endsWith(".backup")));
-    const from = `--from=${join(folder, readdirSync(folder)[0]!)}`;
+    await until(async () => readdirSync(directory).some((name) => name.endsWith(".backup")));
+    const from = `--from=${join(directory, readdirSync(directory)[0]!)}`;
     expect(await (await fetch(`${cluster.url(0)}/metrics`)).text()).toMatch(/^dister_backup_interval_seconds 86400$/m);
 
-    const run = (...args: string[]) => startDaemon(args, cluster.folder).ended;
+    const run = (...args: string[]) => startDaemon(args, cluster.directory).ended;
     expect((await run("keys", from, "--prefix=shop/")).stdout).toBe(
       '{"key":"shop/a","value":"1"}\n{"key":"shop/b","value":"2"}\n',
     );
@@ -132,7 +132,7 @@ describe("a backup of three nodes", () => {
         stderr: expect.stringContaining("still answers (a node with other credentials at 127.0.0.1:"),
       });
     }
-    expect(existsSync(join(cluster.folder, "copy"))).toBe(false);
+    expect(existsSync(join(cluster.directory, "copy"))).toBe(false);
     expect(await run(...restore, "--force")).toMatchObject({ code: 0 });
     expect((await api(cluster.url(0), "GET", "/node")).data).toHaveLength(1);
   });
@@ -147,15 +147,15 @@ describe("a backup of three nodes", () => {
     expect(text).not.toContain("hunter2");
     expect(text).toContain('"secrets":"encrypted"');
     await cluster.kill(0, "SIGTERM");
-    rmSync(cluster.dataFolder(0), { recursive: true });
+    rmSync(cluster.dataDirectory(0), { recursive: true });
     cluster.extraArgs = ["--Group=two", "--Secret=s3cret"];
     const refused = await cluster.offline(0, "restore", "--from", file);
     expect(refused).toMatchObject({ code: 1 });
     expect(refused.stderr).toContain("the backup is of the group one, but the configured Group is two");
-    expect(existsSync(cluster.slots[0]!.folder) && readdirSync(cluster.slots[0]!.folder)).toEqual([]);
+    expect(existsSync(cluster.slots[0]!.directory) && readdirSync(cluster.slots[0]!.directory)).toEqual([]);
     // A start that fails early leaves only a lock.
-    mkdirSync(cluster.dataFolder(0));
-    writeFileSync(join(cluster.dataFolder(0), "lock"), "");
+    mkdirSync(cluster.dataDirectory(0));
+    writeFileSync(join(cluster.dataDirectory(0), "lock"), "");
     const restored = await cluster.offline(0, "restore", "--from", file, "--other-group", "--json");
     expect(restored.code).toBe(0);
     expect(JSON.parse(restored.stdout).data).toMatchObject({ passwords: "restored" });
@@ -174,11 +174,11 @@ describe("the only survivor of three nodes", () => {
     const keys = await keysOf(2);
     expect((await cluster.offline(2, "recover", "--yes")).stderr).toContain("is in use by process");
     await Promise.all([0, 1, 2].map((i) => cluster.kill(i)));
-    const log = join(cluster.dataFolder(1), "log");
+    const log = join(cluster.dataDirectory(1), "log");
     for (const name of readdirSync(log)) rmSync(join(log, name));
     expect((await cluster.offline(1, "recover", "--yes")).stderr).toContain("missing or empty: recover another node");
     expect(readdirSync(log)).toEqual([]);
-    rmSync(cluster.dataFolder(1), { recursive: true });
+    rmSync(cluster.dataDirectory(1), { recursive: true });
 
     const unconfirmed = await cluster.offline(2, "recover");
     expect(unconfirmed).toMatchObject({ code: 78 });
@@ -206,7 +206,7 @@ describe("the only survivor of three nodes", () => {
 
     await cluster.kill(0, "SIGTERM");
     expect(await cluster.offline(0, "reset", "--yes")).toMatchObject({ code: 0 });
-    expect(existsSync(cluster.dataFolder(0))).toBe(false);
+    expect(existsSync(cluster.dataDirectory(0))).toBe(false);
     cluster.run(0);
     cluster.run(1);
     await cluster.ready();

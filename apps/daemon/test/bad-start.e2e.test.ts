@@ -7,18 +7,18 @@ import { reservePorts, until, withFlags } from "@dister/testing/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { api, type Daemon, type Ended, startDaemon } from "./daemons.ts";
 
-let folder: string;
+let directory: string;
 let ports: [number, number, number];
 const running = new Set<Daemon>();
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "dister-start-"));
+  directory = mkdtempSync(join(tmpdir(), "dister-start-"));
   ports = (await reservePorts(3)) as [number, number, number];
 });
 afterEach(async () => {
   await Promise.all([...running].map((daemon) => daemon.signal("SIGKILL")));
   running.clear();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function start(...args: string[]): Daemon {
@@ -28,8 +28,8 @@ function start(...args: string[]): Daemon {
 /** Starts a node through another program. */
 function startWithin(program: readonly string[], ...args: string[]): Daemon {
   const [raft, repl, apiPort] = ports;
-  const own = [`--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${apiPort}`, `--SavePath=${folder}/data`];
-  const daemon = startDaemon(withFlags(["--MinNode=1", "--Ip=127.0.0.1", ...own], args), folder, {}, program);
+  const own = [`--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${apiPort}`, `--SavePath=${directory}/data`];
+  const daemon = startDaemon(withFlags(["--MinNode=1", "--Ip=127.0.0.1", ...own], args), directory, {}, program);
   running.add(daemon);
   void daemon.ended.then(() => running.delete(daemon));
   return daemon;
@@ -54,7 +54,7 @@ async function refused(daemon: Daemon): Promise<Ended> {
 
 describe("a start with an invalid configuration exits with 78 and a one-line error", () => {
   it("for an unknown key, with a suggestion", async () => {
-    writeFileSync(join(folder, "dister.json"), '{ "Gruop": "x" }');
+    writeFileSync(join(directory, "dister.json"), '{ "Gruop": "x" }');
     const ended = await refused(start());
     expect(ended).toMatchObject({
       code: 78,
@@ -63,10 +63,10 @@ describe("a start with an invalid configuration exits with 78 and a one-line err
   });
 
   it("for a SavePath that is a file", async () => {
-    writeFileSync(join(folder, "data"), "");
+    writeFileSync(join(directory, "data"), "");
     const ended = await refused(start());
     expect(ended).toMatchObject({ code: 78 });
-    expect(ended.stderr).toContain(join(folder, "data"));
+    expect(ended.stderr).toContain(join(directory, "data"));
   });
 
   it("for peer ports open to the network, with the available protections", async () => {
@@ -77,10 +77,10 @@ describe("a start with an invalid configuration exits with 78 and a one-line err
   });
 
   it("for a missing SecretFile", async () => {
-    const ended = await refused(start(`--SecretFile=${folder}/none`));
+    const ended = await refused(start(`--SecretFile=${directory}/none`));
     expect(ended).toMatchObject({
       code: 78,
-      stderr: expect.stringContaining(`invalid SecretFile: got ${folder}/none`),
+      stderr: expect.stringContaining(`invalid SecretFile: got ${directory}/none`),
     });
   });
 });
@@ -98,7 +98,7 @@ describe("a start with a temporary problem exits with 1 and a one-line error", (
     }
   });
 
-  it("for a data folder in use by another process, which continues", async () => {
+  it("for a data directory in use by another process, which continues", async () => {
     const first = await started();
     ports = [...((await reservePorts(2)) as [number, number]), ports[2]].reverse() as [number, number, number];
     const second = await refused(start());
@@ -107,7 +107,7 @@ describe("a start with a temporary problem exits with 1 and a one-line error", (
     expect(first.process.exitCode).toBeNull();
   });
 
-  it("for a data folder in use from another PID namespace, until that process ends", async ({ skip }) => {
+  it("for a data directory in use from another PID namespace, until that process ends", async ({ skip }) => {
     const unshare = ["unshare", "--pid", "--fork", "--kill-child", "--mount-proc"];
     skip(spawnSync(unshare[0]!, [...unshare.slice(1), "true"]).status !== 0, "cannot create namespaces");
     const first = await started();
@@ -122,8 +122,8 @@ describe("a start with a temporary problem exits with 1 and a one-line error", (
   });
 });
 
-describe("a start on an unusable data folder exits with 65 and a one-line error", () => {
-  it("for a data folder of another group", async () => {
+describe("a start on an unusable data directory exits with 65 and a one-line error", () => {
+  it("for a data directory of another group", async () => {
     await (await started()).signal("SIGTERM");
     const ended = await refused(start("--Group=other"));
     expect(ended.code).toBe(65);
@@ -131,19 +131,19 @@ describe("a start on an unusable data folder exits with 65 and a one-line error"
     expect(ended.stderr).toContain("other");
   });
 
-  it("for a deleted log folder, because the votes of the node are lost", async () => {
+  it("for a deleted log directory, because the votes of the node are lost", async () => {
     await (await started()).signal("SIGKILL");
-    rmSync(join(folder, "data/dister.db/log"), { recursive: true });
+    rmSync(join(directory, "data/dister.db/log"), { recursive: true });
     const ended = await refused(start());
     expect(ended.code).toBe(65);
     expect(ended.stderr).toContain("dister.db/log");
   });
 
-  it("for an emptied log folder, before a new log is created", async () => {
+  it("for an emptied log directory, before a new log is created", async () => {
     const daemon = await started();
     await api(`http://127.0.0.1:${ports[2]}`, "POST", "/kv", { some: "thing" });
     await daemon.signal("SIGTERM");
-    const log = join(folder, "data/dister.db/log");
+    const log = join(directory, "data/dister.db/log");
     for (const name of readdirSync(log)) if (name !== "lock") rmSync(join(log, name));
     const ended = await refused(start());
     expect(ended.code).toBe(65);
@@ -156,7 +156,7 @@ describe("a start on an unusable data folder exits with 65 and a one-line error"
     const url = `http://127.0.0.1:${ports[2]}`;
     for (let i = 0; i < 5; i++) await api(url, "POST", "/kv", { [`key${i}`]: "x".repeat(2_000) });
     await daemon.signal("SIGKILL");
-    const log = join(folder, "data/dister.db/log");
+    const log = join(directory, "data/dister.db/log");
     const file = join(log, readdirSync(log).find((name) => name.endsWith(".dlog"))!);
     const { openSync, readFileSync, writeSync, closeSync } = await import("node:fs");
     const at = readFileSync(file).indexOf("xxxxxxxxxxxxxxxx");
@@ -164,7 +164,7 @@ describe("a start on an unusable data folder exits with 65 and a one-line error"
     writeSync(descriptor, "?", at + 700);
     closeSync(descriptor);
     for (const suffix of ["", "-wal", "-shm"])
-      rmSync(join(folder, `data/dister.db/state.db${suffix}`), { force: true });
+      rmSync(join(directory, `data/dister.db/state.db${suffix}`), { force: true });
     const before = readFileSync(file);
     const ended = await refused(start());
     expect(ended.code).toBe(65);
@@ -178,7 +178,7 @@ describe("a start on an unusable data folder exits with 65 and a one-line error"
 
 describe("a running node", () => {
   it.each<[what: string, change: (data: string) => void]>([
-    ["the data folder is removed", (data) => rmSync(data, { recursive: true, force: true })],
+    ["the data directory is removed", (data) => rmSync(data, { recursive: true, force: true })],
     ["the log is removed", (data) => rmSync(join(data, "log"), { recursive: true, force: true })],
     [
       "the database is replaced",
@@ -189,7 +189,7 @@ describe("a running node", () => {
     ],
   ])("stops with an error that names the file if %s", async (_what, change) => {
     const daemon = await started();
-    change(join(folder, "data/dister.db"));
+    change(join(directory, "data/dister.db"));
     const ended = await daemon.ended;
     expect(ended.code).toBe(1);
     expect(ended.stderr).toMatch(/stopped after a fatal error: .*dister\.db.* was removed or replaced/);
@@ -232,8 +232,8 @@ describe("a running node", () => {
   });
 
   it("prints its version and its help", async () => {
-    const version = startDaemon(["--version"], folder);
-    const help = startDaemon(["--help"], folder);
+    const version = startDaemon(["--version"], directory);
+    const help = startDaemon(["--help"], directory);
     expect((await version.ended).stdout).toMatch(/^disterd \d+\.\d+\.\d+/);
     expect((await help.ended).stdout).toContain("MinNode");
   });

@@ -17,10 +17,10 @@ import { api } from "./daemons.ts";
 const Sqlite = createRequire(new URL("../../../packages/store/package.json", import.meta.url))("better-sqlite3");
 const CHANGES = /^(write|append|f?truncate|f(data)?sync|rename|rm|unlink|mkdir|f?chmod|link|copyFile|cp).*Sync$/;
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "dister-blocked-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  directory = mkdtempSync(join(tmpdir(), "dister-blocked-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
 });
 afterEach(() => {
   vi.restoreAllMocks();
@@ -51,12 +51,13 @@ function entries(from: number, to: number, term: number): LogEntry[] {
   });
 }
 
-const store = (name: string) => openStore({ components: { logger: NO_LOGGER }, options: { path: join(folder, name) } });
+const store = (name: string) =>
+  openStore({ components: { logger: NO_LOGGER }, options: { path: join(directory, name) } });
 const log = () =>
   openLog({
     components: { fileSystem: new NodeFileSystem(() => () => {}), logger: NO_LOGGER },
     options: {
-      directory: folder,
+      directory,
       entriesPerFile: 10,
       preallocateBytes: 8_192,
       identity: { group: "g", nodeId: "0123456789ABCDEF", clusterId: "" },
@@ -93,17 +94,17 @@ it("the store does not block when it checkpoints, sends and receives snapshots, 
     for await (const chunk of outgoing.chunksFrom(0)) await sink.write(chunk);
     await sink.commit();
     sender.discardOutgoing();
-    await fs.promises.truncate(join(folder, "receiver.db"), 8_192);
+    await fs.promises.truncate(join(directory, "receiver.db"), 8_192);
     await receiver.scrub();
     await Promise.all([sender.close(), receiver.close()]);
   });
   expect([calls, receiver.fileNumber]).toEqual([[], 2]);
 });
 
-it("a node does not block when it founds a cluster, serves, logs, and audits", async () => {
-  const output = await openLogger({ folder: join(folder, "logs"), level: "debug", fields: {} });
+it("a node does not block when it bootstraps a cluster, serves, logs, and audits", async () => {
+  const output = await openLogger({ directory: join(directory, "logs"), level: "debug", fields: {} });
   const node = await openNode(
-    ConfigSchema.parse({ SavePath: folder, MinNode: 1, Ports: { raft: 0, repl: 0, api: 0 } }),
+    ConfigSchema.parse({ SavePath: directory, MinNode: 1, Ports: { raft: 0, repl: 0, api: 0 } }),
     output,
   );
   const { url } = node;

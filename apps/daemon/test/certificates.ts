@@ -9,24 +9,24 @@ const DAY_MS = 86_400_000;
 const VALID_DAYS = 90;
 
 /**
- * Creates or replaces `NAME.pem` and `NAME-key.pem` of a node at 127.0.0.1. All certificates in one folder are signed by the
+ * Creates or replaces `NAME.pem` and `NAME-key.pem` of a node at 127.0.0.1. All certificates in one directory are signed by the
  * same CA, whose certificate is in `ca.pem`.
  */
 export async function writeCertificate(
-  folder: string,
+  directory: string,
   name: string,
   { group = CONFIG_DEFAULTS.Group, client = false, daysLeft = VALID_DAYS } = {},
 ): Promise<void> {
   const signer = { group, secrets: ["test"], wallMs: Date.now() - (VALID_DAYS - daysLeft) * DAY_MS };
-  const authorityFile = join(folder, "test-authority.json");
+  const authorityFile = join(directory, "test-authority.json");
   if (!existsSync(authorityFile)) {
     const created = await firstAuthority(signer);
     writeFileSync(authorityFile, JSON.stringify(created));
-    writeFileSync(join(folder, "ca.pem"), created.cert);
+    writeFileSync(join(directory, "ca.pem"), created.cert);
   }
   const key = createKey();
   const node = { name, client, hosts: ["127.0.0.1"], publicKey: publicKeyOf(key) };
   const { cert } = await issueCredentials(JSON.parse(readFileSync(authorityFile, "utf8")), signer, node);
-  await replaceFile(join(folder, `${name}-key.pem`), key, 0o600);
-  await replaceFile(join(folder, `${name}.pem`), cert, 0o644);
+  await replaceFile(join(directory, `${name}-key.pem`), key, 0o600);
+  await replaceFile(join(directory, `${name}.pem`), cert, 0o644);
 }

@@ -10,10 +10,10 @@ import { afterAll, expect, onTestFinished, test } from "vitest";
 import { writeCertificate } from "./certificates.ts";
 import { api, DaemonCluster } from "./daemons.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "dister-checks-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "dister-checks-"));
+afterAll(() => rmSync(directory, { recursive: true }));
 
-const script = join(folder, "check");
+const script = join(directory, "check");
 writeFileSync(script, '#!/bin/sh\n[ "$1" = ask ] && echo 1\n');
 chmodSync(script, 0o755);
 
@@ -55,7 +55,7 @@ test("X10 by default, script checks do not run, but other checks do", async () =
     server.close();
   });
   const { register, becomes, checked } = await daemon();
-  const evidence = join(folder, "evidence");
+  const evidence = join(directory, "evidence");
   await register("custom", { script: `/usr/bin/touch ${evidence}` });
   await register("redis", { host: "127.0.0.1", port: (server.address() as { port: number }).port });
   await becomes("redis", 1);
@@ -67,10 +67,10 @@ test("X10 by default, script checks do not run, but other checks do", async () =
   expect(existsSync(evidence)).toBe(false);
 });
 
-/** An https server whose certificate is signed by the CA in `ca.pem` of the folder. */
+/** An https server whose certificate is signed by the CA in `ca.pem` of the directory. */
 async function secureServer(): Promise<string> {
-  await writeCertificate(folder, "shop");
-  const [cert, key] = ["shop.pem", "shop-key.pem"].map((name) => readFileSync(join(folder, name)));
+  await writeCertificate(directory, "shop");
+  const [cert, key] = ["shop.pem", "shop-key.pem"].map((name) => readFileSync(join(directory, name)));
   const server = createHttpsServer({ cert, key }, (_request, response) => response.end("ok"));
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
@@ -83,7 +83,7 @@ async function secureServer(): Promise<string> {
 
 test("a check trusts the private CA in Checks.ca", async () => {
   const url = await secureServer();
-  const { register, becomes } = await daemon(`--ChecksCa=${join(folder, "ca.pem")}`);
+  const { register, becomes } = await daemon(`--ChecksCa=${join(directory, "ca.pem")}`);
   await register("web", { url });
   await becomes("web", 1);
 });

@@ -26,10 +26,10 @@ function start(options: ClientOptions = {}, components: Parameters<typeof connec
   return { client, errors };
 }
 
-function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "dister-config-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  return folder;
+function temporaryDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "dister-config-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
 }
 
 describe("update", () => {
@@ -151,8 +151,8 @@ test("a configuration outlasts the signal of its start, keeps no process alive, 
   expect([config.value, config.stale]).toEqual(["followed", true]);
 });
 
-test("the file has only the last good value, for this user, and an unusable folder is only reported", async () => {
-  const cacheDir = join(temporaryFolder(), "new");
+test("the file has only the last good value, for this user, and an unusable directory is only reported", async () => {
+  const cacheDir = join(temporaryDirectory(), "new");
   const { client, errors } = start({ cacheDir });
   await kv.setJson("../a", "one");
   await client.config("../a", TEXT);
@@ -171,8 +171,8 @@ test("the file has only the last good value, for this user, and an unusable fold
   await until(() => other.errors.length === 3);
 });
 
-test("a folder that other users can write is neither read nor written", async () => {
-  const cacheDir = temporaryFolder();
+test("a directory that other users can write is neither read nor written", async () => {
+  const cacheDir = temporaryDirectory();
   writeFileSync(join(cacheDir, "planted.json"), JSON.stringify({ key: "planted", value: '"forged"' }));
   chmodSync(cacheDir, 0o777);
   const { client, errors } = start({ cacheDir });
@@ -187,7 +187,7 @@ test("a folder that other users can write is neither read nor written", async ()
 
 test("a program starts with all nodes down, serves its last configuration, and follows it when they return", async () => {
   await using cluster = await startTestCluster(3);
-  const options = { urls: cluster.urls, cacheDir: temporaryFolder() };
+  const options = { urls: cluster.urls, cacheDir: temporaryDirectory() };
   const open = (key: string, more = {}) =>
     start({ ...options, ...more }).client.config(key, TEXT, { initial: "initial" });
   await cluster.client.kv.set({ kept: '"saved"', deleted: '"saved"', damaged: '"saved"' });

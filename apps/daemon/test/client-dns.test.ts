@@ -9,7 +9,7 @@ import { createNode, type RunningNode } from "../src/node/node.ts";
 type Token = { readonly id: string; readonly secret: string };
 
 const Ports = { raft: 0, repl: 0, api: 0 };
-const folder = mkdtempSync(join(tmpdir(), "dister-client-dns-"));
+const directory = mkdtempSync(join(tmpdir(), "dister-client-dns-"));
 const nodes: RunningNode[] = [];
 let server: RunningNode;
 let root: Token | undefined;
@@ -27,7 +27,7 @@ const reader = () => call("POST", "/token", { name: "agent", rules: ["service:re
 
 async function startClient(token: Token | undefined) {
   const [port] = (await reservePorts(1)) as [number];
-  const place = { SavePath: join(folder, String(nodes.length)), Ports, Peers: [`127.0.0.1:${server.ports.raft}`] };
+  const place = { SavePath: join(directory, String(nodes.length)), Ports, Peers: [`127.0.0.1:${server.ports.raft}`] };
   const Agent = { token: token?.secret ?? "" };
   const node = await createNode({ ...place, Role: "client", Dns: { port, ttls: ["*=5"] }, Agent, Cache: { bytes: 0 } });
   nodes.push(node);
@@ -43,7 +43,7 @@ async function startClient(token: Token | undefined) {
 }
 
 beforeAll(async () => {
-  server = await createNode({ SavePath: join(folder, "server"), Ports });
+  server = await createNode({ SavePath: join(directory, "server"), Ports });
   nodes.push(server);
   await until(async () => server.node.notReady === undefined);
   root = await call("POST", "/token/bootstrap");
@@ -52,7 +52,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   for (const node of nodes.reverse()) await node.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 it("DNS of a client node without a token refuses until the role anonymous may read the services", async () => {

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { reservePorts, until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
-import { TestFolder } from "../src/testing/test-folder.ts";
+import { TestDirectory } from "../src/testing/test-directory.ts";
 
 /** The sources import each package by its name. The bundle runs the same modules, but hides their names. */
 const DISTERD = join(import.meta.dirname, "../src/main.ts");
@@ -9,14 +9,14 @@ const PRINT_MODULES = `data:text/javascript,import { registerHooks } from "node:
   registerHooks({ resolve: (name, context, next) => (console.log("imported", name), next(name, context)) });`;
 
 test("a client node loads neither Raft, nor the log, nor the state machine, nor the code of members", async () => {
-  const folder = new TestFolder();
-  onTestFinished(() => folder.remove());
+  const directory = new TestDirectory();
+  onTestFinished(() => directory.remove());
   const ports = await reservePorts(5);
   const flags = [
-    ...["--Role=client", "--Peers=127.0.0.1:1", "--Ip=127.0.0.1", `--SavePath=${folder.path}`],
+    ...["--Role=client", "--Peers=127.0.0.1:1", "--Ip=127.0.0.1", `--SavePath=${directory.path}`],
     ...["Raft", "Repl", "Api", "Consul", "Dns"].map((name, at) => `--${name}Port=${ports[at]}`),
   ];
-  const daemon = folder.run(
+  const daemon = directory.run(
     [process.execPath, "--conditions=@dister/source", `--import=${PRINT_MODULES}`, DISTERD, ...flags],
     {},
   );

@@ -29,7 +29,7 @@ describe("a client node of three servers", () => {
     const client = await cluster.add({ Role: "client" });
     // The node may still be saving its cluster, through a temporary file.
     await expect
-      .poll(() => readdirSync(join(cluster.slots[client]!.folder, "dister.db")).sort())
+      .poll(() => readdirSync(join(cluster.slots[client]!.directory, "dister.db")).sort())
       .toEqual(["identity.json", "lock"]);
     expect(await put(client, { a: "1" })).toMatchObject({ status: 200 });
     // The only instance is the client node itself, which remains reachable.
@@ -58,7 +58,7 @@ describe("a client node of three servers", () => {
     await localRead(0, "a", "4");
   });
 
-  it("cannot use the data folder of a member, and can restart as a server", async () => {
+  it("cannot use the data directory of a member, and can restart as a server", async () => {
     cluster = await DaemonCluster.start(3);
     cluster.slots[2]!.config.Role = "client";
     await cluster.kill(2, "SIGTERM");

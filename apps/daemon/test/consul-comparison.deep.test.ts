@@ -53,7 +53,7 @@ async function startDister(): Promise<Recorder> {
   onTestFinished(() => cluster.close());
   // A slow machine must not look like a failed one.
   const config = { Agent: { leaseMs: 300_000 }, Checks: { dampingMs: 0 } };
-  await cluster.found(1, () => config);
+  await cluster.bootstrap(1, () => config);
   await cluster.add({ ...config, Role: "client", Consul: { port: http }, Dns: { port: dns } });
   return new Recorder({ http, dns });
 }

@@ -163,7 +163,7 @@ test("a start with an adapter that cannot work ends with one line", async () => 
   ] as const) {
     const { ended } = startDaemon(
       [`--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${own}`, ...flags],
-      cluster.folder,
+      cluster.directory,
     );
     expect(await ended).toMatchObject({ code, stderr: expect.stringContaining(text) });
   }

@@ -8,16 +8,16 @@ import { type CreateNodeOptions, createNode, type RunningNode } from "../src/ind
 import { api } from "./daemons.ts";
 
 const Ports = { raft: 0, repl: 0, api: 0 };
-const folder = mkdtempSync(join(tmpdir(), "dister-embedded-"));
+const directory = mkdtempSync(join(tmpdir(), "dister-embedded-"));
 const nodes: RunningNode[] = [];
 
 afterEach(async () => {
   for (const node of nodes.splice(0).reverse()) await node.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 async function start(Name: string, options: CreateNodeOptions = {}): Promise<RunningNode> {
-  nodes.push(await createNode({ Name, SavePath: join(folder, Name), Ports, ...options }));
+  nodes.push(await createNode({ Name, SavePath: join(directory, Name), Ports, ...options }));
   return nodes.at(-1)!;
 }
 

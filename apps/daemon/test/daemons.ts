@@ -4,7 +4,7 @@ import { json } from "node:stream/consumers";
 import { Child, type Ended } from "@dister/testing/internal";
 import type { ConfigInput } from "@dister/types/internal/schemas";
 import { DaemonGroup } from "../src/testing/daemon-group.ts";
-import { daemonCommand } from "../src/testing/test-folder.ts";
+import { daemonCommand } from "../src/testing/test-directory.ts";
 
 export type { Child as Daemon, Ended };
 
@@ -14,11 +14,11 @@ export type { Child as Daemon, Ended };
  */
 export function startDaemon(
   args: readonly string[],
-  folder: string,
+  directory: string,
   env: Record<string, string> = {},
   within: readonly string[] = [],
 ): Child {
-  return new Child([...within, ...daemonCommand(args)], { cwd: folder, env });
+  return new Child([...within, ...daemonCommand(args)], { cwd: directory, env });
 }
 
 /** Flags for all nodes, or a function of the name: `node1`, `node2`, … */
@@ -38,7 +38,7 @@ export class DaemonCluster extends DaemonGroup {
     const cluster = new DaemonCluster();
     cluster.extraArgs = extraArgs;
     cluster.env = env;
-    await cluster.found(count, () => config);
+    await cluster.bootstrap(count, () => config);
     return cluster;
   }
 
@@ -47,9 +47,9 @@ export class DaemonCluster extends DaemonGroup {
     return this.command(i, [command, ...flags]).ended;
   }
 
-  /** The data folder of a node. */
-  dataFolder(i: number): string {
-    return join(this.slots[i]!.folder, "dister.db");
+  /** The data directory of a node. */
+  dataDirectory(i: number): string {
+    return join(this.slots[i]!.directory, "dister.db");
   }
 
   protected override command(i: number, args: readonly string[]): Child {

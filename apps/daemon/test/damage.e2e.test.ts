@@ -27,9 +27,9 @@ afterEach(async () => {
 
 /** Flips one bit of a value in the log file of a stopped node. */
 function damageValue({ slots }: DaemonCluster, i: number, value: string): void {
-  const folder = join(slots[i]!.folder, "dister.db", "log");
-  const name = readdirSync(folder).find((each) => each.endsWith(".dlog"))!;
-  const path = join(folder, name);
+  const directory = join(slots[i]!.directory, "dister.db", "log");
+  const name = readdirSync(directory).find((each) => each.endsWith(".dlog"))!;
+  const path = join(directory, name);
   const at = readFileSync(path).indexOf(value);
   if (at < 0) throw new Error(`${value} is not in ${path}`);
   const file = openSync(path, "r+");
@@ -53,7 +53,7 @@ describe("a log file that is damaged while its node is stopped", () => {
     damageValue(three, down, "value-7!");
     // With its database, the node would miss nothing, as in the next test.
     for (const suffix of ["", "-wal", "-shm"]) {
-      rmSync(join(three.slots[down]!.folder, "dister.db", `state.db${suffix}`), { force: true });
+      rmSync(join(three.slots[down]!.directory, "dister.db", `state.db${suffix}`), { force: true });
     }
     for (let key = 20; key < 30; key++) await api(three.url(leader), "POST", "/kv", { [`k${key}`]: `value-${key}!` });
 
@@ -61,8 +61,8 @@ describe("a log file that is damaged while its node is stopped", () => {
     await three.ready([down]);
     await until(async () => (await metric(three.url(down), "dister_raft_log_damaged")) === 0);
     expect(three.slots[down]!.daemon!.output).toContain("log repaired: this node votes again");
-    const folder = join(three.slots[down]!.folder, "dister.db", "log");
-    expect(readdirSync(folder).some((name) => name.endsWith(".damaged"))).toBe(true);
+    const directory = join(three.slots[down]!.directory, "dister.db", "log");
+    expect(readdirSync(directory).some((name) => name.endsWith(".damaged"))).toBe(true);
 
     // The repaired node is one of the remaining two, so the majority requires its vote and its log.
     await three.kill((leader + 2) % 3);
@@ -89,15 +89,15 @@ describe("a log file that is damaged while its node is stopped", () => {
   });
 });
 
-describe("an old copy of a data folder", () => {
+describe("an old copy of a data directory", () => {
   it("is moved aside, and its node joins again as a new member with a vote", async () => {
     const three = await DaemonCluster.start(3);
     cluster = three;
     const leader = await three.leader();
     const old = (leader + 1) % 3;
-    const folder = join(three.slots[old]!.folder, "dister.db");
+    const directory = join(three.slots[old]!.directory, "dister.db");
     await three.kill(old, "SIGTERM");
-    cpSync(folder, `${folder}.copy`, { recursive: true });
+    cpSync(directory, `${directory}.copy`, { recursive: true });
     three.run(old);
     await three.ready([old]);
     // At this node, so that it has acknowledged entries that its copy lacks.
@@ -105,11 +105,11 @@ describe("an old copy of a data folder", () => {
     const members = async () => (await api(three.url(leader), "GET", "/node")).data as NodeView[];
     const formerIds = (await members()).map(({ id }) => id);
     await three.kill(old, "SIGTERM");
-    rmSync(folder, { recursive: true });
-    renameSync(`${folder}.copy`, folder);
+    rmSync(directory, { recursive: true });
+    renameSync(`${directory}.copy`, directory);
 
     three.run(old);
-    const isReset = (): boolean => readdirSync(three.slots[old]!.folder).some((name) => /\.reset-/.test(name));
+    const isReset = (): boolean => readdirSync(three.slots[old]!.directory).some((name) => /\.reset-/.test(name));
     await until(async () => {
       const all = await members();
       const isReplaced = isReset() && all.length === 3 && all.some(({ id }) => !formerIds.includes(id));
@@ -130,7 +130,7 @@ describe("a state that differs from that of the other members", () => {
     // At this node, so that it has applied the write and does not repeat it after the restart.
     await api(three.url(different), "POST", "/kv", { key: "right" });
     await three.kill(different, "SIGTERM");
-    const db = new DatabaseSync(join(three.slots[different]!.folder, "dister.db", "state.db"));
+    const db = new DatabaseSync(join(three.slots[different]!.directory, "dister.db", "state.db"));
     const { key, cell } = db.prepare("SELECT key, cell FROM key_block").get() as { key: string; cell: Uint8Array };
     const changed = Buffer.from(Buffer.from(cell).toString("latin1").replace("right", "wrong"), "latin1");
     const checksum = crc32(changed, crc32(`${key}\0`));
@@ -162,7 +162,7 @@ describe("a damaged database", () => {
   it("of a single node is rebuilt from a complete log at the start, and from memory at the stop", async () => {
     const alone = await DaemonCluster.start(1);
     cluster = alone;
-    const path = join(alone.dataFolder(0), "state.db");
+    const path = join(alone.dataDirectory(0), "state.db");
     const restart = async (whileStopped = (): void => {}): Promise<string> => {
       const { stdout } = await alone.kill(0, "SIGTERM");
       whileStopped();
@@ -187,7 +187,7 @@ describe("a member whose data is too damaged to start", () => {
     cluster = three;
     await api(three.url(0), "POST", "/kv", { key: "precious" });
     for (const i of [0, 1]) await three.kill(i, "SIGTERM");
-    rmSync(join(three.dataFolder(0), "log"), { recursive: true });
+    rmSync(join(three.dataDirectory(0), "log"), { recursive: true });
     const { code, stderr } = await three.run(0).ended;
     expect([code, stderr]).toEqual([65, expect.stringMatching(/dister\.db is damaged.*dister node reset/)]);
 
@@ -195,6 +195,6 @@ describe("a member whose data is too damaged to start", () => {
     await three.ready([1, 2]);
     three.run(0);
     await until(async () => (await api(three.url(0), "GET", "/kv?k=key")).data === "precious");
-    expect(readdirSync(three.slots[0]!.folder).filter((name) => name.includes(".reset-"))).toHaveLength(1);
+    expect(readdirSync(three.slots[0]!.directory).filter((name) => name.includes(".reset-"))).toHaveLength(1);
   });
 });

@@ -4,17 +4,17 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type DiskUsage, overwrite } from "./overwriting.ts";
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "dister-disk-use-"));
+  directory = mkdtempSync(join(tmpdir(), "dister-disk-use-"));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const KIB = 1024;
 
-async function useOf(order: Omit<Parameters<typeof overwrite>[0], "folder">): Promise<DiskUsage[]> {
+async function useOf(order: Omit<Parameters<typeof overwrite>[0], "directory">): Promise<DiskUsage[]> {
   const samples: DiskUsage[] = [];
-  for await (const use of overwrite({ folder, ...order })) samples.push(use);
+  for await (const use of overwrite({ directory, ...order })) samples.push(use);
   return samples;
 }
 

@@ -16,7 +16,7 @@ export class DyingFileSystem implements FileSystem {
   changes = 0;
   /** Paths of files with unsynced writes. */
   readonly unsynced = new Set<string>();
-  /** Renamed folders, with their unsynced files. */
+  /** Renamed directories, with their unsynced files. */
   readonly renamed: { from: string; to: string; unsynced: string[] }[] = [];
   readonly #real = new NodeFileSystem(takeFileLock);
   readonly #diesAt: number;

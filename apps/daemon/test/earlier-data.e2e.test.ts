@@ -13,7 +13,7 @@ import {
   entriesUpTo,
   openSavedLog,
   SUPPORTED_VERSIONS,
-  savedFolder,
+  savedDirectory,
   savedState,
 } from "./upgrade/saved-data.ts";
 
@@ -33,14 +33,14 @@ async function openStore(path = ":memory:") {
 
 /** The entries of the saved log that its database has. */
 async function savedEntries(version: number): Promise<LogEntry[]> {
-  const log = await openSavedLog(copyData(version, newCluster().folder));
+  const log = await openSavedLog(copyData(version, newCluster().directory));
   const entries = entriesUpTo(log, savedState(version).index);
   await log.close();
   return entries;
 }
 
 describe.each(SUPPORTED_VERSIONS)("the saved data of state version %i", (version) => {
-  const backup = join(savedFolder(version), "backup");
+  const backup = join(savedDirectory(version), "backup");
 
   test("has commands that are encoded to the same bytes today", async () => {
     for (const entry of await savedEntries(version)) {
@@ -56,7 +56,7 @@ describe.each(SUPPORTED_VERSIONS)("the saved data of state version %i", (version
   });
 
   test("has that state in its database and in its backup", async () => {
-    const loaded = await openStore(join(copyData(version, newCluster().folder), "state.db"));
+    const loaded = await openStore(join(copyData(version, newCluster().directory), "state.db"));
     expect(await stateHash(loaded)).toBe(savedState(version).hash);
     const restored = await openStore();
     await inspectBackup(parts.readFile(backup));
@@ -66,8 +66,8 @@ describe.each(SUPPORTED_VERSIONS)("the saved data of state version %i", (version
 
   test("starts a node, which serves the keys of the database and of the log, and accepts writes", async () => {
     const cluster = newCluster();
-    copyData(version, join(cluster.folder, "node1"));
-    await cluster.found(1, () => ({}));
+    copyData(version, join(cluster.directory, "node1"));
+    await cluster.bootstrap(1, () => ({}));
     expect((await api(cluster.url(0), "POST", "/kv", { today: "1" })).status).toBe(200);
     expect((await api(cluster.url(0), "GET", "/kv?k=greeting")).data).toBe("grüß dich");
     expect((await api(cluster.url(0), "GET", "/kv?k=last")).data).toBe("in the log");
@@ -83,7 +83,7 @@ describe("the saved data of the present state version, which `pnpm fixtures:upda
   });
 
   test("has a row in every table", async () => {
-    const path = join(copyData(STATE_VERSION, newCluster().folder), "state.db");
+    const path = join(copyData(STATE_VERSION, newCluster().directory), "state.db");
     // The store adds the tables that a database lacks.
     await (await parts.openStore(path)).close();
     using db = new DatabaseSync(path);

@@ -7,17 +7,17 @@ import { api, type Daemon, startDaemon } from "./daemons.ts";
 
 const hasIpv6 = await isLocalAddress("::1");
 
-let folder: string;
+let directory: string;
 let running: Daemon[];
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "dister-finding-"));
+  directory = mkdtempSync(join(tmpdir(), "dister-finding-"));
   running = [];
 });
 
 afterEach(async () => {
   await Promise.all(running.map((daemon) => daemon.signal("SIGKILL")));
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /** Starts two nodes with the address of the other one in Peers, and without Ip. */
@@ -27,9 +27,14 @@ async function pair(host: string, listen: string): Promise<string[]> {
   for (const one of [0, 1]) {
     const [raft, repl, apiPort] = ports.slice(3 * one, 3 * one + 3) as [number, number, number];
     const other = ports[3 - 3 * one]!;
-    const args = ["--MinNode=2", `--Name=node${one}`, `--SavePath=${join(folder, String(one))}`, `--Listen=${listen}`];
+    const args = [
+      "--MinNode=2",
+      `--Name=node${one}`,
+      `--SavePath=${join(directory, String(one))}`,
+      `--Listen=${listen}`,
+    ];
     const where = [`--Peers=${host}:${other}`, `--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${apiPort}`];
-    running.push(startDaemon([...args, ...where], folder));
+    running.push(startDaemon([...args, ...where], directory));
     urls.push(`http://127.0.0.1:${apiPort}`);
   }
   return urls;

@@ -6,12 +6,12 @@ import { reservePorts, until } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { api, type Daemon, startDaemon } from "./daemons.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "dister-full-"));
+const directory = mkdtempSync(join(tmpdir(), "dister-full-"));
 
 /** Mounts a small disk, which requires root. */
 function mountSmallDisk(): boolean {
   try {
-    execFileSync("mount", ["-t", "tmpfs", "-o", "size=40m", "tmpfs", folder], { stdio: "ignore" });
+    execFileSync("mount", ["-t", "tmpfs", "-o", "size=40m", "tmpfs", directory], { stdio: "ignore" });
     return true;
   } catch {
     return false;
@@ -24,13 +24,13 @@ beforeAll(async () => {
   ports = await reservePorts(3);
 });
 afterAll(() => {
-  if (mounted) execFileSync("umount", ["-l", folder]);
-  rmSync(folder, { recursive: true, force: true });
+  if (mounted) execFileSync("umount", ["-l", directory]);
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function start(): Daemon {
   const [raft, repl, apiPort] = ports;
-  const own = [`--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${apiPort}`, `--SavePath=${folder}`];
+  const own = [`--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${apiPort}`, `--SavePath=${directory}`];
   return startDaemon(["--MinNode=1", "--Ip=127.0.0.1", ...own], tmpdir());
 }
 
@@ -60,7 +60,7 @@ describe("a full disk", () => {
     expect(acknowledged.length).toBeGreaterThan(10);
     // A restart by a supervisor: code 78 would prevent further ones.
     expect((await start().ended).code).toBe(1);
-    execFileSync("mount", ["-o", "remount,size=200m", folder]);
+    execFileSync("mount", ["-o", "remount,size=200m", directory]);
     const again = await started();
     for (const key of acknowledged) {
       expect(await api(url, "GET", `/kv?k=${key}`)).toMatchObject({ status: 200, data: value });
@@ -69,8 +69,8 @@ describe("a full disk", () => {
   });
 
   it.skipIf(!mounted)("does not fail a checkpoint for the new database that a purge asks for", async () => {
-    rmSync(join(folder, "dister.db"), { recursive: true, force: true });
-    execFileSync("mount", ["-o", "remount,size=300m", folder]);
+    rmSync(join(directory, "dister.db"), { recursive: true, force: true });
+    execFileSync("mount", ["-o", "remount,size=300m", directory]);
     const url = `http://127.0.0.1:${ports[2]}`;
     const first = await started();
     for (let i = 0; i < 40; i++) await api(url, "POST", "/kv", { [`key${i}`]: "v".repeat(500_000) });
@@ -80,8 +80,8 @@ describe("a full disk", () => {
     await first.signal("SIGTERM");
     const daemon = await started();
     expect(await api(url, "POST", "/purge", ["key0"])).toMatchObject({ result: 1 });
-    const { bavail, bsize } = statfsSync(folder);
-    execFileSync("fallocate", ["-l", String(bavail * bsize - 10_000_000), join(folder, "filler")]);
+    const { bavail, bsize } = statfsSync(directory);
+    execFileSync("fallocate", ["-l", String(bavail * bsize - 10_000_000), join(directory, "filler")]);
     expect(await daemon.signal("SIGTERM")).toMatchObject({ code: 0 });
     expect(daemon.output).toContain("no disk space to erase purged values");
   });

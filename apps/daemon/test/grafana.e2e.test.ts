@@ -33,7 +33,7 @@ it.skipIf(PROMETHEUS === undefined)(
   async () => {
     const backups = mkdtempSync(join(tmpdir(), "dister-grafana-"));
     onTestFinished(() => rmSync(backups, { recursive: true }));
-    const cluster = await DaemonCluster.start(3, (name) => [`--BackupsFolder=${join(backups, name)}`]);
+    const cluster = await DaemonCluster.start(3, (name) => [`--BackupsDirectory=${join(backups, name)}`]);
     onTestFinished(() => cluster.close());
     const prometheus = await Prometheus.start(configuration(cluster.running.map((i) => cluster.url(i))));
     onTestFinished(() => prometheus.end());

@@ -30,9 +30,9 @@ export interface AttackResult {
 
 /** Attacks a node with a small heap and few file descriptors in several ways at once, next to an honest client. */
 export async function attack(order: { seconds: number; values: number }): Promise<AttackResult> {
-  const folder = mkdtempSync(join(tmpdir(), "dister-hostile-"));
+  const directory = mkdtempSync(join(tmpdir(), "dister-hostile-"));
   const [raft, repl, port, ...others] = (await reservePorts(6)) as [number, number, number, ...number[]];
-  const node = startDaemon(argsOf("attacked", [raft, repl, port]), folder, measuredEnv(HEAP_MIB), [
+  const node = startDaemon(argsOf("attacked", [raft, repl, port]), directory, measuredEnv(HEAP_MIB), [
     "sh",
     "-c",
     `ulimit -n ${OPEN_FILES}; exec "$0" "$@"`,
@@ -50,7 +50,7 @@ export async function attack(order: { seconds: number; values: number }): Promis
     await loopP99Ms(url);
     hostile.start();
     const honest = honestClient(url, order.seconds * 1_000);
-    joining = startDaemon([...argsOf("joining", others), `--Peers=127.0.0.1:${raft}`], folder);
+    joining = startDaemon([...argsOf("joining", others), `--Peers=127.0.0.1:${raft}`], directory);
     const [{ latenciesMs, failures }, isJoined] = await Promise.all([honest, hasJoined(url, order.seconds)]);
     const measuredMs = await loopP99Ms(url);
     hostile.stop();
@@ -74,7 +74,7 @@ export async function attack(order: { seconds: number; values: number }): Promis
     hostile.stop();
     await joining?.signal("SIGKILL");
     await node.signal("SIGKILL");
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 

@@ -17,7 +17,7 @@ const COUNT = 1_000;
 const READ_MAX = 100;
 const POLICIES = ["priority", "round-robin", "first", "first&prefer=even", "hash&key=k"];
 
-const folder = mkdtempSync(join(tmpdir(), "dister-large-"));
+const directory = mkdtempSync(join(tmpdir(), "dister-large-"));
 let dns = 0;
 let consul = 0;
 let member: RunningNode;
@@ -27,9 +27,14 @@ let state: StateReader;
 beforeAll(async () => {
   const Ports = { raft: 0, repl: 0, api: 0 };
   [dns, consul] = (await reservePorts(2)) as [number, number];
-  member = await createNode({ SavePath: join(folder, "member"), Ports, Consul: { port: consul }, Dns: { port: dns } });
+  member = await createNode({
+    SavePath: join(directory, "member"),
+    Ports,
+    Consul: { port: consul },
+    Dns: { port: dns },
+  });
   const Peers = [`127.0.0.1:${member.ports.raft}`];
-  client = await createNode({ SavePath: join(folder, "client"), Ports, Role: "client", Name: "client", Peers });
+  client = await createNode({ SavePath: join(directory, "client"), Ports, Role: "client", Name: "client", Peers });
   if (!(member.node instanceof MemberNode)) throw new Error("not a member");
   state = member.node.components.state;
   await until(async () => (await api(client.url, "POST", "/kv", { a: "1" })).status === 200);
@@ -43,7 +48,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await client.stop();
   await member.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 async function call(method: string, path: string, body?: unknown, url = member.url): Promise<unknown> {

@@ -9,16 +9,16 @@ import { reservePorts, until } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createNode, type RunningNode } from "../src/node/node.ts";
 
-interface Entrance {
+interface Transport {
   readonly node: RunningNode;
   readonly client: Client;
   readonly resolver: Resolver;
   readonly consulUrl: string;
 }
 
-const folder = mkdtempSync(join(tmpdir(), "dister-local-"));
-const entrances: Record<string, Entrance> = {};
-const server = (): Entrance => entrances["server"]!;
+const directory = mkdtempSync(join(tmpdir(), "dister-local-"));
+const transports: Record<string, Transport> = {};
+const server = (): Transport => transports["server"]!;
 const checks = [{ id: "processes", type: "ttl", ttlMs: 3_600_000 }] as const;
 const passing = { checks, start: "passing" } as const;
 const ADVICE =
@@ -34,12 +34,12 @@ const INSTANCES = {
 
 async function start(Role: "server" | "client", Peers: string[]): Promise<void> {
   const [port, consulPort] = (await reservePorts(2)) as [number, number];
-  const place = { SavePath: join(folder, Role), Ports: { raft: 0, repl: 0, api: 0 }, Name: Role };
+  const place = { SavePath: join(directory, Role), Ports: { raft: 0, repl: 0, api: 0 }, Name: Role };
   const node = await createNode({ ...place, Role, Peers, Dns: { port }, Consul: { port: consulPort } });
   const resolver = new Resolver();
   resolver.setServers([`127.0.0.1:${port}`]);
   const client = connect({ urls: [node.url], token: "", onError: () => undefined });
-  entrances[Role] = { node, client, resolver, consulUrl: `http://127.0.0.1:${consulPort}` };
+  transports[Role] = { node, client, resolver, consulUrl: `http://127.0.0.1:${consulPort}` };
   await until(async () => node.node.notReady === undefined);
 }
 
@@ -48,20 +48,20 @@ beforeAll(async () => {
   await start("client", [`127.0.0.1:${server().node.ports.raft}`]);
   const instances = Object.entries(INSTANCES).map(([id, instance]) => ({ id, ...instance }));
   await server().client.services.register({ name: "shop", instances });
-  for (const { resolver } of Object.values(entrances)) {
+  for (const { resolver } of Object.values(transports)) {
     await until(() => resolver.resolve4("shop.service.consul").then(Boolean, () => false));
   }
 });
 
 afterAll(async () => {
-  for (const { client, node } of Object.values(entrances).reverse()) {
+  for (const { client, node } of Object.values(transports).reverse()) {
     await client.close();
     await node.stop();
   }
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
-type Way = (entrance: Entrance) => Promise<unknown>;
+type Way = (transport: Transport) => Promise<unknown>;
 
 function get(path: string, headers = {}): Way {
   return async ({ node }) => (await fetch(node.url + path, { headers })).text();
@@ -72,11 +72,11 @@ function consul(path: string): Way {
 }
 
 function repeated(way: Way): Way {
-  return (entrance) => Promise.all(Array.from({ length: 4 }, () => way(entrance)));
+  return (transport) => Promise.all(Array.from({ length: 4 }, () => way(transport)));
 }
 
-async function idsIn(way: Way, entrance: Entrance): Promise<string[]> {
-  const text = JSON.stringify(await way(entrance));
+async function idsIn(way: Way, transport: Transport): Promise<string[]> {
+  const text = JSON.stringify(await way(transport));
   const isIn = ({ host, port }: InstanceDefinition): boolean =>
     new RegExp(`\\b${port}\\b`).test(text) || (host !== "127.0.0.1" && text.includes(host!));
   return Object.entries(INSTANCES).flatMap(([id, instance]) => (isIn(instance) ? id : []));
@@ -85,16 +85,16 @@ async function idsIn(way: Way, entrance: Entrance): Promise<string[]> {
 const FOR_THIS_MACHINE: Record<string, Way> = {
   "/balance": repeated(get("/balance?name=shop&policy=round-robin")),
   "/balance with count": get("/balance?name=shop&count=9"),
-  "/balance with explain": async (entrance) =>
-    JSON.parse((await get("/balance?name=shop&count=9&explain=1")(entrance)) as string).data.chosen,
-  "a balancer of the library": async (entrance) => {
-    using balancer = await entrance.client.balancer("shop", { policy: "round-robin" });
-    return await repeated(async () => balancer.pick())(entrance);
+  "/balance with explain": async (transport) =>
+    JSON.parse((await get("/balance?name=shop&count=9&explain=1")(transport)) as string).data.chosen,
+  "a balancer of the library": async (transport) => {
+    using balancer = await transport.client.balancer("shop", { policy: "round-robin" });
+    return await repeated(async () => balancer.pick())(transport);
   },
-  "fetch of the library": (entrance) => {
+  "fetch of the library": (transport) => {
     const echo = async (url: unknown) => new Response(String(url), { status: 200 });
-    const send = entrance.client.createFetch({ policy: "round-robin", fetch: echo });
-    return repeated(async () => (await send("http://shop/")).text())(entrance);
+    const send = transport.client.createFetch({ policy: "round-robin", fetch: echo });
+    return repeated(async () => (await send("http://shop/")).text())(transport);
   },
 };
 
@@ -118,22 +118,22 @@ const FOR_ANY_MACHINE: Record<string, Way> = {
   ...Object.fromEntries(
     ["catalog/node", "catalog/node-services", "health/node"].map((route): [string, Way] => [
       `Consul's ${route}`,
-      (entrance) => Promise.all(Object.values(INSTANCES).map(({ host }) => consul(`/v1/${route}/${host}`)(entrance))),
+      (transport) => Promise.all(Object.values(INSTANCES).map(({ host }) => consul(`/v1/${route}/${host}`)(transport))),
     ]),
   ),
 };
 
 describe.each(["server", "client"])("at a %s node", (role) => {
   test.each(Object.entries(FOR_THIS_MACHINE))("%s adds the local instances of the caller's machine", async (_, way) => {
-    expect(await idsIn(way, entrances[role]!)).toEqual(["open", "here"]);
+    expect(await idsIn(way, transports[role]!)).toEqual(["open", "here"]);
   });
 
   test.each(Object.entries(FOR_ANY_MACHINE))("%s: local and absent instances are left out", async (_, way) => {
-    expect(await idsIn(way, entrances[role]!)).toEqual(["open"]);
+    expect(await idsIn(way, transports[role]!)).toEqual(["open"]);
   });
 
   test("the service lists all instances", async () => {
-    expect(await idsIn(get("/service?name=shop"), entrances[role]!)).toEqual(Object.keys(INSTANCES));
+    expect(await idsIn(get("/service?name=shop"), transports[role]!)).toEqual(Object.keys(INSTANCES));
   });
 });
 
@@ -167,7 +167,7 @@ test.each([
 });
 
 describe("an installed instance", () => {
-  async function install(name: string, ttlMs: number, { node, client }: Entrance = server(), more = {}) {
+  async function install(name: string, ttlMs: number, { node, client }: Transport = server(), more = {}) {
     const headers = { "content-type": "application/json" };
     const reply = await fetch(`${node.url}/lease`, { method: "POST", headers, body: JSON.stringify({ ttl: ttlMs }) });
     const lease: number = JSON.parse(await reply.text()).data.id;
@@ -200,7 +200,7 @@ describe("an installed instance", () => {
   test.each(["server", "client"])("that has left a %s node is absent until it is removed", async (role) => {
     const { client } = server();
     const name = `left-${role}`;
-    const release = await install(name, 3_600_000, entrances[role]!);
+    const release = await install(name, 3_600_000, transports[role]!);
     using balancer = await client.balancer(name);
     await client.services.report({ name, id: "vm1" });
     await release();

@@ -5,22 +5,22 @@ import { reservePorts, until } from "@dister/testing/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { api, type Daemon, startDaemon } from "./daemons.ts";
 
-let folder: string;
+let directory: string;
 let daemon: Daemon | null = null;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "dister-log-output-"));
+  directory = mkdtempSync(join(tmpdir(), "dister-log-output-"));
 });
 afterEach(async () => {
   await daemon?.signal("SIGKILL");
   daemon = null;
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 async function startAlone(...more: string[]): Promise<string> {
   const [raft, repl, http] = (await reservePorts(3)) as [number, number, number];
   const ports = [`--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${http}`];
   const address = ["--MinNode=1", "--Ip=127.0.0.1", "--Listen=127.0.0.1"];
-  daemon = startDaemon([...address, ...ports, `--SavePath=${folder}`, ...more], folder);
+  daemon = startDaemon([...address, ...ports, `--SavePath=${directory}`, ...more], directory);
   const url = `http://127.0.0.1:${http}`;
   await until(
     async () => (await api(url, "GET", "/health")).status === 200,
@@ -41,7 +41,7 @@ it("a node logs its events to standard output, from starting to stopped", async 
   daemon = null;
   const messages = linesOf(stdout).map(({ msg }) => msg);
   expect([messages[0], messages.at(-1), code]).toEqual(["starting", "stopped", 0]);
-  const expected = ["node started", "cluster founded", "membership loaded", "election started", "leader elected"];
+  const expected = ["node started", "cluster bootstrapped", "membership loaded", "election started", "leader elected"];
   expect(messages).toEqual(expect.arrayContaining([...expected, "stopping"]));
 });
 
@@ -66,8 +66,8 @@ it("a node continues if its standard output is closed, and reports this once", a
   expect([code, stderr.split("standard output").length - 1]).toEqual([0, 1]);
 });
 
-it("a node continues if its log folder is removed, and uses it again later", async () => {
-  const logs = join(folder, "log");
+it("a node continues if its log directory is removed, and uses it again later", async () => {
+  const logs = join(directory, "log");
   const url = await startAlone(`--LogPath=${logs}`);
   rmSync(logs, { recursive: true });
   writeFileSync(logs, "in the way");
@@ -83,14 +83,14 @@ it("a node continues if its log folder is removed, and uses it again later", asy
   expect(stderr.split("cannot write the log").length - 1).toBeLessThanOrEqual(1);
 });
 
-it("a start with an unusable log folder fails with a one-line error that names the key", async () => {
-  const logs = join(folder, "log");
+it("a start with an unusable log directory fails with a one-line error that names the key", async () => {
+  const logs = join(directory, "log");
   writeFileSync(logs, "in the way");
-  daemon = startDaemon([`--LogPath=${logs}`, "--MinNode=1"], folder);
+  daemon = startDaemon([`--LogPath=${logs}`, "--MinNode=1"], directory);
   const { stderr, code } = await daemon.ended;
   daemon = null;
-  expect(stderr).toMatch(/^disterd: invalid LogPath: got .*log, expected a writable folder: .*\n$/);
+  expect(stderr).toMatch(/^disterd: invalid LogPath: got .*log, expected a writable directory: .*\n$/);
   expect(code).toBe(78);
-  expect(readdirSync(folder)).toEqual(["log"]);
+  expect(readdirSync(directory)).toEqual(["log"]);
   expect(readFileSync(logs, "utf8")).toBe("in the way");
 });

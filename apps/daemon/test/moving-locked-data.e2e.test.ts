@@ -8,7 +8,7 @@ import { reservePorts, until } from "@dister/testing/internal";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { createNode } from "../src/index.ts";
-import { dataFolders } from "../src/offline/data-folders.ts";
+import { dataDirectories } from "../src/offline/data-directories.ts";
 import { offlineParts } from "../src/offline/offline-parts.ts";
 import { recover } from "../src/offline/recover.ts";
 import { reset } from "../src/offline/reset.ts";
@@ -66,7 +66,7 @@ async function refusedMoves(platform: NodeJS.Platform): Promise<string[]> {
   const confirm = async (): Promise<void> => {};
   await recover(parts, { config, confirm, acceptDamage: false });
   await reset(parts, { savePath, confirm, remove: true });
-  mkdirSync(dataFolders(savePath).folder);
+  mkdirSync(dataDirectories(savePath).directory);
   await restore(parts, { config, from, otherGroup: false });
   return fileSystem.refused;
 }

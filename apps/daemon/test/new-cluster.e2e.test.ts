@@ -71,7 +71,7 @@ async function expectAbove(setup: Setup, old: ReadonlyMap<string, number>): Prom
 }
 
 async function save({ cluster }: Setup, name: string): Promise<string> {
-  const path = join(cluster.folder, name);
+  const path = join(cluster.directory, name);
   writeFileSync(path, Buffer.from(await (await fetch(`${cluster.url(0)}/cluster/snapshot`)).arrayBuffer()));
   return path;
 }
@@ -79,7 +79,7 @@ async function save({ cluster }: Setup, name: string): Promise<string> {
 /** Kills all nodes, runs a command on the first, and starts that one. */
 async function replace({ cluster, ready }: Setup, command: "restore" | "recover", ...flags: string[]): Promise<void> {
   await Promise.all(cluster.running.map((i) => cluster.kill(i)));
-  if (command === "restore") rmSync(cluster.dataFolder(0), { recursive: true });
+  if (command === "restore") rmSync(cluster.dataDirectory(0), { recursive: true });
   expect(await cluster.offline(0, command, ...flags)).toMatchObject({ code: 0 });
   cluster.run(0);
   await ready();

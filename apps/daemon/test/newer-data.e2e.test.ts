@@ -11,7 +11,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { offlineParts } from "../src/offline/offline-parts.ts";
 import { DaemonCluster } from "./daemons.ts";
 import { SECRET } from "./upgrade/samples.ts";
-import { copyData, openSavedLog, savedFolder } from "./upgrade/saved-data.ts";
+import { copyData, openSavedLog, savedDirectory } from "./upgrade/saved-data.ts";
 
 const NEWER_STATE = { members: [], stateVersion: STATE_VERSION + 1 };
 const REFUSAL = /needs a newer release of dister: it has version \d+, and this release supports up to version \d+/;
@@ -23,8 +23,8 @@ function editFile(path: string, edit: (bytes: Buffer) => void): void {
 }
 
 /** Commits a membership, and after it a command that this release cannot decode. */
-async function appendMembership(folder: string, membership: object): Promise<void> {
-  const log = await openSavedLog(folder);
+async function appendMembership(directory: string, membership: object): Promise<void> {
+  const log = await openSavedLog(directory);
   const index = log.lastIndex() + 1;
   const entries = [
     { index, term: 1, r: 0, kind: ENTRY_KIND.membership, payload: Buffer.from(JSON.stringify(membership)) },
@@ -35,26 +35,26 @@ async function appendMembership(folder: string, membership: object): Promise<voi
   await log.close();
 }
 
-/** Each gives one part of a data folder the next version, with valid checksums. See docs/formats/versions.md. */
-const NEWER_FOLDERS: Record<string, (folder: string) => void | Promise<void>> = {
-  "format of the identity": (folder) => writeFileSync(join(folder, "identity.json"), '{"format":2}'),
-  "format of a log file": (folder) =>
-    editFile(join(folder, "log", fileNameOf(1)), (bytes) => {
+/** Each gives one part of a data directory the next version, with valid checksums. See docs/formats/versions.md. */
+const NEWER_DIRECTORIES: Record<string, (directory: string) => void | Promise<void>> = {
+  "format of the identity": (directory) => writeFileSync(join(directory, "identity.json"), '{"format":2}'),
+  "format of a log file": (directory) =>
+    editFile(join(directory, "log", fileNameOf(1)), (bytes) => {
       const record = bytes.subarray(dataOffsetOf(16));
       const payload = record.subarray(64, 64 + record.readUInt32BE(8));
       payload[1]!++;
       record.writeUInt32BE(crc32(payload, crc32(record.subarray(0, 56))), 56);
     }),
-  "format of the hard state": (folder) =>
-    editFile(join(folder, "log", "state"), (bytes) => {
+  "format of the hard state": (directory) =>
+    editFile(join(directory, "log", "state"), (bytes) => {
       bytes[3]!++;
       bytes.writeUInt32BE(crc32(bytes.subarray(0, 96)), 96);
     }),
-  "format of a membership": (folder) => appendMembership(folder, { v: 2 }),
-  "state in the log": (folder) => appendMembership(folder, { v: 1, ...NEWER_STATE }),
-  "format of the database": (folder) => editFile(join(folder, "state.db"), (bytes) => void bytes[63]!++),
-  "state in the database"(folder) {
-    using db = new DatabaseSync(join(folder, "state.db"));
+  "format of a membership": (directory) => appendMembership(directory, { v: 2 }),
+  "state in the log": (directory) => appendMembership(directory, { v: 1, ...NEWER_STATE }),
+  "format of the database": (directory) => editFile(join(directory, "state.db"), (bytes) => void bytes[63]!++),
+  "state in the database"(directory) {
+    using db = new DatabaseSync(join(directory, "state.db"));
     const put = (table: string, edit: (cell: Buffer) => Buffer | string): number => {
       const row = db.prepare(`SELECT CAST(key AS INTEGER) AS key, cell FROM ${table}`).get()!;
       const cell = edit(Buffer.from(row["cell"] as Uint8Array));
@@ -97,18 +97,18 @@ async function stoppedNode(): Promise<DaemonCluster> {
   return cluster;
 }
 
-/** All names below a folder, without those that only tell whether a process has it open. */
-function namesIn(folder: string): string[] {
-  return readdirSync(folder, { recursive: true, encoding: "utf8" })
+/** All names below a directory, without those that only tell whether a process has it open. */
+function namesIn(directory: string): string[] {
+  return readdirSync(directory, { recursive: true, encoding: "utf8" })
     .filter((name) => !/lock|closed-|-wal$|-shm$/.test(name))
     .sort();
 }
 
-test.each(Object.entries(NEWER_FOLDERS))(
+test.each(Object.entries(NEWER_DIRECTORIES))(
   "a start and a recovery refuse a newer %s, and move nothing aside",
   async (_what, edit) => {
     const cluster = await stoppedNode();
-    const savePath = cluster.slots[0]!.folder;
+    const savePath = cluster.slots[0]!.directory;
     await edit(copyData(STATE_VERSION, savePath));
     const before = namesIn(savePath);
     const start = await cluster.run(0).ended;
@@ -125,7 +125,7 @@ test.each(Object.entries(NEWER_FOLDERS))(
 test.each(Object.entries(NEWER_BACKUPS))(
   "a backup with a newer %s is neither verified nor restored",
   async (_what, edit) => {
-    const backup = readFileSync(join(savedFolder(STATE_VERSION), "backup"));
+    const backup = readFileSync(join(savedDirectory(STATE_VERSION), "backup"));
     edit(backup);
     const hashAt = backup.length - BACKUP.hashBytes;
     backup.set(hash("sha256", backup.subarray(0, hashAt), "buffer"), hashAt);

@@ -18,7 +18,7 @@ import {
 import { CONFIG_DEFAULTS, type Config } from "@dister/types/internal/schemas";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { createNode } from "../src/index.ts";
-import { assertFinished, dataFolders, hasData } from "../src/offline/data-folders.ts";
+import { assertFinished, dataDirectories, hasData } from "../src/offline/data-directories.ts";
 import { type OfflineParts, offlineParts } from "../src/offline/offline-parts.ts";
 import { type RecoverFound, recover } from "../src/offline/recover.ts";
 import { reset } from "../src/offline/reset.ts";
@@ -38,7 +38,7 @@ const NODE: InstanceConfig = {
   status: 1,
 };
 
-let folder: string;
+let directory: string;
 let config: Config;
 const disk = new NodeFileSystem(takeFileLock);
 /** Small files make the tests faster. */
@@ -46,14 +46,14 @@ const TUNING = { preallocateBytes: 64 * 1024 };
 const intact = (): OfflineParts => offlineParts(disk, TUNING);
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "dister-offline-"));
+  directory = mkdtempSync(join(tmpdir(), "dister-offline-"));
   const [raft, repl, api] = (await reservePorts(3)) as [number, number, number];
   const address = { Ip: "127.0.0.1", Listen: "127.0.0.1", Ports: { raft, repl, api } };
-  config = { ...CONFIG_DEFAULTS, ...address, Group: "g", MinNode: 1, SavePath: join(folder, "data") };
+  config = { ...CONFIG_DEFAULTS, ...address, Group: "g", MinNode: 1, SavePath: join(directory, "data") };
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-const place = () => dataFolders(config.SavePath);
+const place = () => dataDirectories(config.SavePath);
 
 function dying(at: number, how: "killed" | "full" = "killed"): { parts: OfflineParts; fileSystem: DyingFileSystem } {
   const fileSystem = new DyingFileSystem(at, how);
@@ -103,7 +103,7 @@ async function backup(): Promise<string> {
     services: 1,
     secrets: "none" as const,
   };
-  const path = join(folder, "backup");
+  const path = join(directory, "backup");
   const parts: Uint8Array[] = [];
   for await (const part of backupStream(source, facts)) parts.push(part);
   writeFileSync(path, Buffer.concat(parts));
@@ -125,9 +125,9 @@ async function started(): Promise<{ cluster: string; key: unknown; status: unkno
   }
 }
 
-/** The data folder after a crash: missing, rejected at the start, or usable. */
+/** The data directory after a crash: missing, rejected at the start, or usable. */
 function state(): "nothing" | "refused" | "node" {
-  if (hasData(disk, place().folder)) return "node";
+  if (hasData(disk, place().directory)) return "node";
   try {
     assertFinished(disk, place());
     return "nothing";
@@ -192,8 +192,8 @@ describe("a restore", () => {
   it("renames only durable files", async () => {
     const { parts, fileSystem } = dying(Number.POSITIVE_INFINITY);
     await restore(parts, { from: await backup(), config, otherGroup: false });
-    const final = fileSystem.renamed.filter(({ to }) => to === place().folder);
-    expect(final).toEqual([{ from: place().restoring, to: place().folder, unsynced: [] }]);
+    const final = fileSystem.renamed.filter(({ to }) => to === place().directory);
+    expect(final).toEqual([{ from: place().restoring, to: place().directory, unsynced: [] }]);
   });
 
   it("that runs out of disk space at any step fails with an error and leaves no files", async () => {
@@ -232,7 +232,7 @@ describe("a reset", () => {
   it("that crashes at any step leaves the old node or none, and can be repeated", async () => {
     const from = await backup();
     await restore(intact(), { from, config, otherGroup: false });
-    cpSync(config.SavePath, join(folder, "kept"), { recursive: true });
+    cpSync(config.SavePath, join(directory, "kept"), { recursive: true });
     const confirm = async (): Promise<void> => {};
     for (const remove of [false, true]) {
       const run = (parts: OfflineParts) => reset(parts, { savePath: config.SavePath, remove, confirm });
@@ -241,14 +241,14 @@ describe("a reset", () => {
         if (state() === "node") await run(intact());
         expect(state()).toBe("nothing");
         rmSync(config.SavePath, { recursive: true, force: true });
-        cpSync(join(folder, "kept"), config.SavePath, { recursive: true });
+        cpSync(join(directory, "kept"), config.SavePath, { recursive: true });
       });
     }
   });
 
   it("works without a readable identity, and retains all files", async () => {
     await restore(intact(), { from: await backup(), config, otherGroup: false });
-    writeFileSync(join(place().folder, "identity.json"), "{");
+    writeFileSync(join(place().directory, "identity.json"), "{");
     let shown: unknown;
     const confirm = async (found: unknown): Promise<void> => {
       shown = found;
@@ -263,7 +263,13 @@ describe("a reset", () => {
     const confirm = (): Promise<void> => Promise.reject(new Error("no"));
     await expect(reset(intact(), { savePath: config.SavePath, remove: true, confirm })).rejects.toThrow("no");
     expect(state()).toBe("node");
-    expect(readdirSync(place().folder).sort()).toEqual(["identity.json", "lock", "log", "state.db", "state.db.lock"]);
+    expect(readdirSync(place().directory).sort()).toEqual([
+      "identity.json",
+      "lock",
+      "log",
+      "state.db",
+      "state.db.lock",
+    ]);
   });
 });
 
@@ -273,11 +279,11 @@ describe("a reset", () => {
  */
 async function survivor(poison = false): Promise<{ id: string; cluster: string; last: number }> {
   await restore(intact(), { from: await backup(), config, otherGroup: false });
-  const identity = IdentityFile.read(disk, place().folder);
+  const identity = IdentityFile.read(disk, place().directory);
   const { nodeId, clusterId } = identity;
   const log = await openLog({
     components: { fileSystem: disk, logger: NO_LOGGER },
-    options: { ...TUNING, directory: join(place().folder, "log"), identity: { group: "g", nodeId, clusterId } },
+    options: { ...TUNING, directory: join(place().directory, "log"), identity: { group: "g", nodeId, clusterId } },
   });
   const last = log.lastIndex();
   const others = ["00000000000000B1", "00000000000000B2"].map((id) => ({
@@ -331,7 +337,7 @@ describe("a recovery", () => {
     const done = await recover(intact(), { config, acceptDamage: false, confirm });
     expect(found!.plan).toMatchObject({ last: { term: 9 }, unsureCount: 2, term: 10, lostUpTo: 0 });
     expect(found!.plan.removedMembers.map((member) => member.id)).toEqual(["00000000000000B1", "00000000000000B2"]);
-    expect(done).toMatchObject({ node: id, folder: place().folder });
+    expect(done).toMatchObject({ node: id, directory: place().directory });
     const node = await createNode(config);
     const keys = (await (await fetch(`${node.url}/kv`)).json()) as { data: unknown };
     const status = (await (await fetch(`${node.url}/cluster/status`)).json()) as { data: { cluster: string } };
@@ -365,20 +371,20 @@ describe("a recovery", () => {
 
   it("that crashes at any step leaves the old node, the new one, or a recovery that can be completed", async () => {
     const { cluster } = await survivor();
-    cpSync(config.SavePath, join(folder, "kept"), { recursive: true });
+    cpSync(config.SavePath, join(directory, "kept"), { recursive: true });
     const seen = new Set<string>();
     const count = await atEachChange(
       (parts) => recover(parts, { config, ...yes }),
       async (_at, died) => {
         const found = state();
-        const before = found === "node" ? IdentityFile.read(disk, place().folder).clusterId : found;
+        const before = found === "node" ? IdentityFile.read(disk, place().directory).clusterId : found;
         seen.add(before === cluster ? "old" : found);
         if (!died) expect(before).not.toBe(cluster);
         if (before === cluster || found === "refused") await recover(intact(), { config, ...yes });
-        expect(IdentityFile.read(disk, place().folder).clusterId).not.toBe(cluster);
+        expect(IdentityFile.read(disk, place().directory).clusterId).not.toBe(cluster);
         if (found === "refused" || !died) expect((await started()).key).toBe("1");
         rmSync(config.SavePath, { recursive: true, force: true });
-        cpSync(join(folder, "kept"), config.SavePath, { recursive: true });
+        cpSync(join(directory, "kept"), config.SavePath, { recursive: true });
       },
     );
     expect(count).toBeGreaterThan(20);
@@ -390,12 +396,12 @@ describe("a recovery", () => {
     const { parts, fileSystem } = dying(Number.POSITIVE_INFINITY);
     await recover(parts, { config, ...yes });
     expect(fileSystem.renamed.flatMap(({ unsynced }) => unsynced)).toEqual([]);
-    expect(fileSystem.renamed.map(({ to }) => to)).toContain(place().folder);
+    expect(fileSystem.renamed.map(({ to }) => to)).toContain(place().directory);
   });
 
   it("that runs out of disk space at any step leaves the old node, or a recovery that can be completed", async () => {
     const { cluster } = await survivor();
-    cpSync(config.SavePath, join(folder, "kept"), { recursive: true });
+    cpSync(config.SavePath, join(directory, "kept"), { recursive: true });
     const seen = new Set<string>();
     for (let at = 1; ; at++) {
       const { parts, fileSystem } = dying(at, "full");
@@ -406,7 +412,7 @@ describe("a recovery", () => {
       releaseLocks();
       if (fileSystem.changes < at) break;
       const found = state();
-      const isOld = found === "node" && IdentityFile.read(disk, place().folder).clusterId === cluster;
+      const isOld = found === "node" && IdentityFile.read(disk, place().directory).clusterId === cluster;
       seen.add(isOld ? "old" : found);
       if (isOld) {
         expect(failed).toMatchObject({ code: expect.stringMatching(/^DISTER_ERR_DISK/) });
@@ -414,7 +420,7 @@ describe("a recovery", () => {
       }
       if (found === "refused") await recover(intact(), { config, ...yes });
       rmSync(config.SavePath, { recursive: true, force: true });
-      cpSync(join(folder, "kept"), config.SavePath, { recursive: true });
+      cpSync(join(directory, "kept"), config.SavePath, { recursive: true });
     }
     expect(seen).toEqual(new Set(["old", "refused", "node"]));
   });

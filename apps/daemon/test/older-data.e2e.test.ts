@@ -21,21 +21,21 @@ const RAISE: LogEntry = {
   payload: encodeMembership(membershipOf(MEMBERS, 2)),
 };
 
-/** Writes the data folder of a cluster that was founded with this membership, by default at state version 1. */
-async function writeFolder(
-  folder: string,
+/** Writes the data directory of a cluster that was bootstrapped with this membership, by default at state version 1. */
+async function writeDirectory(
+  directory: string,
   entries: { inLog: LogEntry[]; inDatabase: LogEntry[] },
-  founding = membershipOf(MEMBERS, 1),
+  bootstrap = membershipOf(MEMBERS, 1),
 ): Promise<void> {
   const parts = offlineParts();
-  mkdirSync(folder, { recursive: true });
-  const accepted = { clusterId, membership: founding };
-  IdentityFile.make({ fileSystem: parts.fileSystem, folder, identity: { ...SAVED_NODE, accepted, logMade: true } });
-  const log = await openSavedLog(folder);
+  mkdirSync(directory, { recursive: true });
+  const accepted = { clusterId, membership: bootstrap };
+  IdentityFile.make({ fileSystem: parts.fileSystem, directory, identity: { ...SAVED_NODE, accepted, logMade: true } });
+  const log = await openSavedLog(directory);
   await log.append({ entries: entries.inLog });
   await log.append({ entries: [], hardState: { term: 1, vote: nodeId, commit: entries.inLog.length } });
   await log.close();
-  const store = await parts.openStore(join(folder, "state.db"));
+  const store = await parts.openStore(join(directory, "state.db"));
   await store.apply(entries.inDatabase);
   await store.close();
 }
@@ -53,7 +53,7 @@ test.each([
 ])("a start and a recovery refuse state version 1 %s", async (_where, entries) => {
   const cluster = newCluster();
   await cluster.addSlot({ MinNode: 1 });
-  await writeFolder(cluster.dataFolder(0), entries);
+  await writeDirectory(cluster.dataDirectory(0), entries);
   const start = await cluster.run(0).ended;
   const recovery = await cluster.offline(0, "recover", "--yes");
   expect([start.code, recovery.code]).toEqual([65, 1]);
@@ -62,19 +62,19 @@ test.each([
   }
 });
 
-test("a node that was founded at state version 1 starts if its database contains the raise", async () => {
+test("a node that was bootstrapped at state version 1 starts if its database contains the raise", async () => {
   const cluster = newCluster();
   await cluster.addSlot({ MinNode: 1 });
-  await writeFolder(cluster.dataFolder(0), { inLog: [FIRST, RAISE], inDatabase: [FIRST, RAISE] });
+  await writeDirectory(cluster.dataDirectory(0), { inLog: [FIRST, RAISE], inDatabase: [FIRST, RAISE] });
   cluster.run(0);
   await cluster.ready();
 });
 
-test("a founder that has never received an entry starts after a recovery", async () => {
+test("an initial member that has never received an entry starts after a recovery", async () => {
   const cluster = newCluster();
   await cluster.addSlot({ MinNode: 1 });
   const lost = { ...MEMBERS[0]!, id: "00000000000000B2", name: "node2" };
-  await writeFolder(cluster.dataFolder(0), { inLog: [], inDatabase: [] }, membershipOf([...MEMBERS, lost], 2));
+  await writeDirectory(cluster.dataDirectory(0), { inLog: [], inDatabase: [] }, membershipOf([...MEMBERS, lost], 2));
   expect(await cluster.offline(0, "recover", "--yes")).toMatchObject({ code: 0 });
   cluster.run(0);
   await cluster.ready();

@@ -18,7 +18,7 @@ export interface DiskUsage {
 }
 
 interface OverwriteOptions {
-  readonly folder: string;
+  readonly directory: string;
   readonly keys: number;
   readonly pairsPerEntry: number;
   readonly entries: number;
@@ -36,12 +36,12 @@ const WINDOW = 64;
 
 /** Overwrites the same keys on one node with a real log and database, and yields its disk usage. */
 export async function* overwrite(options: OverwriteOptions): AsyncGenerator<DiskUsage> {
-  const { folder, entries, measureEvery } = options;
-  const database = join(folder, "state.db");
+  const { directory, entries, measureEvery } = options;
+  const database = join(directory, "state.db");
   const log = await openLog({
     components: { fileSystem: new NodeFileSystem(), logger: NO_LOGGER },
     options: {
-      directory: join(folder, "log"),
+      directory: join(directory, "log"),
       identity: { group: "g", nodeId: ID, clusterId: "00000000000000CC" },
       ...options.log,
     },
@@ -69,7 +69,7 @@ export async function* overwrite(options: OverwriteOptions): AsyncGenerator<Disk
     { log, stateMachine: store, transport, clock, rng, logger: NO_LOGGER },
     {
       id: ID,
-      foundingMembership: membershipOf([{ id: ID, name: "a", role: 0, voter: true, address }]),
+      bootstrapMembership: membershipOf([{ id: ID, name: "a", role: 0, voter: true, address }]),
       ...(options.compaction === undefined ? {} : { compaction: options.compaction }),
     },
   );
@@ -82,7 +82,7 @@ export async function* overwrite(options: OverwriteOptions): AsyncGenerator<Disk
         await Promise.all(Array.from({ length: count }, (_, at) => raft.propose(commandOf(options, entry + at))));
         entry += count;
       }
-      yield { writes: entry * options.pairsPerEntry, ...diskUse(folder, database) };
+      yield { writes: entry * options.pairsPerEntry, ...diskUse(directory, database) };
     }
   } finally {
     await raft.stop();
@@ -105,11 +105,11 @@ function commandOf({ keys, pairsPerEntry }: OverwriteOptions, entry: number): Ui
   });
 }
 
-function diskUse(folder: string, database: string): Omit<DiskUsage, "writes"> {
-  const files = readdirSync(join(folder, "log"));
+function diskUse(directory: string, database: string): Omit<DiskUsage, "writes"> {
+  const files = readdirSync(join(directory, "log"));
   const bytes = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   return {
-    log: files.reduce((sum, name) => sum + bytes(join(folder, "log", name)), 0),
+    log: files.reduce((sum, name) => sum + bytes(join(directory, "log", name)), 0),
     logFiles: files.length,
     database: bytes(database),
     writeAheadLog: bytes(`${database}-wal`),

@@ -10,13 +10,13 @@ const HAS_OPENSSL = spawnSync("openssl", ["version"]).status === 0;
 const GUIDE = readFileSync(new URL("../../../docs/guides/securing.md", import.meta.url), "utf8");
 
 test.runIf(HAS_OPENSSL)("nodes form a cluster and serve https with the OpenSSL commands of the guide", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "dister-own-ca-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(join(tmpdir(), "dister-own-ca-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   const [createCa, createCertificate] = GUIDE.match(/^openssl req [^`]+/gm)!;
   for (const command of [createCa, createCertificate!.replace("10.0.0.1", "127.0.0.1")]) {
-    execSync(command, { cwd: folder, stdio: "pipe" });
+    execSync(command, { cwd: directory, stdio: "pipe" });
   }
-  const [cert, key, ca] = ["node1.pem", "node1-key.pem", "ca.pem"].map((name) => join(folder, name));
+  const [cert, key, ca] = ["node1.pem", "node1-key.pem", "ca.pem"].map((name) => join(directory, name));
   const cluster = await DaemonCluster.start(2, [
     "--Group=prod",
     `--TlsCert=${cert}`,

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import type { Child } from "@dister/testing/internal";
 import { reservePorts, until } from "@dister/testing/internal";
-import { TestFolder } from "../src/testing/test-folder.ts";
+import { TestDirectory } from "../src/testing/test-directory.ts";
 
 /** The version that `.ci/run` installs. Another one has other differences. */
 export const CONSUL_VERSION = "1.7.3";
@@ -24,7 +24,7 @@ const SETTINGS = [
 export class Consul {
   /** Of the client agent. */
   readonly ports: { readonly http: number; readonly dns: number };
-  readonly #folder = new TestFolder();
+  readonly #directory = new TestDirectory();
   readonly #agents: Child[] = [];
 
   static async start(): Promise<Consul> {
@@ -48,14 +48,14 @@ export class Consul {
   }
 
   stop(): Promise<void> {
-    return this.#folder.remove();
+    return this.#directory.remove();
   }
 
   async #start([rpc, serverGossip, agentGossip, serverHttp]: readonly number[]): Promise<void> {
     this.#run(SERVER, `http = ${serverHttp}, dns = -1, server = ${rpc}, serf_lan = ${serverGossip}`, ["-dev"]);
     await this.#untilAlive(`http://${HOST}:${serverHttp}`, 1);
     this.#run(AGENT, `http = ${this.ports.http}, dns = ${this.ports.dns}, serf_lan = ${agentGossip}`, [
-      `-data-dir=${join(this.#folder.path, AGENT)}`,
+      `-data-dir=${join(this.#directory.path, AGENT)}`,
       `-retry-join=${HOST}:${serverGossip}`,
       "-retry-interval=1s",
     ]);
@@ -66,7 +66,7 @@ export class Consul {
   #run(name: string, ports: string, flags: readonly string[]): void {
     const settings = [...SETTINGS, `ports { ${ports}, serf_wan = -1, grpc = -1 }`].map((one) => `-hcl=${one}`);
     const common = [`-node=${name}`, `-bind=${HOST}`, `-client=${HOST}`, "-disable-host-node-id", "-log-level=info"];
-    this.#agents.push(this.#folder.run([PROGRAM, "agent", ...common, ...settings, ...flags], {}));
+    this.#agents.push(this.#directory.run([PROGRAM, "agent", ...common, ...settings, ...flags], {}));
   }
 
   #untilAlive(url: string, count: number): Promise<unknown> {

@@ -21,9 +21,9 @@ export interface Target {
 /** A job with a single target from a file. When Prometheus has a change of it, it also has all earlier changes. */
 const MARKER = "marker";
 
-/** A Prometheus process with its own folder and port on 127.0.0.1. */
+/** A Prometheus process with its own directory and port on 127.0.0.1. */
 export class Prometheus {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #url: string;
   readonly #process: ChildProcess;
   #output = "";
@@ -31,27 +31,27 @@ export class Prometheus {
 
   /** @param config - `prometheus.yml`, with `scrape_configs` as its last section. */
   static async start(config: string): Promise<Prometheus> {
-    const folder = mkdtempSync(join(tmpdir(), "dister-prometheus-"));
+    const directory = mkdtempSync(join(tmpdir(), "dister-prometheus-"));
     const [port] = (await reservePorts(1)) as [number];
     const marker = `\n  - job_name: ${MARKER}\n    scrape_interval: 1h\n    file_sd_configs: [{ files: [marker.json], refresh_interval: 1s }]\n`;
-    mkdirSync(join(folder, "data"));
-    writeFileSync(join(folder, "prometheus.yml"), `${config}${marker}`);
-    const prometheus = new Prometheus(folder, port);
+    mkdirSync(join(directory, "data"));
+    writeFileSync(join(directory, "prometheus.yml"), `${config}${marker}`);
+    const prometheus = new Prometheus(directory, port);
     await until(() => prometheus.#isReady(), prometheus.#details);
     return prometheus;
   }
 
-  private constructor(folder: string, port: number) {
-    this.#folder = folder;
+  private constructor(directory: string, port: number) {
+    this.#directory = directory;
     this.#url = `http://127.0.0.1:${port}`;
     const args = [
-      `--config.file=${folder}/prometheus.yml`,
-      `--storage.tsdb.path=${folder}/data`,
+      `--config.file=${directory}/prometheus.yml`,
+      `--storage.tsdb.path=${directory}/data`,
       `--web.listen-address=127.0.0.1:${port}`,
       // Applies discovered targets immediately instead of every 5 s.
       "--scrape.discovery-reload-interval=100ms",
     ];
-    this.#process = spawn(PROMETHEUS!, args, { cwd: folder, stdio: ["ignore", "ignore", "pipe"] });
+    this.#process = spawn(PROMETHEUS!, args, { cwd: directory, stdio: ["ignore", "ignore", "pipe"] });
     this.#process.stderr!.on("data", (chunk: Buffer) => {
       this.#output += chunk.toString();
     });
@@ -80,7 +80,7 @@ export class Prometheus {
   /** Waits until all discovered targets are applied. */
   async settled(): Promise<void> {
     const address = `127.0.0.1:${++this.#marks}`;
-    writeFileSync(join(this.#folder, "marker.json"), JSON.stringify([{ targets: [address] }]));
+    writeFileSync(join(this.#directory, "marker.json"), JSON.stringify([{ targets: [address] }]));
     await until(async () => {
       const { active } = await this.targets(MARKER);
       return active.some(({ discoveredLabels }) => discoveredLabels["__address__"] === address);
@@ -93,7 +93,7 @@ export class Prometheus {
       this.#process.kill("SIGKILL");
       await ended;
     }
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 
   readonly #details = (): string => this.#output;

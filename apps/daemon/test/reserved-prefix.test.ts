@@ -4,7 +4,7 @@ import { openStore } from "@dister/store";
 import { restoreBackup } from "@dister/store/internal";
 import { NO_LOGGER } from "@dister/types/internal";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { ENTRANCES, securedPair } from "./secured-pair.ts";
+import { securedPair, TRANSPORTS } from "./secured-pair.ts";
 
 const pair = await securedPair();
 const { client: admin } = pair.root;
@@ -51,8 +51,8 @@ const DELETIONS: typeof READS = {
   "Consul's delete-tree": (prefix) => ["PUT /v1/txn", consulTxn("delete-tree", prefix)],
 };
 
-describe.each(ENTRANCES)("at a %s", (entrance) => {
-  const root = pair.rootAt(entrance);
+describe.each(TRANSPORTS)("at a %s", (transport) => {
+  const root = pair.rootAt(transport);
 
   test.each(Object.entries(READS))("%s has reserved keys only if its prefix names them", async (_name, request) => {
     for (const prefix of WIDE_PREFIXES) {
@@ -109,7 +109,7 @@ describe.each(ENTRANCES)("at a %s", (entrance) => {
   });
 
   test("a transaction that deletes and puts a key creates it anew, and a watch yields it as one state", async () => {
-    const pipeline = await pair.caller("pipeline", ["deploy shop"], entrance);
+    const pipeline = await pair.caller("pipeline", ["deploy shop"], transport);
     const trial = "@deploy/shop/now/trial";
     await admin.kv.set(trial, "0");
     const states = pipeline.client.watchState({ prefix: "@deploy/shop/now/" });

@@ -30,9 +30,9 @@ function start(command: readonly string[]): Child {
 }
 
 async function newMachine() {
-  const folder = mkdtempSync(join(tmpdir(), "dister-resolvers-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const file = join(folder, "resolv.conf");
+  const directory = mkdtempSync(join(tmpdir(), "dister-resolvers-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const file = join(directory, "resolv.conf");
   const useResolver = (address: string) =>
     writeFileSync(file, `nameserver ${address}\noptions timeout:20 attempts:1\n`);
   useResolver(CALLER);
@@ -45,7 +45,13 @@ async function newMachine() {
     expect(code, stderr).toBe(0);
     return stdout.trim();
   };
-  return { folder, pid: keeper.pid, useResolver, run, start: (...command: string[]) => start([...enter, ...command]) };
+  return {
+    directory,
+    pid: keeper.pid,
+    useResolver,
+    run,
+    start: (...command: string[]) => start([...enter, ...command]),
+  };
 }
 
 async function newNetwork() {
@@ -73,9 +79,9 @@ async function newNetwork() {
 
 async function open(dns: { host?: string; addressesMax?: number } = {}) {
   const { node, caller } = await newNetwork();
-  const file = join(node.folder, "dister.json");
+  const file = join(node.directory, "dister.json");
   const Dns = { host: "0.0.0.0", port: 53, ...dns };
-  writeFileSync(file, JSON.stringify({ MinNode: 1, Listen: "127.0.0.1", SavePath: node.folder, Dns }));
+  writeFileSync(file, JSON.stringify({ MinNode: 1, Listen: "127.0.0.1", SavePath: node.directory, Dns }));
   await node.start(process.execPath, DAEMON, "--cfg", file).prints(/adapter listening/);
   const curl = "curl --silent --show-error --fail --noproxy '*' http://127.0.0.1:4168";
   await until(() => node.run(`${curl}/health/ready || true`));

@@ -23,13 +23,13 @@ const TIME_MS = 1_790_000_000_000;
 const disk = new NodeFileSystem();
 const TUNING = { preallocateBytes: 64 * 1024 };
 
-let folder: string;
+let directory: string;
 let config: Config;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "dister-restored-"));
-  config = { ...CONFIG_DEFAULTS, Group: "g", MinNode: 1, SavePath: join(folder, "data") };
+  directory = mkdtempSync(join(tmpdir(), "dister-restored-"));
+  config = { ...CONFIG_DEFAULTS, Group: "g", MinNode: 1, SavePath: join(directory, "data") };
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const openMemory = () => openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
 
@@ -65,7 +65,7 @@ async function backupOf(commands: readonly Command[]): Promise<string> {
   };
   const parts: Uint8Array[] = [];
   for await (const part of backupStream(await store.snapshot(), facts, "s3cret")) parts.push(part);
-  const path = join(folder, "backup");
+  const path = join(directory, "backup");
   writeFileSync(path, Buffer.concat(parts));
   await store.close();
   return path;
@@ -77,7 +77,7 @@ async function restoredFrom(commands: readonly Command[], withoutPasswords = fal
   const {
     node: nodeId,
     cluster: clusterId,
-    folder: made,
+    directory: made,
     passwords,
   } = await restore(offlineParts(disk, TUNING), { from, config, otherGroup: false, withoutPasswords });
   const identity = { group: "g", nodeId, clusterId };
@@ -184,7 +184,7 @@ it("a password is restored with any key in Secret, or omitted on request", async
 it.each([
   ["", "nothing for encrypted passwords"],
   ["another", "a key that does not decrypt the passwords of service db"],
-])("a restore of encrypted passwords fails with the Secret %j and leaves no data folder", async (secret, got) => {
+])("a restore of encrypted passwords fails with the Secret %j and leaves no data directory", async (secret, got) => {
   config.Secret = "s3cret";
   const database = { name: "db", type: "mysql", node: [{ host: "127.0.0.1", port: 1, user: "u", pass: "hunter2" }] };
   const from = await backupOf([{ type: "serviceSet", services: [ServiceConfigSchema.parse(database)] }]);

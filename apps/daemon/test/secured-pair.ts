@@ -8,8 +8,8 @@ import { reservePorts, until } from "@dister/testing/internal";
 import type { Rule } from "@dister/types/internal";
 import { createNode, type RunningNode } from "../src/node/node.ts";
 
-export const ENTRANCES = ["server", "client node"] as const;
-export type Entrance = (typeof ENTRANCES)[number];
+export const TRANSPORTS = ["server", "client node"] as const;
+export type Transport = (typeof TRANSPORTS)[number];
 
 /** One token at one node. */
 export interface Caller {
@@ -19,18 +19,18 @@ export interface Caller {
 }
 
 export async function securedPair() {
-  const folder = mkdtempSync(join(tmpdir(), "dister-pair-"));
-  const consulPorts = await reservePorts(ENTRANCES.length);
+  const directory = mkdtempSync(join(tmpdir(), "dister-pair-"));
+  const consulPorts = await reservePorts(TRANSPORTS.length);
   const nodes: RunningNode[] = [];
   for (const [at, port] of consulPorts.entries()) {
     const role = at === 0 ? {} : { Role: "client" as const, Peers: [`127.0.0.1:${nodes[0]!.ports.raft}`] };
     const config = { Ports: { raft: 0, repl: 0, api: 0 }, Consul: { port }, Checks: { dampingMs: 0 }, ...role };
-    nodes.push(await createNode({ Name: `node${at}`, SavePath: join(folder, String(at)), ...config }));
+    nodes.push(await createNode({ Name: `node${at}`, SavePath: join(directory, String(at)), ...config }));
   }
   const clients: Client[] = [];
 
-  function callerWith(token: string, entrance: Entrance = "server"): Caller {
-    const at = ENTRANCES.indexOf(entrance);
+  function callerWith(token: string, transport: Transport = "server"): Caller {
+    const at = TRANSPORTS.indexOf(transport);
     const { url } = nodes[at]!;
     const client = connect({ urls: url, token, onError: () => undefined }, { env: {} });
     clients.push(client);
@@ -53,15 +53,15 @@ export async function securedPair() {
   return {
     root,
     callerWith,
-    rootAt: (entrance: Entrance): Caller => (entrance === "server" ? root : viaClientNode),
+    rootAt: (transport: Transport): Caller => (transport === "server" ? root : viaClientNode),
     withoutToken: (): Caller => callerWith(""),
-    async caller(name: string, rules: Rule[], entrance?: Entrance): Promise<Caller> {
-      return callerWith((await root.client.tokens.create({ name, rules })).secret, entrance);
+    async caller(name: string, rules: Rule[], transport?: Transport): Promise<Caller> {
+      return callerWith((await root.client.tokens.create({ name, rules })).secret, transport);
     },
     async close(): Promise<void> {
       await Promise.all(clients.map((client) => client.close()));
       for (const node of nodes.toReversed()) await node.stop();
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     },
   };
 }

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Child, eventually, until } from "@dister/testing/internal";
 import { build } from "esbuild";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
-import { TestFolder } from "../src/testing/test-folder.ts";
+import { TestDirectory } from "../src/testing/test-directory.ts";
 import { DaemonCluster } from "./daemons.ts";
 
 const RESTARTS = 50;
@@ -11,7 +11,7 @@ const SIDE_BY_SIDE = 10;
 const DRAIN_MS = 60_000;
 const KILL_MS = 10_000;
 
-const folder = new TestFolder();
+const directory = new TestDirectory();
 let cluster: DaemonCluster;
 let children: Child[];
 
@@ -19,7 +19,7 @@ let children: Child[];
 beforeAll(async () => {
   await build({
     entryPoints: ["instance.ts", "caller.ts"].map((file) => join(import.meta.dirname, "restarts", file)),
-    outdir: folder.path,
+    outdir: directory.path,
     outExtension: { ".js": ".mjs" },
     conditions: ["@dister/source"],
     bundle: true,
@@ -29,7 +29,7 @@ beforeAll(async () => {
     banner: { js: 'import { createRequire as from } from "node:module"; const require = from(import.meta.url);' },
   });
 });
-afterAll(() => folder.remove());
+afterAll(() => directory.remove());
 
 beforeEach(async () => {
   cluster = await DaemonCluster.start(3);
@@ -46,7 +46,7 @@ const currentLeader = (): Promise<number> => eventually(() => cluster.leader());
 async function start(program: string, argument: string, firstLine: string): Promise<Child> {
   const leader = await currentLeader();
   const DISTER_URL = [0, 1, 2].map((step) => cluster.url((leader + step) % 3)).join(",");
-  const command = [process.execPath, join(folder.path, `${program}.mjs`), argument];
+  const command = [process.execPath, join(directory.path, `${program}.mjs`), argument];
   const child = new Child(command, { env: { DISTER_URL }, hasInput: true });
   children.push(child);
   await until(() => child.output !== "" || child.hasEnded);

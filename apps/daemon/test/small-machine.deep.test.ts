@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { reservePorts, until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
-import { daemonCommand, TestFolder } from "../src/testing/test-folder.ts";
+import { daemonCommand, TestDirectory } from "../src/testing/test-directory.ts";
 import { api } from "./daemons.ts";
 import { canHideMemory, withMemory } from "./small-machine.ts";
 
@@ -16,12 +16,12 @@ test.runIf(canHideMemory()).each([
   [256, 500_000],
   [512, 4_000],
 ])("on %i MiB, a node refuses values of %i bytes before it outgrows the machine", async (machineMib, valueBytes) => {
-  const folder = new TestFolder();
-  onTestFinished(() => folder.remove());
+  const directory = new TestDirectory();
+  onTestFinished(() => directory.remove());
   const ports = await reservePorts(3);
   const flags = ["Raft", "Repl", "Api"].map((name, at) => `--${name}Port=${ports[at]}`);
-  const command = daemonCommand([...flags, "--MinNode=1", "--Ip=127.0.0.1", `--SavePath=${folder.path}`]);
-  const { pid } = folder.run(withMemory(machineMib, folder.path, command), { PATH: process.env["PATH"]! });
+  const command = daemonCommand([...flags, "--MinNode=1", "--Ip=127.0.0.1", `--SavePath=${directory.path}`]);
+  const { pid } = directory.run(withMemory(machineMib, directory.path, command), { PATH: process.env["PATH"]! });
   const url = `http://127.0.0.1:${ports[2]}`;
   await until(async () => (await api(url, "POST", "/kv", { a: "1" }).catch(() => undefined))?.status === 200);
 

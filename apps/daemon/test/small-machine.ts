@@ -14,10 +14,10 @@ export function canHideMemory(): boolean {
 /**
  * Returns a command line that runs a command, with the same process id, on what seems to be a machine with `mib` MiB of memory.
  * Nothing keeps the process from using more.
- * @param folder - receives one file.
+ * @param directory - receives one file.
  */
-export function withMemory(mib: number, folder: string, command: readonly string[]): string[] {
-  const file = join(folder, `meminfo-${mib}`);
+export function withMemory(mib: number, directory: string, command: readonly string[]): string[] {
+  const file = join(directory, `meminfo-${mib}`);
   writeFileSync(file, readFileSync("/proc/meminfo", "utf8").replace(/^(Mem\w+:\s+)\d+/gm, `$1${mib * 1_024}`));
   return [...UNSHARE, "sh", "-c", 'mount --bind "$0" /proc/meminfo && exec "$@"', file, ...command];
 }

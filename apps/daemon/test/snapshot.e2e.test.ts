@@ -22,17 +22,17 @@ interface Part {
 
 const ids = ["00000000000000A1", "00000000000000B2", "00000000000000C3"];
 const cluster = "00000000000000CC";
-let folder: string;
+let directory: string;
 let ports: number[];
 const running = new Map<string, Part>();
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "dister-snapshot-"));
+  directory = mkdtempSync(join(tmpdir(), "dister-snapshot-"));
   ports = await reservePorts(6);
 });
 afterEach(async () => {
   await Promise.all([...running.values()].map((part) => part.close()));
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function portsOf(id: string) {
@@ -69,16 +69,16 @@ async function start(id: string): Promise<Part> {
   const log = await openLog({
     components: { fileSystem: new NodeFileSystem(), logger: NO_LOGGER },
     options: {
-      directory: join(folder, id),
+      directory: join(directory, id),
       identity: { group: "g", nodeId: id, clusterId: cluster },
       entriesPerFile: 50,
       preallocateBytes: 64 * 1024,
     },
   });
-  const store = await openStore({ components: { logger: NO_LOGGER }, options: { path: join(folder, `${id}.db`) } });
+  const store = await openStore({ components: { logger: NO_LOGGER }, options: { path: join(directory, `${id}.db`) } });
   const raft = await RaftNode.start<CommandOutcome>(
     { log, stateMachine: store, transport: peers, clock, rng, logger: NO_LOGGER },
-    { id, foundingMembership: membership(), compaction: { checkpointEntries: 20, keepEntries: 10 } },
+    { id, bootstrapMembership: membership(), compaction: { checkpointEntries: 20, keepEntries: 10 } },
   );
   const close = async (): Promise<void> => {
     running.delete(id);

@@ -60,7 +60,7 @@ describe("startTestCluster", () => {
     ["is killed with its process group", 'process.kill(-process.pid, "SIGKILL")'],
     ["is killed while a node is paused", 'process.kill(pid, "SIGSTOP"); process.kill(process.pid, "SIGKILL")'],
     ["is killed while no node runs", 'await cluster.kill(0); process.kill(process.pid, "SIGKILL")'],
-  ])("leaves no process and no folder if the test %s", async (_, ending) => {
+  ])("leaves no process and no directory if the test %s", async (_, ending) => {
     const TMPDIR = mkdtempSync(join(tmpdir(), "dister-leftovers-"));
     onTestFinished(() => rmSync(TMPDIR, { recursive: true }));
     const script = `
@@ -68,12 +68,12 @@ describe("startTestCluster", () => {
       import { startTestCluster } from "@dister/daemon/testing";
       const cluster = await startTestCluster(1);
       const pid = cluster.pid(0);
-      console.log(JSON.stringify({ pid, folders: readdirSync(process.env.TMPDIR).length }));
+      console.log(JSON.stringify({ pid, directories: readdirSync(process.env.TMPDIR).length }));
       ${ending}`;
     const command = [process.execPath, "--conditions=@dister/source", "--input-type=module", "--eval", script];
     const { stdout } = await new Child(command, { cwd: import.meta.dirname, env: { TMPDIR }, detached: true }).ended;
-    const { pid, folders } = JSON.parse(stdout);
-    expect(folders).toBe(1);
+    const { pid, directories } = JSON.parse(stdout);
+    expect(directories).toBe(1);
     await until(async () => !isRunning(pid) && readdirSync(TMPDIR).length === 0);
   });
 });

@@ -8,11 +8,11 @@ import { api, type Daemon, DaemonCluster, startDaemon } from "./daemons.ts";
 
 const SECRET = "a long and random secret of a test";
 
-let folder: string;
+let directory: string;
 let cluster: DaemonCluster;
 const strangers: Daemon[] = [];
 
-const path = (name: string): string => join(folder, name);
+const path = (name: string): string => join(directory, name);
 
 const tlsArgs = (name: string): string[] => [
   `--TlsCert=${path(`${name}.pem`)}`,
@@ -34,14 +34,14 @@ async function stranger(...argv: string[]): Promise<Daemon> {
   const peers = cluster.slots.map(({ ports }) => `127.0.0.1:${ports.raft}`).join(",");
   const own = ["--Name=stranger", `--SavePath=${mkdtempSync(path("stranger-"))}`, "--MinNode=2", `--Peers=${peers}`];
   const ports = [`--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${http}`];
-  const daemon = startDaemon([...own, ...ports, "--Ip=127.0.0.1", "--Listen=127.0.0.1", ...argv], folder);
+  const daemon = startDaemon([...own, ...ports, "--Ip=127.0.0.1", "--Listen=127.0.0.1", ...argv], directory);
   strangers.push(daemon);
   return daemon;
 }
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "dister-tls-"));
-  for (const name of ["node1", "node2", "node3"]) await writeCertificate(folder, name);
+  directory = mkdtempSync(join(tmpdir(), "dister-tls-"));
+  for (const name of ["node1", "node2", "node3"]) await writeCertificate(directory, name);
   // Long timeouts, so that a slow machine does not cause elections.
   const timeouts = ["--HeartbeatMs=200", "--TimeoutMs=5000"];
   cluster = await DaemonCluster.start(3, (name) => [...tlsArgs(name), `--Secret=${SECRET}`, ...timeouts]);
@@ -50,7 +50,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await Promise.all(strangers.map((daemon) => daemon.signal("SIGKILL")));
   await cluster?.close();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 describe("a cluster with certificates and a secret", () => {
@@ -63,7 +63,7 @@ describe("a cluster with certificates and a secret", () => {
   it("X5, X6: rejects nodes without the certificate, the group, or the secret, and keeps its leader", async () => {
     const before = await status(0);
     const output = (): string => cluster.running.map((i) => cluster.slots[i]!.daemon!.output).join("");
-    await writeCertificate(folder, "alien", { group: "other" });
+    await writeCertificate(directory, "alien", { group: "other" });
     const intruders: [argv: string[], intruderLog: string, clusterLog: string][] = [
       [[`--Secret=${SECRET}`], "it closed the connection", "it does not use TLS, but Tls is set on this node"],
       [
@@ -104,7 +104,7 @@ describe("a cluster with certificates and a secret", () => {
     await cluster.ready([1]);
     for (const i of [0, 1, 2]) {
       const name = `node${i + 1}`;
-      await writeCertificate(folder, name);
+      await writeCertificate(directory, name);
       daemon(i).process.kill("SIGHUP");
       await until(
         async () => daemon(i).output.includes("certificates reloaded"),
@@ -127,8 +127,8 @@ describe("a start with invalid certificates exits with 78 and a one-line error",
       /^disterd: invalid Tls\.cert: got none\.pem \(ENOENT\), expected a readable PEM file\n$/,
     ],
     [
-      "a folder instead of a file",
-      () => withFlags(tlsArgs("node1"), [`--TlsCa=${folder}`]),
+      "a directory instead of a file",
+      () => withFlags(tlsArgs("node1"), [`--TlsCa=${directory}`]),
       /invalid Tls\.ca: got .* \(EISDIR\)/,
     ],
     [
@@ -153,7 +153,7 @@ describe("a start with invalid certificates exits with 78 and a one-line error",
     ],
   ];
   it.each(rows)("X6: for %s", async (_name, argv, message) => {
-    const daemon = startDaemon([`--SavePath=${path("never")}`, "--Listen=127.0.0.1", ...argv()], folder);
+    const daemon = startDaemon([`--SavePath=${path("never")}`, "--Listen=127.0.0.1", ...argv()], directory);
     const ended = await daemon.ended;
     expect(ended).toMatchObject({ code: 78, stderr: expect.stringMatching(message) });
     expect(ended.stderr.trimEnd().split("\n")).toHaveLength(1);
@@ -162,7 +162,7 @@ describe("a start with invalid certificates exits with 78 and a one-line error",
   it("X6: for rejectUnauthorized, which does not exist", async () => {
     const tls = { cert: path("node1.pem"), key: path("node1-key.pem"), ca: path("ca.pem"), rejectUnauthorized: false };
     writeFileSync(path("off.json"), JSON.stringify({ Tls: tls }));
-    const ended = await startDaemon(["--cfg", path("off.json")], folder).ended;
+    const ended = await startDaemon(["--cfg", path("off.json")], directory).ended;
     expect(ended.code).toBe(78);
     expect(ended.stderr).toMatch(/^disterd: unknown configuration key Tls\.rejectUnauthorized\. The keys are: .*\n$/);
   });
@@ -172,7 +172,10 @@ describe("a start with an insecure configuration logs a warning", () => {
   async function started(...argv: string[]): Promise<string> {
     const [raft, repl, http] = (await reservePorts(3)) as [number, number, number];
     const ports = [`--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${http}`];
-    const daemon = startDaemon(["--MinNode=1", `--SavePath=${mkdtempSync(path("open-"))}`, ...ports, ...argv], folder);
+    const daemon = startDaemon(
+      ["--MinNode=1", `--SavePath=${mkdtempSync(path("open-"))}`, ...ports, ...argv],
+      directory,
+    );
     await until(
       async () => daemon.output.includes("node started"),
       () => daemon.output,

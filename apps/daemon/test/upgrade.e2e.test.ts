@@ -5,7 +5,7 @@ import { STATE_VERSION } from "@dister/store/internal";
 import { until } from "@dister/testing/internal";
 import { BACKUP, type MemberStatus } from "@dister/types/internal";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { TestFolder } from "../src/testing/test-folder.ts";
+import { TestDirectory } from "../src/testing/test-directory.ts";
 import { type ApiAnswer, api, DaemonCluster } from "./daemons.ts";
 import {
   buildPlantedRelease,
@@ -24,7 +24,7 @@ const PRESENT = undefined;
 const ALL_RELEASES = Object.keys(RELEASES) as Release[];
 const NO_HISTORY = "this checkout lacks the commit of the release";
 
-const builds = new TestFolder();
+const builds = new TestDirectory();
 let planted: string;
 beforeAll(async () => {
   planted = await buildPlantedRelease(builds.path);
@@ -35,11 +35,11 @@ function programOf(release: Release): Promise<string> {
   return buildRelease(release, mkdtempSync(join(builds.path, release)));
 }
 
-async function found(count: number, program: string | undefined): Promise<DaemonCluster> {
+async function bootstrap(count: number, program: string | undefined): Promise<DaemonCluster> {
   const cluster = new DaemonCluster();
   onTestFinished(() => cluster.close());
   cluster.program = program;
-  await cluster.found(count, () => ({}));
+  await cluster.bootstrap(count, () => ({}));
   return cluster;
 }
 
@@ -173,7 +173,7 @@ test.for(ALL_RELEASES)(
   async (release, { skip }) => {
     skip(!hasCommitOf(release), NO_HISTORY);
     const pinned = await programOf(release);
-    const cluster = await found(3, pinned);
+    const cluster = await bootstrap(3, pinned);
     const client = await cluster.add({ Role: "client" });
     const service = { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port: "1" }] };
     // A registration at the client node makes that node an agent.
@@ -199,7 +199,7 @@ test.for(ALL_RELEASES)(
   "the keys, services, and tokens of %s survive an upgrade and a restore",
   async (release, { skip }) => {
     skip(!hasCommitOf(release), NO_HISTORY);
-    const cluster = await found(1, await programOf(release));
+    const cluster = await bootstrap(1, await programOf(release));
     const url = cluster.url(0);
     const bearerOf = ({ data }: ApiAnswer) => ({ authorization: `Bearer ${(data as { secret: string }).secret}` });
     await ask(cluster, 0, "POST /kv", { "shop/color": "red", private: "1" });
@@ -208,7 +208,7 @@ test.for(ALL_RELEASES)(
     ]);
     const root = bearerOf(await ask(cluster, 0, "POST /token/bootstrap"));
     const reader = bearerOf(await api(url, "POST", "/token", { name: "reader", rules: ["kv:read shop/"] }, root));
-    const backup = join(cluster.folder, "backup");
+    const backup = join(cluster.directory, "backup");
     writeFileSync(backup, await (await fetch(`${url}/cluster/snapshot`, { headers: root })).bytes());
 
     const startAndRead = async (): Promise<void> => {
@@ -223,14 +223,14 @@ test.for(ALL_RELEASES)(
     await startAndRead();
 
     await cluster.kill(0, "SIGTERM");
-    rmSync(cluster.dataFolder(0), { recursive: true });
+    rmSync(cluster.dataDirectory(0), { recursive: true });
     expect(await cluster.offline(0, "restore", "--from", backup)).toMatchObject({ code: 0 });
     await startAndRead();
   },
 );
 
 test("a new command and a changed rule take effect only when the operator finishes the upgrade", async () => {
-  const cluster = await found(3, PRESENT);
+  const cluster = await bootstrap(3, PRESENT);
   const expectOldRelease = async (): Promise<void> => {
     expect(await stored(cluster, 0, "rule")).toBe("value");
     expect(await ask(cluster, 0, "DELETE /kv", ["rule"])).toMatchObject({ code: "DISTER_ERR_STATE_VERSION" });
@@ -266,8 +266,8 @@ test("a new command and a changed rule take effect only when the operator finish
   expect((await stateHashes(cluster, SERVERS)).size).toBe(1);
 });
 
-test("a new cluster has the state version of its founders, and an older release cannot join it", async () => {
-  const cluster = await found(2, planted);
+test("a new cluster has the state version of its initial members, and an older release cannot join it", async () => {
+  const cluster = await bootstrap(2, planted);
   expect(await stored(cluster, 0, "rule")).toBe("value (new rule)");
   cluster.program = PRESENT;
   const old = await cluster.addSlot({ MinNode: 3 });
@@ -276,7 +276,7 @@ test("a new cluster has the state version of its founders, and an older release 
 });
 
 test("a changed rule that ignores the state version leads to different states", async () => {
-  const cluster = await found(2, PRESENT);
+  const cluster = await bootstrap(2, PRESENT);
   await roll(cluster, [0], planted);
   await stored(cluster, 0, "ungated/rule");
   expect((await stateHashes(cluster, [0, 1])).size).toBe(2);

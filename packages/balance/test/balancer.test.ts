@@ -3,7 +3,7 @@ import { isDisterError } from "@dister/types/internal";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { BALANCE_POLICIES, type BalancePolicy, type Candidate, createBalancer, WEIGHT_MAX } from "../src/index.ts";
-import { balancer, counted, nameOf, servers } from "./scene.ts";
+import { balancer, counted, nameOf, servers } from "./scenario.ts";
 
 function errorOf(action: () => unknown): string {
   try {

@@ -4,7 +4,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { BALANCE_POLICIES } from "../src/index.ts";
 import { BoundedHash } from "../src/policies/bounded-hash.ts";
 import { PositionTree } from "../src/policies/position-tree.ts";
-import { balancer, counted, nameOf, type Server, servers } from "./scene.ts";
+import { balancer, counted, nameOf, type Server, servers } from "./scenario.ts";
 
 const anyName = fc.constantFrom(..."abcdefghijkl".split(""));
 const anyServer = fc.record({ name: anyName, weight: fc.integer({ min: 0, max: 9 }), alive: fc.boolean() });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { type BalancePolicy, createBalancer } from "../src/index.ts";
-import { balancer, nameOf, type Server, servers } from "./scene.ts";
+import { balancer, nameOf, type Server, servers } from "./scenario.ts";
 
 const summaries = (policy: BalancePolicy, list: readonly Server[], value = 0.5, more: object = {}): string[] => {
   const components = { rng: { next: () => value }, nowMs: () => 500 };

@@ -2,7 +2,7 @@ import { sampleSize } from "@dister/testing/internal";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { rankByKey } from "../src/index.ts";
-import { balancer, nameOf, type Server, servers } from "./scene.ts";
+import { balancer, nameOf, type Server, servers } from "./scenario.ts";
 
 const KEYS = Array.from({ length: 20_000 }, (_, at) => `session:${at}`);
 const even = (count: number, weight = 100): Server[] =>

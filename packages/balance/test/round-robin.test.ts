@@ -3,7 +3,7 @@ import { LIMITS } from "@dister/types/internal";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Balancer, WEIGHT_MAX } from "../src/index.ts";
-import { balancer } from "./scene.ts";
+import { balancer } from "./scenario.ts";
 
 interface Named {
   readonly name: string;

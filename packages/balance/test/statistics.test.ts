@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { BalancePolicy } from "../src/index.ts";
-import { balancer, chiSquare, counted, servers } from "./scene.ts";
+import { balancer, chiSquare, counted, servers } from "./scenario.ts";
 
 /**
  * 1,000,000 picks of seven candidates against their expected shares. With six degrees of freedom, chi-square exceeds 22.46 for

@@ -106,12 +106,12 @@ test("a certificate names the group, the role, and the hosts of its node, for bo
 });
 
 test.runIf(spawnSync("openssl", ["version"]).status === 0)("OpenSSL verifies a certificate strictly", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "dister-certificates-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, "ca.pem"), first.cert);
+  const directory = mkdtempSync(join(tmpdir(), "dister-certificates-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, "ca.pem"), first.cert);
   const { cert: input } = await issueCredentials(first, signer, node);
   const verify = ["verify", "-x509_strict", "-purpose", "sslserver", "-CAfile", "ca.pem"];
-  expect(spawnSync("openssl", verify, { cwd: folder, input, encoding: "utf8" })).toMatchObject({ status: 0 });
+  expect(spawnSync("openssl", verify, { cwd: directory, input, encoding: "utf8" })).toMatchObject({ status: 0 });
 });
 
 test("the name of a node does not count as a host name", async () => {

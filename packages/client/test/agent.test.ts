@@ -32,7 +32,7 @@ function send(options: RequestOptions, url = "http://orders/items?full=1"): Prom
 }
 
 /** Instances that react like this, or refuse connections; the policy `first` tries them in order. */
-async function scene(answers: (Answer | "refuse")[], plain = newAgent()) {
+async function scenario(answers: (Answer | "refuse")[], plain = newAgent()) {
   const service = new FakeService();
   const instances = await Promise.all(answers.map((answer) => fakeNode(answer === "refuse" ? OK : answer)));
   for (const [at, { url }] of instances.entries()) {
@@ -50,7 +50,7 @@ async function scene(answers: (Answer | "refuse")[], plain = newAgent()) {
 }
 
 test("an agent reuses its connection, and leaves it when the instance drains", async () => {
-  const { service, agent, instances, post, counts } = await scene([OK, OK]);
+  const { service, agent, instances, post, counts } = await scenario([OK, OK]);
   expect([await post(), await post()]).toEqual(["ok", "ok"]);
   expect(instances[0]!.requests[0]).toMatchObject({ url: "/items?full=1", body: "text", headers: { host: "orders" } });
   expect(Object.values(agent.freeSockets).flat()).toHaveLength(1);
@@ -61,7 +61,7 @@ test("an agent reuses its connection, and leaves it when the instance drains", a
 test.each([Number.POSITIVE_INFINITY, 1])(
   "an agent with maxSockets %d moves requests whose connection is refused",
   async (maxSockets) => {
-    const { post, counts } = await scene(["refuse", "refuse", OK], newAgent({ maxSockets }));
+    const { post, counts } = await scenario(["refuse", "refuse", OK], newAgent({ maxSockets }));
     expect([await Promise.all([post(), post(), post()]), counts()]).toEqual([
       ["ok", "ok", "ok"],
       [0, 0, 3],
@@ -70,7 +70,7 @@ test.each([Number.POSITIVE_INFINITY, 1])(
 );
 
 test("an agent returns the last error after its retries", async () => {
-  const { post } = await scene(["refuse", "refuse", "refuse", OK]);
+  const { post } = await scenario(["refuse", "refuse", "refuse", OK]);
   expect(await post()).toBe("ECONNREFUSED");
 });
 
@@ -83,7 +83,7 @@ test("an agent moves a request whose connection gets no answer", async () => {
     asked.resolve();
     return silent;
   };
-  const { service, post, counts } = await scene([OK, OK], plain);
+  const { service, post, counts } = await scenario([OK, OK], plain);
   const pending = post();
   await asked.promise;
   await service.pass(2_500);
@@ -93,14 +93,14 @@ test("an agent moves a request whose connection gets no answer", async () => {
 test.each(["disconnect", { raw: "", status: 503 }] as const)(
   "an agent never repeats a request after %j, but ejects the instance",
   async (answer) => {
-    const { post, counts } = await scene([answer, OK]);
+    const { post, counts } = await scenario([answer, OK]);
     for (let at = 0; at < 8; at++) await post();
     expect(counts()).toEqual([5, 3]);
   },
 );
 
 test("the signal of a request ends its wait for the instances", async () => {
-  const { service, post } = await scene([OK]);
+  const { service, post } = await scenario([OK]);
   service.failure = "silent";
   const controller = new AbortController();
   const pending = post({ signal: controller.signal });
@@ -110,7 +110,7 @@ test("the signal of a request ends its wait for the instances", async () => {
 });
 
 test("the option timeout of a request also covers its wait for the instances", async () => {
-  const { service, agent } = await scene([OK]);
+  const { service, agent } = await scenario([OK]);
   service.failure = "silent";
   const waiting = request("http://orders/", { agent, timeout: 300 }).end();
   waiting.on("timeout", () => waiting.destroy(new Error("too late")));
@@ -119,7 +119,7 @@ test("the option timeout of a request also covers its wait for the instances", a
 });
 
 test("a request that is aborted in the queue of an agent ends at once, and does not hold up later requests", async () => {
-  const { service, instances, post } = await scene(["never"], newAgent({ maxSockets: 1 }));
+  const { service, instances, post } = await scenario(["never"], newAgent({ maxSockets: 1 }));
   const running = new AbortController();
   const queued = new AbortController();
   const results = [post({ signal: running.signal }), post({ signal: queued.signal }), post()];
@@ -132,14 +132,14 @@ test("a request that is aborted in the queue of an agent ends at once, and does 
 });
 
 test("destroying an agent ends a request that has no connection yet", async () => {
-  const { agent, post, counts } = await scene([OK]);
+  const { agent, post, counts } = await scenario([OK]);
   const pending = post();
   agent.destroy();
   expect([await pending, counts()]).toEqual(["ECONNRESET", [0]]);
 });
 
 test("an agent chooses by the key of a request", async () => {
-  const { client, counts } = await scene([OK, OK, OK]);
+  const { client, counts } = await scenario([OK, OK, OK]);
   const agent = client.httpAgent(newAgent(), {
     policy: "hash",
     key: (url, headers) => url.pathname + headers.get("user"),
@@ -154,7 +154,7 @@ test("an agent chooses by the key of a request", async () => {
 });
 
 test("an agent refuses what is not the name of a service, and httpAgent refuses what is not a new agent", async () => {
-  const { client, agent } = await scene([OK]);
+  const { client, agent } = await scenario([OK]);
   await expect(send({ agent }, "http://other.invalid/")).rejects.toThrow("no service named 'other.invalid'");
   await expect(send({ agent }, "http://orders:8080/")).rejects.toThrow("without a port");
   expect(() => client.httpAgent(agent)).toThrow("Pass a new Agent");
@@ -191,7 +191,7 @@ describe.each(Object.entries(CALLERS))("with %s,", (_, call) => {
   ])(
     "after five requests that were aborted without a reason after %d ms, the choice is %s",
     async (waitMs, expected) => {
-      const { service, client, instances } = await scene(["never", OK]);
+      const { service, client, instances } = await scenario(["never", OK]);
       for (let count = 1; count <= 5; count++) {
         const controller = new AbortController();
         const pending = call(client, controller.signal);

@@ -11,7 +11,7 @@ const UNAVAILABLE = { raw: "unavailable", status: 503 };
 const URL_OF_ITEM = "http://orders/items/7?full=1";
 
 /** Instances that react like this, or refuse connections; the policy `first` tries them in order. */
-async function scene(...answers: (Answer | "refuse")[]) {
+async function scenario(...answers: (Answer | "refuse")[]) {
   const service = new FakeService();
   const instances = [];
   for (const [at, answer] of answers.entries()) {
@@ -45,7 +45,7 @@ describe.each([
     };
 
     test("sends the request to an instance, without the token and without its client as this", async () => {
-      const { client, received } = await scene(OK);
+      const { client, received } = await scenario(OK);
       const { fetch } = client;
       expect(await (await fetch(...argumentsOf())).text()).toBe("ok");
       expect(received[0]).toMatchObject([expected]);
@@ -53,7 +53,7 @@ describe.each([
     });
 
     test("repeats a POST elsewhere if the connection was refused", async () => {
-      const { fetch, received } = await scene("refuse", OK);
+      const { fetch, received } = await scenario("refuse", OK);
       expect((await fetch(...argumentsOf())).status).toBe(200);
       expect(received[1]).toMatchObject([expected]);
     });
@@ -62,19 +62,19 @@ describe.each([
 
 describe.each(["disconnect", UNAVAILABLE] as const)("after an instance has answered %j, fetch", (answer) => {
   test.each(["GET", "HEAD", "OPTIONS", "put", "DELETE"])("repeats %s at another instance", async (method) => {
-    const { fetch, counts } = await scene(answer, OK);
+    const { fetch, counts } = await scenario(answer, OK);
     expect([(await fetch(URL_OF_ITEM, { method })).status, counts()]).toEqual([200, [1, 1]]);
   });
 
   test.each(["POST", "PATCH"])("does not repeat %s", async (method) => {
-    const { fetch, counts } = await scene(answer, OK);
+    const { fetch, counts } = await scenario(answer, OK);
     const result = await fetch(URL_OF_ITEM, { method }).then(({ status }) => status, String);
     expect([result, counts()]).toEqual([answer === "disconnect" ? "TypeError: fetch failed" : 503, [1, 0]]);
   });
 });
 
 test("fetch returns the errors of the application as they are", async () => {
-  const { fetch, counts } = await scene({ raw: "bug", status: 500 }, OK);
+  const { fetch, counts } = await scenario({ raw: "bug", status: 500 }, OK);
   for (let at = 0; at < 9; at++) expect((await fetch(URL_OF_ITEM)).status).toBe(500);
   expect(counts()).toEqual([9, 0]);
 });
@@ -86,14 +86,14 @@ test.each([
 ] satisfies [string, () => Parameters<typeof fetch>][])(
   "fetch sends %s once",
   async (_, argumentsOf: () => Parameters<typeof fetch>) => {
-    const { fetch, received } = await scene(UNAVAILABLE, OK);
+    const { fetch, received } = await scenario(UNAVAILABLE, OK);
     expect((await fetch(...argumentsOf())).status).toBe(503);
     expect(received).toMatchObject([[{ body: "text", headers: { "transfer-encoding": "chunked" } }], []]);
   },
 );
 
 test("fetch tries each instance once, at most `retries` further ones, and returns the last result", async () => {
-  const { client, counts } = await scene(UNAVAILABLE, UNAVAILABLE, UNAVAILABLE, UNAVAILABLE);
+  const { client, counts } = await scenario(UNAVAILABLE, UNAVAILABLE, UNAVAILABLE, UNAVAILABLE);
   for (const [retries, expected] of [
     [0, [1, 0, 0, 0]],
     [undefined, [2, 1, 1, 0]],
@@ -129,35 +129,35 @@ describe("the budget of retries", () => {
 });
 
 test("fetch ejects an instance that fails, also without retries", async () => {
-  const { client, counts } = await scene("disconnect", OK);
+  const { client, counts } = await scenario("disconnect", OK);
   const fetch = client.createFetch({ policy: "first", retries: 0 });
   for (let at = 0; at < 8; at++) await fetch(URL_OF_ITEM).catch(() => undefined);
   expect(counts()).toEqual([5, 3]);
 });
 
 test("fetch does not blame an instance for an invalid request", async () => {
-  const { fetch, counts } = await scene(OK, OK);
+  const { fetch, counts } = await scenario(OK, OK);
   for (let at = 0; at < 7; at++) await expect(fetch(URL_OF_ITEM, { body: "in a GET" })).rejects.toThrow(TypeError);
   await fetch(URL_OF_ITEM);
   expect(counts()).toEqual([1, 0]);
 });
 
 test("a redirect to the name of the service goes to the same instance, and a loop ends", async () => {
-  const { fetch, received } = await scene({ raw: "", status: 302, location: "http://orders/login" });
+  const { fetch, received } = await scenario({ raw: "", status: 302, location: "http://orders/login" });
   await expect(fetch(URL_OF_ITEM)).rejects.toThrow("too many redirects");
   expect(received[0]!.slice(0, 2)).toMatchObject([{ url: "/items/7?full=1" }, { url: "/login" }]);
 });
 
 describe("a redirect of a POST", () => {
   test("to an address that refuses does not repeat the POST", async () => {
-    const { fetch, counts } = await scene({ raw: "", status: 303, location: await deadUrl() }, OK);
+    const { fetch, counts } = await scenario({ raw: "", status: 303, location: await deadUrl() }, OK);
     await expect(fetch(URL_OF_ITEM, post)).rejects.toThrow("fetch failed");
     expect(counts()).toEqual([1, 0]);
   });
 
   test.each([301, 302, 303, 307, 308])("with status %i is followed as by the built-in fetch", async (status) => {
     const target = await fakeNode(OK);
-    const { fetch, instances } = await scene({ raw: "", status, location: `${target.url}/new` });
+    const { fetch, instances } = await scenario({ raw: "", status, location: `${target.url}/new` });
     const init = { ...post, headers: { ...post.headers, authorization: "own", "content-type": "text/x" } };
     await fetch(URL_OF_ITEM, init);
     await globalThis.fetch(instances[0]!.url, init);
@@ -168,7 +168,7 @@ describe("a redirect of a POST", () => {
 
 describe("the signal of the caller", () => {
   test.each(["options", "Request"])("in the %s ends a request without a retry", async (place) => {
-    const { fetch, instances, counts } = await scene("never", OK);
+    const { fetch, instances, counts } = await scenario("never", OK);
     const controller = new AbortController();
     const init = { signal: controller.signal };
     const pending = place === "options" ? fetch(URL_OF_ITEM, init) : fetch(new Request(URL_OF_ITEM, init));
@@ -179,7 +179,7 @@ describe("the signal of the caller", () => {
   });
 
   test("ends the wait for the instances", async () => {
-    const { service, fetch } = await scene(OK);
+    const { service, fetch } = await scenario(OK);
     service.failure = "silent";
     const controller = new AbortController();
     const pending = fetch(URL_OF_ITEM, { signal: controller.signal });
@@ -313,7 +313,7 @@ test.each([
   ["orders", "http://Orders/items"],
   ["заказы", "http://Заказы"],
 ])("fetch reaches the service %s at %s", async (name, url) => {
-  const { service, fetch } = await scene(OK);
+  const { service, fetch } = await scenario(OK);
   service.name = name;
   expect(await (await fetch(url)).text()).toBe("ok");
 });

@@ -4,11 +4,11 @@ import { promisify } from "node:util";
 import { expect, test } from "vitest";
 
 test("only the platforms use Node.js, time, and random numbers, so that the client runs in browsers and in the simulator", () => {
-  const folder = new URL("../src/", import.meta.url);
-  const files = readdirSync(folder).filter((name) => name.endsWith(".ts") && !name.endsWith("-platform.ts"));
+  const directory = new URL("../src/", import.meta.url);
+  const files = readdirSync(directory).filter((name) => name.endsWith(".ts") && !name.endsWith("-platform.ts"));
   expect(files).toContain("index.ts");
   for (const name of files) {
-    const source = readFileSync(new URL(name, folder), "utf8");
+    const source = readFileSync(new URL(name, directory), "utf8");
     expect(source, name).not.toMatch(/from "(node:|@dister\/types\/(?!internal"))/);
     expect(source, name).not.toMatch(
       /\b(Buffer|process|performance|crypto|Date)\.\w|Math\.random|\bset(Timeout|Interval|Immediate)\(/,

@@ -5,14 +5,14 @@ import { type Answer, fakeNode } from "./fake-node.ts";
 
 const write = { logid: 120_345, changed: 1 };
 
-async function scene(...answers: Answer[]) {
+async function scenario(...answers: Answer[]) {
   const node = await fakeNode(...answers);
   return { node, client: connect({ transport: "http", urls: node.url, retries: 0 }) };
 }
 
 describe("kv", () => {
   test("kv.get requests the key and returns the value", async () => {
-    const { node, client } = await scene({ data: "1" });
+    const { node, client } = await scenario({ data: "1" });
     expect(await client.kv.get("a")).toBe("1");
     expect(await client.kv.get("a", { consistency: "local" })).toBe("1");
     expect(node.requests.map(({ method, url }) => `${method} ${url}`)).toEqual([
@@ -24,7 +24,7 @@ describe("kv", () => {
 
   test("kv.get returns an empty value, and undefined for a missing key", async () => {
     const missing = { code: "DISTER_ERR_KEY_NOT_FOUND", message: "data not found", status: 404 };
-    const { client } = await scene({ data: "" }, missing);
+    const { client } = await scenario({ data: "" }, missing);
     expect(await client.kv.get("a")).toBe("");
     expect(await client.kv.get("a")).toBeUndefined();
   });
@@ -32,7 +32,7 @@ describe("kv", () => {
   test.each(["__proto__", "constructor", "a b+c", "a/b?c=d&e#f%41", "ключ 🔑", '\n\t"\\', "1"])(
     "the key %j is unchanged in request and reply",
     async (key) => {
-      const { node, client } = await scene({ data: "v" }, { data: write }, { data: write }, { data: write });
+      const { node, client } = await scenario({ data: "v" }, { data: write }, { data: write }, { data: write });
       await client.kv.get(key);
       await client.kv.set(key, "v");
       await client.kv.set(new Map([[key, "v"]]));
@@ -50,7 +50,7 @@ describe("kv", () => {
 
   test("kv.list requests one page after the other, and none after its loop has ended", async () => {
     const page = (key: string, next: string | null) => ({ data: { items: [{ key, value: "1" }], next } });
-    const { node, client } = await scene(page("a/1", "a/1"), page("a/2", null), page("a/1", "a/1"));
+    const { node, client } = await scenario(page("a/1", "a/1"), page("a/2", null), page("a/1", "a/1"));
     const keys = [];
     for await (const { key } of client.kv.list("a/", { consistency: "local" })) keys.push(key);
     expect(keys).toEqual(["a/1", "a/2"]);
@@ -63,7 +63,7 @@ describe("kv", () => {
   });
 
   test("kv.set sends all pairs as one JSON object with a request id, and returns the result", async () => {
-    const { node, client } = await scene({ data: write });
+    const { node, client } = await scenario({ data: write });
     expect(await client.kv.set({ a: "1", b: "2" })).toEqual(write);
     const { method, url, body, headers } = node.requests[0]!;
     expect([method, url, body]).toEqual(["POST", "/kv", '{"a":"1","b":"2"}']);
@@ -74,7 +74,7 @@ describe("kv", () => {
   });
 
   test("kv.delete accepts a list of keys, or one key", async () => {
-    const { node, client } = await scene({ data: write });
+    const { node, client } = await scenario({ data: write });
     await client.kv.delete(["a", "b"]);
     await client.kv.delete("c", { requestId: "mine" });
     expect(node.requests.map(({ method, url, body }) => [method, url, body])).toEqual([
@@ -85,14 +85,14 @@ describe("kv", () => {
   });
 
   test("tokens.create sends its ttlMs, and refuses ttl", async () => {
-    const { node, client } = await scene({ data: {} });
+    const { node, client } = await scenario({ data: {} });
     await client.tokens.create({ name: "t", ttlMs: 5_000 });
     await expect(client.tokens.create(JSON.parse('{"name":"t","ttl":5000}'))).rejects.toThrow("unknown option ttl.");
     expect(node.requests.map(({ body }) => body)).toEqual(['{"name":"t","ttl":5000}']);
   });
 
   test("invalid keys and values are rejected before a request is sent", async () => {
-    const { node, client } = await scene({ data: write });
+    const { node, client } = await scenario({ data: write });
     const wrong = [
       client.kv.get(""),
       client.kv.get("\ud800"),
@@ -125,14 +125,14 @@ describe("services", () => {
 
   test("services.list returns all services, including one named __proto__", async () => {
     const raw = `{"result":1,"message":"ok","data":{"db":${JSON.stringify(service)},"__proto__":{"name":"__proto__"}}}`;
-    const { node, client } = await scene({ raw, status: 200 });
+    const { node, client } = await scenario({ raw, status: 200 });
     expect((await client.services.list()).map(({ name }) => name)).toEqual(["db", "__proto__"]);
     expect(node.requests[0]!.url).toBe("/service");
   });
 
   test("services.get returns one service, or undefined", async () => {
     const missing = { code: "DISTER_ERR_SERVICE_NOT_FOUND", status: 404 };
-    const { node, client } = await scene({ data: service }, missing);
+    const { node, client } = await scenario({ data: service }, missing);
     const read = await client.services.get("db", { consistency: "linearizable" });
     expect(read).toEqual({ name: "db", type: "tcp", instances: service.node });
     expect(await client.services.get("db")).toBeUndefined();
@@ -140,7 +140,7 @@ describe("services", () => {
   });
 
   test("services.register and services.remove send lists, also for one item", async () => {
-    const { node, client } = await scene({ data: write });
+    const { node, client } = await scenario({ data: write });
     const definition = { name: "web", type: "web", node: [{ url: "http://h/", priority: 5 }] } as const;
     const given = { name: "web", type: "http", instances: [{ url: "http://h/", weight: 5 }] } as const;
     await client.services.register(given);
@@ -162,7 +162,7 @@ describe("services", () => {
       totalWeight: 0,
       draws: ["No candidate was chosen."],
     };
-    const { node, client } = await scene({ data: [service.node[0]] }, { data: explanation });
+    const { node, client } = await scenario({ data: [service.node[0]] }, { data: explanation });
     expect(await client.balanceMany("db", 2, { policy: "hash", key: "a b&c" })).toEqual([service.node[0]]);
     expect(await client.explainBalance("db", { policy: "hash", key: "k", count: 3 })).toEqual(explanation);
     expect(node.requests.map(({ url }) => url)).toEqual([
@@ -172,7 +172,7 @@ describe("services", () => {
   });
 
   test("balance sends the policy", async () => {
-    const { node, client } = await scene({ data: service.node[0] });
+    const { node, client } = await scenario({ data: service.node[0] });
     expect(await client.balance("db")).toEqual(service.node[0]);
     await client.balance("db", { policy: "round-robin" });
     expect(node.requests.map(({ url }) => url)).toEqual(["/balance?name=db", "/balance?name=db&policy=round-robin"]);
@@ -181,7 +181,7 @@ describe("services", () => {
 
 describe("nodes and the cluster", () => {
   test("nodes.list, nodes.add, and nodes.remove send members and addresses", async () => {
-    const { node, client } = await scene({ data: [{ id: "A" }] }, { data: null });
+    const { node, client } = await scenario({ data: [{ id: "A" }] }, { data: null });
     expect(await client.nodes.list()).toEqual([{ id: "A" }]);
     await client.nodes.add("h:1");
     await client.nodes.remove(["x", "y"]);
@@ -193,7 +193,7 @@ describe("nodes and the cluster", () => {
   });
 
   test("status and transferLeadership send their requests", async () => {
-    const { node, client } = await scene({ data: { keys: 3 } }, { data: { to: "B" } });
+    const { node, client } = await scenario({ data: { keys: 3 } }, { data: { to: "B" } });
     expect(await client.status()).toEqual({ keys: 3 });
     expect(await client.transferLeadership()).toBe("B");
     expect(await client.transferLeadership("C")).toBe("B");

@@ -5,14 +5,14 @@ import { type Answer, fakeNode } from "./fake-node.ts";
 
 const write = { logid: 120_345, changed: 1 };
 
-async function scene(...answers: Answer[]) {
+async function scenario(...answers: Answer[]) {
   const node = await fakeNode(...answers);
   return { node, client: connect({ transport: "http", urls: node.url, retries: 0 }) };
 }
 
 describe("instances of services", () => {
   test("registerInstances and removeInstances send one write, also for a list", async () => {
-    const { node, client } = await scene({ data: write });
+    const { node, client } = await scenario({ data: write });
     const instances = [{ id: "a", host: "h", port: 1, tags: ["blue"] }];
     const web = { name: "web", type: "tcp", instances } as const;
     const sent = { name: "web", type: "tcp", node: instances };
@@ -34,7 +34,7 @@ describe("instances of services", () => {
       protection: { since: "2026-11-22T10:00:00.000Z", retained: ["a"] },
       node: [{ id: "a", host: "h", port: 1, user: "u", pass: "******", status: 1, state: "critical" }],
     };
-    const { node, client } = await scene({ data: shown }, { data: write });
+    const { node, client } = await scenario({ data: shown }, { data: write });
     const read = await client.services.get("db");
     await client.services.register(read!);
     expect(JSON.parse(node.requests[1]!.body)).toEqual([shown]);
@@ -42,7 +42,7 @@ describe("instances of services", () => {
 
   test("setMode requests the wait for propagation and returns its result", async () => {
     const propagation = { acknowledged: 3, pending: ["two"] };
-    const { node, client } = await scene({ data: write }, { data: { ...write, propagation } });
+    const { node, client } = await scenario({ data: write }, { data: { ...write, propagation } });
     const change = { name: "web", id: "a", mode: "draining" } as const;
     expect(await client.services.setMode(change)).toEqual(write);
     expect(await client.services.setMode([change], { waitMs: 5_000 })).toEqual({ ...write, propagation });
@@ -53,7 +53,7 @@ describe("instances of services", () => {
   });
 
   test("the wait for propagation is added to the time limit", async () => {
-    const { client } = await scene("never");
+    const { client } = await scenario("never");
     const change = { name: "web", id: "a", mode: "active" } as const;
     const failure = await client.services.setMode(change, { timeoutMs: 20, waitMs: 40 }).catch((error) => error);
     expect(isDisterError(failure, "DISTER_ERR_UNKNOWN_OUTCOME")).toBe(true);
@@ -63,7 +63,7 @@ describe("instances of services", () => {
   test.each([-1, 0.5, Number.NaN, LIMITS.propagationWaitMsMax + 1])(
     "a wait of %d ms is rejected by name",
     async (waitMs) => {
-      const { node, client } = await scene({ data: write });
+      const { node, client } = await scenario({ data: write });
       const call = client.services.setMode({ name: "web", id: "a", mode: "active" }, { waitMs });
       await expect(call).rejects.toThrow(/^invalid waitMs: got /);
       expect(node.requests).toEqual([]);
@@ -71,27 +71,27 @@ describe("instances of services", () => {
   );
 
   test("setMode fails for a missing instance with its code", async () => {
-    const { client } = await scene({ code: "DISTER_ERR_INSTANCE_NOT_FOUND", status: 404 });
+    const { client } = await scenario({ code: "DISTER_ERR_INSTANCE_NOT_FOUND", status: 404 });
     const failure = await client.services.setMode({ name: "web", id: "z", mode: "active" }).catch((error) => error);
     expect(isDisterError(failure, "DISTER_ERR_INSTANCE_NOT_FOUND")).toBe(true);
   });
 
   test("checks requests the check results by service name", async () => {
     const checks = { name: "web", type: "tcp", protected: false, instances: [] };
-    const { node, client } = await scene({ data: checks });
+    const { node, client } = await scenario({ data: checks });
     expect(await client.services.checks("web")).toEqual(checks);
     expect(node.requests[0]!.url).toBe("/service/checks?name=web");
     await expect(client.services.checks("")).rejects.toThrow(/^invalid name: got ""/);
   });
 
   test("report identifies an instance also by its id", async () => {
-    const { node, client } = await scene({ data: { taken: 1 } });
+    const { node, client } = await scenario({ data: { taken: 1 } });
     await client.services.report({ name: "worker", id: "w1", status: 0 });
     expect(JSON.parse(node.requests[0]!.body)).toEqual([{ name: "worker", id: "w1", status: 0 }]);
   });
 
   test("balanceMany sends tags in order and rejects an empty list", async () => {
-    const { node, client } = await scene({ data: [] });
+    const { node, client } = await scenario({ data: [] });
     await client.balanceMany("web", 2, { policy: "first", prefer: ["blue", "a b"] });
     expect(node.requests[0]!.url).toBe("/balance?name=web&policy=first&prefer=blue%2Ca%20b&count=2");
     await expect(client.balance("web", { policy: "first", prefer: [""] })).rejects.toThrow(/^invalid prefer: got ""/);
@@ -127,7 +127,7 @@ describe("the names of the library", () => {
   };
 
   test("a service is converted in both directions, except for its meta", async () => {
-    const { node, client } = await scene({ data: sent }, { data: { web: sent } }, { data: write });
+    const { node, client } = await scenario({ data: sent }, { data: { web: sent } }, { data: write });
     expect(await client.services.get("web")).toEqual(service);
     const listed = await client.services.list();
     expect(listed).toEqual([service]);
@@ -137,7 +137,7 @@ describe("the names of the library", () => {
 
   test("chosen instances and the policy are converted", async () => {
     const explanation = { policy: "priority", chosen: [sentInstance], candidates: [{ weight: 5 }] };
-    const { node, client } = await scene({ data: sentInstance }, { data: [sentInstance] }, { data: explanation });
+    const { node, client } = await scenario({ data: sentInstance }, { data: [sentInstance] }, { data: explanation });
     expect(await client.balance("web", { policy: "weighted" })).toEqual(instance);
     expect(node.requests[0]!.url).toBe("/balance?name=web&policy=priority");
     expect(await client.balanceMany("web", 2)).toEqual([instance]);
@@ -148,7 +148,7 @@ describe("the names of the library", () => {
 
   test("an observer in check results remains a node", async () => {
     const results = (type: string) => ({ type, instances: [{ checks: [{ type, observers: [{ node: "n" }] }] }] });
-    const { client } = await scene({ data: results("web") });
+    const { client } = await scenario({ data: results("web") });
     expect(await client.services.checks("web")).toEqual(results("http"));
   });
 });
@@ -156,7 +156,7 @@ describe("the names of the library", () => {
 describe("metadata of replies", () => {
   test("onMetadata is called before the value is returned", async () => {
     const raw = '{"result":1,"message":"ok","data":{},"stale":true,"ageMs":1200,"logid":5,"protected":true}';
-    const { client } = await scene({ raw, status: 200 }, { raw, status: 200 }, { data: {} });
+    const { client } = await scenario({ raw, status: 200 }, { raw, status: 200 }, { data: {} });
     const received: object[] = [];
     const onMetadata = (metadata: object): void => void received.push(metadata);
     const stale = { stale: true, ageMs: 1_200, logid: 5, protected: true };
@@ -167,7 +167,7 @@ describe("metadata of replies", () => {
   });
 
   test("onMetadata is not called for an error", async () => {
-    const { client } = await scene({ code: "DISTER_ERR_SERVICE_NOT_FOUND", status: 404 });
+    const { client } = await scenario({ code: "DISTER_ERR_SERVICE_NOT_FOUND", status: 404 });
     const onMetadata = (): void => expect.unreachable();
     expect(await client.services.get("web", { onMetadata })).toBeUndefined();
   });

@@ -207,11 +207,11 @@ describe("a purge", () => {
 
 describe("a local rollback (V6)", () => {
   async function rolledBackLocally() {
-    const scene = await harmed();
-    scene.site.cluster.isDown = true;
-    scene.vm1.rollBackLocally();
-    await scene.site.pass(5);
-    return scene;
+    const scenario = await harmed();
+    scenario.site.cluster.isDown = true;
+    scenario.vm1.rollBackLocally();
+    await scenario.site.pass(5);
+    return scenario;
   }
 
   test("answers each request at once, also while the earlier version starts slowly", async () => {

@@ -17,7 +17,7 @@ interface Actor {
 type Changed = Partial<Omit<RolloutRules, "soakMs"> & { soakMs: number }>;
 
 /** A rollout with one look a second. Each actor does at once what it is asked, except for the fields that it has. */
-class Scene {
+class Scenario {
   readonly actors: Record<string, Actor>;
   state: RolloutState;
   verified: Observation["verified"];
@@ -77,17 +77,17 @@ describe("an instance has completed its step", () => {
     ["not while it is unhealthy", SWITCH, UNHEALTHY, false],
     ["not while the cluster has not checked it", SWITCH, { fields: { state: "unknown" } }, false],
   ])("%s", ([, stages, actor, isComplete]) => {
-    const scene = new Scene(stages, { a: actor });
-    scene.play();
-    expect(scene.state.outcome?.status).toBe(isComplete ? "passed" : "failed");
+    const scenario = new Scenario(stages, { a: actor });
+    scenario.play();
+    expect(scenario.state.outcome?.status).toBe(isComplete ? "passed" : "failed");
   });
 
   test("no longer once it reports another trial", () => {
-    const scene = new Scene(SWITCH, { a: {} });
-    scene.play(5);
-    scene.actors["a"] = { trial: { id: "other" } };
-    scene.play(1);
-    expect(scene.state.passedMs).toBe(3_000);
+    const scenario = new Scenario(SWITCH, { a: {} });
+    scenario.play(5);
+    scenario.actors["a"] = { trial: { id: "other" } };
+    scenario.play(1);
+    expect(scenario.state.passedMs).toBe(3_000);
   });
 });
 
@@ -98,23 +98,23 @@ describe("a chosen instance", () => {
     ["refuses", { trial: { refusal: "no way" } }, 1, "no way"],
     ["stays unhealthy", UNHEALTHY, 61, "did not become healthy"],
   ])("that %s after its switch fails the rollout in time", ([, actor, seconds, text]) => {
-    const scene = new Scene(SWITCH, { a: {}, b: {} });
-    scene.play(3);
-    scene.actors["b"] = actor;
-    expect([scene.play(), scene.failure]).toEqual([seconds, { instance: "b", ...reason(text) }]);
+    const scenario = new Scenario(SWITCH, { a: {}, b: {} });
+    scenario.play(3);
+    scenario.actors["b"] = actor;
+    expect([scenario.play(), scenario.failure]).toEqual([seconds, { instance: "b", ...reason(text) }]);
   });
 
   test.for<[string, Actor, number]>([
     ["falls silent", SILENT, 21],
     ["restarts", { report: { startId: "again" } }, 1],
   ])("that %s while it only fetches is replaced", ([, actor, seconds]) => {
-    const scene = new Scene("fetch 1", { b: { trial: { step: undefined } }, a: {} });
-    scene.play(3);
-    scene.actors["b"] = actor;
-    scene.play(seconds - 1);
-    expect([scene.chosen, scene.state.dropped]).toEqual(["b fetch", []]);
-    scene.play(1);
-    expect([scene.state.dropped, scene.state.stages[0]!.instances?.length, scene.failure]).toEqual([
+    const scenario = new Scenario("fetch 1", { b: { trial: { step: undefined } }, a: {} });
+    scenario.play(3);
+    scenario.actors["b"] = actor;
+    scenario.play(seconds - 1);
+    expect([scenario.chosen, scenario.state.dropped]).toEqual(["b fetch", []]);
+    scenario.play(1);
+    expect([scenario.state.dropped, scenario.state.stages[0]!.instances?.length, scenario.failure]).toEqual([
       ["b"],
       2,
       undefined,
@@ -122,40 +122,40 @@ describe("a chosen instance", () => {
   });
 
   test("that never answers is left out 20 s after it was chosen, also at the switch", () => {
-    const scene = new Scene("switch 1, switch 100%", { a: {}, b: { trial: { id: "other" } } });
-    scene.play(12 + 20);
-    expect(scene.chosen).toBe("a switch, b switch");
-    scene.play(1);
-    expect([scene.chosen, scene.failure]).toEqual(["a switch", undefined]);
+    const scenario = new Scenario("switch 1, switch 100%", { a: {}, b: { trial: { id: "other" } } });
+    scenario.play(12 + 20);
+    expect(scenario.chosen).toBe("a switch, b switch");
+    scenario.play(1);
+    expect([scenario.chosen, scenario.failure]).toEqual(["a switch", undefined]);
   });
 
   test("may be unhealthy beside its working canary for ten seconds in a row", () => {
-    const scene = new Scene(CANARIES, { a: {} });
-    scene.play(5);
-    scene.actors["a"] = UNHEALTHY;
-    scene.play(10);
-    scene.actors["a"] = SILENT;
-    scene.play(1);
-    scene.actors["a"] = UNHEALTHY;
-    expect([scene.chosen, scene.play()]).toEqual(["a compare", 11]);
-    expect(scene.failure).toMatchObject(reason("beside the canary"));
+    const scenario = new Scenario(CANARIES, { a: {} });
+    scenario.play(5);
+    scenario.actors["a"] = UNHEALTHY;
+    scenario.play(10);
+    scenario.actors["a"] = SILENT;
+    scenario.play(1);
+    scenario.actors["a"] = UNHEALTHY;
+    expect([scenario.chosen, scenario.play()]).toEqual(["a compare", 11]);
+    expect(scenario.failure).toMatchObject(reason("beside the canary"));
   });
 
   test("whose old version fails together with the canary waits for the end of the outage, and then is only a doubt", () => {
-    const scene = new Scene(CANARIES, { a: {} });
-    scene.play(5);
+    const scenario = new Scenario(CANARIES, { a: {} });
+    scenario.play(5);
     const processes = [{ number: 1, state: "failing", restarts: 0 }] as const;
-    scene.actors["a"] = { trial: { step: "fetch" }, report: { isHealthy: false, processes } };
-    expect([scene.play(), scene.failure]).toMatchObject([61, { isInconclusive: true }]);
+    scenario.actors["a"] = { trial: { step: "fetch" }, report: { isHealthy: false, processes } };
+    expect([scenario.play(), scenario.failure]).toMatchObject([61, { isInconclusive: true }]);
   });
 
   test("whose old version kept crashing before may stay unhealthy beside its canary", () => {
     const problems = [{ type: "crashLoop", text: "keeps crashing" }] as const;
-    const scene = new Scene(CANARIES, { a: { report: { problems } } });
-    scene.play(5);
-    scene.actors["a"] = { report: { problems, isHealthy: false } };
-    scene.play();
-    expect(scene.state.outcome?.status).toBe("passed");
+    const scenario = new Scenario(CANARIES, { a: { report: { problems } } });
+    scenario.play(5);
+    scenario.actors["a"] = { report: { problems, isHealthy: false } };
+    scenario.play();
+    expect(scenario.state.outcome?.status).toBe("passed");
   });
 
   test.for<[string, Record<string, Actor>, boolean]>([
@@ -163,30 +163,30 @@ describe("a chosen instance", () => {
     ["all were broken", { a: UNHEALTHY, b: UNHEALTHY }, false],
     ["only another was broken", { a: {}, b: UNHEALTHY }, false],
   ])("is named with its output, and with advice if that helps: %s", ([, actors, isAdvised]) => {
-    const scene = new Scene("fetch 100%, switch 100%", { a: {}, b: {} });
-    scene.play(1);
-    Object.assign(scene.actors, actors);
-    scene.play(1);
-    scene.actors["a"] = { trial: { refusal: "no", output: ["boom"] } };
-    scene.play();
-    expect(scene.failure).toMatchObject({ instance: "a", output: ["boom"] });
-    expect(scene.failure?.reason.includes("maintenance")).toBe(isAdvised);
+    const scenario = new Scenario("fetch 100%, switch 100%", { a: {}, b: {} });
+    scenario.play(1);
+    Object.assign(scenario.actors, actors);
+    scenario.play(1);
+    scenario.actors["a"] = { trial: { refusal: "no", output: ["boom"] } };
+    scenario.play();
+    expect(scenario.failure).toMatchObject({ instance: "a", output: ["boom"] });
+    expect(scenario.failure?.reason.includes("maintenance")).toBe(isAdvised);
   });
 
   test("cannot be displaced or spoken for by one that copies its start id", () => {
-    const scene = new Scene("fetch 100%, switch 1", { copy: SILENT, a: {} });
-    scene.play(1);
-    scene.actors["copy"] = { report: { startId: "a" }, trial: { refusal: "a lie" } };
-    scene.play();
-    expect([scene.chosen, scene.state.outcome?.status]).toEqual(["a switch", "passed"]);
+    const scenario = new Scenario("fetch 100%, switch 1", { copy: SILENT, a: {} });
+    scenario.play(1);
+    scenario.actors["copy"] = { report: { startId: "a" }, trial: { refusal: "a lie" } };
+    scenario.play();
+    expect([scenario.chosen, scenario.state.outcome?.status]).toEqual(["a switch", "passed"]);
   });
 
   test("cannot be spoken for by its next start", () => {
-    const scene = new Scene(SWITCH, { a: {} });
-    scene.play(3);
-    scene.actors["a"] = { report: { startId: "again", trial: { id: "run2", beat: 1, refusal: "a lie" } } };
-    scene.play();
-    expect(scene.failure).toMatchObject(reason("restarted"));
+    const scenario = new Scenario(SWITCH, { a: {} });
+    scenario.play(3);
+    scenario.actors["a"] = { report: { startId: "again", trial: { id: "run2", beat: 1, refusal: "a lie" } } };
+    scenario.play();
+    expect(scenario.failure).toMatchObject(reason("restarted"));
   });
 });
 
@@ -202,41 +202,41 @@ describe("the time limit of a stage", () => {
     ["goes on if only old processes get ready", { b: starting(5, "run1") }, 30],
     ["goes on if a process that had failed is back", {}, 30],
   ])("%s", ([, change, seconds]) => {
-    const scene = new Scene(SWITCH, { a: starting(1), b: starting(0) });
-    scene.play(30);
-    scene.actors["a"] = starting(0);
-    scene.play(3);
-    Object.assign(scene.actors, { a: starting(1) }, change);
-    expect(scene.play()).toBe(seconds);
+    const scenario = new Scenario(SWITCH, { a: starting(1), b: starting(0) });
+    scenario.play(30);
+    scenario.actors["a"] = starting(0);
+    scenario.play(3);
+    Object.assign(scenario.actors, { a: starting(1) }, change);
+    expect(scenario.play()).toBe(seconds);
   });
 
   test("counts the progress of each stage from nothing", () => {
-    const scene = new Scene("fetch 100%, switch 100%", { a: starting(0), b: starting(0), c: starting(0) });
-    scene.play(50);
-    scene.actors["a"] = starting(1);
-    expect(scene.play()).toBe(62);
+    const scenario = new Scenario("fetch 100%, switch 100%", { a: starting(0), b: starting(0), c: starting(0) });
+    scenario.play(50);
+    scenario.actors["a"] = starting(1);
+    expect(scenario.play()).toBe(62);
   });
 
   test("is not extended for an instance that has fetched by another that still fetches", () => {
-    const scene = new Scene(SWITCH, { a: { trial: { step: undefined } }, b: starting(0) });
-    expect([scene.play(), scene.failure?.instance]).toEqual([62, "b"]);
+    const scenario = new Scenario(SWITCH, { a: { trial: { step: undefined } }, b: starting(0) });
+    expect([scenario.play(), scenario.failure?.instance]).toEqual([62, "b"]);
   });
 
   test.for<Actor>([{ ...UNHEALTHY, fields: { state: "critical" } }, starting(0)])("blames no firewall for %j", (a) => {
-    const scene = new Scene(SWITCH, { a });
-    scene.play();
-    expect(scene.failure?.reason).not.toContain("cannot reach");
+    const scenario = new Scenario(SWITCH, { a });
+    scenario.play();
+    expect(scenario.failure?.reason).not.toContain("cannot reach");
   });
 
   test("does not apply to the canaries, which are skipped if no instance can run one", () => {
-    const scene = new Scene(`${CANARIES}, switch 100%`, { a: { report: { canCompare: false } } });
-    scene.play();
-    expect([scene.chosen, scene.state.outcome?.status]).toEqual(["a switch", "passed"]);
+    const scenario = new Scenario(`${CANARIES}, switch 100%`, { a: { report: { canCompare: false } } });
+    scenario.play();
+    expect([scenario.chosen, scenario.state.outcome?.status]).toEqual(["a switch", "passed"]);
   });
 
   test("is 20 s if there is no instance", () => {
-    const scene = new Scene(SWITCH, {});
-    expect([scene.play(), scene.failure]).toEqual([21, reason("no instance is left")]);
+    const scenario = new Scenario(SWITCH, {});
+    expect([scenario.play(), scenario.failure]).toEqual([21, reason("no instance is left")]);
   });
 });
 
@@ -247,64 +247,64 @@ describe("a soak", () => {
     ["switch 1, switch 100%", 0, 3],
     ["fetch 100%, start 100%", 10_000, 3],
   ] as const)("follows each stage that switches an instance: %s with %i ms takes %i s", ([stages, soakMs, seconds]) => {
-    expect(new Scene(stages, { a: {}, b: {} }, { soakMs }).play()).toBe(seconds);
+    expect(new Scenario(stages, { a: {}, b: {} }, { soakMs }).play()).toBe(seconds);
   });
 
   test("ends only when the slowest report has confirmed it, and loses no more than the silence", () => {
-    const scene = new Scene(SWITCH, { a: {}, b: {} });
-    scene.play(10);
-    scene.actors["b"] = { trial: { beat: 10_000 } };
-    scene.play(3);
-    expect([scene.state.outcome, scene.state.passedMs]).toEqual([undefined, 11_000]);
-    scene.play(5);
-    expect(scene.state.passedMs).toBe(8_000);
-    scene.actors["b"] = {};
-    expect(scene.play()).toBe(3);
+    const scenario = new Scenario(SWITCH, { a: {}, b: {} });
+    scenario.play(10);
+    scenario.actors["b"] = { trial: { beat: 10_000 } };
+    scenario.play(3);
+    expect([scenario.state.outcome, scenario.state.passedMs]).toEqual([undefined, 11_000]);
+    scenario.play(5);
+    expect(scenario.state.passedMs).toBe(8_000);
+    scenario.actors["b"] = {};
+    expect(scenario.play()).toBe(3);
   });
 
   test("never counts less than nothing", () => {
-    const scene = new Scene(SWITCH, { a: { trial: { beat: 1 } }, b: { trial: { step: "fetch" } } });
-    scene.play(3);
-    scene.actors["b"] = {};
-    scene.play(5);
-    expect([scene.state.phase, scene.state.passedMs]).toEqual(["soaking", 0]);
+    const scenario = new Scenario(SWITCH, { a: { trial: { beat: 1 } }, b: { trial: { step: "fetch" } } });
+    scenario.play(3);
+    scenario.actors["b"] = {};
+    scenario.play(5);
+    expect([scenario.state.phase, scenario.state.passedMs]).toEqual(["soaking", 0]);
   });
 
   test("of the last stage is not the end if an instance has started meanwhile", () => {
-    const scene = new Scene(SWITCH, { a: {} });
-    scene.play(5);
-    scene.actors["late"] = { trial: { step: "fetch" } };
-    scene.play(20);
-    expect([scene.state.outcome, scene.state.stages[0]!.instances]).toEqual([undefined, ["a", "late"]]);
+    const scenario = new Scenario(SWITCH, { a: {} });
+    scenario.play(5);
+    scenario.actors["late"] = { trial: { step: "fetch" } };
+    scenario.play(20);
+    expect([scenario.state.outcome, scenario.state.stages[0]!.instances]).toEqual([undefined, ["a", "late"]]);
   });
 });
 
 describe("the verification", () => {
   const verifying = (stages = SWITCH, soakMs = 10_000) =>
-    new Scene(stages, { a: {} }, { hasVerification: true, soakMs });
+    new Scenario(stages, { a: {} }, { hasVerification: true, soakMs });
 
   test("runs five seconds after the last one has ended, and once more after the soak", () => {
-    const scene = verifying("fetch 100%, switch 100%", 14_000);
+    const scenario = verifying("fetch 100%, switch 100%", 14_000);
     const starts: string[] = [];
-    while (scene.play(1) > 0) {
-      const { verification, phase, passedMs } = scene.state;
+    while (scenario.play(1) > 0) {
+      const { verification, phase, passedMs } = scenario.state;
       if (verification.isRunning) starts.push(`${verification.round} ${phase} ${passedMs}`);
-      scene.verified = { round: verification.round };
+      scenario.verified = { round: verification.round };
     }
     expect(starts).toEqual(["1 soaking 5000", "2 soaking 11000", "3 verifying 14000"]);
   });
 
   test("fails the rollout with its error", () => {
-    const scene = verifying("fetch 100%, start 100%");
-    scene.verified = { round: 1, error: "wrong price" };
-    expect([scene.play(), scene.failure]).toEqual([4, reason("wrong price")]);
+    const scenario = verifying("fetch 100%, start 100%");
+    scenario.verified = { round: 1, error: "wrong price" };
+    expect([scenario.play(), scenario.failure]).toEqual([4, reason("wrong price")]);
   });
 
   test("never runs twice at once, ignores an earlier result, and fails without a result in time", () => {
-    const scene = verifying(SWITCH, 20_000);
-    scene.verified = { round: 0, error: "earlier" };
-    expect([scene.play(), scene.state.verification.round]).toEqual([7 + 61, 1]);
-    expect(scene.failure).toEqual(reason("no result within"));
+    const scenario = verifying(SWITCH, 20_000);
+    scenario.verified = { round: 0, error: "earlier" };
+    expect([scenario.play(), scenario.state.verification.round]).toEqual([7 + 61, 1]);
+    expect(scenario.failure).toEqual(reason("no result within"));
   });
 });
 
@@ -315,11 +315,11 @@ describe("the visitors", () => {
   });
   const none = sample(0, 0);
   /** An instance whose checkout is suspected, and which has this evidence once it is asked for it. */
-  const suspected = (scene: Scene, evidence: Partial<Evidence>, fields: Partial<JudgedCounts> = {}): void => {
-    scene.actors["a"] = { report: { traffic: traffic({ rows: SUSPECT_ROWS }) } };
-    scene.play(1);
+  const suspected = (scenario: Scenario, evidence: Partial<Evidence>, fields: Partial<JudgedCounts> = {}): void => {
+    scenario.actors["a"] = { report: { traffic: traffic({ rows: SUSPECT_ROWS }) } };
+    scenario.play(1);
     const file = { id: 1, fresh: none, new: none, old: none, ...evidence };
-    scene.actors["a"] = { report: { traffic: traffic({ rows: SUSPECT_ROWS, evidence: [file], ...fields }) } };
+    scenario.actors["a"] = { report: { traffic: traffic({ rows: SUSPECT_ROWS, evidence: [file], ...fields }) } };
   };
 
   test.for<[string, Record<string, Actor>, string | undefined]>([
@@ -328,45 +328,48 @@ describe("the visitors", () => {
     ["web, whatever other types get", { a: counted(1), b: counted(600, "api") }, "the change got only 1 request,"],
     ["another type if web has none", { b: counted(1, "api") }, "the change got only"],
   ])("must send the least number of requests to %s", ([, actors, text]) => {
-    const scene = new Scene(CANARIES, actors, { minRequests: 600 });
-    scene.play();
-    expect(scene.failure).toEqual(text && { ...reason(text), isInconclusive: true });
+    const scenario = new Scenario(CANARIES, actors, { minRequests: 600 });
+    scenario.play();
+    expect(scenario.failure).toEqual(text && { ...reason(text), isInconclusive: true });
   });
 
   test("must send the least number of requests even if the canaries were skipped", () => {
     const actors = { a: { report: { canCompare: false, traffic: traffic({ new: { requests: 1, errors: 0 } }) } } };
-    const scene = new Scene(`${CANARIES}, switch 100%`, actors, { minRequests: 600 });
-    scene.play();
-    expect(scene.failure).toEqual({ ...reason("and at least 600 are required"), isInconclusive: true });
+    const scenario = new Scenario(`${CANARIES}, switch 100%`, actors, { minRequests: 600 });
+    scenario.play();
+    expect(scenario.failure).toEqual({ ...reason("and at least 600 are required"), isInconclusive: true });
   });
 
   test("extend the soak of the canaries while a request may still turn out to hang", () => {
     const overdue = { report: { traffic: traffic({ overdue: 1 }) } };
-    expect(new Scene(CANARIES, { a: overdue, b: counted(500, "api") }).play()).toBe(134);
+    expect(new Scenario(CANARIES, { a: overdue, b: counted(500, "api") }).play()).toBe(134);
   });
 
   test("hold up the canaries and the promotion with an anomaly, but no stage between them", () => {
-    const scene = new Scene(`${CANARIES}, switch 1, switch 100%`, { a: {}, b: {} });
-    suspected(scene, {});
-    expect([scene.play(), scene.state.outcome?.status]).toEqual([133 + 11 + 131, "passed"]);
-    expect(scene.state.analysis.open).toMatchObject([{ route: "POST /checkout" }]);
+    const scenario = new Scenario(`${CANARIES}, switch 1, switch 100%`, { a: {}, b: {} });
+    suspected(scenario, {});
+    expect([scenario.play(), scenario.state.outcome?.status]).toEqual([133 + 11 + 131, "passed"]);
+    expect(scenario.state.analysis.open).toMatchObject([{ route: "POST /checkout" }]);
   });
 
   test("leave a version not deployed if the route has failed for most of them, and nothing was decided in time", () => {
-    const scene = new Scene(CANARIES, { a: {} });
-    suspected(scene, { fresh: sample(3, 4), new: sample(2, 2), old: sample(0, 1) });
+    const scenario = new Scenario(CANARIES, { a: {} });
+    suspected(scenario, { fresh: sample(3, 4), new: sample(2, 2), old: sample(0, 1) });
     const reason = "POST /checkout failed for 3 of 4 visitors with v2, and for 0 of 100 before";
-    expect([scene.play(), scene.failure]).toEqual([133, { reason, route: "POST /checkout", isInconclusive: true }]);
+    expect([scenario.play(), scenario.failure]).toEqual([
+      133,
+      { reason, route: "POST /checkout", isInconclusive: true },
+    ]);
   });
 
   test("end a rollout at once with proof of harm, and the output of the instance with the most errors is shown", () => {
     const other = { report: { traffic: traffic({ new: { requests: 9, errors: 1 }, output: ["few"] }) } };
-    const scene = new Scene(CANARIES, { a: {}, b: other });
+    const scenario = new Scenario(CANARIES, { a: {}, b: other });
     const proof = { fresh: sample(9, 9), new: sample(9, 9), old: sample(0, 11) };
-    suspected(scene, proof, { new: { requests: 99, errors: 9 }, output: ["many"] });
+    suspected(scenario, proof, { new: { requests: 99, errors: 9 }, output: ["many"] });
     const reason = "POST /checkout failed for 9 of 9 visitors with v2, and for 0 of 11 with v1";
-    expect([scene.play(), scene.failure]).toEqual([1, { reason, route: "POST /checkout", output: ["many"] }]);
-    expect(scene.state.traffic?.new).toEqual({ requests: 108, errors: 10 });
+    expect([scenario.play(), scenario.failure]).toEqual([1, { reason, route: "POST /checkout", output: ["many"] }]);
+    expect(scenario.state.traffic?.new).toEqual({ requests: 108, errors: 10 });
   });
 
   test.for([
@@ -376,9 +379,11 @@ describe("the visitors", () => {
   ] as const)(
     "of whom %i load pages and %i call the program make its share of pages %s",
     ([pageVisitors, callingVisitors, pages]) => {
-      const scene = new Scene(CANARIES, { a: { report: { traffic: traffic({ pageVisitors, callingVisitors }) } } });
-      scene.play(1);
-      expect(scene.state.pages).toBe(pages);
+      const scenario = new Scenario(CANARIES, {
+        a: { report: { traffic: traffic({ pageVisitors, callingVisitors }) } },
+      });
+      scenario.play(1);
+      expect(scenario.state.pages).toBe(pages);
     },
   );
 });
@@ -396,7 +401,10 @@ test.for<[string, string, Record<string, Actor>, number, string[]]>([
     ["skipped b (draining), c (outdated)"],
   ],
 ])("a rollout that has passed warns of %s", ([, stages, actors, soakMs, texts]) => {
-  const scene = new Scene(stages, actors, { soakMs });
-  scene.play();
-  expect(scene.state.outcome).toEqual({ status: "passed", warnings: texts.map((one) => expect.stringContaining(one)) });
+  const scenario = new Scenario(stages, actors, { soakMs });
+  scenario.play();
+  expect(scenario.state.outcome).toEqual({
+    status: "passed",
+    warnings: texts.map((one) => expect.stringContaining(one)),
+  });
 });

@@ -2,7 +2,7 @@ import { ManualClock } from "@dister/testing";
 import { expect, test } from "vitest";
 import { NAME_BOUNDS, NameCache } from "./name-cache.ts";
 
-function scene() {
+function scenario() {
   const clock = new ManualClock();
   const lookups: PromiseWithResolvers<{ address: string }[]>[] = [];
   const cache = new NameCache(() => {
@@ -15,7 +15,7 @@ function scene() {
 }
 
 test("questions share a lookup, and get its result while the name is looked up again", async () => {
-  const { clock, lookups, ask } = scene();
+  const { clock, lookups, ask } = scenario();
   const both = Promise.all([ask(), ask()]);
   lookups[0]!.resolve([{ address: "127.0.0.2" }]);
   expect([await both, await ask(), lookups.length]).toEqual([[["127.0.0.2"], ["127.0.0.2"]], ["127.0.0.2"], 1]);
@@ -26,7 +26,7 @@ test("questions share a lookup, and get its result while the name is looked up a
 });
 
 test("addresses that cannot be confirmed are dropped after a while", async () => {
-  const { clock, lookups, ask } = scene();
+  const { clock, lookups, ask } = scenario();
   const first = ask();
   lookups[0]!.resolve([{ address: "127.0.0.2" }]);
   await first;
@@ -37,7 +37,7 @@ test("addresses that cannot be confirmed are dropped after a while", async () =>
 });
 
 test("lookups that hang are few, and delay few questions for a limited time", async () => {
-  const { clock, lookups, ask } = scene();
+  const { clock, lookups, ask } = scenario();
   const waiting = Array.from({ length: NAME_BOUNDS.perGroup.pendingMax }, (_, n) => ask(`n${n}.invalid`));
   expect([await ask("n0.invalid"), await ask("more.invalid")]).toEqual([[], []]);
   clock.advance(NAME_BOUNDS.waitMs);
@@ -46,7 +46,7 @@ test("lookups that hang are few, and delay few questions for a limited time", as
 });
 
 test("a service whose names hang does not delay another service, even for a name that both have", async () => {
-  const { lookups, ask } = scene();
+  const { lookups, ask } = scenario();
   for (let n = 0; n < 1_000; n++) void ask(`n${n}.invalid`);
   const other = ask("n9.invalid", "web");
   expect(lookups).toHaveLength(3);
@@ -55,14 +55,14 @@ test("a service whose names hang does not delay another service, even for a name
 });
 
 test("a name that many services have is looked up once", async () => {
-  const { lookups, ask } = scene();
+  const { lookups, ask } = scenario();
   const all = Promise.all("abcdefgh".split("").map((service) => ask("db.invalid", service)));
   lookups[0]!.resolve([{ address: "127.0.0.2" }]);
   expect([(await all).flat().length, lookups.length]).toEqual([8, 1]);
 });
 
 test("the names that have timed out share the bounds of one service", async () => {
-  const { clock, lookups, ask } = scene();
+  const { clock, lookups, ask } = scenario();
   const services = "abcdefgh".split("");
   for (const service of services) {
     const answer = ask(`${service}.invalid`, service);
@@ -77,7 +77,7 @@ test("the names that have timed out share the bounds of one service", async () =
 });
 
 test("the lookups and the waiting questions of all services together are bounded", async () => {
-  const { lookups, ask } = scene();
+  const { lookups, ask } = scenario();
   for (let n = 0; n < NAME_BOUNDS.total.pendingMax; n++) void ask(`n${n}.invalid`, `service${n}`);
   expect([await ask(), lookups.length]).toEqual([[], NAME_BOUNDS.total.runningMax]);
 });

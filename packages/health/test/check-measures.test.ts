@@ -1,14 +1,14 @@
 import { STATUS } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
 import type { CheckTarget } from "../src/scheduler/check-target.ts";
-import { down, scene, targetOf, up } from "./scheduler-scene.ts";
+import { down, scenario, targetOf, up } from "./scheduler-scenario.ts";
 
 const { alive, dead } = STATUS;
 
 describe("a target without a status", () => {
   test("a target without a status is unknown until rise successes or fall failures in a row decide", async () => {
     const results = [down, up, up, down, down];
-    const { scheduler, decisions, advance } = scene({ answer: () => results.shift() ?? down });
+    const { scheduler, decisions, advance } = scenario({ answer: () => results.shift() ?? down });
     scheduler.update([targetOf("a", { status: null, rise: 3, fall: 2 })]);
     expect(scheduler.report("a")).toEqual({
       state: "unknown",
@@ -26,7 +26,7 @@ describe("a target without a status", () => {
   });
 
   test("a target with a status is unknown in the report until its first check", async () => {
-    const { scheduler, advance } = scene({ answer: () => up });
+    const { scheduler, advance } = scenario({ answer: () => up });
     scheduler.update([targetOf("a", { status: alive })]);
     expect(scheduler.report("a")?.state).toBe("unknown");
     await advance(0);
@@ -39,7 +39,7 @@ describe("a target that counts as alive", () => {
   test("a target that counts as alive is unknown until the checks confirm or change its status", async () => {
     const results = [down, down, up, down, down, down];
     const states: (string | undefined)[] = [];
-    const { scheduler, advance } = scene({
+    const { scheduler, advance } = scenario({
       answer: () => results.shift() ?? down,
       onState: () => states.push(scheduler.report("a")?.state),
     });
@@ -56,7 +56,7 @@ describe("a target that counts as alive", () => {
 describe("a later change of the current status", () => {
   test("a new current status affects the counters only until the checks have a result", async () => {
     const results = [down, up, up, up, up];
-    const { scheduler, advance } = scene({ answer: () => results.shift() ?? up });
+    const { scheduler, advance } = scenario({ answer: () => results.shift() ?? up });
     scheduler.update([targetOf("a", { status: alive, rise: 3, fall: 2 })]);
     await advance(0);
     scheduler.setCurrentStatus("a", dead);
@@ -75,7 +75,7 @@ describe("a later change of the current status", () => {
 
   test("a decision is reported if it differs from the current status, and again after the status changes", async () => {
     const results = [down, up, up];
-    const { scheduler, decisions, advance } = scene({ answer: () => results.shift() ?? up });
+    const { scheduler, decisions, advance } = scenario({ answer: () => results.shift() ?? up });
     scheduler.update([targetOf("a", { status: alive, rise: 2 })]);
     scheduler.setCurrentStatus("a", dead);
     await advance(0);
@@ -97,7 +97,7 @@ describe("the latency of a target", () => {
       ...(Number.isNaN(latencyMs) ? down : up),
       latencyMs,
     }));
-    const { scheduler, advance } = scene({ answer: () => results.shift() ?? down });
+    const { scheduler, advance } = scenario({ answer: () => results.shift() ?? down });
     scheduler.update([targetOf("a")]);
     const measured: (number | undefined)[] = [];
     for (const ms of [0, 1_000, 1_000, 1_000]) {
@@ -111,7 +111,7 @@ describe("the latency of a target", () => {
 describe("damping", () => {
   const flapping = () => {
     let n = 0;
-    return scene({ dampingMs: 10_000, answer: () => (n++ % 2 === 0 ? down : up) });
+    return scenario({ dampingMs: 10_000, answer: () => (n++ % 2 === 0 ? down : up) });
   };
 
   test("damping reports one change of a target per window, and the latest status at its end", async () => {
@@ -135,7 +135,7 @@ describe("damping", () => {
   });
 
   test("damping does not delay the repetition of a lost change", async () => {
-    const { scheduler, decisions, advance } = scene({ dampingMs: 10_000, answer: () => down });
+    const { scheduler, decisions, advance } = scenario({ dampingMs: 10_000, answer: () => down });
     scheduler.update([targetOf("a", { fall: 1 })]);
     await advance(0);
     await advance(1_000);
@@ -145,7 +145,7 @@ describe("damping", () => {
 
 describe("late checks", () => {
   test("a check that waits for a slot counts as late and is reported, a punctual one is not", async () => {
-    const { scheduler, started, late, advance } = scene({ checksAtOnceMax: 1 });
+    const { scheduler, started, late, advance } = scenario({ checksAtOnceMax: 1 });
     scheduler.update(["a", "b"].map((key) => targetOf(key, { timeoutMs: 100_000, isProcess: true })));
     await advance(0);
     expect(scheduler.lateness()).toEqual({ checks: 1, late: 0, worstMs: 0 });
@@ -157,7 +157,7 @@ describe("late checks", () => {
   });
 
   test("a check with a delayed timer is late only beyond the allowed share of its interval", async () => {
-    const { clock, scheduler, late, advance } = scene({ answer: () => up });
+    const { clock, scheduler, late, advance } = scenario({ answer: () => up });
     const timer = clock.setTimer.bind(clock);
     clock.setTimer = (delayMs, fire) => timer(delayMs === 1_000 ? 1_200 : delayMs === 800 ? 1_100 : delayMs, fire);
     scheduler.update([targetOf("a")]);
@@ -171,7 +171,7 @@ describe("late checks", () => {
 
 describe("jitter", () => {
   test("jitter delays each check by a part of its interval, and the interval does not drift", async () => {
-    const { scheduler, started, late, advance } = scene({ jitter: 0.4, answer: () => up });
+    const { scheduler, started, late, advance } = scenario({ jitter: 0.4, answer: () => up });
     scheduler.update([targetOf("a")]);
     for (let ms = 0; ms < 20_000; ms += 50) await advance(50);
     const offsets = started.map(({ atMs }, n) => atMs - n * 1_000);
@@ -190,5 +190,5 @@ test.each([
   ["dampingMs", { dampingMs: Number.NaN }],
   ["lateFrom", { lateFrom: 0 }],
 ])("X13 an invalid option is refused with its name: %s", (name, options) => {
-  expect(() => scene(options)).toThrow(`${name}: got`);
+  expect(() => scenario(options)).toThrow(`${name}: got`);
 });

@@ -5,12 +5,12 @@ import { isRunning, until } from "@dister/testing/internal";
 import { afterAll, describe, expect, test } from "vitest";
 import { customProbe } from "../src/index.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "dister-custom-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "dister-custom-"));
+afterAll(() => rmSync(directory, { recursive: true }));
 let made = 0;
 
 function script(text: string): string {
-  const path = join(folder, `check-${made++}`);
+  const path = join(directory, `check-${made++}`);
   writeFileSync(path, `#!/bin/sh\n${text}\n`);
   chmodSync(path, 0o755);
   return path;
@@ -60,7 +60,7 @@ async function allEnd(pids: string): Promise<void> {
 }
 
 describe("X10 a script", () => {
-  const evidence = join(folder, "evidence");
+  const evidence = join(directory, "evidence");
 
   test("a script runs only if its path is allowed", async () => {
     const path = script(`touch ${evidence}`);
@@ -76,7 +76,7 @@ describe("X10 a script", () => {
       });
     }
     // Another notation of an allowed path, and names without a path, are not allowed.
-    for (const other of [`${folder}/../${path.slice(tmpdir().length + 1)}`, "sh", "./check-0", "", "[1]", '["']) {
+    for (const other of [`${directory}/../${path.slice(tmpdir().length + 1)}`, "sh", "./check-0", "", "[1]", '["']) {
       expect((await customProbe({ script: other, allowed: [path, "sh"], timeoutMs: 20_000 })).ok).toBe(false);
     }
     const longer = script(`touch ${evidence}`);
@@ -85,7 +85,7 @@ describe("X10 a script", () => {
   });
 
   test("a script gets its arguments unchanged, without a shell", async () => {
-    const out = join(folder, "words");
+    const out = join(directory, "words");
     const path = script(`printf '%s\\n' "$@" > ${out}; echo 1`);
     const words = [
       ";touch",
@@ -111,7 +111,7 @@ describe("X10 a script", () => {
   });
 
   test("a script does not inherit the environment of the process", async () => {
-    const out = join(folder, "environment");
+    const out = join(directory, "environment");
     process.env["DISTER_SECRET"] = "s3cret";
     try {
       expect(await run(script(`/usr/bin/env > ${out}; /bin/pwd >> ${out}; echo 1`))).toMatchObject({ ok: true });
@@ -126,7 +126,7 @@ describe("X10 a script", () => {
   });
 
   test("a script is killed at its timeout, with all its child processes", { tags: "slow" }, async () => {
-    const pids = join(folder, "pids");
+    const pids = join(directory, "pids");
     const path = script(`sleep 1000 & echo $! > ${pids}; sleep 1000 & echo $! >> ${pids}; echo $$ >> ${pids}; wait`);
     const probing = run(path, "", 2_000);
     expect(await probing).toMatchObject({ ok: false, output: "timed out after 2000 ms" });
@@ -134,9 +134,9 @@ describe("X10 a script", () => {
   });
 
   test("child processes that a script leaves running are killed", async () => {
-    const pids = join(folder, "left-pids");
+    const pids = join(directory, "left-pids");
     // One of them keeps the output of the script open, the other does not.
-    const path = script(`sleep 1000 & echo $! > ${pids}; sleep 1000 > ${folder}/null & echo $! >> ${pids}; echo 1`);
+    const path = script(`sleep 1000 & echo $! > ${pids}; sleep 1000 > ${directory}/null & echo $! >> ${pids}; echo 1`);
     expect(await run(path)).toMatchObject({ ok: true, output: "printed 1" });
     await allEnd(pids);
   });
@@ -144,7 +144,7 @@ describe("X10 a script", () => {
   test("output after the end of a check is ignored, even from a process that has left the process group", {
     tags: "slow",
   }, async () => {
-    const pids = join(folder, "away-pids");
+    const pids = join(directory, "away-pids");
     // The remaining process prints until its output has no reader.
     const path = script(`setsid sh -c 'echo $$ > ${pids}; while echo 1; do sleep 0.05; done' & wait`);
     expect(await run(path, "", 2_000)).toMatchObject({ ok: false, output: "timed out after 2000 ms" });
@@ -157,7 +157,7 @@ describe("X10 a script", () => {
   });
 
   test("a script that is missing or not executable fails", async () => {
-    expect(await run(join(folder, "missing"))).toMatchObject({ ok: false, output: "ENOENT" });
+    expect(await run(join(directory, "missing"))).toMatchObject({ ok: false, output: "ENOENT" });
     const path = script("echo 1");
     chmodSync(path, 0o600);
     expect(await run(path)).toMatchObject({ ok: false, output: "EACCES" });

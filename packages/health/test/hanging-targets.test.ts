@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import type { CheckSchedulerOptions } from "../src/scheduler/scheduler-options.ts";
-import { down, scene, targetOf, up } from "./scheduler-scene.ts";
+import { down, scenario, targetOf, up } from "./scheduler-scenario.ts";
 
 /** Targets whose key starts with `hang-` never respond; the others do. */
 function hanging(count: number, options: CheckSchedulerOptions) {
-  const scheduled = scene(options);
+  const scheduled = scenario(options);
   const targets = Array.from({ length: count }, (_, n) => targetOf(`hang-${n}`, { timeoutMs: 10_000 }));
   const pending: typeof scheduled.started = [];
   /** Advances the clock, and ends each check that has started according to its target. */
@@ -49,7 +49,7 @@ test("targets that hang again leave half of the running checks to others and are
 });
 
 test("checks that run processes keep their slots to the end and do not use those of other checks", async () => {
-  const { scheduler, started, advance } = scene({ checksAtOnceMax: 4 });
+  const { scheduler, started, advance } = scenario({ checksAtOnceMax: 4 });
   const scripts = ["a", "b", "c"].map((key) => targetOf(key, { timeoutMs: 10_000, isProcess: true }));
   scheduler.update([...scripts, targetOf("socket")]);
   await advance(5_000);

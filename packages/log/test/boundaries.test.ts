@@ -11,18 +11,18 @@ import { type DiskLog, type LogOptions, NodeFileSystem, openLog } from "../src/i
 import { codeOf, IDENTITY, LogLab } from "./log-lab.ts";
 import { entriesOf, entryOf } from "./log-model.ts";
 
-let folder = "";
+let directory = "";
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "dister-log-"));
+  directory = mkdtempSync(join(tmpdir(), "dister-log-"));
 });
 
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 function openOnDisk(options: Partial<LogOptions> = {}): Promise<DiskLog> {
   return openLog({
     components: { fileSystem: new NodeFileSystem(), logger: NO_LOGGER },
-    options: { directory: join(folder, "log"), identity: IDENTITY, ...options },
+    options: { directory: join(directory, "log"), identity: IDENTITY, ...options },
   });
 }
 
@@ -42,12 +42,12 @@ describe("file boundary at 1,000,000 entries (P1)", () => {
   });
 });
 
-/** Number of open files in the test folder. */
+/** Number of open files in the test directory. */
 function descriptors(): number {
   let count = 0;
   for (const name of readdirSync("/proc/self/fd")) {
     try {
-      if (readlinkSync(`/proc/self/fd/${name}`).startsWith(folder)) count++;
+      if (readlinkSync(`/proc/self/fd/${name}`).startsWith(directory)) count++;
     } catch {
       // The descriptor of the directory listing is closed already.
     }
@@ -160,7 +160,7 @@ describe("without free file descriptors (EMFILE)", () => {
     const operations = fileSystem.operations;
     fileSystem.isExhausted = true;
     expect(await codeOf(openIn(fileSystem))).toBe("DISTER_ERR_DISK");
-    // Only the syncs of the log folder and its parent, which change nothing.
+    // Only the syncs of the log directory and its parent, which change nothing.
     expect(fileSystem.operations - operations).toBeLessThanOrEqual(2);
     expect(fileSystem.handlesOpen).toBe(0);
     fileSystem.isExhausted = false;
@@ -185,7 +185,7 @@ describe("two processes", () => {
 
   async function openInChild(): Promise<{ pid: number; output: string; end(): Promise<void> }> {
     const args = ["--conditions=@dister/source", "--input-type=module", "-e", program];
-    const child = spawn(process.execPath, [...args, join(folder, "log"), JSON.stringify(IDENTITY)], {
+    const child = spawn(process.execPath, [...args, join(directory, "log"), JSON.stringify(IDENTITY)], {
       stdio: ["pipe", "pipe", "inherit"],
     });
     const [line] = (await once(child.stdout, "data")) as [Buffer];

@@ -16,7 +16,7 @@ function openIn(fileSystem: FileSystem, directory: string): Promise<DiskLog> {
   });
 }
 
-function temporaryFolder(): string {
+function temporaryDirectory(): string {
   return mkdtempSync(join(tmpdir(), "dister-log-"));
 }
 
@@ -48,13 +48,13 @@ describe("DiskLog in memory", () => {
 });
 
 describe("DiskLog on disk", () => {
-  let folder = "";
+  let directory = "";
   logStoreConformance({
     test,
     create: async () => {
-      folder = temporaryFolder();
-      const created = folder;
-      const subject = await openIn(new NodeFileSystem(), join(folder, "log"));
+      directory = temporaryDirectory();
+      const created = directory;
+      const subject = await openIn(new NodeFileSystem(), join(directory, "log"));
       return {
         subject,
         cleanup: async () => {
@@ -63,7 +63,7 @@ describe("DiskLog on disk", () => {
         },
       };
     },
-    restart: () => openIn(new NodeFileSystem(), join(folder, "log")),
+    restart: () => openIn(new NodeFileSystem(), join(directory, "log")),
   });
 });
 
@@ -72,8 +72,8 @@ describe("MemoryFileSystem", () => {
     test,
     create: async () => {
       const fileSystem = new MemoryFileSystem();
-      fileSystem.makeDirectory("/folder");
-      return { subject: { fileSystem, folder: "/folder" }, cleanup: async () => {} };
+      fileSystem.makeDirectory("/directory");
+      return { subject: { fileSystem, directory: "/directory" }, cleanup: async () => {} };
     },
   });
 });
@@ -82,10 +82,10 @@ describe("NodeFileSystem", () => {
   fileSystemConformance({
     test,
     create: async () => {
-      const folder = temporaryFolder();
+      const directory = temporaryDirectory();
       return {
-        subject: { fileSystem: new NodeFileSystem(), folder },
-        cleanup: async () => rmSync(folder, { recursive: true }),
+        subject: { fileSystem: new NodeFileSystem(), directory },
+        cleanup: async () => rmSync(directory, { recursive: true }),
       };
     },
   });

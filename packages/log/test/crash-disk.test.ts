@@ -45,8 +45,8 @@ describe("CrashDisk", () => {
     test,
     create: async () => {
       const fileSystem = new CrashDisk();
-      fileSystem.makeDirectory("/folder");
-      return { subject: { fileSystem, folder: "/folder" }, cleanup: async () => {} };
+      fileSystem.makeDirectory("/directory");
+      return { subject: { fileSystem, directory: "/directory" }, cleanup: async () => {} };
     },
   });
 

@@ -14,11 +14,11 @@ export interface DiskFault {
   readonly part?: number;
 }
 
-/** A file, or null for a folder. */
+/** A file, or null for a directory. */
 type Node = CrashFile | null;
 
 interface Change {
-  readonly folder: string;
+  readonly directory: string;
   readonly path: string;
   /** New path of a renamed file; undefined for a removal; equal to `path` for a new name. */
   readonly to: string | undefined;
@@ -27,7 +27,7 @@ interface Change {
 
 /**
  * A file system in memory that keeps all states which a power loss could leave: every version of a sector since the last sync
- * of its file, and every change of a folder since its last sync. It calls `onMoment` before each operation and after each
+ * of its file, and every change of a directory since its last sync. It calls `onMoment` before each operation and after each
  * sync; {@link freeze} then returns the possible states. Disks and images share immutable sectors, so an image copies no
  * bytes.
  *
@@ -73,7 +73,7 @@ export class CrashDisk implements FileSystem {
       disk.#durable.set(path, nodeOf(file));
       disk.#nodes.set(path, nodeOf(file));
     }
-    for (const { path, to, folder, file } of changes) disk.#apply({ folder, path, to, node: nodeOf(file) });
+    for (const { path, to, directory, file } of changes) disk.#apply({ directory, path, to, node: nodeOf(file) });
     return disk;
   }
 
@@ -91,8 +91,8 @@ export class CrashDisk implements FileSystem {
     if (this.#frozen !== undefined) return this.#frozen;
     const durable = new Map<string, FrozenFile | null>();
     for (const [path, node] of this.#durable) durable.set(path, node === null ? null : node.freeze());
-    const changes: FrozenChange[] = this.#changes.map(({ folder, path, to, node }) => {
-      return { folder, path, to, file: node === null ? null : node.freeze() };
+    const changes: FrozenChange[] = this.#changes.map(({ directory, path, to, node }) => {
+      return { directory, path, to, file: node === null ? null : node.freeze() };
     });
     this.#frozen = new CrashPoint(durable, changes);
     return this.#frozen;
@@ -101,8 +101,9 @@ export class CrashDisk implements FileSystem {
   makeDirectory(path: string): void {
     const parts = path.split("/").filter((part) => part !== "");
     for (let count = 1; count <= parts.length; count++) {
-      const folder = `/${parts.slice(0, count).join("/")}`;
-      if (!this.#nodes.has(folder)) this.#apply({ folder: parentOf(folder), path: folder, to: folder, node: null });
+      const directory = `/${parts.slice(0, count).join("/")}`;
+      if (!this.#nodes.has(directory))
+        this.#apply({ directory: parentOf(directory), path: directory, to: directory, node: null });
     }
   }
 
@@ -125,7 +126,7 @@ export class CrashDisk implements FileSystem {
       this.#operate("create", path);
       if (found !== undefined) throw diskError("create", path, "exists already");
       const file = new CrashFile(EMPTY_FILE);
-      this.#apply({ folder: parentOf(path), path, to: path, node: file });
+      this.#apply({ directory: parentOf(path), path, to: path, node: file });
       return this.#handle(path, file);
     }
     if (found === undefined || found === null) throw diskError("open", path, "no such file");
@@ -136,22 +137,22 @@ export class CrashDisk implements FileSystem {
     this.#operate("remove", path);
     const node = this.#nodes.get(path);
     if (node === undefined || node === null) throw diskError("remove", path, "no such file");
-    this.#apply({ folder: parentOf(path), path, to: undefined, node });
+    this.#apply({ directory: parentOf(path), path, to: undefined, node });
   }
 
   rename(from: string, to: string): void {
     this.#operate("rename", from);
     const node = this.#nodes.get(from);
     if (node === undefined || node === null) throw diskError("rename", from, "no such file");
-    this.#apply({ folder: parentOf(from), path: from, to, node });
+    this.#apply({ directory: parentOf(from), path: from, to, node });
   }
 
   syncDirectory(path: string): void {
     this.#operate("syncDirectory", path);
-    const folder = path === "" || path === "." ? "/" : path;
-    if (!this.#changes.some((change) => change.folder === folder)) return;
-    for (const change of this.#changes) if (change.folder === folder) applyTo(this.#durable, change);
-    this.#changes = this.#changes.filter((change) => change.folder !== folder);
+    const directory = path === "" || path === "." ? "/" : path;
+    if (!this.#changes.some((change) => change.directory === directory)) return;
+    for (const change of this.#changes) if (change.directory === directory) applyTo(this.#durable, change);
+    this.#changes = this.#changes.filter((change) => change.directory !== directory);
     this.#touch();
   }
 

@@ -17,9 +17,9 @@ interface FileHash {
   readonly b: number;
 }
 
-/** An unsynced change of a folder: a new name, a removal without `to`, or a move. `file` is null for a folder. */
+/** An unsynced change of a directory: a new name, a removal without `to`, or a move. `file` is null for a directory. */
 export interface FrozenChange {
-  readonly folder: string;
+  readonly directory: string;
   readonly path: string;
   readonly to: string | undefined;
   readonly file: FrozenFile | null;
@@ -138,10 +138,10 @@ export class CrashPoint {
       if (to !== path) names.delete(path);
       if (to !== undefined) names.set(to, file);
     }
-    // The contents of a lost folder are lost too.
+    // The contents of a lost directory are lost too.
     for (const path of names.keys()) {
-      const folder = path.slice(0, path.lastIndexOf("/"));
-      if (folder !== "" && !names.has(folder)) names.delete(path);
+      const directory = path.slice(0, path.lastIndexOf("/"));
+      if (directory !== "" && !names.has(directory)) names.delete(path);
     }
     return names;
   }

@@ -345,7 +345,7 @@ describe("comparison with MemoryLogStore", () => {
 });
 
 describe("opening a log", () => {
-  test("a folder cannot be opened twice at the same time", async () => {
+  test("a directory cannot be opened twice at the same time", async () => {
     const lab = new LogLab();
     const log = await lab.open();
     expect(await codeOf(lab.open())).toBe("DISTER_ERR_LOCKED");

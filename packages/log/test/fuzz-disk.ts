@@ -2,28 +2,28 @@ import { MemoryFileSystem, type SeededRng } from "@dister/testing";
 import { NO_LOGGER } from "@dister/types/internal";
 import { type DiskLog, type LogTuning, openLog } from "../src/index.ts";
 
-export const FOLDER = "/log";
+export const DIRECTORY = "/log";
 const IDENTITY = { group: "test", nodeId: "00000000000000AB", clusterId: "00000000000000C1" };
 
 /** The files of a closed log by name. */
 export type Image = ReadonlyMap<string, Uint8Array>;
 
 export function imageOf(fileSystem: MemoryFileSystem): Image {
-  const names = fileSystem.list(FOLDER).filter((name) => name !== "lock");
-  return new Map(names.map((name) => [name, fileSystem.contents(`${FOLDER}/${name}`)]));
+  const names = fileSystem.list(DIRECTORY).filter((name) => name !== "lock");
+  return new Map(names.map((name) => [name, fileSystem.contents(`${DIRECTORY}/${name}`)]));
 }
 
 /** A new disk with the files of an image, all of them durable. */
 export function diskOf(image: Image): MemoryFileSystem {
   const fileSystem = new MemoryFileSystem();
-  fileSystem.makeDirectory(FOLDER);
+  fileSystem.makeDirectory(DIRECTORY);
   for (const [name, bytes] of image) {
-    const file = fileSystem.open(`${FOLDER}/${name}`, "create");
+    const file = fileSystem.open(`${DIRECTORY}/${name}`, "create");
     file.writeAt([bytes], 0);
     file.datasyncNow();
     file.close();
   }
-  fileSystem.syncDirectory(FOLDER);
+  fileSystem.syncDirectory(DIRECTORY);
   fileSystem.syncDirectory("/");
   return fileSystem;
 }
@@ -31,7 +31,7 @@ export function diskOf(image: Image): MemoryFileSystem {
 export function openOn(fileSystem: MemoryFileSystem, tuning: Partial<LogTuning>): Promise<DiskLog> {
   return openLog({
     components: { fileSystem, logger: NO_LOGGER },
-    options: { directory: FOLDER, identity: IDENTITY, cacheBytes: 0, ...tuning },
+    options: { directory: DIRECTORY, identity: IDENTITY, cacheBytes: 0, ...tuning },
   });
 }
 

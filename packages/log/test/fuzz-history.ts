@@ -2,7 +2,7 @@ import { MemoryFileSystem, SeededRng } from "@dister/testing";
 import type { HardState, LogEntry } from "@dister/types/internal";
 import type { DiskLog, LogTuning } from "../src/index.ts";
 import { damagedBy, drawDamage } from "./fuzz-damage.ts";
-import { Dice, diskOf, FOLDER, type Image, imageOf, openOn } from "./fuzz-disk.ts";
+import { DIRECTORY, Dice, diskOf, type Image, imageOf, openOn } from "./fuzz-disk.ts";
 import { FuzzEntries } from "./fuzz-entries.ts";
 import { after, type Call, during, EMPTY, type ModelState, perform } from "./log-model.ts";
 
@@ -56,7 +56,7 @@ class HistoryRun {
 
   async run(): Promise<History> {
     const dice = this.#dice;
-    this.#fileSystem.makeDirectory(FOLDER);
+    this.#fileSystem.makeDirectory(DIRECTORY);
     this.#fileSystem.syncDirectory("/");
     await this.#open();
     await this.#do({ type: "append", entries: [], hardState: { term: 1, vote: NODES[0]!, commit: 0 } });
@@ -177,8 +177,8 @@ class HistoryRun {
   }
 
   #drawEntries(first: number, count: number): LogEntry[] {
-    const last = this.#fileSystem.list(FOLDER).findLast((name) => name.endsWith(".dlog"))!;
-    const bytes = this.#fileSystem.contents(`${FOLDER}/${last}`);
+    const last = this.#fileSystem.list(DIRECTORY).findLast((name) => name.endsWith(".dlog"))!;
+    const bytes = this.#fileSystem.contents(`${DIRECTORY}/${last}`);
     this.#entries.guessedOffset = Math.max(4096, bytes.findLastIndex((byte) => byte !== 0) + 1);
     return Array.from({ length: count }, (_, at) => {
       const index = first + at;

@@ -2,7 +2,7 @@ import type { MemoryFileSystem } from "@dister/testing";
 import { isDisterError, type LogEntry } from "@dister/types/internal";
 import type { DiskLog } from "../src/index.ts";
 import { type Damage, damagedBy, looksLikeTornBatch } from "./fuzz-damage.ts";
-import { diskOf, FOLDER, openOn } from "./fuzz-disk.ts";
+import { DIRECTORY, diskOf, openOn } from "./fuzz-disk.ts";
 import { type History, lastOf } from "./fuzz-history.ts";
 import type { ModelState } from "./log-model.ts";
 
@@ -75,9 +75,9 @@ async function startOnce(disk: MemoryFileSystem, history: History, live?: Damage
     const lastIndex = log.lastIndex();
     const mark = log.repairPoint().index;
     checkHardState(log, history);
-    if (live !== undefined && disk.exists(`${FOLDER}/${live.name}`)) {
-      const space = disk.contents(`${FOLDER}/${live.name}`).length - live.offset;
-      if (space > 0) disk.damage(`${FOLDER}/${live.name}`, live.offset, live.bytes.subarray(0, space));
+    if (live !== undefined && disk.exists(`${DIRECTORY}/${live.name}`)) {
+      const space = disk.contents(`${DIRECTORY}/${live.name}`).length - live.offset;
+      if (space > 0) disk.damage(`${DIRECTORY}/${live.name}`, live.offset, live.bytes.subarray(0, space));
     }
     const found = readAll(log, history);
     const hasFailedRead = found === undefined;

@@ -28,7 +28,7 @@ export class LogLab {
     });
   }
 
-  /** Opens a log, runs a function, and leaves the folder as a crash after the last sync would: without a seal. */
+  /** Opens a log, runs a function, and leaves the directory as a crash after the last sync would: without a seal. */
   async with<T>(run: (log: DiskLog) => Promise<T> | T, options?: Partial<LogOptions>): Promise<T> {
     const log = await this.open(options);
     try {

@@ -8,20 +8,20 @@ import { NodeFileSystem, openLog } from "../src/index.ts";
 import { IDENTITY } from "./log-lab.ts";
 import { entriesOf, entryOf } from "./log-model.ts";
 
-let folder = "";
+let directory = "";
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "dister-dump-"));
+  directory = mkdtempSync(join(tmpdir(), "dister-dump-"));
   const log = await openLog({
     components: { fileSystem: new NodeFileSystem(), logger: NO_LOGGER },
-    options: { directory: folder, identity: IDENTITY, entriesPerFile: 10, preallocateBytes: 4096 },
+    options: { directory, identity: IDENTITY, entriesPerFile: 10, preallocateBytes: 4096 },
   });
   await log.append({ entries: entriesOf(1, 12, 1), hardState: { term: 1, vote: "00000000000000AB", commit: 3 } });
   await log.append({ entries: [entryOf(12, 2)] });
   await log.close();
 });
 
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 function dump(...args: string[]): { status: number | null; stdout: string; stderr: string } {
   const script = join(import.meta.dirname, "..", "src", "dump", "logdump.ts");
@@ -30,26 +30,26 @@ function dump(...args: string[]): { status: number | null; stdout: string; stder
 }
 
 function damage(name: string, offset: number): void {
-  const bytes = readFileSync(join(folder, name));
+  const bytes = readFileSync(join(directory, name));
   bytes[offset]! ^= 1;
-  writeFileSync(join(folder, name), bytes);
+  writeFileSync(join(directory, name), bytes);
 }
 
 describe("dister-logdump", () => {
   test("an intact log is printed record by record and not changed", () => {
-    const before = readdirSync(folder).map((name) => readFileSync(join(folder, name)));
-    const { status, stdout } = dump(folder);
+    const before = readdirSync(directory).map((name) => readFileSync(join(directory, name)));
+    const { status, stdout } = dump(directory);
     expect(status).toBe(0);
     expect(stdout).toContain("group test, node 00000000000000AB, cluster 00000000000000C1");
     expect(stdout.split("\n").filter((line) => line.includes(" command "))).toHaveLength(13);
     expect(stdout).toContain("vote 00000000000000AB, commit 3");
     expect(stdout).toMatch(/command +12 +1 .*replaced/);
     expect(stdout).toMatch(/command +12 +2 .*yes/);
-    expect(readdirSync(folder).map((name) => readFileSync(join(folder, name)))).toEqual(before);
+    expect(readdirSync(directory).map((name) => readFileSync(join(directory, name)))).toEqual(before);
   });
 
   test("--json prints the header and the records of a file", () => {
-    const { status, stdout } = dump("--json", join(folder, "0000000000000011.dlog"));
+    const { status, stdout } = dump("--json", join(directory, "0000000000000011.dlog"));
     expect(status).toBe(0);
     const { files, problems } = JSON.parse(stdout);
     expect(problems).toEqual([]);
@@ -71,66 +71,66 @@ describe("dister-logdump", () => {
       ["0000000000000011.dlog", 4096, "first record of the file is missing or damaged"],
     ] as const) {
       damage(name, offset);
-      const { status, stdout } = dump(folder);
+      const { status, stdout } = dump(directory);
       expect([status, stdout.includes(problem)], stdout).toEqual([1, true]);
       damage(name, offset);
     }
-    rmSync(join(folder, "0000000000000001.dlog"));
-    expect(dump(folder).status).toBe(0);
+    rmSync(join(directory, "0000000000000001.dlog"));
+    expect(dump(directory).status).toBe(0);
   });
 
   test("the slots of the state file are printed, a damaged one is reported with exit code 1", () => {
-    const { status, stdout } = dump(folder);
+    const { status, stdout } = dump(directory);
     expect([status, stdout.includes("DAMAGED")]).toEqual([0, false]);
     expect(stdout).toContain("sequence 3, node 00000000000000AB: term 1, vote 00000000000000AB, commit 3");
-    const { state } = JSON.parse(dump("--json", folder).stdout);
+    const { state } = JSON.parse(dump("--json", directory).stdout);
     expect(state.slots.map((slot: { sequence: number }) => slot.sequence)).toEqual([3, 2]);
     damage("state", 4096 + 70);
-    const after = dump(folder);
+    const after = dump(directory);
     expect([after.status, after.stdout.includes("at 4096: a damaged copy of the hard state")]).toEqual([1, true]);
-    expect(dump(join(folder, "state")).stdout).toContain("unreadable");
+    expect(dump(join(directory, "state")).stdout).toContain("unreadable");
   });
 
   test("the damage mark of a log is printed, a backup only if the path names it", async () => {
     damage("0000000000000001.dlog", 4244 + 96 + 104 + 70);
     const log = await openLog({
       components: { fileSystem: new NodeFileSystem(), logger: NO_LOGGER },
-      options: { directory: folder, identity: IDENTITY, entriesPerFile: 10, preallocateBytes: 4096 },
+      options: { directory, identity: IDENTITY, entriesPerFile: 10, preallocateBytes: 4096 },
     });
     expect([log.recovery.damage, log.lastIndex()]).toEqual([undefined, 12]);
     expect(() => log.read(2, 2, 0)).toThrow("damaged");
     await log.close();
-    expect(dump(join(folder, "state")).stdout).toContain("damage detected in the file with base index 1");
+    expect(dump(join(directory, "state")).stdout).toContain("damage detected in the file with base index 1");
     const again = await openLog({
       components: { fileSystem: new NodeFileSystem(), logger: NO_LOGGER },
-      options: { directory: folder, identity: IDENTITY, entriesPerFile: 10, preallocateBytes: 4096 },
+      options: { directory, identity: IDENTITY, entriesPerFile: 10, preallocateBytes: 4096 },
     });
     expect([again.recovery.damage === undefined, again.lastIndex()]).toEqual([false, 1]);
     await again.close();
-    const { status, stdout } = dump(folder);
+    const { status, stdout } = dump(directory);
     expect(status, stdout).toBe(0);
     expect(stdout).toContain("DAMAGED up to index 12; the damage was found in term 1");
     expect(stdout).not.toContain(".damaged");
-    const backup = dump(join(folder, "0000000000000001.dlog.damaged"));
+    const backup = dump(join(directory, "0000000000000001.dlog.damaged"));
     expect([backup.status, backup.stdout.includes("damaged command")]).toEqual([1, true]);
   });
 
   test("a log that was truncated into an older file has no problems", async () => {
     const log = await openLog({
       components: { fileSystem: new NodeFileSystem(), logger: NO_LOGGER },
-      options: { directory: folder, identity: IDENTITY, entriesPerFile: 10, preallocateBytes: 4096 },
+      options: { directory, identity: IDENTITY, entriesPerFile: 10, preallocateBytes: 4096 },
     });
     await log.append({ entries: [entryOf(5, 3)] });
     await log.close();
-    const { status, stdout } = dump(folder);
+    const { status, stdout } = dump(directory);
     expect(status, stdout).toBe(0);
     expect(stdout).toMatch(/command +9 +1 .*replaced/);
   });
 
   test("a wrong option or path has exit code 2", () => {
     expect(dump().status).toBe(2);
-    expect(dump("--unknown", folder).stderr).toContain("usage:");
-    expect(dump(join(folder, "missing")).status).toBe(2);
+    expect(dump("--unknown", directory).stderr).toContain("usage:");
+    expect(dump(join(directory, "missing")).status).toBe(2);
     expect(dump("--help").stdout).toContain("usage:");
   });
 });

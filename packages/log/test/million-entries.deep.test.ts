@@ -7,18 +7,18 @@ import { type DiskLog, NodeFileSystem, openLog } from "../src/index.ts";
 import { IDENTITY } from "./log-lab.ts";
 import { entryOf } from "./log-model.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "dister-log-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "dister-log-"));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 function openOnDisk(): Promise<DiskLog> {
   return openLog({
     components: { fileSystem: new NodeFileSystem(), logger: NO_LOGGER },
     // With the default size, a file is full before it has used all its index items.
-    options: { directory: join(folder, "log"), identity: IDENTITY, fileBytesMax: 256 * 1024 * 1024 },
+    options: { directory: join(directory, "log"), identity: IDENTITY, fileBytesMax: 256 * 1024 * 1024 },
   });
 }
 
-const logFiles = (): string[] => readdirSync(join(folder, "log")).filter((name) => name.endsWith(".dlog"));
+const logFiles = (): string[] => readdirSync(join(directory, "log")).filter((name) => name.endsWith(".dlog"));
 
 const tiny = (index: number, term = 1): LogEntry => ({ ...entryOf(index, term, 0), payload: Buffer.alloc(0) });
 

@@ -174,23 +174,23 @@ test("openLog refuses wrong values before it changes the disk, or returns a log 
   }
 });
 
-function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "dister-log-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  return folder;
+function temporaryDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "dister-log-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
 }
 
 test("the methods of NodeFileSystem and of its files refuse wrong values, and leave the file as it was", async () => {
-  const folder = temporaryFolder();
-  const path = join(folder, "file");
+  const directory = temporaryDirectory();
+  const path = join(directory, "file");
   writeFileSync(path, "content");
   const disk = new NodeFileSystem();
   const file = disk.open(path, "write");
   const writer = disk.background.durableWriter();
   const parts = [[0, new Uint8Array(0)]];
-  const byPath = { open: [path, "read"], remove: [path], rename: [path, path], syncDirectory: [folder] };
+  const byPath = { open: [path, "read"], remove: [path], rename: [path, path], syncDirectory: [directory] };
   const tables: [object, Record<string, unknown[]>][] = [
-    [disk, { ...byPath, exists: [path], list: [folder], lock: [path], makeDirectory: [folder] }],
+    [disk, { ...byPath, exists: [path], list: [directory], lock: [path], makeDirectory: [directory] }],
     [disk.background, { ...byPath, write: [file, parts], truncate: [file, 7], durableWriter: [] }],
     [writer, { write: [file, parts] }],
     [file, { writeAt: [[new Uint8Array(0)], 0], readAt: [new Uint8Array(1), 0], truncate: [7] }],
@@ -238,8 +238,8 @@ test("a committed entry cannot be replaced, even after a hard state with a lower
   });
 });
 
-test("a log needs only a folder, and the caller may reuse its array and its entry before an append resolves", async () => {
-  const options = { directory: temporaryFolder(), entriesPerFile: 10, preallocateBytes: 0 };
+test("a log needs only a directory, and the caller may reuse its array and its entry before an append resolves", async () => {
+  const options = { directory: temporaryDirectory(), entriesPerFile: 10, preallocateBytes: 0 };
   const log = await openLog({ options });
   const entry = { index: 1, payload: Buffer.from("first") };
   const entries = [entry];

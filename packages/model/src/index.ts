@@ -2,8 +2,8 @@ export { isLoopback } from "@dister/types/internal";
 export { isExpired, nodeOfToken, rulesOf, storedRequestId, tokenOfNode } from "./access/access.ts";
 export { applicationsOf, grantedNames, grantedPrefixes } from "./access/granted-prefixes.ts";
 export { localNodeKeyPath } from "./access/local-node-key.ts";
+export { fullestOwners, quotasByOwner } from "./access/quotas.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./access/request-id.ts";
-export { fullestOwners, sharesByOwner } from "./access/shares.ts";
 export { compareText } from "./collections/compare-text.ts";
 export { groupsOf } from "./collections/groups.ts";
 export { mapLazily } from "./collections/map-lazily.ts";
@@ -29,7 +29,7 @@ export {
   environmentChanges,
   parseEnvironment,
   RELEASE_VARIABLE,
-  releaseFolderName,
+  releaseDirectoryName,
   releasePart,
   releaseProblem,
   SHARED_DIRECTORY,

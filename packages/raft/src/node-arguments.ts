@@ -35,7 +35,7 @@ export type NodeParts<R> = { readonly [Name in keyof RaftComponents<R>]-?: NonNu
 
 /** The options of a node, with all defaults. */
 export interface NodeSettings<R> extends RaftNodeOptions<R> {
-  readonly foundingMembership: Membership;
+  readonly bootstrapMembership: Membership;
   readonly raft: RaftOptions;
   readonly compaction: CompactionOptions;
   readonly scrub: ScrubOptions;
@@ -66,7 +66,7 @@ export const checkCompaction: ArgumentCheck = accepts.fields<CompactionOptions>(
 
 const checkOptions = accepts.fields<RaftNodeOptions<unknown>>({
   id: checkHexId,
-  foundingMembership: checkMembership,
+  bootstrapMembership: checkMembership,
   connectsToMembers: optional(checkBoolean),
   raft: (_field, value) => void raftOptions(value as RaftOptions),
   compaction: optional(checkCompaction),
@@ -94,11 +94,11 @@ export function partsOf<R>(components: RaftComponents<R>): NodeParts<R> {
 
 export function settingsOf<R>(options: RaftNodeOptions<R>): NodeSettings<R> {
   checkOptions("options", options);
-  const foundingMembership = completeMembership("options.foundingMembership", options.foundingMembership);
-  checkFounders(foundingMembership);
+  const bootstrapMembership = completeMembership("options.bootstrapMembership", options.bootstrapMembership);
+  checkInitialMembers(bootstrapMembership);
   return {
     ...options,
-    foundingMembership,
+    bootstrapMembership,
     raft: raftOptions(options.raft),
     compaction: withDefaults(COMPACTION_DEFAULTS, options.compaction),
     scrub: withDefaults(SCRUB_DEFAULTS, options.scrub),
@@ -124,13 +124,13 @@ function completeMember({
   return { id, name, role, voter, address: { host: address.host, ports: { raft, repl, api } } };
 }
 
-/** Refuses founders that could never elect a leader, or that could not be stored. */
-function checkFounders({ members }: Membership): void {
+/** Refuses initial members that could never elect a leader, or that could not be stored. */
+function checkInitialMembers({ members }: Membership): void {
   const isDistinct = new Set(members.map(({ id }) => id)).size === members.length;
   const hasVoter = members.some(({ voter }) => voter);
   if (members.length === 0 || (isDistinct && hasVoter && members.length <= LIMITS.membersMax)) return;
   const allowed = `no members, or up to ${LIMITS.membersMax} with distinct ids and at least one voter`;
-  throw invalidArgument("options.foundingMembership.members", members, allowed);
+  throw invalidArgument("options.bootstrapMembership.members", members, allowed);
 }
 
 /** Returns the command if the application's `checkCommand` accepts it. The followers would refuse any other command. */

@@ -47,7 +47,7 @@ export interface GivenMembership extends Pick<Membership, "stateVersion"> {
 export interface RaftNodeOptions<R> {
   readonly id: NodeId;
   /** Initial membership of a new cluster; empty on a node that joins. */
-  readonly foundingMembership: GivenMembership;
+  readonly bootstrapMembership: GivenMembership;
   /**
    * By default, the node tells the transport the address of every member. Set this to false if you find the addresses in
    * another way, and call `transport.setPeer` yourself.

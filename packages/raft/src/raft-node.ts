@@ -139,7 +139,7 @@ export class RaftNode<R = unknown> {
       log,
       hardState: log.hardState(),
       applied: stateMachine.applied(),
-      membership: effectiveMembership(stateMachine.membership(), options.foundingMembership),
+      membership: effectiveMembership(stateMachine.membership(), options.bootstrapMembership),
       repairPoint: log.repairPoint(),
       nowMs: this.#clock.nowMs(),
     });
@@ -536,7 +536,7 @@ export class RaftNode<R = unknown> {
   async #installSnapshot(header: SnapshotHeader, log: LogStore): Promise<SnapshotReply> {
     try {
       await log.reset(header.position);
-      const membership = effectiveMembership(header.membership, this.#options.foundingMembership);
+      const membership = effectiveMembership(header.membership, this.#options.bootstrapMembership);
       const reply = this.#core.snapshotInstalled({ ...header, membership }, this.#clock.nowMs());
       this.#options.onRestored?.(header.position);
       this.#appliedWaiters.applied(header.position.index);

@@ -67,7 +67,7 @@ const checkStorage = accepts.fields({
 });
 
 /**
- * Returns a state machine for `RaftNode.start`, after it has restored the snapshot in the folder, if there is one.
+ * Returns a state machine for `RaftNode.start`, after it has restored the snapshot in the directory, if there is one.
  * @param storage - `directory` is created if it is missing, and belongs to this node alone. `owner` is the id of this node.
  * @throws DisterError `DISTER_ERR_INVALID` for a missing function, `DISTER_ERR_DAMAGED` for a damaged snapshot,
  *   `DISTER_ERR_IDENTITY` for the snapshot of another owner, `DISTER_ERR_NEWER`, `DISTER_ERR_DISK`.

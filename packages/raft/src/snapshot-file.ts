@@ -36,14 +36,14 @@ export interface SnapshotPlace {
   readonly owner?: string;
 }
 
-/** Loads and replaces the file `snapshot` of a folder. Only one `save` may run at a time. */
+/** Loads and replaces the file `snapshot` of a directory. Only one `save` may run at a time. */
 export class SnapshotFile {
   readonly #fileSystem: FileSystem;
   readonly #directory: string;
   readonly #path: string;
   readonly #owner: string | undefined;
 
-  /** Creates the folder if it is missing. */
+  /** Creates the directory if it is missing. */
   constructor({ fileSystem, directory, owner }: SnapshotPlace) {
     this.#owner = owner;
     this.#fileSystem = fileSystem;
@@ -119,7 +119,7 @@ export function checksumOf(bytes: Uint8Array): Buffer {
   return createHash("sha256").update(bytes).digest();
 }
 
-/** Creates a folder and its missing parents so that they survive a power loss. */
+/** Creates a directory and its missing parents so that they survive a power loss. */
 export function makeDurableDirectory(fileSystem: FileSystem, directory: string): void {
   const parent = dirname(directory);
   if (!fileSystem.exists(parent)) makeDurableDirectory(fileSystem, parent);

@@ -89,8 +89,8 @@ export class CoreCluster {
   constructor(count: number, seed = 1, options: Partial<RaftOptions> = {}) {
     this.rng = new SeededRng(seed);
     this.options = raftOptions({ ...TEST_TIMES, ...options });
-    const founding = members(count);
-    for (const { id } of founding.members) this.add(id, founding);
+    const bootstrap = members(count);
+    for (const { id } of bootstrap.members) this.add(id, bootstrap);
   }
 
   /** Adds a node with an empty disk. Without a membership it waits for a leader. */

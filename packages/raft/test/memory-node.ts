@@ -77,7 +77,7 @@ export class MemoryNode {
     return { ...rest, name: `n${this.number}`, id: this.id, ip, ports };
   }
 
-  async start(peers: readonly number[], foundingMembership: Membership, options: Options = {}): Promise<void> {
+  async start(peers: readonly number[], bootstrapMembership: Membership, options: Options = {}): Promise<void> {
     this.stateMachine ??= await openKeyMap(this.#fileSystem);
     this.peer = this.#network.join(() => this.#info());
     for (const other of peers) {
@@ -102,7 +102,7 @@ export class MemoryNode {
       },
       {
         id: this.id,
-        foundingMembership,
+        bootstrapMembership,
         onFatal: (error) => this.fatal.push(error),
         onApplied: (entries) => this.applied.push(...entries),
         ...options,

@@ -40,7 +40,7 @@ function refusal(node: LoneCore, membership: Membership): ErrorCode | undefined 
 const withLearner = (voters: number, learner: number): Membership =>
   membershipOf([...members(voters).members, member(learner, false)]);
 
-it("the first entry of a cluster that is founded above state version 1 is its membership", () => {
+it("the first entry of a cluster that is bootstrapped above state version 1 is its membership", () => {
   const node = new LoneCore({ membership: membershipOf(members(3).members, 2) });
   node.toLeader();
   node.receive(2, accepted(1, 2));

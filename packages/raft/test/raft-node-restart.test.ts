@@ -26,7 +26,7 @@ describe("snapshots", () => {
     await t.until(() => follower.stateMachine.get("k39") !== undefined);
     expect(restored).toHaveLength(1);
     expect(follower.stateMachine.get("k0")).toBeDefined();
-    // Without a membership change the founding membership remains in effect, although the snapshot has none.
+    // Without a membership change the bootstrap membership remains in effect, although the snapshot has none.
     expect(follower.node.status().membership).toEqual(membersAt(1, 2, 3));
     expect(follower.log.base().index).toBeGreaterThanOrEqual(restored[0]!);
     const index = await t.propose(t.leader, "after");

@@ -103,7 +103,7 @@ class Run {
   readonly #history = new History();
   readonly #committed = new Committed();
   readonly #memberships = new Map<string, Membership>();
-  readonly #founding: Membership;
+  readonly #bootstrap: Membership;
   damages = 0;
   overwritten = 0;
   #writes = 0;
@@ -113,7 +113,7 @@ class Run {
     // With one entry per message, a repair has many steps that can be interrupted.
     this.cluster = new CoreCluster(size, seed, { appendBytesMax: 1 });
     this.nodes = [...this.cluster.nodes.values()];
-    this.#founding = this.nodes[0]!.membership;
+    this.#bootstrap = this.nodes[0]!.membership;
     this.cluster.check = (node) => {
       this.#committed.check(node);
       this.#history.note(node);
@@ -175,7 +175,7 @@ class Run {
     const count = base + Math.floor(this.random.next() * (node.applied.length - base + 1));
     node.applied = node.applied.slice(0, count);
     const change = node.applied.findLast(({ index, term }) => this.#memberships.has(`${index}.${term}`));
-    node.membership = change === undefined ? this.#founding : this.#memberships.get(`${change.index}.${change.term}`)!;
+    node.membership = change === undefined ? this.#bootstrap : this.#memberships.get(`${change.index}.${change.term}`)!;
     this.#committed.goBack(node);
   }
 

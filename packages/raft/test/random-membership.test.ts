@@ -137,7 +137,7 @@ class Run {
 
 describe("random faults with membership changes, snapshots, and reads", () => {
   for (const size of [1, 2, 3, 4, 5]) {
-    it(`${size} founders and ${SPARE} others: no entry is lost or duplicated, no read is stale, and the cluster recovers`, () => {
+    it(`${size} initial members and ${SPARE} others: no entry is lost or duplicated, no read is stale, and the cluster recovers`, () => {
       const total = { changes: 0, snapshots: 0, reads: 0 };
       for (let seed = 1; seed <= SEEDS; seed++) {
         try {

@@ -10,7 +10,7 @@ import * as raft from "../src/internal.ts";
 const ID = "00000000000000A1";
 const OTHER = "00000000000000B2";
 const ADDRESS = { host: "127.0.0.1", ports: { raft: 1, repl: 2 } };
-const FOUNDERS = { members: [{ id: ID, address: ADDRESS }] };
+const INITIAL_MEMBERS = { members: [{ id: ID, address: ADDRESS }] };
 const ONE = Uint8Array.of(1);
 const nothing = (): void => {};
 
@@ -51,7 +51,7 @@ class Counter {
     const onFatal = (error: unknown) => this.fatal.push(error);
     const node = await raft.RaftNode.start(
       { log, stateMachine, transport },
-      { id: ID, foundingMembership: FOUNDERS, onFatal, ...options },
+      { id: ID, bootstrapMembership: INITIAL_MEMBERS, onFatal, ...options },
     );
     this.node = node;
     onTestFinished(() => node.stop());
@@ -79,7 +79,7 @@ async function startCall(): Promise<EdgeCall> {
       { log, stateMachine, transport, clock, rng, logger: NO_LOGGER, defer: setImmediate },
       {
         id: ID,
-        foundingMembership: { members: [member] },
+        bootstrapMembership: { members: [member] },
         connectsToMembers: true,
         observer: raft.NO_OBSERVER,
         ...callbacks,
@@ -191,7 +191,7 @@ test("a state machine that returns no results stops the node with an error that 
   const fatal = Promise.withResolvers<unknown>();
   const node = await raft.RaftNode.start(
     { log, stateMachine, transport },
-    { id: ID, foundingMembership: FOUNDERS, onFatal: fatal.resolve },
+    { id: ID, bootstrapMembership: INITIAL_MEMBERS, onFatal: fatal.resolve },
   );
   onTestFinished(() => node.stop());
   expect(await fatal.promise).toEqual(invalid("result of stateMachine.apply"));

@@ -6,10 +6,10 @@
 export { type OpenOptions, openVariables } from "./open.ts";
 export {
   type KeyFile,
+  keyDirectories,
   keyFileName,
   keyFiles,
-  keyFolders,
   readPrivateKey,
-  SYSTEM_KEY_FOLDER,
+  SYSTEM_KEY_DIRECTORY,
 } from "./private-keys.ts";
 export { createPrivateKey, keyIdOf, publicKeyOf, type Secret, seal } from "./sealing.ts";

@@ -1,12 +1,12 @@
 // Opens the sealed values of an environment. The key files are read at each call, so a new key needs no restart.
 
 import { parseSealed, type Variables } from "@dister/model";
-import { keyFiles, keyFolders, readPrivateKey } from "./private-keys.ts";
+import { keyDirectories, keyFiles, readPrivateKey } from "./private-keys.ts";
 import { environmentOf, invalid, unseal } from "./sealing.ts";
 
 export interface OpenOptions {
-  /** The folders with the private keys. Default: {@link keyFolders} of this process. */
-  readonly folders?: readonly string[] | undefined;
+  /** The directories with the private keys. Default: {@link keyDirectories} of this process. */
+  readonly directories?: readonly string[] | undefined;
 }
 
 /**
@@ -18,17 +18,17 @@ export interface OpenOptions {
 export async function openVariables(
   service: string,
   variables: Variables,
-  { folders = keyFolders(process.env) }: OpenOptions = {},
+  { directories = keyDirectories(process.env) }: OpenOptions = {},
 ): Promise<Variables> {
   const opened = new Map(Object.entries(variables));
   for (const [name, value] of opened) {
     const sealed = parseSealed(value);
     if (sealed === undefined) continue;
     const refusal = (reason: string) => invalid(`cannot open ${name}: ${reason}`);
-    const file = keyFiles(service, folders).find(({ keyId }) => keyId === sealed.keyId);
+    const file = keyFiles(service, directories).find(({ keyId }) => keyId === sealed.keyId);
     if (file === undefined) {
       const remedy = `Copy it with "dister keypair export ${service}" and "dister keypair import"`;
-      throw refusal(`the private key ${sealed.keyId} is not in ${folders.join(" or ")}. ${remedy}`);
+      throw refusal(`the private key ${sealed.keyId} is not in ${directories.join(" or ")}. ${remedy}`);
     }
     const secret = await unseal(sealed.ciphertext, readPrivateKey(file));
     if (secret === undefined) throw refusal(`its value is damaged, or ${file.path} contains the wrong key`);

@@ -14,21 +14,21 @@ export interface KeyFile {
 }
 
 /**
- * The folder with root's private keys. The user of an installed service gets copies, in a subfolder that is named after its uid.
+ * The directory with root's private keys. The user of an installed service gets copies, in a subdirectory that is named after its uid.
  */
-export const SYSTEM_KEY_FOLDER = "/etc/dister-keypairs";
+export const SYSTEM_KEY_DIRECTORY = "/etc/dister-keypairs";
 
 /**
- * Returns the folders with the private keys of this user. New keys belong in the first one: `DISTER_KEYPAIR_DIR` if it is set,
- * else {@link SYSTEM_KEY_FOLDER} for root, else `~/.config/dister/keypairs`.
+ * Returns the directories with the private keys of this user. New keys belong in the first one: `DISTER_KEYPAIR_DIR` if it is set,
+ * else {@link SYSTEM_KEY_DIRECTORY} for root, else `~/.config/dister/keypairs`.
  */
-export function keyFolders(env: Readonly<Record<string, string | undefined>>): [string, ...string[]] {
+export function keyDirectories(env: Readonly<Record<string, string | undefined>>): [string, ...string[]] {
   const chosen = env["DISTER_KEYPAIR_DIR"];
   if (chosen) return [resolve(chosen)];
   const uid = process.geteuid?.();
-  if (uid === 0) return [SYSTEM_KEY_FOLDER];
+  if (uid === 0) return [SYSTEM_KEY_DIRECTORY];
   const own = join(env["XDG_CONFIG_HOME"] || join(env["HOME"] || homedir(), ".config"), "dister", "keypairs");
-  return uid === undefined ? [own] : [own, join(SYSTEM_KEY_FOLDER, String(uid))];
+  return uid === undefined ? [own] : [own, join(SYSTEM_KEY_DIRECTORY, String(uid))];
 }
 
 export function keyFileName(keypair: string, keyId: string): string {
@@ -36,11 +36,11 @@ export function keyFileName(keypair: string, keyId: string): string {
 }
 
 /** Lists the current and the old private keys of a key pair. @throws DisterError `DISTER_ERR_DISK`. */
-export function keyFiles(keypair: string, folders: readonly string[]): KeyFile[] {
-  return folders.filter(existsSync).flatMap((folder) =>
-    onDisk("read", folder, () => readdirSync(folder)).flatMap((name) => {
+export function keyFiles(keypair: string, directories: readonly string[]): KeyFile[] {
+  return directories.filter(existsSync).flatMap((directory) =>
+    onDisk("read", directory, () => readdirSync(directory)).flatMap((name) => {
       const keyId = name.split(".").at(-2) ?? "";
-      return name === keyFileName(keypair, keyId) ? { keypair, keyId, path: join(folder, name) } : [];
+      return name === keyFileName(keypair, keyId) ? { keypair, keyId, path: join(directory, name) } : [];
     }),
   );
 }

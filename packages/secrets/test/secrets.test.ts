@@ -9,16 +9,16 @@ import { createPrivateKey, keyFileName, keyIdOf, openVariables, publicKeyOf, sea
 const PASSWORD = "tiger-marker";
 
 async function machine() {
-  const folder = mkdtempSync(join(tmpdir(), "dister-keys-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(join(tmpdir(), "dister-keys-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   const privateKey = await createPrivateKey();
   const publicKey = await publicKeyOf(privateKey);
-  const path = join(folder, keyFileName("shop", keyIdOf(publicKey)));
+  const path = join(directory, keyFileName("shop", keyIdOf(publicKey)));
   writeFileSync(path, privateKey, { mode: 0o600 });
   const sealed = (value: string) => seal({ service: "shop", name: "A", value }, publicKey);
   const open = (text: string, service = "shop") =>
-    openVariables(service, parseEnvironment(text).variables!, { folders: [folder] });
-  return { folder, path, privateKey, sealed, open, line: `A=${await sealed(PASSWORD)}` };
+    openVariables(service, parseEnvironment(text).variables!, { directories: [directory] });
+  return { directory, path, privateKey, sealed, open, line: `A=${await sealed(PASSWORD)}` };
 }
 type Machine = Awaited<ReturnType<typeof machine>>;
 
@@ -58,7 +58,7 @@ test.each<[string, (one: Machine) => Promise<unknown>, string]>([
   ["with a wrong key", after(async ({ path }) => writeFileSync(path, await createPrivateKey())), "the wrong key"],
   ["with a damaged key", after(({ path, privateKey }) => writeFileSync(path, `${privateKey}Q`)), "the wrong key"],
   ["with a key that all can read", after(({ path }) => chmodSync(path, 0o644)), "every user can read"],
-  ["with a key that all can replace", after(({ folder }) => chmodSync(folder, 0o777)), "every user can write"],
+  ["with a key that all can replace", after(({ directory }) => chmodSync(directory, 0o777)), "every user can write"],
 ])("a value %s does not open, and the error quotes no secret", async (_name, attempt, message) => {
   const error = await attempt(await machine()).catch((caught: Error) => caught);
   expect(error).toMatchObject({ message: expect.stringContaining(message) });

@@ -1,8 +1,9 @@
 /** The parts of a node that the simulator and the daemon use directly. They check no arguments, and can change in any release. */
+
+export { Formation } from "./cluster/bootstrap/formation.ts";
 export { Discovery } from "./cluster/discovery/discovery.ts";
 export { OtherClusters } from "./cluster/discovery/other-clusters.ts";
 export { type KnownPeer, PeerDirectory } from "./cluster/discovery/peer-directory.ts";
-export { Formation } from "./cluster/founding/formation.ts";
 export { drawSuccessorId } from "./cluster/identity/lineage.ts";
 export { notReadyReason } from "./cluster/member-state.ts";
 export { NO_CLEANUP } from "./cluster/membership/membership-update.ts";
@@ -13,7 +14,7 @@ export { CallAccount } from "./dispatch/call-account.ts";
 export { jsonChunks } from "./dispatch/json-chunks.ts";
 export { newToken, ROOT_TOKEN } from "./dispatch/token-secret.ts";
 export type { Health } from "./features/admin/node-handlers.ts";
-export type { ServiceFiles } from "./features/agents/service-folder.ts";
+export type { ServiceFiles } from "./features/agents/service-directory.ts";
 export { LeaseKeeper } from "./features/leases/lease-keeper.ts";
 export { Gateway } from "./gateway/gateway.ts";
 export { type Answer, Reads } from "./gateway/reads.ts";

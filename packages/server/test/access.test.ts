@@ -30,7 +30,7 @@ async function laggingBehind(change: () => Promise<unknown>, upTo: "write" | "re
 it("the first token is created once, at a server, and ends the cache of a client node", async () => {
   const open = new MemoryCluster();
   onTestFinished(() => open.close());
-  const [server] = await open.found(1);
+  const [server] = await open.bootstrap(1);
   const cache = await open.startClient(9, { peers: [1] });
   await ready(cache);
   await request(cache, "POST", "/kv", { k: "v" });

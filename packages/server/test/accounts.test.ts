@@ -4,28 +4,28 @@ import { until } from "@dister/testing/internal";
 import { LIMITS, type NodeResource, SOCKET_PROTOCOL } from "@dister/types/internal";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
-import { type Sent, type Started, TRANSPORTS } from "./entrances.ts";
 import { request, type TestClient, type TestNode } from "./memory-cluster.ts";
 import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
+import { type Sent, type Started, TRANSPORTS } from "./transports.ts";
 
 const MIB = 1024 * 1024;
 /** 86 connections and 171 lasting ones; 2 MiB for waits, requests, and replies. */
 const HEAP_BYTES = 16 * MIB;
 const LARGE = "v".repeat(400_000);
 
-let scene: Awaited<ReturnType<typeof securedCluster>>;
+let scenario: Awaited<ReturnType<typeof securedCluster>>;
 let shop: TestToken;
 let bank: TestToken;
 const closers: (() => void)[] = [];
-const everyNode = () => [...scene.nodes, scene.client];
+const everyNode = () => [...scenario.nodes, scenario.client];
 const usedAt = ({ node }: TestNode | TestClient, resource: NodeResource, caller: string): number =>
   node.accounts.budgets[resource].usedBy(caller);
 
 beforeAll(async () => {
-  scene = await securedCluster({ heapBytes: HEAP_BYTES });
-  shop = await scene.tokenWith(["kv:read", "kv:write"], { name: "shop" });
-  bank = await scene.tokenWith(["kv:read", "kv:write"], { name: "bank" });
-  for (const key of ["large", "large/a", "large/b"]) await scene.asRoot("POST", "/kv", { [key]: LARGE });
+  scenario = await securedCluster({ heapBytes: HEAP_BYTES });
+  shop = await scenario.tokenWith(["kv:read", "kv:write"], { name: "shop" });
+  bank = await scenario.tokenWith(["kv:read", "kv:write"], { name: "bank" });
+  for (const key of ["large", "large/a", "large/b"]) await scenario.asRoot("POST", "/kv", { [key]: LARGE });
 });
 afterEach(async () => {
   for (const close of closers.splice(0)) close();
@@ -33,7 +33,7 @@ afterEach(async () => {
   const isEmpty = ({ node }: TestNode | TestClient) => memory.every((one) => node.accounts.budgets[one].used === 0);
   await until(() => everyNode().every(isEmpty), "all that the callers held to end with them");
 });
-afterAll(() => scene.cluster.close());
+afterAll(() => scenario.cluster.close());
 
 /** A connection that reads nothing. */
 async function rawConnection({ url }: { url: string }, text: string): Promise<Socket> {
@@ -61,8 +61,8 @@ async function expectServed(node: TestNode | TestClient, token: TestToken): Prom
 }
 
 describe.each([
-  ["a server", () => scene.nodes[0]!],
-  ["a client node", () => scene.client],
+  ["a server", () => scenario.nodes[0]!],
+  ["a client node", () => scenario.client],
 ] as const)("at %s", (_kind, nodeOf) => {
   it.each(Object.entries(TRANSPORTS))(
     "watches over %s leave room for calls and for others",
@@ -141,7 +141,7 @@ describe.each([
 
   it("a raw value that is not read stays in its account", async () => {
     const node = nodeOf();
-    await scene.asRoot("POST", "/kv", { raw: "v".repeat(MIB) });
+    await scenario.asRoot("POST", "/kv", { raw: "v".repeat(MIB) });
     // The first replies fill the buffers of the system.
     await rawConnection(node, head("GET /kv/raw?raw=1", shop).repeat(10));
     await until(() => usedAt(node, "replyBytes", "shop") > MIB);
@@ -173,22 +173,22 @@ describe.each([
 
 describe("a WebSocket", () => {
   it("without a token is closed after a few seconds, one with a token is not", { tags: "slow" }, async () => {
-    const known = await webSocket(scene.nodes[0]!, bank);
-    const [code] = await once(await webSocket(scene.nodes[0]!), "close");
+    const known = await webSocket(scenario.nodes[0]!, bank);
+    const [code] = await once(await webSocket(scenario.nodes[0]!), "close");
     expect([code, known.readyState]).toEqual([1008, WebSocket.OPEN]);
   });
 
   it("with an incomplete message holds it in its account", async () => {
-    const sockets = [await webSocket(scene.nodes[0]!), await webSocket(scene.nodes[0]!)];
+    const sockets = [await webSocket(scenario.nodes[0]!), await webSocket(scenario.nodes[0]!)];
     sockets[0]!.send("x".repeat(200_000), { fin: false });
-    await until(() => usedAt(scene.nodes[0]!, "callBytes", "(unknown)") >= 200_000);
+    await until(() => usedAt(scenario.nodes[0]!, "callBytes", "(unknown)") >= 200_000);
     sockets[1]!.send("x".repeat(200_000), { fin: false });
     expect((await once(sockets[0]!, "close"))[0]).toBe(1006);
   });
 
   it("is closed after a flood of pings", async () => {
     const upgrade = `Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: ${"A".repeat(22)}==\r\n`;
-    const socket = await rawConnection(scene.nodes[0]!, head("GET /ws", bank, upgrade));
+    const socket = await rawConnection(scenario.nodes[0]!, head("GET /ws", bank, upgrade));
     await once(socket, "data");
     const emptyPing = Buffer.from([0x89, 0x80, 0, 0, 0, 0]);
     socket.resume().write(Buffer.concat(Array.from({ length: 1_000 }, () => emptyPing)));
@@ -225,10 +225,16 @@ it("a WebSocket is not read beyond a window of unanswered calls", { tags: "slow"
 });
 
 it("the status and the metrics show who uses what", async () => {
-  const node = scene.nodes[0]!;
+  const node = scenario.nodes[0]!;
   await rawConnection(node, head("GET /watch?k=quiet", shop));
   await until(() => usedAt(node, "waitBytes", "shop") > 0);
-  const { body } = await request<{ callers: object[] }>(node, "GET", "/cluster/status", undefined, bearer(scene.root));
+  const { body } = await request<{ callers: object[] }>(
+    node,
+    "GET",
+    "/cluster/status",
+    undefined,
+    bearer(scenario.root),
+  );
   expect(body.data.callers).toContainEqual({
     caller: "shop",
     resource: "waitBytes",

@@ -7,7 +7,7 @@ let cluster: MemoryCluster;
 let client: TestClient;
 beforeAll(async () => {
   cluster = new MemoryCluster();
-  await cluster.found(3, () => ({ dampingMs: 60_000 }));
+  await cluster.bootstrap(3, () => ({ dampingMs: 60_000 }));
   client = await cluster.startClient(9, { peers: [1, 2, 3] });
   await ready(client);
 });
@@ -31,9 +31,9 @@ describe.each([
   it.each([
     ["follower", () => followers()[0]!],
     ["client", () => client],
-  ])("each request at a %s node sees the write before it", async (entrance, nodeOf) => {
+  ])("each request at a %s node sees the write before it", async (transport, nodeOf) => {
     slowDown(lateNodes());
-    const name = `${late}-${entrance}`;
+    const name = `${late}-${transport}`;
     const call = async <T>(method: string, path: string, body?: unknown): Promise<T> => {
       const reply = await request<T>(nodeOf(), method, path, body);
       expect([path, reply.status]).toEqual([path, 200]);

@@ -33,7 +33,7 @@ const checked = ({ port }: Backend) => ({ port, checks: [{ type: "web", url: "/"
 
 async function found(): Promise<TestClient> {
   cluster = new MemoryCluster();
-  await cluster.found(3);
+  await cluster.bootstrap(3);
   return startAgent(9, { leaseMs: 1_000 });
 }
 
@@ -59,7 +59,7 @@ it("a machine that is gone loses all its instances, whatever their checks, and t
 
 it("an agent receives any number of checks, and stops those that were removed", { tags: "slow" }, async () => {
   cluster = new MemoryCluster();
-  await cluster.found(3);
+  await cluster.bootstrap(3);
   const agent = await startAgent(9);
   const { port } = await Backend.open();
   await register(
@@ -74,7 +74,7 @@ it("an agent receives any number of checks, and stops those that were removed", 
 
 it("the name of an agent is taken during its lease, and then goes to a new one without the old instances", async () => {
   cluster = new MemoryCluster();
-  const [server] = await cluster.found(3);
+  const [server] = await cluster.bootstrap(3);
   const first = await startAgent(8, { name: "Web", leaseMs: 3_600_000 });
   await register(first, [{ checks: [] }]);
   const second = await startAgent(9, { name: "web" });
@@ -96,10 +96,10 @@ it("the name of an agent is taken during its lease, and then goes to a new one w
   expect(server!.state.service("web")).toBeUndefined();
 });
 
-it("a copy of the data folder on another machine and under another name is another agent", async () => {
+it("a copy of the data directory on another machine and under another name is another agent", async () => {
   let agentIp = "10.0.0.9";
   cluster = new MemoryCluster({ ipOf: (number) => (number === 9 ? agentIp : "127.0.0.1") });
-  await cluster.found(3);
+  await cluster.bootstrap(3);
   const original = await startAgent(9);
   const id = await original.node.agent.join();
   await original.stop();
@@ -112,7 +112,7 @@ it.each([
   ["a server", 3],
 ])("a drained machine is renamed, and stays drained, when %s restarts under another name", async (_role, number) => {
   cluster = new MemoryCluster();
-  const [server] = await cluster.found(3);
+  const [server] = await cluster.bootstrap(3);
   const machines = async () => (await request<{ name: string; mode: string }[]>(server!, "GET", "/machine")).body.data;
   const old = number === 9 ? await startAgent(9, { name: "node9", leaseMs: 3_600_000 }) : cluster.nodes.get(3)!;
   const join = ({ node }: TestClient | TestNode) => ("agent" in node ? node.agent : node.agents.own).join();
@@ -128,20 +128,20 @@ it.each([
   await expect.poll(machines).toEqual(before.map((one) => (one.mode === "active" ? one : { ...one, name: "renamed" })));
 });
 
-it("a copy of the data folder can neither join nor make the original leave", async () => {
+it("a copy of the data directory can neither join nor make the original leave", async () => {
   cluster = new MemoryCluster();
-  await cluster.found(3);
+  await cluster.bootstrap(3);
   const original = await startAgent(9, { leaseMs: 3_600_000 });
   await original.node.agent.join();
   await original.stop();
   const copy = await startAgent(9, { place: { folder: "another", boot: "" } });
-  await expect(copy.node.agent.join()).rejects.toThrow("a copy of the data folder of client9");
-  expect((await request(copy, "POST", "/machine/leave", {})).body.message).toContain("a copy of the data folder");
+  await expect(copy.node.agent.join()).rejects.toThrow("a copy of the data directory of client9");
+  expect((await request(copy, "POST", "/machine/leave", {})).body.message).toContain("a copy of the data directory");
 });
 
 it("a client node can neither read the checks of another agent, nor report on them, nor renew its lease", async () => {
   cluster = new MemoryCluster();
-  const [server] = await cluster.found(3);
+  const [server] = await cluster.bootstrap(3);
   const agent = await startAgent(9);
   const backend = await Backend.open();
   await register(agent, [{ port: backend.port, checks: [{ type: "web", url: "/", headers: "x-password: open" }] }]);
@@ -214,7 +214,7 @@ it("with tokens, an agent needs the right for its name, and loses its lease with
 
 it("a client node stays drained when a server with its name is removed", async () => {
   cluster = new MemoryCluster({ ipOf: (number) => `127.0.0.${number}` });
-  const [server] = await cluster.found(3);
+  const [server] = await cluster.bootstrap(3);
   await (await startAgent(9, { leaseMs: 3_600_000 })).node.agent.join();
   await request(server!, "POST", "/machine/mode", { name: "client9", mode: "draining" });
   const misnamed = await cluster.start(4, { peers: [1], name: "client9" });
@@ -225,7 +225,7 @@ it("a client node stays drained when a server with its name is removed", async (
 
 it("the refusal of a client node with the name of a member gives the client node's address", async () => {
   cluster = new MemoryCluster({ ipOf: (number) => `127.0.0.${number}` });
-  const [server] = await cluster.found(3);
+  const [server] = await cluster.bootstrap(3);
   await startAgent(9, { name: "node1" });
   const status = async () => JSON.stringify((await request(server!, "GET", "/cluster/status")).body);
   await expect.poll(status).toContain("the client node at 127.0.0.9");
@@ -234,7 +234,7 @@ it("the refusal of a client node with the name of a member gives the client node
 
 it("a drain is refused while two running members on different machines have its name", async () => {
   cluster = new MemoryCluster({ ipOf: (number) => `127.0.0.${number}` });
-  const [server] = await cluster.found(3);
+  const [server] = await cluster.bootstrap(3);
   const clone = await cluster.start(4, { peers: [1], name: "node1" });
   await ready(clone);
   const drain = () => request(server!, "POST", "/machine/mode", { name: "node1", mode: "draining" });
@@ -251,7 +251,7 @@ it("a drain is refused while two running members on different machines have its 
 it("a drain follows the data of a client node to another name and address, but not to other clones of its image", async () => {
   let host = 10;
   cluster = new MemoryCluster({ ipOf: (number) => (number === 9 ? `10.0.0.${host}` : "127.0.0.1") });
-  const [server] = await cluster.found(3);
+  const [server] = await cluster.bootstrap(3);
   const setMode = (name: string, mode: string) => request(server!, "POST", "/machine/mode", { name, mode });
   const modeAfterStart = async (name: string) => {
     const client = await startAgent(9, { name });
@@ -272,7 +272,7 @@ it("a drain follows the data of a client node to another name and address, but n
 
 it("a client node that would join again is removed only after it has stopped", { tags: "slow" }, async () => {
   cluster = new MemoryCluster();
-  const [server] = await cluster.found(3);
+  const [server] = await cluster.bootstrap(3);
   const client = await startAgent(9, { leaseMs: 3_000 });
   await client.node.agent.join();
   const refused = await request(server!, "DELETE", "/node", ["node3", "client9"]);

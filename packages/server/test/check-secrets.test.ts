@@ -17,7 +17,7 @@ const base = `http://127.0.0.1:${(target.address() as AddressInfo).port}`;
 
 const cluster = new MemoryCluster();
 afterAll(() => Promise.all([cluster.close(), target[Symbol.asyncDispose]()]));
-const server = (await cluster.found(1))[0]!;
+const server = (await cluster.bootstrap(1))[0]!;
 const client = await cluster.startClient(9, { peers: [1] });
 await ready(client);
 

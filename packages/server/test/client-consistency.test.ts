@@ -88,7 +88,7 @@ class Race {
 }
 
 async function start(): Promise<{ servers: TestNode[]; client: TestClient }> {
-  const servers = await cluster.found(3);
+  const servers = await cluster.bootstrap(3);
   await request(servers[0]!, "POST", "/kv", Object.fromEntries(KEYS.map((key) => [key, "0"])));
   const client = await cluster.startClient(9, { peers: [1, 2, 3] });
   await until(() => client.node.notReady === undefined);
@@ -133,7 +133,7 @@ describe("local reads through a client node during writes", () => {
 it("a stale service is refused if it differs from a server's reply that the client node has passed on", {
   tags: "slow",
 }, async () => {
-  const [server] = await cluster.found(1);
+  const [server] = await cluster.bootstrap(1);
   const client = await cluster.startClient(9, { peers: [1], holdMs: 500 });
   await until(() => client.node.notReady === undefined);
   const register = (name: string, port: number) => {

@@ -15,7 +15,7 @@ async function withClient(options: { cacheBytes?: number; holdMs?: number } = {}
   servers: TestNode[];
   client: TestClient;
 }> {
-  const servers = await cluster.found(3);
+  const servers = await cluster.bootstrap(3);
   const client = await cluster.startClient(9, { peers: [2], ...options });
   await until(() => client.node.notReady === undefined);
   await until(() => viewOf(client).up.length === 3);

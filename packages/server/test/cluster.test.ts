@@ -11,9 +11,9 @@ async function get(node: TestNode, key: string): Promise<unknown> {
 }
 
 describe("a cluster of three", () => {
-  it("is founded by its nodes and accepts reads and writes on each", async () => {
+  it("is bootstrapped by its nodes and accepts reads and writes on each", async () => {
     cluster = new MemoryCluster();
-    const nodes = await cluster.found(3);
+    const nodes = await cluster.bootstrap(3);
     for (const node of nodes) {
       const reply = await request(node, "POST", "/kv", { [`from${node.number}`]: "v" });
       expect(reply.status).toBe(200);
@@ -25,7 +25,7 @@ describe("a cluster of three", () => {
 
   it("continues after the loss of its leader without losing acknowledged writes", async () => {
     cluster = new MemoryCluster();
-    const nodes = await cluster.found(3);
+    const nodes = await cluster.bootstrap(3);
     await request(nodes[0]!, "POST", "/kv", { before: "1" });
     const old = cluster.leader!;
     await old.kill();
@@ -42,7 +42,7 @@ describe("a cluster of three", () => {
 
   it("adds a fourth server as a learner and promotes it to voter", async () => {
     cluster = new MemoryCluster();
-    const nodes = await cluster.found(3);
+    const nodes = await cluster.bootstrap(3);
     await request(nodes[0]!, "POST", "/kv", { early: "1" });
     const fourth = await cluster.start(4, { minNode: 2, peers: [2] });
     await until(() => fourth.node.status?.membership.members.find(({ id }) => id === fourth.id)?.voter === true);

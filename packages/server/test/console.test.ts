@@ -12,11 +12,11 @@ const CSP =
   "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; base-uri 'none'; " +
   "form-action 'none'; frame-ancestors 'none'";
 
-/** Starts a node with a console folder. */
-async function startNode(consoleFolder?: string) {
+/** Starts a node with a console directory. */
+async function startNode(consoleDirectory?: string) {
   const lines = new LogLines();
   const cluster = new MemoryCluster({ loggerOf: () => lines.logger });
-  const { url } = await cluster.start(1, { minNode: 2, consoleFolder });
+  const { url } = await cluster.start(1, { minNode: 2, consoleDirectory });
   const warnings = lines.all.filter(([level]) => level === "warn" || level === "error");
   return { url: new URL(url), warnings, stop: () => cluster.close() };
 }
@@ -62,7 +62,7 @@ beforeAll(async () => {
   writeFileSync(join(root, ".hidden.html"), SECRET);
   writeFileSync(join(root, "inner", "deep.html"), SECRET);
   writeFileSync(join(root, "large.js"), Buffer.alloc(1024 * 1024 + 1, SECRET));
-  mkdirSync(join(root, "folder.html"));
+  mkdirSync(join(root, "directory.html"));
   symlinkSync(join(outside, "secret.html"), join(root, "link.html"));
   symlinkSync("index.html", join(root, "inside.html"));
   symlinkSync(outside, join(root, "up"));
@@ -160,10 +160,10 @@ describe("the console", () => {
 
 describe("X8: only the files of the console are served", () => {
   test.each([
-    ["a parent folder", "/ui/../secret.html"],
-    ["a parent folder from a folder within", "/ui/inner/../../secret.html"],
-    ["the page through another folder", "/ui/inner/../index.html"],
-    ["a dot for the same folder", "/ui/./index.html"],
+    ["a parent directory", "/ui/../secret.html"],
+    ["a parent directory from a directory within", "/ui/inner/../../secret.html"],
+    ["the page through another directory", "/ui/inner/../index.html"],
+    ["a dot for the same directory", "/ui/./index.html"],
     ["many parents", `/ui/${"../".repeat(20)}etc/passwd`],
     ["encoded dots", "/ui/%2e%2e/secret.html"],
     ["encoded dots and slash", "/ui/%2e%2e%2fsecret.html"],
@@ -180,13 +180,13 @@ describe("X8: only the files of the console are served", () => {
     ["an encoded absolute path", "/ui/%2fetc%2fpasswd"],
     ["a Windows path", "/ui/C:\\windows\\win.ini"],
     ["a file address", "/ui/file:///etc/passwd"],
-    ["a link out of the folder", "/ui/link.html"],
-    ["a link within the folder", "/ui/inside.html"],
-    ["a folder that is a link", "/ui/up/secret.html"],
-    ["a folder", "/ui/inner"],
-    ["a folder with a slash", "/ui/inner/"],
-    ["a folder with the extension of a page", "/ui/folder.html"],
-    ["a file in a folder", "/ui/inner/deep.html"],
+    ["a link out of the directory", "/ui/link.html"],
+    ["a link within the directory", "/ui/inside.html"],
+    ["a directory that is a link", "/ui/up/secret.html"],
+    ["a directory", "/ui/inner"],
+    ["a directory with a slash", "/ui/inner/"],
+    ["a directory with the extension of a page", "/ui/directory.html"],
+    ["a file in a directory", "/ui/inner/deep.html"],
     ["a file with another extension", "/ui/notes.txt"],
     ["a compressed copy", "/ui/main.js.gz"],
     ["a source map", "/ui/main.js.map"],
@@ -225,8 +225,8 @@ describe("X8: only the files of the console are served", () => {
 
 describe("a missing console", () => {
   test("does not stop the node, and is reported in the log and under /ui", async () => {
-    for (const folder of [join(outside, "missing"), join(root, "inner"), join(root, "index.html")]) {
-      const other = await startNode(folder);
+    for (const directory of [join(outside, "missing"), join(root, "inner"), join(root, "index.html")]) {
+      const other = await startNode(directory);
       try {
         expect(other.warnings).toHaveLength(1);
         expect(other.warnings[0]![1]).toContain("console unavailable");

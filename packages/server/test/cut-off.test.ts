@@ -10,7 +10,7 @@ afterEach(async () => {
 });
 
 it("a server without a leader returns its known services, marked as stale with their age", async () => {
-  const nodes = await cluster.found(3);
+  const nodes = await cluster.bootstrap(3);
   const { port } = await Backend.open();
   const web = { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port, interval: 100 }] };
   await request(nodes[0]!, "POST", "/service", [web]);

@@ -43,12 +43,12 @@ const TRANSPORTS = {
   },
 };
 
-const ENTRANCES = Object.entries(TRANSPORTS).flatMap(([transport, open]) => [
-  { entrance: `${transport}-member`, open: () => open(nodes[1]!.url) },
-  { entrance: `${transport}-client-node`, open: () => open(client.url) },
+const TRANSPORTS = Object.entries(TRANSPORTS).flatMap(([transport, open]) => [
+  { transport: `${transport}-member`, open: () => open(nodes[1]!.url) },
+  { transport: `${transport}-client-node`, open: () => open(client.url) },
 ]);
 
-describe.each(ENTRANCES)("over $entrance", ({ entrance: name, open }) => {
+describe.each(TRANSPORTS)("over $transport", ({ transport: name, open }) => {
   it("a drain and its repetition wait for a caller until it has acknowledged", async () => {
     const node = [{ id: "a", host: "a.invalid", port: 1, checks: [] }];
     await asRoot("POST", "/service", [{ name, node }]);

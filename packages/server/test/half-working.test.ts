@@ -2,9 +2,9 @@ import { inspectBackup } from "@dister/store/internal";
 import { until } from "@dister/testing/internal";
 import { type OperationName, ROUTES } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
-import { type Sent, TRANSPORTS } from "./entrances.ts";
 import { MemoryCluster, ready, request, type TestNode } from "./memory-cluster.ts";
 import { bearer, securedCluster } from "./secured-cluster.ts";
+import { type Sent, TRANSPORTS } from "./transports.ts";
 
 let cluster: MemoryCluster;
 afterEach(() => cluster.close());
@@ -28,7 +28,7 @@ const restart = ({ number }: TestNode) => cluster.start(number, { minNode: 3, pe
 /** Returns a follower that gets heartbeats, but has missed the last changes. */
 async function followerBehind(): Promise<TestNode> {
   cluster = new MemoryCluster();
-  await cluster.found(3);
+  await cluster.bootstrap(3);
   const leader = cluster.leader!;
   const follower = aFollower();
   await request(follower, "POST", "/kv", { k: "old" });
@@ -146,7 +146,7 @@ describe("a follower that gets heartbeats but no entries", () => {
 
 it("a leader whose repl port is blocked steps down, although all writes go to followers", async () => {
   cluster = new MemoryCluster();
-  await cluster.found(3);
+  await cluster.bootstrap(3);
   const leader = cluster.leader!;
   const follower = aFollower();
   blockRepl(leader);
@@ -157,7 +157,7 @@ it("a leader whose repl port is blocked steps down, although all writes go to fo
 
 it("an only server is not ready while its disk hangs", async () => {
   cluster = new MemoryCluster();
-  const [node] = await cluster.found(1);
+  const [node] = await cluster.bootstrap(1);
   const thawed = Promise.withResolvers<void>();
   const append = node!.log.append.bind(node!.log);
   node!.log.append = (write) => append(write).then(() => thawed.promise);
@@ -196,7 +196,7 @@ describe("a node that restarts without a leader", () => {
 
   it("saves a local backup with a note of what it can lack", async () => {
     cluster = new MemoryCluster();
-    const nodes = await cluster.found(3);
+    const nodes = await cluster.bootstrap(3);
     await request(nodes[0]!, "POST", "/kv", { k: "v" });
     for (const node of nodes) await node.kill();
     const alone = await restart(nodes[0]!);
@@ -209,7 +209,7 @@ describe("a node that restarts without a leader", () => {
 
 it("a new server that has not received the state is not ready, and returns no empty lists", async () => {
   cluster = new MemoryCluster();
-  const nodes = await cluster.found(3);
+  const nodes = await cluster.bootstrap(3);
   await request(nodes[0]!, "POST", "/service", web("a"));
   // Its calls pass, so that it can join.
   for (const { id } of nodes) cluster.network.cut(id, "0004000000000000", ["repl", "snapshot"]);

@@ -95,7 +95,7 @@ describe("three observers", () => {
   it("keep an instance in use if only one cannot reach it, also if that one is the leader", {
     tags: "slow",
   }, async () => {
-    const nodes = await cluster.found(3, checksOf(3));
+    const nodes = await cluster.bootstrap(3, checksOf(3));
     await register(nodes[0]!, scripts);
     await everywhere("scripts", "1");
     for (const leader of [nodes[2]!, nodes[0]!, nodes[2]!]) {
@@ -118,7 +118,7 @@ describe("three observers", () => {
   });
 
   it("remove an instance from use if two cannot reach it, and log this", async () => {
-    const nodes = await cluster.found(3, (number) => ({
+    const nodes = await cluster.bootstrap(3, (number) => ({
       observers: 3,
       dampingMs: 0,
       custom: ["/usr/bin/printf"],
@@ -133,7 +133,7 @@ describe("three observers", () => {
   });
 
   it("are still effective with one of them missing", async () => {
-    const nodes = await cluster.found(3, () => ({ observers: 3, dampingMs: 0 }));
+    const nodes = await cluster.bootstrap(3, () => ({ observers: 3, dampingMs: 0 }));
     const backend = await Backend.open();
     await register(nodes[0]!, { name: "web", type: "tcp", node: [entry(backend.port)] });
     await everywhere("web", "1");
@@ -148,7 +148,7 @@ describe("three observers", () => {
 
 describe("a change of leader", () => {
   it("publishes no wrong status while an instance flaps", async () => {
-    const nodes = await cluster.found(3, () => ({ dampingMs: 0 }));
+    const nodes = await cluster.bootstrap(3, () => ({ dampingMs: 0 }));
     const backend = await Backend.open();
     await register(nodes[0]!, { name: "web", type: "tcp", node: [entry(backend.port, { fall: 100 })] });
     await everywhere("web", "1");
@@ -167,7 +167,7 @@ describe("a change of leader", () => {
   });
 
   it("and a restart of all nodes keep every status without a write", async () => {
-    const nodes = await cluster.found(3, () => ({ dampingMs: 0 }));
+    const nodes = await cluster.bootstrap(3, () => ({ dampingMs: 0 }));
     const backend = await Backend.open();
     await register(nodes[0]!, { name: "web", type: "tcp", node: [entry(backend.port), entry(1)] });
     await everywhere("web", "1,0");
@@ -190,7 +190,7 @@ describe("a change of leader", () => {
 
 describe("damping", () => {
   it("publishes one change per window, and the final state afterwards", async () => {
-    const [node] = await cluster.found(1, () => ({ dampingMs: 1_000 }));
+    const [node] = await cluster.bootstrap(1, () => ({ dampingMs: 1_000 }));
     const backend = await Backend.open();
     await register(node!, { name: "web", type: "tcp", node: [entry(backend.port, { fall: 1 })] });
     await everywhere("web", "1");
@@ -229,7 +229,7 @@ describe("mass-failure protection", () => {
   it("keeps all instances in use if three of four fail at once, marks replies, and ends after their recovery", {
     tags: "slow",
   }, async () => {
-    const nodes = await cluster.found(3, () => ({ dampingMs: 0 }));
+    const nodes = await cluster.bootstrap(3, () => ({ dampingMs: 0 }));
     const client = await cluster.startClient(9, { peers: [2] });
     await until(() => client.node.notReady === undefined);
     const backends = await Backend.some(4);
@@ -278,7 +278,7 @@ describe("mass-failure protection", () => {
   });
 
   it("prevents a slow start of recovered instances that stayed in use, on every node", async () => {
-    const nodes = await cluster.found(3, () => ({ dampingMs: 0 }));
+    const nodes = await cluster.bootstrap(3, () => ({ dampingMs: 0 }));
     const client = await cluster.startClient(9, { peers: [2] });
     await until(() => client.node.notReady === undefined);
     const backends = await Backend.some(3);
@@ -305,7 +305,7 @@ describe("mass-failure protection", () => {
   it("ends after its limit if one instance is passing, which is then the only one in use", {
     tags: "slow",
   }, async () => {
-    const [node] = await cluster.found(1, () => ({ dampingMs: 0 }));
+    const [node] = await cluster.bootstrap(1, () => ({ dampingMs: 0 }));
     const backends = await Backend.some(3);
     const web = { name: "web", type: "web", protect: { limit: 1_000 }, node: backends.map(({ port }) => entry(port)) };
     await register(node!, web);
@@ -317,7 +317,7 @@ describe("mass-failure protection", () => {
   });
 
   it("can be disabled for a service, which then fails without healthy instances", async () => {
-    const [node] = await cluster.found(1, () => ({ dampingMs: 0 }));
+    const [node] = await cluster.bootstrap(1, () => ({ dampingMs: 0 }));
     const backends = await Backend.some(3);
     await register(node!, { name: "web", type: "web", protect: "off", node: backends.map(({ port }) => entry(port)) });
     await everywhere("web", "1,1,1");
@@ -330,7 +330,7 @@ describe("mass-failure protection", () => {
   it("does not apply to instances that refuse connections, immediately or after a timeout", {
     tags: "slow",
   }, async () => {
-    const [node] = await cluster.found(1, () => ({ dampingMs: 0 }));
+    const [node] = await cluster.bootstrap(1, () => ({ dampingMs: 0 }));
     const backends = await Backend.some(4);
     await register(node!, { name: "web", type: "web", node: backends.map(({ port }) => entry(port)) });
     await everywhere("web", "1,1,1,1");
@@ -361,7 +361,7 @@ describe("draining", () => {
     request<Drained>(node, "POST", `/service/mode?wait=${wait}`, [{ name: "web", id, mode: "draining" }]);
 
   async function served() {
-    const nodes = await cluster.found(3);
+    const nodes = await cluster.bootstrap(3);
     const client = await cluster.startClient(9, { peers: [2] });
     const backends = await Backend.some(2);
     await register(nodes[0]!, { name: "web", type: "tcp", node: backends.map(({ port }) => entry(port)) });

@@ -18,7 +18,7 @@ beforeAll(async () => {
   listeners = await Promise.all([0, 0, 0, 0].map(() => webServer(0)));
   listeners.sort((a, b) => portOfServer(a) - portOfServer(b));
   cluster = new MemoryCluster();
-  nodes = await cluster.found(3);
+  nodes = await cluster.bootstrap(3);
   leader = cluster.leader!;
   follower = nodes.find((node) => node !== leader)!;
   client = await cluster.startClient(9, { peers: [2] });

@@ -13,7 +13,7 @@ const errors: string[] = [];
 const logger: Logger = { ...NO_LOGGER, error: (message) => void errors.push(message) };
 beforeAll(async () => {
   cluster = new MemoryCluster({ loggerOf: () => logger });
-  [node] = (await cluster.found(1)) as [TestNode];
+  [node] = (await cluster.bootstrap(1)) as [TestNode];
 });
 afterAll(() => cluster.close());
 

@@ -18,7 +18,7 @@ let follower: TestNode;
 
 beforeAll(async () => {
   cluster = new MemoryCluster();
-  nodes = await cluster.found(3);
+  nodes = await cluster.bootstrap(3);
   leader = cluster.leader!;
   follower = nodes.find((node) => node !== leader)!;
 });
@@ -267,7 +267,7 @@ describe("GET /kv without parameters", () => {
   it("returns all pairs as an object, up to 1,000 keys", async () => {
     const alone = new MemoryCluster();
     try {
-      const node = (await alone.found(1))[0]!;
+      const node = (await alone.bootstrap(1))[0]!;
       const fill = (from: number, to: number): object =>
         Object.fromEntries(Array.from({ length: to - from }, (_, i) => [`n${from + i}`, String(from + i)]));
       await set(node, fill(0, 1_000));
@@ -308,7 +308,7 @@ describe("special property names of JavaScript as keys (X4)", () => {
   it("are included in the object of all pairs", async () => {
     const alone = new MemoryCluster();
     try {
-      const node = (await alone.found(1))[0]!;
+      const node = (await alone.bootstrap(1))[0]!;
       await request(node, "POST", "/kv", '{"__proto__":"p","constructor":"c"}');
       const text = await (await fetch(`${node.url}/kv`)).text();
       expect(text).toContain('"__proto__":"p"');

@@ -13,7 +13,7 @@ let cluster: MemoryCluster;
 let node: TestNode;
 beforeAll(async () => {
   cluster = new MemoryCluster();
-  [node] = (await cluster.found(1)) as [TestNode];
+  [node] = (await cluster.bootstrap(1)) as [TestNode];
 });
 afterAll(() => cluster.close());
 

@@ -8,9 +8,9 @@ type Shown = NodeInfo & { readonly voter: boolean };
 let cluster: MemoryCluster;
 afterEach(() => cluster.close());
 
-async function found(count: number): Promise<{ nodes: TestNode[]; leader: TestNode; follower: TestNode }> {
+async function bootstrap(count: number): Promise<{ nodes: TestNode[]; leader: TestNode; follower: TestNode }> {
   cluster = new MemoryCluster();
-  const nodes = await cluster.found(count);
+  const nodes = await cluster.bootstrap(count);
   const leader = cluster.leader!;
   return { nodes, leader, follower: nodes.find((node) => node !== leader) ?? leader };
 }
@@ -21,7 +21,7 @@ const memberCount = (node: TestNode): number => node.node.status!.membership.mem
 
 describe("GET /node", () => {
   it("returns every member with the fields of the original system, ports, cluster, and vote", async () => {
-    const { nodes, leader } = await found(3);
+    const { nodes, leader } = await bootstrap(3);
     const shown = await list(nodes[1]!);
     expect(shown.map(({ id }) => id)).toEqual(nodes.map(({ id }) => id).sort());
     for (const node of nodes) {
@@ -50,7 +50,7 @@ describe("GET /node", () => {
   });
 
   it("returns an unresponsive member as dead, and the log ids of the others", async () => {
-    const { nodes, leader, follower } = await found(3);
+    const { nodes, leader, follower } = await bootstrap(3);
     await request(leader, "POST", "/service", [{ name: "s", type: "tcp", node: [{ host: "127.0.0.1", port: 1 }] }]);
     await follower.kill();
     // A write does not wait for all members.
@@ -74,7 +74,7 @@ describe("GET /node", () => {
 
 describe("POST /node", () => {
   it("adds a node without configured peers, first as a learner, then as a voter (M7)", async () => {
-    const { follower } = await found(2);
+    const { follower } = await bootstrap(2);
     await request(follower, "POST", "/kv", { early: "1" });
     const lonely = await cluster.start(3, { minNode: 2 });
     expect((await request(follower, "POST", "/node", ["127.0.0.1:10003"])).body).toEqual({
@@ -87,14 +87,14 @@ describe("POST /node", () => {
   });
 
   it("fails without a change if the address does not respond (M10)", async () => {
-    const { leader } = await found(1);
+    const { leader } = await bootstrap(1);
     const { status, body } = await request(leader, "POST", "/node", ["127.0.0.1:9"]);
     expect([status, body.code]).toEqual([503, "DISTER_ERR_PEER_UNREACHABLE"]);
     expect(memberCount(leader)).toBe(1);
   });
 
   it("rejects the address of the node itself and nodes of other groups", async () => {
-    const { leader } = await found(1);
+    const { leader } = await bootstrap(1);
     await cluster.start(2, { minNode: 1, group: "strangers" });
     for (const address of ["127.0.0.1:10001", "127.0.0.1:10002"]) {
       const { status, body } = await request(leader, "POST", "/node", [address]);
@@ -110,7 +110,7 @@ describe("POST /node", () => {
     ["an invalid address", ["good:1", "not an address"]],
     ["an invalid port", ["host:0"]],
   ])("rejects %s", async (_name, addresses) => {
-    const { leader } = await found(1);
+    const { leader } = await bootstrap(1);
     const { status, body } = await request(leader, "POST", "/node", JSON.stringify(addresses));
     expect([status, body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
   });
@@ -122,7 +122,7 @@ describe("DELETE /node", () => {
     ["name", (node: TestNode) => `node${node.number}`],
     ["host:raftPort", (node: TestNode) => `127.0.0.1:${10_000 + node.number}`],
   ])("removes a member by %s through a follower", async (_kind, nameOf) => {
-    const { nodes, leader, follower } = await found(3);
+    const { nodes, leader, follower } = await bootstrap(3);
     const gone = nodes.find((node) => node !== leader && node !== follower)!;
     expect((await remove(follower, nameOf(gone))).status).toBe(200);
     await until(() => memberCount(leader) === 2 && memberCount(follower) === 2);
@@ -131,7 +131,7 @@ describe("DELETE /node", () => {
   });
 
   it("notifies the removed node, which stays idle and reports the reason (M6)", async () => {
-    const { nodes, leader, follower } = await found(3);
+    const { nodes, leader, follower } = await bootstrap(3);
     const gone = nodes.find((node) => node !== leader && node !== follower)!;
     await remove(leader, gone.id);
     await until(() => gone.node.notReady === "removed from the cluster");
@@ -147,7 +147,7 @@ describe("DELETE /node", () => {
   });
 
   it("prevents reads of the old state on the removed node, also after a restart", async () => {
-    const { nodes, leader, follower } = await found(3);
+    const { nodes, leader, follower } = await bootstrap(3);
     const gone = nodes.find((node) => node !== leader && node !== follower)!;
     const service = { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port: 9 }] };
     expect((await request(leader, "POST", "/service", [service])).status).toBe(200);
@@ -177,7 +177,7 @@ describe("DELETE /node", () => {
   });
 
   it("notifies a node that was down during its removal (M6)", async () => {
-    const { nodes, leader, follower } = await found(3);
+    const { nodes, leader, follower } = await bootstrap(3);
     const away = nodes.find((node) => node !== leader && node !== follower)!;
     await away.kill();
     await until(() => !leader.node.components.transport.isUp(away.id));
@@ -190,7 +190,7 @@ describe("DELETE /node", () => {
   });
 
   it("removes the leader, and another node takes over (M5)", async () => {
-    const { nodes, leader, follower } = await found(3);
+    const { nodes, leader, follower } = await bootstrap(3);
     expect((await remove(follower, leader.id)).status).toBe(200);
     const left = nodes.filter((node) => node !== leader);
     await until(() => left.every(({ node }) => node.status!.membership.members.length === 2));
@@ -200,7 +200,7 @@ describe("DELETE /node", () => {
   });
 
   it("removes the leader through itself (M5)", async () => {
-    const { nodes, leader, follower } = await found(3);
+    const { nodes, leader, follower } = await bootstrap(3);
     expect((await remove(leader, leader.id)).status).toBe(200);
     const left = nodes.filter((node) => node !== leader);
     await until(() => left.every(({ node }) => node.status!.membership.members.length === 2));
@@ -208,7 +208,7 @@ describe("DELETE /node", () => {
   });
 
   it("removes a dead voter, but not a live one that the majority needs (M8)", async () => {
-    const { nodes, leader, follower } = await found(3);
+    const { nodes, leader, follower } = await bootstrap(3);
     const dead = nodes.find((node) => node !== leader && node !== follower)!;
     await dead.kill();
     await until(() => !leader.node.components.transport.isUp(dead.id));
@@ -223,14 +223,14 @@ describe("DELETE /node", () => {
   });
 
   it("rejects the removal of the last voter (M8)", async () => {
-    const { leader } = await found(1);
+    const { leader } = await bootstrap(1);
     const { status, body } = await remove(leader, leader.id);
     expect([status, body.code]).toEqual([409, "DISTER_ERR_MEMBERSHIP"]);
     expect((await request(leader, "POST", "/kv", { still: "1" })).status).toBe(200);
   });
 
   it("removes no member if one of the names is unknown or ambiguous", async () => {
-    const { leader, follower } = await found(3);
+    const { leader, follower } = await bootstrap(3);
     for (const name of ["unknown", "127.0.0.1"]) {
       const { status, body } = await remove(leader, follower.id, name);
       expect([status, body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
@@ -240,7 +240,7 @@ describe("DELETE /node", () => {
   });
 
   it("adds two members and removes three, including the leader, one after the other (M1, M5, M8)", async () => {
-    const { nodes, leader, follower } = await found(3);
+    const { nodes, leader, follower } = await bootstrap(3);
     await request(leader, "POST", "/kv", { early: "1" });
     const fresh = [await cluster.start(4, { minNode: 2 }), await cluster.start(5, { minNode: 2 })];
     expect((await request(follower, "POST", "/node", ["127.0.0.1:10004", "127.0.0.1:10005"])).status).toBe(200);
@@ -258,7 +258,7 @@ describe("DELETE /node", () => {
   });
 
   it("removes a member once if it is listed twice", async () => {
-    const { leader, follower } = await found(3);
+    const { leader, follower } = await bootstrap(3);
     expect((await remove(leader, follower.id, `node${follower.number}`)).status).toBe(200);
     expect(memberCount(leader)).toBe(2);
   });
@@ -317,7 +317,7 @@ describe("/health", () => {
 
 describe("/cluster and /metrics", () => {
   it("GET /cluster/status returns the state of the node", async () => {
-    const { leader, nodes } = await found(3);
+    const { leader, nodes } = await bootstrap(3);
     await request(leader, "POST", "/kv", { k: "v" });
     const { body } = await request<Record<string, unknown>>(leader, "GET", "/cluster/status");
     expect(body.data).toMatchObject({
@@ -341,7 +341,7 @@ describe("/cluster and /metrics", () => {
   });
 
   it("POST /cluster/transfer transfers leadership through any node", async () => {
-    const { nodes, leader, follower } = await found(3);
+    const { nodes, leader, follower } = await bootstrap(3);
     const reply = await request<{ to: string }>(follower, "POST", "/cluster/transfer", { to: follower.id });
     expect([reply.status, reply.body.data]).toEqual([200, { to: follower.id }]);
     await until(() => nodes.every(({ node }) => node.status!.leader === follower.id));
@@ -353,7 +353,7 @@ describe("/cluster and /metrics", () => {
   });
 
   it("POST /cluster/transfer says why it refuses", async () => {
-    const { leader } = await found(1);
+    const { leader } = await bootstrap(1);
     const refusal = async (to?: string) => (await request(leader, "POST", "/cluster/transfer", { to })).body.message;
     expect(await refusal(leader.id)).toBe(`cannot transfer leadership: ${leader.id} is already the leader`);
     expect(await refusal("00000000000000A1")).toContain("00000000000000A1 is not a voter of this cluster");
@@ -361,7 +361,7 @@ describe("/cluster and /metrics", () => {
   });
 
   it("POST /cluster/transfer rejects nodes without a vote and invalid bodies", async () => {
-    const { leader } = await found(2);
+    const { leader } = await bootstrap(2);
     const { term } = leader.node.status!;
     for (const body of [{ to: "unknown" }, { to: leader.id }, { to: 5 }, { To: "x" }, [], 5, "text", { to: "" }]) {
       const reply = await request(leader, "POST", "/cluster/transfer", JSON.stringify(body));
@@ -375,7 +375,7 @@ describe("/cluster and /metrics", () => {
   });
 
   it("GET /metrics and its reference have the same metrics", async () => {
-    const { leader } = await found(1);
+    const { leader } = await bootstrap(1);
     await request(leader, "POST", "/kv", { k: "v" });
     const response = await fetch(`${leader.url}/metrics`);
     expect(response.headers.get("content-type")).toMatch(/^text\/plain/);

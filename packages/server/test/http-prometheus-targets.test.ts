@@ -37,13 +37,13 @@ async function targets(node: Api, path = PATH): Promise<string[]> {
 
 describe("GET /service?format=prometheus-sd", () => {
   it("returns a list with the content type that Prometheus requires, also without services", async () => {
-    const [node] = (await cluster.found(1)) as [TestNode];
+    const [node] = (await cluster.bootstrap(1)) as [TestNode];
     expect(await get(node)).toEqual({ status: 200, type: "application/json; charset=utf-8", body: [] });
     expect(await targets(node, `${PATH}&name=unknown`)).toEqual([]);
   });
 
   it("returns all services or the named one on every node, immediately after registration", async () => {
-    const nodes = await cluster.found(3);
+    const nodes = await cluster.bootstrap(3);
     const client = await cluster.startClient(9, { peers: [1, 2, 3] });
     const all = ["a 127.0.0.1:1", "a 127.0.0.2:1", "b 127.0.0.1:1"];
     await request(nodes[0]!, "POST", "/service", [tcp("b", 1), tcp("a", 2)]);
@@ -57,7 +57,7 @@ describe("GET /service?format=prometheus-sd", () => {
   });
 
   it("returns the log id of the list", async () => {
-    const [node] = (await cluster.found(1)) as [TestNode];
+    const [node] = (await cluster.bootstrap(1)) as [TestNode];
     const { body } = await request<{ logid: number }>(node, "POST", "/service", [tcp("a", 1)]);
     const response = await fetch(`${node.url}${PATH}`);
     await response.text();
@@ -73,7 +73,7 @@ describe("GET /service?format=prometheus-sd", () => {
       'invalid consistency: got "local", expected linearizable with format=prometheus-sd: an outdated list would remove targets from Prometheus',
     ],
   ])("rejects %s with the expected value (X3)", async (query, message) => {
-    const [node] = (await cluster.found(1)) as [TestNode];
+    const [node] = (await cluster.bootstrap(1)) as [TestNode];
     expect(await get(node, `/service?${query}`)).toMatchObject({
       status: 400,
       body: { result: 0, message, data: null, code: "DISTER_ERR_INVALID" },
@@ -91,7 +91,7 @@ describe("GET /service?format=prometheus-sd fails instead of returning an incomp
   });
 
   it("on a server without a majority, unlike the default format", async () => {
-    const nodes = await cluster.found(3);
+    const nodes = await cluster.bootstrap(3);
     await request(nodes[0]!, "POST", "/service", [tcp("a", 1)]);
     const [left, ...gone] = nodes as [TestNode, TestNode, TestNode];
     await until(() => left.state.service("a") !== undefined);
@@ -103,7 +103,7 @@ describe("GET /service?format=prometheus-sd fails instead of returning an incomp
   });
 
   it("on a new server that has not received the services yet", async () => {
-    const nodes = await cluster.found(3);
+    const nodes = await cluster.bootstrap(3);
     await request(nodes[0]!, "POST", "/service", [tcp("a", 2)]);
     const late = await cluster.start(4, { minNode: 3, peers: [1] });
     const answers: unknown[] = [];
@@ -116,7 +116,7 @@ describe("GET /service?format=prometheus-sd fails instead of returning an incomp
   });
 
   it("on a client node without a server, unlike the default format", async () => {
-    const [server] = (await cluster.found(1)) as [TestNode];
+    const [server] = (await cluster.bootstrap(1)) as [TestNode];
     await request(server, "POST", "/service", [tcp("a", 1)]);
     const client = await cluster.startClient(9, { peers: [1], holdMs: 200 });
     await until(async () => {

@@ -37,7 +37,7 @@ async function fill(node: TestNode): Promise<void> {
 
 describe("GET /cluster/snapshot", () => {
   it("returns a backup with every acknowledged write and its log id on any node", async () => {
-    const nodes = await cluster.found(3);
+    const nodes = await cluster.bootstrap(3);
     const written = await request<{ logid: number }>(nodes[0]!, "POST", "/kv", { a: "1", b: "2" });
     for (const node of nodes) {
       const response = await snapshot(node);
@@ -60,7 +60,7 @@ describe("GET /cluster/snapshot", () => {
   });
 
   it("returns the local state without a leader only with consistency=local", { tags: "slow" }, async () => {
-    const nodes = await cluster.found(3);
+    const nodes = await cluster.bootstrap(3);
     await request(nodes[0]!, "POST", "/kv", { a: "1" });
     await Promise.all(nodes.slice(1).map((node) => node.kill()));
     const refused = await snapshot(nodes[0]!);
@@ -81,7 +81,7 @@ describe("GET /cluster/snapshot", () => {
   it("has a limit of concurrent readers, and releases the backup when a reader disconnects", {
     tags: "slow",
   }, async () => {
-    const [node] = (await cluster.found(1)) as [TestNode];
+    const [node] = (await cluster.bootstrap(1)) as [TestNode];
     await fill(node);
     const readers = await Promise.all(Array.from({ length: LIMITS.backupsAtOnceMax }, () => stalled(node)));
     const refused = await snapshot(node);

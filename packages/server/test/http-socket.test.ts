@@ -13,7 +13,7 @@ let nodes: TestNode[];
 let client: TestClient;
 beforeAll(async () => {
   cluster = new MemoryCluster();
-  nodes = await cluster.found(3);
+  nodes = await cluster.bootstrap(3);
   client = await cluster.startClient(9, { peers: [1, 2, 3] });
   await ready(client);
 });

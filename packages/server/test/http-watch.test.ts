@@ -6,7 +6,7 @@ let cluster: MemoryCluster;
 let nodes: TestNode[];
 beforeAll(async () => {
   cluster = new MemoryCluster();
-  nodes = await cluster.found(3);
+  nodes = await cluster.bootstrap(3);
 });
 afterAll(() => cluster.close());
 

@@ -24,7 +24,7 @@ describe("a loopback address in a cluster of several machines", () => {
   /** Nodes with different addresses. In fact they share one loopback interface, so only the observer differs. */
   async function machines(): Promise<{ leader: TestNode; other: TestNode }> {
     cluster = new MemoryCluster({ ipOf: (number) => `127.0.1.${number}` });
-    const nodes = await cluster.found(3, () => ({ dampingMs: 0 }));
+    const nodes = await cluster.bootstrap(3, () => ({ dampingMs: 0 }));
     return { leader: cluster.leader!, other: nodes.find((node) => node !== cluster.leader)! };
   }
 
@@ -74,7 +74,7 @@ describe("a loopback address in a cluster of several machines", () => {
 describe("a loopback address in a cluster on one machine", () => {
   it("is still checked if the member that received the registration stops", async () => {
     cluster = new MemoryCluster();
-    const nodes = await cluster.found(3, () => ({ dampingMs: 0 }));
+    const nodes = await cluster.bootstrap(3, () => ({ dampingMs: 0 }));
     const backend = await Backend.open();
     const first = nodes.find((node) => node !== cluster.leader)!;
     await register(first, { host: "127.0.0.1", port: backend.port });
@@ -89,7 +89,7 @@ describe("a loopback address in a cluster on one machine", () => {
 
   it("can be registered on a client node", async () => {
     cluster = new MemoryCluster();
-    const [node] = await cluster.found(1);
+    const [node] = await cluster.bootstrap(1);
     const client = await cluster.startClient(9, { peers: [1] });
     await until(() => client.node.notReady === undefined);
     const { port } = await Backend.open();

@@ -43,7 +43,7 @@ describe("two clusters of one group that meet", () => {
 describe("a second cluster of the group", () => {
   it("is a problem in the status and the metrics of every node, also of those that have not met it", async () => {
     cluster = new MemoryCluster();
-    const nodes = await cluster.found(3);
+    const nodes = await cluster.bootstrap(3);
     const client = await cluster.startClient(9, { peers: [2] });
     await ready(client, await cluster.start(4, { minNode: 1 }));
     await request(nodes[0]!, "POST", "/node", ["127.0.0.1:10004"]);
@@ -62,7 +62,7 @@ describe("adding a node by its address", () => {
 
   it("succeeds only when the node is a member, and names `node reset` for a node that was removed", async () => {
     cluster = new MemoryCluster();
-    await cluster.found(3);
+    await cluster.bootstrap(3);
     const added = await cluster.start(4, { minNode: 3 });
     expect((await add(4)).status).toBe(200);
     expect(cluster.leader!.node.status!.membership.members.map(({ id }) => id)).toContain(added.id);
@@ -76,7 +76,7 @@ describe("adding a node by its address", () => {
 
   it("fails with the reason of a node that the cluster refuses", { tags: "slow" }, async () => {
     cluster = new MemoryCluster();
-    await cluster.found(3);
+    await cluster.bootstrap(3);
     await cluster.start(4, { minNode: 3, stateVersion: 1 });
     expect((await add(4)).body.message).toMatch(/node4 .* has not joined yet.*supports state versions only up to 1/);
   });
@@ -138,7 +138,7 @@ describe("the name of a member", () => {
 });
 
 describe("the state version", () => {
-  it("is that of the oldest founder, and is not raised while a member cannot follow", async () => {
+  it("is that of the oldest initial member, and is not raised while a member cannot follow", async () => {
     cluster = new MemoryCluster();
     const peers = [1, 2, 3];
     const start = (number: number) => cluster.start(number, { minNode: 3, peers, stateVersion: number < 3 ? 3 : 2 });

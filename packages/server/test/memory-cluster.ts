@@ -57,7 +57,7 @@ export interface TestNode {
   /** Local state of this node. */
   readonly state: Store;
   readonly log: MemoryLogStore;
-  /** Its data folder. */
+  /** Its data directory. */
   readonly fileSystem: MemoryFileSystem;
   /** Stops without notifying other nodes, and keeps the disk. */
   kill(): Promise<void>;
@@ -69,7 +69,7 @@ export interface TestClient {
   readonly id: NodeId;
   readonly node: ClientNode;
   readonly url: string;
-  /** Its data folder. */
+  /** Its data directory. */
   readonly fileSystem: MemoryFileSystem;
   stop(): Promise<void>;
 }
@@ -132,7 +132,7 @@ export class MemoryCluster {
     return disk;
   }
 
-  /** Generates ids in the order of the numbers, so that node 1 proposes the founding. A wiped node gets a new id. */
+  /** Generates ids in the order of the numbers, so that node 1 proposes the bootstrap. A wiped node gets a new id. */
   #idsOf(number: number): Rng {
     return { next: () => 0, bytes: () => Uint8Array.of(0, number, 0, 0, 0, 0, 0, this.#wiped) };
   }
@@ -155,7 +155,7 @@ export class MemoryCluster {
     this.wipe(number);
     const { fileSystem } = await this.#disk(number);
     fileSystem.makeDirectory("/dister.db");
-    IdentityFile.make({ fileSystem, folder: "/dister.db", identity });
+    IdentityFile.make({ fileSystem, directory: "/dister.db", identity });
     return this.start(number, {});
   }
 
@@ -172,13 +172,13 @@ export class MemoryCluster {
       stateVersion?: number;
       cleanup?: CleanupPolicy;
       checks?: NodeOptions["checks"];
-      consoleFolder?: string | undefined;
+      consoleDirectory?: string | undefined;
       idleMs?: number;
     },
   ): Promise<TestNode> {
     const { fileSystem, log, state } = await this.#disk(number);
     const { group = "test", role = 0, minNode, peers = [], name = `node${number}` } = options;
-    const identity = IdentityFile.open({ fileSystem, rng: this.#idsOf(number), folder: "/dister.db", group });
+    const identity = IdentityFile.open({ fileSystem, rng: this.#idsOf(number), directory: "/dister.db", group });
     const ports = { raft: 10_000 + number, repl: 20_000 + number, api: 0 };
     const { stateVersion = this.#stateVersion } = options;
     const address = { name, ip: this.#ipOf(number), ports };
@@ -198,7 +198,7 @@ export class MemoryCluster {
         idleMs: options.idleMs,
         heapBytes: this.#heapBytes,
         audit: (record) => this.audit.push(record),
-        ...(options.consoleFolder === undefined ? {} : { consoleFolder: options.consoleFolder }),
+        ...(options.consoleDirectory === undefined ? {} : { consoleDirectory: options.consoleDirectory }),
       },
       raft: { heartbeatMs: 30, electionTimeoutMs: 220, compareMs: 15 },
       gateway: { holdMs: options.holdMs ?? 2_000 },
@@ -268,7 +268,7 @@ export class MemoryCluster {
   ): Promise<TestClient> {
     const { fileSystem } = await this.#disk(number);
     const group = options.group ?? "test";
-    const identity = IdentityFile.open({ fileSystem, rng: this.#idsOf(number), folder: "/dister.db", group });
+    const identity = IdentityFile.open({ fileSystem, rng: this.#idsOf(number), directory: "/dister.db", group });
     const ports = { raft: 10_000 + number, repl: 20_000 + number, api: 0 };
     const { name = `client${number}`, agent = {} } = options;
     const address = { name, ip: this.#ipOf(number), ports };
@@ -336,10 +336,13 @@ export class MemoryCluster {
   }
 
   /**
-   * Founds a cluster of `count` nodes.
+   * Bootstraps a cluster of `count` nodes.
    * @param checksOf - check options by node number.
    */
-  async found(count: number, checksOf: (number: number) => NodeOptions["checks"] = () => ({})): Promise<TestNode[]> {
+  async bootstrap(
+    count: number,
+    checksOf: (number: number) => NodeOptions["checks"] = () => ({}),
+  ): Promise<TestNode[]> {
     const peers = Array.from({ length: count }, (_, i) => i + 1);
     const nodes = await Promise.all(
       peers.map((number) => this.start(number, { minNode: count, peers, checks: checksOf(number) ?? {} })),

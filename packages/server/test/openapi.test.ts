@@ -21,7 +21,7 @@ interface Part {
 
 const cluster = new MemoryCluster();
 afterAll(() => cluster.close());
-const [node] = await cluster.found(1);
+const [node] = await cluster.bootstrap(1);
 const document = (await (await fetch(`${node!.url}/openapi.json`)).json()) as ApiDocument & { info: object };
 
 function* walk(value: unknown, path: string): Generator<{ path: string; part: Part }> {

@@ -21,9 +21,9 @@ async function statusOf(node: TestNode): Promise<Status> {
   return (await request<Status>(node, "GET", "/cluster/status")).body.data;
 }
 
-async function found(count: number): Promise<{ leader: TestNode; others: TestNode[] }> {
+async function bootstrap(count: number): Promise<{ leader: TestNode; others: TestNode[] }> {
   cluster = new MemoryCluster();
-  const nodes = await cluster.found(count);
+  const nodes = await cluster.bootstrap(count);
   const leader = cluster.leader!;
   return { leader, others: nodes.filter((node) => node !== leader) };
 }
@@ -35,7 +35,7 @@ function disconnect(a: TestNode, b: TestNode): void {
 
 describe("GET /cluster/status", () => {
   it("returns the leader, its start time, and the election reason of the leader on every node", async () => {
-    const { leader, others } = await found(3);
+    const { leader, others } = await bootstrap(3);
     const { leadership } = await statusOf(leader);
     expect(leadership).toMatchObject({ leader: leader.id, name: `node${leader.number}`, ended: null });
     for (const node of others) {
@@ -47,7 +47,7 @@ describe("GET /cluster/status", () => {
   });
 
   it("includes the previous leader with the reason for its loss", async () => {
-    const { leader, others } = await found(3);
+    const { leader, others } = await bootstrap(3);
     await leader.kill();
     await until(() => cluster.leader !== undefined && others.every(({ node }) => node.notReady === undefined));
     const next = cluster.leader!;
@@ -60,7 +60,7 @@ describe("GET /cluster/status", () => {
   });
 
   it("includes the removal of a leader as the reason for its loss", async () => {
-    const { leader, others } = await found(3);
+    const { leader, others } = await bootstrap(3);
     await request(others[0]!, "DELETE", "/node", [leader.id]);
     for (const node of others) {
       await until(async () => (await statusOf(node)).leaders[1]?.ended !== undefined);
@@ -72,7 +72,7 @@ describe("GET /cluster/status", () => {
   });
 
   it("includes lag and silence of an unreachable member on every node", async () => {
-    const { leader, others } = await found(3);
+    const { leader, others } = await bootstrap(3);
     const [cut, other] = others as [TestNode, TestNode];
     for (const node of [leader, other]) disconnect(cut, node);
     await request(leader, "POST", "/kv", { k: "v" });
@@ -85,7 +85,7 @@ describe("GET /cluster/status", () => {
   });
 
   it("names the unreachable voters if there is no leader", async () => {
-    const { leader, others } = await found(3);
+    const { leader, others } = await bootstrap(3);
     await Promise.all(others.map((node) => node.kill()));
     await until(() => leader.node.notReady === "no leader");
     const names = others.map(({ number }) => `node${number}`).sort();
@@ -98,7 +98,7 @@ describe("GET /cluster/status", () => {
   });
 
   it("includes the disk usage, or null after a disk error", async () => {
-    const { leader } = await found(1);
+    const { leader } = await bootstrap(1);
     expect((await statusOf(leader)).disk).toMatchObject({ logBytes: 8_192, freeBytes: 1_000_000 });
     const { host } = leader.node.components;
     Object.assign(host!, { disk: () => Promise.reject(new Error("gone")) });
@@ -111,7 +111,7 @@ describe("GET /cluster/status", () => {
 
 describe("GET /health", () => {
   it("supports GET and HEAD on all its paths, with and without a leader", async () => {
-    const { leader, others } = await found(3);
+    const { leader, others } = await bootstrap(3);
     const statuses = async (): Promise<number[]> => {
       const answers: number[] = [];
       for (const path of ["/health", "/health/ready", "/health/live"]) {
@@ -133,7 +133,7 @@ describe("GET /health", () => {
 
 describe("GET /metrics", () => {
   it("measures log writes, commits, applied entries, and calls between nodes", async () => {
-    const { leader, others } = await found(3);
+    const { leader, others } = await bootstrap(3);
     await request(others[0]!, "POST", "/kv", { k: "v" });
     const at = async (node: TestNode): Promise<string> => (await fetch(`${node.url}/metrics`)).text();
     const leading = await at(leader);
@@ -152,7 +152,7 @@ describe("GET /metrics", () => {
   });
 
   it("omits removed members", async () => {
-    const { leader, others } = await found(3);
+    const { leader, others } = await bootstrap(3);
     await request(leader, "DELETE", "/node", [others[0]!.id]);
     await until(async () => !(await (await fetch(`${leader.url}/metrics`)).text()).includes(others[0]!.id));
   });
@@ -177,7 +177,7 @@ describe("log lines", () => {
   it("report each event of leaders, members, and peers once", async () => {
     const { lines, loggerOf } = collecting();
     cluster = new MemoryCluster({ loggerOf });
-    await cluster.found(2);
+    await cluster.bootstrap(2);
     const late = await cluster.start(3, { minNode: 3, peers: [1] });
     const voters = (): number =>
       cluster.leader?.node.status?.membership.members.filter(({ voter }) => voter).length ?? 0;

@@ -6,7 +6,7 @@ let cluster: MemoryCluster;
 let node: TestNode;
 beforeAll(async () => {
   cluster = new MemoryCluster();
-  node = (await cluster.found(1))[0]!;
+  node = (await cluster.bootstrap(1))[0]!;
 });
 afterAll(() => cluster.close());
 

@@ -5,7 +5,7 @@ import { bearer, type TestToken } from "./secured-cluster.ts";
 
 const cluster = new MemoryCluster();
 afterAll(() => cluster.close());
-const node = (await cluster.found(1))[0]!;
+const node = (await cluster.bootstrap(1))[0]!;
 
 const instance = (lease: number) => [{ name: "bank", type: "ttl", node: [{ host: "a.invalid", ttl: 60_000, lease }] }];
 const HOLDINGS = {

@@ -13,7 +13,7 @@ async function problemsAt(node: { url: string }): Promise<string[]> {
 
 it("every node lists the problem of a follower, also if it cannot call the leader", { tags: "slow" }, async () => {
   cluster = new MemoryCluster();
-  const nodes = await cluster.found(3);
+  const nodes = await cluster.bootstrap(3);
   const client = await cluster.startClient(9, { peers: [1] });
   await ready(client);
   const leader = cluster.leader!;
@@ -28,7 +28,7 @@ it("every node lists the problem of a follower, also if it cannot call the leade
     .toEqual([problem, `memberSlow node${leader.number}`]);
 });
 
-it("quota: the list of owners shows what fills a share, and a deletion ends the problem", async () => {
+it("quota: the list of owners shows what fills a quota, and a deletion ends the problem", async () => {
   const secured = await securedCluster();
   cluster = secured.cluster;
   const { client, root, asRoot } = secured;

@@ -14,7 +14,7 @@ let follower: TestNode;
 beforeAll(async () => {
   lines = new LogLines();
   cluster = new MemoryCluster({ loggerOf: () => lines.logger });
-  nodes = await cluster.found(3, () => ({ dampingMs: 0 }));
+  nodes = await cluster.bootstrap(3, () => ({ dampingMs: 0 }));
   client = await cluster.startClient(9, { peers: [2] });
   await until(() => client.node.notReady === undefined);
   follower = nodes.find((node) => node !== cluster.leader)!;

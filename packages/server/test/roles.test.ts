@@ -19,7 +19,7 @@ async function put(node: TestNode, key: string): Promise<number> {
 
 /** Three servers and an up-to-date monitor, node 4. */
 async function withMonitor(): Promise<{ servers: TestNode[]; monitor: TestNode }> {
-  const servers = await cluster.found(3);
+  const servers = await cluster.bootstrap(3);
   const monitor = await cluster.start(4, { minNode: 3, peers: [1, 2, 3], role: ROLE.monitor });
   await until(() => monitor.node.notReady === undefined);
   expect(await put(servers[0]!, "early")).toBe(200);
@@ -90,7 +90,7 @@ describe("a monitor", () => {
 
 describe("a node that is started with another role", () => {
   it("loses its vote as a monitor and regains it as a server", async () => {
-    const nodes = await cluster.found(3);
+    const nodes = await cluster.bootstrap(3);
     const follower = nodes.find((node) => node !== cluster.leader)!;
     const others = nodes.filter((node) => node !== follower);
     const monitor = await restart(follower, ROLE.monitor);
@@ -104,7 +104,7 @@ describe("a node that is started with another role", () => {
   });
 
   it("transfers leadership before it loses its vote", async () => {
-    const nodes = await cluster.found(3);
+    const nodes = await cluster.bootstrap(3);
     const [first] = nodes as [TestNode, TestNode, TestNode];
     const others = nodes.slice(1);
     const monitor = await restart(first, ROLE.monitor);
@@ -115,7 +115,7 @@ describe("a node that is started with another role", () => {
   });
 
   it("keeps its vote until the remaining servers have a majority", async () => {
-    const nodes = await cluster.found(3);
+    const nodes = await cluster.bootstrap(3);
     const [first, second, third] = nodes as [TestNode, TestNode, TestNode];
     await third.kill();
     await until(() => first.node.notReady === undefined && second.node.notReady === undefined);
@@ -132,7 +132,7 @@ describe("a node that is started with another role", () => {
   });
 
   it("keeps its vote if it is the only voter", async () => {
-    const [only] = (await cluster.found(1)) as [TestNode];
+    const [only] = (await cluster.bootstrap(1)) as [TestNode];
     const monitor = await restart(only, ROLE.monitor);
     await until(() => monitor.node.notReady === undefined);
     expect(await put(monitor, "k")).toBe(200);

@@ -12,7 +12,7 @@ export const bearer = ({ secret }: Pick<TestToken, "secret">) => ({ authorizatio
 /** Three members and a client node, with access control. */
 export async function securedCluster(parts: Partial<MemoryClusterParts> = {}) {
   const cluster = new MemoryCluster(parts);
-  const nodes = await cluster.found(3);
+  const nodes = await cluster.bootstrap(3);
   const root = (await request<TestToken>(nodes[0]!, "POST", "/token/bootstrap")).body.data;
   // Started earlier, its agent would get a lease, which would expire in the middle of a test for lack of a token.
   const client = await cluster.startClient(9, { peers: [1, 2, 3] });

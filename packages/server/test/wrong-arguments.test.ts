@@ -36,7 +36,7 @@ const SHARED_OPTIONS = {
 };
 const SET: Command = { type: "kvSet", pairs: [["color", "blue"]] };
 
-const disk = { fileSystem: new MemoryFileSystem(), folder: "/data", group: "g" };
+const disk = { fileSystem: new MemoryFileSystem(), directory: "/data", group: "g" };
 const log = new MemoryLogStore();
 const state = await openStore({ components: { logger }, options: { path: ":memory:" } });
 const fatal: unknown[] = [];
@@ -99,14 +99,14 @@ const TABLE: Record<string, (() => EdgeCall) | undefined> = {
   "IdentityFile.open": () => ({ args: [{ ...disk, rng }], call: (parts) => IdentityFile.open(parts) }),
   "IdentityFile.read": () => ({
     args: [disk.fileSystem, disk.folder],
-    call: (fileSystem, folder) => IdentityFile.read(fileSystem, folder),
+    call: (fileSystem, directory) => IdentityFile.read(fileSystem, directory),
   }),
   "IdentityFile.make": () => {
     const fileSystem = new MemoryFileSystem();
     fileSystem.makeDirectory("/made");
     const identity = { nodeId: ID, group: "g", clusterId: ID, accepted: PROPOSAL, logMade: true };
     return {
-      args: [{ fileSystem, folder: "/made", identity }],
+      args: [{ fileSystem, directory: "/made", identity }],
       call: (parts) => IdentityFile.make(parts),
       alsoRight: /accepted = null/,
     };

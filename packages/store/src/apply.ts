@@ -98,7 +98,7 @@ function applyCommand(state: State, stamped: StampedCommand, events: ChangeEvent
     caller = authorization && authorizedCaller(state, authorization, wallMs);
     requests.assertAcceptable(request);
     const returnsRecords = definition.returnsRecords?.(command) ?? false;
-    // Commands that only delete or release skip the check for room, so that an owner whose share is full can still free space.
+    // Commands that only delete or release skip the check for room, so that an owner whose quota is full can still free space.
     const needsRoom = returnsRecords || commandGrowth(command) !== "nothing";
     requests.makeRoom(caller, !needsRoom);
     if (needsRoom) requests.assertRoom(request, caller, returnsRecords);

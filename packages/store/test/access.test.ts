@@ -2,7 +2,7 @@ import { type Authorization, type Command, LIMITS, type Token } from "@dister/ty
 import { expect, test } from "vitest";
 import { decodeCommand, encodeCommand, type Store } from "../src/index.ts";
 import { commandEntry, drain, open } from "./harness.ts";
-import { temporaryFolder } from "./temporary-folder.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
 const add = (id: string, more: Partial<Token> = {}, isFirst = false): Command => ({
   type: "tokenAdd",
@@ -85,7 +85,7 @@ test("roles beyond the size of all tokens and roles are rejected", async () => {
 });
 
 test("tokens, roles, and the owners of leases survive a restart and a snapshot", async () => {
-  const path = temporaryFolder().file("state.db");
+  const path = temporaryDirectory().file("state.db");
   const store = await open(path);
   for (const command of [ROLE, add("a", { roles: ["r"] })]) await run(store, command);
   await run(store, { type: "txn", compare: [], then: [], else: [], ttlMs: 5_000 }, { token: "a", rulesIndex: 2 });

@@ -9,7 +9,7 @@ import { expect, test } from "vitest";
 import { FilePersister } from "../src/sqlite/persister.ts";
 import { EntryMaker } from "./check.ts";
 import { open, openReader, setEntry } from "./harness.ts";
-import { temporaryFolder } from "./temporary-folder.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
 const PACKAGE = join(import.meta.dirname, "..");
 
@@ -30,12 +30,12 @@ async function node(...args: string[]): Promise<string> {
 test("an open database is refused to this process, also through a link, and to another process until it is closed", {
   tags: "slow",
 }, async () => {
-  const folder = temporaryFolder();
-  const path = folder.file("state.db");
+  const directory = temporaryDirectory();
+  const path = directory.file("state.db");
   const store = await open(path);
-  symlinkSync(path, folder.file("link.db"));
+  symlinkSync(path, directory.file("link.db"));
   writeFileSync(`${path}.new`, "a database that the first store is writing");
-  for (const name of [path, folder.file("link.db")]) {
+  for (const name of [path, directory.file("link.db")]) {
     await expect(open(name)).rejects.toMatchObject({ code: "DISTER_ERR_LOCKED" });
   }
   expect(await node("--input-type=module", "-e", programFor(path))).toMatch(/^DISTER_ERR_LOCKED /);
@@ -47,9 +47,9 @@ test("an open database is refused to this process, also through a link, and to a
 test.each(["esm", "cjs"] as const)(
   "a store in a bundle of format %s says so before it creates a file",
   async (format) => {
-    const folder = temporaryFolder();
-    const outfile = folder.file(format === "esm" ? "bundle.mjs" : "bundle.cjs");
-    const stdin = { contents: programFor(folder.file("state.db")), resolveDir: PACKAGE };
+    const directory = temporaryDirectory();
+    const outfile = directory.file(format === "esm" ? "bundle.mjs" : "bundle.cjs");
+    const stdin = { contents: programFor(directory.file("state.db")), resolveDir: PACKAGE };
     buildSync({
       stdin,
       outfile,
@@ -60,9 +60,9 @@ test.each(["esm", "cjs"] as const)(
       logLevel: "silent",
     });
     // With this link, the bundle can find the driver, but still lacks the code of its thread.
-    symlinkSync(join(PACKAGE, "node_modules"), folder.file("node_modules"));
+    symlinkSync(join(PACKAGE, "node_modules"), directory.file("node_modules"));
     expect(await node(outfile)).toMatch(/^DISTER_ERR_CONFIG .* does not work inside a bundle/);
-    expect(existsSync(folder.file("state.db"))).toBe(false);
+    expect(existsSync(directory.file("state.db"))).toBe(false);
   },
 );
 
@@ -73,7 +73,7 @@ test("a store refuses a version of Node.js on which SQLite would crash the proce
 });
 
 test("a transaction fails if its thread ends between two writes, instead of committing the second write alone", async () => {
-  const path = temporaryFolder().file("state.db");
+  const path = temporaryDirectory().file("state.db");
   await (await open(path)).close();
   const started = new Promise<Worker>((resolve) => process.once("worker", resolve));
   const persister = new FilePersister({ path, digest: {} });
@@ -85,14 +85,14 @@ test("a transaction fails if its thread ends between two writes, instead of comm
 });
 
 test("a second close resolves only when the first one has saved the state", async () => {
-  const store = await open(temporaryFolder().file("state.db"));
+  const store = await open(temporaryDirectory().file("state.db"));
   await store.apply([setEntry(1, ["a", "1"])]);
   await Promise.race([store.close(), store.close()]);
   expect(store.durable().index).toBe(1);
 });
 
 test("close saves the entries before one that cannot be decoded, also while another connection reads the file", async () => {
-  const path = temporaryFolder().file("state.db");
+  const path = temporaryDirectory().file("state.db");
   const store = await open(path);
   const make = new EntryMaker();
   const reader = openReader(path);

@@ -1,7 +1,7 @@
 import { type Command, LIMITS, type PutOperation } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { commandEntry, open, transfer } from "./harness.ts";
-import { temporaryFolder } from "./temporary-folder.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
 const base64Of = (bytes: number): string => Buffer.alloc(bytes, 0xff).toString("base64");
 const put = (given: Pick<PutOperation, "value" | "encoding">): Command => ({
@@ -12,7 +12,7 @@ const put = (given: Pick<PutOperation, "value" | "encoding">): Command => ({
 });
 
 test("the largest value of bytes is stored, also as an earlier version, and survives a restart and a snapshot", async () => {
-  const path = temporaryFolder().file("state.db");
+  const path = temporaryDirectory().file("state.db");
   const store = await open(path);
   const copy = await open();
   const values = [LIMITS.valueBytesMax, LIMITS.valueBytesMax - 1].map(base64Of);

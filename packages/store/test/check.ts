@@ -15,7 +15,7 @@ import {
 import { test } from "vitest";
 import type { Store } from "../src/index.ts";
 import { commandEntry, membershipEntry, open, TIME_MS } from "./harness.ts";
-import { temporaryFolder } from "./temporary-folder.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
 /**
  * Runs a test with an empty store in a file and again in memory.
@@ -28,9 +28,9 @@ export function check(
   // A store in a file starts a thread, so the sample has a file for only one test in five.
   const places = [...new Set(sampleOf(["in a file", ...Array<string>(4).fill("in memory")], 1, crc32(name)))];
   test.for(places)(`${name} (%s)`, async (where) => {
-    const folder = temporaryFolder();
+    const directory = temporaryDirectory();
     let count = 0;
-    const another = () => open(where === "in memory" ? ":memory:" : folder.file(`${count++}.db`));
+    const another = () => open(where === "in memory" ? ":memory:" : directory.file(`${count++}.db`));
     await run(await another(), new EntryMaker(), another);
   });
 }

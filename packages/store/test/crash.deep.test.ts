@@ -6,11 +6,11 @@ import { beforeEach, describe, expect, test } from "vitest";
 import { type Store, stateHash } from "../src/index.ts";
 import { crashEntry, lastWrittenAt } from "./crash-entries.ts";
 import { open, openReader } from "./harness.ts";
-import { temporaryFolder } from "./temporary-folder.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
-let folder: ReturnType<typeof temporaryFolder>;
+let directory: ReturnType<typeof temporaryDirectory>;
 beforeEach(() => {
-  folder = temporaryFolder();
+  directory = temporaryDirectory();
 });
 
 /** A store that never crashes, for comparison at non-decreasing indexes. */
@@ -51,7 +51,7 @@ describe("P1: after kill -9", () => {
   }
 
   test("P1: after kill -9 during applying, checkpoints, and restores, position and data match", async () => {
-    const path = folder.file("state.db");
+    const path = directory.file("state.db");
     const rng = new SeededRng(11);
     const sound = await reference();
     let previous = 0;
@@ -77,7 +77,7 @@ describe("P1: after kill -9", () => {
 
 describe("P1, S7: after a power loss", () => {
   test("P1, S7: after a power loss with any truncation of the write-ahead log, the state has one position from durable to applied", async () => {
-    const path = folder.file("state.db");
+    const path = directory.file("state.db");
     const store = await open(path);
     await store.apply(Array.from({ length: 150 }, (_, at) => crashEntry(at + 1)));
     const durable = await store.checkpoint();
@@ -88,17 +88,17 @@ describe("P1, S7: after a power loss", () => {
       await store.checkpoint();
     }
     expect(store.durable().index).toBe(150);
-    for (const side of ["", "-wal"]) copyFileSync(`${path}${side}`, folder.file(`kept${side}`));
+    for (const side of ["", "-wal"]) copyFileSync(`${path}${side}`, directory.file(`kept${side}`));
     reader.close();
     await store.close();
 
-    const whole = statSync(folder.file("kept-wal")).size;
+    const whole = statSync(directory.file("kept-wal")).size;
     const sound = await reference();
     const found = new Set<number>();
     for (let size = 0; size <= whole; size += 2_999) {
-      const cut = folder.file(`cut-${size}.db`);
-      copyFileSync(folder.file("kept"), cut);
-      copyFileSync(folder.file("kept-wal"), `${cut}-wal`);
+      const cut = directory.file(`cut-${size}.db`);
+      copyFileSync(directory.file("kept"), cut);
+      copyFileSync(directory.file("kept-wal"), `${cut}-wal`);
       truncateSync(`${cut}-wal`, size);
       const reopened = await open(cut);
       expectOneState(reopened);
@@ -119,7 +119,7 @@ describe("S2: a crash while a snapshot replaces the database", () => {
       ["old.db", 3],
       ["new.db", 5],
     ] as const) {
-      const store = await open(folder.file(name));
+      const store = await open(directory.file(name));
       await store.apply(Array.from({ length: index }, (_, at) => crashEntry(at + 1)));
       await store.close();
     }
@@ -127,28 +127,28 @@ describe("S2: a crash while a snapshot replaces the database", () => {
 
   test("S2: a crash before the rename keeps the old state and removes the incoming one", async () => {
     await twoDatabases();
-    copyFileSync(folder.file("new.db"), folder.file("old.db.incoming"));
-    writeFileSync(folder.file("old.db.incoming-journal"), "left over");
-    const store = await open(folder.file("old.db"));
+    copyFileSync(directory.file("new.db"), directory.file("old.db.incoming"));
+    writeFileSync(directory.file("old.db.incoming-journal"), "left over");
+    const store = await open(directory.file("old.db"));
     expect(store.applied().index).toBe(3);
     expectOneState(store);
-    expect(existsSync(folder.file("old.db.incoming"))).toBe(false);
-    expect(existsSync(folder.file("old.db.incoming-journal"))).toBe(false);
+    expect(existsSync(directory.file("old.db.incoming"))).toBe(false);
+    expect(existsSync(directory.file("old.db.incoming-journal"))).toBe(false);
     await store.close();
   });
 
   test("S2: a crash during the stream keeps the old state", async () => {
     await twoDatabases();
-    writeFileSync(folder.file("old.db.incoming"), readFileSync(folder.file("new.db")).subarray(0, 5_000));
-    const store = await open(folder.file("old.db"));
+    writeFileSync(directory.file("old.db.incoming"), readFileSync(directory.file("new.db")).subarray(0, 5_000));
+    const store = await open(directory.file("old.db"));
     expect(store.applied().index).toBe(3);
     await store.close();
   });
 
   test("S2: a crash after the rename keeps the new state", async () => {
     await twoDatabases();
-    copyFileSync(folder.file("new.db"), folder.file("old.db"));
-    const store = await open(folder.file("old.db"));
+    copyFileSync(directory.file("new.db"), directory.file("old.db"));
+    const store = await open(directory.file("old.db"));
     expect(store.applied().index).toBe(5);
     expectOneState(store);
     await store.close();

@@ -14,7 +14,7 @@ import { emptyState, type State } from "../src/state.ts";
 import { TABLES } from "../src/tables.ts";
 import { someNode } from "./check.ts";
 import { commandEntry, open, setEntry, textOf } from "./harness.ts";
-import { temporaryFolder } from "./temporary-folder.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
 const MEMBER = {
   id: "0123456789abcdef",
@@ -55,7 +55,7 @@ const OLD = changesOfAllTables(1, "old");
 const NEW = changesOfAllTables(8, "new");
 const LAST = setEntry(15, ["small", "last"]);
 
-let folder: ReturnType<typeof temporaryFolder>;
+let directory: ReturnType<typeof temporaryDirectory>;
 let path: string;
 /** The database after the entries `OLD`. The one at `path` also has `NEW`. */
 let oldPath: string;
@@ -63,9 +63,9 @@ let oldPath: string;
 let files: { readonly old: Buffer; readonly new: Buffer } | undefined;
 
 beforeEach(async () => {
-  folder = temporaryFolder();
-  path = folder.file("state.db");
-  oldPath = folder.file("old");
+  directory = temporaryDirectory();
+  path = directory.file("state.db");
+  oldPath = directory.file("old");
   files ??= { old: await fileAfter(OLD), new: await fileAfter(NEW) };
   writeFileSync(oldPath, files.old);
   writeFileSync(path, files.new);
@@ -149,7 +149,7 @@ describe.each(sampleOf(Object.entries({ ...DAMAGE, "an old copy": () => copyFile
       await store.apply([more]);
       await store.close();
       expect(await stateHash(await open(path))).toBe(await hashAfter(...OLD, ...NEW, LAST, more));
-      expect(readdirSync(folder.path)).not.toContain("state.db.new");
+      expect(readdirSync(directory.path)).not.toContain("state.db.new");
     });
   },
 );

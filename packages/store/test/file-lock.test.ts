@@ -8,13 +8,13 @@ import { hasProc } from "@dister/testing/internal";
 import { isDisterError } from "@dister/types/internal";
 import { afterEach, beforeEach, expect, test } from "vitest";
 
-let folder: string;
+let directory: string;
 let path: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "dister-file-lock-"));
-  path = join(folder, "lock");
+  directory = mkdtempSync(join(tmpdir(), "dister-file-lock-"));
+  path = join(directory, "lock");
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Only `/proc` names the holder of a lock. */
 const shownPid = ({ pid }: { pid?: number | undefined }) => (hasProc() ? pid : 0);
@@ -33,12 +33,12 @@ test("a file lock excludes its own process and leaves an empty file for the owne
   const release = takeFileLock(path);
   // A failed attempt must not release the lock: closing a descriptor of a file releases the locks of its process.
   for (const _attempt of [1, 2]) expect(holder()).toBe(shownPid(process));
-  expect(readdirSync(folder)).toEqual(["lock"]);
+  expect(readdirSync(directory)).toEqual(["lock"]);
   expect(statSync(path)).toMatchObject({ size: 0 });
   expect(statSync(path).mode & 0o777).toBe(0o600);
   release();
   expect(holder()).toBeUndefined();
-  expect(readdirSync(folder)).toEqual(["lock"]);
+  expect(readdirSync(directory)).toEqual(["lock"]);
 });
 
 test("a file lock excludes other processes and ends with its process, also after kill -9", async () => {

@@ -22,18 +22,18 @@ import { readDigest } from "../src/sqlite/row-reader.ts";
 import { RowWriter } from "../src/sqlite/row-writer.ts";
 import { commandEntry, open, openReader, setEntry, TIME_MS, textOf, transfer } from "./harness.ts";
 import { instanceRow, serviceRow } from "./snapshot-records.ts";
-import { temporaryFolder } from "./temporary-folder.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
-let folder: ReturnType<typeof temporaryFolder>;
+let directory: ReturnType<typeof temporaryDirectory>;
 beforeEach(() => {
-  folder = temporaryFolder();
+  directory = temporaryDirectory();
 });
 
 const mode = (path: string) => (statSync(path).mode & 0o777).toString(8);
 
 describe("a database in a file", () => {
   test("a reopened database has the complete state, which is durable", async () => {
-    const path = folder.file("state.db");
+    const path = directory.file("state.db");
     const first = await open(path);
     await first.apply([setEntry(1, ["a", "1"]), setEntry(2, ["a", "2"])]);
     await first.close();
@@ -49,7 +49,7 @@ describe("a database in a file", () => {
   });
 
   test("X11: all files of a database are accessible to their owner only", async () => {
-    const path = folder.file("state.db");
+    const path = directory.file("state.db");
     const store = await open(path);
     await store.apply([setEntry(1, ["a", "1"])]);
     await store.outgoing(1);
@@ -68,27 +68,27 @@ describe("a database in a file", () => {
   });
 
   test("an aborted restore keeps the old database and leaves no files", async () => {
-    const path = folder.file("state.db");
+    const path = directory.file("state.db");
     const store = await open(path);
     await store.apply([setEntry(1, ["a", "1"])]);
     const sink = await store.restore({ index: 9, term: 1 }, NO_MEMBERSHIP);
     sink.abort();
     await expect(sink.write(new Uint8Array(20))).rejects.toMatchObject({ code: "DISTER_ERR_SNAPSHOT" });
     await store.close();
-    expect(readdirSync(folder.path)).toEqual(["state.db", "state.db.lock"]);
+    expect(readdirSync(directory.path)).toEqual(["state.db", "state.db.lock"]);
   });
 
   test("a reopened database has the restored state, and applying continues from there", async () => {
     const ahead = await open();
     await ahead.apply(Array.from({ length: 5 }, (_, at) => setEntry(at + 1, [`k${at}`, "1"])));
-    const path = folder.file("state.db");
+    const path = directory.file("state.db");
     const store = await open(path);
     await store.apply([setEntry(1, ["old", "1"])]);
     await transfer(ahead, store);
     await store.apply([setEntry(6, ["k5", "1"])]);
     await store.close();
     await ahead.close();
-    expect(readdirSync(folder.path)).toEqual(["state.db", "state.db.lock"]);
+    expect(readdirSync(directory.path)).toEqual(["state.db", "state.db.lock"]);
     const again = await open(path);
     expect(again.kvPage({ prefix: "", after: "", limit: 10 }).map((record) => record.key)).toEqual(
       [0, 1, 2, 3, 4, 5].map((at) => `k${at}`),
@@ -98,7 +98,7 @@ describe("a database in a file", () => {
   });
 
   test("a checkpoint is incomplete while another process reads, and complete afterwards", async () => {
-    const path = folder.file("state.db");
+    const path = directory.file("state.db");
     const store = await open(path);
     await store.apply([setEntry(1, ["a", "1"])]);
     await store.checkpoint();
@@ -110,7 +110,7 @@ describe("a database in a file", () => {
   });
 
   test("a snapshot that is being read does not delay a checkpoint", async () => {
-    const store = await open(folder.file("state.db"));
+    const store = await open(directory.file("state.db"));
     await store.apply([setEntry(1, ["a", "1"])]);
     const source = await store.snapshot();
     await store.apply([setEntry(2, ["a", "2"])]);
@@ -125,7 +125,7 @@ describe("P5: opening refuses", () => {
 
   /** Returns the file of a closed store with some keys. */
   async function soundFile(): Promise<Buffer> {
-    const path = folder.file("sound.db");
+    const path = directory.file("sound.db");
     const store = await open(path);
     await store.apply(Array.from({ length: 50 }, (_, at) => setEntry(at + 1, [`k${at}`, textOf(at, 500)])));
     await store.close();
@@ -135,7 +135,7 @@ describe("P5: opening refuses", () => {
 
   /** A closed database of the store, modified by `change`. */
   async function changed(change: (db: Database) => void): Promise<string> {
-    const path = folder.file("changed.db");
+    const path = directory.file("changed.db");
     soundBytes ??= await soundFile();
     writeFileSync(path, soundBytes, { mode: 0o600 });
     const db = openForWriting(path);
@@ -156,7 +156,7 @@ describe("P5: opening refuses", () => {
   });
 
   test("P5: opening rejects a foreign database and does not modify it", async () => {
-    const path = folder.file("foreign.db");
+    const path = directory.file("foreign.db");
     writeFileSync(path, "");
     const db = openForWriting(path);
     db.exec("CREATE TABLE theirs (a)");
@@ -167,19 +167,19 @@ describe("P5: opening refuses", () => {
   });
 
   test("P5: opening rejects other files and a missing directory", async () => {
-    const path = folder.file("text.db");
+    const path = directory.file("text.db");
     writeFileSync(path, "this is not a database, however long it may be".repeat(100));
     await refused(path, /not a database/);
-    await expect(open(folder.file("missing/state.db"))).rejects.toMatchObject({ code: "DISTER_ERR_DISK" });
-    mkdirSync(folder.file("folder.db"));
-    await expect(open(folder.file("folder.db"))).rejects.toMatchObject({ code: /DISTER_ERR_(STORE|DISK)/ });
+    await expect(open(directory.file("missing/state.db"))).rejects.toMatchObject({ code: "DISTER_ERR_DISK" });
+    mkdirSync(directory.file("directory.db"));
+    await expect(open(directory.file("directory.db"))).rejects.toMatchObject({ code: /DISTER_ERR_(STORE|DISK)/ });
   });
 
   test("P5: opening rejects a database with any page zeroed", async () => {
     const path = await changed(() => {});
     const bytes = readFileSync(path);
     for (let page = 1; page < bytes.length / 4096; page++) {
-      const damaged = folder.file(`damaged-${page}.db`);
+      const damaged = directory.file(`damaged-${page}.db`);
       copyFileSync(path, damaged);
       writeFileSync(damaged, Buffer.from(bytes).fill(0, page * 4096, (page + 1) * 4096));
       await refused(damaged, /./);
@@ -229,7 +229,7 @@ describe("P5: opening refuses", () => {
       [["lease", 2, encode(LEASE_TABLE.codec, { id: 1, ttlMs: 0 })]],
     ];
     for (const rows of cases) {
-      folder = temporaryFolder();
+      directory = temporaryDirectory();
       const path = await changed((db) => {
         const writer = new RowWriter(db, readDigest(db));
         writer.write(rows);
@@ -244,7 +244,7 @@ describe("P5: a failure of the store", () => {
   test("P5: a failed checkpoint stops the store, keeps the applied state readable, and leaves the old state on the disk", {
     tags: "slow",
   }, async () => {
-    const path = folder.file("state.db");
+    const path = directory.file("state.db");
     const store = await open(path);
     await store.apply([setEntry(1, ["a", "1"])]);
     await store.checkpoint();
@@ -266,7 +266,7 @@ describe("P5: a failure of the store", () => {
   });
 
   test("P5: an undecodable entry changes nothing, also not by earlier entries of its batch", async () => {
-    const store = await open(folder.file("state.db"));
+    const store = await open(directory.file("state.db"));
     await store.apply([setEntry(1, ["a", "1"])]);
     const received: unknown[] = [];
     store.onChange((event) => received.push(event));
@@ -285,7 +285,7 @@ describe("P5: a failure of the store", () => {
 test("a checkpoint while a restore replaces the database waits for the new one", async () => {
   const ahead = await open();
   await ahead.apply(Array.from({ length: 9 }, (_, at) => setEntry(at + 1, ["a", `${at + 1}`])));
-  const path = folder.file("state.db");
+  const path = directory.file("state.db");
   const store = await open(path);
   await store.apply([setEntry(1, ["a", "old"])]);
   await store.checkpoint();
@@ -316,7 +316,7 @@ test("a key with half of a surrogate pair is missing, even if U+FFFD exists", as
 });
 
 test("C3: an expired and reused request id has the newer outcome, also on a reopened node", async () => {
-  const path = folder.file("state.db");
+  const path = directory.file("state.db");
   const store = await open(path);
   const steady = await open();
   const nothing = { type: "kvDelete", keys: [] } as const;

@@ -5,7 +5,7 @@ import { encodeCommand, type Store } from "../src/index.ts";
 import { REQUEST_TABLE } from "../src/requests/table.ts";
 import { RecordSplitter } from "../src/snapshot/records.ts";
 import { commandEntry, drain, open, transfer } from "./harness.ts";
-import { temporaryFolder } from "./temporary-folder.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
 const set = (key: string): Command => ({ type: "kvSet", pairs: [[key, "v"]] });
 
@@ -34,7 +34,7 @@ const namesOf = (store: Store, key: string): string[] =>
   [...store.kvVersions(key), store.kv(key)!].map(({ owner = "-", author = "-" }) => `${owner} ${author}`);
 
 test("the owner of a key is its first writer with a token, and each version has its author", async () => {
-  const path = temporaryFolder().file("state.db");
+  const path = temporaryDirectory().file("state.db");
   const store = await withTokens(path);
   const copy = await open();
   for (const name of [undefined, "ann", "bob", undefined]) await run(store, set("k"), name);
@@ -47,8 +47,8 @@ test("the owner of a key is its first writer with a token, and each version has 
   for (const other of [copy, await open(path)]) expect(namesOf(other, "k")).toEqual(expected);
 });
 
-test("a message stays with its version, and counts towards the share of the owner", async () => {
-  const path = temporaryFolder().file("state.db");
+test("a message stays with its version, and counts towards the quota of the owner", async () => {
+  const path = temporaryDirectory().file("state.db");
   const store = await withTokens(path);
   const copy = await open();
   const put = (key: string, more: { message?: string; lease?: number }) =>
@@ -76,7 +76,7 @@ test("a message stays with its version, and counts towards the share of the owne
 });
 
 test("a key that outlives its lease keeps its owner, and a restart finds the keys of a lease", async () => {
-  const path = temporaryFolder().file("state.db");
+  const path = temporaryDirectory().file("state.db");
   const first = await withTokens(path);
   const lease = await run(first, { type: "leaseAdd", lease: { ttlMs: 0, keepsKeys: true } }, "bob");
   await run(first, { type: "txn", compare: [], then: [{ type: "put", key: "k", value: "", lease }], else: [] }, "ann");

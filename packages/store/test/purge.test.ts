@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import type { Store } from "../src/index.ts";
 import { openForWriting } from "../src/sqlite/database.ts";
 import { commandEntry, drain, open, transfer } from "./harness.ts";
-import { temporaryFolder } from "./temporary-folder.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
 const MARKER = "old-password";
 const PURGE: Command = { type: "kvPurge", keys: ["k"] };
@@ -29,9 +29,9 @@ test.each([
   ["a small replaced", MARKER, set("new")],
   ["a large deleted", MARKER.repeat(5_000), DELETE],
 ])("after a purge and a checkpoint, no file of the database contains %s value", async (_name, value, change) => {
-  const folder = temporaryFolder().path;
-  const path = join(folder, "state.db");
-  const files = () => readdirSync(folder).filter((name) => readFileSync(join(folder, name)).includes(MARKER));
+  const directory = temporaryDirectory().path;
+  const path = join(directory, "state.db");
+  const files = () => readdirSync(directory).filter((name) => readFileSync(join(directory, name)).includes(MARKER));
   const store = await open(path);
   await run(store, set(value), READ);
   await store.checkpoint();
@@ -89,7 +89,7 @@ test("a request whose results were erased is not applied again", async () => {
 });
 
 test("after a purge has shrunk the changes, they survive restarts unchanged", async () => {
-  const path = join(temporaryFolder().path, "state.db");
+  const path = join(temporaryDirectory().path, "state.db");
   let store = await open(path);
   await run(store, ...Array.from({ length: 40 }, () => set("x".repeat(8_000))), DELETE, PURGE);
   for (const value of ["old", "new", "newer"]) {

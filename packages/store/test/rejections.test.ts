@@ -3,7 +3,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { Rejection } from "../src/core/command.ts";
 import { KEY_COMMANDS } from "../src/keys/commands.ts";
 import { commandEntry, open, setEntry, transfer } from "./harness.ts";
-import { temporaryFolder } from "./temporary-folder.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
 const DELETE: Command = { type: "kvDelete", keys: ["a"] };
 
@@ -38,7 +38,7 @@ test("long texts of a rejection are cut, also within a surrogate pair, and can b
 });
 
 test("any other error of a command stops the store, and no checkpoint saves a part of its batch", async () => {
-  const path = temporaryFolder().file("state.db");
+  const path = temporaryDirectory().file("state.db");
   const store = await open(path);
   await store.apply([setEntry(1, ["a", "1"])]);
   const bug = new DisterError("DISTER_ERR_INVALID");

@@ -3,14 +3,14 @@ import { expect, test } from "vitest";
 import { stateHash } from "../src/index.ts";
 import { EntryMaker, filling, someNode } from "./check.ts";
 import { open, setEntry, transfer } from "./harness.ts";
-import { temporaryFolder } from "./temporary-folder.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
 const START = 7e11;
 const START_LOG_ID = logIdOf(START, 0);
 
 /** A state of every kind, with a holder of a lock and a waiting claim, after it was renumbered and opened again. */
 async function renumbered() {
-  const path = temporaryFolder().file("state.db");
+  const path = temporaryDirectory().file("state.db");
   const old = await open(path);
   const make = new EntryMaker();
   const lock = { type: "lock", name: "l", lease: NEW_LEASE, value: "", delayMs: 0, waits: true } as const;

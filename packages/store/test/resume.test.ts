@@ -4,15 +4,15 @@ import { LIMITS, type OutgoingSnapshot } from "@dister/types/internal";
 import { beforeEach, describe, expect, test } from "vitest";
 import type { Store } from "../src/index.ts";
 import { open, setEntry, textOf, transfer } from "./harness.ts";
-import { temporaryFolder } from "./temporary-folder.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
-let folder: ReturnType<typeof temporaryFolder>;
+let directory: ReturnType<typeof temporaryDirectory>;
 beforeEach(() => {
-  folder = temporaryFolder();
+  directory = temporaryDirectory();
 });
 const BLOCK = LIMITS.snapshotChunkBytes;
 
-const opened = (name: string): Promise<Store> => open(folder.file(name));
+const opened = (name: string): Promise<Store> => open(directory.file(name));
 
 /** A store with a snapshot of six chunks, and the chunks. */
 async function source(): Promise<{ store: Store; ready: OutgoingSnapshot; chunks: Uint8Array[] }> {
@@ -34,14 +34,14 @@ const restore = (store: Store, { position, membership, content }: OutgoingSnapsh
 
 /** Receives the first chunks and stops like a process that ends. */
 async function receiveSome(ready: OutgoingSnapshot, chunks: readonly Uint8Array[]): Promise<void> {
-  const store = await open(folder.file("state.db"));
+  const store = await open(directory.file("state.db"));
   const sink = await restore(store, ready);
   for (const chunk of chunks) await sink.write(chunk);
   await store.close();
 }
 
 function damage(name: string, at: number, bytes: Uint8Array): void {
-  const fd = openSync(folder.file(name), "r+");
+  const fd = openSync(directory.file(name), "r+");
   writeSync(fd, bytes, 0, bytes.length, at);
   closeSync(fd);
 }
@@ -57,7 +57,7 @@ describe("a transfer that ended with its process", () => {
     await sink.commit();
     expect(store.kv("k4")?.value).toBe(textOf(4, BLOCK));
     expect(store.applied()).toEqual(ready.position);
-    expect(readdirSync(folder.path).filter((name) => name.startsWith("state.db."))).toEqual(["state.db.lock"]);
+    expect(readdirSync(directory.path).filter((name) => name.startsWith("state.db."))).toEqual(["state.db.lock"]);
   });
 
   const damages: [what: string, chunks: number, harm: () => void][] = [
@@ -75,7 +75,7 @@ describe("a transfer that ended with its process", () => {
       "a fourth chunk truncated by a power loss",
       3,
       () => {
-        const fd = openSync(folder.file("state.db.incoming-chunks"), "r+");
+        const fd = openSync(directory.file("state.db.incoming-chunks"), "r+");
         ftruncateSync(fd, 4 * BLOCK + 77);
         closeSync(fd);
       },
@@ -105,23 +105,23 @@ describe("a transfer that ended with its process", () => {
     const sink = await store.restore({ ...ready.position, index: 99 }, ready.membership, ready.content);
     expect(sink.chunkCount).toBe(0);
     sink.abort();
-    await expect.poll(() => readdirSync(folder.path)).not.toContain("state.db.incoming-chunks");
+    await expect.poll(() => readdirSync(directory.path)).not.toContain("state.db.incoming-chunks");
     const again = await restore(store, ready);
     await again.write(chunks[0]!);
     again.suspend();
     await store.apply(Array.from({ length: 6 }, (_, at) => setEntry(at + 1, [`k${at}`, "by the log"])));
     await store.checkpoint();
-    expect(readdirSync(folder.path)).not.toContain("state.db.incoming-chunks");
+    expect(readdirSync(directory.path)).not.toContain("state.db.incoming-chunks");
   });
 
   test("S2: an interrupted transfer is removed at the start if the state is newer", async () => {
     const { ready, chunks } = await source();
     await receiveSome(ready, chunks.slice(0, 4));
-    const store = await open(folder.file("state.db"));
+    const store = await open(directory.file("state.db"));
     await store.apply(Array.from({ length: 5 }, (_, at) => setEntry(at + 1, [`k${at}`, "by the log"])));
     await store.close();
     await opened("state.db");
-    expect(readdirSync(folder.path)).not.toContain("state.db.incoming-chunks");
+    expect(readdirSync(directory.path)).not.toContain("state.db.incoming-chunks");
   });
 });
 
@@ -164,7 +164,7 @@ describe("an outgoing snapshot", () => {
     await ahead.apply(Array.from({ length: 9 }, (_, at) => setEntry(at + 1, [`a${at}`, "1"])));
     await transfer(ahead, store);
     await expect(read(ready, 0)).rejects.toMatchObject({ code: "DISTER_ERR_SNAPSHOT" });
-    expect(readdirSync(folder.path)).not.toContain("source.db.outgoing");
+    expect(readdirSync(directory.path)).not.toContain("source.db.outgoing");
   });
 });
 

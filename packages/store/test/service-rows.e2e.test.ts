@@ -5,11 +5,11 @@ import { encodeCommand, stateHash } from "../src/index.ts";
 import { openForWriting } from "../src/sqlite/database.ts";
 import { result } from "./check.ts";
 import { commandEntry, open, openReader, textOf, transfer } from "./harness.ts";
-import { temporaryFolder } from "./temporary-folder.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
-let folder: ReturnType<typeof temporaryFolder>;
+let directory: ReturnType<typeof temporaryDirectory>;
 beforeEach(() => {
-  folder = temporaryFolder();
+  directory = temporaryDirectory();
 });
 
 const COUNT = LIMITS.serviceNodesMax;
@@ -32,7 +32,7 @@ function status(to: 0 | 1, of: readonly string[]): Command {
 }
 
 test("a change of one instance writes the row of no other instance", async () => {
-  const path = folder.file("state.db");
+  const path = directory.file("state.db");
   const store = await open(path);
   await store.apply([commandEntry(1, { type: "serviceSet", services: [config] })]);
   await store.checkpoint();
@@ -54,7 +54,7 @@ test("a change of one instance writes the row of no other instance", async () =>
 });
 
 test("a deleted service leaves no rows, whichever command deletes it", async () => {
-  const path = folder.file("state.db");
+  const path = directory.file("state.db");
   const one = (name: string): ServiceConfig => ({ ...config, name, node: [config.node[0]!] });
   let store = await open(path);
   await store.apply([
@@ -68,7 +68,7 @@ test("a deleted service leaves no rows, whichever command deletes it", async () 
 });
 
 test("a status change in a service with 10,000 instances writes a few pages", async () => {
-  const path = folder.file("state.db");
+  const path = directory.file("state.db");
   const written = () => statSync(`${path}-wal`).size;
   let store = await open(path);
   expect(DEFINITION_BYTES).toBeGreaterThan(LIMITS.serviceBytesMax - 400_000);
@@ -88,7 +88,7 @@ test("a status change in a service with 10,000 instances writes a few pages", as
 });
 
 test("10,000 instances with their states are unchanged after a restart and a snapshot", async () => {
-  const path = folder.file("state.db");
+  const path = directory.file("state.db");
   let store = await open(path);
   // All but one fail, some are draining or in maintenance, so that every kind of state exists.
   await store.apply([
@@ -107,7 +107,7 @@ test("10,000 instances with their states are unchanged after a restart and a sna
   expect(store.service("web")).toEqual(before);
   expect(await stateHash(store)).toBe(hash);
 
-  const restored = await open(folder.file("restored.db"));
+  const restored = await open(directory.file("restored.db"));
   await transfer(store, restored);
   expect(restored.service("web")).toEqual(before);
   expect(await stateHash(restored)).toBe(hash);

@@ -9,11 +9,11 @@ import { INSTANCE_TABLE, SERVICE_TABLE } from "../src/services/table.ts";
 import { encodeRecord } from "../src/snapshot/records.ts";
 import { open, setEntry, writeAll } from "./harness.ts";
 import { chunksOf, headerRecord, instanceRow, rowRecord, serviceRow, session } from "./snapshot-records.ts";
-import { temporaryFolder } from "./temporary-folder.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
-let folder: ReturnType<typeof temporaryFolder>;
+let directory: ReturnType<typeof temporaryDirectory>;
 beforeEach(() => {
-  folder = temporaryFolder();
+  directory = temporaryDirectory();
 });
 
 const position = { index: 9, term: 1 };
@@ -64,7 +64,7 @@ const refused: [what: string, rows: Buffer[], reason: string][] = [
 
 for (const [what, rows, reason] of refused) {
   test(`S2: a snapshot with ${what} is rejected, and the old state remains in use`, async () => {
-    const path = folder.file("state.db");
+    const path = directory.file("state.db");
     const store = await open(path);
     await store.apply([setEntry(1, ["mine", "1"])]);
     const sink = await store.restore(position, NO_MEMBERSHIP);
@@ -83,7 +83,7 @@ for (const [what, rows, reason] of refused) {
 }
 
 test("a failure of the thread that writes a snapshot keeps the old state, and the next transfer works", async () => {
-  const path = folder.file("state.db");
+  const path = directory.file("state.db");
   const store = await open(path);
   await store.apply([setEntry(1, ["mine", "1"])]);
   const chunks = snapshotOf([kv("a")]);
@@ -93,7 +93,7 @@ test("a failure of the thread that writes a snapshot keeps the old state, and th
   // The thread starts several turns after the file is created.
   while (!existsSync(`${path}.incoming`)) await setImmediate();
   rmSync(`${path}.incoming`);
-  symlinkSync(folder.file("missing/state.db"), `${path}.incoming`);
+  symlinkSync(directory.file("missing/state.db"), `${path}.incoming`);
   await expect(committed).rejects.toThrow(`${path}.incoming`);
   expect(store.kv("mine")?.value).toBe("1");
   await writeAll(await store.restore(position, NO_MEMBERSHIP), chunks);
@@ -101,7 +101,7 @@ test("a failure of the thread that writes a snapshot keeps the old state, and th
 });
 
 test("a restored rejection has its code, message, and details", async () => {
-  const store = await open(folder.file("state.db"));
+  const store = await open(directory.file("state.db"));
   const sink = await store.restore(position, NO_MEMBERSHIP);
   const error = { code: "DISTER_ERR_INVALID", message: "no", details: { field: "f", got: 1 } } as const;
   await writeAll(sink, snapshotOf([rowRecord(REQUEST_TABLE, session("a", { logId: 5, changed: 0, error }))]));

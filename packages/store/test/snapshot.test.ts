@@ -3,7 +3,7 @@ import { LIMITS, NO_MEMBERSHIP } from "@dister/types/internal";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { stateHash } from "../src/index.ts";
 import { commandEntry, drain, membershipEntry, open, setEntry, TIME_MS, textOf, transfer } from "./harness.ts";
-import { temporaryFolder } from "./temporary-folder.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
 // Written by hand according to docs/formats/snapshot.md, which has the same bytes: one key, one request, no service.
 const GOLDEN = [
@@ -103,7 +103,7 @@ describe("restoring", () => {
   test("in every turn between the replacement of the file and the reset, the file has no number", async () => {
     const source = await open();
     await source.apply([setEntry(1, ["a", "1"])]);
-    const path = temporaryFolder().file("state.db");
+    const path = temporaryDirectory().file("state.db");
     const store = await open(path);
     const { ino } = statSync(path);
     const seen = new Set<number | undefined>();

@@ -9,7 +9,7 @@ import * as internal from "../src/internal.ts";
 import { backupStream, STATE_VERSION } from "../src/internal.ts";
 import { someMembership } from "./check.ts";
 import { drain, membershipEntry, open, setEntry } from "./harness.ts";
-import { temporaryFolder } from "./temporary-folder.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
 const api = { ...entry, ...internal };
 /** These get only commands that the server has validated, and trust their arguments. */
@@ -119,7 +119,7 @@ const FUNCTIONS: Record<string, () => unknown[] | Promise<unknown[]>> = {
     { requestId: "r", timeMs: 1, wallMs: 1, authorization: { token: "t", rulesIndex: 1 }, command: READ },
   ],
   inspectBackup: async () => [await backupOf(await FUNCTIONS["backupStream"]!())],
-  moveDatabaseAside: () => [temporaryFolder().file("state.db")],
+  moveDatabaseAside: () => [temporaryDirectory().file("state.db")],
   olderStateError: () => ["the state", MEMBERSHIP],
   openStore: () => [
     {
@@ -130,7 +130,7 @@ const FUNCTIONS: Record<string, () => unknown[] | Promise<unknown[]>> = {
   restoreBackup: async () => [...(await FUNCTIONS["inspectBackup"]!()), await open(), ["secret"]],
   startIndex: () => [{ index: 1, dataMs: 1.8e12, nowMs: 1.8e12, above: 1 }],
   stateHash: async () => [await smallStore()],
-  takeFileLock: () => [temporaryFolder().file("lock")],
+  takeFileLock: () => [temporaryDirectory().file("lock")],
 };
 
 /** Calls an exported function, and uses its result as far as is needed to show that it works. */
@@ -153,7 +153,7 @@ test.each(Object.entries(FUNCTIONS))("%s works or is refused with every wrong va
   await use(name, right);
   const source = await smallStore();
   for (const { args, change } of wrongCalls(right)) {
-    // A short text is a right path, and would create a file in the working folder.
+    // A short text is a right path, and would create a file in the working directory.
     if (["takeFileLock", "moveDatabaseAside"].includes(name) && /= (7|hello) /.test(change)) continue;
     // A snapshot can be read only once.
     const fresh = name === "backupStream" && args[0] === right[0] ? args.with(0, await source.snapshot()) : args;
@@ -163,7 +163,7 @@ test.each(Object.entries(FUNCTIONS))("%s works or is refused with every wrong va
 
 /** A store in a file, and its keys in a map. */
 class ModeledStore {
-  readonly #path = temporaryFolder().file("state.db");
+  readonly #path = temporaryDirectory().file("state.db");
   readonly #keys = new Map<string, string>();
   #store!: Store;
   next = 1;

@@ -9,11 +9,15 @@ const request = (cut = () => {}): RoutedRequest => ({ start() {}, reject() {}, c
 
 /** Returns a stage on which the one process runs the trial `v2`, without a standby. */
 async function onTrial(shared: Partial<Program> = {}) {
-  const scene = await serving({ count: 1, ...shared });
-  await scene.want({ stored: scene.v1, trial: scene.version("v2") });
-  scene.launcher.running[0]!.become("exits");
-  await scene.pass(1);
-  return { ...scene, process: () => scene.launcher.running.at(-1)!, trial: () => scene.supervisor.status.trial! };
+  const scenario = await serving({ count: 1, ...shared });
+  await scenario.want({ stored: scenario.v1, trial: scenario.version("v2") });
+  scenario.launcher.running[0]!.become("exits");
+  await scenario.pass(1);
+  return {
+    ...scenario,
+    process: () => scenario.launcher.running.at(-1)!,
+    trial: () => scenario.supervisor.status.trial!,
+  };
 }
 
 describe("a busy process", () => {

@@ -7,11 +7,11 @@ import { JUDGING, serving } from "./stage.ts";
 
 /** Returns a stage on which `v1` serves, with the wishes for the trial and the bake of `v2`. */
 async function beforeTrial(program: Partial<Program> = {}) {
-  const scene = await serving(program);
-  const { v1, launcher } = scene;
-  const v2 = scene.version("v2");
+  const scenario = await serving(program);
+  const { v1, launcher } = scenario;
+  const v2 = scenario.version("v2");
   return {
-    ...scene,
+    ...scenario,
     trial: { stored: v1, trial: v2, judging: JUDGING },
     bake: (need?: "pages" | "comparison"): DesiredState => ({
       stored: v2,
@@ -32,10 +32,10 @@ async function beforeTrial(program: Partial<Program> = {}) {
 }
 
 async function committed(program: Partial<Program>, need?: "pages") {
-  const scene = await beforeTrial(program);
-  await scene.want(scene.trial, 5);
-  await scene.want(scene.bake(need), 1);
-  return scene;
+  const scenario = await beforeTrial(program);
+  await scenario.want(scenario.trial, 5);
+  await scenario.want(scenario.bake(need), 1);
+  return scenario;
 }
 
 test("the patterns of a version name the routes from its promotion on, and not during its trial", async () => {
@@ -143,19 +143,19 @@ describe.for([2, 3, 4, 5, 6, 7, 8])("a trial with %i processes", (count) => {
   /** Runs a trial, and checks the rules after each step of the clock. Returns whether the switch was complete. */
   async function run(maxSurge: number, undoStep: number): Promise<boolean> {
     // Checks are rare, which keeps the many runs quick. A start is still noticed within one step.
-    const scene = await beforeTrial({ count, maxSurge, checkIntervalMs: 10_000 });
-    const { launcher, supervisor, clock, route, router } = scene;
+    const scenario = await beforeTrial({ count, maxSurge, checkIntervalMs: 10_000 });
+    const { launcher, supervisor, clock, route, router } = scenario;
     launcher.scripts["v1"] = { startMs: 500, stopMs: 500 };
     launcher.scripts["v2"] = { startMs: 500, stopMs: 500 };
     // The first processes have stopped at once, so replace them by ones that take their time.
-    scene.make("v1", "finishes");
-    await scene.pass(1.5);
+    scenario.make("v1", "finishes");
+    await scenario.pass(1.5);
     let slack = 0;
     const step = async (): Promise<void> => {
       const requests = Array.from({ length: count }, newRequest);
       for (const request of requests) router.submit(request);
       await clock.pass(250, 250);
-      const where = `maxSurge ${maxSurge}, undo at ${undoStep}: ${scene.numbers()}`;
+      const where = `maxSurge ${maxSurge}, undo at ${undoStep}: ${scenario.numbers()}`;
       const alive = supervisor.status.processes.filter(({ state }) => state === "serving" || state === "draining");
       const lost = requests.filter(({ port }) => !alive.some(({ pid }) => pid === port));
       expect(lost, where).toEqual([]);
@@ -169,18 +169,18 @@ describe.for([2, 3, 4, 5, 6, 7, 8])("a trial with %i processes", (count) => {
       const ports = routing.kind === "forward" ? [...routing.ports, ...routing.overflow!] : [];
       expect(ports.length, where).toBeGreaterThanOrEqual(count - slack);
     };
-    supervisor.want({ ...scene.trial, step: "compare" });
+    supervisor.want({ ...scenario.trial, step: "compare" });
     for (let at = 0; at < undoStep; at++) {
-      if (at === 2) supervisor.want(scene.trial);
+      if (at === 2) supervisor.want(scenario.trial);
       await step();
     }
     const hasSwitched = supervisor.status.trial?.step === "switch";
     // If the first of two slots is between its processes, an undo leaves it without help, so it starts at once.
     if (count === 2 && maxSurge === 1 && supervisor.status.processes[0]!.state !== "serving") slack = 1;
-    supervisor.want({ stored: scene.v1 });
+    supervisor.want({ stored: scenario.v1 });
     const wanted = Array.from({ length: count }, (_, at) => `${at + 1}:v1`).join(" ");
-    for (let at = 0; at < 40 && scene.numbers() !== wanted; at++) await step();
-    expect(scene.numbers()).toBe(wanted);
+    for (let at = 0; at < 40 && scenario.numbers() !== wanted; at++) await step();
+    expect(scenario.numbers()).toBe(wanted);
     return hasSwitched;
   }
 
@@ -225,9 +225,9 @@ test.for(["start", "compare", "switch"] as const)(
 
 describe.for(["compare", "switch"] as const)("at the step %s, a trial", (step) => {
   async function onTrial() {
-    const scene = await beforeTrial({ count: 1 });
-    await scene.want({ ...scene.trial, step }, 3);
-    return { ...scene, status: () => scene.supervisor.status.trial! };
+    const scenario = await beforeTrial({ count: 1 });
+    await scenario.want({ ...scenario.trial, step }, 3);
+    return { ...scenario, status: () => scenario.supervisor.status.trial! };
   }
 
   test("outlasts an outage that fails the checks of both versions", async () => {
@@ -294,11 +294,11 @@ test("a crash does not end a trial if the old version crashes often too", async 
 describe("a process that uses too much memory", () => {
   const MIB = 2 ** 20;
   async function leaking(need?: "pages") {
-    const scene = await beforeTrial({ count: 1, memoryBytesMax: 100 * MIB });
-    scene.launcher.scripts["v2"] = { memoryBytes: 50 * MIB };
-    await scene.want(scene.trial, 5);
-    await scene.want(scene.bake(need), 1);
-    return { ...scene, leaker: scene.launcher.running.at(-1)! };
+    const scenario = await beforeTrial({ count: 1, memoryBytesMax: 100 * MIB });
+    scenario.launcher.scripts["v2"] = { memoryBytes: 50 * MIB };
+    await scenario.want(scenario.trial, 5);
+    await scenario.want(scenario.bake(need), 1);
+    return { ...scenario, leaker: scenario.launcher.running.at(-1)! };
   }
 
   test.for([undefined, "pages"] as const)(

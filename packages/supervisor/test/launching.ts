@@ -21,7 +21,7 @@ export function specOf(program: Partial<Program>, variables: ProcessSpec["variab
 }
 
 /** Makes a directory that is removed after the test. Returns a function that gives the paths in it. */
-export function temporaryFolder(): (...names: string[]) => string {
+export function temporaryDirectory(): (...names: string[]) => string {
   const root = realpathSync(mkdtempSync(join(tmpdir(), "dister-supervisor-")));
   onTestFinished(() => rmSync(root, { recursive: true, maxRetries: 5 }));
   return (...names) => join(root, ...names);

@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, linkSync, mkdirSync, readdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { Child, hasProc } from "@dister/testing/internal";
 import { describe, expect, test } from "vitest";
-import { temporaryFolder } from "./launching.ts";
+import { temporaryDirectory } from "./launching.ts";
 
 const canMount = spawnSync("unshare", ["--mount", "true"]).status === 0;
 
@@ -38,7 +38,7 @@ describe.runIf(hasProc())("without descriptors", () => {
         if (count > 50) throw new Error("descriptors have leaked");
       }
       console.log(...codes);`;
-    expect(await outputOf(LIMITED, script, temporaryFolder()())).toBe("EMFILE");
+    expect(await outputOf(LIMITED, script, temporaryDirectory()())).toBe("EMFILE");
   });
 
   test("a tree does not count as ended, and its stop goes on when descriptors are back", async () => {
@@ -54,13 +54,13 @@ describe.runIf(hasProc())("without descriptors", () => {
       console.log(await Promise.race([orphaned.ended, delay(200, "alive")]));
       free(100);
       console.log(String(await stopping), String(await orphaned.stop()));`;
-    expect(await outputOf(LIMITED, script, temporaryFolder()())).toBe("alive\n129 143");
+    expect(await outputOf(LIMITED, script, temporaryDirectory()())).toBe("alive\n129 143");
   });
 });
 
 describe.runIf(hasProc())("the removal of a release", () => {
   function setUp() {
-    const path = temporaryFolder();
+    const path = temporaryDirectory();
     for (const name of [".dister", "shared"]) mkdirSync(path(name));
     writeFileSync(path("shared", "photo"), "", { mode: 0o444 });
     return path;

@@ -5,8 +5,8 @@ import { JUDGING, serving, stage } from "./stage.ts";
 
 /** Returns a stage on which `v1` serves, and the wish for a trial of `v2` with a canary. */
 async function withTrial(...program: Parameters<typeof serving>) {
-  const scene = await serving(...program);
-  return { ...scene, trial: { stored: scene.v1, trial: scene.version("v2"), judging: JUDGING } };
+  const scenario = await serving(...program);
+  return { ...scenario, trial: { stored: scenario.v1, trial: scenario.version("v2"), judging: JUDGING } };
 }
 
 describe("extra processes", () => {

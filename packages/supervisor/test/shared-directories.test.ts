@@ -5,13 +5,13 @@ import { hasProc } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { ProcessSpec, Program } from "../src/core/program.ts";
 import { ReleaseDirectory } from "../src/processes/release-directory.ts";
-import { launcherOf, NEVER, specOf, temporaryFolder } from "./launching.ts";
+import { launcherOf, NEVER, specOf, temporaryDirectory } from "./launching.ts";
 
 const DATA = ["var/data"];
 
 /** A machine whose releases lie in one directory. @param fetch - null if the test provides the releases. */
 function machine(fetch: string | null = "true") {
-  const path = temporaryFolder();
+  const path = temporaryDirectory();
   const version = (RELEASE: string, shared: string[] = [], program: Partial<Program> = {}) => {
     const releases = { fetch: fetch ?? undefined, fetchTimeoutMs: 600_000, keepCount: 2, shared };
     return specOf({ cwd: path("$RELEASE"), strategy: "recreate", releases, ...program }, { RELEASE });
@@ -197,7 +197,7 @@ function startAndDie(spec: ProcessSpec, changeCount: number) {
 test.for(["COMMIT", "RELEASE"])(
   "a removed release of a branch that has moved never gets the newer code, by %s",
   async (variable) => {
-    const remote = temporaryFolder()("remote");
+    const remote = temporaryDirectory()("remote");
     const git = (...args: string[]) =>
       spawnSync("git", ["-c", "user.name=a", "-c", "user.email=a@b.invalid", ...args], { encoding: "utf8" }).stdout;
     const { web, version, path } = machine(`git clone -q ${remote} . && git checkout -q "$${variable}"`);

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { hasProc, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { startTree } from "../src/processes/process-tree.ts";
-import { launcherOf, specOf, temporaryFolder } from "./launching.ts";
+import { launcherOf, specOf, temporaryDirectory } from "./launching.ts";
 
 /** It dies of a second signal, and of a closed output. */
 const WORKER = `const fs = require("node:fs");
@@ -20,7 +20,7 @@ fs.writeFileSync(name + ".up", "");
 setInterval(() => {}, 1000);`;
 
 async function start(shell: string, script: string, graceMs = 600_000) {
-  const path = temporaryFolder();
+  const path = temporaryDirectory();
   writeFileSync(path("worker.cjs"), WORKER);
   const env = { PATH: process.env["PATH"], W: `${process.execPath} worker.cjs` };
   const tree = await startTree([shell, "-c", script], { env, cwd: path(), stdin: "ignore", output: "ignore", graceMs });
@@ -98,7 +98,7 @@ describe.runIf(hasProc())("a script that traps the stop signal", () => {
   const WITNESS = "trap ': > signaled; exit' TERM; : > witness.up; while :; do sleep 0.05; done";
 
   async function logAfterStop(shell: string, command: string, port: "none" | "free"): Promise<string> {
-    const path = temporaryFolder();
+    const path = temporaryDirectory();
     const SCRIPT = `exec > log; trap 'over=1' TERM; until [ $over ]; do ${command}; done; echo stopped`;
     const line = `sh -c "$WITNESS" & ${shell} -c "$SCRIPT"; wait`;
     const spec = specOf({ command: ["sh", "-c", line], port, stopTimeoutMs: 3_600_000 }, { JOB, WITNESS, SCRIPT });

@@ -112,8 +112,8 @@ export function stage(shared: Partial<Program> = {}, saved?: ProcessSpec) {
 
 /** Returns a stage on which the processes of `v1` serve. */
 export async function serving(shared: Partial<Program> = {}) {
-  const scene = stage(shared);
-  const v1 = scene.version("v1");
-  await scene.want({ stored: v1 }, 2);
-  return { ...scene, v1 };
+  const scenario = stage(shared);
+  const v1 = scenario.version("v1");
+  await scenario.want({ stored: v1 }, 2);
+  return { ...scenario, v1 };
 }

@@ -6,11 +6,11 @@ import { serving, stage } from "./stage.ts";
 
 /** Starts a trial whose process answers its check with a status, from 1 s after its start. */
 async function trialWith(status: number, program: Partial<Program> = {}) {
-  const scene = await serving({ count: 1, strategy: "recreate", ...program });
-  scene.launcher.scripts["v2"] = { behavior: "fails", status };
-  await scene.want({ stored: scene.v1, trial: scene.version("v2") }, 0);
-  scene.turns[0]?.grant();
-  return { ...scene, refusal: () => scene.supervisor.status.trial!.refusal };
+  const scenario = await serving({ count: 1, strategy: "recreate", ...program });
+  scenario.launcher.scripts["v2"] = { behavior: "fails", status };
+  await scenario.want({ stored: scenario.v1, trial: scenario.version("v2") }, 0);
+  scenario.turns[0]?.grant();
+  return { ...scenario, refusal: () => scenario.supervisor.status.trial!.refusal };
 }
 
 test("the report of a starting process has the last result of its check at once", async () => {

@@ -128,9 +128,9 @@ describe("a stored version", () => {
 
 describe("a rollback", () => {
   async function harmed(count: number) {
-    const scene = await serving({ count });
-    await scene.want({ stored: scene.version("v2") }, 70);
-    return { ...scene, back: { stored: { ...scene.v1, label: "back", isRollback: true } } };
+    const scenario = await serving({ count });
+    await scenario.want({ stored: scenario.version("v2") }, 70);
+    return { ...scenario, back: { stored: { ...scenario.v1, label: "back", isRollback: true } } };
   }
 
   test("takes the ordinary requests from the harmful version as soon as its first batch serves", async () => {

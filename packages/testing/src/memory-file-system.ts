@@ -56,11 +56,11 @@ export class MemoryFileSystem implements FileSystem {
   }
 
   makeDirectory(path: string): void {
-    let folder = this.#root;
+    let directory = this.#root;
     for (const name of partsOf(path)) {
-      const found = folder.names.get(name);
+      const found = directory.names.get(name);
       if (found instanceof MemoryInode) throw this.#failure("makeDirectory", path, "not a directory");
-      folder = found ?? folder.add(name, new Directory());
+      directory = found ?? directory.add(name, new Directory());
     }
   }
 
@@ -84,29 +84,29 @@ export class MemoryFileSystem implements FileSystem {
     }
     if (found !== undefined) throw this.#failure("create", path, "already exists");
     this.#operate("create", path);
-    const { folder, name } = this.#place(path);
-    return this.#handle(path, folder.add(name, new MemoryInode()), true);
+    const { directory, name } = this.#place(path);
+    return this.#handle(path, directory.add(name, new MemoryInode()), true);
   }
 
   remove(path: string): void {
     this.#operate("remove", path);
-    const { folder, name } = this.#place(path);
-    const inode = folder.names.get(name);
+    const { directory, name } = this.#place(path);
+    const inode = directory.names.get(name);
     if (!(inode instanceof MemoryInode)) throw this.#failure("remove", path, "no such file");
     this.#usedBytes -= inode.allocatedBytes;
-    folder.apply({ kind: "remove", name });
+    directory.apply({ kind: "remove", name });
   }
 
   rename(from: string, to: string): void {
     this.#operate("rename", from);
     const source = this.#place(from);
     const target = this.#place(to);
-    invariant(source.folder === target.folder, "a rename stays in its directory");
-    const inode = source.folder.names.get(source.name);
+    invariant(source.directory === target.directory, "a rename stays in its directory");
+    const inode = source.directory.names.get(source.name);
     if (!(inode instanceof MemoryInode)) throw this.#failure("rename", from, "no such file");
-    const replaced = target.folder.names.get(target.name);
+    const replaced = target.directory.names.get(target.name);
     if (replaced instanceof MemoryInode) this.#usedBytes -= replaced.allocatedBytes;
-    source.folder.apply({ kind: "rename", name: source.name, to: target.name, inode });
+    source.directory.apply({ kind: "rename", name: source.name, to: target.name, inode });
   }
 
   syncDirectory(path: string): void {
@@ -205,11 +205,11 @@ export class MemoryFileSystem implements FileSystem {
     return found;
   }
 
-  #place(path: string): { folder: Directory; name: string } {
+  #place(path: string): { directory: Directory; name: string } {
     const names = partsOf(path);
     const name = names.pop();
     invariant(name !== undefined, "a file has a name");
-    return { folder: this.#directory(names.join("/")), name };
+    return { directory: this.#directory(names.join("/")), name };
   }
 
   #alive(): void {

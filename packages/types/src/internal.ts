@@ -1,6 +1,15 @@
 /** All that dister's own packages share. Only the part that `index.ts` exports again is promised to users. */
 export type { AccessCommand, OwnerEndCommand } from "./access/commands.ts";
 export {
+  type Amounts,
+  byResource,
+  fullness,
+  type OwnerUsage,
+  RESOURCE_NAMES,
+  RESOURCES,
+  type Resource,
+} from "./access/quotas.ts";
+export {
   type Access,
   type AccessRole,
   ANONYMOUS,
@@ -17,15 +26,6 @@ export {
   type Token,
   type TokenView,
 } from "./access/records.ts";
-export {
-  type Amounts,
-  byResource,
-  fullness,
-  type OwnerUsage,
-  RESOURCE_NAMES,
-  RESOURCES,
-  type Resource,
-} from "./access/shares.ts";
 export { newTokenSecret, tokenIdOf } from "./access/token-secret.ts";
 export type { Finding, ProblemType } from "./admin/node-problems.ts";
 export { NODE_PROBLEMS, QUOTA_WARNING_PART, SEVERITIES } from "./admin/node-problems.ts";
@@ -265,7 +265,7 @@ export {
 } from "./services/records.ts";
 export { registrationNeeds } from "./services/registration-needs.ts";
 export type { ServiceReport } from "./services/schemas.ts";
-export type { FileInstance, FolderContent } from "./services/service-folder.ts";
+export type { DirectoryContent, FileInstance } from "./services/service-directory.ts";
 export type { InstanceConfig, ServiceConfig } from "./services/service-schema.ts";
 export { hasSettings } from "./services/service-settings.ts";
 export { joinMeta, joinTags, splitMeta, splitTags } from "./services/tags.ts";

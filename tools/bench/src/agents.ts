@@ -27,7 +27,7 @@ const INTERVAL_MS = 10_000;
 const STARTS_AT_ONCE = 10;
 const DISTERD = join(import.meta.dirname, "../../../apps/daemon/dist/disterd.cjs");
 
-const folder = mkdtempSync(join(tmpdir(), "dister-bench-"));
+const directory = mkdtempSync(join(tmpdir(), "dister-bench-"));
 const system = await System.dister("dister");
 const client = connect({ urls: system.ports.map((port) => `http://127.0.0.1:${port}`), transport: "http" });
 const nodes: RunningNode[] = [];
@@ -43,14 +43,14 @@ try {
   await Promise.all([client.close(), ...nodes.map((node) => node.stop())]);
   target.close();
   await system.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 }
 
 async function measureIdleAgent(): Promise<void> {
   const [raft, repl, api, consul, dns] = await reservePorts(5);
   const flags = [
     ...["--Role=client", "--Name=idle", `--Peers=${system.peers.join()}`, "--Ip=127.0.0.1", "--Listen=127.0.0.1"],
-    ...[`--SavePath=${folder}/idle`, `--LogPath=${folder}/idle-log`, `--RaftPort=${raft}`, `--ReplPort=${repl}`],
+    ...[`--SavePath=${directory}/idle`, `--LogPath=${directory}/idle-log`, `--RaftPort=${raft}`, `--ReplPort=${repl}`],
     ...[`--ApiPort=${api}`, `--ConsulPort=${consul}`, `--DnsPort=${dns}`],
   ];
   const daemon = spawn(process.execPath, [DISTERD, ...flags], { stdio: ["ignore", "ignore", "inherit"] });
@@ -97,7 +97,7 @@ async function startAgent(name: string, port: number): Promise<void> {
   const node = await createNode({
     Role: "client",
     Name: name,
-    SavePath: join(folder, name),
+    SavePath: join(directory, name),
     Peers: [...system.peers],
     Ip: "127.0.0.1",
     Listen: "127.0.0.1",

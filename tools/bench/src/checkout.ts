@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
-/** Checks out a commit in a temporary folder, and installs its packages. Disposing of the result removes the folder. */
+/** Checks out a commit in a temporary directory, and installs its packages. Disposing of the result removes the directory. */
 export function checkOut(commit: string): Disposable & { readonly root: string } {
   const root = join(mkdtempSync(join(tmpdir(), "dister-bench-")), "checkout");
   execFileSync("git", ["worktree", "add", "--detach", root, commit], { stdio: "ignore" });

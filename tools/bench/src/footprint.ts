@@ -37,7 +37,7 @@ const variables = Object.entries(DAEMON_SETTINGS.environment).map(([name, value]
 const asInUnit = ["env", ...variables, process.execPath, ...DAEMON_SETTINGS.nodeFlags, values.disterd];
 const asTyped = [process.execPath, values.disterd];
 
-const folder = mkdtempSync(join(tmpdir(), "dister-bench-"));
+const directory = mkdtempSync(join(tmpdir(), "dister-bench-"));
 const systems: System[] = [];
 const children: Child[] = [];
 
@@ -51,7 +51,7 @@ async function started(starting: Promise<System>): Promise<System> {
 }
 
 function start(command: readonly string[]): Child {
-  children.push(new Child(command, { cwd: folder, env: { PATH: process.env["PATH"]! } }));
+  children.push(new Child(command, { cwd: directory, env: { PATH: process.env["PATH"]! } }));
   return children.at(-1)!;
 }
 
@@ -123,8 +123,8 @@ async function measureAgent(): Promise<void> {
 }
 
 async function measureServer(): Promise<void> {
-  const inUnit = await startDister("in its unit", withMemory(VM_MIB, folder, asInUnit));
-  const plain = await startDister("as typed", withMemory(VM_MIB, folder, asTyped));
+  const inUnit = await startDister("in its unit", withMemory(VM_MIB, directory, asInUnit));
+  const plain = await startDister("as typed", withMemory(VM_MIB, directory, asTyped));
   const ofConsul = await startConsul();
   const ofEtcd = hasEtcd ? await started(System.etcd()) : undefined;
   const subjects = [inUnit, plain, ofConsul, ofEtcd].filter((system) => system !== undefined);
@@ -142,7 +142,7 @@ async function measureServer(): Promise<void> {
   if (etcd) show("etcd under that load: resident MiB", of(etcd, "rssMib"));
 }
 
-/** Returns the MiB that the files in a folder and its subfolders occupy on the disk. */
+/** Returns the MiB that the files in a directory and its subdirectories occupy on the disk. */
 function diskMibOf(path: string): number {
   const files = readdirSync(path, { recursive: true, encoding: "utf8" });
   const blocks = files.map((file) => lstatSync(join(path, file), { throwIfNoEntry: false })?.blocks ?? 0);
@@ -159,7 +159,7 @@ async function measureLog(): Promise<void> {
     system.keys = 2_000;
     for (let written = 0; written < Number(values.entries); ) {
       written += (await load(system, "put", 192, 1)).count;
-      peaks[at] = Math.max(peaks[at]!, diskMibOf(join(system.folderOf(0), path)));
+      peaks[at] = Math.max(peaks[at]!, diskMibOf(join(system.directoryOf(0), path)));
     }
   }
   show("the log on disk: most MiB", ...peaks);
@@ -185,5 +185,5 @@ try {
     }
   }
 } finally {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 }

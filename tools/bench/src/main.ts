@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { ROOT } from "@dister/build";
 
-/** A benchmark of one package lies in the folder `bench` of that package. */
+/** A benchmark of one package lies in the directory `bench` of that package. */
 const BENCHMARKS = [
   {
     name: "clients",

@@ -27,14 +27,14 @@ const SETTINGS = {
   processes: { web: { command: `exec "${process.execPath}" shop.cjs`, check: "/" } },
 };
 
-const folder = mkdtempSync(join(tmpdir(), "dister-bench-"));
+const directory = mkdtempSync(join(tmpdir(), "dister-bench-"));
 const system = await System.dister("dister");
 const ports = await reservePorts(Number(values.instances));
 const runs: Child[] = [];
 
 function start(...args: string[]): Child {
   const env = { DISTER_URL: `http://127.0.0.1:${system.ports[0]}` };
-  return new Child([process.execPath, join(ROOT, "apps/cli/bin/dister.js"), ...args], { cwd: folder, env });
+  return new Child([process.execPath, join(ROOT, "apps/cli/bin/dister.js"), ...args], { cwd: directory, env });
 }
 
 async function succeeded(command: Child): Promise<void> {
@@ -48,7 +48,7 @@ async function msOf(work: () => Promise<unknown>): Promise<number> {
 }
 
 async function startAlone(): Promise<number> {
-  const program = new Child([process.execPath, "shop.cjs"], { cwd: folder, env: { PORT: "0" } });
+  const program = new Child([process.execPath, "shop.cjs"], { cwd: directory, env: { PORT: "0" } });
   try {
     return await msOf(() => program.prints(/listening/));
   } finally {
@@ -80,9 +80,9 @@ async function rollBack(release: string, isForced: boolean): Promise<number> {
 }
 
 try {
-  writeFileSync(join(folder, "shop.cjs"), PROGRAM);
+  writeFileSync(join(directory, "shop.cjs"), PROGRAM);
   // JSON is valid YAML.
-  writeFileSync(join(folder, "dister.yaml"), JSON.stringify({ service: "shop", cwd: folder, ...SETTINGS }));
+  writeFileSync(join(directory, "dister.yaml"), JSON.stringify({ service: "shop", cwd: directory, ...SETTINGS }));
   await succeeded(start("deploy", "shop", "v0"));
   for (const [at, port] of ports.entries())
     runs.push(start("run", "shop", `--name=${at}`, `--listen=${port}`, `--state-dir=state${at}`));
@@ -104,5 +104,5 @@ try {
 } finally {
   await Promise.all(runs.map((run) => run.signal("SIGTERM")));
   await system.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 }

@@ -1,6 +1,6 @@
 // What a request costs a team that keeps nginx: the same Express program with two processes, under PM2's cluster mode and under
 // `dister run` with and without its setting `keepalive`. It needs nginx and wrk on the PATH,
-// and installs PM2 and Express into a temporary folder.
+// and installs PM2 and Express into a temporary directory.
 
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -50,12 +50,12 @@ interface Row {
 }
 
 const run = promisify(execFile);
-const folder = mkdtempSync(join(tmpdir(), "dister-bench-"));
-const env = { PATH: process.env["PATH"]!, HOME: folder, NODE_ENV: "production" };
+const directory = mkdtempSync(join(tmpdir(), "dister-bench-"));
+const env = { PATH: process.env["PATH"]!, HOME: directory, NODE_ENV: "production" };
 const children: Child[] = [];
 
 function start(command: readonly string[], variables: Record<string, string> = {}): Child {
-  children.push(new Child(command, { cwd: folder, env: { ...env, ...variables } }));
+  children.push(new Child(command, { cwd: directory, env: { ...env, ...variables } }));
   return children.at(-1)!;
 }
 
@@ -82,7 +82,7 @@ function cpuUsOf(pid: number): number {
 
 /** Returns the requests a second, and the CPU time of `dister run` for each. */
 async function measure(url: string, method: string, proxyPid: number) {
-  const script = method === "POST" ? ["--script", join(folder, "post.lua")] : [];
+  const script = method === "POST" ? ["--script", join(directory, "post.lua")] : [];
   const beforeUs = cpuUsOf(proxyPid);
   const { stdout } = await run("wrk", [
     "--threads=1",
@@ -135,17 +135,17 @@ function startPm2(port: number): Child {
 
 const node = await System.dister("dister", { nodes: 1 });
 try {
-  await run("npm", ["install", "--no-audit", "--no-fund", "--prefer-offline", "--prefix", folder, ...PACKAGES]);
-  writeFileSync(join(folder, "app.cjs"), PROGRAM);
-  writeFileSync(join(folder, "post.lua"), POST_SCRIPT);
+  await run("npm", ["install", "--no-audit", "--no-fund", "--prefer-offline", "--prefix", directory, ...PACKAGES]);
+  writeFileSync(join(directory, "app.cjs"), PROGRAM);
+  writeFileSync(join(directory, "post.lua"), POST_SCRIPT);
   const { against } = values;
   const contenders = [
     await contender((port) => (against === undefined ? startPm2(port) : startDister(against, ["rival"], port))),
     await contender((port) => startDister(DISTER, ["shop"], port)),
     await contender((port) => startDister(DISTER, ["kept", "--keepalive"], port)),
   ];
-  writeFileSync(join(folder, "nginx.conf"), nginxConfig(contenders.map(({ ports }) => ports)));
-  start(["nginx", "-p", folder, "-c", "nginx.conf"]);
+  writeFileSync(join(directory, "nginx.conf"), nginxConfig(contenders.map(({ ports }) => ports)));
+  start(["nginx", "-p", directory, "-c", "nginx.conf"]);
   for (const { ports } of contenders)
     await until(async () => (await fetch(`http://127.0.0.1:${ports.default}/0`).catch(() => undefined))?.ok);
 
@@ -160,5 +160,5 @@ try {
 } finally {
   for (const child of children.reverse()) await child.signal("SIGTERM");
   await node.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 }

@@ -21,7 +21,7 @@ export const CONSUL_SETTINGS = [
   "-retry-interval=1s",
 ].concat("-hcl=disable_update_check = true");
 
-type Command = (node: number, folder: string) => readonly string[];
+type Command = (node: number, directory: string) => readonly string[];
 
 /** The nodes of a system on this machine, by default three. */
 export class System {
@@ -35,7 +35,7 @@ export class System {
   keys = KEYS;
   /** Number of loads so far. */
   loads = 0;
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #command: Command;
   readonly #processes: ChildProcess[] = [];
 
@@ -50,18 +50,18 @@ export class System {
     this.connect = parts.connect;
     this.ports = parts.ports;
     this.peers = parts.peers ?? [];
-    this.#folder = mkdtempSync(join(tmpdir(), "dister-bench-"));
+    this.#directory = mkdtempSync(join(tmpdir(), "dister-bench-"));
     this.#command = parts.command;
     for (const node of parts.ports.keys()) this.start(node);
   }
 
-  /** Returns the data folder of a node. */
-  folderOf(node: number): string {
-    return join(this.#folder, String(node));
+  /** Returns the data directory of a node. */
+  directoryOf(node: number): string {
+    return join(this.#directory, String(node));
   }
 
   start(node: number): void {
-    const [program, ...args] = this.#command(node, this.folderOf(node));
+    const [program, ...args] = this.#command(node, this.directoryOf(node));
     this.#processes[node] = spawn(program!, args, {
       stdio: args[0]?.endsWith("-probe.ts") ? ["ignore", "ignore", "ignore", "ipc"] : "ignore",
     });
@@ -81,7 +81,7 @@ export class System {
       child.kill(signal);
       await exit;
     }
-    if (isEmptied) rmSync(this.folderOf(node), { recursive: true, force: true });
+    if (isEmptied) rmSync(this.directoryOf(node), { recursive: true, force: true });
   }
 
   /**
@@ -114,10 +114,10 @@ export class System {
         connect,
         ports: ports.slice(nodes, 2 * nodes),
         peers,
-        command: (node, folder) => [
+        command: (node, directory) => [
           ...program.toSpliced(1, 0, ...probe),
           ...[`--Name=node${node}`, `--MinNode=${nodes}`, `--Peers=${peers.join(",")}`, "--Ip=127.0.0.1"],
-          ...[`--SavePath=${folder}`, `--LogPath=${folder}-log`, "--Listen=127.0.0.1", `--ApiHosts=${HOST}`],
+          ...[`--SavePath=${directory}`, `--LogPath=${directory}-log`, "--Listen=127.0.0.1", `--ApiHosts=${HOST}`],
           ...[`--RaftPort=${ports[node]}`, `--ApiPort=${ports[nodes + node]}`, `--ReplPort=${ports[2 * nodes + node]}`],
           ...(node === 0 ? (options.firstFlags ?? []) : []),
         ],
@@ -142,8 +142,8 @@ export class System {
         name: "etcd",
         connect: EtcdClient.pool(),
         ports: ports.slice(NODES),
-        command: (node, folder) => [
-          ...(["etcd", "--name", `node${node}`, "--data-dir", folder, "--initial-cluster", cluster] as const),
+        command: (node, directory) => [
+          ...(["etcd", "--name", `node${node}`, "--data-dir", directory, "--initial-cluster", cluster] as const),
           ...["--listen-peer-urls", url(node), "--initial-advertise-peer-urls", url(node)],
           ...["--listen-client-urls", url(NODES + node), "--advertise-client-urls", url(NODES + node)],
         ],
@@ -165,9 +165,9 @@ export class System {
         connect,
         ports: ports.slice(0, NODES),
         peers: [`127.0.0.1:${ports[NODES]}`],
-        command: (node, folder) => [
+        command: (node, directory) => [
           ...(["consul", "agent", "-server", `-bootstrap-expect=${NODES}`, `-node=node${node}`] as const),
-          ...[`-data-dir=${folder}`, `-retry-join=127.0.0.1:${ports[NODES]}`, ...CONSUL_SETTINGS],
+          ...[`-data-dir=${directory}`, `-retry-join=127.0.0.1:${ports[NODES]}`, ...CONSUL_SETTINGS],
           ...settings(node).map((setting) => `-hcl=${setting}`),
         ],
       }),
@@ -234,7 +234,7 @@ export class System {
 
   async stop(): Promise<void> {
     await Promise.all(this.ports.map((_, node) => this.end(node, "SIGKILL")));
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 }
 

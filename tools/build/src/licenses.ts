@@ -17,32 +17,32 @@ export const SBOM_FILE = "sbom.cdx.json";
 
 /**
  * Writes `LICENSES.txt` and the list for the npm packages to which some files belong.
- * @param contained - the list of another bundle that is copied into this folder.
+ * @param contained - the list of another bundle that is copied into this directory.
  */
 export function writeLicenses(outDir: string, files: readonly string[], contained?: string): void {
   const found = files.flatMap((file) => /^.*node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/.exec(file)?.[0] ?? []);
-  const folders = [...new Set(found)];
-  const notices = folders.map(noticeOf).sort();
-  const title = "The files in this folder contain the following packages.";
+  const directories = [...new Set(found)];
+  const notices = directories.map(noticeOf).sort();
+  const title = "The files in this directory contain the following packages.";
   writeFileSync(join(outDir, "LICENSES.txt"), [title, ...notices].join(`\n\n${"-".repeat(80)}\n`));
 
   const others: Component[] = contained === undefined ? [] : readJson(contained).components;
-  const byPurl = new Map([...folders.map(componentOf), ...others].map((component) => [component.purl, component]));
+  const byPurl = new Map([...directories.map(componentOf), ...others].map((component) => [component.purl, component]));
   const components = [...byPurl.keys()].sort().map((purl) => byPurl.get(purl));
   const sbom = { bomFormat: "CycloneDX", specVersion: "1.6", version: 1, components };
   writeFileSync(join(outDir, SBOM_FILE), JSON.stringify(sbom, undefined, 2));
 }
 
-function componentOf(folder: string): Component {
-  const { name, version, license } = readJson(join(folder, "package.json"));
+function componentOf(directory: string): Component {
+  const { name, version, license } = readJson(join(directory, "package.json"));
   const purl = `pkg:npm/${name.replace("@", "%40")}@${version}`;
   return { type: "library", name, version, purl, licenses: [{ expression: license }] };
 }
 
-function noticeOf(folder: string): string {
-  const { name, version, license } = readJson(join(folder, "package.json"));
+function noticeOf(directory: string): string {
+  const { name, version, license } = readJson(join(directory, "package.json"));
   const read = (pattern: RegExp): string[] =>
-    readdirSync(folder).flatMap((file) => (pattern.test(file) ? readFileSync(join(folder, file), "utf8") : []));
+    readdirSync(directory).flatMap((file) => (pattern.test(file) ? readFileSync(join(directory, file), "utf8") : []));
   const texts = read(/^(licen[cs]e|notice)/i);
   // A few packages have their license only at the end of their README.
   const fromReadme = () => read(/^readme/i).flatMap((text) => /^#+ *licen[cs]e.*/ims.exec(text)?.[0] ?? []);

@@ -38,7 +38,7 @@ export type Program = keyof typeof PROGRAMS;
 export interface Sources {
   /** The root of a checkout. Default: this repository. */
   readonly root?: string;
-  /** Further folders in which the libraries of that checkout are looked for. */
+  /** Further directories in which the libraries of that checkout are looked for. */
   readonly nodePaths?: string[];
   /** Plugins that change source files. */
   readonly plugins?: Plugin[];
@@ -46,7 +46,7 @@ export interface Sources {
 
 /**
  * Returns the options with which tsup writes `NAME.cjs` for each program, together with its parts, the files that it reads, and
- * its licenses. The output folder must lie beside a `package.json`, from which a program takes its version.
+ * its licenses. The output directory must lie beside a `package.json`, from which a program takes its version.
  */
 export function programs(names: readonly Program[], sources: Sources = {}): Options {
   const { root = ROOT, nodePaths = [], plugins = [] } = sources;

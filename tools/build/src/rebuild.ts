@@ -5,30 +5,33 @@ import { dirname, join, relative } from "node:path";
 import { build, type Options } from "tsup";
 import { programs, ROOT, type Sources } from "./programs.ts";
 
-/** Bundles the programs of the package `dister` into its folder `dist`. */
+/** Bundles the programs of the package `dister` into its directory `dist`. */
 export function rebuildCli(): Promise<void> {
   return replaceFiles(join(ROOT, "apps/cli/dist"), programs(["dister", "disterd"]));
 }
 
 /**
  * Bundles `disterd`, and returns the path of its script.
- * @param folder - must lie beside a `package.json`, from which `disterd` takes its version.
+ * @param directory - must lie beside a `package.json`, from which `disterd` takes its version.
  */
-export async function rebuildDaemon(folder = join(ROOT, "apps/daemon/dist"), sources: Sources = {}): Promise<string> {
-  await replaceFiles(folder, programs(["disterd"], sources));
-  return join(folder, "disterd.cjs");
+export async function rebuildDaemon(
+  directory = join(ROOT, "apps/daemon/dist"),
+  sources: Sources = {},
+): Promise<string> {
+  await replaceFiles(directory, programs(["disterd"], sources));
+  return join(directory, "disterd.cjs");
 }
 
 /** Replaces each file in one step, because other tests may be running or starting the program at this moment. */
-async function replaceFiles(folder: string, options: Options): Promise<void> {
-  mkdirSync(folder, { recursive: true });
-  const outDir = mkdtempSync(join(folder, ".new-"));
+async function replaceFiles(directory: string, options: Options): Promise<void> {
+  mkdirSync(directory, { recursive: true });
+  const outDir = mkdtempSync(join(directory, ".new-"));
   try {
     await build({ ...options, outDir, config: false, silent: true });
     for (const entry of readdirSync(outDir, { recursive: true, withFileTypes: true })) {
       if (!entry.isFile()) continue;
       const written = join(entry.parentPath, entry.name);
-      const target = join(folder, relative(outDir, written));
+      const target = join(directory, relative(outDir, written));
       mkdirSync(dirname(target), { recursive: true });
       renameSync(written, target);
     }

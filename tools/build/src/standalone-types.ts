@@ -25,14 +25,14 @@ const SPELLED =
  * @param entry - a declaration file in `declarations`, which also has the declarations of the inlined packages.
  */
 export function standaloneTypes(entry: string, declarations: string): string {
-  const folder = mkdtempSync(join(declarations, "bundle-"));
+  const directory = mkdtempSync(join(declarations, "bundle-"));
   const paths = Object.fromEntries(INLINED_PACKAGES.flatMap(pathsOf));
   // tsup bundles the `paths` of the configuration, and leaves all other packages as imports.
-  const config = join(declarations, `${basename(folder)}.json`);
+  const config = join(declarations, `${basename(directory)}.json`);
   writeFileSync(config, JSON.stringify({ compilerOptions: { module: "NodeNext", paths } }));
-  const args = [`--entry.bundle=${entry}`, "--no-config", "--format=esm", "--dts-only", `--out-dir=${folder}`];
+  const args = [`--entry.bundle=${entry}`, "--no-config", "--format=esm", "--dts-only", `--out-dir=${directory}`];
   runTool("tsup", [...args, `--tsconfig=${config}`], declarations);
-  return withoutZod(readFileSync(join(folder, "bundle.d.mts"), "utf8"));
+  return withoutZod(readFileSync(join(directory, "bundle.d.mts"), "utf8"));
 }
 
 /** Maps each entry of a package to its compiled declarations, as the option `paths` of TypeScript does. */

@@ -22,7 +22,7 @@ export class ClusterNode {
   readonly logPath: string;
   readonly #args: readonly string[];
   readonly #commandBefore: readonly string[];
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #clockOffset: string;
   readonly #hangingSyncs: string;
   readonly #onUnexpected: (exit: UnexpectedExit) => void;
@@ -36,7 +36,7 @@ export class ClusterNode {
     position: number;
     name: string;
     disk: SmallDisk;
-    folder: string;
+    directory: string;
     args: readonly string[];
     commandBefore: readonly string[];
     onUnexpected: (exit: UnexpectedExit) => void;
@@ -44,13 +44,13 @@ export class ClusterNode {
     this.position = parts.position;
     this.name = parts.name;
     this.disk = parts.disk;
-    this.#folder = parts.folder;
+    this.#directory = parts.directory;
     this.#args = parts.args;
     this.#commandBefore = parts.commandBefore;
     this.#onUnexpected = parts.onUnexpected;
-    this.logPath = join(parts.folder, `${parts.name}.log`);
-    this.#clockOffset = join(parts.folder, `${parts.name}.clock`);
-    this.#hangingSyncs = join(parts.folder, `${parts.name}.syncs`);
+    this.logPath = join(parts.directory, `${parts.name}.log`);
+    this.#clockOffset = join(parts.directory, `${parts.name}.clock`);
+    this.#hangingSyncs = join(parts.directory, `${parts.name}.syncs`);
   }
 
   /** The running process. */
@@ -63,13 +63,13 @@ export class ClusterNode {
     return this.#startCount;
   }
 
-  get dataFolder(): string {
+  get dataDirectory(): string {
     return join(this.disk.path, "dister.db");
   }
 
   /** The node id on its disk; undefined before the first start. */
   get id(): string | undefined {
-    const path = join(this.dataFolder, "identity.json");
+    const path = join(this.dataDirectory, "identity.json");
     if (this.#id === undefined && existsSync(path)) {
       this.#id = (JSON.parse(readFileSync(path, "utf8")) as { nodeId: string }).nodeId;
     }
@@ -109,9 +109,9 @@ export class ClusterNode {
   }
 
   #spawn(command: readonly string[], name: string): Daemon {
-    const stderr = join(this.#folder, `${name}.stderr`);
+    const stderr = join(this.#directory, `${name}.stderr`);
     const faults = { clockOffset: this.#clockOffset, hangingSyncs: this.#hangingSyncs };
-    const files = { cwd: this.#folder, stdout: this.logPath, stderr, ...faults };
+    const files = { cwd: this.#directory, stdout: this.logPath, stderr, ...faults };
     return new Daemon([...command, ...this.#args], files, this.#commandBefore);
   }
 
@@ -152,7 +152,7 @@ export class ClusterNode {
 
   #ended(ended: Ended): void {
     const { code, signal, stderr } = ended;
-    appendFileSync(join(this.#folder, `${this.name}.exits`), `${JSON.stringify({ code, signal, stderr })}\n`);
+    appendFileSync(join(this.#directory, `${this.name}.exits`), `${JSON.stringify({ code, signal, stderr })}\n`);
     if ([...this.#excuses].some((excuse) => excuse(ended))) return;
     this.#onUnexpected({ node: this.name, code, signal, stderr: stderr.slice(-2_000) });
   }

@@ -28,7 +28,7 @@ export interface FinishedPhase extends PhaseResult {
 }
 
 export interface ClusterRunOptions {
-  readonly folder: string;
+  readonly directory: string;
   readonly size: number;
   readonly diskKind: DiskKind;
   readonly networkKind: NetworkKind;
@@ -44,7 +44,7 @@ export interface ClusterRunOptions {
 
 /** Runs all phases on a new cluster, up to the first violation. */
 export async function runCluster(options: ClusterRunOptions): Promise<ClusterResult> {
-  const { folder, seed } = options;
+  const { directory, seed } = options;
   const cluster = await Cluster.start({ ...options, chance: new Chance(seed) });
   try {
     const unavailable = new Map<string, string>();
@@ -59,7 +59,7 @@ export async function runCluster(options: ClusterRunOptions): Promise<ClusterRes
     const stalls = phases.flatMap((phase) => phase.stalls);
     violations.push(...medianViolations(stalls).map((message) => ({ check: "progress", message })));
     const isBad = violations.length > 0 || phases.some((phase) => phase.violations.length > 0);
-    if (isBad || options.keep) await keepEvidence(cluster, phases, folder);
+    if (isBad || options.keep) await keepEvidence(cluster, phases, directory);
     return { size: options.size, phases, unavailable, violations, logErrors: readNodeLogs(cluster.nodes).errors };
   } finally {
     await cluster.close();
@@ -113,13 +113,13 @@ function exitsAndLogs(cluster: Cluster, findings: LogFindings): Violation[] {
 }
 
 /** Copies the data of the nodes, whose disks end with the run, and the histories of the last phase. */
-async function keepEvidence(cluster: Cluster, phases: readonly PhaseResult[], folder: string): Promise<void> {
+async function keepEvidence(cluster: Cluster, phases: readonly PhaseResult[], directory: string): Promise<void> {
   await Promise.all(cluster.nodes.map((node) => node.end("SIGKILL")));
-  for (const node of cluster.nodes) cpSync(node.dataFolder, join(folder, "data", node.name), { recursive: true });
+  for (const node of cluster.nodes) cpSync(node.dataDirectory, join(directory, "data", node.name), { recursive: true });
   for (const { phase, workloads } of phases.slice(-1)) {
     for (const { name, evidence } of workloads) {
       if (evidence === undefined) continue;
-      const path = join(folder, `phase${phase.number}.${name}.history.json`);
+      const path = join(directory, `phase${phase.number}.${name}.history.json`);
       writeFileSync(path, evidence.map((item) => JSON.stringify(item)).join("\n"));
     }
   }

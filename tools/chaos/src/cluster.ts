@@ -34,7 +34,7 @@ interface Status {
 
 /** Options of a cluster. */
 export interface ClusterOptions {
-  readonly folder: string;
+  readonly directory: string;
   readonly size: number;
   readonly diskKind: DiskKind;
   readonly networkKind: NetworkKind;
@@ -61,7 +61,7 @@ export class Cluster {
   readonly unexpectedExits: UnexpectedExit[] = [];
 
   private constructor(options: ClusterOptions, parts: { links: Links; network: PeerNetwork; nodes: ClusterNode[] }) {
-    const { size, folder, diskKind, finding = "peers" } = options;
+    const { size, directory, diskKind, finding = "peers" } = options;
     this.links = parts.links;
     this.network = parts.network;
     this.diskKind = diskKind;
@@ -70,10 +70,10 @@ export class Cluster {
     };
     for (let position = 0; position < size + (options.hasAgent ? 1 : 0); position++) {
       const name = position < size ? `node${position + 1}` : "agent";
-      const disk = new SmallDisk(diskKind, join(folder, "disks", name));
+      const disk = new SmallDisk(diskKind, join(directory, "disks", name));
       const args = argsOf({ position, name, size, savePath: disk.path, network: parts.network, finding });
       const commandBefore = parts.network.commandBefore(position);
-      parts.nodes.push(new ClusterNode({ position, name, disk, folder, args, commandBefore, onUnexpected }));
+      parts.nodes.push(new ClusterNode({ position, name, disk, directory, args, commandBefore, onUnexpected }));
     }
     this.nodes = parts.nodes.slice(0, size);
     this.agent = parts.nodes[size];
@@ -82,8 +82,8 @@ export class Cluster {
 
   /** Starts a new cluster; resolves when every node is ready. */
   static async start(options: ClusterOptions): Promise<Cluster> {
-    const { folder, size, chance } = options;
-    mkdirSync(folder, { recursive: true });
+    const { directory, size, chance } = options;
+    mkdirSync(directory, { recursive: true });
     const links = new Links();
     const nodes: ClusterNode[] = [];
     const ids = (): (string | undefined)[] => nodes.map(({ id }) => id);
@@ -93,7 +93,8 @@ export class Cluster {
     try {
       for (const { disk } of nodes) disk.mount();
       for (const node of nodes) node.start();
-      if (!(await cluster.waitForRecovery())) throw new Error(`a new cluster did not form; its logs are in ${folder}`);
+      if (!(await cluster.waitForRecovery()))
+        throw new Error(`a new cluster did not form; its logs are in ${directory}`);
     } catch (error) {
       await cluster.close();
       throw error;

@@ -8,8 +8,8 @@ import { join } from "node:path";
 const SOCKET = "CHAOS_FREEZER";
 
 /**
- * Reads a path, freezes the file system that is mounted there, and thaws it when its input ends. `$0` is the root folder of the
- * sandbox. The devices are compared because, for a folder that is no mount point, fsfreeze takes the file system around it.
+ * Reads a path, freezes the file system that is mounted there, and thaws it when its input ends. `$0` is the root directory of the
+ * sandbox. The devices are compared because, for a directory that is no mount point, fsfreeze takes the file system around it.
  */
 const FREEZE_UNTIL_CLOSED = `
   trap '' HUP INT PIPE TERM
@@ -25,10 +25,10 @@ const FREEZE_UNTIL_CLOSED = `
  * connection to the run closes, for whatever reason.
  */
 export class Freezer {
-  readonly #folder = mkdtempSync(join(tmpdir(), "dister-freezer-"));
+  readonly #directory = mkdtempSync(join(tmpdir(), "dister-freezer-"));
   readonly #server = createServer({ pauseOnConnect: true });
   /** Variables with which {@link freeze} finds this freezer. */
-  readonly environment = { [SOCKET]: join(this.#folder, "socket") };
+  readonly environment = { [SOCKET]: join(this.#directory, "socket") };
 
   /** @param pid - a process that has the mounts of the sandbox. */
   serve(pid: number): void {
@@ -41,7 +41,7 @@ export class Freezer {
 
   close(): void {
     this.#server.close();
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 }
 

@@ -29,7 +29,7 @@ async function run(options: Options): Promise<number> {
     return 2;
   }
   await Promise.all([rebuildDaemon(), rebuildCli()]);
-  const folder = mkdtempSync(join(options.folder ?? tmpdir(), "dister-chaos-"));
+  const directory = mkdtempSync(join(options.directory ?? tmpdir(), "dister-chaos-"));
   const ending = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"] as const) {
     process.on(signal, () => {
@@ -39,18 +39,18 @@ async function run(options: Options): Promise<number> {
       ending.abort();
     });
   }
-  const diskKind = bestDiskKind(join(folder, "try"));
+  const diskKind = bestDiskKind(join(directory, "try"));
   if (options.restores !== undefined || options.rollouts || options.machines)
-    return runWithoutPhases(options, { folder, diskKind, signal: ending.signal });
+    return runWithoutPhases(options, { directory, diskKind, signal: ending.signal });
   console.log(
-    `seed ${options.seed}, ${options.minutes} minutes, disks: ${diskKind}, network: ${options.network}, folder ${folder}`,
+    `seed ${options.seed}, ${options.minutes} minutes, disks: ${diskKind}, network: ${options.network}, directory ${directory}`,
   );
   const startedMs = performance.now();
   const clusters = [];
   for (const size of options.nodes) {
     if (ending.signal.aborted) break;
     const result = await runCluster({
-      folder: join(folder, `${size}-nodes`),
+      directory: join(directory, `${size}-nodes`),
       size,
       diskKind,
       networkKind: options.network,
@@ -66,24 +66,24 @@ async function run(options: Options): Promise<number> {
   }
   const passed = clusters.every(({ violations }) => violations.length === 0);
   const report: Report = { seed: options.seed, minutes: options.minutes, passed, clusters };
-  if (passed && !options.keep) rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, "report.json"), `${JSON.stringify(report, null, 2)}\n`);
-  console.log(`\n${reportText(report)}\n\nreport: ${join(folder, "report.json")}`);
-  if (!passed) console.log(`all data is in ${folder}; to repeat: ${commandOf(options)}`);
+  if (passed && !options.keep) rmSync(directory, { recursive: true, force: true });
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(join(directory, "report.json"), `${JSON.stringify(report, null, 2)}\n`);
+  console.log(`\n${reportText(report)}\n\nreport: ${join(directory, "report.json")}`);
+  if (!passed) console.log(`all data is in ${directory}; to repeat: ${commandOf(options)}`);
   return passed ? 0 : 1;
 }
 
 /** Runs restores, rollouts, or machines, which have no phases. */
 async function runWithoutPhases(
   options: Options,
-  run: { folder: string; diskKind: DiskKind; signal: AbortSignal },
+  run: { directory: string; diskKind: DiskKind; signal: AbortSignal },
 ): Promise<number> {
   const { nodes, seed, minutes, nemeses, network: networkKind, restores: count, machines: plan, keep } = options;
   const what = count === undefined ? `${minutes} minutes of rollouts` : `${count} restores and recoveries`;
-  console.log(`seed ${seed}, ${plan ? `machines (${plan})` : what}, folder ${run.folder}`);
+  console.log(`seed ${seed}, ${plan ? `machines (${plan})` : what}, directory ${run.directory}`);
   for (const size of nodes) {
-    const cluster = { ...run, folder: join(run.folder, `${size}-nodes`), size, networkKind, seed: seed + size };
+    const cluster = { ...run, directory: join(run.directory, `${size}-nodes`), size, networkKind, seed: seed + size };
     const onLine = (line: string): void => console.log(`${size} nodes, ${line}`);
     const totalMs = (minutes * 60_000) / nodes.length;
     let violations: readonly string[];
@@ -92,10 +92,10 @@ async function runWithoutPhases(
     else violations = await runRollouts({ ...cluster, totalMs, nemeses, progress: options.progress, onLine });
     if (violations.length === 0) continue;
     console.log(`${violations.length} violations:\n${violations.slice(0, 20).join("\n")}`);
-    console.log(`all data is in ${run.folder}; to repeat: ${commandOf(options)}`);
+    console.log(`all data is in ${run.directory}; to repeat: ${commandOf(options)}`);
     return 1;
   }
-  if (!keep) rmSync(run.folder, { recursive: true, force: true });
+  if (!keep) rmSync(run.directory, { recursive: true, force: true });
   console.log("no violations");
   return 0;
 }

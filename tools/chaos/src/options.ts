@@ -18,16 +18,16 @@ export interface Options {
   /** With `rollouts`: only servers fail, and nine in ten good rollouts must finish. */
   readonly progress: boolean;
   /** Runs agents with instances and callers in place of the workloads. */
-  readonly machines: "scene" | "random" | undefined;
+  readonly machines: "scenario" | "random" | undefined;
   readonly rates: Rates;
   readonly network: NetworkKind;
-  /** Parent folder for the data of the run; the system's temporary folder by default. */
-  readonly folder: string | undefined;
+  /** Parent directory for the data of the run; the system's temporary directory by default. */
+  readonly directory: string | undefined;
   /** Keeps logs and data even if there is no violation. */
   readonly keep: boolean;
 }
 
-export const USAGE = `pnpm chaos [--minutes 10] [--nodes 3,5] [--seed N] [--nemesis ${[...NEMESES.keys()].join(",")}] [--restores N] [--rollouts [--progress]] [--machines scene|random] [--cas-rate N] [--watch-rate N] [--network proxy|namespaces] [--folder PATH] [--keep]`;
+export const USAGE = `pnpm chaos [--minutes 10] [--nodes 3,5] [--seed N] [--nemesis ${[...NEMESES.keys()].join(",")}] [--restores N] [--rollouts [--progress]] [--machines scenario|random] [--cas-rate N] [--watch-rate N] [--network proxy|namespaces] [--directory PATH] [--keep]`;
 
 /** @throws Error with a message of one line. */
 export function optionsOf(argv: readonly string[], randomSeed: () => number): Options {
@@ -46,7 +46,7 @@ export function optionsOf(argv: readonly string[], randomSeed: () => number): Op
       "cas-rate": { type: "string" },
       "watch-rate": { type: "string" },
       network: { type: "string", default: "proxy" },
-      folder: { type: "string" },
+      directory: { type: "string" },
       keep: { type: "boolean", default: false },
     },
   });
@@ -60,8 +60,8 @@ export function optionsOf(argv: readonly string[], randomSeed: () => number): Op
     values[name] === undefined ? undefined : integerOf(name, values[name], { low: 1, high: 100_000 });
   if (values.rollouts && values.network !== "proxy") throw new Error("--rollouts requires --network proxy");
   const { machines } = values;
-  if (machines !== undefined && machines !== "scene" && machines !== "random")
-    throw new Error(`invalid --machines: got ${JSON.stringify(machines)}, expected scene or random`);
+  if (machines !== undefined && machines !== "scenario" && machines !== "random")
+    throw new Error(`invalid --machines: got ${JSON.stringify(machines)}, expected scenario or random`);
   return {
     machines,
     minutes: numberOf("minutes", values.minutes, { low: 0.1, high: 10_000 }),
@@ -74,7 +74,7 @@ export function optionsOf(argv: readonly string[], randomSeed: () => number): Op
     progress: values.progress,
     rates: { compareAndSet: rateOf("cas-rate"), watch: rateOf("watch-rate") },
     network: machines ? "namespaces" : networkOf(values.network),
-    folder: values.folder,
+    directory: values.directory,
     keep: values.keep,
   };
 }

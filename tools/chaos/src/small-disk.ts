@@ -7,12 +7,12 @@ import { isInSandbox } from "./sandbox.ts";
 const DISK_BYTES = 1024 * 1024 * 1024;
 const BALLAST = "ballast";
 
-/** The disk of a node: its own file system if possible, otherwise a folder. */
-export type DiskKind = "ext4" | "tmpfs" | "folder";
+/** The disk of a node: its own file system if possible, otherwise a directory. */
+export type DiskKind = "ext4" | "tmpfs" | "directory";
 
 /** The best kind that works on this machine. `ext4` has a real journal and real syncs; `tmpfs` works without root. */
 export function bestDiskKind(scratch: string): DiskKind {
-  if (!isInSandbox()) return "folder";
+  if (!isInSandbox()) return "directory";
   for (const kind of ["ext4", "tmpfs"] as const) {
     const disk = new SmallDisk(kind, join(scratch, `try-${kind}`));
     try {
@@ -23,7 +23,7 @@ export function bestDiskKind(scratch: string): DiskKind {
       disk.unmount();
     }
   }
-  return "folder";
+  return "directory";
 }
 
 /** The disk of one node, which can be filled and freed while the node runs. */
@@ -49,7 +49,7 @@ export class SmallDisk {
   }
 
   unmount(): void {
-    if (this.kind === "folder") return;
+    if (this.kind === "directory") return;
     spawnSync("umount", ["-l", this.path], { stdio: "ignore" });
     rmSync(`${this.path}.img`, { force: true });
   }

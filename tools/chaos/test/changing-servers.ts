@@ -122,7 +122,7 @@ export async function leftoverServer(machines: Machines): Promise<void> {
 /** Three clones with one name and a service file are renamed, as `status` advises. */
 export async function renamedClones(machines: Machines): Promise<void> {
   machines.writeFile("services/web.json", JSON.stringify({ service: { name: "web", port: 80 } }));
-  const Agent = { folder: "services" };
+  const Agent = { directory: "services" };
   const config = await startCluster(machines, { Name: "clone", Agent });
   assert.match(await machines.run(0, "status", 13), /Give each its own Name/);
   for (const at of SERVERS) {

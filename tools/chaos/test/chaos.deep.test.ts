@@ -10,7 +10,7 @@ import type { ClusterReport, Report } from "../src/report.ts";
 const MAIN = fileURLToPath(new URL("../src/main.ts", import.meta.url));
 const MINUTES = 0.4;
 
-let folder: string;
+let directory: string;
 let code: number | null;
 let output = "";
 let report: Report;
@@ -18,8 +18,8 @@ let cluster: ClusterReport;
 
 /** A short run from the command line, with all nemeses that this machine supports. */
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "dister-short-chaos-"));
-  const args = ["--minutes", String(MINUTES), "--nodes", "3", "--folder", folder];
+  directory = mkdtempSync(join(tmpdir(), "dister-short-chaos-"));
+  const args = ["--minutes", String(MINUTES), "--nodes", "3", "--directory", directory];
   const run = spawn(process.execPath, ["--conditions=@dister/source", MAIN, ...args], {
     stdio: ["ignore", "pipe", "pipe"],
   });
@@ -29,14 +29,14 @@ beforeAll(async () => {
     });
   }
   code = await new Promise((resolve) => run.once("close", resolve));
-  const [runFolder] = readdirSync(folder);
-  report = JSON.parse(readFileSync(join(folder, runFolder ?? "", "report.json"), "utf8")) as Report;
+  const [runDirectory] = readdirSync(directory);
+  report = JSON.parse(readFileSync(join(directory, runDirectory ?? "", "report.json"), "utf8")) as Report;
   cluster = report.clusters[0]!;
 });
 
 afterAll(() => {
   // The data of a failed run is kept.
-  if (code === 0) rmSync(folder, { recursive: true });
+  if (code === 0) rmSync(directory, { recursive: true });
 });
 
 describe("a short run with three daemons and all nemeses", () => {

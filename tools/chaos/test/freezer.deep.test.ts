@@ -9,11 +9,11 @@ import { expect, it } from "vitest";
 const RUN = fileURLToPath(new URL("frozen-run.ts", import.meta.url));
 
 it("a frozen disk is thawed when all processes of its run are killed", async (test) => {
-  const folder = mkdtempSync(join(tmpdir(), "dister-frozen-"));
-  test.onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  const run = spawn(process.execPath, ["--conditions=@dister/source", RUN, folder], {
+  const directory = mkdtempSync(join(tmpdir(), "dister-frozen-"));
+  test.onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const run = spawn(process.execPath, ["--conditions=@dister/source", RUN, directory], {
     stdio: ["ignore", "pipe", "inherit"],
-    env: { ...process.env, TMPDIR: folder },
+    env: { ...process.env, TMPDIR: directory },
     detached: true,
   });
   const closed = once(run, "close");

@@ -1,4 +1,4 @@
-// Runs in its own namespaces: freezes a disk in the given folder, blocks a process on it, prints "blocked", and waits to be killed.
+// Runs in its own namespaces: freezes a disk in the given directory, blocks a process on it, prints "blocked", and waits to be killed.
 // Prints nothing if this machine cannot freeze a disk.
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -8,14 +8,14 @@ import { runInSandbox } from "../src/sandbox.ts";
 import { bestDiskKind, SmallDisk } from "../src/small-disk.ts";
 import { waitFor } from "../src/wait-for.ts";
 
-const folder = process.argv[2]!;
+const directory = process.argv[2]!;
 const code = await runInSandbox({ ownNetwork: false });
-if (code !== undefined || bestDiskKind(folder) !== "ext4" || !canFreeze()) process.exit(code ?? 0);
+if (code !== undefined || bestDiskKind(directory) !== "ext4" || !canFreeze()) process.exit(code ?? 0);
 
-const disk = new SmallDisk("ext4", join(folder, "disk"));
+const disk = new SmallDisk("ext4", join(directory, "disk"));
 disk.mount();
 if ((await freeze(join(disk.path, "lost+found"))) !== undefined)
-  console.log("frozen by a folder that is no mount point");
+  console.log("frozen by a directory that is no mount point");
 await freeze(disk.path);
 const writer = spawn("touch", [join(disk.path, "file")], { stdio: "inherit" });
 const isBlocked = (): boolean => readFileSync(`/proc/${writer.pid}/stat`, "utf8").includes(") D ");

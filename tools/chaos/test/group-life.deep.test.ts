@@ -11,7 +11,10 @@ it.for<[string, Scenario]>([
     "a server with a copy of the leader's configuration is refused, and joins once it has its own",
     "copiedConfiguration",
   ],
-  ["two halves that have founded two clusters both report it, and the guide's steps make them one", "healedPartition"],
+  [
+    "two halves that have bootstrapped two clusters both report it, and the guide's steps make them one",
+    "healedPartition",
+  ],
   ["servers that get their addresses late join the running cluster", "lateAddresses"],
   ["servers that all restart with new addresses find each other", "newAddresses"],
   ["of three servers with the same restored backup, at most one serves", "restoreOnEveryServer"],

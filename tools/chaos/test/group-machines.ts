@@ -17,11 +17,11 @@ const DISTER = fileURLToPath(new URL("../../../apps/cli/bin/dister.js", import.m
 const WITHIN_MS = 300_000;
 const LOOK_MS = 1_000;
 
-/** Machines in one network, on which a test types what an operator would type. They share one working folder. */
+/** Machines in one network, on which a test types what an operator would type. They share one working directory. */
 export class Machines {
   readonly links: Links;
   readonly network: NamespaceNetwork;
-  readonly #folder = mkdtempSync(join(tmpdir(), "dister-group-life-"));
+  readonly #directory = mkdtempSync(join(tmpdir(), "dister-group-life-"));
   readonly #nodes = new Map<number, ChildProcess>();
 
   private constructor(links: Links, network: NamespaceNetwork) {
@@ -51,10 +51,10 @@ export class Machines {
       Secret: "a secret that is long enough for a test",
       SavePath: `n${at}`,
     };
-    writeFileSync(join(this.#folder, `n${at}.json`), JSON.stringify({ ...common, ...config }), { mode: 0o600 });
-    const log = openSync(join(this.#folder, `n${at}.log`), "a");
+    writeFileSync(join(this.#directory, `n${at}.json`), JSON.stringify({ ...common, ...config }), { mode: 0o600 });
+    const log = openSync(join(this.#directory, `n${at}.log`), "a");
     const [command, ...args] = [...this.network.commandBefore(at), process.execPath, DISTERD, "--cfg", `n${at}.json`];
-    this.#nodes.set(at, spawn(command!, args, { cwd: this.#folder, stdio: ["ignore", log, log] }));
+    this.#nodes.set(at, spawn(command!, args, { cwd: this.#directory, stdio: ["ignore", log, log] }));
     closeSync(log);
   }
 
@@ -70,12 +70,12 @@ export class Machines {
   }
 
   writeFile(path: string, content: string): void {
-    mkdirSync(dirname(join(this.#folder, path)), { recursive: true });
-    writeFileSync(join(this.#folder, path), content);
+    mkdirSync(dirname(join(this.#directory, path)), { recursive: true });
+    writeFileSync(join(this.#directory, path), content);
   }
 
   log(at: number): string {
-    return readFileSync(join(this.#folder, `n${at}.log`), "utf8");
+    return readFileSync(join(this.#directory, `n${at}.log`), "utf8");
   }
 
   /** Runs `dister` on a machine, checks its exit code, and returns its output. */
@@ -119,12 +119,12 @@ export class Machines {
   async close(): Promise<void> {
     for (const node of this.#nodes.values()) node.kill("SIGKILL");
     await this.network.close();
-    rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
+    rmSync(this.#directory, { recursive: true, force: true, maxRetries: 3 });
   }
 
   async #dister(at: number, line: string): Promise<{ code: number | null; stdout: string; stderr: string }> {
     const [command, ...args] = [...this.network.commandBefore(at), process.execPath, DISTER, ...line.split(" ")];
-    const child = spawn(command!, args, { cwd: this.#folder, stdio: ["ignore", "pipe", "pipe"] });
+    const child = spawn(command!, args, { cwd: this.#directory, stdio: ["ignore", "pipe", "pipe"] });
     const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
     return { code: child.exitCode, stdout, stderr };
   }

@@ -48,9 +48,16 @@ async function stranger(): Promise<{ received: Buffer[]; close: () => void }> {
   return { received, close: () => server.close() };
 }
 
-async function life(folder: string): Promise<Record<string, unknown>> {
+async function life(directory: string): Promise<Record<string, unknown>> {
   const chance = new Chance(1);
-  const options = { size: 3, diskKind: "tmpfs", networkKind: "namespaces", finding: "scan", chance, folder } as const;
+  const options = {
+    size: 3,
+    diskKind: "tmpfs",
+    networkKind: "namespaces",
+    finding: "scan",
+    chance,
+    directory,
+  } as const;
   const [other, cluster] = await Promise.all([stranger(), Cluster.start(options)]);
   const nodesAt = async (position: number): Promise<NodeView[]> =>
     (((await cluster.api.call(position, { method: "GET", path: "/node" })).data as NodeView[] | null) ?? []).toSorted(
@@ -104,8 +111,8 @@ function changesOf(logs: readonly string[]): number {
 
 const code = await runInSandbox({ ownNetwork: true });
 if (code === undefined && isInSandbox()) {
-  const folder = mkdtempSync(join(tmpdir(), "dister-network-life-"));
-  console.log(JSON.stringify(await life(folder)));
-  rmSync(folder, { recursive: true, force: true });
+  const directory = mkdtempSync(join(tmpdir(), "dister-network-life-"));
+  console.log(JSON.stringify(await life(directory)));
+  rmSync(directory, { recursive: true, force: true });
 }
 process.exit(code ?? 0);

@@ -10,9 +10,9 @@ import { expect, onTestFinished, test } from "vitest";
 const MAIN = fileURLToPath(new URL("../src/main.ts", import.meta.url));
 
 async function runChaos(options: readonly string[], env: Record<string, string> = {}) {
-  const folder = mkdtempSync(join(tmpdir(), "dister-chaos-test-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const args = ["--conditions=@dister/source", MAIN, ...options, "--nodes=3", `--folder=${folder}`];
+  const directory = mkdtempSync(join(tmpdir(), "dister-chaos-test-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const args = ["--conditions=@dister/source", MAIN, ...options, "--nodes=3", `--directory=${directory}`];
   const run = spawn(process.execPath, args, { env: { ...process.env, ...env }, stdio: ["ignore", "pipe", "inherit"] });
   const [output, [code]] = await Promise.all([text(run.stdout), once(run, "close")]);
   return { output, code };
@@ -49,7 +49,7 @@ test("nine in ten good deploys finish while servers are killed, restarted, and p
 test("callers without retries lose no request while agents are cut off, restarted, drained, and cloned", async ({
   skip,
 }) => {
-  const { output, code } = await runChaos(["--machines=scene"]);
+  const { output, code } = await runChaos(["--machines=scenario"]);
   skip(output.includes("allows no namespaces"), "this machine allows no network namespaces");
   expect(code, output).toBe(0);
   expect(output.match(/: 0 of \d{3,} requests failed/g), output).toHaveLength(8);

@@ -40,7 +40,7 @@ export function brokenLinks(tree: Tree): string[] {
   );
 }
 
-/** Pages leave out folders: `store/ledger.ts` is short for `packages/store/src/core/ledger.ts`. */
+/** Pages leave out directories: `store/ledger.ts` is short for `packages/store/src/core/ledger.ts`. */
 function isShortFor(name: string, path: string): boolean {
   if (posix.basename(name) !== posix.basename(path)) return false;
   const missing = name.split("/");

@@ -2,8 +2,8 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 
-const FOLDER = join(import.meta.dirname, "../../../docs/internals");
-const read = (path: string): string => readFileSync(join(FOLDER, path), "utf8");
+const DIRECTORY = join(import.meta.dirname, "../../../docs/internals");
+const read = (path: string): string => readFileSync(join(DIRECTORY, path), "utf8");
 
 const rows = read("advice.md")
   .split("\n")
@@ -18,7 +18,7 @@ it.each(rows)("the advice for $problem names tests that exist, or says that ther
 });
 
 it("no message spells a command as only disterd does", () => {
-  const sources = globSync("../../{apps,packages}/*/src/**/*.ts", { cwd: FOLDER });
+  const sources = globSync("../../{apps,packages}/*/src/**/*.ts", { cwd: DIRECTORY });
   expect(sources).not.toEqual([]);
   expect(sources.filter((path) => /disterd (reset|recover|restore|token-reset)/.test(read(path)))).toEqual([]);
 });

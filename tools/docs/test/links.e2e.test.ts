@@ -7,11 +7,11 @@ const ROOT = join(import.meta.dirname, "../../..");
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 
 /** Without what `.gitignore` names, which a reader of the repository does not have. */
-function filesBelow(folder: string, ignored: ReadonlySet<string>): string[] {
-  return readdirSync(join(ROOT, folder), { withFileTypes: true })
+function filesBelow(directory: string, ignored: ReadonlySet<string>): string[] {
+  return readdirSync(join(ROOT, directory), { withFileTypes: true })
     .filter(({ name }) => !ignored.has(name))
     .flatMap((entry) => {
-      const path = posix.join(folder, entry.name);
+      const path = posix.join(directory, entry.name);
       return entry.isDirectory() ? filesBelow(path, ignored) : [path];
     });
 }

@@ -8,7 +8,7 @@ export const EXAMPLES = join(ROOT, "examples");
 /** The command line that runs `dister`, from the bundle that is built before the tests. */
 export const DISTER = [process.execPath, join(ROOT, "apps/cli/dist/dister.cjs")];
 
-/** Servers are often installed in folders that only root has in its path. */
+/** Servers are often installed in directories that only root has in its path. */
 const PATH = [process.env["PATH"] ?? "", "/usr/sbin", "/usr/local/sbin"].join(delimiter);
 
 /** The path of the browser, if there is one. The headless shell is the same engine as Chromium, and needs much less CPU time. */
@@ -20,7 +20,7 @@ export function isInstalled(program: string): boolean {
 
 function pathOf(program: string): string | undefined {
   return PATH.split(delimiter)
-    .map((folder) => join(folder, program))
+    .map((directory) => join(directory, program))
     .find((path) => existsSync(path));
 }
 

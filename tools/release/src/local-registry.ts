@@ -18,13 +18,13 @@ async function loadVerdaccio(): Promise<{ runServer(config: object): Promise<Ser
 }
 
 /** Starts a registry on a free port of loopback. Packages that are not ours come from the registry that npm uses here. */
-export async function startRegistry(folder: string): Promise<LocalRegistry> {
+export async function startRegistry(directory: string): Promise<LocalRegistry> {
   const verdaccio = await loadVerdaccio();
   const ours = { access: "$all", publish: "$all" };
   const server = await verdaccio.runServer({
-    configPath: join(folder, "verdaccio.yaml"),
-    storage: join(folder, "storage"),
-    uplinks: { npm: { url: (await run("npm", ["config", "get", "registry"], folder)).trim() } },
+    configPath: join(directory, "verdaccio.yaml"),
+    storage: join(directory, "storage"),
+    uplinks: { npm: { url: (await run("npm", ["config", "get", "registry"], directory)).trim() } },
     packages: { dister: ours, "@dister/*": ours, "**": { access: "$all", proxy: "npm" } },
     log: { type: "stdout", level: "error" },
     // The package dister is larger than the default limit.
@@ -33,7 +33,7 @@ export async function startRegistry(folder: string): Promise<LocalRegistry> {
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-  const home = join(folder, "home");
+  const home = join(directory, "home");
   mkdirSync(home);
   const config = join(home, ".npmrc");
   // npm publishes only with a token, whatever it is.

@@ -2,16 +2,16 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 /** The first block of JavaScript of a package's README: what a newcomer types in. */
-export function readmeExample(folder: string): string {
-  const text = readFileSync(join(folder, "README.md"), "utf8");
+export function readmeExample(directory: string): string {
+  const text = readFileSync(join(directory, "README.md"), "utf8");
   const block = /```js\n([\s\S]*?)```/.exec(text)?.[1];
-  if (block === undefined) throw new Error(`${folder}/README.md has no block of JavaScript`);
+  if (block === undefined) throw new Error(`${directory}/README.md has no block of JavaScript`);
   return block;
 }
 
 /** The packages that a README tells its reader to install for the example. Lines with any other comment are optional. */
-export function readmePackages(folder: string): string[] {
-  const text = readFileSync(join(folder, "README.md"), "utf8");
+export function readmePackages(directory: string): string[] {
+  const text = readFileSync(join(directory, "README.md"), "utf8");
   const beforeExample = text.slice(0, text.indexOf("```js\n"));
   const lines = beforeExample.matchAll(/^npm install (?:--save-dev )?([^#\n]+?)(?: +# only for this example)?$/gm);
   return [...lines].flatMap(([, names]) => names!.split(" "));

@@ -31,11 +31,11 @@ async function release(isDryRun: boolean): Promise<number> {
     if (status !== 0) return 1;
   }
   if (isDryRun) return 0;
-  const folder = mkdtempSync(join(tmpdir(), "dister-release-"));
-  await stage(folder, repository);
+  const directory = mkdtempSync(join(tmpdir(), "dister-release-"));
+  await stage(directory, repository);
   // `pnpm --recursive` does not pass the flag --provenance on.
-  console.log(await publish(folder, { npm_config_provenance: "true" }));
-  rmSync(folder, { recursive: true });
+  console.log(await publish(directory, { npm_config_provenance: "true" }));
+  rmSync(directory, { recursive: true });
   return 0;
 }
 

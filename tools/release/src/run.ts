@@ -16,10 +16,10 @@ export function environment(): NodeJS.ProcessEnv {
 export function run(
   command: string,
   args: readonly string[],
-  folder: string,
+  directory: string,
   env: Readonly<Record<string, string>> = {},
 ): Promise<string> {
-  const options = { cwd: folder, env: { ...environment(), ...env }, maxBuffer: 1 << 26 };
+  const options = { cwd: directory, env: { ...environment(), ...env }, maxBuffer: 1 << 26 };
   return new Promise((resolve, reject) => {
     execFile(command, args, options, (error, stdout, stderr) => {
       if (error === null) resolve(stdout);
@@ -28,7 +28,7 @@ export function run(
   });
 }
 
-/** Has npx fetch a package, unless it has it already; returns a PATH that begins with the folder of its commands. */
+/** Has npx fetch a package, unless it has it already; returns a PATH that begins with the directory of its commands. */
 export async function pathWith(name: string): Promise<string> {
   const args = ["--yes", `--package=${name}`, "--", "node", "-p", "process.env.PATH"];
   return (await run("npx", args, tmpdir())).trim();

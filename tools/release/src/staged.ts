@@ -9,7 +9,7 @@ export const ROOT: string = fileURLToPath(new URL("../../..", import.meta.url));
 /** A package exactly as it is published. */
 export interface Staged {
   readonly name: string;
-  readonly folder: string;
+  readonly directory: string;
   /** Versions of Node.js that it runs on. */
   readonly node: string;
   /** What a user can import, such as `@dister/types/system`. */
@@ -22,7 +22,7 @@ const BUNDLED = ["dister", "@dister/client"];
 const DAEMON = "@dister/daemon";
 
 /**
- * Puts all public packages, as they are built, side by side into an empty folder, as a workspace to publish.
+ * Puts all public packages, as they are built, side by side into an empty directory, as a workspace to publish.
  * @param repository - the web address of the repository, for manifests and for the links of the READMEs.
  */
 export async function stage(into: string, repository: string): Promise<Staged[]> {
@@ -34,13 +34,13 @@ export async function stage(into: string, repository: string): Promise<Staged[]>
     await run("pnpm", [...recursive, "list", "--json", "--depth=-1"], ROOT),
   );
   const staged = listed.map(async ({ name, version, path }) => {
-    const folder = join(into, "packages", basename(path));
-    mkdirSync(folder, { recursive: true });
+    const directory = join(into, "packages", basename(path));
+    mkdirSync(directory, { recursive: true });
     const tarball = `${name.replace("@", "").replace("/", "-")}-${version}.tgz`;
-    await run("tar", ["-xzf", join(into, tarball), "--strip-components=1"], folder);
+    await run("tar", ["-xzf", join(into, tarball), "--strip-components=1"], directory);
     rmSync(join(into, tarball));
     const source = relative(ROOT, path);
-    const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+    const manifest = JSON.parse(readFileSync(join(directory, "package.json"), "utf8"));
     const common = {
       license: "MIT",
       repository: { type: "git", url: `git+${repository}.git`, directory: source },
@@ -52,10 +52,10 @@ export async function stage(into: string, repository: string): Promise<Staged[]>
       imports: undefined,
       ...(BUNDLED.includes(name) ? { dependencies: undefined } : {}),
     };
-    writeFileSync(join(folder, "package.json"), JSON.stringify({ ...manifest, ...common }, undefined, 2));
-    const readme = readFileSync(join(folder, "README.md"), "utf8");
-    writeFileSync(join(folder, "README.md"), withAbsoluteLinks(readme, `${repository}/blob/main/${source}/`));
-    return { name, folder, node: manifest.engines.node, entries: entriesOf(name, manifest.exports) };
+    writeFileSync(join(directory, "package.json"), JSON.stringify({ ...manifest, ...common }, undefined, 2));
+    const readme = readFileSync(join(directory, "README.md"), "utf8");
+    writeFileSync(join(directory, "README.md"), withAbsoluteLinks(readme, `${repository}/blob/main/${source}/`));
+    return { name, directory, node: manifest.engines.node, entries: entriesOf(name, manifest.exports) };
   });
   return Promise.all(staged);
 }
@@ -65,11 +65,13 @@ function entriesOf(name: string, exports: Record<string, unknown>): string[] {
   return Object.entries(exports).flatMap(([path, target]) => (typeof target === "string" ? [] : name + path.slice(1)));
 }
 
-/** Writes a tarball of each package into a folder, and returns their paths. */
+/** Writes a tarball of each package into a directory, and returns their paths. */
 export async function pack(packages: readonly Staged[], into: string): Promise<string[]> {
   const copy = mkdtempSync(join(into, "daemon-"));
-  const folders = packages.map((one) => (one.name === DAEMON ? withOurPackages(one, packages, copy) : one.folder));
-  const names = await run("npm", ["pack", "--silent", ...folders], into).finally(() =>
+  const directories = packages.map((one) =>
+    one.name === DAEMON ? withOurPackages(one, packages, copy) : one.directory,
+  );
+  const names = await run("npm", ["pack", "--silent", ...directories], into).finally(() =>
     rmSync(copy, { recursive: true }),
   );
   return names
@@ -79,30 +81,30 @@ export async function pack(packages: readonly Staged[], into: string): Promise<s
 }
 
 /**
- * Copies a package together with those of our packages that it needs, as npm's `bundleDependencies`, and returns the folder `copy`.
+ * Copies a package together with those of our packages that it needs, as npm's `bundleDependencies`, and returns the directory `copy`.
  * Its tarball can then be installed alone, without a registry that has our packages. npm does not install the dependencies of a bundled
  * package, so the copy declares them itself.
  */
 function withOurPackages(staged: Staged, packages: readonly Staged[], copy: string): string {
-  cpSync(staged.folder, copy, { recursive: true });
-  const manifest = manifestOf(staged.folder);
+  cpSync(staged.directory, copy, { recursive: true });
+  const manifest = manifestOf(staged.directory);
   const dependencies = new Map(Object.entries(manifest.dependencies ?? {}));
   const bundleDependencies = [];
   // The loop also visits the entries that it adds.
   for (const [name] of dependencies) {
     const ours = packages.find((one) => one.name === name);
     if (ours === undefined) continue;
-    cpSync(ours.folder, join(copy, "node_modules", name), { recursive: true });
+    cpSync(ours.directory, join(copy, "node_modules", name), { recursive: true });
     bundleDependencies.push(name);
-    for (const entry of Object.entries(manifestOf(ours.folder).dependencies ?? {})) dependencies.set(...entry);
+    for (const entry of Object.entries(manifestOf(ours.directory).dependencies ?? {})) dependencies.set(...entry);
   }
   const changed = { ...manifest, dependencies: Object.fromEntries(dependencies), bundleDependencies };
   writeFileSync(join(copy, "package.json"), JSON.stringify(changed, undefined, 2));
   return copy;
 }
 
-function manifestOf(folder: string): { dependencies?: Record<string, string> } {
-  return JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+function manifestOf(directory: string): { dependencies?: Record<string, string> } {
+  return JSON.parse(readFileSync(join(directory, "package.json"), "utf8"));
 }
 
 /** Without the condition with which the packages of this repository read each other's sources. */
@@ -113,13 +115,13 @@ function published(exports: unknown): unknown {
 }
 
 /** Links of a README lead to files that are not in the package. */
-function withAbsoluteLinks(readme: string, folder: string): string {
-  return readme.replace(/\]\((?![a-z]+:|#)([^)]+)\)/g, (_, target: string) => `](${new URL(target, folder).href})`);
+function withAbsoluteLinks(readme: string, directory: string): string {
+  return readme.replace(/\]\((?![a-z]+:|#)([^)]+)\)/g, (_, target: string) => `](${new URL(target, directory).href})`);
 }
 
 /** Publishes staged packages, those first that others need; versions that the registry has already are left out. */
-export function publish(folder: string, env: Readonly<Record<string, string>>): Promise<string> {
-  return run("pnpm", ["--recursive", "publish", "--access=public", "--no-git-checks"], folder, env);
+export function publish(directory: string, env: Readonly<Record<string, string>>): Promise<string> {
+  return run("pnpm", ["--recursive", "publish", "--access=public", "--no-git-checks"], directory, env);
 }
 
 /** Links of a text to files of the repository that do not exist. */

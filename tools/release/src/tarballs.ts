@@ -1,4 +1,4 @@
-// Writes all packages as they would be published into the folder `tarballs`: `npm run tarballs`.
+// Writes all packages as they would be published into the directory `tarballs`: `npm run tarballs`.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -15,12 +15,12 @@ export const DEAD_URL = `http://127.0.0.1:${(await reservePorts(1))[0]}`;
 
 /** An empty project with these packages, and the files of the application. */
 export async function install(name: string, installed: readonly string[]): Promise<string> {
-  const folder = join(work, name);
-  mkdirSync(folder);
-  writeFileSync(join(folder, "package.json"), '{ "private": true }\n');
-  await run("npm", [...INSTALL, ...installed], folder);
-  cpSync(join(import.meta.dirname, "application"), folder, { recursive: true });
-  return folder;
+  const directory = join(work, name);
+  mkdirSync(directory);
+  writeFileSync(join(directory, "package.json"), '{ "private": true }\n');
+  await run("npm", [...INSTALL, ...installed], directory);
+  cpSync(join(import.meta.dirname, "application"), directory, { recursive: true });
+  return directory;
 }
 
 /** A project that has only the client. */

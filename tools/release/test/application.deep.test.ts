@@ -50,7 +50,7 @@ describe("a server that is bundled with the client", () => {
     ["esbuild.cjs", withEsbuild("cjs")],
     ["webpack.cjs", withTool("webpack")],
     ["vite.mjs", withTool("vite")],
-  ])("runs as %s in a folder without packages", async (name, bundle) => {
+  ])("runs as %s in a directory without packages", async (name, bundle) => {
     const outfile = join(work, "bundles", name);
     await bundle(outfile);
     await using node = await startTestNode();

@@ -13,7 +13,7 @@ interface Released {
   /** The workspace from which the packages are published. */
   readonly workspace: string;
   readonly packages: readonly Staged[];
-  readonly tarballFolder: string;
+  readonly tarballDirectory: string;
   readonly tarballs: readonly string[];
 }
 
@@ -31,10 +31,10 @@ export default async function beforeTests(project: TestProject): Promise<(() => 
   const repository = "https://example.invalid/dister";
   const work = mkdtempSync(join(tmpdir(), "dister-released-"));
   const workspace = join(work, "workspace");
-  const tarballFolder = join(work, "tarballs");
-  for (const folder of [workspace, tarballFolder]) mkdirSync(folder);
+  const tarballDirectory = join(work, "tarballs");
+  for (const directory of [workspace, tarballDirectory]) mkdirSync(directory);
   const packages = await stage(workspace, repository);
-  const tarballs = await pack(packages, tarballFolder);
-  project.provide("released", { repository, workspace, packages, tarballFolder, tarballs });
+  const tarballs = await pack(packages, tarballDirectory);
+  project.provide("released", { repository, workspace, packages, tarballDirectory, tarballs });
   return () => rmSync(work, { recursive: true, force: true });
 }

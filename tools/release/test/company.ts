@@ -22,18 +22,18 @@ processes:
 
 export class Company {
   readonly #network: Network;
-  readonly #folder: string;
+  readonly #directory: string;
   servers!: [SystemdMachine, SystemdMachine, SystemdMachine];
   laptop!: SystemdMachine;
 
-  constructor(folder: string) {
-    this.#folder = folder;
-    this.#network = new Network(folder);
+  constructor(directory: string) {
+    this.#directory = directory;
+    this.#network = new Network(directory);
   }
 
   /** Resolves when the cluster runs, and Alice has pushed the first commit. Nothing is deployed yet. */
   async start(): Promise<void> {
-    const machines = await this.#network.boot(["vm1", "vm2", "vm3", "laptop"], await installPackages(this.#folder));
+    const machines = await this.#network.boot(["vm1", "vm2", "vm3", "laptop"], await installPackages(this.#directory));
     const names = machines.map(({ address, name }) => `${address} ${name}`);
     for (const machine of machines) machine.write("/etc/hosts", ["127.0.0.1 localhost", ...names].join("\n"));
     this.servers = machines.slice(0, 3) as Company["servers"];

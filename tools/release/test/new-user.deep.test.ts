@@ -147,7 +147,7 @@ describe.skipIf(!canBootMachines())("a new user with three machines", () => {
   });
 
   test("installing a new version and restarting the nodes fails no request, and then dister run is upgraded", async () => {
-    const path = join(dister.folder, "package.json");
+    const path = join(dister.directory, "package.json");
     writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, "utf8")), version: NEXT_VERSION }));
     await copyTarball();
     const [restartNode, restartShop, status] = blocksOf("docs/guides/install.md", "Upgrade")[0]!;

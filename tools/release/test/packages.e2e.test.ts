@@ -15,18 +15,18 @@ const { repository, packages, tarballs } = inject("released");
 const libraries = packages.filter(({ entries }) => entries.length > 0);
 const project = await install("all", tarballs);
 
-describe.each(packages)("$name", ({ folder }) => {
+describe.each(packages)("$name", ({ directory }) => {
   it("has a valid manifest", async () => {
-    const { messages, pkg } = await publint({ strict: true, pkgDir: folder, pack: false });
+    const { messages, pkg } = await publint({ strict: true, pkgDir: directory, pack: false });
     expect(messages.map((message) => formatMessage(message, pkg))).toEqual([]);
     expect(pkg).toMatchObject({ license: "MIT", repository: { url: `git+${repository}.git` } });
   });
 
   it("has source maps that lead to its sources and do not repeat them", () => {
-    const maps = readdirSync(join(folder, "dist"), { recursive: true, encoding: "utf8" }).filter((file) =>
+    const maps = readdirSync(join(directory, "dist"), { recursive: true, encoding: "utf8" }).filter((file) =>
       file.endsWith(".map"),
     );
-    for (const map of maps.map((file) => join(folder, "dist", file))) {
+    for (const map of maps.map((file) => join(directory, "dist", file))) {
       const { sources, sourcesContent } = JSON.parse(readFileSync(map, "utf8"));
       expect(sourcesContent).toBeUndefined();
       expect(sources.filter((source: string) => !existsSync(join(map, "..", source)))).toEqual([]);
@@ -34,7 +34,7 @@ describe.each(packages)("$name", ({ folder }) => {
   });
 
   it("has a README whose links lead to files of the repository", () => {
-    const readme = readFileSync(join(folder, "README.md"), "utf8");
+    const readme = readFileSync(join(directory, "README.md"), "utf8");
     expect(readme).not.toMatch(/\]\((?!https:|#)/);
     expect(deadLinks(readme, repository)).toEqual([]);
   });

@@ -15,12 +15,12 @@ const { version } = JSON.parse(textOf("apps/cli/package.json")) as { version: st
 
 const work = mkdtempSync(join(tmpdir(), "dister-programs-"));
 afterAll(() => rmSync(work, { recursive: true, force: true, maxRetries: 5 }));
-const { tarballFolder } = inject("released");
+const { tarballDirectory } = inject("released");
 
-/** Installs the package below a new prefix, and returns that folder. */
+/** Installs the package below a new prefix, and returns that directory. */
 async function install(): Promise<string> {
   const prefix = mkdtempSync(join(work, "prefix-"));
-  await run("sh", ["-c", `${installLine} --prefix="${prefix}" --offline --cache="${prefix}/cache"`], tarballFolder);
+  await run("sh", ["-c", `${installLine} --prefix="${prefix}" --offline --cache="${prefix}/cache"`], tarballDirectory);
   return prefix;
 }
 
@@ -57,7 +57,11 @@ it("the package lists the libraries that it contains, each with the text of a pe
 
 it("@dister/daemon starts a node by itself, from its tarball alone and in a clone", async () => {
   const daemonPrefix = mkdtempSync(join(work, "daemon-"));
-  await run("sh", ["-c", `${daemonInstallLine} --prefix="${daemonPrefix}" --prefer-offline --no-audit`], tarballFolder);
+  await run(
+    "sh",
+    ["-c", `${daemonInstallLine} --prefix="${daemonPrefix}" --prefer-offline --no-audit`],
+    tarballDirectory,
+  );
   expect(readdirSync(join(daemonPrefix, "bin"))).toEqual(["disterd"]);
   for (const program of [join(daemonPrefix, "bin/disterd"), join(ROOT, "apps/daemon/bin/disterd.js")]) {
     const [raft, repl, api] = await reservePorts(3);
@@ -83,16 +87,16 @@ it("@dister/daemon starts a node by itself, from its tarball alone and in a clon
 
 /** Creates a secured cluster of one stopped node, and returns what is needed to start it and to call it. */
 async function stoppedNode() {
-  const folder = mkdtempSync(join(work, "node-"));
+  const directory = mkdtempSync(join(work, "node-"));
   const base = await freeBase();
-  const init = [DISTER, "init", "--dir", folder, "--name=one", "--address=127.0.0.1", `--base-port=${base}`];
+  const init = [DISTER, "init", "--dir", directory, "--name=one", "--address=127.0.0.1", `--base-port=${base}`];
   const { stdout, stderr } = await new Child(init, { env: { PATH: process.env["PATH"]! } }).ended;
   const pid = Number(/started process (\d+)/.exec(stdout + stderr)![1]);
   process.kill(pid, "SIGTERM");
-  await eventually(() => expect(readFileSync(join(folder, "disterd.log"), "utf8")).toContain('"msg":"stopped"'));
+  await eventually(() => expect(readFileSync(join(directory, "disterd.log"), "utf8")).toContain('"msg":"stopped"'));
   const variables = [...stdout.matchAll(/(DISTER_\w+)=(\S+)/g)].map(([, name, value]) => [name!, value!]);
-  const env = { PATH: process.env["PATH"]!, HOME: folder, ...Object.fromEntries(variables) };
-  return { folder, env: env as Record<string, string>, config: join(folder, "dister.json") };
+  const env = { PATH: process.env["PATH"]!, HOME: directory, ...Object.fromEntries(variables) };
+  return { directory, env: env as Record<string, string>, config: join(directory, "dister.json") };
 }
 
 function start(command: readonly string[], env: Readonly<Record<string, string>>): Child {

@@ -80,8 +80,11 @@ it.for([
 
 it.for(globSync("{apps,packages}/*", { cwd: ROOT }))(
   "no regular expression of %s is slower than linear",
-  async (folder) => {
-    const paths = globSync(`${folder}/{src,bin}/**/*.{ts,tsx,js,mjs}`, { cwd: ROOT, exclude: ["**/*.test.{ts,tsx}"] });
+  async (directory) => {
+    const paths = globSync(`${directory}/{src,bin}/**/*.{ts,tsx,js,mjs}`, {
+      cwd: ROOT,
+      exclude: ["**/*.test.{ts,tsx}"],
+    });
     const problems: string[] = [];
     for (const path of paths) problems.push(...(await problemsIn(path, readFileSync(join(ROOT, path), "utf8"))));
     expect([paths.length > 0, problems]).toEqual([true, []]);

@@ -14,14 +14,14 @@ it("no script runs turbo directly, which would leave its telemetry on", () => {
   expect(Object.values(scripts).filter((script) => script.includes("turbo "))).toEqual([]);
 });
 
-const foldersWithTests = globSync("{packages,apps,tools}/*/package.json", { cwd: ROOT })
+const directoriesWithTests = globSync("{packages,apps,tools}/*/package.json", { cwd: ROOT })
   .map((manifest) => dirname(manifest))
-  .filter((folder) => globSync("{src,test}/**/*.test.ts", { cwd: join(ROOT, folder) }).length > 0);
+  .filter((directory) => globSync("{src,test}/**/*.test.ts", { cwd: join(ROOT, directory) }).length > 0);
 
 // `tools/pnpm.mjs` brings the right Node.js and pnpm, and installs the dependencies, so the script needs only npm.
-it.each(foldersWithTests)("npm test in %s runs the tests of that package through the toolchain", (folder) => {
-  const manifest = JSON.parse(readFileSync(join(ROOT, folder, "package.json"), "utf8"));
-  const project = basename(folder) === "console" ? "unit:console" : "unit";
+it.each(directoriesWithTests)("npm test in %s runs the tests of that package through the toolchain", (directory) => {
+  const manifest = JSON.parse(readFileSync(join(ROOT, directory, "package.json"), "utf8"));
+  const project = basename(directory) === "console" ? "unit:console" : "unit";
   const expected = `node ../../tools/pnpm.mjs exec vitest run --root ../.. --project ${project}`;
   expect(manifest.scripts?.test).toBe(expected);
 });

@@ -36,7 +36,7 @@ export function canBootMachines(): boolean {
   return spawnSync("sh", ["-c", probe]).status === 0;
 }
 
-/** Returns a folder with Node.js and the packed packages, which becomes the `/usr/local` of each machine. */
+/** Returns a directory with Node.js and the packed packages, which becomes the `/usr/local` of each machine. */
 export async function installPackages(work: string): Promise<string> {
   const local = join(work, "local");
   const needed = inject("released").tarballs.filter((file) => /dister-(client-)?\d[^/]*$/.test(file));
@@ -47,13 +47,13 @@ export async function installPackages(work: string): Promise<string> {
 
 /** The machines of one test file. Call {@link close} also after a failure. */
 export class Network {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #prefix = `dister-${process.pid}`;
   readonly #machines: SystemdMachine[] = [];
   readonly #namespaces: string[] = [];
 
-  constructor(folder: string) {
-    this.#folder = folder;
+  constructor(directory: string) {
+    this.#directory = directory;
   }
 
   /** Boots a machine for each name, with a copy of `local` as its `/usr/local`. */
@@ -62,7 +62,7 @@ export class Network {
     await ip(hub, "link add bridge up type bridge");
     for (const [index, name] of names.entries()) {
       const namespace = await this.#addNamespace(name);
-      const machine = new SystemdMachine(name, `10.41.0.${index + 1}`, namespace, join(this.#folder, name));
+      const machine = new SystemdMachine(name, `10.41.0.${index + 1}`, namespace, join(this.#directory, name));
       this.#machines.push(machine);
       await ip(hub, `link add name ${name} up master bridge type veth peer name eth0 netns ${namespace}`);
       await ip(namespace, `address add ${machine.address}/24 dev eth0`);
@@ -95,7 +95,7 @@ export class Network {
 export class SystemdMachine {
   readonly name: string;
   readonly address: string;
-  /** The folder of the host that is the `/` of the machine. */
+  /** The directory of the host that is the `/` of the machine. */
   readonly root: string;
   readonly #namespace: string;
   readonly #cgroups: readonly string[];

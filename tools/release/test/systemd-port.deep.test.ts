@@ -247,10 +247,12 @@ function fairness(): void {
   });
 
   test("the program can write uploads, share /tmp, make a sandbox, and run a setuid program, but not change /etc", async () => {
-    const folders = ["/var/www/uploads", "/home/shop", "/usr/share/nginx/html/uploads", "/etc/shop"];
-    await vm1.sh(`install -d -o shop ${folders.join(" ")}; install -m 4755 /usr/bin/id /usr/local/bin/like-sendmail`);
-    for (const folder of [...folders, "/tmp"]) await inProgram(`touch ${folder}/upload`);
-    const written = await vm1.sh(`find ${folders.join(" ")} /tmp -name upload -printf '%h '`);
+    const directories = ["/var/www/uploads", "/home/shop", "/usr/share/nginx/html/uploads", "/etc/shop"];
+    await vm1.sh(
+      `install -d -o shop ${directories.join(" ")}; install -m 4755 /usr/bin/id /usr/local/bin/like-sendmail`,
+    );
+    for (const directory of [...directories, "/tmp"]) await inProgram(`touch ${directory}/upload`);
+    const written = await vm1.sh(`find ${directories.join(" ")} /tmp -name upload -printf '%h '`);
     expect(written).toBe("/var/www/uploads /home/shop /usr/share/nginx/html/uploads /tmp");
     expect(await inProgram("like-sendmail -u")).toBe("0");
     const sandbox = "unshare --user --map-root-user --net --pid --fork id -u 2>&1 || true";

@@ -154,7 +154,7 @@ describe.skipIf(!canBootMachines())("a service with two process types under syst
     return output;
   }
 
-  /** Lists what the attacker could have gained outside of its own folders. */
+  /** Lists what the attacker could have gained outside of its own directories. */
   const outside = () =>
     vm1.sh(
       "find /etc /opt /root /usr/local/bin /srv -path /srv/shop -prune -o -user shop ! -name '*.key' -print; ls /tmp/marks",
@@ -176,7 +176,7 @@ describe.skipIf(!canBootMachines())("a service with two process types under syst
     expect(await outside()).toBe("shop");
   });
 
-  test("a stored cwd outside of the base directory, or behind a link, gives the user no folder", async () => {
+  test("a stored cwd outside of the base directory, or behind a link, gives the user no directory", async () => {
     await vm1.sh("sudo -u shop ln -s /etc /srv/shop/link");
     for (const [cwd, refusal] of [
       ["/etc/cron.d/new", "does not lie below the base directory /srv/shop"],
@@ -220,8 +220,8 @@ describe.skipIf(!canBootMachines())("a service with two process types under syst
     expect(await outside()).toBe("shop");
   });
 
-  test("links in the state folders lead neither rollback --local nor --uninstall to the files of root", async () => {
-    const plant = `cd /var/lib/dister-shop; ln -s /etc/precious folder
+  test("links in the state directories lead neither rollback --local nor --uninstall to the files of root", async () => {
+    const plant = `cd /var/lib/dister-shop; ln -s /etc/precious directory
       for name in shop.rollback shop.rollback.tmp; do ln -sf /etc/precious/file $name; done`;
     vm1.write("/etc/precious/file", "precious");
     await vm1.sh(`sudo -u shop sh -c '${plant}'`);

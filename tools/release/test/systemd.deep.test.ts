@@ -136,7 +136,7 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     await vm2.sh(`systemctl stop pm2; test ! -e ${UNIT}; test ! -e /etc/credstore/dister-shop.token`);
   });
 
-  test("with the root token, it creates a token, and runs the same command as the owner of the folder", async () => {
+  test("with the root token, it creates a token, and runs the same command as the owner of the directory", async () => {
     expect(await vm1.sh(`cd /srv/shop/current; ${install()}`)).toContain("shop is passing on vm1, as the user shop");
     expect(await instances()).toEqual({ vm1: "passing" });
     const { args, uid, cwd, env } = await about(vm1);
@@ -188,7 +188,7 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     await vm1.sh("dister run broken --uninstall");
   });
 
-  test("a service with --fetch gets a folder for its releases, and waits for its first deploy", async () => {
+  test("a service with --fetch gets a directory for its releases, and waits for its first deploy", async () => {
     const fetch = `printf "%s" "$RELEASE" > name && cp /srv/shop/v1/server.js .`;
     const installIn = (parent: string) =>
       `dister run blog --install --user shop --cwd '${parent}/$RELEASE' --fetch '${fetch}' -- node server.js`;

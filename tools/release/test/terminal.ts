@@ -15,21 +15,21 @@ export function canOpenTerminals(): boolean {
 }
 
 export class Terminal implements AsyncDisposable {
-  /** An empty folder, in which the shell starts. Every user may write there. */
-  readonly folder = mkdtempSync(join(tmpdir(), "dister-terminal-"));
+  /** An empty directory, in which the shell starts. Every user may write there. */
+  readonly directory = mkdtempSync(join(tmpdir(), "dister-terminal-"));
   readonly #shell: Child;
   #typedCount = 0;
 
   constructor() {
-    chmodSync(this.folder, 0o777);
-    this.#shell = new Child([...UNSHARE, "bash"], { cwd: this.folder, hasInput: true });
+    chmodSync(this.directory, 0o777);
+    this.#shell = new Child([...UNSHARE, "bash"], { cwd: this.directory, hasInput: true });
     this.#shell.process.stdin.write("exec 2>&1; shopt -s expand_aliases; ip link set lo up\n");
   }
 
   /** Types some lines, and returns what they have printed when the last has ended. Errors are a part of that. */
   async type(...lines: readonly string[]): Promise<string> {
     const name = `.typed-${++this.#typedCount}`;
-    writeFileSync(join(this.folder, name), `${lines.join("\n")}\n`);
+    writeFileSync(join(this.directory, name), `${lines.join("\n")}\n`);
     this.#shell.process.stdin.write(`echo '<${name}>'; . ./${name} < /dev/null; echo '</${name}>'\n`);
     const pattern = new RegExp(`<${name}>(.*)</${name}>`, "s");
     const [, output] = await until(
@@ -41,6 +41,6 @@ export class Terminal implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#shell.signal("SIGKILL");
-    rmSync(this.folder, { recursive: true, maxRetries: 5 });
+    rmSync(this.directory, { recursive: true, maxRetries: 5 });
   }
 }

@@ -4,7 +4,8 @@ import { basename, join } from "node:path";
 import { expect, it } from "vitest";
 import { ROOT } from "../src/staged.ts";
 
-const testsIn = (folder: string): string[] => globSync(`{packages,apps,tools}/*/${folder}/**/*.test.ts`, { cwd: ROOT });
+const testsIn = (directory: string): string[] =>
+  globSync(`{packages,apps,tools}/*/${directory}/**/*.test.ts`, { cwd: ROOT });
 
 it("every test in src has the name of a module beside it", () => {
   const hasModule = (test: string): boolean =>
@@ -12,7 +13,7 @@ it("every test in src has the name of a module beside it", () => {
   expect(testsIn("src").filter((test) => !hasModule(test))).toEqual([]);
 });
 
-it("no test in the folder test has the name of a module that it imports", () => {
+it("no test in the directory test has the name of a module that it imports", () => {
   const importsItsNamesake = (test: string): boolean => {
     const namesake = new RegExp(`"(\\.\\./)+src/([^"]*/)?${basename(test, ".test.ts")}\\.ts"`);
     return namesake.test(readFileSync(join(ROOT, test), "utf8"));

@@ -18,7 +18,7 @@ const HAS_PATRONI = ["patroni", "dig"].every((name) => isInstalled(name)) && exi
 /** Returns a terminal beside a cluster, as after `npm start -- --consul`. */
 async function afterStart(): Promise<Terminal> {
   const terminal = new Terminal();
-  for (const name of ["apps", "examples"]) symlinkSync(join(ROOT, name), join(terminal.folder, name));
+  for (const name of ["apps", "examples"]) symlinkSync(join(ROOT, name), join(terminal.directory, name));
   const [alias] = blocksOf(TUTORIAL, "Start a cluster")[1]!;
   await terminal.type(alias!, "dister up --consul > start.log 2>&1 &");
   await until(() => killCommandOf(terminal));
@@ -64,7 +64,7 @@ describe.skipIf(!canOpenTerminals())("after npm start", () => {
     await poll(`${status} | grep ^problem`).toMatch(/^problem +sites is down[^\n]*$/);
   });
 
-  test("the filler of the guide for secrets clears a purged password from all data folders", async () => {
+  test("the filler of the guide for secrets clears a purged password from all data directories", async () => {
     await using terminal = await afterStart();
     const search = "grep -rl old-password dister-data | wc -l";
     await terminal.type("dister kv put shop/db old-password", "dister kv rm shop/db --purge");

@@ -6,10 +6,10 @@ import { run } from "../src/run.ts";
 import { ROOT } from "../src/staged.ts";
 
 const ACTIONLINT = process.env["ACTIONLINT_PROGRAM"] || "actionlint";
-const FOLDER = ".github/workflows";
+const DIRECTORY = ".github/workflows";
 
 it.skipIf(spawnSync(ACTIONLINT, ["-version"]).status !== 0)("the workflows are valid for actionlint", async () => {
-  const files = readdirSync(join(ROOT, FOLDER)).map((file) => join(FOLDER, file));
+  const files = readdirSync(join(ROOT, DIRECTORY)).map((file) => join(DIRECTORY, file));
   // The result must not depend on which other linters this machine has.
   expect(await run(ACTIONLINT, ["-shellcheck=", "-pyflakes=", ...files], ROOT)).toBe("");
 });

@@ -120,7 +120,7 @@ describe.skipIf(!canBootMachines())("a year of daily work from a laptop", () => 
     ]);
   });
 
-  test("a command ends on its host when the laptop's command is killed, and a release folder does not lead to SSH", async () => {
+  test("a command ends on its host when the laptop's command is killed, and a release directory does not lead to SSH", async () => {
     const killed = company.attempt("dister exec -- sleep 7777");
     await eventually(() => vm1.sh("pgrep -fx 'sleep 7777'"));
     await company.laptop.sh("kill -KILL $(pgrep -u alice -x ssh)");

@@ -1,6 +1,6 @@
+import { runBootstraps } from "./cli/bootstrap.ts";
 import { runManyClients } from "./cli/clients.ts";
 import { runManyCommands } from "./cli/commands.ts";
-import { runFoundings } from "./cli/founding.ts";
 import { runLifecycles } from "./cli/lifecycle.ts";
 import { runMany } from "./cli/many-seeds.ts";
 import { runMutations } from "./cli/mutations.ts";
@@ -16,7 +16,7 @@ async function main(): Promise<boolean> {
   }
   if (options.command === "one") return runOne(options);
   if (options.command === "mutations") return runMutations(options.names);
-  if (options.command === "founding") return runFoundings(options);
+  if (options.command === "bootstrap") return runBootstraps(options);
   if (options.command === "lifecycle") return runLifecycles(options);
   if (options.command === "commands") return runManyCommands(options);
   if (options.command === "restores") return runManyRestores(options);

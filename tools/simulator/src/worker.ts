@@ -1,8 +1,8 @@
 import { parseArgs } from "node:util";
 import { runClients } from "./applications/client-run.ts";
+import { runGroup } from "./bootstrap/group-run.ts";
 import { parseWorkload } from "./cli/options.ts";
 import { runCommands } from "./commands/command-run.ts";
-import { runGroup } from "./founding/group-run.ts";
 import { runLifecycle } from "./lifecycle/lifecycle-run.ts";
 import { runRestores } from "./restores/restore-run.ts";
 import { runSeed } from "./run.ts";

@@ -50,20 +50,20 @@ function logOf(terms: readonly number[], baseIndex = 0) {
 
 function status(parts: Partial<CoreStatus>): CoreStatus {
   const defaults = { role: "follower", term: 1, commitIndex: 0, appliedIndex: 0, lastIndex: 0, durableIndex: 0 };
-  return Object.assign({ firstIndex: 1, damaged: false, membership: founding }, defaults, parts) as CoreStatus;
+  return Object.assign({ firstIndex: 1, damaged: false, membership: bootstrap }, defaults, parts) as CoreStatus;
 }
 
 function entry(index: number, term: number, text = "x"): LogEntry {
   return { index, term, r: 0, kind: ENTRY_KIND.empty, payload: Buffer.from(text) };
 }
 
-const founding = membershipOf([memberAt(0), memberAt(1), memberAt(2)]);
+const bootstrap = membershipOf([memberAt(0), memberAt(1), memberAt(2)]);
 const stateWith = (hash: number) => ({ state: { inner: { digests: () => [{ version: 1, index: 256, hash }] } } });
 const a = fakeProcess("a", stateWith(1));
 const b = fakeProcess("b", stateWith(1));
 let facts: Facts;
 beforeEach(() => {
-  facts = new Facts(founding);
+  facts = new Facts(bootstrap);
 });
 
 describe("invariants", () => {
@@ -147,7 +147,7 @@ describe("invariants", () => {
       refusedToStart: false,
       model: new LogModel({ base: { index: 0, term: 0 }, terms, hardState: { term: 2, vote: null, commit: 0 } }),
     });
-    const [one, two, three] = founding.members.map(({ id }) => id) as [string, string, string];
+    const [one, two, three] = bootstrap.members.map(({ id }) => id) as [string, string, string];
     const machines = new Map([
       [one, durable([1, 2])],
       [two, durable([1, 1])],

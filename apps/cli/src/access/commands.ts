@@ -18,13 +18,13 @@ import { ownersTable } from "./usage-table.ts";
 
 const RULES =
   "kv:read, kv:write, service:read, service:write, agent, each optionally with a prefix; checks, observe, operate, admin; run SERVICE, deploy SERVICE";
-const SHARE = `Override the default limits of the owner, such as bytes=200MiB,leases=20000. Resources: ${RESOURCE_NAMES.join(", ")}`;
+const QUOTA = `Override the default limits of the owner, such as bytes=200MiB,leases=20000. Resources: ${RESOURCE_NAMES.join(", ")}`;
 
-interface ShareOption {
+interface QuotaOption {
   readonly share?: Partial<Amounts>;
 }
 
-interface CreateOptions extends ShareOption {
+interface CreateOptions extends QuotaOption {
   readonly roles?: readonly string[];
   readonly ttl?: number;
   readonly run?: readonly string[];
@@ -45,7 +45,7 @@ export function addToken(program: Command, session: Session): void {
     .argument("[rule...]", RULES)
     .option("--roles <names>", "Roles, comma-separated", readList)
     .addOption(durationOption("--ttl", "Time until it expires, such as 90d (default: never)", 1_000, 3_650 * DAY_MS))
-    .option("--share <amounts>", SHARE, accumulating(readShare))
+    .option("--quota <amounts>", QUOTA, accumulating(readQuota))
     .option("--run <service>", "Let a machine run this service; repeatable", repeatable(readNonEmpty))
     .option("--deploy <service>", "Let a pipeline deploy this service; repeatable", repeatable(readNonEmpty))
     .option("--with-keys", "With --run: add the private keys of the service, for dister run --install --stdin")
@@ -79,9 +79,9 @@ export function addToken(program: Command, session: Session): void {
           sinceText(one.expires ?? undefined),
           one.roles,
           one.invitation ? invitationTexts(one.invitation) : one.rules,
-          shareTexts(one),
+          quotaTexts(one),
         ]);
-        return { data, text: table(["Id", "Name", "Expires", "Roles", "Rules", "Share"], rows) };
+        return { data, text: table(["Id", "Name", "Expires", "Roles", "Rules", "Quota"], rows) };
       }),
     );
   token
@@ -131,9 +131,9 @@ export function addRole(program: Command, session: Session): void {
     .description("Create a role, or replace its rules and its resource limits")
     .argument("<name>", "Name of the role; the role anonymous applies to local requests without a token")
     .argument("<rule...>", RULES)
-    .option("--share <amounts>", SHARE, accumulating(readShare))
+    .option("--quota <amounts>", QUOTA, accumulating(readQuota))
     .addHelpText("after", examples("dister role set shop 'kv:read shop/' 'service:write shop-'"))
-    .action((name: string, rules: Rule[], share: ShareOption) =>
+    .action((name: string, rules: Rule[], share: QuotaOption) =>
       session.write(async ({ client, write }) => done(await client.roles.set({ name, rules, ...share }, write))),
     );
   role
@@ -146,8 +146,8 @@ export function addRole(program: Command, session: Session): void {
         return {
           data,
           text: table(
-            ["Name", "Rules", "Share"],
-            data.map((one) => [one.name, one.rules, shareTexts(one)]),
+            ["Name", "Rules", "Quota"],
+            data.map((one) => [one.name, one.rules, quotaTexts(one)]),
           ),
         };
       }),
@@ -176,8 +176,8 @@ async function createToken(client: Client, name: string, given: Rule[], options:
   return created(await client.tokens.create({ name, rules, roles, ...share, ...(ttl && { ttlMs: ttl }) }));
 }
 
-/** Parses one `--share` option, and merges it with earlier ones. The node validates the ranges of the amounts. */
-function readShare(text: string, earlier: Partial<Amounts> | undefined): Partial<Amounts> {
+/** Parses one `--quota` option, and merges it with earlier ones. The node validates the ranges of the amounts. */
+function readQuota(text: string, earlier: Partial<Amounts> | undefined): Partial<Amounts> {
   const entries = readList(text).map((part) => {
     const [, name, digits, unit = ""] = /^(\w+)=(\d+)([KMG]iB)?$/.exec(part) ?? [];
     const resource = RESOURCE_NAMES.find((one) => one === name);
@@ -191,7 +191,7 @@ function readShare(text: string, earlier: Partial<Amounts> | undefined): Partial
   return { ...earlier, ...Object.fromEntries(entries) };
 }
 
-function shareTexts({ share = {} }: ShareOption): string[] {
+function quotaTexts({ share = {} }: QuotaOption): string[] {
   return Object.entries(share).map(([resource, amount]) => `${resource}=${amount}`);
 }
 

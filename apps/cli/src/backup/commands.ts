@@ -31,7 +31,7 @@ interface RecoverFlags extends Pick<RestoreFlags, "above"> {
   readonly acceptDamage?: boolean;
 }
 
-/** Adds the commands for backups, and for the data folders of stopped nodes. */
+/** Adds the commands for backups, and for the data directories of stopped nodes. */
 export function addBackups(program: Command, node: Command, session: Session): void {
   const snapshot = program.command("snapshot").description("Save, inspect, and restore backups");
   snapshot
@@ -69,7 +69,7 @@ export function addBackups(program: Command, node: Command, session: Session): v
     .action((file: string, { prefix = "" }: { prefix?: string }) =>
       session.daemon(["keys", "--from", file, `--prefix=${prefix}`]),
     );
-  forDaemon(snapshot.command("restore").description("Create a new cluster from a backup, in an empty data folder"))
+  forDaemon(snapshot.command("restore").description("Create a new cluster from a backup, in an empty data directory"))
     .argument("<file>", "The backup", readPath)
     .argument("[flags...]", DAEMON_FLAGS)
     .option("--other-group", "Allow a backup that was made in another group")
@@ -103,7 +103,7 @@ export function addBackups(program: Command, node: Command, session: Session): v
       ];
       return session.daemon(["recover", ...own, ...flags]);
     });
-  forDaemon(node.command("reset").description("Empty the data folder of this stopped node"))
+  forDaemon(node.command("reset").description("Empty the data directory of this stopped node"))
     .argument("[flags...]", DAEMON_FLAGS)
     .option("--yes", "Skip the confirmation")
     .option("--delete", "Delete the data instead of moving it aside")

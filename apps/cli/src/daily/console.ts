@@ -52,10 +52,10 @@ function upstreamOf({ urls, tunnel }: Connection, { env }: Io): Upstream | undef
 
 /** Other users can see the arguments of the browser, so the browser gets the link in a private file. */
 function redirectPage(url: string): Disposable & { path: string } {
-  const folder = mkdtempSync(join(tmpdir(), "dister-console-"));
-  const path = join(folder, "console.html");
+  const directory = mkdtempSync(join(tmpdir(), "dister-console-"));
+  const path = join(directory, "console.html");
   writeFileSync(path, `<meta http-equiv="refresh" content="0; url=${encodeURI(url)}">`, { mode: 0o600 });
-  return { path, [Symbol.dispose]: () => rmSync(folder, { recursive: true, force: true }) };
+  return { path, [Symbol.dispose]: () => rmSync(directory, { recursive: true, force: true }) };
 }
 
 /** A failure is ignored, because the link was printed too. */

@@ -6,11 +6,11 @@ import { localTrustFile } from "@dister/client/internal/node";
 import { claimPeriod, isOutage, type Version, versionText } from "@dister/deploy/internal/browser";
 import { readSavedVersion, type SavedVersion, specOf } from "@dister/deploy/internal/instance";
 import { formatDuration, type Variables, WEB } from "@dister/model";
-import { keyFolders, openVariables } from "@dister/secrets";
+import { keyDirectories, openVariables } from "@dister/secrets";
 import { SystemLauncher } from "@dister/supervisor";
 import { type ProcessTree, startTree } from "@dister/supervisor/internal/processes";
 import { readCurrent } from "../deploy/environment.ts";
-import { stateFolder } from "../files/state-folder.ts";
+import { stateDirectory } from "../files/state-directory.ts";
 import { connect, LOCAL_URL } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
 import { askRemote, attachRemote, endWithCaller, failureLine, type HostFailure, noHost } from "../ssh/ssh.ts";
@@ -27,7 +27,7 @@ import {
   isRoot,
   notInstalled,
   repeatAsUserOf,
-  stateFolderOf,
+  stateDirectoryOf,
   unitsOf,
 } from "../units/installed-units.ts";
 import { credentialPath } from "../units/run-unit.ts";
@@ -117,7 +117,7 @@ async function installedPlace(units: readonly InstalledUnit[], { io }: Session):
     await using client = connect({ env }, unit.urls).client;
     return await work(client);
   };
-  const saved = readSavedVersion(service, units.map(stateFolderOf));
+  const saved = readSavedVersion(service, units.map(stateDirectoryOf));
   const version = saved?.version ?? (await ask((client) => readCurrent(client, service)));
   const launcher = new SystemLauncher({ env, directory: baseDir, isConfined: true, owner: service }, () => {});
   try {
@@ -140,7 +140,7 @@ function readCredential(unit: InstalledUnit): string | undefined {
 /** The cluster goes first, because a `dister run` that was started by hand may have ended long ago. */
 async function callersPlace(service: string, session: Session): Promise<Place> {
   const { io } = session;
-  const saved = readSavedVersion(service, [stateFolder(io.env)]);
+  const saved = readSavedVersion(service, [stateDirectory(io.env)]);
   // A variable such as BASH_ENV runs code, and any local user can listen at the default port.
   const isVerified = Boolean(io.env["DISTER_CA_FILE"] || localTrustFile(LOCAL_URL));
   if (!isVerified && !session.isNodeNamed())
@@ -170,7 +170,7 @@ async function executeAt(
   const { service, command, once: periodMs } = request;
   const { io } = session;
   const { variables: stored } = specOf(version, { type: WEB, overrides: {} });
-  const variables = await openVariables(service, stored, { folders: keyFolders(env) });
+  const variables = await openVariables(service, stored, { directories: keyDirectories(env) });
   if (request.dryRun) {
     const data = { service, user: userInfo().username, directory: directory ?? process.cwd(), version: version.number };
     const text = `The command would run as ${data.user} in ${data.directory}, with the variables of ${versionText(version)}.`;

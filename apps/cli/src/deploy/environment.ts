@@ -12,7 +12,7 @@ import {
   sortedVariables,
   type Variables,
 } from "@dister/model";
-import { keyFolders, openVariables } from "@dister/secrets";
+import { keyDirectories, openVariables } from "@dister/secrets";
 import { COPIES_REMAIN } from "../kv/purge.ts";
 import type { Session } from "../session/session.ts";
 import { ask, notConfirmed } from "../terminal/confirm.ts";
@@ -129,7 +129,9 @@ export async function resealVariables(client: Client, request: EnvRequest, sessi
     throw refused(`${service} has no key pair. Run "dister keypair create ${service}" on a machine of the service`);
   if (current === NO_VERSION) throw notFound(`${service} has no stored version yet, so there is nothing to seal again`);
   const old = Object.entries(current.variables).filter(([, value]) => (parseSealed(value)?.keyId ?? keyId) !== keyId);
-  const variables = await openVariables(service, Object.fromEntries(old), { folders: keyFolders(session.io.env) });
+  const variables = await openVariables(service, Object.fromEntries(old), {
+    directories: keyDirectories(session.io.env),
+  });
   return await setVariables(client, { ...request, variables, secret: Object.keys(variables) }, session);
 }
 

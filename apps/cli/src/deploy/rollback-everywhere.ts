@@ -44,7 +44,7 @@ export function localRollbackWords(request: LocalRollback): string[] {
     ...(message === undefined ? [] : [`--message=${message}`]),
     ...(dryRun ? ["--dry-run"] : []),
     ...(showValues ? ["--show-values"] : []),
-    ...stateDir.map((folder) => `--state-dir=${folder}`),
+    ...stateDir.map((directory) => `--state-dir=${directory}`),
   ];
   return ["rollback", "--local", ...options, "--", service, ...(release ? [release] : [])];
 }

@@ -12,13 +12,13 @@ import {
   versionText,
 } from "@dister/deploy/internal/browser";
 import { commandLine, shellQuoted } from "@dister/model";
-import { stateFolder } from "../files/state-folder.ts";
+import { stateDirectory } from "../files/state-directory.ts";
 import type { Session } from "../session/session.ts";
 import { repeatWithSudo } from "../ssh/sudo.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { type Reply, warn } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
-import { isRoot, repeatAsUserOf, stateFolderOf, unitsOf } from "../units/installed-units.ts";
+import { isRoot, repeatAsUserOf, stateDirectoryOf, unitsOf } from "../units/installed-units.ts";
 import { type DecisionFlags, showChanges, showCluster, watching } from "./change.ts";
 import { changeLines, DRY_RUN, followedReply, shownVersion } from "./change-text.ts";
 import { isAtGoal, localRollbackWords, rollBackHosts } from "./rollback-everywhere.ts";
@@ -50,14 +50,14 @@ export async function rollBackLocally(request: RollbackRequest, session: Session
   const hosts = await session.hosts();
   if (hosts.length > 0) return await session.local(() => rollBackHosts(hosts, request, io));
   const units = unitsOf(service);
-  const foldersOf = (user: string): readonly string[] =>
-    request.stateDir?.map((folder) => resolve(folder)) ?? [
-      ...new Set(units.filter((unit) => unit.user === user).map(stateFolderOf)),
+  const directoriesOf = (user: string): readonly string[] =>
+    request.stateDir?.map((directory) => resolve(directory)) ?? [
+      ...new Set(units.filter((unit) => unit.user === user).map(stateDirectoryOf)),
     ];
   const users = [...new Set(units.map(({ user }) => user))];
   const self = users.length === 0 ? "" : userInfo().username;
   const rollBackOwn = async (): Promise<number> => {
-    const stateDir = foldersOf(self);
+    const stateDir = directoriesOf(self);
     const reply = await rollBackOwnStates(stateDir.length > 0 ? { ...request, stateDir } : request, session);
     session.show(reply);
     return reply.exitCode ?? EXIT.done;
@@ -65,7 +65,7 @@ export async function rollBackLocally(request: RollbackRequest, session: Session
   const rollBackAs = (user: string): Promise<number> => {
     const args = [
       ...(session.json ? ["--json"] : []),
-      ...localRollbackWords({ ...request, stateDir: foldersOf(user) }),
+      ...localRollbackWords({ ...request, stateDir: directoriesOf(user) }),
     ];
     // SUDO_USER names the author of the rollback.
     const job = { args, env: { SUDO_USER: io.env["SUDO_USER"] ?? "root" } };
@@ -83,7 +83,7 @@ export async function rollBackLocally(request: RollbackRequest, session: Session
 
 async function rollBackOwnStates(request: RollbackRequest, session: Session): Promise<Reply> {
   const { rollbackLocally } = await import("@dister/deploy/internal/instance");
-  const { service, release, to, stateDir: directories = [stateFolder(session.io.env)] } = request;
+  const { service, release, to, stateDir: directories = [stateDirectory(session.io.env)] } = request;
   using watch = watching(session, request);
   const result = await rollbackLocally(service, {
     ...watch.options,

@@ -9,7 +9,7 @@ const FILE_MODE = 0o600;
 const NO_LINKS = new Set(["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"]);
 
 /**
- * Writes a file atomically. The data goes to a temporary name in the same folder, and `finish` gives the file its final name once
+ * Writes a file atomically. The data goes to a temporary name in the same directory, and `finish` gives the file its final name once
  * it is complete and durable. After a failure, call `abandon` to remove the temporary file.
  */
 export class NewFile {

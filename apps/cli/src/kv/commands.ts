@@ -8,7 +8,7 @@ import type { Session } from "../session/session.ts";
 import type { Io } from "../terminal/io.ts";
 import { type DeletePrefixOptions, deletePrefix } from "./delete-prefix.ts";
 import { type EditOptions, editKey } from "./edit.ts";
-import { exportToFile, exportToFolder, printExport } from "./export.ts";
+import { exportToDirectory, exportToFile, printExport } from "./export.ts";
 import { listFollowers } from "./followers.ts";
 import { SHOW_VALUES, type ShowFlag } from "./hidden.ts";
 import { rollBack, showDifference, showHistory } from "./history.ts";
@@ -233,22 +233,24 @@ function addHistory(kv: Command, session: Session): void {
 
 function addTransfer(kv: Command, session: Session): void {
   kv.command("export")
-    .description("Export keys as JSON lines, or as a folder with one file per key")
-    .argument("[file]", "New file, new folder if it ends with a slash, or - for standard output", "-")
+    .description("Export keys as JSON lines, or as a directory with one file per key")
+    .argument("[file]", "New file, new directory if it ends with a slash, or - for standard output", "-")
     .option("--prefix <prefix>", "Only keys with this prefix")
     .option("--force", "Overwrite an existing file")
     .addHelpText("after", examples("dister kv export keys.jsonl", "dister kv export --prefix app/ | gzip > app.gz"))
     .action((file: string, options: { prefix?: string; force?: boolean }) => {
       if (file.endsWith("/") || file.endsWith(sep))
-        return session.read(({ client }) => exportToFolder(client, file, options));
+        return session.read(({ client }) => exportToDirectory(client, file, options));
       if (file !== "-") return session.read(({ client }) => exportToFile(client, { file, ...options }, session.io));
       assertNoJson(session, "kv export without a file");
       return session.run(({ client }) => printExport(client, options, session.io));
     });
   kv.command("import")
-    .description("Show how a folder or an export differs from the stored keys, and write the changes; safe to repeat")
-    .argument("[path]", "Folder with one file per key, file from kv export, or - for standard input", "-")
-    .option("--prefix <prefix>", "Key prefix: put before each path of a folder, or used to filter an export")
+    .description(
+      "Show how a directory or an export differs from the stored keys, and write the changes; safe to repeat",
+    )
+    .argument("[path]", "Directory with one file per key, file from kv export, or - for standard input", "-")
+    .option("--prefix <prefix>", "Key prefix: put before each path of a directory, or used to filter an export")
     .option("--prune", "Remove keys under the prefix that are not in the source, except keys with a lease")
     .option("--dry-run", "Only show the difference")
     .option("--check", "Only show the difference, and exit with 8 if there is one")

@@ -47,12 +47,12 @@ export async function deletePrefix(
   }
 }
 
-/** Refuses a prefix such as `shop` if it matches both the folder `shop/` and other keys, such as `shopping`. */
+/** Refuses a prefix such as `shop` if it matches both the directory `shop/` and other keys, such as `shopping`. */
 function assertMeant(prefix: string, items: readonly { readonly key: string }[]): void {
-  const isInFolder = ({ key }: { readonly key: string }): boolean => key.startsWith(`${prefix}/`);
-  const other = items.find((item) => !isInFolder(item));
-  if (prefix === "" || prefix.endsWith("/") || other === undefined || !items.some(isInFolder)) return;
+  const isInDirectory = ({ key }: { readonly key: string }): boolean => key.startsWith(`${prefix}/`);
+  const other = items.find((item) => !isInDirectory(item));
+  if (prefix === "" || prefix.endsWith("/") || other === undefined || !items.some(isInDirectory)) return;
   throw usageError(
-    `the prefix ${prefix} also matches ${other.key}. Write ${prefix}/ for the folder, or add --yes to delete both`,
+    `the prefix ${prefix} also matches ${other.key}. Write ${prefix}/ for the directory, or add --yes to delete both`,
   );
 }

@@ -38,7 +38,7 @@ export async function editKey(client: Client, options: EditOptions, session: Ses
   const old = before?.value ?? "";
   if (typeof old !== "string")
     throw failed("this key contains binary data, which cannot be edited; use kv get --raw and kv put --file");
-  // Edit in a private temporary folder, which also protects any backup files that the editor creates.
+  // Edit in a private temporary directory, which also protects any backup files that the editor creates.
   const start = resolve(tmpdir(), "dister-edit-");
   const path = resolve(file ?? join(await mkdtemp(start), fileName(key, old)));
   let isKept = false;
@@ -59,9 +59,9 @@ export async function editKey(client: Client, options: EditOptions, session: Ses
   } finally {
     const words = ["kv", "edit", key, "--file", path, ...(message === undefined ? [] : ["-m", message])].map(quoted);
     if (isKept) io.stderr.write(`Your edit is kept. Continue with:\n  ${io.command} ${words.join(" ")}\n`);
-    const folder = dirname(path);
-    const isTemporary = folder.startsWith(start) && dirname(folder) === dirname(start);
-    if (isTemporary && !isKept) await rm(folder, { recursive: true, force: true });
+    const directory = dirname(path);
+    const isTemporary = directory.startsWith(start) && dirname(directory) === dirname(start);
+    if (isTemporary && !isKept) await rm(directory, { recursive: true, force: true });
   }
 }
 

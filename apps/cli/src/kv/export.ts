@@ -6,7 +6,7 @@ import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { Progress } from "../terminal/progress.ts";
-import { assertFolderPrefix, fileError, KeyFolderWriter } from "./key-folder.ts";
+import { assertDirectoryPrefix, fileError, KeyDirectoryWriter } from "./key-directory.ts";
 import { pagesOf } from "./kv.ts";
 import { encoded } from "./value.ts";
 
@@ -57,20 +57,20 @@ export async function exportToFile(
 }
 
 /**
- * Writes keys to a new folder, a file for each.
- * @throws DisterError `DISTER_ERR_INVALID` for an existing folder, and for keys that cannot be files.
+ * Writes keys to a new directory, a file for each.
+ * @throws DisterError `DISTER_ERR_INVALID` for an existing directory, and for keys that cannot be files.
  */
-export async function exportToFolder(client: Client, file: string, { prefix = "" }: ExportOptions): Promise<Reply> {
-  if (prefix !== "") assertFolderPrefix(prefix);
+export async function exportToDirectory(client: Client, file: string, { prefix = "" }: ExportOptions): Promise<Reply> {
+  if (prefix !== "") assertDirectoryPrefix(prefix);
   await mkdir(file, { mode: 0o700 }).catch(fileError(file));
-  const writer = new KeyFolderWriter(file);
+  const writer = new KeyDirectoryWriter(file);
   const exported = new ExportedKeys(client, prefix);
   try {
     for await (const page of exported.pages()) {
       for (const { key, value } of page) await writer.write(key.slice(prefix.length), value);
     }
   } catch (error) {
-    // Remove the incomplete folder, because importing it with `--prune` would delete the keys that it lacks.
+    // Remove the incomplete directory, because importing it with `--prune` would delete the keys that it lacks.
     await rm(file, { recursive: true });
     throw error;
   }

@@ -13,12 +13,12 @@ import { Progress } from "../terminal/progress.ts";
 import { printable } from "../terminal/table.ts";
 import { coloredDifference, differenceText, isSameValue, shownDifference } from "./difference.ts";
 import type { ShowFlag } from "./hidden.ts";
-import { assertFolderPrefix, readFolder } from "./key-folder.ts";
+import { assertDirectoryPrefix, readDirectory } from "./key-directory.ts";
 import { readLines } from "./key-lines.ts";
 import { encoded, type ImportedKey, invalidInput } from "./value.ts";
 
 export interface ImportOptions extends ShowFlag {
-  /** A folder, a file of JSON lines, or `-` for standard input. */
+  /** A directory, a file of JSON lines, or `-` for standard input. */
   readonly path: string;
   readonly prefix?: string;
   readonly prune?: boolean;
@@ -56,7 +56,7 @@ const BATCH_BYTES = LIMITS.httpBodyBytesMax - LIMITS.txnOperationsMax * (LIMITS.
 const CHANGE_BYTES_MAX = LIMITS.httpBodyBytesMax - 1024;
 
 /**
- * Shows how the cluster differs from a folder or an export, and writes that difference. Repeating an import is safe.
+ * Shows how the cluster differs from a directory or an export, and writes that difference. Repeating an import is safe.
  * @throws DisterError `DISTER_ERR_INVALID` before anything is written; `DISTER_ERR_CONFLICT` if someone else writes a key
  * meanwhile.
  */
@@ -96,11 +96,11 @@ export async function importKeys(client: Client, options: ImportOptions, session
 }
 
 async function readSource({ path, prefix = "", prune }: ImportOptions, io: Io): Promise<Map<string, ImportedKey>> {
-  const isFolder = path !== "-" && (await stat(path).catch(() => undefined))?.isDirectory() === true;
-  if (prune || (isFolder && prefix !== "")) assertFolderPrefix(prefix);
+  const isDirectory = path !== "-" && (await stat(path).catch(() => undefined))?.isDirectory() === true;
+  if (prune || (isDirectory && prefix !== "")) assertDirectoryPrefix(prefix);
   const source = new Map<string, ImportedKey>();
   let skipped = 0;
-  for await (const item of isFolder ? readFolder(path, prefix) : readLines(path, io.stdin)) {
+  for await (const item of isDirectory ? readDirectory(path, prefix) : readLines(path, io.stdin)) {
     if (!item.key.startsWith(prefix)) {
       skipped++;
       continue;

@@ -12,7 +12,7 @@ export interface EncodedValue {
   readonly encoding?: "base64";
 }
 
-/** A key with its value, read from a folder or an export. */
+/** A key with its value, read from a directory or an export. */
 export interface ImportedKey {
   readonly key: string;
   readonly value: Value;

@@ -3,16 +3,16 @@ import { dirname, join } from "node:path";
 import { pathProblem } from "@dister/types/internal/system";
 import type { Io } from "../terminal/io.ts";
 
-/** Folders whose links do not outlast a session or a reboot, such as those of fnm. */
+/** Directories whose links do not outlast a session or a reboot, such as those of fnm. */
 const TEMPORARY = /^\/(?:run|tmp|var\/tmp|dev\/shm)\//;
 
 /**
  * Returns the path under which a unit should start a program. That is a link to it, if the `PATH` has one that only root can
- * change, because an upgrade of Node.js moves such a link, and then removes the folder that it has led to.
+ * change, because an upgrade of Node.js moves such a link, and then removes the directory that it has led to.
  * @param name - the name of the program in the `PATH`.
  */
 export function lastingPath(name: string, path: string, { env }: Pick<Io, "env">): string {
-  const folders = [...(env["PATH"]?.split(":") ?? []), dirname(process.argv[1]!)];
+  const directories = [...(env["PATH"]?.split(":") ?? []), dirname(process.argv[1]!)];
   const leadsThere = (candidate: string): boolean => {
     try {
       return (
@@ -22,6 +22,6 @@ export function lastingPath(name: string, path: string, { env }: Pick<Io, "env">
       return false;
     }
   };
-  const candidates = folders.filter((folder) => folder.startsWith("/") && !TEMPORARY.test(folder));
-  return candidates.map((folder) => join(folder, name)).find((one) => one !== path && leadsThere(one)) ?? path;
+  const candidates = directories.filter((directory) => directory.startsWith("/") && !TEMPORARY.test(directory));
+  return candidates.map((directory) => join(directory, name)).find((one) => one !== path && leadsThere(one)) ?? path;
 }

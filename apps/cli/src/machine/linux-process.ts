@@ -80,8 +80,8 @@ function procFile(pid: number | undefined, name: string): string {
   }
 }
 
-/** Returns the current folder as the shell shows it, with a link such as `current` unresolved. */
-export function currentFolder({ env }: Io): string {
+/** Returns the current directory as the shell shows it, with a link such as `current` unresolved. */
+export function currentDirectory({ env }: Io): string {
   // sudo does not pass `PWD` on, so also look for it in the environment of the parent process, which may be sudo.
   const candidates = [env["PWD"], variableOf(process.ppid, "PWD")];
   return candidates.find((path) => path && exists(path) && realpathSync(path) === process.cwd()) ?? process.cwd();

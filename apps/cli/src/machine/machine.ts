@@ -30,7 +30,7 @@ export interface MachineOptions {
   readonly address?: string;
   /** The first of the node's three ports. */
   readonly basePort?: number;
-  /** If set, the node keeps all its files in this folder and runs as the current user, instead of as a system service. */
+  /** If set, the node keeps all its files in this directory and runs as the current user, instead of as a system service. */
   readonly dir?: string;
 }
 
@@ -55,7 +55,7 @@ export class Machine {
   readonly #io: Pick<Io, "stderr">;
 
   /**
-   * @throws DisterError `DISTER_ERR_CONFIG` if installing a system service needs root, or if other users can change the folder
+   * @throws DisterError `DISTER_ERR_CONFIG` if installing a system service needs root, or if other users can change the directory
    * `dir`.
    */
   constructor(options: MachineOptions, io: Pick<Io, "stderr">) {
@@ -66,7 +66,7 @@ export class Machine {
       );
     }
     this.paths = pathsOf(options.dir);
-    if (!this.isSystem) assertPrivatePath(this.paths.configFolder);
+    if (!this.isSystem) assertPrivatePath(this.paths.configDirectory);
     this.#options = options;
     this.#io = io;
   }
@@ -130,12 +130,12 @@ export class Machine {
   }
 
   /**
-   * Checks the node's name, address, and ports, and creates its folders. This runs before the join token is used, so that a
+   * Checks the node's name, address, and ports, and creates its directories. This runs before the join token is used, so that a
    * mistake does not waste the token.
    * @param serverHost - the address of a server, which determines the address on which this node listens.
    */
   async prepare(role: RoleName, serverHost: string): Promise<void> {
-    const { configFolder, data, certificates } = this.paths;
+    const { configDirectory, data, certificates } = this.paths;
     const old = join(data, "dister.db");
     if (!NODE_NAME.test(this.name))
       throw setupError(`the host name ${this.name} is not a valid node name: choose one with --name`);
@@ -147,11 +147,11 @@ export class Machine {
     const listen = this.#listenHost(role, serverHost);
     for (const port of Object.values(this.#ports)) await assertFree(listen, port);
     if (!isLoopback(listen)) await assertFree("127.0.0.1", this.#ports.api);
-    makeFolder(configFolder, this.isSystem ? 0o755 : 0o700);
-    // Another user may have created the folder since the first check.
-    assertPrivatePath(configFolder);
-    for (const folder of [data, certificates]) makeFolder(folder, 0o700);
-    makeFolder(this.paths.cache, 0o755);
+    makeDirectory(configDirectory, this.isSystem ? 0o755 : 0o700);
+    // Another user may have created the directory since the first check.
+    assertPrivatePath(configDirectory);
+    for (const directory of [data, certificates]) makeDirectory(directory, 0o700);
+    makeDirectory(this.paths.cache, 0o755);
   }
 
   /** Checks the new address and the new ports of an existing node, which may still be running. */
@@ -225,7 +225,7 @@ export class Machine {
 
   /** What a command in a message needs after its name to mean this node. */
   get dirOption(): string {
-    return this.isSystem ? "" : ` --dir ${this.paths.configFolder}`;
+    return this.isSystem ? "" : ` --dir ${this.paths.configDirectory}`;
   }
 
   /** Returns the error for a node that its cluster no longer accepts. */
@@ -261,12 +261,12 @@ export class Machine {
       else this.moveAside(path, suffix);
     }
     this.remove(paths.revokedToken);
-    for (const folder of [...new Set([paths.cache, paths.data, paths.configFolder])].filter(exists)) {
+    for (const directory of [...new Set([paths.cache, paths.data, paths.configDirectory])].filter(exists)) {
       try {
-        rmdirSync(folder);
+        rmdirSync(directory);
       } catch {
-        // The folder contains files of the operator, or is a mount point.
-        this.report(`kept ${folder}, with ${readdirSync(folder).join(", ") || "no files"}`);
+        // The directory contains files of the operator, or is a mount point.
+        this.report(`kept ${directory}, with ${readdirSync(directory).join(", ") || "no files"}`);
       }
     }
   }
@@ -320,33 +320,33 @@ export function asideSuffix(): string {
 }
 
 function pathsOf(dir: string | undefined) {
-  const [configFolder, data] =
+  const [configDirectory, data] =
     dir === undefined ? ["/etc/dister", "/var/lib/dister"] : [resolve(dir), resolve(dir, "data")];
-  // The certificates are in the data folder, because the node must be able to replace them.
+  // The certificates are in the data directory, because the node must be able to replace them.
   const certificates = join(data, "certificates");
   return {
-    configFolder,
+    configDirectory,
     data,
     certificates,
-    // The folder for files that the node writes and that all users of the machine can read.
+    // The directory for files that the node writes and that all users of the machine can read.
     cache: dir === undefined ? "/var/cache/dister" : data,
-    config: join(configFolder, "dister.json"),
-    secret: join(configFolder, "secret"),
-    clientSecret: join(configFolder, "client-secret"),
-    nodeToken: join(configFolder, "node.token"),
-    revokedToken: join(configFolder, "node.token.revoked"),
-    rootToken: join(configFolder, "root.token"),
-    serverToken: join(configFolder, "server.token"),
-    publicKey: join(configFolder, "node.pub"),
+    config: join(configDirectory, "dister.json"),
+    secret: join(configDirectory, "secret"),
+    clientSecret: join(configDirectory, "client-secret"),
+    nodeToken: join(configDirectory, "node.token"),
+    revokedToken: join(configDirectory, "node.token.revoked"),
+    rootToken: join(configDirectory, "root.token"),
+    serverToken: join(configDirectory, "server.token"),
+    publicKey: join(configDirectory, "node.pub"),
     firstToken: join(data, FIRST_TOKEN_FILE),
     cert: join(certificates, "node.pem"),
     key: join(certificates, "node-key.pem"),
     ca: join(certificates, "ca.pem"),
-    log: join(dir === undefined ? "/var/log" : configFolder, "disterd.log"),
+    log: join(dir === undefined ? "/var/log" : configDirectory, "disterd.log"),
   };
 }
 
-function makeFolder(path: string, mode: number): void {
+function makeDirectory(path: string, mode: number): void {
   onDisk("write", path, () => {
     if (mkdirSync(path, { recursive: true, mode }) !== undefined) chmodSync(path, mode);
   });

@@ -47,7 +47,7 @@ UMask=0077
 
 # A graceful stop takes two seconds, eight at most.
 TimeoutStopSec=15
-# 65 and 78: an operator must repair the data folder or the configuration.
+# 65 and 78: an operator must repair the data directory or the configuration.
 Restart=on-failure
 RestartSec=5
 RestartPreventExitStatus=65 78

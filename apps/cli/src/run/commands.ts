@@ -79,7 +79,7 @@ function addMachineOptions(run: Command): void {
     )
     .option(
       "--base-dir <directory>",
-      "Folder in or below which the stored cwd must lie, and from which a relative one starts",
+      "Directory in or below which the stored cwd must lie, and from which a relative one starts",
       readPath,
     )
     .option("--pass-token", "Pass the dister token on to the program")

@@ -18,13 +18,13 @@ import {
   statePath,
 } from "@dister/deploy/internal/instance";
 import { durationText, RUN_VARIABLE, type RunInstance, releasePart, serviceOfProcess } from "@dister/model";
-import { keyFolders, openVariables } from "@dister/secrets";
+import { keyDirectories, openVariables } from "@dister/secrets";
 import { type Launcher, type LauncherOptions, lossySink, SystemLauncher } from "@dister/supervisor";
 import { codeOfSignal, StartError } from "@dister/supervisor/internal/processes";
 import { DisterError } from "@dister/types/internal";
 import { systemClock, systemRng } from "@dister/types/internal/system";
-import { stateFolder } from "../files/state-folder.ts";
-import { currentFolder } from "../machine/linux-process.ts";
+import { stateDirectory } from "../files/state-directory.ts";
+import { currentDirectory } from "../machine/linux-process.ts";
 import { DAY_MS } from "../session/arguments.ts";
 import type { Connection } from "../session/connection.ts";
 import { inheritedVariables } from "../terminal/credentials.ts";
@@ -83,7 +83,7 @@ interface Lasting {
  * @throws if the very first start shows a mistake of the user, such as a wrong token or command.
  */
 export async function supervise(given: RunRequest, { client, urls }: Connection, io: Io): Promise<number> {
-  const request = withAbsoluteFolder(given, io);
+  const request = withAbsoluteDirectory(given, io);
   const sinks = [lossySink(io.stdoutLog ?? io.stdout), lossySink(io.stderr)] as const;
   const log = (line: string): void => sinks[1](Buffer.from(`dister: ${printable(line)}\n`));
   const options = launcherOptions(request, io);
@@ -108,7 +108,7 @@ export async function supervise(given: RunRequest, { client, urls }: Connection,
   using _watchdog = startWatchdog(io.env, { isHealthy: () => isHealthy(open), onStarted, log });
   using _claim = await claimInstance(request, key);
 
-  const keeper = openState(statePath(request.stateDir ?? stateFolder(io.env), request), log);
+  const keeper = openState(statePath(request.stateDir ?? stateDirectory(io.env), request), log);
   const { env } = options;
   const lasting = { client, keeper, launcher, env, startId: randomUUID(), held, open, signal: ending.signal, log };
   const current = keeper.localState.head?.current ?? NO_VERSION;
@@ -206,11 +206,11 @@ function isHealthy({ instance }: Lasting["open"]): boolean {
   return instance?.supervisor.status.isHealthy === true;
 }
 
-function withAbsoluteFolder(request: RunRequest, io: Io): RunRequest {
+function withAbsoluteDirectory(request: RunRequest, io: Io): RunRequest {
   const { cwd } = request.overrides;
   // Leave a path that starts with a variable unresolved, because the variable can expand to an absolute path.
   if (cwd === undefined || cwd.startsWith("$")) return request;
-  return { ...request, overrides: { ...request.overrides, cwd: resolve(currentFolder(io), cwd) } };
+  return { ...request, overrides: { ...request.overrides, cwd: resolve(currentDirectory(io), cwd) } };
 }
 
 function launcherOptions(request: RunRequest, io: Io): LauncherOptions {
@@ -218,10 +218,10 @@ function launcherOptions(request: RunRequest, io: Io): LauncherOptions {
   const inherited = inheritedVariables(io.env, request).filter(([variable]) => !UNIT_VARIABLES.includes(variable));
   return {
     env: { ...Object.fromEntries(inherited), DISTER_INSTANCE: request.instance },
-    directory: resolve(currentFolder(io), baseDir ?? "."),
+    directory: resolve(currentDirectory(io), baseDir ?? "."),
     isConfined: baseDir !== undefined && overrides.cwd === undefined,
     owner: serviceOfProcess(service, type) + (name === undefined ? "" : `+${name}`),
-    open: (variables) => openVariables(service, variables, { folders: keyFolders(io.env) }),
+    open: (variables) => openVariables(service, variables, { directories: keyDirectories(io.env) }),
   };
 }
 

@@ -6,7 +6,7 @@ import { unescape as decodePercents } from "node:querystring";
 import { replaceFile } from "@dister/certificates";
 import type { Client } from "@dister/client";
 import { publishedKeys } from "@dister/deploy/internal";
-import { keyFileName, keyFiles, keyFolders, keyIdOf, publicKeyOf, readPrivateKey } from "@dister/secrets";
+import { keyDirectories, keyFileName, keyFiles, keyIdOf, publicKeyOf, readPrivateKey } from "@dister/secrets";
 import { assertPrivatePath, onDisk } from "@dister/types/internal/system";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError, usageError } from "../terminal/failure.ts";
@@ -23,7 +23,7 @@ const KEY_WORD = /^(\S+):(AGE-SECRET-KEY-1\w*)$/;
 
 /** Returns this user's private keys, both current and old, for the given key pairs. */
 export function ownKeys(keypairs: readonly string[], env: Io["env"]): PrivateKey[] {
-  const files = keypairs.flatMap((keypair) => keyFiles(keypair, keyFolders(env)));
+  const files = keypairs.flatMap((keypair) => keyFiles(keypair, keyDirectories(env)));
   return files.map((file) => ({ keypair: file.keypair, keyId: file.keyId, secret: readPrivateKey(file) }));
 }
 
@@ -39,7 +39,7 @@ export async function keyLine(keypairs: readonly string[], env: Io["env"], clien
     .filter(({ keyId }) => published?.some(({ keyIds }) => keyIds.includes(keyId)) ?? true)
     .map(({ keypair, secret }) => `${encodeURIComponent(keypair)}:${secret}`);
   if (words.length > 0) return words.join(" ");
-  const message = `${keyFolders(env)[0]} contains no private key of ${keypairs.join(" or ")}. Run this on the machine and as the user that ran "dister keypair create"`;
+  const message = `${keyDirectories(env)[0]} contains no private key of ${keypairs.join(" or ")}. Run this on the machine and as the user that ran "dister keypair create"`;
   throw new CommandError("DISTER_ERR_KEY_NOT_FOUND", message, EXIT.notFound);
 }
 
@@ -63,10 +63,10 @@ export async function readKeyLine(io: Io): Promise<{ token: string | undefined; 
 }
 
 /** Writes a private key durably, into a file that only its owner can read, and returns its path. */
-export async function storeKey({ keypair, keyId, secret }: PrivateKey, folder: string): Promise<string> {
-  onDisk("create", folder, () => mkdirSync(folder, { recursive: true, mode: 0o700 }));
-  assertPrivatePath(folder);
-  const path = join(folder, keyFileName(keypair, keyId));
+export async function storeKey({ keypair, keyId, secret }: PrivateKey, directory: string): Promise<string> {
+  onDisk("create", directory, () => mkdirSync(directory, { recursive: true, mode: 0o700 }));
+  assertPrivatePath(directory);
+  const path = join(directory, keyFileName(keypair, keyId));
   await replaceFile(path, `${secret}\n`, 0o600);
   return path;
 }

@@ -14,7 +14,7 @@ export function readNonEmpty(text: string): string {
   throw new InvalidArgumentError("Expected a non-empty value.");
 }
 
-/** Parses the path of a file or a folder for which standard input or output cannot stand in. */
+/** Parses the path of a file or a directory for which standard input or output cannot stand in. */
 export function readPath(text: string): string {
   if (text !== "-") return readNonEmpty(text);
   throw new InvalidArgumentError(

@@ -87,7 +87,7 @@ export function addSetup(program: Command, session: Session): void {
     });
   withWait(program.command("leave"))
     .description("Drain this machine, take it out of its cluster, and delete its node")
-    .option("--dir <folder>", "The folder that was given to init or join", readPath)
+    .option("--dir <directory>", "The directory that was given to init or join", readPath)
     .option("--force", "Neither drain nor tell the cluster, and move a member's data aside")
     .option("-y, --yes", "Do not ask for confirmation")
     .addHelpText("after", examples("dister leave"))
@@ -124,8 +124,8 @@ function withMachine(command: Command, defaultAddress: string): Command {
       (port) => readInteger(port, 1, 65_533),
     )
     .option(
-      "--dir <folder>",
-      "Keep all files in this folder, and run as the current user instead of as a service",
+      "--dir <directory>",
+      "Keep all files in this directory, and run as the current user instead of as a service",
       readPath,
     );
 }

@@ -58,10 +58,10 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
     await reconfigure(machine, service);
   }
   await service.start();
-  // Raise `MinNode`, so that this server does not found a second cluster by itself if it ever loses its data.
+  // Raise `MinNode`, so that this server does not bootstrap a second cluster by itself if it ever loses its data.
   if (machine.config?.MinNode === 1) await machine.setConfig({ MinNode: JOINED_MIN_NODE });
 
-  const { rootToken, configFolder, ca } = machine.paths;
+  const { rootToken, configDirectory, ca } = machine.paths;
   if (!exists(rootToken)) {
     const help = "Use dister invite with a token that has the admin right, or dister token reset.";
     throw setupError(`the node is running, but ${rootToken} does not exist\n${help}`);
@@ -83,7 +83,7 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
     "On a client node:",
     client,
     "",
-    `Keep a copy of the files in ${configFolder} in a safe place. To manage the cluster from here:`,
+    `Keep a copy of the files in ${configDirectory} in a safe place. To manage the cluster from here:`,
     machine.clientVariables.length === 0
       ? `  dister status    # as root, who can read the token in ${rootToken}`
       : [`  export DISTER_TOKEN_FILE=${rootToken}`, ...machine.clientVariables].join(" "),

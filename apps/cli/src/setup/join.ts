@@ -28,8 +28,8 @@ export interface JoinOptions extends MachineOptions {
 }
 
 /**
- * The `MinNode` setting (the number of servers needed to found a cluster) of a server that already has a cluster. If one or two
- * such servers lose their data, they cannot found a second cluster, and join the existing one again.
+ * The `MinNode` setting (the number of servers needed to bootstrap a cluster) of a server that already has a cluster. If one or two
+ * such servers lose their data, they cannot bootstrap a second cluster, and join the existing one again.
  */
 export const JOINED_MIN_NODE = 3;
 

@@ -4,7 +4,14 @@ import { rmSync } from "node:fs";
 import type { Client } from "@dister/client";
 import { publishedKeys, readApplication } from "@dister/deploy/internal";
 import { parseSealed, publicKeyKey } from "@dister/model";
-import { createPrivateKey, keyFiles, keyFolders, keyIdOf, publicKeyOf, SYSTEM_KEY_FOLDER } from "@dister/secrets";
+import {
+  createPrivateKey,
+  keyDirectories,
+  keyFiles,
+  keyIdOf,
+  publicKeyOf,
+  SYSTEM_KEY_DIRECTORY,
+} from "@dister/secrets";
 import { onDisk } from "@dister/types/internal/system";
 import type { Command } from "commander";
 import { keyLine, readKeyLine, storeKey } from "../secrets/key-line.ts";
@@ -61,10 +68,10 @@ async function create(client: Client, keypair: string, io: Io): Promise<Reply> {
   const [keyId] = published.keyIds;
   const next = `Then seal a value with: dister env set ${keypair} --secret NAME`;
   if (keyId === undefined) return await addKey(client, { ...published, keypair, next }, io);
-  const file = keyFiles(keypair, keyFolders(io.env)).find((one) => one.keyId === keyId);
+  const file = keyFiles(keypair, keyDirectories(io.env)).find((one) => one.keyId === keyId);
   if (file !== undefined) return { data: file, text: `${keypair} already has the key ${keyId}, in ${file.path}` };
   const remedy = 'Copy it here with "dister keypair export" and "import". If it is lost, use "dister keypair rotate"';
-  throw refused(`${keypair} already has the key ${keyId}, but not in ${keyFolders(io.env)[0]}. ${remedy}`);
+  throw refused(`${keypair} already has the key ${keyId}, but not in ${keyDirectories(io.env)[0]}. ${remedy}`);
 }
 
 async function rotate(client: Client, keypair: string, io: Io): Promise<Reply> {
@@ -82,7 +89,7 @@ async function addKey(client: Client, { keypair, publicKeys, modifyIndex, next }
   const secret = await createPrivateKey();
   const publicKey = await publicKeyOf(secret);
   const keyId = keyIdOf(publicKey);
-  const path = await storeKey({ keypair, keyId, secret }, keyFolders(io.env)[0]);
+  const path = await storeKey({ keypair, keyId, secret }, keyDirectories(io.env)[0]);
   await keysChanged(io);
   await repeatable(
     client.kv.set(publicKeyKey(keypair), [publicKey, ...publicKeys].join("\n"), { ifModifyIndex: modifyIndex }),
@@ -99,7 +106,7 @@ async function importKeys(io: Io): Promise<Reply> {
   const { keys } = await readKeyLine(io);
   if (keys.length === 0) throw refused("the line contains a token, but no private key");
   const paths: string[] = [];
-  for (const key of keys) paths.push(await storeKey(key, keyFolders(io.env)[0]));
+  for (const key of keys) paths.push(await storeKey(key, keyDirectories(io.env)[0]));
   await keysChanged(io);
   return { data: paths, text: paths.map((path) => `wrote ${path}`).join("\n") };
 }
@@ -110,10 +117,10 @@ async function importKeys(io: Io): Promise<Reply> {
  * running rollout has.
  */
 async function purge(client: Client, keypair: string, io: Io): Promise<Reply> {
-  const files = keyFiles(keypair, keyFolders(io.env).slice(0, 1));
+  const files = keyFiles(keypair, keyDirectories(io.env).slice(0, 1));
   const [current = noKeypair(keypair), ...replaced] = (await publishedKeys(client, keypair)).keyIds;
   if (!files.some(({ keyId }) => keyId === current)) {
-    throw refused(`the current key ${current} is not in ${keyFolders(io.env)[0]}. Import it first`);
+    throw refused(`the current key ${current} is not in ${keyDirectories(io.env)[0]}. Import it first`);
   }
   const old = files.filter(({ keyId }) => keyId !== current && replaced.includes(keyId));
   const unknown = files.filter(({ keyId }) => keyId !== current && !replaced.includes(keyId));
@@ -143,5 +150,6 @@ function noKeypair(keypair: string): never {
 }
 
 async function keysChanged({ env }: Io): Promise<void> {
-  if (keyFolders(env)[0] === SYSTEM_KEY_FOLDER) await (await import("../units/unit-keys.ts")).updateUnitKeys(env);
+  if (keyDirectories(env)[0] === SYSTEM_KEY_DIRECTORY)
+    await (await import("../units/unit-keys.ts")).updateUnitKeys(env);
 }

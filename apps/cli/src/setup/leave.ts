@@ -58,7 +58,7 @@ export async function leave(options: LeaveOptions, io: Io): Promise<Reply> {
 
 function asideLines({ paths, dirOption }: Machine, suffix: string): string[] {
   return [
-    `Its data and its configuration were moved aside, and contain secrets: ${paths.data}/*${suffix} ${paths.configFolder}/*${suffix}`,
+    `Its data and its configuration were moved aside, and contain secrets: ${paths.data}/*${suffix} ${paths.configDirectory}/*${suffix}`,
     `To undo this instead, remove ${suffix} from those names, and run dister join${dirOption} without a token.`,
   ];
 }

@@ -31,8 +31,8 @@ test("the port belongs to web, or to the only type that is named", () => {
 });
 
 test("a stored cwd chooses neither the base directory nor a directory that root creates", () => {
-  expect(plan({}, STORED)).toMatchObject({ baseDir: "/srv/shop", folders: ["/srv/shop"] });
-  expect(plan({}, { ...STORED, cwd: "$X/$RELEASE" }, "/opt/shop").folders).toEqual(["/opt/shop"]);
+  expect(plan({}, STORED)).toMatchObject({ baseDir: "/srv/shop", directories: ["/srv/shop"] });
+  expect(plan({}, { ...STORED, cwd: "$X/$RELEASE" }, "/opt/shop").directories).toEqual(["/opt/shop"]);
 });
 
 test.each(["/etc/cron.d/$RELEASE", "../../etc/$RELEASE", "/srv/shop-admin/$RELEASE", "/srv/shop$RELEASE"])(
@@ -41,7 +41,7 @@ test.each(["/etc/cron.d/$RELEASE", "../../etc/$RELEASE", "/srv/shop-admin/$RELEA
     expect(() => plan({}, { ...STORED, cwd })).toThrow(
       /does not lie below the base directory \/srv\/shop;.*--base-dir/s,
     );
-    expect(plan({ baseDir: "/" }, { ...STORED, cwd }).folders).toEqual(["/"]);
+    expect(plan({ baseDir: "/" }, { ...STORED, cwd }).directories).toEqual(["/"]);
   },
 );
 

@@ -39,7 +39,7 @@ export interface InstallPlan {
   readonly listener: string;
   readonly baseDir: string;
   /** The directories to create for the user. No stored setting has a part in them. */
-  readonly folders: readonly string[];
+  readonly directories: readonly string[];
   /** The settings with which the units will run. */
   readonly settings: Settings;
   /** True if the settings come from the command line, and are not stored yet. */
@@ -63,19 +63,20 @@ export function planInstall(typed: Typed, { here, stored, earlierBase }: Surroun
   if (typed.hasPortOptions && !types.includes(listener))
     throw unchanged(`--listen and --trust-proxy belong to the type web. For another type, name it alone in --process`);
 
-  const typedFolder = given?.cwd === undefined ? undefined : fixedPart(given.cwd, here);
+  const typedDirectory = given?.cwd === undefined ? undefined : fixedPart(given.cwd, here);
   const usual = earlierBase ?? `/srv/${service}`;
-  const derived = typedFolder === undefined || isBelow(typedFolder, usual) ? usual : typedFolder;
+  const derived = typedDirectory === undefined || isBelow(typedDirectory, usual) ? usual : typedDirectory;
   const baseDir = resolve(here, typed.baseDir ?? derived);
-  const folder = fixedPart(settings.cwd ?? ".", baseDir);
-  if (folder !== undefined && !isBelow(folder, baseDir)) {
+  const directory = fixedPart(settings.cwd ?? ".", baseDir);
+  if (directory !== undefined && !isBelow(directory, baseDir)) {
     throw unchanged(
       `the cwd of ${service} is ${printable(settings.cwd!)}, which does not lie below the base directory ${baseDir}`,
-      "Deploy a dister.yaml with another cwd. Or, if you trust that folder, name it or a directory above it in --base-dir.",
+      "Deploy a dister.yaml with another cwd. Or, if you trust that directory, name it or a directory above it in --base-dir.",
     );
   }
-  const folders = typedFolder !== undefined && given?.fetch !== undefined ? [baseDir, typedFolder] : [baseDir];
-  return { types, listener, baseDir, folders, settings, mustStore: !isStored && given !== undefined };
+  const directories =
+    typedDirectory !== undefined && given?.fetch !== undefined ? [baseDir, typedDirectory] : [baseDir];
+  return { types, listener, baseDir, directories, settings, mustStore: !isStored && given !== undefined };
 }
 
 /** Returns the directory above the first variable of a `cwd`. Undefined if it starts with a variable, which can be any path. */
@@ -115,8 +116,8 @@ function assertSame(service: string, stored: Settings, given: Settings): void {
   );
 }
 
-function isBelow(folder: string, base: string): boolean {
-  const path = relative(base, folder);
+function isBelow(directory: string, base: string): boolean {
+  const path = relative(base, directory);
   return !/^\.\.(?:\/|$)/.test(path) && !isAbsolute(path);
 }
 

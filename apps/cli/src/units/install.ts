@@ -12,11 +12,11 @@ import {
   type Version,
 } from "@dister/deploy/internal";
 import { commandLine, durationText, isLoopback, serviceOfProcess } from "@dister/model";
-import { keyFiles, SYSTEM_KEY_FOLDER } from "@dister/secrets";
+import { keyFiles, SYSTEM_KEY_DIRECTORY } from "@dister/secrets";
 import { isDisterError } from "@dister/types/internal";
 import type { Account } from "../machine/as-user.ts";
 import { lastingPath } from "../machine/lasting-path.ts";
-import { assertUsable, currentFolder } from "../machine/linux-process.ts";
+import { assertUsable, currentDirectory } from "../machine/linux-process.ts";
 import { listenFailure, setupError } from "../machine/machine.ts";
 import { CAN_CREATE, REFUSE_CONNECTIONS } from "../scripts/index.ts";
 import { ownKeys, readKeyLine } from "../secrets/key-line.ts";
@@ -31,7 +31,7 @@ import { assertUnitIsOwn, RunService, type ServiceName } from "./run-service.ts"
 import { chooseToken, noToken, type TokenSources } from "./run-token.ts";
 import { type Installation, STOP_LIMIT_MS, unitName } from "./run-unit.ts";
 import { assertKeysSuffice, storeUnitKeys } from "./unit-keys.ts";
-import { chosenOwner, createUserFolder } from "./user-folders.ts";
+import { chosenOwner, createUserDirectory } from "./user-directories.ts";
 
 export interface InstallRequest extends RunRequest {
   /** The options of the machine as the user typed them, for the command line of each unit. */
@@ -73,7 +73,7 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
   const current = await readCurrent(tokens, service);
   const plan = planInstall(
     { ...request, hasPortOptions: request.portWords.length > 0 },
-    { here: currentFolder(io), stored: current?.settings, earlierBase: earlier[0]?.baseDir },
+    { here: currentDirectory(io), stored: current?.settings, earlierBase: earlier[0]?.baseDir },
   );
   const user = request.user ?? earlier[0]?.user ?? (await defaultUser(installed, plan.baseDir));
   const account = await system.accountThatRuns(user, process.argv[1]!);
@@ -82,7 +82,7 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
   const keys = [...ownKeys([service], {}), ...ownKeys([service], io.env), ...(input?.keys ?? [])];
   assertKeysSuffice(keys, current?.variables ?? {});
 
-  await provideFolders(installed, checked);
+  await provideDirectories(installed, checked);
   if (plan.mustStore) await storeSettings(tokens, service, plan.settings).then(report);
   const token = await chooseToken(tokens, request, report);
   await storeUnitKeys(keys, report);
@@ -125,7 +125,7 @@ export async function uninstall(
     );
   }
   if (units.length === installed.earlier.length) {
-    for (const { path } of keyFiles(service, [SYSTEM_KEY_FOLDER]))
+    for (const { path } of keyFiles(service, [SYSTEM_KEY_DIRECTORY]))
       installed.machine.report(`kept ${path}, because it may be the only copy of this private key`);
     await installed.revokeEarlierToken();
   }
@@ -176,8 +176,8 @@ function isDenied(error: unknown): boolean {
  * Returns the user to whom root has given the base directory. It is never root, and never chosen for having called sudo: a deploy
  * would then reach root through that user.
  */
-async function defaultUser({ system }: RunService, folder: string): Promise<string> {
-  const owner = chosenOwner(folder);
+async function defaultUser({ system }: RunService, directory: string): Promise<string> {
+  const owner = chosenOwner(directory);
   const account = owner === undefined ? undefined : await system.account(String(owner));
   if (account !== undefined) return account.name;
   throw setupError("choose the user of the service with --user. Whoever may deploy gets the rights of that user");
@@ -218,10 +218,11 @@ async function checkUnits({ earlier, system }: RunService, { request, plan, acco
   });
 }
 
-async function provideFolders({ system, machine }: RunService, { plan, account }: Checked): Promise<void> {
-  const { folders, baseDir, settings } = plan;
-  for (const folder of folders) {
-    if (await createUserFolder(folder, account, system)) machine.report(`created ${folder} for ${account.name}`);
+async function provideDirectories({ system, machine }: RunService, { plan, account }: Checked): Promise<void> {
+  const { directories, baseDir, settings } = plan;
+  for (const directory of directories) {
+    if (await createUserDirectory(directory, account, system))
+      machine.report(`created ${directory} for ${account.name}`);
   }
   const releases = settings.fetch === undefined ? undefined : fixedPart(settings.cwd!, baseDir);
   if (releases === undefined) return;
@@ -236,7 +237,7 @@ async function provideFolders({ system, machine }: RunService, { plan, account }
 function unitOf(type: string, { request, plan, account, heldHosts }: Checked, io: Io) {
   const { service, name, instance, words, portWords, listen } = request;
   const { baseDir } = plan;
-  const absolute = (path: string | undefined) => (path ? resolve(currentFolder(io), path) : undefined);
+  const absolute = (path: string | undefined) => (path ? resolve(currentDirectory(io), path) : undefined);
   const stateDir = absolute(request.stateDir);
   const isListener = type === plan.listener;
   const options = [
@@ -249,7 +250,7 @@ function unitOf(type: string, { request, plan, account, heldHosts }: Checked, io
   ];
   const node = lastingPath("node", process.execPath, io);
   // sudo replaces the PATH, which can then lack the directory of `node` and `npm`.
-  const folders = new Set([...(io.env["PATH"]?.split(":") ?? []), dirname(node)]);
+  const directories = new Set([...(io.env["PATH"]?.split(":") ?? []), dirname(node)]);
   const insecure = io.env["DISTER_INSECURE"];
   return {
     service,
@@ -262,7 +263,7 @@ function unitOf(type: string, { request, plan, account, heldHosts }: Checked, io
     baseDir,
     stateDir,
     command: [node, process.argv[1]!, "run", service, ...options],
-    environment: { PATH: [...folders].join(":"), ...(insecure && { DISTER_INSECURE: insecure }) },
+    environment: { PATH: [...directories].join(":"), ...(insecure && { DISTER_INSECURE: insecure }) },
     port: isListener ? listen?.port : undefined,
     heldHosts: isListener ? heldHosts : undefined,
   };

@@ -9,7 +9,7 @@ import { System } from "../machine/system.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError, refused } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
-import { type Installation, readInstallation, UNIT_FOLDER, unitPaths } from "./run-unit.ts";
+import { type Installation, readInstallation, UNIT_DIRECTORY, unitPaths } from "./run-unit.ts";
 
 export interface InstalledUnit extends Installation {
   /** The name of the systemd unit, without `.service`. */
@@ -22,10 +22,10 @@ export function isRoot(): boolean {
 
 /** Returns the installed units of all services, in the order of their names. */
 export function installedUnits(): InstalledUnit[] {
-  const files = exists(UNIT_FOLDER) ? onDisk("read", UNIT_FOLDER, () => readdirSync(UNIT_FOLDER)) : [];
+  const files = exists(UNIT_DIRECTORY) ? onDisk("read", UNIT_DIRECTORY, () => readdirSync(UNIT_DIRECTORY)) : [];
   const names = files.flatMap((file) => /^(dister-.+)\.service$/.exec(file)?.[1] ?? []);
   return names.sort().flatMap((unit) => {
-    const path = join(UNIT_FOLDER, `${unit}.service`);
+    const path = join(UNIT_DIRECTORY, `${unit}.service`);
     const installation = exists(path) ? readInstallation(readText(path)) : undefined;
     return installation === undefined ? [] : { ...installation, unit };
   });
@@ -55,7 +55,7 @@ export function notInstalled(
   return new CommandError("DISTER_ERR_SERVICE_NOT_FOUND", message, EXIT.notFound);
 }
 
-export function stateFolderOf(unit: Installation): string {
+export function stateDirectoryOf(unit: Installation): string {
   return unit.stateDir ?? unitPaths(unit).state;
 }
 

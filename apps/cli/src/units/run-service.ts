@@ -19,14 +19,14 @@ import {
   readInstallation,
   runUnitText,
   SYSTEMD_VERSION_MIN,
-  UNIT_FOLDER,
+  UNIT_DIRECTORY,
   type UnitName,
   unitName,
   unitPaths,
 } from "./run-unit.ts";
 import { listenLines, MARKS, markPaths, PORT_UNIT, PORT_UNIT_TEXT, socketUnitText } from "./socket-unit.ts";
 import { updateUnitKeys } from "./unit-keys.ts";
-import { removeUserFolder } from "./user-folders.ts";
+import { removeUserDirectory } from "./user-directories.ts";
 
 /** Identifies one instance of a service on this machine. */
 export interface ServiceName {
@@ -36,8 +36,8 @@ export interface ServiceName {
   readonly instance: string;
 }
 
-const DRAIN_PATH = `${UNIT_FOLDER}/${DRAIN_UNIT}`;
-const PORT_PATH = `${UNIT_FOLDER}/${PORT_UNIT}`;
+const DRAIN_PATH = `${UNIT_DIRECTORY}/${DRAIN_UNIT}`;
+const PORT_PATH = `${UNIT_DIRECTORY}/${PORT_UNIT}`;
 
 export class RunService {
   readonly system: System;
@@ -173,7 +173,7 @@ export class RunService {
     try {
       const account = await this.system.account(unit.user);
       if (account === undefined) throw setupError(`the user ${unit.user} no longer exists`);
-      await removeUserFolder(state, account, this.system);
+      await removeUserDirectory(state, account, this.system);
       this.machine.report(`removed ${state}`);
     } catch (error) {
       this.machine.report(`warning: ${(error as Error).message}\nRemove ${state} yourself. It can contain passwords`);

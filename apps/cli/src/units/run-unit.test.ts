@@ -94,13 +94,13 @@ test.each(["", "../x", "a\nUser=root", "a\n", "%h", "A", "a.b", "a@b"])("the pro
 test.skipIf(!hasProc() || spawnSync("systemd-analyze", ["--version"]).status !== 0)(
   "systemd accepts the units without a warning",
   () => {
-    const folder = mkdtempSync(join(tmpdir(), "dister-unit-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const directory = mkdtempSync(join(tmpdir(), "dister-unit-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
     const units = [UNIT, ODD].map((unit) => [`${unitName(unit)}.service`, runUnitText(unit)] as const);
     const socket = [`${unitName(ODD)}.socket`, socketUnitText(unitName(ODD), ODD.heldHosts!, 80)] as const;
     const paths = [...units, socket, [DRAIN_UNIT, DRAIN_UNIT_TEXT], [PORT_UNIT, PORT_UNIT_TEXT]].map(([name, text]) => {
-      writeFileSync(join(folder, name), text);
-      return join(folder, name);
+      writeFileSync(join(directory, name), text);
+      return join(directory, name);
     });
     const { status, stdout, stderr } = spawnSync("systemd-analyze", ["verify", ...paths], { encoding: "utf8" });
     expect({ status, output: stdout + stderr }).toEqual({ status: 0, output: "" });

@@ -40,7 +40,7 @@ export interface Installation {
 /** What the name of a unit consists of. The default process type is `web`. */
 export type UnitName = Pick<Installation, "service" | "name"> & { readonly process?: string };
 
-export const UNIT_FOLDER = "/etc/systemd/system";
+export const UNIT_DIRECTORY = "/etc/systemd/system";
 /** The oldest supported version of systemd, which is the first with `LoadCredential=`. */
 export const SYSTEMD_VERSION_MIN = 247;
 /**
@@ -67,8 +67,8 @@ export function unitName({ service, name, process = WEB }: UnitName): string {
 /** Returns the paths of a unit: its file, that of its socket, its default state directory, and the token file that all process types share. */
 export function unitPaths(name: UnitName) {
   return {
-    unit: `${UNIT_FOLDER}/${unitName(name)}.service`,
-    socket: `${UNIT_FOLDER}/${unitName(name)}.socket`,
+    unit: `${UNIT_DIRECTORY}/${unitName(name)}.service`,
+    socket: `${UNIT_DIRECTORY}/${unitName(name)}.socket`,
     token: `/etc/credstore/${unitName({ ...name, process: WEB })}.token`,
     state: `/var/lib/${unitName(name)}`,
   };

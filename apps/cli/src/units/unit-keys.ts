@@ -4,7 +4,7 @@
 import { chmodSync, chownSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { parseSealed, type Variables } from "@dister/model";
-import { keyFileName, SYSTEM_KEY_FOLDER } from "@dister/secrets";
+import { keyFileName, SYSTEM_KEY_DIRECTORY } from "@dister/secrets";
 import { onDisk } from "@dister/types/internal/system";
 import { exists, readText } from "../files/files.ts";
 import { setupError } from "../machine/machine.ts";
@@ -33,7 +33,7 @@ export function assertKeysSuffice(keys: readonly PrivateKey[], variables: Variab
 /** Stores private keys in root's key directory, unless they are already there. */
 export async function storeUnitKeys(keys: readonly PrivateKey[], report: (line: string) => void): Promise<void> {
   for (const key of keys) {
-    if (!isStored(key, SYSTEM_KEY_FOLDER)) report(`wrote ${await storeKey(key, SYSTEM_KEY_FOLDER)}`);
+    if (!isStored(key, SYSTEM_KEY_DIRECTORY)) report(`wrote ${await storeKey(key, SYSTEM_KEY_DIRECTORY)}`);
   }
 }
 
@@ -42,33 +42,33 @@ export async function storeUnitKeys(keys: readonly PrivateKey[], report: (line: 
  * Root remains the owner of the directories, so that no user can plant a symbolic link where root writes.
  */
 export async function updateUnitKeys(env: Io["env"]): Promise<void> {
-  if (!exists(SYSTEM_KEY_FOLDER)) return;
+  if (!exists(SYSTEM_KEY_DIRECTORY)) return;
   const needed = new Set<string>();
   for (const { user, keypairs = [] } of installedUnits()) {
     const account = await new System(env).account(user);
     if (account === undefined || account.uid === 0) continue;
-    const folder = join(SYSTEM_KEY_FOLDER, String(account.uid));
+    const directory = join(SYSTEM_KEY_DIRECTORY, String(account.uid));
     for (const key of ownKeys(keypairs, {})) {
-      const path = join(folder, keyFileName(key.keypair, key.keyId));
-      if (!isStored(key, folder)) await storeKey(key, folder);
+      const path = join(directory, keyFileName(key.keypair, key.keyId));
+      if (!isStored(key, directory)) await storeKey(key, directory);
       onDisk("hand over", path, () => {
         chownSync(path, account.uid, 0);
-        for (const parent of [SYSTEM_KEY_FOLDER, folder]) chmodSync(parent, 0o755);
+        for (const parent of [SYSTEM_KEY_DIRECTORY, directory]) chmodSync(parent, 0o755);
       });
       needed.add(path);
     }
   }
-  const copies = entriesOf(SYSTEM_KEY_FOLDER, /^\d+$/).flatMap((folder) => entriesOf(folder, /\.key$/));
+  const copies = entriesOf(SYSTEM_KEY_DIRECTORY, /^\d+$/).flatMap((directory) => entriesOf(directory, /\.key$/));
   for (const path of copies) if (!needed.has(path)) onDisk("remove", path, () => rmSync(path));
 }
 
-function isStored({ keypair, keyId, secret }: PrivateKey, folder: string): boolean {
-  const path = join(folder, keyFileName(keypair, keyId));
+function isStored({ keypair, keyId, secret }: PrivateKey, directory: string): boolean {
+  const path = join(directory, keyFileName(keypair, keyId));
   // A user can make its copy too large to be read.
   return exists(path) && statSync(path).size <= KEY_FILE_BYTES_MAX && readText(path).trim() === secret;
 }
 
-function entriesOf(folder: string, pattern: RegExp): string[] {
-  const names = exists(folder) ? onDisk("read", folder, () => readdirSync(folder)) : [];
-  return names.filter((name) => pattern.test(name)).map((name) => join(folder, name));
+function entriesOf(directory: string, pattern: RegExp): string[] {
+  const names = exists(directory) ? onDisk("read", directory, () => readdirSync(directory)) : [];
+  return names.filter((name) => pattern.test(name)).map((name) => join(directory, name));
 }

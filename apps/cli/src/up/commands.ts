@@ -10,7 +10,7 @@ export function addUp(program: Command, session: Session): void {
     .command("up")
     .description("Run a cluster on this machine until Ctrl-C")
     .option("--nodes <count>", "Number of nodes", (text) => readInteger(text, 1, LIMITS.membersMax), 3)
-    .option("--data <folder>", "Folder for the data of the nodes", readPath, "./dister-data")
+    .option("--data <directory>", "Directory for the data of the nodes", readPath, "./dister-data")
     .option(
       "--base-port <port>",
       "First port; each node uses three ports, and the next node starts 10 ports higher",

@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { assertNodeVersion } from "@dister/types/internal/system";
-import { PACKAGE_FOLDER } from "../version.ts";
+import { PACKAGE_DIRECTORY } from "../version.ts";
 
 /**
  * Returns the path of the `disterd` script, which is part of this package.
@@ -8,5 +8,5 @@ import { PACKAGE_FOLDER } from "../version.ts";
  */
 export function daemonScript(): string {
   assertNodeVersion();
-  return fileURLToPath(new URL("bin/disterd.js", PACKAGE_FOLDER));
+  return fileURLToPath(new URL("bin/disterd.js", PACKAGE_DIRECTORY));
 }

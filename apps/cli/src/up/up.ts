@@ -30,7 +30,7 @@ const WITHOUT_CREDENTIALS = { env: {}, localTrustFile: () => undefined };
 /** One node of the cluster. */
 interface LocalNode {
   readonly name: string;
-  readonly folder: string;
+  readonly directory: string;
   /** Address of its API. */
   readonly url: string;
   readonly ports: { readonly raft: number; readonly repl: number; readonly api: number };
@@ -96,15 +96,15 @@ function nodesOf({ nodes, data, basePort, host, consul }: UpOptions): LocalNode[
   const peers = firstPorts.map((port) => `${address}:${port}`).join(",");
   return firstPorts.map((raft, i) => {
     const name = `node${i + 1}`;
-    const folder = resolve(data, name);
+    const directory = resolve(data, name);
     const ports = { raft, repl: raft + 1, api: raft + 2 };
     const args = [
-      ...[`--Name=${name}`, "--Group=default.group.dister", `--SavePath=${folder}`, "--LogPath="],
+      ...[`--Name=${name}`, "--Group=default.group.dister", `--SavePath=${directory}`, "--LogPath="],
       ...[`--MinNode=${nodes}`, `--Peers=${peers}`, `--Ip=${host}`, `--Listen=${host}`, `--ApiHost=${host}`],
       ...[`--RaftPort=${ports.raft}`, `--ReplPort=${ports.repl}`, `--ApiPort=${ports.api}`],
       ...(consul ? adapterArgs(host, i) : []),
     ];
-    return { name, folder, url: `http://${address}:${ports.api}`, ports, args, pid: 0, isStarted: false };
+    return { name, directory, url: `http://${address}:${ports.api}`, ports, args, pid: 0, isStarted: false };
   });
 }
 
@@ -124,11 +124,11 @@ const STARTED_EVENT = "node started";
 
 /** Runs `disterd` until it ends or `signal` aborts; resolves with its exit code or signal, as text. */
 function runDaemon(node: LocalNode, { script, env, output, signal }: DaemonContext): Promise<string> {
-  mkdirSync(node.folder, { recursive: true, mode: 0o700 });
+  mkdirSync(node.directory, { recursive: true, mode: 0o700 });
   // Detached, so that Ctrl-C reaches only `up`. The IPC channel closes when `up` ends, even if it is killed, and the daemon
   // then stops. Its own working directory keeps it from reading another dister.json.
   const child = spawn(process.execPath, [script, ...node.args], {
-    cwd: node.folder,
+    cwd: node.directory,
     env: { ...env },
     detached: true,
     windowsHide: true,
@@ -200,8 +200,8 @@ function started(
   leaderName: string | undefined,
   { data, command }: { readonly data: string; readonly command: string },
 ): Reply {
-  const rows = nodes.map(({ name, url, ports, folder, pid }) => {
-    return { name, api: url, ports, data: folder, pid, leader: name === leaderName };
+  const rows = nodes.map(({ name, url, ports, directory, pid }) => {
+    return { name, api: url, ports, data: directory, pid, leader: name === leaderName };
   });
   const at = (i: number): string => (rows[i] ?? rows.at(-1)!).api;
   const target = rows.find(({ leader }) => leader) ?? rows[0]!;

@@ -19,9 +19,9 @@ test.each([
   ["does not exist", undefined, "ENOENT"],
   ["has no certificate", "a text", "ERR_OSSL_PEM_NO_START_LINE"],
 ])("a Checks.ca that %s is rejected with the name of the key", (_what, text, code) => {
-  const folder = mkdtempSync(join(tmpdir(), "dister-check-options-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const ca = join(folder, "ca.pem");
+  const directory = mkdtempSync(join(tmpdir(), "dister-check-options-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const ca = join(directory, "ca.pem");
   if (text !== undefined) writeFileSync(ca, text);
   expect(() => checkOptions({ Checks: { ...Checks, ca } })).toThrow(`invalid Checks.ca: got ${ca} (${code})`);
 });

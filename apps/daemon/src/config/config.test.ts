@@ -7,11 +7,11 @@ import { afterAll, describe, expect, it } from "vitest";
 import { parseCommandLine } from "./command-line.ts";
 import { loadConfig, unknownVariables } from "./config.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "dister-config-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "dister-config-"));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 function load(text: string, argv: readonly string[] = [], env: Record<string, string> = {}) {
-  const cfg = join(folder, "dister.json");
+  const cfg = join(directory, "dister.json");
   writeFileSync(cfg, text);
   return loadConfig({ cfg, env, flags: parseCommandLine(argv).config });
 }
@@ -29,7 +29,7 @@ function refusal(run: () => unknown): string {
 /** The configuration file of the original system: all keys, with empty values for defaults, and comments. */
 const ORIGINAL = `{
     "Group"    : "",    // (optional) name of the cluster
-    "SavePath" : "",    // (optional) data folder
+    "SavePath" : "",    // (optional) data directory
     "Name"     : "",
     "Ip"       : "",
     "Scan"     : false,
@@ -146,7 +146,12 @@ describe("an invalid configuration is rejected with a one-line message that name
     ],
     ["invalid JSON", () => load('{ "Group": '), "dister.json", "line 1"],
     ["a list", () => load("[]"), "dister.json", "expected an object"],
-    ["a missing file", () => loadConfig({ cfg: join(folder, "none"), env: {}, flags: new Map() }), "--cfg", "ENOENT"],
+    [
+      "a missing file",
+      () => loadConfig({ cfg: join(directory, "none"), env: {}, flags: new Map() }),
+      "--cfg",
+      "ENOENT",
+    ],
     ["an unknown flag", () => parseCommandLine(["--MinNodes=3"]), "--MinNodes", "--minnode"],
     ["a flag without a value", () => parseCommandLine(["--Group"]), "--Group", "a value"],
     ["an unknown command", () => parseCommandLine(["start"]), "start", "--key=value"],

@@ -52,10 +52,10 @@ const SHORT_FLAGS: ReadonlyMap<string, readonly string[]> = new Map([
   ["cachebytes", ["Cache", "bytes"]],
   ["deadafterms", ["Cleanup", "deadAfterMs"]],
   ["minvoters", ["Cleanup", "minVoters"]],
-  ["backupsfolder", ["Backups", "folder"]],
+  ["backupsdirectory", ["Backups", "directory"]],
   ["agenttokenfile", ["Agent", "tokenFile"]],
   ["agentleasems", ["Agent", "leaseMs"]],
-  ["agentfolder", ["Agent", "folder"]],
+  ["agentdirectory", ["Agent", "directory"]],
   ["consulport", ["Consul", "port"]],
   ["consulhost", ["Consul", "host"]],
   ["dnsport", ["Dns", "port"]],
@@ -109,7 +109,7 @@ export function loadConfig(sources: ConfigSources): Config {
   return read.data;
 }
 
-/** The keys that name a file or a folder, with their values. */
+/** The keys that name a file or a directory, with their values. */
 function pathsOf({ SavePath, LogPath, SecretFile, ClientSecretFile, Tls, Checks, Backups, Agent }: Config) {
   return {
     SavePath,
@@ -120,9 +120,9 @@ function pathsOf({ SavePath, LogPath, SecretFile, ClientSecretFile, Tls, Checks,
     "Tls.key": Tls.key,
     "Tls.ca": Tls.ca,
     "Checks.ca": Checks.ca,
-    "Backups.folder": Backups.folder,
+    "Backups.directory": Backups.directory,
     "Agent.tokenFile": Agent.tokenFile,
-    "Agent.folder": Agent.folder,
+    "Agent.directory": Agent.directory,
   };
 }
 
@@ -196,7 +196,7 @@ function readConfigFile(path: string | undefined): Tree | undefined {
     const got = (cause as Error).message;
     throw new DisterError("DISTER_ERR_CONFIG", { key: "--cfg", got, allowed: "a readable file" }, { cause });
   }
-  // Without --cfg, the file comes from the current folder, where another user may have planted it.
+  // Without --cfg, the file comes from the current directory, where another user may have planted it.
   if (path === undefined) assertPrivatePath(file, { isShared: true });
   const tree = parseJsonc(
     text,
@@ -284,14 +284,14 @@ export function assertPossible(config: Config): void {
   assertReachable(config);
   assertSecured(config);
   assertApiSecured(config);
-  if (config.Role === ROLE.client && config.Backups.folder !== "") {
-    const got = `${config.Backups.folder} with Role client`;
+  if (config.Role === ROLE.client && config.Backups.directory !== "") {
+    const got = `${config.Backups.directory} with Role client`;
     throw new DisterError(
       "DISTER_ERR_CONFIG",
-      { key: "Backups.folder", got, allowed: "Role server or monitor" },
+      { key: "Backups.directory", got, allowed: "Role server or monitor" },
       {
         message:
-          "Backups.folder is set, but a client node has no data to back up. Set it on a server or a monitor instead",
+          "Backups.directory is set, but a client node has no data to back up. Set it on a server or a monitor instead",
       },
     );
   }
@@ -305,14 +305,14 @@ export function assertPossible(config: Config): void {
   );
 }
 
-/** Refuses backups inside the data folder, because a reset would move or delete them together with the data. */
+/** Refuses backups inside the data directory, because a reset would move or delete them together with the data. */
 function assertBackupsApart({ Backups, SavePath }: Config): void {
   const data = resolve(SavePath, "dister.db");
-  if (Backups.folder === "" || !`${resolve(Backups.folder)}${sep}`.startsWith(`${data}${sep}`)) return;
-  const message = `Backups.folder is inside the data folder ${data}, so a reset would remove the backups too. Choose a folder beside it`;
+  if (Backups.directory === "" || !`${resolve(Backups.directory)}${sep}`.startsWith(`${data}${sep}`)) return;
+  const message = `Backups.directory is inside the data directory ${data}, so a reset would remove the backups too. Choose a directory beside it`;
   throw new DisterError(
     "DISTER_ERR_CONFIG",
-    { key: "Backups.folder", got: Backups.folder, allowed: "another folder" },
+    { key: "Backups.directory", got: Backups.directory, allowed: "another directory" },
     { message },
   );
 }

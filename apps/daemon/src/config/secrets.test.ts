@@ -7,10 +7,10 @@ import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import { warnSecretFlags, withSecretFiles } from "./secrets.ts";
 import { warnInsecureConfig } from "./security-warnings.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "dister-secrets-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "dister-secrets-"));
+afterAll(() => rmSync(directory, { recursive: true }));
 
-const path = join(folder, "secret");
+const path = join(directory, "secret");
 const config = { ...CONFIG_DEFAULTS, SecretFile: path };
 const warnings: (LogFields | undefined)[] = [];
 const logger: Logger = { ...NO_LOGGER, warn: (_message, fields) => void warnings.push(fields) };
@@ -42,7 +42,7 @@ describe("SecretFile", () => {
     const refused = (changed: object, message: RegExp): void =>
       expect(() => withSecretFiles({ ...config, ...changed }, logger)).toThrow(message);
     refused(
-      { SecretFile: join(folder, "none") },
+      { SecretFile: join(directory, "none") },
       /^invalid SecretFile: got .*none \(ENOENT\), expected a readable file$/,
     );
     refused({ Secret: "x" }, /^both Secret and SecretFile are set\. Remove one of them$/);

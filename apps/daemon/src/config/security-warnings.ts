@@ -11,9 +11,9 @@ const SECRET_CHARS_MIN = 16;
 /** Warns about paths that other users can change. This is not an error, because many container volumes are writable by everyone. */
 export function warnOpenPaths(config: Config, logger: Logger): void {
   const { SavePath, LogPath, SecretFile, ClientSecretFile, Backups, Agent, Tls, Checks } = config;
-  const folders = [SavePath, LogPath, Backups.folder, Agent.folder];
+  const directories = [SavePath, LogPath, Backups.directory, Agent.directory];
   const files = [SecretFile, ClientSecretFile, Agent.tokenFile, Tls.cert, Tls.key, Tls.ca, Checks.ca];
-  for (const path of new Set([...folders, ...files].filter(Boolean))) {
+  for (const path of new Set([...directories, ...files].filter(Boolean))) {
     const reason = pathProblem(path, { isShared: true });
     if (reason !== undefined) logger.warn("other users can change a path of the node", { path, reason });
   }

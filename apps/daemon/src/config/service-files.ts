@@ -8,16 +8,16 @@ import { parseJsonc } from "./config.ts";
 const OTHER_FORMAT = /\.(hcl|ya?ml|toml|json[c5]?)$/i;
 
 /**
- * Reads the `*.json` files of `Agent.folder`. If no folder is set, the result is empty, so that the agent removes the instances
- * of a folder that was set earlier.
- * @throws Error if the folder cannot be listed.
+ * Reads the `*.json` files of `Agent.directory`. If no directory is set, the result is empty, so that the agent removes the instances
+ * of a directory that was set earlier.
+ * @throws Error if the directory cannot be listed.
  */
-export async function readServiceFiles(folder: string): Promise<ServiceFiles> {
-  if (folder === "") return () => ({ instances: [], errors: new Map(), omitted: new Map() });
+export async function readServiceFiles(directory: string): Promise<ServiceFiles> {
+  if (directory === "") return () => ({ instances: [], errors: new Map(), omitted: new Map() });
   const files = new Map<string, unknown>();
   const unreadable = new Map<string, string>();
   // Skip hidden files, because editors keep their working copies in them.
-  for (const file of (await readdir(folder)).filter((name) => !name.startsWith(".")).sort()) {
+  for (const file of (await readdir(directory)).filter((name) => !name.startsWith(".")).sort()) {
     if (!file.endsWith(".json")) {
       const format = OTHER_FORMAT.exec(file)?.[1]?.toUpperCase();
       const reason = format?.startsWith("JSON")
@@ -27,14 +27,14 @@ export async function readServiceFiles(folder: string): Promise<ServiceFiles> {
       continue;
     }
     try {
-      files.set(file, await jsonAt(join(folder, file)));
+      files.set(file, await jsonAt(join(directory, file)));
     } catch (error) {
       unreadable.set(file, (error as Error).message);
     }
   }
-  const { instancesOfFolder } = await import("@dister/consul");
+  const { instancesOfDirectory } = await import("@dister/consul");
   return (node) => {
-    const content = instancesOfFolder(files, node);
+    const content = instancesOfDirectory(files, node);
     return { ...content, errors: new Map([...unreadable, ...content.errors]) };
   };
 }

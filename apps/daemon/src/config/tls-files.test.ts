@@ -33,12 +33,12 @@ class Lines implements Logger {
   }
 }
 
-let folder: string;
+let directory: string;
 let clock: WallClock;
 let lines: Lines;
 let files: TlsFiles | undefined;
 
-const path = (name: string): string => join(folder, name);
+const path = (name: string): string => join(directory, name);
 
 async function opened(): Promise<TlsFiles> {
   const Tls = {
@@ -62,22 +62,22 @@ async function check(count = 1, afterMs = CHECK_MS): Promise<void> {
 }
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "dister-tls-files-"));
+  directory = mkdtempSync(join(tmpdir(), "dister-tls-files-"));
   clock = new WallClock();
   lines = new Lines();
 });
 afterEach(() => {
   files?.close();
   expect(clock.pending).toBe(0);
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 describe("X6: the certificate files of a node", () => {
   it("are reloaded after a change, when they are unchanged for one check interval", async () => {
-    await writeCertificate(folder, "n");
+    await writeCertificate(directory, "n");
     const watched = await opened();
     const first = watched.current;
-    await writeCertificate(folder, "n");
+    await writeCertificate(directory, "n");
     await check();
     expect(watched.current).toBe(first);
     await check();
@@ -88,11 +88,11 @@ describe("X6: the certificate files of a node", () => {
   });
 
   it("are not used while certificate and key do not match", async () => {
-    await writeCertificate(folder, "n");
+    await writeCertificate(directory, "n");
     const watched = await opened();
     const first = watched.current;
     const old = readFileSync(path("n.pem"));
-    await writeCertificate(folder, "n");
+    await writeCertificate(directory, "n");
     renameSync(path("n.pem"), path("next.pem"));
     writeFileSync(path("n.pem"), old);
     await check();
@@ -105,7 +105,7 @@ describe("X6: the certificate files of a node", () => {
   });
 
   it("are reported once if they are missing, and reloaded after the next change", async () => {
-    await writeCertificate(folder, "n");
+    await writeCertificate(directory, "n");
     const watched = await opened();
     const first = watched.current;
     renameSync(path("n-key.pem"), path("aside.pem"));
@@ -120,16 +120,16 @@ describe("X6: the certificate files of a node", () => {
   });
 
   it("are reloaded immediately on request", async () => {
-    await writeCertificate(folder, "n");
+    await writeCertificate(directory, "n");
     const watched = await opened();
     const first = watched.current;
-    await writeCertificate(folder, "n");
+    await writeCertificate(directory, "n");
     await watched.reload();
     expect(watched.current).not.toBe(first);
   });
 
   it("cause a daily warning from 14 days before their expiry, then an error", async () => {
-    await writeCertificate(folder, "n", { daysLeft: 15 });
+    await writeCertificate(directory, "n", { daysLeft: 15 });
     await opened();
     expect(lines.lines).toEqual([]);
     await check(2, DAY_MS);

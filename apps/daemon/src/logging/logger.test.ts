@@ -6,9 +6,9 @@ import { expect, onTestFinished, test } from "vitest";
 import { openLogger } from "./logger.ts";
 
 test("a flood of refusals has few lines, and hides neither writes nor refusals of another kind", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "dister-logger-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const log = await openLogger({ folder, level: "info", fields: {} });
+  const directory = mkdtempSync(join(tmpdir(), "dister-logger-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const log = await openLogger({ directory, level: "info", fields: {} });
   const record = { wallMs: 0, token: null, address: "127.0.0.1", call: "POST /kv", names: [] };
   for (let count = 0; count < 1_000; count++) {
     log.audit({ ...record, outcome: "DISTER_ERR_TOKEN", isRefused: true });
@@ -17,7 +17,7 @@ test("a flood of refusals has few lines, and hides neither writes nor refusals o
   log.audit({ ...record, outcome: "DISTER_ERR_DENIED", isRefused: true });
   await log.flush();
   const linesOf = (name: string) =>
-    readFileSync(join(folder, `${name}.1.log`), "utf8")
+    readFileSync(join(directory, `${name}.1.log`), "utf8")
       .trim()
       .split("\n");
   expect(linesOf("audit")).toHaveLength(1_000);
@@ -28,9 +28,9 @@ test("a flood of refusals has few lines, and hides neither writes nor refusals o
 });
 
 test("the repeated reads of a token get few audit lines, and do not hide those of another token", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "dister-logger-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const log = await openLogger({ folder, level: "info", fields: {} });
+  const directory = mkdtempSync(join(tmpdir(), "dister-logger-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const log = await openLogger({ directory, level: "info", fields: {} });
   const record = {
     wallMs: 0,
     token: null,
@@ -41,5 +41,8 @@ test("the repeated reads of a token get few audit lines, and do not hide those o
   };
   for (const tokenName of [...Array(510).fill("web1"), "web2"]) log.audit({ ...record, tokenName, outcome: "ok" });
   await log.flush();
-  expect(readFileSync(join(folder, "audit.1.log"), "utf8").match(/web\d/g)).toEqual([...Array(5).fill("web1"), "web2"]);
+  expect(readFileSync(join(directory, "audit.1.log"), "utf8").match(/web\d/g)).toEqual([
+    ...Array(5).fill("web1"),
+    "web2",
+  ]);
 });

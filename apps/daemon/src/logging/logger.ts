@@ -19,8 +19,8 @@ export interface OpenLogger {
 
 /** Target, level, and fields of the log. */
 export interface LoggerOptions {
-  /** Folder for log files; empty for standard output. */
-  readonly folder: string;
+  /** Directory for log files; empty for standard output. */
+  readonly directory: string;
   readonly level: "debug" | "info" | "warn" | "error";
   /** Fields of every line. */
   readonly fields: LogFields;
@@ -43,21 +43,22 @@ const writeAsync = promisify(write);
 /**
  * Opens a log and an audit trail of JSON lines on standard output or in files. A write failure and its end are reported on standard
  * error; the node continues.
- * @throws DisterError `DISTER_ERR_CONFIG` if the folder cannot be written.
+ * @throws DisterError `DISTER_ERR_CONFIG` if the directory cannot be written.
  */
-export async function openLogger({ folder, level, fields }: LoggerOptions): Promise<OpenLogger> {
+export async function openLogger({ directory, level, fields }: LoggerOptions): Promise<OpenLogger> {
   // Write reports through the queue, because standard error can be on the blocked disk, too.
   const errors = descriptorOutput(STANDARD_ERROR, () => {});
   const report = (text: string): void => queue.add(errors, `disterd: ${text}\n`);
   const queue = new LogQueue(report);
   process.once("exit", () => queue.flushNow());
   const standard = descriptorOutput(STANDARD_OUTPUT, report);
-  const open = async (name: string): Promise<Output> => (folder === "" ? standard : logFiles({ folder, name }, report));
+  const open = async (name: string): Promise<Output> =>
+    directory === "" ? standard : logFiles({ directory, name }, report);
   // Refusals go to separate files. Any caller can cause them, and must not be able to push the lines of writes out of the files.
   const events = await open("disterd");
   const calls = await open("audit");
   const refusals = await open("refused");
-  const isJournal = folder === "" && isJournalStream(STANDARD_OUTPUT, process.env);
+  const isJournal = directory === "" && isJournalStream(STANDARD_OUTPUT, process.env);
   const root = pino(
     {
       level,
@@ -135,9 +136,9 @@ async function writeSome(descriptor: number, bytes: Buffer): Promise<number> {
   }
 }
 
-function logFiles(place: { folder: string; name: string }, report: (text: string) => void): Promise<Output> {
+function logFiles(place: { directory: string; name: string }, report: (text: string) => void): Promise<Output> {
   return RollingFile.open({ ...place, ...FILES }, { report, nowMs: () => performance.now() }).catch((cause: Error) => {
-    const allowed = `a writable folder: ${cause.message}`;
+    const allowed = `a writable directory: ${cause.message}`;
     throw new DisterError("DISTER_ERR_CONFIG", { key: "LogPath", got: place.folder, allowed }, { cause });
   });
 }

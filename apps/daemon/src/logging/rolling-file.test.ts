@@ -20,7 +20,7 @@ afterEach(async () => {
 });
 
 async function open(options: Partial<RollingFileOptions> = {}): Promise<RollingFile> {
-  const all = { folder: join(root, "log"), name: "disterd", bytesMax: 100, filesMax: 3, ...options };
+  const all = { directory: join(root, "log"), name: "disterd", bytesMax: 100, filesMax: 3, ...options };
   const file = await RollingFile.open(all, { report: (text) => reports.push(text), nowMs: () => nowMs });
   files.push(file);
   return file;
@@ -68,18 +68,18 @@ describe("log files", () => {
   });
 });
 
-/** Replaces the folder with a file, so that even root cannot write to it. */
-function breakFolder(): void {
+/** Replaces the directory with a file, so that even root cannot write to it. */
+function breakDirectory(): void {
   rmSync(join(root, "log"), { recursive: true });
   writeFileSync(join(root, "log"), "");
 }
 
-describe("a log folder that cannot be written", () => {
+describe("a log directory that cannot be written", () => {
   it("causes one report, and lines are lost without an error", async () => {
     const file = await open();
     await file.write(line(0));
     await file.write(line(1));
-    breakFolder();
+    breakDirectory();
     for (let i = 2; i < 1_000; i++) {
       nowMs += 10;
       await file.write(line(i));
@@ -91,7 +91,7 @@ describe("a log folder that cannot be written", () => {
     const file = await open();
     await file.write(line(0));
     await file.write(line(1));
-    breakFolder();
+    breakDirectory();
     for (let i = 0; i < 5; i++) await file.write(line(2));
     rmSync(join(root, "log"));
     await file.write(line(3)); // Lost: the next attempt is after a second.

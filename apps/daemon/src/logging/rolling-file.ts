@@ -5,8 +5,8 @@ import type { Output } from "./log-queue.ts";
 
 /** Options of {@link RollingFile}. */
 export interface RollingFileOptions {
-  /** Folder of the files; created if it does not exist. */
-  readonly folder: string;
+  /** Directory of the files; created if it does not exist. */
+  readonly directory: string;
   /** Files are named `<name>.<number>.log`; the highest number is the newest. */
   readonly name: string;
   /** Maximum size of a file in bytes; only a single longer write exceeds it. */
@@ -28,8 +28,8 @@ const CHECK_MS = 1_000;
 
 /**
  * Writes lines to files of limited size and number. While
- * the folder cannot be written, lines are lost, which is reported once, and writing is retried.
- * The libraries rotating-file-stream and pino-roll do not recover after their folder is temporarily replaced by a file.
+ * the directory cannot be written, lines are lost, which is reported once, and writing is retried.
+ * The libraries rotating-file-stream and pino-roll do not recover after their directory is temporarily replaced by a file.
  */
 export class RollingFile implements Output {
   readonly #options: RollingFileOptions;
@@ -46,7 +46,7 @@ export class RollingFile implements Output {
 
   /**
    * Opens the newest file, or creates the first one.
-   * @throws the system error if the folder cannot be used.
+   * @throws the system error if the directory cannot be used.
    */
   static async open(options: RollingFileOptions, parts: Parts): Promise<RollingFile> {
     const file = new RollingFile(options, parts);
@@ -108,7 +108,7 @@ export class RollingFile implements Output {
   }
 
   async #open(): Promise<void> {
-    await mkdir(this.#options.folder, { recursive: true, mode: 0o700 });
+    await mkdir(this.#options.directory, { recursive: true, mode: 0o700 });
     await this.#switchTo(Math.max(this.#number, (await this.#numbers()).at(-1) ?? 1));
   }
 
@@ -127,13 +127,13 @@ export class RollingFile implements Output {
   }
 
   #path(number: number): string {
-    return join(this.#options.folder, `${this.#options.name}.${number}.log`);
+    return join(this.#options.directory, `${this.#options.name}.${number}.log`);
   }
 
   /** Numbers of the existing files, ascending. */
   async #numbers(): Promise<number[]> {
-    const { folder, name } = this.#options;
-    const numbers = (await readdir(folder)).flatMap((file) => {
+    const { directory, name } = this.#options;
+    const numbers = (await readdir(directory)).flatMap((file) => {
       const number = file.startsWith(`${name}.`)
         ? /^(\d{1,9})\.log$/.exec(file.slice(name.length + 1))?.[1]
         : undefined;
@@ -143,10 +143,10 @@ export class RollingFile implements Output {
   }
 
   #fail(error: unknown, nowMs: number, lost: number): void {
-    const { folder } = this.#options;
+    const { directory } = this.#options;
     if (this.#failing === null) {
       const reason = (error as Error).message;
-      this.#report(`cannot write the log to ${folder}, lines are lost: ${reason}`);
+      this.#report(`cannot write the log to ${directory}, lines are lost: ${reason}`);
     }
     this.#failing = { lost: (this.#failing?.lost ?? 0) + lost, retryMs: nowMs + RETRY_MS };
   }
@@ -155,7 +155,7 @@ export class RollingFile implements Output {
     if (this.#failing === null) return;
     const { lost } = this.#failing;
     this.#failing = null;
-    this.#report(`the log is written to ${this.#options.folder} again, ${lost} lines were lost`);
+    this.#report(`the log is written to ${this.#options.directory} again, ${lost} lines were lost`);
   }
 }
 

@@ -6,8 +6,8 @@ import { DisterError } from "@dister/types/internal";
 /** Time limit for measuring the disk, in milliseconds. Metrics and the status must answer even while the disk is blocked. */
 const MEASURE_MS = 1_000;
 
-/** Measures the data folder and its file system. */
-export function hostStats(folder: string, connections: () => number): HostStats {
+/** Measures the data directory and its file system. */
+export function hostStats(directory: string, connections: () => number): HostStats {
   // All callers share one running measurement, so that a blocked disk occupies only one thread.
   let running: Promise<DiskUsage> | undefined;
   return {
@@ -15,9 +15,9 @@ export function hostStats(folder: string, connections: () => number): HostStats 
     disk: () =>
       new Promise((resolve, reject) => {
         const fail = (reason: string): void =>
-          reject(new DisterError("DISTER_ERR_DISK", { operation: "measure", path: folder, reason }));
+          reject(new DisterError("DISTER_ERR_DISK", { operation: "measure", path: directory, reason }));
         const timer = setTimeout(fail, MEASURE_MS, `no result within ${MEASURE_MS} ms`);
-        running ??= measure(folder).finally(() => {
+        running ??= measure(directory).finally(() => {
           running = undefined;
         });
         void running.then(resolve, ({ message }: Error) => fail(message)).finally(() => clearTimeout(timer));
@@ -25,11 +25,17 @@ export function hostStats(folder: string, connections: () => number): HostStats 
   };
 }
 
-async function measure(folder: string): Promise<DiskUsage> {
-  const logBytes = await bytesIn(join(folder, "log"), () => true);
-  const stateBytes = await bytesIn(folder, (name) => name.startsWith("state.db"));
-  const { bavail, blocks, bsize } = await statfs(folder);
-  return { folder: resolvePath(folder), logBytes, stateBytes, freeBytes: bavail * bsize, totalBytes: blocks * bsize };
+async function measure(directory: string): Promise<DiskUsage> {
+  const logBytes = await bytesIn(join(directory, "log"), () => true);
+  const stateBytes = await bytesIn(directory, (name) => name.startsWith("state.db"));
+  const { bavail, blocks, bsize } = await statfs(directory);
+  return {
+    folder: resolvePath(directory),
+    logBytes,
+    stateBytes,
+    freeBytes: bavail * bsize,
+    totalBytes: blocks * bsize,
+  };
 }
 
 /** File descriptor limit of the process; undefined if there is none. */
@@ -45,10 +51,10 @@ export function openFilesMax(): number | undefined {
 }
 
 /** Disk space of the files, which can be less than their size. Files that are removed in the meantime count as 0. */
-async function bytesIn(folder: string, counts: (name: string) => boolean): Promise<number> {
+async function bytesIn(directory: string, counts: (name: string) => boolean): Promise<number> {
   let bytes = 0;
-  for (const name of (await readdir(folder)).filter(counts)) {
-    const found = await stat(join(folder, name)).catch(() => null);
+  for (const name of (await readdir(directory)).filter(counts)) {
+    const found = await stat(join(directory, name)).catch(() => null);
     if (found !== null && !found.isDirectory()) bytes += (found.blocks ?? found.size / 512) * 512;
   }
   return bytes;

@@ -5,7 +5,7 @@ import { memoryBudget } from "./memory.ts";
 
 const MIB = 1024 * 1024;
 
-test("limits follow an old generation of 256 MiB, half of which is more than the share of one owner", () => {
+test("limits follow an old generation of 256 MiB, half of which is more than the quota of one owner", () => {
   const args = ["--max-old-space-size=256", "-p", "v8.getHeapStatistics().heap_size_limit"];
   const { heapBytes, stateBytes } = memoryBudget(
     Number(execFileSync(process.execPath, args, { env: {} })),

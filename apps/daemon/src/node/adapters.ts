@@ -17,7 +17,7 @@ import {
   writtenAddress,
 } from "@dister/types/internal";
 import type { Config } from "@dister/types/internal/schemas";
-import { dataFolders } from "../offline/data-folders.ts";
+import { dataDirectories } from "../offline/data-directories.ts";
 
 interface AdapterParts {
   readonly clock: Clock;
@@ -90,7 +90,7 @@ export async function openClientAdapters(node: ClientNode, parts: AdapterParts):
   if (Dns.port > 0) await openDns(node, node.catalog(Agent.token || undefined), parts);
   if (Consul.port > 0) {
     const { ConsulRelay, KeepingRelay } = await import("@dister/consul");
-    const path = join(dataFolders(parts.config.SavePath).folder, "agent.json");
+    const path = join(dataDirectories(parts.config.SavePath).directory, "agent.json");
     const file = {
       read: async () => (existsSync(path) ? readFile(path, "utf8") : undefined),
       write: (text: string) => replaceFile(path, text, 0o600),

@@ -43,8 +43,8 @@ async function someBackup(): Promise<Buffer> {
 }
 
 async function setUp() {
-  const folder = mkdtempSync(join(tmpdir(), "dister-backups-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(join(tmpdir(), "dister-backups-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   const clock = new ManualClock();
   const error = vi.fn();
   const source = { bytes: await someBackup() };
@@ -61,7 +61,7 @@ async function setUp() {
       clock,
       logger: { ...NO_LOGGER, error },
     };
-    const schedule = new BackupSchedule(parts, { folder, everyMs: HOUR_MS, keep: 2 });
+    const schedule = new BackupSchedule(parts, { directory, everyMs: HOUR_MS, keep: 2 });
     onTestFinished(() => schedule.stop());
     await resting();
     return schedule;
@@ -72,7 +72,7 @@ async function setUp() {
       await resting();
     }
   };
-  return { folder, error, source, start, pass, files: () => readdirSync(folder).sort() };
+  return { directory, error, source, start, pass, files: () => readdirSync(directory).sort() };
 }
 
 test("a backup is saved at the first start and when it is due, also after a restart, and the newest ones are kept", async () => {
@@ -90,22 +90,22 @@ test("a backup is saved at the first start and when it is due, also after a rest
 });
 
 test("a backup is not written through a link that has the name of its draft", async () => {
-  const { folder, start, files } = await setUp();
-  writeFileSync(join(folder, "trap"), "");
-  symlinkSync("trap", join(folder, `${NODE}.part`));
+  const { directory, start, files } = await setUp();
+  writeFileSync(join(directory, "trap"), "");
+  symlinkSync("trap", join(directory, `${NODE}.part`));
   await start();
-  expect(statSync(join(folder, "trap")).size).toBe(0);
+  expect(statSync(join(directory, "trap")).size).toBe(0);
   expect(files()).toEqual([expect.stringMatching(/\.backup$/), "trap"]);
 });
 
 test("files of another cluster, from the future, or with other names are neither counted nor removed", async () => {
-  const { folder, start, pass, files } = await setUp();
+  const { directory, start, pass, files } = await setUp();
   const others = [
     "dister-00000000000000C2-1970-01-01T00-00-00Z.backup",
     `dister-${CLUSTER}-2999-01-01T00-00-00Z.backup`,
     "mine.backup",
   ];
-  for (const name of others) writeFileSync(join(folder, name), "");
+  for (const name of others) writeFileSync(join(directory, name), "");
   await start();
   for (let round = 0; round < 3; round++) await pass(HOUR_MS);
   expect(files()).toEqual(expect.arrayContaining(others));

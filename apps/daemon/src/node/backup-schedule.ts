@@ -6,7 +6,7 @@ import type { Clock, FileSystem, Logger } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal";
 import type { Config } from "@dister/types/internal/schemas";
 
-/** Longest time between two checks of the folder, in milliseconds. A failed backup is also repeated after this time. */
+/** Longest time between two checks of the directory, in milliseconds. A failed backup is also repeated after this time. */
 const LOOK_MS = 60_000;
 /** Milliseconds between two checks while the node does not belong to a cluster yet. */
 const FORMING_MS = 1_000;
@@ -24,7 +24,7 @@ export interface BackupScheduleParts {
 }
 
 /**
- * Saves a backup when the newest backup in a folder is too old, and removes the oldest backups. The file names are its only
+ * Saves a backup when the newest backup in a directory is too old, and removes the oldest backups. The file names are its only
  * state. It considers only the backups of its own cluster, so that a new, empty cluster never deletes the backups of a lost
  * cluster.
  */
@@ -69,7 +69,7 @@ export class BackupSchedule {
         this.failure = undefined;
       } catch (error) {
         this.failure = (error as Error).message;
-        if (!signal.aborted) logger.error("scheduled backup failed", { folder: this.#options.folder, error });
+        if (!signal.aborted) logger.error("scheduled backup failed", { directory: this.#options.directory, error });
       }
       await sleep(clock, Math.min(restMs, LOOK_MS), signal);
     }
@@ -77,14 +77,14 @@ export class BackupSchedule {
 
   /** Saves a backup if one is due. @returns the milliseconds until the next backup is due. */
   async #saveIfDue(): Promise<number> {
-    const { folder, everyMs, keep } = this.#options;
+    const { directory, everyMs, keep } = this.#options;
     if (this.#parts.cluster() === "") return FORMING_MS;
-    await mkdir(folder, { recursive: true, mode: 0o700 });
+    await mkdir(directory, { recursive: true, mode: 0o700 });
     const older = await this.#list();
     this.#newestMs = older[0]?.timeMs ?? this.#newestMs;
     if (older.length > 0 && this.ageMs < everyMs) return everyMs - this.ageMs;
     await this.#save();
-    for (const { name } of older.slice(keep - 1)) await rm(join(folder, name), { force: true });
+    for (const { name } of older.slice(keep - 1)) await rm(join(directory, name), { force: true });
     return everyMs;
   }
 
@@ -94,7 +94,7 @@ export class BackupSchedule {
    */
   async #list(): Promise<{ name: string; timeMs: number }[]> {
     const { cluster, clock } = this.#parts;
-    const backups = (await readdir(this.#options.folder)).flatMap((name) => {
+    const backups = (await readdir(this.#options.directory)).flatMap((name) => {
       const [, id, hour, minute, second] = NAME.exec(name) ?? [];
       return id === cluster() ? [{ name, timeMs: Date.parse(`${hour}:${minute}:${second}Z`) }] : [];
     });
@@ -104,12 +104,12 @@ export class BackupSchedule {
   /** Saves one backup. The file gets its final name only after it is durable, and has been read back and verified. */
   async #save(): Promise<void> {
     const { node, cluster, backup, fileSystem, clock, logger } = this.#parts;
-    const { folder } = this.#options;
+    const { directory } = this.#options;
     const { signal } = this.#stopped;
     const timeMs = clock.wallMs();
     const time = new Date(timeMs).toISOString().slice(0, 19).replaceAll(":", "-");
-    const draft = join(folder, `${node}.part`);
-    const file = join(folder, `dister-${cluster()}-${time}Z.backup`);
+    const draft = join(directory, `${node}.part`);
+    const file = join(directory, `dister-${cluster()}-${time}Z.backup`);
     try {
       // Remove an old draft first. An existing file would keep its owner and mode, and may be a link that another user has
       // planted.
@@ -117,7 +117,7 @@ export class BackupSchedule {
       await writeFile(draft, backup(), { flag: "wx", mode: 0o600, flush: true, signal });
       const { head, bytes } = await inspectBackup(createReadStream(draft, { signal }));
       await rename(draft, file);
-      await fileSystem.background.syncDirectory(folder);
+      await fileSystem.background.syncDirectory(directory);
       this.#newestMs = timeMs;
       logger.info("backup saved", { file, bytes, logId: head.logid, secrets: head.secrets });
     } finally {

@@ -17,8 +17,8 @@ const second = await nextAuthority(first, signer);
 
 /** The only server of a cluster, on a clock whose timers all end at once. */
 async function leader(own: Authority, stored: Authority | undefined, Secret = ["old"]) {
-  const folder = mkdtempSync(join(tmpdir(), "dister-renewal-"));
-  const files = { cert: join(folder, "node.pem"), key: join(folder, "key.pem"), ca: join(folder, "ca.pem") };
+  const directory = mkdtempSync(join(tmpdir(), "dister-renewal-"));
+  const files = { cert: join(directory, "node.pem"), key: join(directory, "key.pem"), ca: join(directory, "ca.pem") };
   writeFileSync(files.key, createKey());
   writeFileSync(files.ca, own.cert);
   writeFileSync(authorityPath(files), JSON.stringify(own));
@@ -55,7 +55,7 @@ async function leader(own: Authority, stored: Authority | undefined, Secret = ["
   });
   onTestFinished(async () => {
     await renewal.stop();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
   const endDay = (): number => Math.round((Date.parse(inUse.validTo) - signer.wallMs) / DAY_MS);
   return Object.assign(node, { inUse: () => inUse, endDay });

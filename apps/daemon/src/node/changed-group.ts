@@ -4,16 +4,16 @@ import { IdentityFile } from "@dister/server/internal/any-role";
 import type { FileSystem } from "@dister/types/internal";
 
 /**
- * Moves the data folder of a node that has never belonged to a cluster to the configured group, so that an operator can correct
+ * Moves the data directory of a node that has never belonged to a cluster to the configured group, so that an operator can correct
  * a wrong `Group`. The node keeps its id. Its log is deleted, because the log's files name the group; without a cluster, they
  * contain no entry.
  */
-export function followChangedGroup(fileSystem: FileSystem, folder: string, group: string): void {
-  if (!fileSystem.exists(join(folder, "identity.json"))) return;
-  const { followed: _clusterOfOldGroup, ...old } = IdentityFile.read(fileSystem, folder);
+export function followChangedGroup(fileSystem: FileSystem, directory: string, group: string): void {
+  if (!fileSystem.exists(join(directory, "identity.json"))) return;
+  const { followed: _clusterOfOldGroup, ...old } = IdentityFile.read(fileSystem, directory);
   if (old.group === group || old.clusterId !== "" || old.accepted !== null) return;
   // A log that this identity has not made may be that of a member whose identity file was lost.
-  if (old.logMade) rmSync(join(folder, "log"), { recursive: true, force: true });
-  fileSystem.syncDirectory(folder);
-  IdentityFile.make({ fileSystem, folder, identity: { ...old, logMade: false, group } });
+  if (old.logMade) rmSync(join(directory, "log"), { recursive: true, force: true });
+  fileSystem.syncDirectory(directory);
+  IdentityFile.make({ fileSystem, directory, identity: { ...old, logMade: false, group } });
 }

@@ -10,7 +10,7 @@ import { type DisterError, type FileSystem, isDisterError } from "@dister/types/
 import { systemClock as clock, systemRng as rng } from "@dister/types/internal/system";
 import { partLogger } from "../logging/part-logger.ts";
 import { type DamagedStart, isDamage } from "../offline/damaged-start.ts";
-import { LOCK_NAME } from "../offline/data-folders.ts";
+import { LOCK_NAME } from "../offline/data-directories.ts";
 import { offlineParts } from "../offline/offline-parts.ts";
 import { assertNotOlder } from "../offline/older-state.ts";
 import { reset } from "../offline/reset.ts";
@@ -27,8 +27,8 @@ type Parts = Omit<NodeComponents, "log" | "state">;
 /** The parts that `node.ts` has already opened, as it does for a node of any role. */
 interface Start {
   readonly fileSystem: FileSystem;
-  /** The data folder. */
-  readonly folder: string;
+  /** The data directory. */
+  readonly directory: string;
   readonly damagedStart: DamagedStart;
   readonly handshakes: Handshakes;
   readonly adapters: Parameters<typeof openMemberAdapters>[1];
@@ -40,14 +40,14 @@ interface Start {
 export async function startMember(
   parts: Parts,
   options: Omit<NodeOptions, "onFatal">,
-  { fileSystem, folder, damagedStart, handshakes, adapters, close }: Start,
+  { fileSystem, directory, damagedStart, handshakes, adapters, close }: Start,
 ): Promise<{ node: MemberNode; url: string; failed: Promise<never> }> {
   const { rpc, logger } = parts;
   const { closers } = adapters;
   const refuse = async (error: unknown): Promise<never> => {
-    throw isDamage(error) ? await damagedStart.failure(error, { folder, rpc, clock }) : error;
+    throw isDamage(error) ? await damagedStart.failure(error, { directory, rpc, clock }) : error;
   };
-  const { log, store } = await openData({ ...parts, fileSystem, folder }, closers).catch(refuse);
+  const { log, store } = await openData({ ...parts, fileSystem, directory }, closers).catch(refuse);
 
   const { promise: failed, reject: fail } = Promise.withResolvers<never>();
   failed.catch(() => undefined);
@@ -58,7 +58,7 @@ export async function startMember(
   closers.push(() => node.stop());
   const url = await node.start().catch(refuse);
   handshakes.started();
-  const watch = await watchData(folder, store, (error) => {
+  const watch = await watchData(directory, store, (error) => {
     logger.error("the node stops itself", { error });
     fail(error);
     // Close the node, because a program that embeds it keeps running, and the node must not acknowledge further writes.
@@ -67,7 +67,7 @@ export async function startMember(
   closers.push(() => watch.close());
   await openMemberAdapters(node, adapters);
   const { Backups } = adapters.config;
-  if (Backups.folder !== "") {
+  if (Backups.directory !== "") {
     const { self } = parts;
     schedule = new BackupSchedule(
       { node: self.id, cluster: () => self.cluster, backup: () => node.backup(), fileSystem, clock, logger },
@@ -77,12 +77,12 @@ export async function startMember(
   }
   const running = new AbortController();
   closers.push(() => running.abort());
-  void addPendingTokens({ fileSystem, node, clock, rng, logger, audit: options.api.audit }, folder, running.signal);
+  void addPendingTokens({ fileSystem, node, clock, rng, logger, audit: options.api.audit }, directory, running.signal);
   return { node, url, failed };
 }
 
 /**
- * Moves the data folder of a stopped member aside. The function is in this module because a member has loaded it at its start. A
+ * Moves the data directory of a stopped member aside. The function is in this module because a member has loaded it at its start. A
  * module that is imported only now could come from a newer version of dister that was installed meanwhile.
  */
 export function moveDataAside(savePath: string): ReturnType<typeof reset> {
@@ -90,12 +90,12 @@ export function moveDataAside(savePath: string): ReturnType<typeof reset> {
 }
 
 /** Opens the log and the database of a member. */
-async function openData(parts: Parts & Pick<Start, "fileSystem" | "folder">, closers: (() => unknown)[]) {
-  const { fileSystem, folder, identity, logger } = parts;
+async function openData(parts: Parts & Pick<Start, "fileSystem" | "directory">, closers: (() => unknown)[]) {
+  const { fileSystem, directory, identity, logger } = parts;
   const components = { fileSystem, logger: partLogger(logger, "log") };
   const log = await identity.openLog((options) => openLog({ components, options }));
   closers.push(() => log.close());
-  const path = join(folder, "state.db");
+  const path = join(directory, "state.db");
   const open = (): Promise<Store> =>
     openStore({
       components: { scheduler: parts.scheduler, logger: partLogger(logger, "store") },
@@ -115,12 +115,12 @@ async function openData(parts: Parts & Pick<Start, "fileSystem" | "folder">, clo
     await store.scrub();
     await store.close();
   });
-  assertNotOlder(folder, log, store);
+  assertNotOlder(directory, log, store);
   return { log, store };
 }
 
-/** Watches one file in each part that can be removed separately: data folder, log, and database. */
-function watchData(folder: string, store: Store, onLost: (error: DisterError) => void): Promise<FileWatch> {
-  const paths = [join(folder, LOCK_NAME), join(folder, "log", LOCK_NAME), join(folder, "state.db")];
+/** Watches one file in each part that can be removed separately: data directory, log, and database. */
+function watchData(directory: string, store: Store, onLost: (error: DisterError) => void): Promise<FileWatch> {
+  const paths = [join(directory, LOCK_NAME), join(directory, "log", LOCK_NAME), join(directory, "state.db")];
   return FileWatch.start(paths, { clock, onLost, version: () => store.fileNumber });
 }

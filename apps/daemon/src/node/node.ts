@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { consoleFolder } from "@dister/console";
+import { consoleDirectory } from "@dister/console";
 import { NodeFileSystem } from "@dister/log/internal/file-system";
 import { TurnScheduler } from "@dister/model";
 import type { AgentOptions, ApiOptions, ClientComponents, HelloAddress, MemberNode, NodeOptions } from "@dister/server";
@@ -28,7 +28,7 @@ import { agentPlace } from "../machine/agent-place.ts";
 import { hostStats, openFilesMax } from "../machine/host-stats.ts";
 import { memoryBudget } from "../machine/memory.ts";
 import { DamagedStart } from "../offline/damaged-start.ts";
-import { assertFinished, dataFolders, LOCK_NAME } from "../offline/data-folders.ts";
+import { assertFinished, dataDirectories, LOCK_NAME } from "../offline/data-directories.ts";
 import { VERSION } from "../version.ts";
 import { daemonOf, openClientAdapters } from "./adapters.ts";
 import { CertificateRenewal, type RenewedNode } from "./certificate-renewal.ts";
@@ -38,8 +38,8 @@ import type { KnownServer } from "./known-servers.ts";
 
 const MEMORY = memoryBudget();
 
-/** Longest wait of {@link createNode} for a node that founds a cluster alone; a full disk can prevent that. */
-const FOUNDING_MS = 10_000;
+/** Longest wait of {@link createNode} for a node that bootstraps a cluster alone; a full disk can prevent that. */
+const BOOTSTRAP_MS = 10_000;
 
 /** Where a node writes its log and its audit trail, and what it reports to its process. */
 export interface Outputs {
@@ -57,14 +57,14 @@ export interface RunningNode {
   readonly url: string;
   /** The ports that the node actually listens on, even where `Ports` is configured as 0. */
   readonly ports: Ports;
-  /** The id of the node, 16 hexadecimal digits. It is stored in the data folder, and survives restarts. */
+  /** The id of the node, 16 hexadecimal digits. It is stored in the data directory, and survives restarts. */
   readonly id: string;
   /** The node of `@dister/server`: a `ClientNode` if `Role` is `client`, and otherwise a `MemberNode`. */
   readonly node: MemberNode | ClientNode;
   /** Rejects with the reason if the node stops after a fatal error. Never resolves. */
   readonly failed: Promise<never>;
   /**
-   * Reads the files of `Agent.folder` and the certificate files again. Without this call, changed certificates are loaded within
+   * Reads the files of `Agent.directory` and the certificate files again. Without this call, changed certificates are loaded within
    * seconds.
    */
   reload(): void;
@@ -88,7 +88,7 @@ export interface CreateNodeOptions extends ConfigInput {
  * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_CONFIG` (also for a port in use), `DISTER_ERR_LOCKED`,
  * `DISTER_ERR_IDENTITY`, `DISTER_ERR_LOG_CORRUPT`, `DISTER_ERR_DAMAGED`, `DISTER_ERR_STORE`. Everything is closed after an error.
  * An error about damaged data contains `details.leader` if the cluster works without this node, which can then join again with an
- * empty folder.
+ * empty directory.
  * @example
  * ```js
  * const node = await createNode({ SavePath: "data", Ports: { raft: 0, repl: 0, api: 0 } });
@@ -103,7 +103,7 @@ export async function createNode({ logger = NO_LOGGER, audit, ...keys }: CreateN
     logger: guardedLogger(logger),
     audit,
   });
-  const endMs = clock.nowMs() + FOUNDING_MS;
+  const endMs = clock.nowMs() + BOOTSTRAP_MS;
   while (isAlone && !(running.node instanceof ClientNode) && running.node.status === null && clock.nowMs() < endMs)
     await sleep(clock, 5);
   return running;
@@ -139,11 +139,11 @@ async function closeAll(closers: (() => unknown)[]): Promise<void> {
 async function compose(config: Config, outputs: Outputs, closers: (() => unknown)[]): Promise<RunningNode> {
   const { logger, audit, onLeft = () => void closeAll(closers).catch(() => undefined) } = outputs;
   const fileSystem: FileSystem = new NodeFileSystem(takeFileLock);
-  const place = dataFolders(config.SavePath);
+  const place = dataDirectories(config.SavePath);
   assertFinished(fileSystem, place);
-  const { folder } = place;
-  fileSystem.makeDirectory(folder);
-  closers.push(fileSystem.lock(join(folder, LOCK_NAME)));
+  const { directory } = place;
+  fileSystem.makeDirectory(directory);
+  closers.push(fileSystem.lock(join(directory, LOCK_NAME)));
 
   if (config.Role === ROLE.client) assertNotMember(fileSystem, config);
   const name = config.Name || hostname();
@@ -151,8 +151,8 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   const Peers = [...new Set([...config.Peers, ...(renewal?.servers.peers ?? [])])];
   const { Role: role, Ports: ports } = config;
   const ip = advertisedIp(config);
-  followChangedGroup(fileSystem, folder, config.Group);
-  const identity = IdentityFile.open({ fileSystem, rng, folder, group: config.Group });
+  followChangedGroup(fileSystem, directory, config.Group);
+  const identity = IdentityFile.open({ fileSystem, rng, directory, group: config.Group });
   const { nodeId, clusterId } = identity.current;
   warnInsecureConfig(config, logger);
   warnOpenPaths(config, logger);
@@ -174,7 +174,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   closers.push(() => peers.close());
   self.setPorts(peers.ports());
   const host = {
-    ...hostStats(folder, () => peers.connections()),
+    ...hostStats(directory, () => peers.connections()),
     blockedPorts: () => peers.blockedPorts(),
     certificateEndMs: () => tls?.current.validToMs,
   };
@@ -204,7 +204,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
 
   const { startMember } = await import("./member.ts");
   const options = { ...memberOptions({ ...config, Peers }, api), api };
-  const start = { fileSystem, folder, damagedStart, handshakes, adapters, close: () => closeAll(closers) };
+  const start = { fileSystem, directory, damagedStart, handshakes, adapters, close: () => closeAll(closers) };
   const { node, url, failed } = await startMember(parts, options, start);
   const fields = { node: nodeId, name, group: config.Group, cluster: clusterId || null };
   logger.info("node started", { ...fields, api: url, ports: peers.ports() });
@@ -278,9 +278,9 @@ function clientNode(config: Config, components: ClientComponents, api: ApiOption
 }
 
 function agentOptions({ Agent, SavePath }: Config): AgentOptions {
-  const folder = { isSet: Agent.folder !== "", read: () => readServiceFiles(Agent.folder) };
-  const place = agentPlace(dataFolders(SavePath).folder);
-  return { token: Agent.token || undefined, leaseMs: Agent.leaseMs, place, folder };
+  const directory = { isSet: Agent.directory !== "", read: () => readServiceFiles(Agent.directory) };
+  const place = agentPlace(dataDirectories(SavePath).directory);
+  return { token: Agent.token || undefined, leaseMs: Agent.leaseMs, place, directory };
 }
 
 function helloAddresses({ Peers }: Config): HelloAddress[] {
@@ -294,7 +294,7 @@ function apiOptions({ Api, Ports, Insecure, Tls }: Config): ApiOptions {
     // A node with `Tls.issuers` gets its certificates with a token, so its cluster was never meant to run without tokens.
     requiresTokens: Tls.issuers.length > 0,
     port: Ports.api,
-    consoleFolder: consoleFolder(),
+    consoleDirectory: consoleDirectory(),
     heapBytes: MEMORY.heapBytes,
     openFilesMax: openFilesMax(),
   };
@@ -302,10 +302,12 @@ function apiOptions({ Api, Ports, Insecure, Tls }: Config): ApiOptions {
 
 /** Refuses to start a client node on the data of a member, which would forget its votes and its acknowledged entries. */
 function assertNotMember(fileSystem: FileSystem, { SavePath, Tls }: Config): void {
-  const { folder } = dataFolders(SavePath);
-  const identity = fileSystem.exists(join(folder, "identity.json")) ? IdentityFile.read(fileSystem, folder) : undefined;
+  const { directory } = dataDirectories(SavePath);
+  const identity = fileSystem.exists(join(directory, "identity.json"))
+    ? IdentityFile.read(fileSystem, directory)
+    : undefined;
   const { clusterId = "", accepted = null, logMade = false, nodeId = "NAME" } = identity ?? {};
-  const isMember = clusterId !== "" || accepted !== null || logMade || fileSystem.exists(join(folder, "state.db"));
+  const isMember = clusterId !== "" || accepted !== null || logMade || fileSystem.exists(join(directory, "state.db"));
   if (!isMember) return;
   const remedy =
     Tls.issuers.length > 0

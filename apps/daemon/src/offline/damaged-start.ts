@@ -42,11 +42,11 @@ export class DamagedStart {
    */
   async failure(
     error: DisterError,
-    parts: { folder: string; rpc: Pick<PeerRpc, "hello">; clock: Clock },
+    parts: { directory: string; rpc: Pick<PeerRpc, "hello">; clock: Clock },
   ): Promise<DisterError> {
     await sleep(parts.clock, SETTLE_MS);
     const leader = await this.#findLeader(parts.rpc);
-    const rejoin = `If a majority of the other members runs, \`dister node reset\` moves ${parts.folder} aside, and this node joins again`;
+    const rejoin = `If a majority of the other members runs, \`dister node reset\` moves ${parts.directory} aside, and this node joins again`;
     const message = `${error.message}. ${rejoin}; otherwise use \`dister recover\` on another member, or \`dister snapshot restore\``;
     return new DisterError(
       error.code,

@@ -6,7 +6,7 @@ import { resolve } from "node:path";
 import { DisterError } from "@dister/types/internal";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import type { ConfigSources } from "../config/config.ts";
-import { dataFolders } from "./data-folders.ts";
+import { dataDirectories } from "./data-directories.ts";
 
 export const INSTALLED_CONFIG = "/etc/dister/dister.json";
 
@@ -15,13 +15,13 @@ export function meansInstalledNode({ cfg, env, flags }: ConfigSources, exists: (
   const file = cfg ?? env["DISTER_CFG"];
   if (flags.has("savepath") || Object.keys(env).some((name) => name.toUpperCase() === "DISTER_SAVEPATH")) return false;
   if (file !== undefined) return resolve(file) === INSTALLED_CONFIG;
-  const { folder, restoring, recovering } = dataFolders(CONFIG_DEFAULTS.SavePath);
-  return !["dister.json", folder, restoring, recovering].some((path) => exists(path)) && exists(INSTALLED_CONFIG);
+  const { directory, restoring, recovering } = dataDirectories(CONFIG_DEFAULTS.SavePath);
+  return !["dister.json", directory, restoring, recovering].some((path) => exists(path)) && exists(INSTALLED_CONFIG);
 }
 
 /** Gives the files that root has written to the owner of `SavePath`, because the node runs as that user. */
 export function handOverData(savePath: string): void {
-  const path = resolve(dataFolders(savePath).folder);
+  const path = resolve(dataDirectories(savePath).directory);
   if (process.getuid?.() !== 0 || !existsSync(path)) return;
   const { uid, gid } = statSync(savePath);
   if (uid === 0) return;

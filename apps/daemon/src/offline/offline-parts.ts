@@ -11,7 +11,7 @@ export interface OfflineParts {
   readonly wallMs: () => number;
   openLog(directory: string, identity: LogIdentity): Promise<DiskLog>;
   openStore(path: string): Promise<Store>;
-  /** Removes a folder recursively; no effect if it does not exist. */
+  /** Removes a directory recursively; no effect if it does not exist. */
   removeTree(path: string): void;
   /** Streams a file. */
   readFile(path: string): AsyncIterable<Uint8Array>;

@@ -121,7 +121,7 @@ function aboveOf({ options }: CommandLine): LogId | undefined {
   throw new DisterError("DISTER_ERR_CONFIG", { key: "--above", got: JSON.stringify(above), allowed: "a log id" });
 }
 
-/** Returns a command that loads the configuration like a node, so that it uses the same data folder. */
+/** Returns a command that loads the configuration like a node, so that it uses the same data directory. */
 function onNode(run: (line: CommandLine, terminal: Terminal, config: Config) => Promise<void>): Run {
   return async (line, terminal) => {
     const sources = { cfg: line.options.get("cfg"), env: process.env, flags: line.config };

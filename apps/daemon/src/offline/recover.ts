@@ -19,15 +19,15 @@ import type { Config } from "@dister/types/internal/schemas";
 import {
   allowMove,
   backupName,
-  type DataFolders,
-  dataFolders,
+  type DataDirectories,
+  dataDirectories,
   hasData,
   LOCK_NAME,
-  moveFolder,
-  prepareFolder,
+  moveDirectory,
+  prepareDirectory,
   putInPlace,
   unusable,
-} from "./data-folders.ts";
+} from "./data-directories.ts";
 import { forceConfiguration, onlyVoter } from "./forced-configuration.ts";
 import type { OfflineParts } from "./offline-parts.ts";
 import { assertNotOlder } from "./older-state.ts";
@@ -45,7 +45,7 @@ export interface RecoverOptions {
   readonly confirm: (found: RecoverFound) => Promise<void>;
 }
 
-/** What a recovery has found in the data folder of the surviving node, and what it plans to do. */
+/** What a recovery has found in the data directory of the surviving node, and what it plans to do. */
 export interface RecoverFound {
   readonly identity: Identity;
   readonly plan: RecoveryPlan;
@@ -60,15 +60,15 @@ export interface Recovered {
   /** The id of the new cluster. */
   readonly cluster: string;
   readonly node: string;
-  readonly folder: string;
-  /** New path of the unchanged old data folder; null if an earlier run has moved it. */
+  readonly directory: string;
+  /** New path of the unchanged old data directory; null if an earlier run has moved it. */
   readonly before: string | null;
 }
 
 /**
- * Turns a node that has survived the loss of the majority into a new cluster. A new folder gets the node's state with the rest of
- * its log applied, higher log ids, a new cluster id, and a membership with only this node in a new term. When that folder is
- * complete and durable, the old folder is renamed and the new one replaces it. After a crash, either the old node is unchanged,
+ * Turns a node that has survived the loss of the majority into a new cluster. A new directory gets the node's state with the rest of
+ * its log applied, higher log ids, a new cluster id, and a membership with only this node in a new term. When that directory is
+ * complete and durable, the old directory is renamed and the new one replaces it. After a crash, either the old node is unchanged,
  * or its start fails with a message on how to continue.
  * @throws DisterError `DISTER_ERR_LOCKED` while the node runs, `DISTER_ERR_IDENTITY` if there is nothing to recover; errors of
  * the log and the database.
@@ -76,7 +76,7 @@ export interface Recovered {
 export async function recover(parts: OfflineParts, options: RecoverOptions): Promise<Recovered> {
   const { fileSystem } = parts;
   const { config } = options;
-  const place = dataFolders(config.SavePath);
+  const place = dataDirectories(config.SavePath);
   if (config.Role !== ROLE.server) {
     throw new DisterError("DISTER_ERR_CONFIG", {
       key: "Role",
@@ -88,18 +88,18 @@ export async function recover(parts: OfflineParts, options: RecoverOptions): Pro
   if (!hasData(fileSystem, place.folder)) throw unusable(`nothing to recover: ${place.folder} has no data`);
   const unlock = fileSystem.lock(join(place.folder, LOCK_NAME));
   try {
-    // Remove the folder of an interrupted run, because its data can be outdated.
+    // Remove the directory of an interrupted run, because its data can be outdated.
     if (fileSystem.exists(place.recovering)) parts.removeTree(place.recovering);
     const identity = identityIn(parts, place, config);
     const cluster = drawSuccessorId(identity.clusterId, parts.rng);
     await prepare(parts, place, { ...options, identity, cluster });
-    moveFolder(fileSystem, place, { from: place.recoveringDraft, to: place.recovering });
+    moveDirectory(fileSystem, place, { from: place.recoveringDraft, to: place.recovering });
     const before = backupName(fileSystem, place.folder, "before-recover", parts.wallMs());
     allowMove(unlock);
-    moveFolder(fileSystem, place, { from: place.folder, to: before });
+    moveDirectory(fileSystem, place, { from: place.folder, to: before });
     return finish(parts, place, before);
   } catch (error) {
-    // The old folder is still in place: remove the temporary folders.
+    // The old directory is still in place: remove the temporary directories.
     if (hasData(fileSystem, place.folder))
       for (const left of [place.recoveringDraft, place.recovering]) parts.removeTree(left);
     throw error;
@@ -108,14 +108,14 @@ export async function recover(parts: OfflineParts, options: RecoverOptions): Pro
   }
 }
 
-function finish(parts: OfflineParts, place: DataFolders, before: string | null): Recovered {
+function finish(parts: OfflineParts, place: DataDirectories, before: string | null): Recovered {
   const { clusterId: cluster, nodeId: node } = IdentityFile.read(parts.fileSystem, place.recovering);
   putInPlace(parts, place, place.recovering);
-  return { cluster, node, folder: place.folder, before };
+  return { cluster, node, directory: place.folder, before };
 }
 
-function identityIn({ fileSystem }: OfflineParts, { folder }: DataFolders, config: Config): Identity {
-  const identity = IdentityFile.read(fileSystem, folder);
+function identityIn({ fileSystem }: OfflineParts, { directory }: DataDirectories, config: Config): Identity {
+  const identity = IdentityFile.read(fileSystem, directory);
   if (identity.group !== config.Group) {
     throw unusable(`this node belongs to the group ${identity.group}, but the configured Group is ${config.Group}`);
   }
@@ -127,15 +127,15 @@ function identityIn({ fileSystem }: OfflineParts, { folder }: DataFolders, confi
 
 type Preparation = RecoverOptions & { readonly identity: Identity; readonly cluster: string };
 
-/** Reads the survivor, asks for confirmation, and creates the new folder. */
-async function prepare(parts: OfflineParts, place: DataFolders, preparation: Preparation): Promise<void> {
+/** Reads the survivor, asks for confirmation, and creates the new directory. */
+async function prepare(parts: OfflineParts, place: DataDirectories, preparation: Preparation): Promise<void> {
   const { identity } = preparation;
   const { nodeId, clusterId, group } = identity;
   const log = await openOldLog(parts, place, { nodeId, clusterId, group }, identity);
   try {
     const found = await readSurvivor(parts, place, log, preparation);
     await preparation.confirm(found);
-    const unlock = prepareFolder(parts, place.recoveringDraft);
+    const unlock = prepareDirectory(parts, place.recoveringDraft);
     try {
       await build(parts, place, { ...preparation, log, ...found });
     } finally {
@@ -148,11 +148,11 @@ async function prepare(parts: OfflineParts, place: DataFolders, preparation: Pre
 
 function openOldLog(
   parts: OfflineParts,
-  { folder }: DataFolders,
+  { directory }: DataDirectories,
   id: { nodeId: string; clusterId: string; group: string },
   { logMade }: Identity,
 ): Promise<DiskLog> {
-  const directory = join(folder, "log");
+  const directory = join(directory, "log");
   if (logMade && !hasData(parts.fileSystem, directory)) {
     throw unusable(`${directory} is missing or empty: recover another node, or restore a backup`);
   }
@@ -162,17 +162,17 @@ function openOldLog(
 /** Reads log and state, and plans the recovery. Closes the database, so that it consists of a single file. */
 async function readSurvivor(
   parts: OfflineParts,
-  { folder }: DataFolders,
+  { directory }: DataDirectories,
   log: DiskLog,
   { identity, acceptDamage, above }: Preparation,
 ): Promise<RecoverFound> {
-  const store = await parts.openStore(join(folder, "state.db"));
+  const store = await parts.openStore(join(directory, "state.db"));
   try {
-    assertNotOlder(folder, log, store);
+    assertNotOlder(directory, log, store);
     const applied = store.applied();
     const inState = store.membership();
-    const founding = identity.accepted?.clusterId === identity.clusterId ? identity.accepted.membership : undefined;
-    const known = inState === undefined || inState.members.length === 0 ? founding : inState;
+    const bootstrap = identity.accepted?.clusterId === identity.clusterId ? identity.accepted.membership : undefined;
+    const known = inState === undefined || inState.members.length === 0 ? bootstrap : inState;
     const termAtApplied = log.termAt(applied.index);
     // A log that conflicts with the state is dropped, including its memberships.
     const tail = readTail(log, applied.index + 1);
@@ -237,28 +237,28 @@ function* entriesOf(log: DiskLog, from: number, to: number) {
 
 async function build(
   parts: OfflineParts,
-  place: DataFolders,
+  place: DataDirectories,
   work: Preparation & RecoverFound & { readonly log: DiskLog },
 ): Promise<void> {
   const { fileSystem, rng } = parts;
   const { identity, cluster: clusterId, config, plan } = work;
   const { nodeId, group } = identity;
-  const folder = place.recoveringDraft;
-  await copyFile(fileSystem, { from: join(place.folder, "state.db"), to: join(folder, "state.db") });
-  const after = await completeState(parts, join(folder, "state.db"), work);
+  const directory = place.recoveringDraft;
+  await copyFile(fileSystem, { from: join(place.folder, "state.db"), to: join(directory, "state.db") });
+  const after = await completeState(parts, join(directory, "state.db"), work);
   const membership = onlyVoter(nodeId, config, { membership: plan.membership, host: plan.self.address.host });
   const addresses = plan.removedMembers.map(({ address }) => ({ host: address.host, raftPort: address.ports.raft }));
   const origin = { cluster: identity.clusterId, addresses };
   const newIdentity = { nodeId, group, clusterId, accepted: { clusterId, membership }, logMade: true, origin };
-  IdentityFile.make({ fileSystem, folder, identity: newIdentity });
-  const log = await parts.openLog(join(folder, "log"), { group, nodeId, clusterId });
+  IdentityFile.make({ fileSystem, directory, identity: newIdentity });
+  const log = await parts.openLog(join(directory, "log"), { group, nodeId, clusterId });
   try {
     await log.reset(after);
     await forceConfiguration(log, { term: plan.term, after, membership, commands: [] }, rng);
   } finally {
     await log.close();
   }
-  fileSystem.syncDirectory(folder);
+  fileSystem.syncDirectory(directory);
 }
 
 /** Applies the retained entries to the copy of the state, and returns its position in the new cluster. */
@@ -277,7 +277,7 @@ async function completeState(
   }
 }
 
-/** Copies a file, and syncs its content. The caller must sync the folder to make the name durable. */
+/** Copies a file, and syncs its content. The caller must sync the directory to make the name durable. */
 async function copyFile(fileSystem: FileSystem, { from, to }: { from: string; to: string }): Promise<void> {
   const source = fileSystem.open(from, "read");
   const target = fileSystem.open(to, "create");

@@ -23,7 +23,7 @@ export interface RecoverableData {
   readonly restoredFrom: LogPosition;
   /** Term of the log at `applied.index`; undefined if the log does not include it. */
   readonly termAtApplied: number | undefined;
-  /** The latest membership: from the log, else from the saved state, else the one with which the cluster was founded. */
+  /** The latest membership: from the log, else from the saved state, else the one with which the cluster was bootstrapped. */
   readonly membership: Membership;
 }
 

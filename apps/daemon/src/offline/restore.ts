@@ -18,7 +18,14 @@ import {
 } from "@dister/types/internal";
 import type { BackupHead, Config } from "@dister/types/internal/schemas";
 import { secretList } from "../config/secrets.ts";
-import { allowMove, assertNoData, dataFolders, prepareFolder, putInPlace, unusable } from "./data-folders.ts";
+import {
+  allowMove,
+  assertNoData,
+  dataDirectories,
+  prepareDirectory,
+  putInPlace,
+  unusable,
+} from "./data-directories.ts";
 import { forceConfiguration, onlyVoter } from "./forced-configuration.ts";
 import type { OfflineParts } from "./offline-parts.ts";
 
@@ -54,17 +61,17 @@ export interface Restored {
   readonly cluster: string;
   readonly node: string;
   readonly group: string;
-  readonly folder: string;
+  readonly directory: string;
   /** The log id at which the new cluster starts. */
   readonly start: LogId;
 }
 
 /**
- * Creates a data folder from a backup: the only node of a new cluster, with the state of the backup. The folder is built
+ * Creates a data directory from a backup: the only node of a new cluster, with the state of the backup. The directory is built
  * under a temporary name and renamed when it is complete and durable.
- * @throws DisterError `DISTER_ERR_SNAPSHOT` for a damaged backup, `DISTER_ERR_IDENTITY` for a folder with data or a backup of
+ * @throws DisterError `DISTER_ERR_SNAPSHOT` for a damaged backup, `DISTER_ERR_IDENTITY` for a directory with data or a backup of
  *   another group, `DISTER_ERR_CONFIG` for a `Secret` that does not decrypt its passwords or as {@link startIndex}, `DISTER_ERR_LOCKED` during another
- *   restore, and errors of the disk. In these cases there is no data folder.
+ *   restore, and errors of the disk. In these cases there is no data directory.
  */
 export async function restore(parts: OfflineParts, options: RestoreOptions): Promise<Restored> {
   const { fileSystem } = parts;
@@ -76,7 +83,7 @@ export async function restore(parts: OfflineParts, options: RestoreOptions): Pro
       allowed: "server, because the first node must vote",
     });
   }
-  const place = dataFolders(config.SavePath);
+  const place = dataDirectories(config.SavePath);
   assertEmptyPlace(parts, place);
   // Verifies the complete backup before any change.
   const { head } = await inspectBackup(parts.readFile(from));
@@ -87,12 +94,12 @@ export async function restore(parts: OfflineParts, options: RestoreOptions): Pro
   const start = logIdOf(startIndex(old), 0);
   fileSystem.makeDirectory(place.savePath);
   fileSystem.syncDirectory(dirname(resolve(place.savePath)));
-  const unlock = prepareFolder(parts, place.restoring);
+  const unlock = prepareDirectory(parts, place.restoring);
   try {
     const cluster = drawSuccessorId(head.cluster, parts.rng);
     const node = drawHexId(parts.rng);
     const passwords = passwordsOf(head, options);
-    const restored = { head, cluster, node, group: config.Group, folder: place.folder, passwords, start };
+    const restored = { head, cluster, node, group: config.Group, directory: place.folder, passwords, start };
     await build(parts, place.restoring, restored, options);
     fileSystem.syncDirectory(place.restoring);
     allowMove(unlock);
@@ -107,7 +114,7 @@ export async function restore(parts: OfflineParts, options: RestoreOptions): Pro
   }
 }
 
-function assertEmptyPlace({ fileSystem }: OfflineParts, place: ReturnType<typeof dataFolders>): void {
+function assertEmptyPlace({ fileSystem }: OfflineParts, place: ReturnType<typeof dataDirectories>): void {
   assertNoData(fileSystem, place);
   if (fileSystem.exists(place.recovering)) {
     throw unusable(`a recovery was interrupted (${place.recovering}): run dister recover again to complete it`);
@@ -138,18 +145,23 @@ function passwordsOf({ secrets }: BackupHead, { withoutPasswords = false }: Rest
   return secrets;
 }
 
-async function build(parts: OfflineParts, folder: string, restored: Restored, options: RestoreOptions): Promise<void> {
+async function build(
+  parts: OfflineParts,
+  directory: string,
+  restored: Restored,
+  options: RestoreOptions,
+): Promise<void> {
   const { config } = options;
   const { fileSystem, rng } = parts;
   const { node: nodeId, cluster: clusterId, group } = restored;
   const index = logIdIndex(restored.start);
   const term = restored.head.term;
-  const { services, inState } = await fillState(parts, { path: join(folder, "state.db"), index }, options);
+  const { services, inState } = await fillState(parts, { path: join(directory, "state.db"), index }, options);
   const membership = onlyVoter(nodeId, config, { membership: inState, host: ownHostIn(restored.head) });
   const identity = { nodeId, group, clusterId, accepted: { clusterId, membership }, logMade: true };
   const origin = options.assertAlone && { cluster: restored.head.cluster, addresses: restored.head.addresses ?? [] };
-  IdentityFile.make({ fileSystem, folder, identity: { ...identity, ...(origin && { origin }) } });
-  const log = await parts.openLog(join(folder, "log"), { group, nodeId, clusterId });
+  IdentityFile.make({ fileSystem, directory, identity: { ...identity, ...(origin && { origin }) } });
+  const log = await parts.openLog(join(directory, "log"), { group, nodeId, clusterId });
   try {
     await log.reset({ index, term });
     const commands = uncheckedCommands(services, `restore.${clusterId}`);

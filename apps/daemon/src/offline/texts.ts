@@ -27,9 +27,9 @@ export function backupLines(file: string, { head, bytes, sha256 }: VerifiedBacku
   ]);
 }
 
-export function restoredLines({ head, cluster, node, group, folder, passwords, start }: Restored): string[] {
+export function restoredLines({ head, cluster, node, group, directory, passwords, start }: Restored): string[] {
   return [
-    `restored ${countText(head.keys, "key")} and ${countText(head.services, "service")} (log id ${head.logid}) to ${folder}`,
+    `restored ${countText(head.keys, "key")} and ${countText(head.services, "service")} (log id ${head.logid}) to ${directory}`,
     `This is the new cluster ${cluster} of the group ${group}, with node ${node} as its only member.`,
     `Its log ids start at ${start}. If the old cluster issued a higher log id, restore again with --above LOGID.`,
     ...(passwords === "omitted"
@@ -75,39 +75,41 @@ export function recoverLines({ identity, plan, logId, keys, services, start }: R
   ];
 }
 
-export function recoveredLines({ cluster, node, folder, before }: Recovered): string[] {
+export function recoveredLines({ cluster, node, directory, before }: Recovered): string[] {
   return [
-    `recovered ${folder}: new cluster ${cluster} with node ${node} as its only member`,
+    `recovered ${directory}: new cluster ${cluster} with node ${node} as its only member`,
     ...(before === null ? [] : [`The old data is in ${before}, and contains secrets.`]),
     "Start disterd. Then reset the other nodes (dister node reset), and start them with this node in their Peers.",
   ];
 }
 
-export function resetLines({ folder, identity, problem }: ResetFound, remove: boolean): string[] {
+export function resetLines({ directory, identity, problem }: ResetFound, remove: boolean): string[] {
   const node =
     identity === null
       ? `unknown: ${problem}`
       : `${identity.nodeId}, group ${identity.group}, ${clusterText(identity.clusterId, identity.accepted?.clusterId)}`;
   return [
     ...table([
-      ["folder", folder],
+      ["directory", directory],
       ["node", node],
     ]),
     "",
     "The node will start as a new one and keep only its configuration.",
     "If its cluster continues, the node joins it again. If the node will not start again, run dister node rm there.",
-    remove ? "All data in the folder will be DELETED." : "The folder will be renamed, so that you can restore it.",
+    remove
+      ? "All data in the directory will be DELETED."
+      : "The directory will be renamed, so that you can restore it.",
     "",
   ];
 }
 
-export function resetDoneLines({ folder, aside }: ResetDone): string[] {
-  return [aside === null ? `deleted ${folder}` : `moved ${folder} to ${aside}`];
+export function resetDoneLines({ directory, aside }: ResetDone): string[] {
+  return [aside === null ? `deleted ${directory}` : `moved ${directory} to ${aside}`];
 }
 
 function clusterText(clusterId: string, accepted: string | undefined): string {
   if (clusterId !== "") return `member of cluster ${clusterId}`;
-  if (accepted !== undefined) return `founding cluster ${accepted}`;
+  if (accepted !== undefined) return `bootstrap cluster ${accepted}`;
   return "no cluster yet";
 }
 

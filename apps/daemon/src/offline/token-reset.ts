@@ -12,7 +12,7 @@ import {
   type Logger,
   type Rng,
 } from "@dister/types/internal";
-import { dataFolders, LOCK_NAME, unusable } from "./data-folders.ts";
+import { dataDirectories, LOCK_NAME, unusable } from "./data-directories.ts";
 import type { OfflineParts } from "./offline-parts.ts";
 
 /**
@@ -26,20 +26,20 @@ const FILE_NAME = "token-reset";
  * @throws DisterError `DISTER_ERR_LOCKED` while the node runs, `DISTER_ERR_IDENTITY` without the data of a member.
  */
 export function resetToken({ fileSystem, rng }: OfflineParts, savePath: string): { id: string; secret: string } {
-  const { folder } = dataFolders(savePath);
-  if (!IdentityFile.read(fileSystem, folder).clusterId)
-    throw unusable(`${folder} does not contain the data of a member`);
-  const unlock = fileSystem.lock(join(folder, LOCK_NAME));
+  const { directory } = dataDirectories(savePath);
+  if (!IdentityFile.read(fileSystem, directory).clusterId)
+    throw unusable(`${directory} does not contain the data of a member`);
+  const unlock = fileSystem.lock(join(directory, LOCK_NAME));
   try {
     const { token, secret } = newToken(rng);
     const command: Command = { type: "tokenAdd", token, isFirst: false };
-    const path = join(folder, FILE_NAME);
+    const path = join(directory, FILE_NAME);
     if (fileSystem.exists(path)) fileSystem.remove(path);
     const file = fileSystem.open(path, "create");
     file.writeAt([encodeCommand({ requestId: token.id, timeMs: 0, wallMs: 0, command })], 0);
     file.datasyncNow();
     file.close();
-    fileSystem.syncDirectory(folder);
+    fileSystem.syncDirectory(directory);
     return { id: token.id, secret };
   } finally {
     unlock();
@@ -59,12 +59,16 @@ interface PendingTokenParts {
  * Adds the tokens that `dister init` and {@link resetToken} have left in files, as soon as the cluster has a leader. Never
  * rejects.
  */
-export async function addPendingTokens(parts: PendingTokenParts, folder: string, signal: AbortSignal): Promise<void> {
+export async function addPendingTokens(
+  parts: PendingTokenParts,
+  directory: string,
+  signal: AbortSignal,
+): Promise<void> {
   const { node, clock, logger, audit } = parts;
   const record = (call: string, id: string): void =>
     audit?.({ wallMs: clock.wallMs(), token: null, address: "", call, names: [id], outcome: "ok", isRefused: false });
 
-  await useOnce({ ...parts, signal }, join(dirname(folder), FIRST_TOKEN_FILE), async (bytes) => {
+  await useOnce({ ...parts, signal }, join(dirname(directory), FIRST_TOKEN_FILE), async (bytes) => {
     const [id = "", hash = ""] = bytes.toString().trim().split(" ");
     try {
       await node.write({ type: "tokenAdd", token: { ...ROOT_TOKEN, id, hash }, isFirst: true });
@@ -74,7 +78,7 @@ export async function addPendingTokens(parts: PendingTokenParts, folder: string,
       if (!isDisterError(error, "DISTER_ERR_CONFLICT")) throw error;
     }
   });
-  await useOnce({ ...parts, signal }, join(folder, FILE_NAME), async (bytes) => {
+  await useOnce({ ...parts, signal }, join(directory, FILE_NAME), async (bytes) => {
     const { command, requestId } = decodeCommand(bytes);
     await node.write(command);
     record("token reset", requestId);

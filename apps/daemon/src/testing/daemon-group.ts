@@ -6,7 +6,7 @@ import type { Child, Ended } from "@dister/testing/internal";
 import { type ReservedPort, reservePort, until } from "@dister/testing/internal";
 import type { Ports } from "@dister/types/internal";
 import type { ConfigInput } from "@dister/types/internal/schemas";
-import { daemonCommand, TestFolder } from "./test-folder.ts";
+import { daemonCommand, TestDirectory } from "./test-directory.ts";
 
 /** Time limit for a health request, in milliseconds. A paused node never replies, so the search for a leader must move on. */
 const REPLY_MS = 1_000;
@@ -15,7 +15,7 @@ const REPLY_MS = 1_000;
 export interface Slot {
   readonly name: string;
   /** The `SavePath` of the node. */
-  readonly folder: string;
+  readonly directory: string;
   readonly ports: Ports;
   /** Configuration for its next start. */
   config: ConfigInput;
@@ -30,11 +30,11 @@ export class DaemonGroup {
   env: Readonly<Record<string, string>> = {};
   /** The script of `disterd` for later starts; default: that of this package. */
   program: string | undefined;
-  readonly #folder = new TestFolder();
+  readonly #directory = new TestDirectory();
   readonly #reserved: ReservedPort[] = [];
 
-  get folder(): string {
-    return this.#folder.path;
+  get directory(): string {
+    return this.#directory.path;
   }
 
   get running(): number[] {
@@ -47,7 +47,7 @@ export class DaemonGroup {
   }
 
   /** Starts the first servers, and waits until they are ready. Closes everything if that fails. */
-  async found(count: number, configOf: (i: number) => ConfigInput): Promise<void> {
+  async bootstrap(count: number, configOf: (i: number) => ConfigInput): Promise<void> {
     try {
       for (let i = 0; i < count; i++) await this.addSlot({ MinNode: count, ...configOf(i) });
       for (let i = 0; i < count; i++) this.run(i);
@@ -71,8 +71,8 @@ export class DaemonGroup {
     const portOf = async (name: keyof Ports): Promise<number> => config.Ports?.[name] || this.#reservePort();
     const ports = { raft: await portOf("raft"), repl: await portOf("repl"), api: await portOf("api") };
     const name = `node${this.slots.length + 1}`;
-    const folder = config.SavePath || join(this.folder, name);
-    return this.slots.push({ name, folder, ports, config, daemon: null }) - 1;
+    const directory = config.SavePath || join(this.directory, name);
+    return this.slots.push({ name, directory, ports, config, daemon: null }) - 1;
   }
 
   async #reservePort(): Promise<number> {
@@ -91,18 +91,18 @@ export class DaemonGroup {
 
   /** Runs `disterd` with the configuration of a node. */
   protected command(i: number, args: readonly string[]): Child {
-    return this.#folder.run(daemonCommand([...args, `--cfg=${this.writeConfig(i)}`], this.program), this.env);
+    return this.#directory.run(daemonCommand([...args, `--cfg=${this.writeConfig(i)}`], this.program), this.env);
   }
 
   /** Writes the configuration file of a node, and returns its path. */
   writeConfig(i: number): string {
-    const { name, folder, ports, config } = this.#slot(i);
+    const { name, directory, ports, config } = this.#slot(i);
     const others = this.slots.filter((slot) => slot.name !== name && ![1, "client"].includes(slot.config.Role ?? 0));
     const Peers = others.map((slot) => `127.0.0.1:${slot.ports.raft}`);
-    const file = join(this.folder, `${name}.json`);
+    const file = join(this.directory, `${name}.json`);
     writeFileSync(
       file,
-      JSON.stringify({ Name: name, SavePath: folder, Ip: "127.0.0.1", Peers, ...config, Ports: ports }),
+      JSON.stringify({ Name: name, SavePath: directory, Ip: "127.0.0.1", Peers, ...config, Ports: ports }),
     );
     return file;
   }
@@ -145,13 +145,13 @@ export class DaemonGroup {
 
   /** Kills all nodes, and removes their data. */
   async close(): Promise<void> {
-    await this.#folder.remove();
+    await this.#directory.remove();
     for (const reserved of this.#reserved.splice(0)) reserved.release();
   }
 
   /** Reads the id of a node from its identity file, because the API would require a token. */
   #idOf(i: number): string {
-    return JSON.parse(readFileSync(join(this.#slot(i).folder, "dister.db", "identity.json"), "utf8")).nodeId;
+    return JSON.parse(readFileSync(join(this.#slot(i).directory, "dister.db", "identity.json"), "utf8")).nodeId;
   }
 
   #slot(i: number): Slot {

@@ -52,8 +52,8 @@ export async function startTestNode(config: TestConfig = {}): Promise<TestNode> 
 }
 
 /**
- * Starts servers on free loopback ports, with their data in a temporary folder, and waits until they are ready. They do not keep
- * this process alive. The servers and the folder are removed when this process ends, however it ends.
+ * Starts servers on free loopback ports, with their data in a temporary directory, and waits until they are ready. They do not keep
+ * this process alive. The servers and the directory are removed when this process ends, however it ends.
  * @param config - the configuration of all nodes, or a function of the node's number.
  * @throws Error with the output of a node that has ended. There is no time limit besides that of your test; after 30 s, the last
  * output of the nodes is printed to standard error.
@@ -74,7 +74,7 @@ export async function startTestCluster(
     return { ...keys, Checks: { dampingMs: 0, ...keys.Checks } };
   };
   const group = new DaemonGroup();
-  await group.found(count, configOf);
+  await group.bootstrap(count, configOf);
   const urls = (): string[] => group.slots.map((_, i) => group.url(i));
   const client = connect({ urls: urls(), token: "", caFile: "" });
   const stop = async (): Promise<void> => {

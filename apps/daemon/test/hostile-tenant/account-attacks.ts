@@ -19,7 +19,16 @@ import {
   type Target,
   times,
 } from "./attack.ts";
-import { type Entrance, get, HTTP_ENTRANCES, post, put, type Request, remove, SOCKET_ENTRANCES } from "./attacker.ts";
+import {
+  get,
+  HTTP_TRANSPORTS,
+  post,
+  put,
+  type Request,
+  remove,
+  SOCKET_TRANSPORTS,
+  type Transport,
+} from "./attacker.ts";
 
 const ALL_HTTP = ["HTTP", "HTTP at the client node", "Consul"] as const;
 const NODES = 4;
@@ -41,8 +50,8 @@ async function openMany<T>(count: number, open: (at: number) => Promise<T>): Pro
   return opened;
 }
 
-function largeWrite(entrance: Entrance): Request {
-  if (entrance === "Consul") return put("/v1/kv/shop", "x".repeat(LIMITS.consulValueBytesMax));
+function largeWrite(transport: Transport): Request {
+  if (transport === "Consul") return put("/v1/kv/shop", "x".repeat(LIMITS.consulValueBytesMax));
   return post("/kv", Object.fromEntries(times(3, (at) => [`shop/${at}`, "x".repeat(MIB)])));
 }
 
@@ -51,10 +60,10 @@ const hangUp = (socket: Socket): Promise<unknown> =>
 
 const BY_RESOURCE = {
   connections: {
-    ...atEach(ALL_HTTP, "connections that send nothing, or half a request", (entrance) =>
+    ...atEach(ALL_HTTP, "connections that send nothing, or half a request", (transport) =>
       on("connections", async ({ stranger }, total) => {
         const half = `GET /health HTTP/1.1\r\nx: ${nameOf(15 * KIB)}`;
-        await openMany(1.1 * total, (at) => stranger.connect(entrance, at % 2 === 0 ? "" : half));
+        await openMany(1.1 * total, (at) => stranger.connect(transport, at % 2 === 0 ? "" : half));
       }),
     ),
     "WebSockets without a valid token": on("connections", async ({ impostor }, total) => {
@@ -64,10 +73,10 @@ const BY_RESOURCE = {
     }),
   },
   lastingConnections: {
-    ...atEach(ALL_HTTP, "reads that wait", (entrance) =>
+    ...atEach(ALL_HTTP, "reads that wait", (transport) =>
       on("lastingConnections", async ({ reader }, total) => {
-        const request = reader.httpText(await reader.waitingRead(entrance));
-        await openMany(0.55 * total, () => reader.connect(entrance, request));
+        const request = reader.httpText(await reader.waitingRead(transport));
+        await openMany(0.55 * total, () => reader.connect(transport, request));
       }),
     ),
     "streams and WebSockets of three callers": on("lastingConnections", async ({ stranger, reader, writer }, total) => {
@@ -77,21 +86,21 @@ const BY_RESOURCE = {
     }),
   },
   waitBytes: {
-    ...atEach(SOCKET_ENTRANCES, "the most watches of three callers", (entrance) =>
+    ...atEach(SOCKET_TRANSPORTS, "the most watches of three callers", (transport) =>
       on("waitBytes", async ({ stranger, reader, writer }, total) => {
         for (const attacker of [stranger, reader, writer]) {
-          const socket = await attacker.socket(entrance);
+          const socket = await attacker.socket(transport);
           const watches = times(1_000, (at) => get(`/watch?service=shop${at}`));
           for (let bytes = 0; bytes < total / 2; bytes += 1_000 * 4 * KIB) await Promise.all(socket.sendAll(watches));
         }
       }),
     ),
-    ...atEach(ALL_HTTP, "waits with large headers, whose callers hang up", (entrance) => async (target) => {
+    ...atEach(ALL_HTTP, "waits with large headers, whose callers hang up", (transport) => async (target) => {
       const { reader } = target;
-      const request = reader.httpText(await reader.waitingRead(entrance), { x: nameOf(15 * KIB) });
+      const request = reader.httpText(await reader.waitingRead(transport), { x: nameOf(15 * KIB) });
       const wave = on(
         "waitBytes",
-        async (_, total) => void (await openMany(total / 2 / (30 * KIB), () => reader.connect(entrance, request))),
+        async (_, total) => void (await openMany(total / 2 / (30 * KIB), () => reader.connect(transport, request))),
       );
       for (let round = 0; round < 5; round++) {
         await wave(target);
@@ -99,14 +108,14 @@ const BY_RESOURCE = {
       }
     }),
     ...atEach(
-      ["HTTP", "HTTP at the client node", ...SOCKET_ENTRANCES],
+      ["HTTP", "HTTP at the client node", ...SOCKET_TRANSPORTS],
       "a wait for a lock, whose caller hangs up",
-      (entrance) => {
+      (transport) => {
         return async ({ writer, admin }) => {
           const lease = await newLease(writer);
           await writer.must(post("/lock", { name: "shop", lease }));
           const lock = () => admin.must<LockView>(get("/lock?name=shop"));
-          void writer.send(post("/lock?wait=600000", { name: "shop", ttl: 3_600_000 }), entrance);
+          void writer.send(post("/lock?wait=600000", { name: "shop", ttl: 3_600_000 }), transport);
           await until(async () => (await lock()).waiting === 1);
           writer.leave();
           await until(async () => (await lock()).waiting === 0);
@@ -117,38 +126,38 @@ const BY_RESOURCE = {
     ),
   },
   callBytes: {
-    ...atEach(ALL_HTTP, "large bodies without their last byte", (entrance) =>
+    ...atEach(ALL_HTTP, "large bodies without their last byte", (transport) =>
       on("callBytes", async ({ stranger, reader, writer }) => {
         for (const attacker of [stranger, reader, writer]) {
-          const bytes = Buffer.from(attacker.httpText(largeWrite(entrance))).subarray(0, -1);
-          await openMany(100, () => attacker.connect(entrance, bytes));
+          const bytes = Buffer.from(attacker.httpText(largeWrite(transport))).subarray(0, -1);
+          await openMany(100, () => attacker.connect(transport, bytes));
         }
       }),
     ),
-    ...atEach([...HTTP_ENTRANCES, "Consul"], "large writes, whose callers hang up", (entrance) =>
+    ...atEach([...HTTP_TRANSPORTS, "Consul"], "large writes, whose callers hang up", (transport) =>
       on("callBytes", (target) => {
-        const bytes = Buffer.from(target.writer.httpText(largeWrite(entrance)));
-        const write = async () => hangUp(await target.writer.connect(entrance, bytes));
+        const bytes = Buffer.from(target.writer.httpText(largeWrite(transport)));
+        const write = async () => hangUp(await target.writer.connect(transport, bytes));
         return keepUp(target, write, { count: 100, atOnce: 30 });
       }),
     ),
     "large writes, as fast as they are answered": on("callBytes", (target) => {
       const request = largeWrite("HTTP");
-      const write = (at: number) => target.writer.send(request, HTTP_ENTRANCES[at % HTTP_ENTRANCES.length]);
+      const write = (at: number) => target.writer.send(request, HTTP_TRANSPORTS[at % HTTP_TRANSPORTS.length]);
       return keepUp(target, write, { count: 100, atOnce: 12 });
     }),
     "small writes on many WebSockets": on("callBytes", async (target) => {
-      const entrances = times(20, (at) => SOCKET_ENTRANCES[at % 2]!);
-      const sockets = await Promise.all(entrances.map((entrance) => target.writer.socket(entrance)));
+      const transports = times(20, (at) => SOCKET_TRANSPORTS[at % 2]!);
+      const sockets = await Promise.all(transports.map((transport) => target.writer.socket(transport)));
       const writes = times(LIMITS.socketCallsMax, () => post("/kv", { shop: "" }));
       await keepUp(target, (at) => Promise.all(sockets[at % 20]!.sendAll(writes)), { count: 40, atOnce: 20 });
     }),
-    ...atEach(SOCKET_ENTRANCES, "messages without their end", (entrance) =>
+    ...atEach(SOCKET_TRANSPORTS, "messages without their end", (transport) =>
       on("callBytes", async ({ impostor, reader }) => {
         const start = "x".repeat(LIMITS.socketMessageBytesMax - KIB);
         for (const attacker of [impostor, reader]) {
           await openMany(200, async () =>
-            (await attacker.socket(entrance)).webSocket.send(start, { fin: false }, () => {}),
+            (await attacker.socket(transport)).webSocket.send(start, { fin: false }, () => {}),
           );
         }
       }),
@@ -157,7 +166,7 @@ const BY_RESOURCE = {
   renewalBytes: {
     "the most renewals at once": on("renewalBytes", async (target) => {
       const renewal = post("/lease/renew", Array(LIMITS.leasesPerWriteMax).fill(await newLease(target.writer)));
-      const sockets = await Promise.all(SOCKET_ENTRANCES.map((entrance) => target.writer.socket(entrance)));
+      const sockets = await Promise.all(SOCKET_TRANSPORTS.map((transport) => target.writer.socket(transport)));
       const renew = (at: number) => Promise.all(times(200, () => sockets[at % 2]!.send(renewal)));
       await keepUp(target, renew, { count: 4, atOnce: 2 });
     }),
@@ -175,28 +184,28 @@ const BY_RESOURCE = {
     }),
   },
   replyBytes: {
-    ...atEach(ALL_HTTP, "large replies that are not read", (entrance) =>
+    ...atEach(ALL_HTTP, "large replies that are not read", (transport) =>
       on("replyBytes", async ({ writer, reader }) => {
         for (let at = 0; at < 12; at++) await writer.must(put(`/kv/shop/${at}`, "\u0001".repeat(MIB - KIB)));
-        const request = reader.httpText(get(entrance === "Consul" ? "/v1/kv/shop/?recurse" : "/kv?prefix=shop/"));
-        await openMany(100, () => reader.connect(entrance, request.repeat(3)));
+        const request = reader.httpText(get(transport === "Consul" ? "/v1/kv/shop/?recurse" : "/kv?prefix=shop/"));
+        await openMany(100, () => reader.connect(transport, request.repeat(3)));
       }),
     ),
-    ...atEach(SOCKET_ENTRANCES, "large replies that are not read", (entrance) =>
+    ...atEach(SOCKET_TRANSPORTS, "large replies that are not read", (transport) =>
       on("replyBytes", async ({ writer, reader }) => {
         await writer.must(put("/kv/shop", "\u0001".repeat(MIB)));
-        for (const socket of await openMany(100, () => reader.socket(entrance))) {
+        for (const socket of await openMany(100, () => reader.socket(transport))) {
           socket.webSocket.pause();
           void socket.sendAll(times(20, () => get("/kv/shop")));
         }
       }),
     ),
-    ...atEach(["HTTP", "HTTP at the client node"], "large events for 600 watches that are not read", (entrance) =>
+    ...atEach(["HTTP", "HTTP at the client node"], "large events for 600 watches that are not read", (transport) =>
       on("replyBytes", async ({ writer, reader }) => {
         // Those of one prefix share their events.
         const prefixOf = (at: number) => nameOf(at < 400 ? 0 : at);
         const watches = await openMany(600, (at) =>
-          reader.connect(entrance, reader.httpText(get(`/watch?prefix=${prefixOf(at)}`))),
+          reader.connect(transport, reader.httpText(get(`/watch?prefix=${prefixOf(at)}`))),
         );
         await Promise.all(watches.map((watch) => new Promise((resolve) => watch.once("readable", resolve))));
         for (let at = 0; at < 8; at++) await writer.must(put(`/kv/${nameOf(600)}`, "x".repeat(MIB)));

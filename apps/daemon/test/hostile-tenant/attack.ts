@@ -4,13 +4,13 @@ import { type ErrorCode, LIMITS } from "@dister/types/internal";
 import { expect } from "vitest";
 import {
   type Answer,
-  API_ENTRANCES,
+  API_TRANSPORTS,
   type Attacker,
   bodyText,
-  type Entrance,
   isSocket,
   post,
   type Request,
+  type Transport,
 } from "./attacker.ts";
 
 /** The cluster, as an attack uses it. */
@@ -92,17 +92,17 @@ export function expectRefusal(answer: Answer | undefined, { naming = "", ...fiel
   expect({ status, code, message }, what).toMatchObject({ ...fields, message: expect.stringContaining(`${naming}`) });
 }
 
-/** The entrances of the API that can carry a request. */
-export function entrancesFor(request: Request): Entrance[] {
+/** The transports of the API that can carry a request. */
+export function transportsFor(request: Request): Transport[] {
   const fitsSocket = bodyText(request).length < LIMITS.socketMessageBytesMax - KIB && request.path.length < 8 * KIB;
-  return API_ENTRANCES.filter((entrance) => fitsSocket || !isSocket(entrance));
+  return API_TRANSPORTS.filter((transport) => fitsSocket || !isSocket(transport));
 }
 
 interface Boundary extends Refusal {
   /** The first value that is refused; default: one more. */
   readonly beyond?: number;
   /** Default: all of the API that can carry the request. */
-  readonly entrances?: readonly Entrance[];
+  readonly transports?: readonly Transport[];
   /** Status of the request at the limit; default: 200. */
   readonly accepted?: number;
   /** A read that succeeds once the request at the limit has been applied; see {@link Attacker.send}. */
@@ -111,18 +111,18 @@ interface Boundary extends Refusal {
 
 /** Sends a request at a limit, which the writer gets through, and one beyond it, which is refused to all. */
 export function largest(limit: number, requestOf: (size: number) => Request, boundary: Boundary = {}): Attack {
-  const { beyond = limit + 1, entrances, accepted = 200, proof, ...refusal } = boundary;
+  const { beyond = limit + 1, transports, accepted = 200, proof, ...refusal } = boundary;
   const expected: Refusal = { naming: limit, ...(!refusal.status && { code: "DISTER_ERR_INVALID" }), ...refusal };
   return async ({ stranger, impostor, reader, writer }) => {
     const allowed = requestOf(limit);
     const excessive = requestOf(beyond);
     const isApplied = proof && (async () => (await writer.send(proof)).status === 200);
-    for (const entrance of entrances ?? entrancesFor(excessive)) {
-      const { status, message } = await writer.send(allowed, entrance, isApplied);
-      expect(status, `${entrance}: ${message.slice(0, 300)}`).toBe(accepted);
-      expectRefusal(await writer.send(excessive, entrance), expected, entrance);
+    for (const transport of transports ?? transportsFor(excessive)) {
+      const { status, message } = await writer.send(allowed, transport, isApplied);
+      expect(status, `${transport}: ${message.slice(0, 300)}`).toBe(accepted);
+      expectRefusal(await writer.send(excessive, transport), expected, transport);
       for (const other of [stranger, impostor, reader]) {
-        expect((await other.send(excessive, entrance)).status, entrance).not.toBe(200);
+        expect((await other.send(excessive, transport)).status, transport).not.toBe(200);
       }
     }
   };
@@ -184,13 +184,13 @@ export function counted(selector: string, attack: Attack): Attack {
   };
 }
 
-/** The same attack for each entrance. */
-export function atEach<Some extends Entrance>(
-  entrances: readonly Some[],
+/** The same attack for each transport. */
+export function atEach<Some extends Transport>(
+  transports: readonly Some[],
   name: string,
-  attackAt: (entrance: Some) => Attack,
+  attackAt: (transport: Some) => Attack,
 ): Record<string, Attack> {
-  return Object.fromEntries(entrances.map((entrance) => [`${name}, over ${entrance}`, attackAt(entrance)]));
+  return Object.fromEntries(transports.map((transport) => [`${name}, over ${transport}`, attackAt(transport)]));
 }
 
 /** Reads a stream up to the first match. @returns it; undefined if the connection ends before. */

@@ -141,7 +141,7 @@ export class AttackedCluster implements Target {
 
   readonly logOfLeader = (name: string): string => {
     const leader = this.#daemons.slots.find(({ ports }) => ports.api === this.admin.ports.HTTP)!;
-    return readFileSync(join(this.#daemons.folder, `${leader.name}-logs`, `${name}.1.log`), "utf8");
+    return readFileSync(join(this.#daemons.directory, `${leader.name}-logs`, `${name}.1.log`), "utf8");
   };
 
   async term(): Promise<number> {

@@ -9,12 +9,12 @@ import { isDelay } from "./delays.ts";
 /** A node closes a connection after this time without traffic, also if the request is still in its queue. That is a delay too. */
 const SILENCE_MS = 30_000;
 
-export const HTTP_ENTRANCES = ["HTTP", "HTTP at a follower", "HTTP at the client node"] as const;
-export const SOCKET_ENTRANCES = ["WebSocket", "WebSocket at the client node"] as const;
-export const API_ENTRANCES = [...HTTP_ENTRANCES, ...SOCKET_ENTRANCES] as const;
+export const HTTP_TRANSPORTS = ["HTTP", "HTTP at a follower", "HTTP at the client node"] as const;
+export const SOCKET_TRANSPORTS = ["WebSocket", "WebSocket at the client node"] as const;
+export const API_TRANSPORTS = [...HTTP_TRANSPORTS, ...SOCKET_TRANSPORTS] as const;
 /** A transport at a node; without a node in its name, at the leader. */
-export type Entrance = (typeof API_ENTRANCES)[number] | "Consul" | "DNS";
-export type Ports = Readonly<Record<Entrance, number>>;
+export type Transport = (typeof API_TRANSPORTS)[number] | "Consul" | "DNS";
+export type Ports = Readonly<Record<Transport, number>>;
 
 export interface Request {
   readonly method: "GET" | "POST" | "PUT" | "DELETE";
@@ -38,8 +38,8 @@ export const post = (path: string, body?: unknown): Request => ({ method: "POST"
 export const put = (path: string, body?: unknown): Request => ({ method: "PUT", path, body });
 export const remove = (path: string, body?: unknown): Request => ({ method: "DELETE", path, body });
 
-export function isSocket(entrance: Entrance): boolean {
-  return entrance.startsWith("WebSocket");
+export function isSocket(transport: Transport): boolean {
+  return transport.startsWith("WebSocket");
 }
 
 export function isDelayed({ status, message }: Answer): boolean {
@@ -57,7 +57,7 @@ export class Attacker {
   readonly #agent = new Agent({ keepAlive: true });
   readonly #open = new Set<Socket | WebSocket>();
   /** For {@link send}. */
-  readonly #sockets = new Map<Entrance, Promise<AttackSocket>>();
+  readonly #sockets = new Map<Transport, Promise<AttackSocket>>();
 
   constructor(ports: Ports, token?: string) {
     this.ports = ports;
@@ -68,39 +68,39 @@ export class Attacker {
    * Sends a request and reads its answer; again after a delay, which shows nothing about a limit. Never rejects.
    * @param isApplied - for a write whose answer is always late on a slow machine. If it has been applied, it counts as accepted.
    */
-  async send(request: Request, entrance: Entrance = "HTTP", isApplied?: () => Promise<boolean>): Promise<Answer> {
+  async send(request: Request, transport: Transport = "HTTP", isApplied?: () => Promise<boolean>): Promise<Answer> {
     for (;;) {
-      const answer = await this.#sendOnce(request, entrance);
+      const answer = await this.#sendOnce(request, transport);
       if (!isDelayed(answer)) return answer;
       if (await isApplied?.()) return { status: 200, message: "applied after a delay" };
     }
   }
 
-  async #sendOnce(request: Request, entrance: Entrance): Promise<Answer> {
-    if (!isSocket(entrance)) return this.#sendHttp(request, entrance);
-    if (!this.#sockets.has(entrance)) this.#sockets.set(entrance, this.socket(entrance));
-    const answer = await (await this.#sockets.get(entrance)!).send(request);
-    if (answer.status === 0) this.#sockets.delete(entrance);
+  async #sendOnce(request: Request, transport: Transport): Promise<Answer> {
+    if (!isSocket(transport)) return this.#sendHttp(request, transport);
+    if (!this.#sockets.has(transport)) this.#sockets.set(transport, this.socket(transport));
+    const answer = await (await this.#sockets.get(transport)!).send(request);
+    if (answer.status === 0) this.#sockets.delete(transport);
     return answer;
   }
 
   /** Sends a request that has to succeed, and returns its data. */
-  async must<Data>(request: Request, entrance: Entrance = "HTTP"): Promise<Data> {
-    const { status, message, data } = await this.send(request, entrance);
+  async must<Data>(request: Request, transport: Transport = "HTTP"): Promise<Data> {
+    const { status, message, data } = await this.send(request, transport);
     if (status === 200) return data as Data;
-    throw new Error(`${request.method} ${request.path.slice(0, 100)} over ${entrance}: ${status} ${message}`);
+    throw new Error(`${request.method} ${request.path.slice(0, 100)} over ${transport}: ${status} ${message}`);
   }
 
   /** Returns a read that waits for ten minutes. */
-  async waitingRead(entrance: Entrance): Promise<Request> {
+  async waitingRead(transport: Transport): Promise<Request> {
     const { logid } = await this.must<{ logid: number }>(get("/watch?k=shop&wait=0"));
-    if (entrance === "Consul") return get(`/v1/kv/shop?index=${logIdIndex(logid)}&wait=10m`);
+    if (transport === "Consul") return get(`/v1/kv/shop?index=${logIdIndex(logid)}&wait=10m`);
     return get(`/kv?k=shop&index=${logid}&wait=${LIMITS.watchWaitMsMax}`);
   }
 
-  #sendHttp(request: Request, entrance: Entrance): Promise<Answer> {
+  #sendHttp(request: Request, transport: Transport): Promise<Answer> {
     const { method, path } = request;
-    const options = { host: "127.0.0.1", port: this.ports[entrance], agent: this.#agent };
+    const options = { host: "127.0.0.1", port: this.ports[transport], agent: this.#agent };
     return new Promise((resolve) => {
       const startMs = performance.now();
       const closed = ({ message }: Error): void => {
@@ -113,7 +113,7 @@ export class Attacker {
         const isJson = response.headers["content-type"]?.startsWith("application/json") === true;
         text(response).then((message) => {
           const json: unknown = isJson ? JSON.parse(message) : undefined;
-          const fields = entrance === "Consul" ? { data: json } : (json as Partial<Answer> | undefined);
+          const fields = transport === "Consul" ? { data: json } : (json as Partial<Answer> | undefined);
           resolve({ message, ...fields, status: response.statusCode! });
         }, closed);
       })
@@ -141,16 +141,16 @@ export class Attacker {
   }
 
   /** Opens a TCP connection and sends some bytes. It reads nothing unless the caller does. */
-  async connect(entrance: Entrance, bytes: string | Buffer = ""): Promise<Socket> {
-    const socket = this.#keep(connect(this.ports[entrance], "127.0.0.1"));
+  async connect(transport: Transport, bytes: string | Buffer = ""): Promise<Socket> {
+    const socket = this.#keep(connect(this.ports[transport], "127.0.0.1"));
     await new Promise((resolve) => socket.once("connect", resolve).once("close", resolve));
     socket.write(bytes);
     return socket;
   }
 
   /** Opens a WebSocket, and authenticates if there is a token. One that the node refuses answers with the status 0. */
-  async socket(entrance: Entrance): Promise<AttackSocket> {
-    const webSocket = this.#keep(new WebSocket(`ws://127.0.0.1:${this.ports[entrance]}/ws`, SOCKET_PROTOCOL));
+  async socket(transport: Transport): Promise<AttackSocket> {
+    const webSocket = this.#keep(new WebSocket(`ws://127.0.0.1:${this.ports[transport]}/ws`, SOCKET_PROTOCOL));
     const socket = new AttackSocket(webSocket);
     await once(webSocket, "open").catch(() => undefined);
     if (this.token !== undefined) await socket.send({ method: "AUTH", token: this.token });

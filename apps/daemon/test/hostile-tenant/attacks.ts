@@ -5,8 +5,8 @@ import { DNS_ATTACKS } from "./dns-attacks.ts";
 import { KEY_ATTACKS } from "./key-attacks.ts";
 import { LEASE_ATTACKS } from "./lease-attacks.ts";
 import { NODE_ATTACKS } from "./node-attacks.ts";
+import { QUOTA_ATTACKS } from "./quota-attacks.ts";
 import { SERVICE_ATTACKS } from "./service-attacks.ts";
-import { SHARE_ATTACKS } from "./share-attacks.ts";
 import { TRANSPORT_ATTACKS } from "./transport-attacks.ts";
 import { UNREACHABLE_LIMITS } from "./unreachable-limits.ts";
 
@@ -17,7 +17,7 @@ export const ATTACKS: AttacksByLimit = {
   ...SERVICE_ATTACKS,
   ...CONSUL_ATTACKS,
   ...TRANSPORT_ATTACKS,
-  ...SHARE_ATTACKS,
+  ...QUOTA_ATTACKS,
   ...ACCOUNT_ATTACKS,
   ...DNS_ATTACKS,
   ...NODE_ATTACKS,

@@ -16,7 +16,7 @@ import {
 } from "./attack.ts";
 import { get, post, put } from "./attacker.ts";
 
-const TOO_LARGE = { entrances: ["Consul"], status: 413 } as const;
+const TOO_LARGE = { transports: ["Consul"], status: 413 } as const;
 
 const filtered = (filter: string) => get(`/v1/health/service/shop?filter=${encodeURIComponent(filter)}`);
 
@@ -80,14 +80,14 @@ export const CONSUL_ATTACKS = {
     "the most tags in a query": largest(
       LIMITS.consulParametersMax,
       (count) => get(`/v1/health/service/shop?${times(count, (at) => `tag=t${at}`).join("&")}`),
-      { entrances: ["Consul"], status: 400 },
+      { transports: ["Consul"], status: 400 },
     ),
   },
   consulFilterCharsMax: {
     "the deepest filter": largest(
       LIMITS.consulFilterCharsMax,
       (size) => filtered(`${"(".repeat(1_000)}Service.Port == 1${")".repeat(1_000)}`.padEnd(size)),
-      { entrances: ["Consul"], status: 400 },
+      { transports: ["Consul"], status: 400 },
     ),
     "the most comparisons for a large service": async ({ writer, reader }) => {
       const tags = times(20, (at) => `t${at}`);

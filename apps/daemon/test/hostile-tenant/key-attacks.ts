@@ -1,7 +1,7 @@
 import { LIMITS } from "@dister/types/internal";
 import { expect } from "vitest";
 import { type AttacksByLimit, expectRefusal, KIB, largest, MIB, nameOf, pairs, sendAll, times } from "./attack.ts";
-import { API_ENTRANCES, get, HTTP_ENTRANCES, post, put, remove } from "./attacker.ts";
+import { API_TRANSPORTS, get, HTTP_TRANSPORTS, post, put, remove } from "./attacker.ts";
 
 interface Page {
   readonly items: readonly unknown[];
@@ -11,7 +11,7 @@ interface History {
   readonly versions: readonly unknown[];
 }
 
-const CONSUL = { entrances: ["Consul"], status: 400 } as const;
+const CONSUL = { transports: ["Consul"], status: 400 } as const;
 
 export const KEY_ATTACKS = {
   keyBytesMax: {
@@ -19,7 +19,7 @@ export const KEY_ATTACKS = {
     "the longest name of a lock": largest(
       LIMITS.keyBytesMax,
       (size) => post("/lock", { name: nameOf(size), ttl: 60_000 }),
-      { entrances: ["HTTP"] },
+      { transports: ["HTTP"] },
     ),
     "the longest key at Consul": largest(LIMITS.keyBytesMax, (size) => put(`/v1/kv/${nameOf(size)}`, "1"), CONSUL),
   },
@@ -42,7 +42,7 @@ export const KEY_ATTACKS = {
       await writer.must(post("/kv", { "shop/more": "" }));
       const refusal = { naming: LIMITS.keysPerWriteMax, status: 400 };
       const deletion = post("/txn", { then: [{ op: "deletePrefix", prefix: "shop/" }] });
-      for (const entrance of API_ENTRANCES) expectRefusal(await writer.send(deletion, entrance), refusal);
+      for (const transport of API_TRANSPORTS) expectRefusal(await writer.send(deletion, transport), refusal);
       expectRefusal(await writer.send(remove("/v1/kv/shop/?recurse"), "Consul"), refusal);
     },
   },
@@ -62,8 +62,8 @@ export const KEY_ATTACKS = {
   keysListedMax: {
     "a listing of all keys": async ({ writer, admin }) => {
       await writer.must(post("/kv", pairs(LIMITS.keysListedMax + 1)));
-      for (const entrance of API_ENTRANCES) {
-        expectRefusal(await admin.send(get("/kv"), entrance), { code: "DISTER_ERR_TOO_MANY_KEYS" });
+      for (const transport of API_TRANSPORTS) {
+        expectRefusal(await admin.send(get("/kv"), transport), { code: "DISTER_ERR_TOO_MANY_KEYS" });
       }
     },
   },
@@ -78,9 +78,9 @@ export const KEY_ATTACKS = {
     "a search that matches nothing": async ({ writer, reader }) => {
       await writer.must(post("/kv", pairs(LIMITS.searchedKeysMax)));
       await writer.must(put("/kv/shop/~last", ""));
-      for (const entrance of API_ENTRANCES) {
-        const page = await reader.must<Page>(get("/kv?prefix=shop&contains=last"), entrance);
-        expect(page, entrance).toEqual({ items: [], next: expect.any(String) });
+      for (const transport of API_TRANSPORTS) {
+        const page = await reader.must<Page>(get("/kv?prefix=shop&contains=last"), transport);
+        expect(page, transport).toEqual({ items: [], next: expect.any(String) });
       }
     },
   },
@@ -88,8 +88,8 @@ export const KEY_ATTACKS = {
     "pages of values that are six times larger in JSON": async ({ writer, reader }) => {
       const value = "\u0001".repeat(LIMITS.pageBytesMax / 2);
       for (let at = 0; at < 4; at++) await writer.must(put(`/kv/shop/${at}`, value));
-      for (const entrance of API_ENTRANCES) {
-        expect((await reader.must<Page>(get("/kv?prefix=shop"), entrance)).items, entrance).toHaveLength(2);
+      for (const transport of API_TRANSPORTS) {
+        expect((await reader.must<Page>(get("/kv?prefix=shop"), transport)).items, transport).toHaveLength(2);
       }
     },
   },
@@ -106,9 +106,9 @@ export const KEY_ATTACKS = {
     },
     "lists of invalid operations": async ({ stranger, reader }) => {
       const request = post("/txn", { compare: times(9_900, () => ({})) });
-      for (const entrance of API_ENTRANCES) {
+      for (const transport of API_TRANSPORTS) {
         for (const attacker of [stranger, reader]) {
-          expectRefusal(await attacker.send(request, entrance), { code: "DISTER_ERR_INVALID" }, entrance);
+          expectRefusal(await attacker.send(request, transport), { code: "DISTER_ERR_INVALID" }, transport);
         }
       }
     },
@@ -117,8 +117,8 @@ export const KEY_ATTACKS = {
     "a transaction that reads a large value": async ({ writer, reader }) => {
       await writer.must(put("/kv/shop", "x".repeat(MIB)));
       const request = post("/txn", { then: times(LIMITS.txnOperationsMax, () => ({ op: "get", key: "shop" })) });
-      for (const entrance of HTTP_ENTRANCES) {
-        expectRefusal(await reader.send(request, entrance), {
+      for (const transport of HTTP_TRANSPORTS) {
+        expectRefusal(await reader.send(request, transport), {
           code: "DISTER_ERR_TOO_LARGE",
           naming: LIMITS.txnReadBytesMax,
         });

@@ -12,7 +12,7 @@ import {
   sendAll,
   times,
 } from "./attack.ts";
-import { API_ENTRANCES, get, post, put, remove } from "./attacker.ts";
+import { API_TRANSPORTS, get, post, put, remove } from "./attacker.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -28,7 +28,7 @@ export const LEASE_ATTACKS = {
     "the longest session at Consul": largest(
       LIMITS.leaseTtlMsMax,
       (ttl) => put("/v1/session/create", { TTL: `${ttl}ms` }),
-      { entrances: ["Consul"], status: 500, naming: "Invalid Session TTL" },
+      { transports: ["Consul"], status: 500, naming: "Invalid Session TTL" },
     ),
   },
   leasesPerWriteMax: {
@@ -50,8 +50,8 @@ export const LEASE_ATTACKS = {
     "the most keys of a lease, written twice": async ({ writer }) => {
       const lease = await newLease(writer);
       for (let round = 0; round < 2; round++) await writer.must(post(`/kv?lease=${lease}`, pairs(LIMITS.leaseKeysMax)));
-      for (const entrance of API_ENTRANCES) {
-        expectRefusal(await writer.send(post(`/kv?lease=${lease}`, { "shop/more": "" }), entrance), {
+      for (const transport of API_TRANSPORTS) {
+        expectRefusal(await writer.send(post(`/kv?lease=${lease}`, { "shop/more": "" }), transport), {
           naming: LIMITS.leaseKeysMax,
         });
       }
@@ -62,9 +62,9 @@ export const LEASE_ATTACKS = {
     "the longest value of a lock": (target) => {
       let locks = 0;
       const lock = (size: number) => post("/lock", { name: `shop/${locks++}`, ttl: HOUR_MS, value: "x".repeat(size) });
-      return API_ENTRANCES.reduce(
-        (earlier, entrance) =>
-          earlier.then(() => largest(LIMITS.lockValueBytesMax, lock, { entrances: [entrance] })(target)),
+      return API_TRANSPORTS.reduce(
+        (earlier, transport) =>
+          earlier.then(() => largest(LIMITS.lockValueBytesMax, lock, { transports: [transport] })(target)),
         Promise.resolve(),
       );
     },

@@ -40,7 +40,7 @@ async function silentServer(): Promise<{ port: number; sockets: ReadonlySet<Sock
   return { port: (server.address() as AddressInfo).port, sockets };
 }
 
-/** Registers checks that hang, as often as the share of the writer allows. @returns their connections. */
+/** Registers checks that hang, as often as the quota of the writer allows. @returns their connections. */
 async function hangingChecks({ writer }: Target, count: number): Promise<ReadonlySet<Socket>> {
   const { port, sockets } = await silentServer();
   const interval = Math.ceil(60_000 / Math.floor(LIMITS.ownerProbesMax / count));

@@ -14,9 +14,9 @@ import {
   sendAll,
   times,
 } from "./attack.ts";
-import { API_ENTRANCES, get, HTTP_ENTRANCES, post, put, remove } from "./attacker.ts";
+import { API_TRANSPORTS, get, HTTP_TRANSPORTS, post, put, remove } from "./attacker.ts";
 
-const CONSUL = { entrances: ["Consul"], status: 400 } as const;
+const CONSUL = { transports: ["Consul"], status: 400 } as const;
 const TTL_CHECK = { type: "ttl", ttl: 3_600_000 };
 
 const withFields = (fields: object) => register(instances(1, () => fields));
@@ -135,14 +135,14 @@ export const SERVICE_ATTACKS = {
       LIMITS.serviceNodesPerWriteMax,
       (count) => services(100, instances(Math.ceil(count / 100))),
       // A client node waits only 1.5 s for a server, and a slow one needs longer for this write.
-      { entrances: ["HTTP at the client node"], proof: get("/service?name=shop99") },
+      { transports: ["HTTP at the client node"], proof: get("/service?name=shop99") },
     ),
   },
   serviceNodesMax: {
     "one more instance of the largest service": on(instances(LIMITS.serviceNodesMax), async ({ writer }) => {
       const refusal = { status: 400, naming: LIMITS.serviceNodesMax };
       const another = post("/service/instance", [{ name: "shop", node: instances(1, () => ({ id: "more" })) }]);
-      for (const entrance of API_ENTRANCES) expectRefusal(await writer.send(another, entrance), refusal);
+      for (const transport of API_TRANSPORTS) expectRefusal(await writer.send(another, transport), refusal);
       expectRefusal(await writer.send(atConsul({}), "Consul"), refusal);
     }),
     "every read of the largest service": on(instances(LIMITS.serviceNodesMax), async ({ reader, stranger }) => {
@@ -151,8 +151,8 @@ export const SERVICE_ATTACKS = {
       );
       const paths = ["/service?name=shop", "/service?name=shop&format=prometheus-sd", "/service/checks?name=shop"];
       for (const path of [...paths, ...balancing, "/watch?service=shop&wait=0"]) {
-        for (const entrance of ["HTTP", "WebSocket at the client node"] as const)
-          await reader.must(get(path), entrance);
+        for (const transport of ["HTTP", "WebSocket at the client node"] as const)
+          await reader.must(get(path), transport);
       }
       for (const path of ["health/service/shop", "catalog/service/shop", "health/checks/shop", "health/state/any"]) {
         await stranger.must(get(`/v1/${path}`), "Consul");
@@ -188,9 +188,9 @@ export const SERVICE_ATTACKS = {
   pageInstancesMax: {
     "a page of large services": async ({ writer, reader }) => {
       await writer.must(services(4, instances(LIMITS.pageInstancesMax / 2)));
-      for (const entrance of HTTP_ENTRANCES) {
+      for (const transport of HTTP_TRANSPORTS) {
         const request = get("/service?prefix=shop&limit=1000&consistency=linearizable");
-        expect((await reader.must<{ items: unknown[] }>(request, entrance)).items).toHaveLength(2);
+        expect((await reader.must<{ items: unknown[] }>(request, transport)).items).toHaveLength(2);
       }
     },
   },

@@ -5,16 +5,16 @@ import { type AttacksByLimit, atEach, expectRefusal, KIB, largest, MIB, nameOf, 
 import {
   type AttackSocket,
   get,
-  HTTP_ENTRANCES,
+  HTTP_TRANSPORTS,
   isDelayed,
   post,
   put,
   type Request,
-  SOCKET_ENTRANCES,
+  SOCKET_TRANSPORTS,
 } from "./attacker.ts";
 
 const ALL_HTTP = ["HTTP", "HTTP at the client node", "Consul"] as const;
-const TOO_LARGE = { code: "DISTER_ERR_TOO_LARGE", entrances: HTTP_ENTRANCES } as const;
+const TOO_LARGE = { code: "DISTER_ERR_TOO_LARGE", transports: HTTP_TRANSPORTS } as const;
 
 const nested = (depth: number): unknown => (depth === 0 ? 0 : [nested(depth - 1)]);
 
@@ -45,74 +45,80 @@ export const TRANSPORT_ATTACKS = {
       TOO_LARGE,
     ),
   },
-  httpDiscardedBytesMax: atEach(ALL_HTTP, "a refused body without an end", (entrance) => async ({ impostor }) => {
+  httpDiscardedBytesMax: atEach(ALL_HTTP, "a refused body without an end", (transport) => async ({ impostor }) => {
     const length = 16 * LIMITS.httpDiscardedBytesMax;
-    const request = put(entrance === "Consul" ? "/v1/kv/shop" : "/kv/shop", "");
+    const request = put(transport === "Consul" ? "/v1/kv/shop" : "/kv/shop", "");
     const head = impostor.httpText(request, { "content-length": String(length) });
-    const socket = await impostor.connect(entrance, head);
+    const socket = await impostor.connect(transport, head);
     const chunk = Buffer.alloc(MIB);
     while (!socket.destroyed && socket.bytesWritten < length) await new Promise((sent) => socket.write(chunk, sent));
     expect(socket.bytesWritten).toBeLessThan(length);
   }),
   jsonDepthMax: {
     "the deepest body": async ({ stranger }) => {
-      for (const entrance of HTTP_ENTRANCES) {
+      for (const transport of HTTP_TRANSPORTS) {
         for (const body of [nested(LIMITS.jsonDepthMax + 1), "[".repeat(LIMITS.httpBodyBytesMax)]) {
           const refusal = { code: "DISTER_ERR_BODY", naming: LIMITS.jsonDepthMax } as const;
-          expectRefusal(await stranger.send(post("/kv", body), entrance), refusal);
+          expectRefusal(await stranger.send(post("/kv", body), transport), refusal);
         }
       }
-      for (const entrance of SOCKET_ENTRANCES) {
-        expectRefusal(await stranger.send(post("/kv", nested(LIMITS.jsonDepthMax)), entrance), {
+      for (const transport of SOCKET_TRANSPORTS) {
+        expectRefusal(await stranger.send(post("/kv", nested(LIMITS.jsonDepthMax)), transport), {
           code: "DISTER_ERR_BODY",
         });
       }
     },
   },
-  httpPipelinedMax: atEach(ALL_HTTP, "requests behind one that waits", (entrance) => async ({ reader }) => {
-    const wait = await reader.waitingRead(entrance);
+  httpPipelinedMax: atEach(ALL_HTTP, "requests behind one that waits", (transport) => async ({ reader }) => {
+    const wait = await reader.waitingRead(transport);
     const requests = reader.httpText(wait).repeat(LIMITS.httpPipelinedMax + 2);
-    const socket = await reader.connect(entrance, requests);
+    const socket = await reader.connect(transport, requests);
     await new Promise((resolve) => socket.resume().once("close", resolve));
     expect(socket.bytesRead).toBe(0);
   }),
-  httpHeadersMax: atEach(ALL_HTTP, "a token after too many headers", (entrance) => async ({ stranger, reader }) => {
-    const request = get(entrance === "Consul" ? "/v1/kv/shop" : "/kv/shop");
+  httpHeadersMax: atEach(ALL_HTTP, "a token after too many headers", (transport) => async ({ stranger, reader }) => {
+    const request = get(transport === "Consul" ? "/v1/kv/shop" : "/kv/shop");
     const headers = Object.fromEntries(times(10 * LIMITS.httpHeadersMax, (at) => [`h${at}`, ""]));
     const all = { connection: "close", ...headers, authorization: `Bearer ${reader.token}` };
-    expect(await text(await stranger.connect(entrance, stranger.httpText(request, all)))).toMatch(/^HTTP.1.1 4(03|31)/);
+    expect(await text(await stranger.connect(transport, stranger.httpText(request, all)))).toMatch(
+      /^HTTP.1.1 4(03|31)/,
+    );
   }),
   watchWaitMsMax: {
     "the longest wait": largest(LIMITS.watchWaitMsMax, (wait) => get(`/watch?prefix=shop&wait=${wait}`)),
   },
-  socketMessageBytesMax: atEach(SOCKET_ENTRANCES, "the largest message", (entrance) => async ({ writer }) => {
+  socketMessageBytesMax: atEach(SOCKET_TRANSPORTS, "the largest message", (transport) => async ({ writer }) => {
     const write = (size: number) => post("/kv", { shop: "x".repeat(size) });
-    await writer.must(write(LIMITS.socketMessageBytesMax - 100), entrance);
-    expectRefusal(await writer.send(write(LIMITS.socketMessageBytesMax), entrance), { naming: "closed with 1009" });
+    await writer.must(write(LIMITS.socketMessageBytesMax - 100), transport);
+    expectRefusal(await writer.send(write(LIMITS.socketMessageBytesMax), transport), { naming: "closed with 1009" });
   }),
-  socketCallsMax: atEach(SOCKET_ENTRANCES, "thousands of writes at once", (entrance) => async ({ writer }) => {
+  socketCallsMax: atEach(SOCKET_TRANSPORTS, "thousands of writes at once", (transport) => async ({ writer }) => {
     const frames = times(3, () => times(1_000, () => post("/kv", { shop: "" })));
-    expect(await overtaken(await writer.socket(entrance), frames)).toBeLessThanOrEqual(LIMITS.socketCallsMax);
+    expect(await overtaken(await writer.socket(transport), frames)).toBeLessThanOrEqual(LIMITS.socketCallsMax);
   }),
-  socketCallsBytesMax: atEach(SOCKET_ENTRANCES, "large writes at once", (entrance) => async ({ writer }) => {
+  socketCallsBytesMax: atEach(SOCKET_TRANSPORTS, "large writes at once", (transport) => async ({ writer }) => {
     const size = 200 * KIB;
     const frames = times(100, () => [post("/kv", { shop: "x".repeat(size) })]);
-    expect(await overtaken(await writer.socket(entrance), frames)).toBeLessThan(LIMITS.socketCallsBytesMax / size + 2);
+    expect(await overtaken(await writer.socket(transport), frames)).toBeLessThan(LIMITS.socketCallsBytesMax / size + 2);
   }),
-  socketAuthBytesMax: atEach(SOCKET_ENTRANCES, "large messages without a valid token", (entrance) => async (target) => {
-    const socket = await target.impostor.socket(entrance);
-    const request = post("/txn", { compare: times(9_900, () => ({})) });
-    for (const { status } of await Promise.all(times(1_500, () => socket.send(request)))) {
-      // The socket can also run out of time or of room.
-      expect([401, 0]).toContain(status);
-    }
-    expectRefusal(await target.impostor.send(post("/kv", nameOf(LIMITS.socketAuthBytesMax)), entrance), {
-      status: 401,
-    });
-  }),
+  socketAuthBytesMax: atEach(
+    SOCKET_TRANSPORTS,
+    "large messages without a valid token",
+    (transport) => async (target) => {
+      const socket = await target.impostor.socket(transport);
+      const request = post("/txn", { compare: times(9_900, () => ({})) });
+      for (const { status } of await Promise.all(times(1_500, () => socket.send(request)))) {
+        // The socket can also run out of time or of room.
+        expect([401, 0]).toContain(status);
+      }
+      expectRefusal(await target.impostor.send(post("/kv", nameOf(LIMITS.socketAuthBytesMax)), transport), {
+        status: 401,
+      });
+    },
+  ),
   socketAuthMsMax: {
     "sockets that never show a valid token": async ({ impostor }) => {
-      const sockets = await Promise.all(SOCKET_ENTRANCES.map((entrance) => impostor.socket(entrance)));
+      const sockets = await Promise.all(SOCKET_TRANSPORTS.map((transport) => impostor.socket(transport)));
       for (const { closed } of sockets) expectRefusal(await closed, { naming: "closed with 1008" });
     },
   },

@@ -11,11 +11,11 @@ const admission = testsIn("wire/src/peers/admission");
 
 /** The limits that no single caller of the API can reach. */
 export const UNREACHABLE_LIMITS = {
-  // The share of one owner ends first.
+  // The quota of one owner ends first.
   leasesMax: ledger("all owners together are refused more"),
   lockClaimsMax: ledger("all owners together are refused more"),
   requestBytesMax: requestIds("ids without a number are refused beyond their limit"),
-  versionsMax: testsIn("store/test/shares")("at the total of versions, the largest owner makes room"),
+  versionsMax: testsIn("store/test/quotas")("at the total of versions, the largest owner makes room"),
   versionsBytesMax: versions("large values are limited by their size"),
 
   // A limit of requests or of accounts ends first.
@@ -33,7 +33,7 @@ export const UNREACHABLE_LIMITS = {
 
   // Sizes and times by which a node divides its own work.
   requestIdRetentionMs: testsIn("store/test/snapshot")("expired and retained requests are equal on a restored node"),
-  requestIdRetentionMsMin: testsIn("store/test/shares")("keeps the outcomes of its last minute"),
+  requestIdRetentionMsMin: testsIn("store/test/quotas")("keeps the outcomes of its last minute"),
   followerAbsenceMsMax: testsIn("server/src/features/watches/propagation")("a caller that has lost its connection"),
   cacheWatchesMax: cache("a token that reads many keys displaces only its own watches"),
   cacheIdleMs: cache("an idle watch is closed"),

@@ -15,23 +15,23 @@ export function hasCommitOf(release: Release): boolean {
   return spawnSync("git", ["cat-file", "-e", RELEASES[release]], { cwd: ROOT }).status === 0;
 }
 
-/** Builds `disterd` of a release in an empty folder, with the libraries of the present, and returns its path. */
-export function buildRelease(release: Release, folder: string): Promise<string> {
-  const archive = join(folder, "sources.tar");
+/** Builds `disterd` of a release in an empty directory, with the libraries of the present, and returns its path. */
+export function buildRelease(release: Release, directory: string): Promise<string> {
+  const archive = join(directory, "sources.tar");
   const paths = ["apps", "packages", "tsconfig.base.json"];
   execFileSync("git", ["archive", `--output=${archive}`, RELEASES[release], ...paths], { cwd: ROOT });
-  execFileSync("tar", ["-xf", "sources.tar"], { cwd: folder });
+  execFileSync("tar", ["-xf", "sources.tar"], { cwd: directory });
   const packages = ["apps", "packages"].flatMap((parent) =>
-    readdirSync(join(folder, parent)).map((name) => join(parent, name)),
+    readdirSync(join(directory, parent)).map((name) => join(parent, name)),
   );
   for (const path of packages) {
-    const { name } = JSON.parse(readFileSync(join(folder, path, "package.json"), "utf8"));
-    const link = join(folder, "node_modules", name);
+    const { name } = JSON.parse(readFileSync(join(directory, path, "package.json"), "utf8"));
+    const link = join(directory, "node_modules", name);
     mkdirSync(dirname(link), { recursive: true });
-    symlinkSync(join(folder, path), link, "junction");
+    symlinkSync(join(directory, path), link, "junction");
   }
   const nodePaths = packages.map((path) => join(ROOT, path, "node_modules"));
-  return rebuildDaemon(join(folder, "apps/daemon/dist"), { root: folder, nodePaths });
+  return rebuildDaemon(join(directory, "apps/daemon/dist"), { root: directory, nodePaths });
 }
 
 /** The state version of the planted release. */
@@ -65,16 +65,16 @@ const PLANTED: Readonly<Record<string, readonly [find: string, replace: string]>
   ],
 };
 
-/** Builds a next release in an empty folder: the present `disterd` with {@link PLANTED}. Returns its path. */
-export function buildPlantedRelease(folder: string): Promise<string> {
+/** Builds a next release in an empty directory: the present `disterd` with {@link PLANTED}. Returns its path. */
+export function buildPlantedRelease(directory: string): Promise<string> {
   const sources = new Map<string, string>();
   for (const [file, [find, replace]] of Object.entries(PLANTED)) {
     const parts = readFileSync(join(ROOT, file), "utf8").split(find);
     if (parts.length !== 2) throw new Error(`${file} has ${parts.length - 1} times the text to replace: ${find}`);
     sources.set(join(ROOT, file), parts.join(replace));
   }
-  copyFileSync(join(ROOT, "apps/daemon/package.json"), join(folder, "package.json"));
-  return rebuildDaemon(join(folder, "dist"), {
+  copyFileSync(join(ROOT, "apps/daemon/package.json"), join(directory, "package.json"));
+  return rebuildDaemon(join(directory, "dist"), {
     plugins: [
       {
         name: "planted",

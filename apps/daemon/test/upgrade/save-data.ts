@@ -1,4 +1,4 @@
-// Saves a data folder and a backup of the present state version, which every later release must read. Run by `pnpm fixtures:update`.
+// Saves a data directory and a backup of the present state version, which every later release must read. Run by `pnpm fixtures:update`.
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
@@ -17,15 +17,15 @@ import {
 import { offlineParts } from "../../src/offline/offline-parts.ts";
 import { VERSION } from "../../src/version.ts";
 import { SAMPLES, SECRET } from "./samples.ts";
-import { describeState, openSavedLog, SAVED_NODE, savedFolder } from "./saved-data.ts";
+import { describeState, openSavedLog, SAVED_NODE, savedDirectory } from "./saved-data.ts";
 
 const WALL_MS = 1_790_000_000_000;
 
 const parts = offlineParts();
-const saved = savedFolder(STATE_VERSION);
-const folder = join(saved, "data");
+const saved = savedDirectory(STATE_VERSION);
+const directory = join(saved, "data");
 rmSync(saved, { recursive: true, force: true });
-mkdirSync(folder, { recursive: true });
+mkdirSync(directory, { recursive: true });
 
 const { nodeId, clusterId, group } = SAVED_NODE;
 const address = { host: "127.0.0.1", ports: DEFAULT_PORTS };
@@ -34,9 +34,9 @@ const membership = membershipOf(
   STATE_VERSION,
 );
 const identity = { ...SAVED_NODE, accepted: { clusterId, membership }, logMade: true, agentKey: "0".repeat(32) };
-IdentityFile.make({ fileSystem: parts.fileSystem, folder, identity });
+IdentityFile.make({ fileSystem: parts.fileSystem, directory, identity });
 
-const store = await parts.openStore(join(folder, "state.db"));
+const store = await parts.openStore(join(directory, "state.db"));
 const entries: LogEntry[] = [
   { index: 1, term: 1, r: 0, kind: ENTRY_KIND.membership, payload: encodeMembership(membership) },
 ];
@@ -53,12 +53,12 @@ await writeFile(join(saved, "backup"), await backupOf(store));
 addEntry({ type: "kvSet", pairs: [["last", "in the log"]] });
 await store.close();
 
-const log = await openSavedLog(folder);
+const log = await openSavedLog(directory);
 await log.append({ entries });
 await log.append({ entries: [], hardState: { term: 1, vote: nodeId, commit: entries.length } });
 await log.close();
-for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" })) {
-  if (/^lock|\.lock$/.test(basename(name))) rmSync(join(folder, name));
+for (const name of readdirSync(directory, { recursive: true, encoding: "utf8" })) {
+  if (/^lock|\.lock$/.test(basename(name))) rmSync(join(directory, name));
 }
 
 function addEntry(command: Command): LogEntry {

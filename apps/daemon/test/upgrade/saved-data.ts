@@ -23,26 +23,26 @@ export const SUPPORTED_VERSIONS = Array.from(
   (_, at) => STATE_VERSION_MIN + at,
 );
 
-/** The folder with `data`, `backup`, and `state.json` of a state version. */
-export function savedFolder(stateVersion: number): string {
+/** The directory with `data`, `backup`, and `state.json` of a state version. */
+export function savedDirectory(stateVersion: number): string {
   return join(import.meta.dirname, "saved", String(stateVersion));
 }
 
 export function savedState(stateVersion: number): SavedState {
-  return JSON.parse(readFileSync(join(savedFolder(stateVersion), "state.json"), "utf8"));
+  return JSON.parse(readFileSync(join(savedDirectory(stateVersion), "state.json"), "utf8"));
 }
 
-/** Copies the data folder into a `SavePath`, and returns the copy. */
+/** Copies the data directory into a `SavePath`, and returns the copy. */
 export function copyData(stateVersion: number, savePath: string): string {
-  const folder = join(savePath, "dister.db");
-  cpSync(join(savedFolder(stateVersion), "data"), folder, { recursive: true });
-  return folder;
+  const directory = join(savePath, "dister.db");
+  cpSync(join(savedDirectory(stateVersion), "data"), directory, { recursive: true });
+  return directory;
 }
 
-/** Opens the log of a data folder, with files of a few kilobytes. */
-export function openSavedLog(folder: string): Promise<DiskLog> {
+/** Opens the log of a data directory, with files of a few kilobytes. */
+export function openSavedLog(directory: string): Promise<DiskLog> {
   const parts = offlineParts(undefined, { entriesPerFile: 16, preallocateBytes: 4_096 });
-  return parts.openLog(join(folder, "log"), SAVED_NODE);
+  return parts.openLog(join(directory, "log"), SAVED_NODE);
 }
 
 export function entriesUpTo(log: DiskLog, index: number): LogEntry[] {

@@ -13,7 +13,7 @@ export interface TokenRequest {
   readonly roles?: readonly string[];
   /** Milliseconds until the token expires; default: never. */
   readonly ttlMs?: number;
-  /** Overrides parts of the default share: the limits on what the owner with this name may store. */
+  /** Overrides parts of the default quota: the limits on what the owner with this name may store. */
   readonly share?: Partial<Amounts>;
 }
 
@@ -31,7 +31,7 @@ export interface TokensClient {
   /** Returns all tokens, without their secrets. */
   list(options?: CallOptions): Promise<TokenView[]>;
   /**
-   * Returns this client's token with all its access rules, and how much of its storage quota (its share) is used. The id is null
+   * Returns this client's token with all its access rules, and how much of its storage quota is used. The id is null
    * if the client has no token.
    */
   self(options?: CallOptions): Promise<OperationReply<"token.self">>;
@@ -61,7 +61,7 @@ export type OwnerHoldings = OperationReply<"owner.end">;
 /** Manages owners. An owner is the name of a token; the keys, instances, and leases created with the token belong to it. */
 export interface OwnersClient {
   /**
-   * Returns how much of its storage quota (its share) each owner uses, starting with the owner that is closest to a limit. Needs
+   * Returns how much of its storage quota each owner uses, starting with the owner that is closest to a limit. Needs
    * the right `observe`.
    */
   list(options?: CallOptions): Promise<readonly OwnerUsage[]>;

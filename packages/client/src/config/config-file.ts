@@ -14,11 +14,11 @@ export class ConfigFile {
   #saved: string | undefined;
   #isSaving = false;
 
-  constructor(core: Core, folder: string, key: string) {
+  constructor(core: Core, directory: string, key: string) {
     this.#core = core;
     this.#key = key;
     const name = (core.platform.fileNameOf ?? encodeURIComponent)(key);
-    this.#path = `${folder}/${name.slice(-NAME_CHARS_MAX)}.json`;
+    this.#path = `${directory}/${name.slice(-NAME_CHARS_MAX)}.json`;
   }
 
   /** Returns the saved value, or undefined if there is none. A read error is reported, not thrown. */

@@ -112,7 +112,7 @@ export function withFallback(
 async function replaceFile(path: string, text: string): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   assertPrivatePath(dirname(path));
-  // The temporary name is unique, because several processes may share the folder.
+  // The temporary name is unique, because several processes may share the directory.
   const temporary = `${path}.${randomUUID()}`;
   try {
     await writeFile(temporary, text, { flag: "wx", mode: 0o600, flush: true });

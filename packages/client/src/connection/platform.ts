@@ -35,7 +35,7 @@ export interface Platform {
   readFile(path: string, options?: { readonly isPrivate: boolean }): string;
   /** Returns a file name for any text, on a system where the result of `encodeURIComponent` is not always one. */
   readonly fileNameOf?: (text: string) => string;
-  /** Replaces a file atomically, and creates its folder. Only this user can read them. */
+  /** Replaces a file atomically, and creates its directory. Only this user can read them. */
   writeFile(path: string, text: string): Promise<void>;
   /** Returns the address of this machine on the route to a host, without sending to it; undefined without a route. */
   localAddress(host: string, isIpv4Only: boolean): Promise<string | undefined>;

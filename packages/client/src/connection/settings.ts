@@ -45,8 +45,8 @@ export interface ClientOptions {
   /** Replaces the fetch function of the platform for requests to the cluster. It must verify certificates itself. */
   readonly fetch?: typeof globalThis.fetch | undefined;
   /**
-   * Folder in which `config` saves the last good value of each key, for a start without the cluster; default: none. The values
-   * are not encrypted. Use a folder for only one cluster. A folder that other users can write is not used, and `onError` is told.
+   * Directory in which `config` saves the last good value of each key, for a start without the cluster; default: none. The values
+   * are not encrypted. Use a directory for only one cluster. A directory that other users can write is not used, and `onError` is told.
    */
   readonly cacheDir?: string | undefined;
   /** Receives the errors of work in the background, which continues. Default: a warning, once for each outage or problem. */

@@ -63,9 +63,9 @@ function start() {
 }
 
 async function confirmed() {
-  const scene = start();
-  await scene.reply(10);
-  return scene;
+  const scenario = start();
+  await scenario.reply(10);
+  return scenario;
 }
 
 test("changes cost no acknowledgment until a drain requests one, which is sent when the table has it", async () => {

@@ -63,7 +63,7 @@ test("a secret is sealed with the current key, for this service and this name", 
   const directory = await mkdtemp(join(tmpdir(), "dister-keys-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   await writeFile(join(directory, keyFileName("shop", keyIdOf(publicKey))), privateKey, { mode: 0o600 });
-  expect([await openVariables("shop", variables, { folders: [directory] }), warnings]).toEqual([
+  expect([await openVariables("shop", variables, { directories: [directory] }), warnings]).toEqual([
     { DB: "password" },
     [],
   ]);

@@ -7,14 +7,14 @@ import { findStateFiles, openState, readOrder, readState, statePath, writeOrder 
 
 const ORDER = { id: "later", version: version(2) };
 
-function temporaryFolder(): string {
+function temporaryDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), "dister-state-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   return directory;
 }
 
 test("the state files of an application are found in order, whatever its instances are named, and no other file", () => {
-  const directory = temporaryFolder();
+  const directory = temporaryDirectory();
   const names = [{ type: "api", name: "a+b/c.json" }, { type: "web", name: "b" }, { type: "web" }];
   const files = names.map((one) => ({
     service: "shop",
@@ -29,7 +29,7 @@ test("the state files of an application are found in order, whatever its instanc
 });
 
 test("an order lies beside its state, in a private directory, and only its own id removes it", async () => {
-  const path = join(temporaryFolder(), "new", "run", "shop.json+b.json");
+  const path = join(temporaryDirectory(), "new", "run", "shop.json+b.json");
   await writeOrder(path, ORDER);
   expect([readdirSync(dirname(path)), statSync(dirname(path)).mode & 0o777]).toEqual([["shop.json+b.rollback"], 0o700]);
   const { disk } = openState(path, () => {});
@@ -40,14 +40,14 @@ test("an order lies beside its state, in a private directory, and only its own i
 });
 
 test("nothing is written into a directory that others can write", async () => {
-  const directory = temporaryFolder();
+  const directory = temporaryDirectory();
   chmodSync(directory, 0o777);
   await expect(writeOrder(join(directory, "shop.json"), ORDER)).rejects.toThrow("every user can write");
   expect(readdirSync(directory)).toEqual([]);
 });
 
 test("a state is opened as it was saved, and only one that exists and cannot be read is worth a line in the log", () => {
-  const directory = temporaryFolder();
+  const directory = temporaryDirectory();
   const { log, lines } = surroundings();
   writeFileSync(join(directory, "saved.json"), '{"port":80}', { mode: 0o600 });
   mkdirSync(join(directory, "directory.json"), { mode: 0o700 });
@@ -60,14 +60,14 @@ test("a state is opened as it was saved, and only one that exists and cannot be 
 });
 
 test("an order that others can write is ignored", async () => {
-  const directory = temporaryFolder();
+  const directory = temporaryDirectory();
   await writeOrder(join(directory, "shop.json"), ORDER);
   chmodSync(directory, 0o777);
   expect(await readOrder(join(directory, "shop.json"))).toBeUndefined();
 });
 
 test("a state that cannot be written is reported in the log", async () => {
-  const directory = temporaryFolder();
+  const directory = temporaryDirectory();
   const { log, lines } = surroundings();
   const keeper = openState(join(directory, "shop.json"), log);
   chmodSync(directory, 0o777);

@@ -1,4 +1,4 @@
-// Scenes for `step` alone, with reports that no honest instance would write. test/deploy-scenarios.test.ts has the ordinary ones.
+// Scenarios for `step` alone, with reports that no honest instance would write. test/deploy-scenarios.test.ts has the ordinary ones.
 
 import { expect, test } from "vitest";
 import { instance } from "../../test/rollout-samples.ts";
@@ -12,7 +12,7 @@ const PROCESSES = { web: { command: "server" }, api: { command: "api" } };
 const VERSION = { ...NO_VERSION, runId: "new", settings: { processes: PROCESSES } };
 
 /** Plays a rollout in which each instance does at once what it is asked, unless `change` alters its report. */
-function scene(instances: RunningInstance[], settings: object = {}) {
+function scenario(instances: RunningInstance[], settings: object = {}) {
   let state = startState(
     rulesFor({ version: VERSION }, { soak: 10_000, hasVerification: false, ...settings }, instances),
     0,
@@ -42,7 +42,7 @@ const switched = ({ stages }: ReturnType<typeof step>) =>
   stages.filter((stage) => stage.step === "switch").map(({ instances }) => instances?.join());
 
 test("a step leaves the state before it unchanged", () => {
-  const play = scene([instance("vm1")]);
+  const play = scenario([instance("vm1")]);
   const before = play(5);
   const copy = structuredClone(before);
   play(60);
@@ -51,21 +51,21 @@ test("a step leaves the state before it unchanged", () => {
 
 test("the stages take their share of each process type, and spread it over the machines", () => {
   const web = ["a1", "a2", "b1", "b2", "c1"].map((name) => instance(name, { host: name[0] }));
-  const state = scene([...web, instance("api", { type: "api" })], { strategy: "rolling" as const })(60);
+  const state = scenario([...web, instance("api", { type: "api" })], { strategy: "rolling" as const })(60);
   expect([state.outcome?.status, switched(state)]).toEqual(["passed", ["a1,api", "b1,c1", "a2,b2"]]);
 });
 
 test("a soak takes its full time, and a long gap between two looks counts as one second", () => {
-  const play = scene([instance("vm1")], { strategy: "rolling" as const });
+  const play = scenario([instance("vm1")], { strategy: "rolling" as const });
   expect(play(10).outcome).toBeUndefined();
   expect(play(2).outcome?.status).toBe("passed");
-  const paused = scene([instance("vm1")], { strategy: "rolling" as const });
+  const paused = scenario([instance("vm1")], { strategy: "rolling" as const });
   paused(2);
   expect(paused(300, undefined, 60_000).outcome).toBeUndefined();
 });
 
 test("a report that no longer changes completes no soak, and its silence is taken off the soak", () => {
-  const play = scene([instance("vm1")], { strategy: "rolling" as const });
+  const play = scenario([instance("vm1")], { strategy: "rolling" as const });
   play(9);
   const silent = play(20, () => ({ beat: 9 }));
   expect([silent.outcome, silent.passedMs <= 8_500]).toEqual([undefined, true]);
@@ -74,7 +74,7 @@ test("a report that no longer changes completes no soak, and its silence is take
 
 test("an instance that copies another's start id cannot report success in its place", () => {
   const honest = instance("vm1");
-  const play = scene([honest, { ...instance("copy"), report: honest.report }], {
+  const play = scenario([honest, { ...instance("copy"), report: honest.report }], {
     strategy: "rolling" as const,
     stageTimeout: 20_000,
   });
@@ -84,20 +84,20 @@ test("an instance that copies another's start id cannot report success in its pl
 
 test("an instance that never reacts is left out, and one that fetches forever fails the rollout in the end", () => {
   const instances = [instance("vm1"), instance("rogue")];
-  const ignoring = scene(instances, { strategy: "rolling" as const })(60, (name) =>
+  const ignoring = scenario(instances, { strategy: "rolling" as const })(60, (name) =>
     name === "rogue" ? { id: "other" } : {},
   );
   expect(ignoring.outcome).toMatchObject({
     status: "passed",
     warnings: { 0: expect.stringContaining("skipped rogue") },
   });
-  const fetching = scene(instances);
+  const fetching = scenario(instances);
   expect(fetching(700, () => ({ step: undefined }), 1_000).outcome).toBeUndefined();
   expect(fetching(30, () => ({ step: undefined }), 1_000).outcome?.status).toBe("failed");
 });
 
 test("an instance whose port the cluster cannot reach does not pass", () => {
-  const { outcome } = scene([instance("vm1", { state: "critical" })], {
+  const { outcome } = scenario([instance("vm1", { state: "critical" })], {
     strategy: "rolling" as const,
     stageTimeout: 5_000,
   })(60);

@@ -1,14 +1,14 @@
 import { ManualClock, SeededRng } from "@dister/testing";
 import { NO_LOGGER, STATUS } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
-import { down, scene, settled, targetOf, up } from "../../test/scheduler-scene.ts";
+import { down, scenario, settled, targetOf, up } from "../../test/scheduler-scenario.ts";
 import { CheckScheduler } from "./check-scheduler.ts";
 
 const { alive, dead } = STATUS;
 
 describe("the times of checks", () => {
   test("a target is checked at the start and then at every interval, measured from start to start", async () => {
-    const { scheduler, started, advance } = scene();
+    const { scheduler, started, advance } = scenario();
     scheduler.update([targetOf("a")]);
     expect(started).toHaveLength(0);
     await advance(0);
@@ -21,7 +21,7 @@ describe("the times of checks", () => {
   });
 
   test("first checks are distributed over the interval or startSpreadMs, whichever is shorter", async () => {
-    const { scheduler, started, advance } = scene({ startSpreadMs: 2_000, answer: () => up });
+    const { scheduler, started, advance } = scenario({ startSpreadMs: 2_000, answer: () => up });
     const many = (prefix: string, intervalMs: number) =>
       Array.from({ length: 200 }, (_, n) => targetOf(prefix + n, { intervalMs }));
     scheduler.update([...many("short", 500), ...many("long", 86_400_000)]);
@@ -43,7 +43,7 @@ describe("the times of checks", () => {
   });
 
   test("a target never has two checks at once, and checks that are due meanwhile are skipped", async () => {
-    const { scheduler, started, advance } = scene();
+    const { scheduler, started, advance } = scenario();
     scheduler.update([targetOf("a", { timeoutMs: 10_000 })]);
     await advance(3_500);
     expect(started).toHaveLength(1);
@@ -54,7 +54,7 @@ describe("the times of checks", () => {
   });
 
   test("after a pause of the process, checks continue at their interval, and missed ones are skipped", async () => {
-    const { clock, scheduler, started, advance } = scene({ answer: () => up });
+    const { clock, scheduler, started, advance } = scenario({ answer: () => up });
     scheduler.update([targetOf("a")]);
     await advance(0);
     const timer = clock.setTimer.bind(clock);
@@ -76,7 +76,7 @@ describe("the times of checks", () => {
   });
 
   test("the number of simultaneous checks is limited, and waiting checks start in order", async () => {
-    const { scheduler, started, advance } = scene({ checksAtOnceMax: 4 });
+    const { scheduler, started, advance } = scenario({ checksAtOnceMax: 4 });
     // New targets get half of the slots.
     const keys = ["a", "b", "c", "d", "e"];
     scheduler.update(keys.map((key) => targetOf(key, { timeoutMs: 100_000, isProcess: true })));
@@ -97,7 +97,7 @@ describe("the times of checks", () => {
 describe("decisions", () => {
   test("a status is reported when consecutive results decide that the current one is wrong", async () => {
     const results = [down, up, down, down];
-    const { scheduler, decisions, advance } = scene({ answer: () => results.shift()! });
+    const { scheduler, decisions, advance } = scenario({ answer: () => results.shift()! });
     scheduler.update([targetOf("a", { definedIndex: 42 })]);
     await advance(0);
     await advance(1_000);
@@ -111,7 +111,7 @@ describe("decisions", () => {
     { failure: "refuses", isHanging: false, withinMs: 4_000 },
     { failure: "hangs", isHanging: true, withinMs: 6_000 },
   ])("with checks every 2 s, a target that $failure is dead within $withinMs ms", async ({ isHanging, withinMs }) => {
-    const { scheduler, started, decisions, advance } = scene(isHanging ? {} : { answer: () => down });
+    const { scheduler, started, decisions, advance } = scenario(isHanging ? {} : { answer: () => down });
     scheduler.update([targetOf("a", { intervalMs: 2_000, timeoutMs: 2_000, fall: 2 })]);
     await advance(0);
     // The worst case: the failure began just after a check, and so one interval before this one.
@@ -123,14 +123,14 @@ describe("decisions", () => {
   });
 
   test("results that match the current status are never reported", async () => {
-    const { scheduler, decisions, advance } = scene({ answer: ({ key }) => (key === "up" ? up : down) });
+    const { scheduler, decisions, advance } = scenario({ answer: ({ key }) => (key === "up" ? up : down) });
     scheduler.update([targetOf("up"), targetOf("down", { status: dead })]);
     for (let n = 0; n < 10; n++) await advance(1_000);
     expect(decisions).toEqual([]);
   });
 
   test("a decision is reported with every check until it is the current status", async () => {
-    const { scheduler, decisions, advance } = scene({ answer: () => up });
+    const { scheduler, decisions, advance } = scenario({ answer: () => up });
     scheduler.update([targetOf("a", { status: dead })]);
     await advance(0);
     await advance(1_000);
@@ -141,7 +141,7 @@ describe("decisions", () => {
   });
 
   test("a wrong status from another node is corrected by the next check", async () => {
-    const { scheduler, decisions, advance } = scene({ answer: () => up });
+    const { scheduler, decisions, advance } = scenario({ answer: () => up });
     scheduler.update([targetOf("a")]);
     await advance(0);
     scheduler.update([targetOf("a", { status: dead })]);
@@ -151,7 +151,7 @@ describe("decisions", () => {
   });
 
   test("a check that exceeds its timeout is aborted and counts as one failure", async () => {
-    const { scheduler, started, decisions, advance } = scene();
+    const { scheduler, started, decisions, advance } = scenario();
     scheduler.update([targetOf("a", { fall: 1 })]);
     await advance(399);
     expect(started[0]!.signal.aborted).toBe(false);
@@ -163,7 +163,7 @@ describe("decisions", () => {
   });
 
   test("the result of a check after its timeout does not count again", async () => {
-    const { scheduler, started, decisions, advance } = scene();
+    const { scheduler, started, decisions, advance } = scenario();
     scheduler.update([targetOf("a", { fall: 2 })]);
     await advance(400);
     await started[0]!.end(down);
@@ -171,7 +171,7 @@ describe("decisions", () => {
   });
 
   test("a prober that never ends keeps its slot, and its target fails at every interval", async () => {
-    const { scheduler, started, decisions, advance } = scene();
+    const { scheduler, started, decisions, advance } = scenario();
     scheduler.update([targetOf("a", { fall: 3 })]);
     await advance(1_000);
     expect(decisions).toEqual([]);
@@ -185,7 +185,7 @@ describe("decisions", () => {
   });
 
   test("a rejection of a prober counts as a failure and is logged, and the checks continue", async () => {
-    const { scheduler, started, decisions, errors, advance } = scene();
+    const { scheduler, started, decisions, errors, advance } = scenario();
     scheduler.update([targetOf("a", { fall: 1 })]);
     await advance(0);
     await started[0]!.fail(new Error("s3cret"));
@@ -225,7 +225,7 @@ describe("decisions", () => {
 
 describe("changes of the targets", () => {
   test("an unchanged target keeps its counters and its check times", async () => {
-    const { scheduler, started, decisions, advance } = scene({ answer: () => down });
+    const { scheduler, started, decisions, advance } = scenario({ answer: () => down });
     scheduler.update([targetOf("a")]);
     await advance(0);
     await advance(600);
@@ -242,7 +242,7 @@ describe("changes of the targets", () => {
     ["intervalMs", { intervalMs: 1_100 }],
     ["timeoutMs", { timeoutMs: 500 }],
   ])("a target with a new %s starts without the old counters and ignores the running check", async (_field, fields) => {
-    const { scheduler, started, decisions, advance } = scene();
+    const { scheduler, started, decisions, advance } = scenario();
     scheduler.update([targetOf("a")]);
     await advance(0);
     await started[0]!.end(down);
@@ -256,7 +256,7 @@ describe("changes of the targets", () => {
   });
 
   test("a new definition waits for the end of the old check", async () => {
-    const { scheduler, started, advance } = scene();
+    const { scheduler, started, advance } = scenario();
     scheduler.update([targetOf("a")]);
     await advance(0);
     scheduler.update([targetOf("a", { definedIndex: 2 })]);
@@ -267,7 +267,7 @@ describe("changes of the targets", () => {
   });
 
   test("a new definition fails if the old check never ends", async () => {
-    const { scheduler, decisions, advance } = scene();
+    const { scheduler, decisions, advance } = scenario();
     scheduler.update([targetOf("a")]);
     await advance(0);
     scheduler.update([]);
@@ -278,7 +278,7 @@ describe("changes of the targets", () => {
   });
 
   test("a removed target is aborted and not checked again, and its results are ignored", async () => {
-    const { clock, scheduler, started, decisions, advance } = scene();
+    const { clock, scheduler, started, decisions, advance } = scenario();
     scheduler.update([targetOf("a", { fall: 1 }), targetOf("b", { status: dead })]);
     await advance(0);
     scheduler.update([]);
@@ -293,7 +293,7 @@ describe("changes of the targets", () => {
   });
 
   test("a target that is removed while its check waits for a slot is not checked", async () => {
-    const { scheduler, started, advance } = scene({ checksAtOnceMax: 1 });
+    const { scheduler, started, advance } = scenario({ checksAtOnceMax: 1 });
     scheduler.update([targetOf("a"), targetOf("b")]);
     await advance(0);
     scheduler.update([targetOf("a")]);
@@ -311,7 +311,7 @@ describe("changes of the targets", () => {
     ["a fall of 0.5", targetOf("x", { fall: 0.5 }), "targets.1.fall"],
     ["a duplicate key", targetOf("ok"), "targets.1.key"],
   ])("X13 %s is refused with the name of the field, and the old list stays active", async (_what, target, field) => {
-    const { scheduler, started, advance } = scene({ answer: () => up });
+    const { scheduler, started, advance } = scenario({ answer: () => up });
     scheduler.update([targetOf("old")]);
     expect(() => scheduler.update([targetOf("ok"), target])).toThrow(field);
     await advance(0);
@@ -321,7 +321,7 @@ describe("changes of the targets", () => {
 
 describe("stop", () => {
   test("stop cancels all timers and probes, and nothing is reported afterwards", async () => {
-    const { clock, scheduler, started, decisions, advance } = scene({ checksAtOnceMax: 4 });
+    const { clock, scheduler, started, decisions, advance } = scenario({ checksAtOnceMax: 4 });
     scheduler.update(["a", "b", "c"].map((key) => targetOf(key, { fall: 1 })));
     await advance(0);
     scheduler.stop();
@@ -362,5 +362,5 @@ describe("stop", () => {
 });
 
 test.each([0, -1, 1.5, Number.NaN])("a limit of %s simultaneous checks is refused", (checksAtOnceMax) => {
-  expect(() => scene({ checksAtOnceMax })).toThrow("checksAtOnceMax");
+  expect(() => scenario({ checksAtOnceMax })).toThrow("checksAtOnceMax");
 });

@@ -26,7 +26,7 @@ export interface RealServer {
 export interface Recipe {
   /** Possible paths of its program; the last one that exists is used. */
   readonly program: readonly string[];
-  /** Runs once in a new folder, before the first start. */
+  /** Runs once in a new directory, before the first start. */
   readonly prepare?: (place: Place) => Promise<void> | void;
   readonly args: (place: Place) => readonly string[];
   /** Account for servers that refuse to run as root, if the tests run as root. */
@@ -37,9 +37,9 @@ export interface Recipe {
   readonly populate?: (place: Place) => Promise<unknown>;
 }
 
-/** Folder, port, and program of one server. */
+/** Directory, port, and program of one server. */
 export interface Place {
-  readonly folder: string;
+  readonly directory: string;
   readonly port: number;
   readonly program: string;
   /** Runs a program to its end with the account of the server. */
@@ -51,7 +51,7 @@ export function installed({ program }: Pick<Recipe, "program">): string | undefi
   return program.flatMap((pattern) => (existsSync(pattern) ? [pattern] : globSync(pattern).sort())).at(-1);
 }
 
-/** Starts a server in its own folder. */
+/** Starts a server in its own directory. */
 export async function startServer(recipe: Recipe): Promise<RealServer> {
   const program = installed(recipe)!;
   const account = process.getuid?.() === 0 ? recipe.user : undefined;
@@ -59,19 +59,22 @@ export async function startServer(recipe: Recipe): Promise<RealServer> {
     account === undefined
       ? [command, [...args]]
       : ["setpriv", ["--reuid", account, "--regid", account, "--clear-groups", command, ...args]];
-  const folder = mkdtempSync(join(tmpdir(), "dister-real-"));
-  if (account !== undefined) await run("chown", [account, folder]);
+  const directory = mkdtempSync(join(tmpdir(), "dister-real-"));
+  if (account !== undefined) await run("chown", [account, directory]);
   const place: Place = {
-    folder,
+    directory,
     port: (await reservePort()).port,
     program,
-    run: (command, ...args) => run(...under(command, args), { cwd: folder }),
+    run: (command, ...args) => run(...under(command, args), { cwd: directory }),
   };
   await recipe.prepare?.(place);
   let child: ChildProcess | undefined;
 
   const restart = async (): Promise<void> => {
-    const started = spawn(...under(program, recipe.args(place)), { cwd: folder, stdio: ["ignore", "ignore", "pipe"] });
+    const started = spawn(...under(program, recipe.args(place)), {
+      cwd: directory,
+      stdio: ["ignore", "ignore", "pipe"],
+    });
     let output = "";
     started.stderr!.on("data", (chunk: Buffer) => {
       output = (output + chunk.toString()).slice(-4_000);
@@ -97,7 +100,7 @@ export async function startServer(recipe: Recipe): Promise<RealServer> {
   };
   const end = async (): Promise<void> => {
     await kill();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   };
   try {
     await restart();

@@ -15,10 +15,10 @@ async function listening({ port }: Place): Promise<void> {
 const sqlText = (text: string): string => `'${text.replaceAll("\\", "\\\\").replaceAll("'", "''")}'`;
 
 /** Writes certificate and key to files that only the account of the server can read: `cert.pem` and `key.pem`. */
-async function certificateFiles({ folder, run }: Place): Promise<void> {
+async function certificateFiles({ directory, run }: Place): Promise<void> {
   for (const [name, pem] of Object.entries({ cert: CERTIFICATE, key: CERTIFICATE_KEY })) {
-    writeFileSync(`${folder}/${name}`, pem, { mode: 0o644 });
-    await run("install", "-m", "600", `${folder}/${name}`, `${folder}/${name}.pem`);
+    writeFileSync(`${directory}/${name}`, pem, { mode: 0o644 });
+    await run("install", "-m", "600", `${directory}/${name}`, `${directory}/${name}.pem`);
   }
 }
 
@@ -26,31 +26,32 @@ export const mariadb: Recipe = {
   program: ["/usr/sbin/mariadbd", "/usr/local/sbin/mariadbd"],
   user: "mysql",
   prepare: async (place) => {
-    const { folder, run } = place;
+    const { directory, run } = place;
     await certificateFiles(place);
     await run(
       "mariadb-install-db",
       "--no-defaults",
-      `--datadir=${folder}/data`,
+      `--datadir=${directory}/data`,
       "--auth-root-authentication-method=normal",
       "--skip-test-db",
     );
   },
-  args: ({ folder, port }) => [
+  args: ({ directory, port }) => [
     "--no-defaults",
-    `--datadir=${folder}/data`,
-    `--socket=${folder}/socket`,
-    `--pid-file=${folder}/pid`,
+    `--datadir=${directory}/data`,
+    `--socket=${directory}/socket`,
+    `--pid-file=${directory}/pid`,
     "--bind-address=127.0.0.1",
     `--port=${port}`,
-    `--ssl-cert=${folder}/cert.pem`,
-    `--ssl-key=${folder}/key.pem`,
+    `--ssl-cert=${directory}/cert.pem`,
+    `--ssl-key=${directory}/key.pem`,
     "--skip-log-bin",
     "--innodb-buffer-pool-size=16M",
     "--innodb-flush-log-at-trx-commit=0",
   ],
-  ready: ({ folder, run }) => run("mariadb-admin", "--no-defaults", `--socket=${folder}/socket`, "-uroot", "ping"),
-  populate: ({ folder, run }) => {
+  ready: ({ directory, run }) =>
+    run("mariadb-admin", "--no-defaults", `--socket=${directory}/socket`, "-uroot", "ping"),
+  populate: ({ directory, run }) => {
     const { user, pass, database } = LOGIN;
     const sql = `create database ${database}; create user '${user}'@'%' identified by ${sqlText(pass)};
       grant select on ${database}.* to '${user}'@'%'`;
@@ -58,7 +59,7 @@ export const mariadb: Recipe = {
       "mariadb",
       "--no-defaults",
       "--default-character-set=utf8mb4",
-      `--socket=${folder}/socket`,
+      `--socket=${directory}/socket`,
       "-uroot",
       "-e",
       sql,
@@ -70,13 +71,13 @@ export const postgres: Recipe = {
   program: ["/usr/lib/postgresql/*/bin/postgres", "/usr/local/pgsql/bin/postgres"],
   user: "postgres",
   prepare: async (place) => {
-    const { folder, program, run } = place;
+    const { directory, program, run } = place;
     await certificateFiles(place);
     const initdb = join(dirname(program), "initdb");
     await run(
       initdb,
       "-D",
-      `${folder}/data`,
+      `${directory}/data`,
       "-A",
       "scram-sha-256",
       "-U",
@@ -86,29 +87,32 @@ export const postgres: Recipe = {
       "-E",
       "UTF8",
       "--locale=C",
-      `--pwfile=${ownerPassword(folder)}`,
+      `--pwfile=${ownerPassword(directory)}`,
     );
-    writeFileSync(`${folder}/data/pg_hba.conf`, "local all owner trust\nhost all all 127.0.0.1/32 scram-sha-256\n");
+    writeFileSync(`${directory}/data/pg_hba.conf`, "local all owner trust\nhost all all 127.0.0.1/32 scram-sha-256\n");
   },
-  args: ({ folder, port }) => [
+  args: ({ directory, port }) => [
     "-D",
-    `${folder}/data`,
+    `${directory}/data`,
     "-h",
     "127.0.0.1",
     "-p",
     `${port}`,
     "-k",
-    folder,
+    directory,
     "-F",
-    ...["shared_buffers=8MB", "ssl=on", `ssl_cert_file=${folder}/cert.pem`, `ssl_key_file=${folder}/key.pem`].flatMap(
-      (setting) => ["-c", setting],
-    ),
+    ...[
+      "shared_buffers=8MB",
+      "ssl=on",
+      `ssl_cert_file=${directory}/cert.pem`,
+      `ssl_key_file=${directory}/key.pem`,
+    ].flatMap((setting) => ["-c", setting]),
   ],
-  ready: ({ folder, port, program, run }) =>
-    run(join(dirname(program), "pg_isready"), "-q", "-h", folder, "-p", `${port}`),
-  populate: async ({ folder, port, program, run }) => {
+  ready: ({ directory, port, program, run }) =>
+    run(join(dirname(program), "pg_isready"), "-q", "-h", directory, "-p", `${port}`),
+  populate: async ({ directory, port, program, run }) => {
     const psql = (sql: string) =>
-      run(join(dirname(program), "psql"), "-h", folder, "-p", `${port}`, "-U", "owner", "-d", "postgres", "-c", sql);
+      run(join(dirname(program), "psql"), "-h", directory, "-p", `${port}`, "-U", "owner", "-d", "postgres", "-c", sql);
     await psql(`create role ${LOGIN.user} login password E${sqlText(LOGIN.pass)}`);
     await psql(`create database ${LOGIN.database}`);
   },
@@ -119,9 +123,9 @@ export function pgbouncer(behind: number): Recipe {
   return {
     program: ["/usr/sbin/pgbouncer", "/usr/local/bin/pgbouncer"],
     user: "postgres",
-    prepare: ({ folder, port }) => {
+    prepare: ({ directory, port }) => {
       const { user, pass, database } = LOGIN;
-      writeFileSync(join(folder, "users"), `"${user}" "${pass}"\n`);
+      writeFileSync(join(directory, "users"), `"${user}" "${pass}"\n`);
       const lines = [
         "[databases]",
         `${database} = host=127.0.0.1 port=${behind}`,
@@ -130,20 +134,20 @@ export function pgbouncer(behind: number): Recipe {
         `listen_port = ${port}`,
         "unix_socket_dir =",
         "auth_type = scram-sha-256",
-        `auth_file = ${folder}/users`,
+        `auth_file = ${directory}/users`,
         // Seconds; the default is 15.
         "server_login_retry = 0.1",
         "query_wait_timeout = 1",
       ];
-      writeFileSync(join(folder, "pgbouncer.ini"), `${lines.join("\n")}\n`);
+      writeFileSync(join(directory, "pgbouncer.ini"), `${lines.join("\n")}\n`);
     },
-    args: ({ folder }) => [join(folder, "pgbouncer.ini")],
+    args: ({ directory }) => [join(directory, "pgbouncer.ini")],
     ready: listening,
   };
 }
 
-function ownerPassword(folder: string): string {
-  const file = join(folder, "owner");
+function ownerPassword(directory: string): string {
+  const file = join(directory, "owner");
   writeFileSync(file, "owner\n");
   chmodSync(file, 0o644);
   return file;
@@ -151,27 +155,27 @@ function ownerPassword(folder: string): string {
 
 export const redis: Recipe = {
   program: ["/usr/bin/redis-server", "/usr/local/bin/redis-server"],
-  prepare: ({ folder }) => {
+  prepare: ({ directory }) => {
     const { user, pass } = LOGIN;
     const rules = [
       `user default on ${JSON.stringify(`>${pass}`)} ~* +@all`,
       `user ${user} on ${JSON.stringify(`>${pass}`)} +ping`,
     ];
-    writeFileSync(join(folder, "redis.conf"), `save ""\nappendonly no\nbind 127.0.0.1\n${rules.join("\n")}\n`);
+    writeFileSync(join(directory, "redis.conf"), `save ""\nappendonly no\nbind 127.0.0.1\n${rules.join("\n")}\n`);
   },
-  args: ({ folder, port }) => [join(folder, "redis.conf"), "--port", `${port}`, "--dir", folder],
+  args: ({ directory, port }) => [join(directory, "redis.conf"), "--port", `${port}`, "--dir", directory],
   ready: listening,
 };
 
 export const nginx: Recipe = {
   program: ["/usr/sbin/nginx", "/usr/local/sbin/nginx"],
-  prepare: ({ folder, port }) => {
+  prepare: ({ directory, port }) => {
     const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(
-      (kind) => `${kind}_temp_path ${folder}/${kind};`,
+      (kind) => `${kind}_temp_path ${directory}/${kind};`,
     );
     writeFileSync(
-      join(folder, "nginx.conf"),
-      `daemon off; master_process off; pid ${folder}/pid; error_log ${folder}/error.log;
+      join(directory, "nginx.conf"),
+      `daemon off; master_process off; pid ${directory}/pid; error_log ${directory}/error.log;
       events {}
       http { access_log off; ${temporary.join(" ")}
         server { listen 127.0.0.1:${port};
@@ -181,7 +185,7 @@ export const nginx: Recipe = {
         } }`,
     );
   },
-  args: ({ folder }) => ["-c", join(folder, "nginx.conf"), "-p", folder],
+  args: ({ directory }) => ["-c", join(directory, "nginx.conf"), "-p", directory],
   ready: listening,
 };
 
@@ -189,7 +193,7 @@ export const nginx: Recipe = {
 export function haproxy(backends: readonly number[]): Recipe {
   return {
     program: ["/usr/sbin/haproxy", "/usr/local/sbin/haproxy"],
-    prepare: ({ folder, port }) => {
+    prepare: ({ directory, port }) => {
       const lines = [
         "defaults",
         "  mode http",
@@ -205,9 +209,9 @@ export function haproxy(backends: readonly number[]): Recipe {
         "  default-server check inter 100ms fall 1 rise 1",
         ...backends.map((backend, i) => `  server s${i} 127.0.0.1:${backend}`),
       ];
-      writeFileSync(join(folder, "haproxy.cfg"), `${lines.join("\n")}\n`);
+      writeFileSync(join(directory, "haproxy.cfg"), `${lines.join("\n")}\n`);
     },
-    args: ({ folder }) => ["-db", "-f", join(folder, "haproxy.cfg")],
+    args: ({ directory }) => ["-db", "-f", join(directory, "haproxy.cfg")],
     ready: listening,
   };
 }

@@ -9,7 +9,7 @@ import { type DumpedFile, type DumpedState, dumpFile, dumpState } from "./dump.t
 /** Exit codes: intact, damaged, or a wrong command or path. */
 const EXIT = { intact: 0, damaged: 1, unusable: 2 } as const;
 
-const USAGE = `usage: dister-logdump [--json] <file.dlog | state | folder>
+const USAGE = `usage: dister-logdump [--json] <file.dlog | state | directory>
 Prints the records of a log and the copy of its hard state. Changes nothing.
 exit codes: 0 intact, 1 damaged, 2 unreadable`;
 

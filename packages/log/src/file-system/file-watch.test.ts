@@ -5,19 +5,19 @@ import { ManualClock } from "@dister/testing";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { FileWatch } from "./file-watch.ts";
 
-let folder: string;
+let directory: string;
 let clock: ManualClock;
 let lost: string[];
 let version: number | undefined;
 let watch: FileWatch;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "dister-watch-"));
+  directory = mkdtempSync(join(tmpdir(), "dister-watch-"));
   clock = new ManualClock();
   lost = [];
   version = 0;
-  for (const name of ["a", "b"]) writeFileSync(join(folder, name), "");
-  watch = await FileWatch.start([join(folder, "a"), join(folder, "b")], {
+  for (const name of ["a", "b"]) writeFileSync(join(directory, name), "");
+  watch = await FileWatch.start([join(directory, "a"), join(directory, "b")], {
     clock,
     version: () => version,
     onLost: (error) => void lost.push(error.message),
@@ -25,7 +25,7 @@ beforeEach(async () => {
 });
 afterEach(() => {
   watch.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 async function nextCheck(): Promise<void> {
@@ -34,12 +34,12 @@ async function nextCheck(): Promise<void> {
 }
 
 const replace = (name: string): void => {
-  writeFileSync(join(folder, "new"), "");
-  renameSync(join(folder, "new"), join(folder, name));
+  writeFileSync(join(directory, "new"), "");
+  renameSync(join(directory, "new"), join(directory, name));
 };
 
 it("writing a file is not reported", async () => {
-  writeFileSync(join(folder, "a"), "more");
+  writeFileSync(join(directory, "a"), "more");
   await nextCheck();
   expect(lost).toEqual([]);
 });
@@ -47,7 +47,7 @@ it("writing a file is not reported", async () => {
 it("the removal or replacement of a file is reported once, within a second", async () => {
   replace("b");
   await nextCheck();
-  expect(lost).toEqual([`${join(folder, "b")} was removed or replaced while in use`]);
+  expect(lost).toEqual([`${join(directory, "b")} was removed or replaced while in use`]);
   expect(clock.pending).toBe(0);
 });
 
@@ -65,7 +65,7 @@ it("a file that the node replaces itself is not reported, however long that take
 
 it("nothing is reported after the watch is closed", async () => {
   watch.close();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
   clock.advance(5_000);
   expect([lost, clock.pending]).toEqual([[], 0]);
 });

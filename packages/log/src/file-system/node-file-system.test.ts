@@ -6,24 +6,24 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { NodeFileSystem } from "./node-file-system.ts";
 
 const fileSystem = new NodeFileSystem();
-let folder = "";
+let directory = "";
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "dister-files-"));
+  directory = mkdtempSync(join(tmpdir(), "dister-files-"));
 });
 
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 describe("NodeFileSystem", () => {
-  test("only the owner can read files and folders", () => {
-    fileSystem.makeDirectory(join(folder, "a", "b"));
-    fileSystem.open(join(folder, "f"), "create").close();
-    for (const name of ["a", join("a", "b")]) expect(statSync(join(folder, name)).mode & 0o777).toBe(0o700);
-    expect(statSync(join(folder, "f")).mode & 0o777).toBe(0o600);
+  test("only the owner can read files and directories", () => {
+    fileSystem.makeDirectory(join(directory, "a", "b"));
+    fileSystem.open(join(directory, "f"), "create").close();
+    for (const name of ["a", join("a", "b")]) expect(statSync(join(directory, name)).mode & 0o777).toBe(0o700);
+    expect(statSync(join(directory, "f")).mode & 0o777).toBe(0o600);
   });
 
   test("a write of more buffers than one system call accepts is complete", () => {
-    const file = fileSystem.open(join(folder, "f"), "create");
+    const file = fileSystem.open(join(directory, "f"), "create");
     const buffers = Array.from({ length: 2500 }, (_, at) => Uint8Array.of(at % 256, 7));
     file.writeAt(buffers, 3);
     const target = new Uint8Array(5003);
@@ -41,7 +41,7 @@ describe("NodeFileSystem", () => {
   test("a durable writer reports a failed write and a failed sync, and continues", async () => {
     const writer = fileSystem.background.durableWriter();
     const files = [fileSystem.open("/dev/full", "write"), fileSystem.open("/dev/null", "write")] as const;
-    const file = fileSystem.open(join(folder, "f"), "create");
+    const file = fileSystem.open(join(directory, "f"), "create");
     const parts = [[0, Uint8Array.of(1)]] as const;
     await expect(writer.write(files[0], parts)).rejects.toMatchObject({ code: "DISTER_ERR_DISK_FULL" });
     // It takes every write, and cannot be synced.
@@ -54,18 +54,18 @@ describe("NodeFileSystem", () => {
   });
 
   test("an error has the operation, the path, and the system error code", () => {
-    const path = join(folder, "missing");
+    const path = join(directory, "missing");
     expect(codeOf(() => fileSystem.open(path, "read"))).toBe("DISTER_ERR_DISK");
     expect(() => fileSystem.open(path, "read")).toThrow(`open of ${path} failed: ENOENT`);
     expect(codeOf(() => fileSystem.list(path))).toBe("DISTER_ERR_DISK");
-    expect(codeOf(() => fileSystem.rename(path, join(folder, "x")))).toBe("DISTER_ERR_DISK");
+    expect(codeOf(() => fileSystem.rename(path, join(directory, "x")))).toBe("DISTER_ERR_DISK");
   });
 
   test("a closed file rejects every operation and never uses its descriptor again", async () => {
-    const file = fileSystem.open(join(folder, "f"), "create");
+    const file = fileSystem.open(join(directory, "f"), "create");
     file.close();
     file.close();
-    const other = fileSystem.open(join(folder, "g"), "create");
+    const other = fileSystem.open(join(directory, "g"), "create");
     expect(codeOf(() => file.writeAt([Uint8Array.of(1)], 0))).toBe("DISTER_ERR_DISK");
     await expect(file.datasync()).rejects.toThrow("the file is closed");
     expect(other.size()).toBe(0);

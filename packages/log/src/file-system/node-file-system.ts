@@ -38,7 +38,7 @@ import { takeLock } from "./process-lock.ts";
 import { WriteThread } from "./write-thread.ts";
 
 const FILE_MODE = 0o600;
-const FOLDER_MODE = 0o700;
+const DIRECTORY_MODE = 0o700;
 const FLAGS = { create: "wx+", write: "r+", read: "r" } as const;
 
 const openAsync = promisify(open);
@@ -86,7 +86,7 @@ export class NodeFileSystem implements FileSystem {
   }
 
   makeDirectory(path: string): void {
-    attempt("makeDirectory", path, () => mkdirSync(path, { recursive: true, mode: FOLDER_MODE }));
+    attempt("makeDirectory", path, () => mkdirSync(path, { recursive: true, mode: DIRECTORY_MODE }));
   }
 
   list(path: string): string[] {

@@ -8,15 +8,15 @@ import { isDisterError } from "@dister/types/internal";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { takeLock } from "./process-lock.ts";
 
-let folder = "";
+let directory = "";
 let path = "";
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "dister-lock-"));
-  path = join(folder, "lock");
+  directory = mkdtempSync(join(tmpdir(), "dister-lock-"));
+  path = join(directory, "lock");
 });
 
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 function ownerOf(run: () => unknown): unknown {
   try {
@@ -31,9 +31,9 @@ describe("takeLock", () => {
   test("a locked file is rejected with the process id of its owner, and removed on release", () => {
     const release = takeLock(path);
     expect(ownerOf(() => takeLock(path))).toBe(process.pid);
-    expect(readdirSync(folder)).toEqual(["lock"]);
+    expect(readdirSync(directory)).toEqual(["lock"]);
     release();
-    expect(readdirSync(folder)).toEqual([]);
+    expect(readdirSync(directory)).toEqual([]);
     takeLock(path)();
   });
 
@@ -61,7 +61,7 @@ describe("takeLock", () => {
     for (const stale of [`${pid} 1 ${boot}\n`, `${pid} ${start} another-boot\n`, "", "nonsense\n"]) {
       writeFileSync(path, stale);
       takeLock(path)();
-      expect(readdirSync(folder)).toEqual([]);
+      expect(readdirSync(directory)).toEqual([]);
     }
   });
 
@@ -69,7 +69,7 @@ describe("takeLock", () => {
     writeFileSync(path, "999999999 1 another-boot\n");
     writeFileSync(`${path}.takeover`, "999999998 1 another-boot\n");
     takeLock(path)();
-    expect(readdirSync(folder)).toEqual([]);
+    expect(readdirSync(directory)).toEqual([]);
   });
 
   test("a takeover in progress blocks a second one", () => {

@@ -35,7 +35,7 @@ export class StateFile {
   #pendingWrite: Promise<void> | undefined;
 
   /**
-   * Reads the file of a folder without changing it.
+   * Reads the file of a directory without changing it.
    * @throws DisterError `DISTER_ERR_IDENTITY` for the file of another node, `DISTER_ERR_NEWER`.
    */
   constructor({ fileSystem, directory, identity }: LogContext) {

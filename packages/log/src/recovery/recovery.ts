@@ -34,7 +34,7 @@ export interface RecoveredLog {
 }
 
 /**
- * Recovers the log in a folder, or creates a new log. Recovery can be repeated after a crash at any step: the next start finds
+ * Recovers the log in a directory, or creates a new log. Recovery can be repeated after a crash at any step: the next start finds
  * the remaining obsolete files by the same rules, or in the state file.
  * @throws DisterError `DISTER_ERR_LOG_CORRUPT`, in which case nothing was changed; `DISTER_ERR_IDENTITY` for the log of another
  * node.

@@ -26,9 +26,9 @@ export interface LogComponents {
   readonly logger?: Logger;
 }
 
-/** Folder, owner, and tuning of a log. */
+/** Directory, owner, and tuning of a log. */
 export interface LogOptions extends Partial<LogTuning> {
-  /** Folder for this log only; created if it is missing. */
+  /** Directory for this log only; created if it is missing. */
   readonly directory: string;
   /**
    * The node that owns the log. It is written into every file, and checked at the next start: the node id and the group must
@@ -41,7 +41,7 @@ const NO_IDENTITY: LogIdentity = Object.freeze({ group: "", nodeId: "00000000000
 const FILE_SYSTEM_METHODS = ["makeDirectory", "list", "exists", "open", "remove", "rename", "syncDirectory", "lock"];
 
 /**
- * Opens or creates the log in a folder, and removes a torn last batch. If entries that may have been acknowledged are damaged,
+ * Opens or creates the log in a directory, and removes a torn last batch. If entries that may have been acknowledged are damaged,
  * the log is truncated before them and marked as damaged, and the damaged files are kept as backups.
  * @returns the log; its `recovery` describes what was found.
  * @throws DisterError `DISTER_ERR_LOCKED` if it is already open, here or in another process;

@@ -111,7 +111,7 @@ export function releaseProblem(name: string): string | undefined {
 }
 
 /** Returns what `$RELEASE` stands for in a path. A slash becomes a tilde, which no release and no Git tag contains. */
-export function releaseFolderName(release: string): string {
+export function releaseDirectoryName(release: string): string {
   return release.replaceAll("/", "~");
 }
 

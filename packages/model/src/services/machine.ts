@@ -97,7 +97,7 @@ export function joinConflict(
   }
   if (agent !== claim.agent || !(isHeld || claim.isCopy) || isSameAgent(claim, machine)) return undefined;
   return (
-    `this node has a copy of the data folder of ${name}, which runs at ${address}. Run dister leave --force, ` +
+    `this node has a copy of the data directory of ${name}, which runs at ${address}. Run dister leave --force, ` +
     "and join under another name; without dister join, run dister node reset, and set another Name. If it is meant to replace the other one, stop that node and restart this one"
   );
 }
@@ -108,7 +108,7 @@ function isSameAgent({ place, aliases, address, knownAddress }: AgentClaim, mach
   // The boot id has changed. If an address is still the same, this is a reboot, because two running machines cannot share an
   // address.
   if (place.boot !== machine.place.boot) return aliases.some((alias) => machine.aliases.includes(alias));
-  // A clone of a running machine has even the same folder and boot id. Only one of the two may change the address, or they would
+  // A clone of a running machine has even the same directory and boot id. Only one of the two may change the address, or they would
   // keep overwriting each other.
   return address === machine.address || (knownAddress ?? machine.address) === machine.address;
 }

@@ -122,7 +122,7 @@ export function isLastResort({
 /**
  * An instance that has stopped reporting is still offered to callers for a while, if no other instance is available. Returns
  * whether that time is over.
- * @param nowMs - log time, in milliseconds since the cluster was founded.
+ * @param nowMs - log time, in milliseconds since the cluster was bootstrapped.
  */
 export function isLastResortOver({ lastResortUntilMs }: ServiceInstance, nowMs: number): boolean {
   return lastResortUntilMs !== undefined && lastResortUntilMs <= nowMs;
@@ -220,7 +220,7 @@ export function isProtectionOver(service: Service, settings: Protection, nowMs: 
 /**
  * Whether an instance is to be removed, because it has been critical for as long as the setting `forget` allows. An instance in
  * maintenance is never removed, and one that an operator has drained stays for at least {@link MODE_KEPT_MS}.
- * `nowMs` is the log time, in milliseconds since the cluster was founded.
+ * `nowMs` is the log time, in milliseconds since the cluster was bootstrapped.
  */
 export function isForgotten(
   instance: ServiceInstance,

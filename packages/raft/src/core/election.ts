@@ -122,7 +122,7 @@ function becomeLeader(s: CoreState): void {
   s.quorumDeadlineMs = s.nowMs + electionTimeoutMs;
   s.heartbeatDeadlineMs = s.nowMs + heartbeatMs;
   s.transfer = null;
-  logFoundingVersion(s);
+  logBootstrapVersion(s);
   // A leader commits entries of earlier terms only through an entry of its own term (Raft §5.4.2), so it appends one.
   s.termStart = s.log.lastIndex + 1;
   s.log.append([
@@ -134,10 +134,10 @@ function becomeLeader(s: CoreState): void {
 }
 
 /**
- * Writes the founding membership as the first log entry if the cluster is founded with a state version above 1. The state machine
+ * Writes the bootstrap membership as the first log entry if the cluster is bootstrapped with a state version above 1. The state machine
  * learns its state version only from log entries.
  */
-function logFoundingVersion(s: CoreState): void {
+function logBootstrapVersion(s: CoreState): void {
   const { current } = s.configurations;
   if (s.log.lastIndex > 0 || stateVersionOf(current) === 1) return;
   const payload = encodeMembership(current);

@@ -27,13 +27,13 @@ export const checkKnownCluster = accepts.having({
 export const checkOpenParts = accepts.fields({
   fileSystem: CONTRACT_CHECKS.fileSystem,
   rng: optional(CONTRACT_CHECKS.rng),
-  folder: checkString,
+  directory: checkString,
   group: checkString,
 });
 
 export const checkMakeParts = accepts.fields({
   fileSystem: CONTRACT_CHECKS.fileSystem,
-  folder: checkString,
+  directory: checkString,
   identity: accepts.having({
     nodeId: checkHexId,
     group: checkString,

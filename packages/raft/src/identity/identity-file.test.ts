@@ -9,17 +9,17 @@ import {
   ROLE,
 } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
-import { type FoundingProposal, IdentityFile } from "./identity-file.ts";
+import { type BootstrapProposal, IdentityFile } from "./identity-file.ts";
 
-const FOLDER = "/dister.db";
-const PATH = `${FOLDER}/identity.json`;
+const DIRECTORY = "/dister.db";
+const PATH = `${DIRECTORY}/identity.json`;
 const CLUSTER = "1111111111111111";
 
 function open(fileSystem: FileSystem, seed = 1, group = "g"): IdentityFile {
-  return IdentityFile.open({ fileSystem, rng: new SeededRng(seed), folder: FOLDER, group });
+  return IdentityFile.open({ fileSystem, rng: new SeededRng(seed), directory: DIRECTORY, group });
 }
 
-function proposal(clusterId: string, ...ids: string[]): FoundingProposal {
+function proposal(clusterId: string, ...ids: string[]): BootstrapProposal {
   const address = { host: "127.0.0.1", ports: DEFAULT_PORTS };
   const members = ids.map((id) => ({ id, name: id, role: ROLE.server, voter: true, address }));
   return { clusterId, membership: membershipOf(members) };
@@ -53,7 +53,7 @@ describe("IdentityFile", () => {
     expect(await codeOf(() => open(fileSystem, 1, "other"))).toBe("DISTER_ERR_IDENTITY");
   });
 
-  it("a node accepts only one founding proposal, even after a power loss", async () => {
+  it("a node accepts only one bootstrap proposal, even after a power loss", async () => {
     const fileSystem = new MemoryFileSystem();
     const identity = open(fileSystem);
     const accepted = proposal(CLUSTER, identity.current.nodeId);
@@ -78,7 +78,7 @@ describe("IdentityFile", () => {
     expect(identity.current.accepted?.clusterId).toBe(CLUSTER);
   });
 
-  it("a node in a cluster accepts no founding proposal", async () => {
+  it("a node in a cluster accepts no bootstrap proposal", async () => {
     const identity = open(new MemoryFileSystem());
     await identity.setCluster(CLUSTER);
     expect(await codeOf(() => identity.accept(proposal(CLUSTER, identity.current.nodeId)))).toBe("DISTER_ERR_FOUNDING");
@@ -95,19 +95,19 @@ describe("IdentityFile", () => {
     expect(open(fileSystem).current.clusterId).toBe(CLUSTER);
   });
 
-  it("only a founder has the founding membership", async () => {
-    const founder = open(new MemoryFileSystem());
-    expect(founder.foundingMembership).toEqual(NO_MEMBERSHIP);
-    const accepted = proposal(CLUSTER, founder.current.nodeId);
-    await founder.accept(accepted);
-    expect(founder.foundingMembership).toEqual(NO_MEMBERSHIP);
-    await founder.setCluster(CLUSTER);
-    expect(founder.foundingMembership).toEqual(accepted.membership);
+  it("only an initial member has the bootstrap membership", async () => {
+    const initialMember = open(new MemoryFileSystem());
+    expect(initialMember.bootstrapMembership).toEqual(NO_MEMBERSHIP);
+    const accepted = proposal(CLUSTER, initialMember.current.nodeId);
+    await initialMember.accept(accepted);
+    expect(initialMember.bootstrapMembership).toEqual(NO_MEMBERSHIP);
+    await initialMember.setCluster(CLUSTER);
+    expect(initialMember.bootstrapMembership).toEqual(accepted.membership);
 
     const elsewhere = open(new MemoryFileSystem());
     await elsewhere.accept(accepted);
     await elsewhere.setCluster("2222222222222222");
-    expect(elsewhere.foundingMembership).toEqual(NO_MEMBERSHIP);
+    expect(elsewhere.bootstrapMembership).toEqual(NO_MEMBERSHIP);
   });
 
   it("the mark of a created log survives a power loss", async () => {
@@ -159,7 +159,7 @@ describe("power loss while the identity is written", () => {
     expect(points).toBeGreaterThan(8);
   });
 
-  it("a power loss during the first start leaves a usable folder", () => {
+  it("a power loss during the first start leaves a usable directory", () => {
     let points = 0;
     for (const kept of [true, false]) {
       for (let operations = 1; ; operations++, points++) {

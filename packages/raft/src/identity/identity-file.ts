@@ -24,13 +24,13 @@ import { TaskQueue } from "../task-queue.ts";
 import { checkKnownCluster, checkMakeParts, checkOpenParts, checkProposal } from "./identity-arguments.ts";
 
 /** A proposal to create a new cluster, with its id and its initial members. */
-export interface FoundingProposal {
+export interface BootstrapProposal {
   readonly clusterId: ClusterId;
   readonly membership: Membership;
 }
 
 /**
- * The permanent identity of a node, and the founding proposal that it has accepted. Each field is on disk before another node
+ * The permanent identity of a node, and the bootstrap proposal that it has accepted. Each field is on disk before another node
  * sees it.
  */
 export interface Identity {
@@ -39,12 +39,12 @@ export interface Identity {
   /** Cluster that the node belongs to; empty for none. Set once. */
   readonly clusterId: ClusterId;
   /**
-   * The only founding proposal that the node ever accepts.
+   * The only bootstrap proposal that the node ever accepts.
    * @internal
    */
-  readonly accepted: FoundingProposal | null;
+  readonly accepted: BootstrapProposal | null;
   /**
-   * True once the log has been created. From then on, an empty log folder means that votes and entries were lost.
+   * True once the log has been created. From then on, an empty log directory means that votes and entries were lost.
    * @internal
    */
   readonly logMade: boolean;
@@ -64,7 +64,7 @@ export interface Identity {
    */
   readonly agentName?: string;
   /**
-   * The cluster whose data `restore` or `recover` has put into this folder, with the addresses of its members. It is present only
+   * The cluster whose data `restore` or `recover` has put into this directory, with the addresses of its members. It is present only
    * until the node has made sure that no other cluster of the group runs.
    * @internal
    */
@@ -99,60 +99,66 @@ const FORMAT = 1;
  */
 export class IdentityFile {
   readonly #fileSystem: FileSystem;
-  readonly #folder: string;
+  readonly #directory: string;
   #identity: Identity;
   readonly #updates = new TaskQueue();
 
   /**
-   * Reads the identity of a data folder, or creates one.
-   * @throws DisterError `DISTER_ERR_IDENTITY` if the folder belongs to another group or the file is not readable.
+   * Reads the identity of a data directory, or creates one.
+   * @throws DisterError `DISTER_ERR_IDENTITY` if the directory belongs to another group or the file is not readable.
    */
-  static open(parts: { fileSystem: FileSystem; rng?: Rng; folder: string; group: string }): IdentityFile {
+  static open(parts: { fileSystem: FileSystem; rng?: Rng; directory: string; group: string }): IdentityFile {
     checkOpenParts("parts", parts);
-    const { fileSystem, folder, group, rng = systemRng } = parts;
-    fileSystem.makeDirectory(folder);
-    const path = `${folder}/identity.json`;
+    const { fileSystem, directory, group, rng = systemRng } = parts;
+    fileSystem.makeDirectory(directory);
+    const path = `${directory}/identity.json`;
     if (fileSystem.exists(path)) {
       const identity = readIdentity(fileSystem, path);
       if (identity.group !== group) {
         const reason = `it belongs to the group ${identity.group}, the configured group is ${group}. Correct Group, or run \`dister node reset\` to leave the group ${identity.group}`;
         throw new DisterError("DISTER_ERR_IDENTITY", { reason });
       }
-      return new IdentityFile(fileSystem, folder, identity);
+      return new IdentityFile(fileSystem, directory, identity);
     }
     const nodeId = drawHexId(rng);
-    const file = new IdentityFile(fileSystem, folder, { nodeId, group, clusterId: "", accepted: null, logMade: false });
+    const file = new IdentityFile(fileSystem, directory, {
+      nodeId,
+      group,
+      clusterId: "",
+      accepted: null,
+      logMade: false,
+    });
     file.#save(file.#identity);
-    // Sync the new folder, too. Without this, a power loss could remove it, and the node would restart with another id.
-    fileSystem.syncDirectory(dirname(folder));
+    // Sync the new directory, too. Without this, a power loss could remove it, and the node would restart with another id.
+    fileSystem.syncDirectory(dirname(directory));
     return file;
   }
 
   /**
-   * Reads the identity of a data folder of any group.
+   * Reads the identity of a data directory of any group.
    * @throws DisterError `DISTER_ERR_IDENTITY` if there is none or it is not readable.
    * @internal
    */
-  static read(fileSystem: FileSystem, folder: string): Identity {
+  static read(fileSystem: FileSystem, directory: string): Identity {
     CONTRACT_CHECKS.fileSystem("fileSystem", fileSystem);
-    checkString("folder", folder);
-    const path = `${folder}/identity.json`;
+    checkString("directory", directory);
+    const path = `${directory}/identity.json`;
     if (fileSystem.exists(path)) return readIdentity(fileSystem, path);
     throw new DisterError("DISTER_ERR_IDENTITY", { reason: `there is no ${path}` });
   }
 
   /**
-   * Creates the identity of a data folder that already belongs to a cluster; durable on return.
+   * Creates the identity of a data directory that already belongs to a cluster; durable on return.
    * @internal
    */
-  static make(parts: { fileSystem: FileSystem; folder: string; identity: Identity }): void {
+  static make(parts: { fileSystem: FileSystem; directory: string; identity: Identity }): void {
     checkMakeParts("parts", parts);
-    new IdentityFile(parts.fileSystem, parts.folder, parts.identity).#save(parts.identity);
+    new IdentityFile(parts.fileSystem, parts.directory, parts.identity).#save(parts.identity);
   }
 
-  private constructor(fileSystem: FileSystem, folder: string, identity: Identity) {
+  private constructor(fileSystem: FileSystem, directory: string, identity: Identity) {
     this.#fileSystem = fileSystem;
-    this.#folder = folder;
+    this.#directory = directory;
     this.#identity = identity;
   }
 
@@ -165,16 +171,16 @@ export class IdentityFile {
    * First membership of the cluster; empty for a node that joined later.
    * @internal
    */
-  get foundingMembership(): Membership {
+  get bootstrapMembership(): Membership {
     const { accepted, clusterId } = this.#identity;
     return accepted !== null && accepted.clusterId === clusterId ? accepted.membership : NO_MEMBERSHIP;
   }
 
   /**
-   * Accepts a founding proposal. A node can do this only once.
+   * Accepts a bootstrap proposal. A node can do this only once.
    * @internal
    */
-  accept(proposal: FoundingProposal): Promise<void> {
+  accept(proposal: BootstrapProposal): Promise<void> {
     return this.#update((identity) => {
       checkProposal("proposal", proposal);
       if (identity.accepted === null && identity.clusterId === "") return { ...identity, accepted: proposal };
@@ -243,11 +249,11 @@ export class IdentityFile {
   async openLog<Log extends LogStore>(open: (place: LogPlace) => Promise<Log>): Promise<Log> {
     checkFunction("open", open);
     const { group, nodeId, clusterId, logMade } = this.#identity;
-    const directory = join(this.#folder, "log");
+    const directory = join(this.#directory, "log");
     const names = this.#fileSystem.exists(directory) ? this.#fileSystem.list(directory) : [];
     if (logMade && names.every((name) => name === "lock")) {
       const reason = `${directory} is missing, including the votes of this node`;
-      throw new DisterError("DISTER_ERR_DAMAGED", { path: this.#folder, reason });
+      throw new DisterError("DISTER_ERR_DAMAGED", { path: this.#directory, reason });
     }
     const log = await open({ directory, identity: { group, nodeId, clusterId } });
     try {
@@ -265,7 +271,7 @@ export class IdentityFile {
       const identity = change(this.#identity);
       if (identity === this.#identity) return;
       const { background } = this.#fileSystem;
-      const path = `${this.#folder}/identity.json`;
+      const path = `${this.#directory}/identity.json`;
       const temporary = `${path}.new`;
       if (this.#fileSystem.exists(temporary)) await background.remove(temporary);
       const file = await background.open(temporary, "create");
@@ -276,13 +282,13 @@ export class IdentityFile {
         file.close();
       }
       await background.rename(temporary, path);
-      await background.syncDirectory(this.#folder);
+      await background.syncDirectory(this.#directory);
       this.#identity = identity;
     });
   }
 
   #save(identity: Identity): void {
-    const path = `${this.#folder}/identity.json`;
+    const path = `${this.#directory}/identity.json`;
     const temporary = `${path}.new`;
     if (this.#fileSystem.exists(temporary)) this.#fileSystem.remove(temporary);
     const file = this.#fileSystem.open(temporary, "create");
@@ -293,7 +299,7 @@ export class IdentityFile {
       file.close();
     }
     this.#fileSystem.rename(temporary, path);
-    this.#fileSystem.syncDirectory(this.#folder);
+    this.#fileSystem.syncDirectory(this.#directory);
     this.#identity = identity;
   }
 }

@@ -12,8 +12,8 @@ import {
   type NodeInfo,
   type Timer,
 } from "@dister/types/internal";
-import { type Commitment, foundersLost, isFounded } from "../identity/founders.ts";
-import type { FoundingProposal } from "../identity/identity-file.ts";
+import type { BootstrapProposal } from "../identity/identity-file.ts";
+import { type Commitment, initialMembersLost, isBootstrapped } from "../identity/initial-members.ts";
 import { formatAddress, identify, memberAt, parseAddress } from "./address.ts";
 import { call, serve } from "./calls.ts";
 import type { ReplicaParts } from "./replica-parts.ts";
@@ -37,7 +37,7 @@ interface Parts extends ReplicaParts {
  * proposal, or is *in a cluster*, and never moves backward.
  *
  * The replicas of a bootstrap list compute the same proposal from their addresses and their random ids. The cluster exists when all
- * of them have accepted it. A replica that is added later accepts a proposal without founders, so it waits for nobody.
+ * of them have accepted it. A replica that is added later accepts a proposal without initial members, so it waits for nobody.
  */
 export class Bootstrap {
   readonly #parts: Parts;
@@ -80,7 +80,7 @@ export class Bootstrap {
     const { identity, clock, peers, onEntered } = this.#parts;
     try {
       const proposal = identity.current.accepted ?? (await this.#acceptList());
-      await this.#assertFounded(proposal);
+      await this.#assertBootstrapped(proposal);
       await this.#save(() => identity.setCluster(proposal.clusterId));
     } catch (error) {
       if (this.#isStopped) return;
@@ -88,17 +88,17 @@ export class Bootstrap {
       this.#timer = clock.setTimer(STEP_MS, () => void this.#tick());
       return;
     }
-    for (const { id } of identity.foundingMembership.members) this.#dialed.delete(id);
+    for (const { id } of identity.bootstrapMembership.members) this.#dialed.delete(id);
     for (const id of this.#dialed) peers.removePeer(id);
     if (!this.#isStopped) onEntered();
   }
 
-  async #acceptList(): Promise<FoundingProposal> {
+  async #acceptList(): Promise<BootstrapProposal> {
     const { address, list, identity } = this.#parts;
     if (list.length === 0) throw waiting(`it has not been added yet. ${this.#howToJoin}`);
     if (!list.includes(address))
       throw waiting(`to bootstrap a cluster, the list must include ${address}. ${this.#howToJoin}`);
-    const answers = await Promise.allSettled(list.map((founder) => this.#founderAt(founder)));
+    const answers = await Promise.allSettled(list.map((initialMember) => this.#initialMemberAt(initialMember)));
     const obstacles = answers.flatMap((answer) => (answer.status === "rejected" ? [answer.reason.message] : []));
     if (obstacles.length > 0) throw waiting([...new Set(obstacles)].join("; "));
     const membership = membershipOf(answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : [])));
@@ -109,30 +109,32 @@ export class Bootstrap {
   }
 
   /** Returns the replica at an address of the list, if it has no cluster and has the same list. */
-  async #founderAt(text: string): Promise<Member> {
+  async #initialMemberAt(text: string): Promise<Member> {
     const { identity, peers, list } = this.#parts;
     const address = parseAddress("bootstrap", text);
     if (text === this.#parts.address) return memberAt(identity.current.nodeId, address, true);
     const { id, cluster } = await identify(peers, address);
     if (cluster !== "") throw waiting(`a replica of the bootstrap list already has a cluster. ${this.#howToJoin}`);
-    const founder = memberAt(id, address, true);
-    const theirs = (await this.#stateOf(founder)).list.join(", ");
-    if (theirs === list.join(", ")) return founder;
+    const initialMember = memberAt(id, address, true);
+    const theirs = (await this.#stateOf(initialMember)).list.join(", ");
+    if (theirs === list.join(", ")) return initialMember;
     throw waiting(`${text} has another bootstrap list, [${theirs}]. Start all replicas of the list with the same list`);
   }
 
-  async #assertFounded(proposal: FoundingProposal): Promise<void> {
+  async #assertBootstrapped(proposal: BootstrapProposal): Promise<void> {
     const { identity, greetings } = this.#parts;
-    // The other founders may have been replaced while this replica was down.
+    // The other initial members may have been replaced while this replica was down.
     if ([...greetings.values()].some(({ cluster }) => cluster === proposal.clusterId)) return;
     const states = new Map([[identity.current.nodeId, this.#commitment]]);
     const others = proposal.membership.members.filter(({ id }) => !states.has(id));
-    await Promise.allSettled(others.map(async (founder) => states.set(founder.id, await this.#stateOf(founder))));
-    if (isFounded(proposal, states)) return;
+    await Promise.allSettled(
+      others.map(async (initialMember) => states.set(initialMember.id, await this.#stateOf(initialMember))),
+    );
+    if (isBootstrapped(proposal, states)) return;
     const missing = others.filter(({ id }) => states.get(id)?.accepted !== proposal.clusterId);
     const names = missing.map(({ address }) => formatAddress(address)).join(" and ");
     const startOver = "start all replicas of the list that have no cluster with empty directories";
-    if (foundersLost(proposal, states).length > 0) throw waiting(`${names} chose another cluster: ${startOver}`);
+    if (initialMembersLost(proposal, states).length > 0) throw waiting(`${names} chose another cluster: ${startOver}`);
     throw waiting(`the bootstrap still needs ${names}. If a directory was lost during the bootstrap, ${startOver}`);
   }
 

@@ -1,6 +1,6 @@
 // The calls between replicas whose bodies are JSON. Peers are authenticated members of one application, and are trusted.
 import type { ClusterId, NodeId, PeerRpc } from "@dister/types/internal";
-import type { Commitment } from "../identity/founders.ts";
+import type { Commitment } from "../identity/initial-members.ts";
 
 interface Calls {
   /** Returns what a replica has stored, and its sorted `bootstrap` list. */

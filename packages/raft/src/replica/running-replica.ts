@@ -128,7 +128,7 @@ export class RunningReplica<Result> extends EventEmitter<ReplicaEvents> implemen
       { log, stateMachine, transport: peers, clock, rng, logger },
       {
         id: identity.current.nodeId,
-        foundingMembership: identity.foundingMembership,
+        bootstrapMembership: identity.bootstrapMembership,
         raft,
         compaction,
         addressOf: (id) => this.#addressOf(id),

@@ -74,7 +74,7 @@ async function openData<Result>(
       "it has a log, but no identity.json. Call removeMember, start with an empty directory, and call addMember";
     throw new DisterError("DISTER_ERR_DAMAGED", { path: directory, reason });
   }
-  const identity = IdentityFile.open({ fileSystem, rng, folder: directory, group: GROUP });
+  const identity = IdentityFile.open({ fileSystem, rng, directory, group: GROUP });
   const { nodeId, address: stored = address } = identity.current;
   if (stored !== address) {
     const reason = `${directory} belongs to the replica at ${stored}, and not to ${address}. To move a member, start a replica with an empty directory, and call addMember and removeMember`;

@@ -48,12 +48,12 @@ export class ScenarioCluster {
     });
   }
 
-  add(name: string, founding: Membership = NO_MEMBERSHIP, disk?: Disk): ScenarioNode {
+  add(name: string, bootstrap: Membership = NO_MEMBERSHIP, disk?: Disk): ScenarioNode {
     this.network.dropAll((sent) => sent.from === name);
     // Periodic score measurements are off: only the script starts one.
     const options = { ...this.options, measureMs: 1e12 };
     const onReady = (node: ScenarioNode, ready: Ready): void => this.#onReady(node, ready);
-    const node = new ScenarioNode({ name, founding, options, onReady, ...(disk === undefined ? {} : { disk }) });
+    const node = new ScenarioNode({ name, bootstrap, options, onReady, ...(disk === undefined ? {} : { disk }) });
     this.nodes.set(name, node);
     return node;
   }

@@ -11,7 +11,7 @@ const SILENCE_MS = 500;
 export class Interpreter {
   readonly #cluster = new ScenarioCluster();
   readonly #commands: Record<string, (words: Words) => void> = {
-    cluster: (words) => this.#found(words),
+    cluster: (words) => this.#bootstrap(words),
     log: (words) => this.#log(words),
     options: (words) => this.#setOptions(words),
     deliver: (words) => this.#deliver(words),
@@ -43,20 +43,20 @@ export class Interpreter {
     words.end();
   }
 
-  /** `cluster a b c learners d outside e`: founders with the same membership; nodes outside have none. */
-  #found(words: Words): void {
+  /** `cluster a b c learners d outside e`: initial members with the same membership; nodes outside have none. */
+  #bootstrap(words: Words): void {
     const voters = words.names();
     const learners = words.take("learners") ? words.names() : [];
     const outside = words.take("outside") ? words.names() : [];
-    const founding = membershipFrom(voters, learners);
-    for (const name of [...voters, ...learners]) this.#cluster.add(name, founding);
+    const bootstrap = membershipFrom(voters, learners);
+    for (const name of [...voters, ...learners]) this.#cluster.add(name, bootstrap);
     for (const name of outside) this.#cluster.add(name);
   }
 
   /** `log b 1:1 2:1 3:2 term 4 vote c commit 2 applied 1 base 0:0`: contents of the disk of b at its start. */
   #log(words: Words): void {
     const name = words.next();
-    const founding = this.#cluster.node(name).membership;
+    const bootstrap = this.#cluster.node(name).membership;
     const disk: Parameters<ScenarioCluster["add"]>[2] & object = { entries: words.entries() };
     const more: Record<string, () => object> = {
       term: () => ({ term: words.number() }),
@@ -69,7 +69,7 @@ export class Interpreter {
       const word = words.next();
       Object.assign(disk, (more[word] ?? (() => words.fail(`unknown word "${word}"`)))());
     }
-    this.#cluster.add(name, founding, disk);
+    this.#cluster.add(name, bootstrap, disk);
   }
 
   /** `options inflightAppendsMax 2`, before the cluster. */

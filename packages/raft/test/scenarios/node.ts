@@ -48,7 +48,7 @@ export interface Disk {
 
 export interface NodeParts {
   readonly name: string;
-  readonly founding: Membership;
+  readonly bootstrap: Membership;
   readonly options: Partial<RaftOptions>;
   readonly onReady: (node: ScenarioNode, ready: Ready) => void;
   readonly disk?: Disk;
@@ -74,13 +74,13 @@ export class ScenarioNode {
     readonly header: SnapshotHeader;
     readonly applied: readonly AppliedEntry[];
   } | null = null;
-  readonly #founding: Membership;
+  readonly #bootstrap: Membership;
 
-  constructor({ name, founding, options, onReady, disk = { entries: [] } }: NodeParts) {
+  constructor({ name, bootstrap, options, onReady, disk = { entries: [] } }: NodeParts) {
     this.name = name;
     this.id = idOf(name);
-    this.membership = founding;
-    this.#founding = founding;
+    this.membership = bootstrap;
+    this.#bootstrap = bootstrap;
     this.rng = new ScriptedRng(numberOf(name) / 10);
     const { applied: appliedIndex = disk.base?.index ?? 0, ...rest } = disk;
     if (disk.base !== undefined && disk.base.index > 0) this.applied = [{ position: disk.base, text: OF_A_SNAPSHOT }];
@@ -110,7 +110,7 @@ export class ScenarioNode {
   restart(forgetting: boolean): void {
     if (forgetting) {
       this.applied = [];
-      this.membership = this.#founding;
+      this.membership = this.#bootstrap;
     }
     this.applyingEntries = [];
     this.incoming = null;

@@ -6,7 +6,7 @@ import { type AccountKey, Accounts, Holding, UNKNOWN_CALLER } from "./accounts.t
 import { CALL_BYTES, CallAccount } from "./call-account.ts";
 
 /** The total of `waitBytes` is 160. */
-function scene() {
+function scenario() {
   const clock = new ManualClock();
   const accounts = new Accounts(clock, { heapBytes: 8 * 160 });
   const ended: Holding[] = [];
@@ -26,18 +26,18 @@ function scene() {
 }
 
 it("a caller gets half of a resource, and its refusal names the limit, the use, and the caller", () => {
-  const { hold, fill, ended } = scene();
+  const { hold, fill, ended } = scenario();
   expect(fill("shop")).toHaveLength(8);
   expect(() => hold("shop", 1)).toThrow("limit of waitBytes reached on this node: shop uses 80 of 80");
   expect(ended).toEqual([]);
 });
 
 it("all unknown callers together get a sixteenth", () => {
-  expect(scene().fill(UNKNOWN_CALLER)).toHaveLength(1);
+  expect(scenario().fill(UNKNOWN_CALLER)).toHaveLength(1);
 });
 
 it("a caller with less displaces the oldest holding of the caller with the most, until they are level", () => {
-  const { hold, fill, ended, budget } = scene();
+  const { hold, fill, ended, budget } = scenario();
   const [first] = fill("shop");
   fill("ro");
   hold("bank", 10);
@@ -48,7 +48,7 @@ it("a caller with less displaces the oldest holding of the caller with the most,
 });
 
 it("a stalled holding gives way to its own caller, one with progress does not", () => {
-  const { hold, clock, ended } = scene();
+  const { hold, clock, ended } = scenario();
   const moving = hold("shop", 40, 1_000);
   const stalled = hold("shop", 40, 1_000);
   expect(() => hold("shop", 40)).toThrow();
@@ -60,7 +60,7 @@ it("a stalled holding gives way to its own caller, one with progress does not", 
 });
 
 it("a holding that is refused more keeps what it had", () => {
-  const { hold, fill, budget } = scene();
+  const { hold, fill, budget } = scenario();
   fill("shop");
   const holding = hold("bank", 10);
   expect(() => holding.set("waitBytes", "shop", 10)).toThrow();
@@ -68,7 +68,7 @@ it("a holding that is refused more keeps what it had", () => {
 });
 
 it("a single holding can exceed the total of an otherwise empty node", () => {
-  const { hold } = scene();
+  const { hold } = scenario();
   hold("shop", 1_000);
   expect(() => hold("shop", 1)).toThrow();
 });
@@ -77,7 +77,7 @@ it("whatever others hold, a modest caller finds room, the total holds, and nothi
   const step = fc.record({ caller: fc.constantFrom("a", "b", "c", "d"), amount: fc.integer({ min: 1, max: 60 }) });
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
-      const { accounts, hold, budget } = scene();
+      const { accounts, hold, budget } = scenario();
       const held = steps.map(({ caller, amount }) => {
         const holding = new Holding(accounts, () => undefined);
         holding.setOrEnd("waitBytes", caller, amount);
@@ -106,7 +106,7 @@ it("the report has tokens, and connections only if they hold much", () => {
 });
 
 it("the queues of slow watches stay within the account of their caller, and leave room for another one", () => {
-  const { accounts } = scene();
+  const { accounts } = scenario();
   const closed: string[] = [];
   const roomOf = (name: string) => {
     const call = new CallAccount(accounts, { key: name, close: () => void closed.push(name) }, 0);

@@ -13,7 +13,7 @@ export interface LogClockParts {
 }
 
 /**
- * Log time, in milliseconds since the cluster was founded: the time of the newest command that this node has applied, continued
+ * Log time, in milliseconds since the cluster was bootstrapped: the time of the newest command that this node has applied, continued
  * by its monotonic clock while there is a leader. It never depends on wall clocks, which can be wrong by years.
  *
  * Between any two commands, log time advances by at most the real time, so a deadline in log time never passes early. A

@@ -165,7 +165,7 @@ export function ownerGauges(registry: Registry, source: MetricsSource): void {
       },
     });
   perOwner("dister_owner_used", "What an owner uses of a resource of the state.", "used");
-  perOwner("dister_owner_share", "What an owner may use of a resource of the state.", "share");
+  perOwner("dister_owner_quota", "What an owner may use of a resource of the state.", "share");
 }
 
 /** Gauges of the process, the disk, and the connections. */
@@ -201,7 +201,7 @@ export function hostGauges(registry: Registry, source: MetricsSource): void {
     });
   ofDisk("dister_disk_log_bytes", "Disk space of the log.", ({ logBytes }) => logBytes);
   ofDisk("dister_disk_state_bytes", "Disk space of the database.", ({ stateBytes }) => stateBytes);
-  ofDisk("dister_disk_free_bytes", "Free space of the data folder's file system.", ({ freeBytes }) => freeBytes);
+  ofDisk("dister_disk_free_bytes", "Free space of the data directory's file system.", ({ freeBytes }) => freeBytes);
   const ofMs = (name: string, help: string, read: () => number | undefined): void =>
     gauge(registry, name, help, () => (read() ?? 0) / 1_000);
   ofMs("dister_backup_age_seconds", "Age of the newest backup on a schedule.", () => host.backups?.()?.ageMs);

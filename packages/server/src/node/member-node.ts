@@ -18,12 +18,12 @@ import {
   stateVersionOf,
   voterIds,
 } from "@dister/types/internal";
+import { Formation } from "../cluster/bootstrap/formation.ts";
+import { SplitBrainCheck } from "../cluster/bootstrap/split-brain-check.ts";
 import { Discovery } from "../cluster/discovery/discovery.ts";
 import { OtherClusters } from "../cluster/discovery/other-clusters.ts";
 import { helloAddressOf } from "../cluster/discovery/peer-address.ts";
 import { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
-import { Formation } from "../cluster/founding/formation.ts";
-import { TwinSearch } from "../cluster/founding/twin-search.ts";
 import { MemberState } from "../cluster/member-state.ts";
 import { DuplicateIdentityCheck } from "../cluster/membership/duplicate-identity-check.ts";
 import { MemberCheck } from "../cluster/membership/member-check.ts";
@@ -65,7 +65,7 @@ interface MemberServices {
 }
 
 /**
- * A server or monitor from its start to its stop: it discovers other nodes, founds or joins a cluster, replicates the log, checks
+ * A server or monitor from its start to its stop: it discovers other nodes, bootstraps or joins a cluster, replicates the log, checks
  * services, and answers requests. The API listens from the start and reports what the node is waiting for.
  *
  * The node is *waiting* for a cluster (`#starting` is null), *starting Raft* (`#starting` is pending), a *member*
@@ -96,13 +96,15 @@ export class MemberNode {
   readonly #discovery: Discovery;
   readonly #formation: Formation;
   readonly #otherClusters: OtherClusters;
-  readonly #twins: TwinSearch;
+  readonly #splitBrainCheck: SplitBrainCheck;
   readonly #api: MemberApi;
   readonly #problems: ProblemCollector;
   readonly #events: ClusterEventReporter;
   readonly #slowness: SlownessMonitor;
   readonly #log: InstrumentedLog;
-  readonly #member = new MemberState<MemberServices>(() => this.#twins.waitingFor ?? this.#formation.waitingFor);
+  readonly #member = new MemberState<MemberServices>(
+    () => this.#splitBrainCheck.waitingFor ?? this.#formation.waitingFor,
+  );
   /** The start of Raft and of the background tasks. Null until the node belongs to a cluster. */
   #starting: Promise<void> | null = null;
   /** True once `start()` has completed. Later failures go to `onFatal`. */
@@ -144,7 +146,14 @@ export class MemberNode {
     this.#directory = directory;
     this.#discovery = discovery;
     this.#otherClusters = otherClusters;
-    this.#twins = new TwinSearch({ identity, discovery, others: otherClusters, directory, clock, logger });
+    this.#splitBrainCheck = new SplitBrainCheck({
+      identity,
+      discovery,
+      others: otherClusters,
+      directory,
+      clock,
+      logger,
+    });
     this.#duplicates = new DuplicateIdentityCheck({ self, directory, peers }, (error) => options.onFatal(error));
     this.#formation = new Formation(
       { identity, self, directory, discovery, peers, clock, rng, logger },
@@ -294,7 +303,7 @@ export class MemberNode {
   }
 
   /**
-   * Opens the API, and starts the node with the state of its data folder. It does not wait for a leader; see `notReady`.
+   * Opens the API, and starts the node with the state of its data directory. It does not wait for a leader; see `notReady`.
    * @returns the address of the API, for example `http://127.0.0.1:4168`.
    * @throws DisterError `DISTER_ERR_CONFIG` if the port is in use; `DISTER_ERR_STOPPED` after `stop`.
    */
@@ -305,7 +314,7 @@ export class MemberNode {
     this.#discovery.start();
     this.#formation.start();
     const { clusterId, origin } = this.components.identity.current;
-    if (origin !== undefined) this.#twins.passed().then(() => this.#enterCluster(), this.#options.onFatal);
+    if (origin !== undefined) this.#splitBrainCheck.passed().then(() => this.#enterCluster(), this.#options.onFatal);
     else if (clusterId !== "") this.#enterCluster();
     const freshness = () => (this.#member.current?.raft.leader ? this.#member.freshness : undefined);
     this.#slowness.start({ log: this.#log, freshness });
@@ -354,7 +363,7 @@ export class MemberNode {
       { log: this.#log, stateMachine: state, transport, clock, rng, logger, defer },
       {
         id: self.id,
-        foundingMembership: identity.foundingMembership,
+        bootstrapMembership: identity.bootstrapMembership,
         // The peer directory chooses among the addresses of each member.
         connectsToMembers: false,
         ...(this.#options.raft === undefined ? {} : { raft: this.#options.raft }),
@@ -449,7 +458,7 @@ export class MemberNode {
     await this.#api.close();
     this.#discovery.stop();
     this.#formation.stop();
-    this.#twins.stop();
+    this.#splitBrainCheck.stop();
     await this.#starting?.catch(() => undefined); // Wait for a Raft node that is still starting, so that it is stopped too.
     const services = this.#member.current;
     for (const task of services?.tasks ?? []) task.stop();

@@ -98,7 +98,7 @@ const SHARED_OPTIONS = {
       insecure: flag,
       loopback: flag,
       requiresTokens: flag,
-      consoleFolder: optional(checkString),
+      consoleDirectory: optional(checkString),
       idleMs: duration,
     }),
   ),
@@ -107,7 +107,7 @@ const SHARED_OPTIONS = {
       token: optional(checkString),
       leaseMs: optional(accepts.integer(1, TIMER_MS_MAX)),
       place: optional(accepts.fields({ folder: accepts.string(0), boot: accepts.string(0) })),
-      folder: optional(accepts.fields({ isSet: checkBoolean, read: checkFunction })),
+      directory: optional(accepts.fields({ isSet: checkBoolean, read: checkFunction })),
     }),
   ),
   checks: optional(

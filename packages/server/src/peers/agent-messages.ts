@@ -22,7 +22,7 @@ const PlaceSchema = z.string().regex(/^[ -~]{0,64}$/);
 export const AgentSchema = z.object({
   key: z.string().max(64),
   name: z.string().min(1).max(LIMITS.nameCharsMax),
-  /** The name under which the agent of this data folder has last joined. */
+  /** The name under which the agent of this data directory has last joined. */
   lastName: z.string().max(LIMITS.nameCharsMax).optional(),
   /** The token of a client node. */
   secret: z.string().max(200).optional(),

@@ -6,8 +6,8 @@ import type { FollowerView } from "@dister/types/internal";
 import { type NodeId, STATUS } from "@dister/types/internal";
 import * as z from "zod";
 
-/** Reply of a founder to a proposal. */
-export interface FounderState extends Commitment {
+/** Reply of an initial member to a proposal. */
+export interface InitialMemberState extends Commitment {
   /** Why the node has no cluster yet, as text for operators. */
   readonly waitingFor: string;
   /** The `MinNode` that the operator has set on the node. */

@@ -50,7 +50,7 @@ async function outcomeOf(peer: PeerRpc, to: TestNode, method: PeerCall, body = j
 const FORBIDDEN: ErrorCode = "DISTER_ERR_PEER_FORBIDDEN";
 
 it("A1: each call between nodes is restricted to its allowed callers", async () => {
-  const [server] = await cluster.found(3);
+  const [server] = await cluster.bootstrap(3);
   const client = await stranger(ROLE.client, server!);
   const other = await stranger(ROLE.server, server!);
   for (const method of METHODS) {
@@ -65,7 +65,7 @@ it("A1: each call between nodes is restricted to its allowed callers", async () 
 });
 
 it("each call between nodes rejects malformed requests of an allowed caller", async () => {
-  const [server, member] = await cluster.found(3);
+  const [server, member] = await cluster.bootstrap(3);
   const { rpc } = member!.node.components;
   const wrongTypes = ["-7", '"text"', "{}", "[{}]", '{"name":7,"to":7,"after":[],"lowest":7,"votes":[7]}'];
   for (const method of METHODS) {
@@ -79,7 +79,7 @@ it("each call between nodes rejects malformed requests of an allowed caller", as
 });
 
 it("B15: replies to client nodes never include passwords of checks", async () => {
-  const [server] = await cluster.found(1);
+  const [server] = await cluster.bootstrap(1);
   const node = { id: "db1", host: "127.0.0.1", port: "9", user: "u", pass: "hunter2", database: "d", interval: 100 };
   await request(server!, "POST", "/service", [{ name: "db", type: "pgsql", node: [node] }]);
   await request(server!, "DELETE", "/service", ["db"]);

@@ -12,7 +12,7 @@ import {
   type StateDigest,
 } from "@dister/types/internal";
 import {
-  FoundingProposalSchema,
+  BootstrapProposalSchema,
   NamesSchema,
   NodeInfoSchema,
   ServiceReportsSchema,
@@ -34,7 +34,7 @@ import {
 } from "./client-messages.ts";
 import {
   type Acknowledgments,
-  type FounderState,
+  type InitialMemberState,
   type LeaderView,
   type MemberFollowers,
   type MembersView,
@@ -43,7 +43,7 @@ import {
 
 /**
  * Who can make a call. `node`: any node of the group, including client nodes. `server`: servers and monitors, even while they are
- * founding or joining. `member`: only members of this cluster.
+ * bootstrap or joining. `member`: only members of this cluster.
  */
 export type PeerCaller = "node" | "server" | "member";
 
@@ -119,7 +119,7 @@ export const PEER_CALLS = Object.freeze({
   "address.seen": { from: "server", request: z.null(), reply: reply<{ readonly host: string }>(), timeoutMs: 3_000 },
   /** Address of another process with the id of the caller; null for none. */
   "identity.duplicate": { from: "server", request: z.null(), reply: reply<PeerAddress | null>(), timeoutMs: 2_000 },
-  "founding.state": { from: "server", request: z.null(), reply: reply<FounderState>(), timeoutMs: 1_000 },
+  "founding.state": { from: "server", request: z.null(), reply: reply<InitialMemberState>(), timeoutMs: 1_000 },
   /** Whether the called node would accept a proposal of the node `lowest`. */
   "founding.ready": {
     from: "server",
@@ -129,8 +129,8 @@ export const PEER_CALLS = Object.freeze({
   },
   "founding.accept": {
     from: "server",
-    request: FoundingProposalSchema,
-    reply: reply<FounderState>(),
+    request: BootstrapProposalSchema,
+    reply: reply<InitialMemberState>(),
     timeoutMs: 1_000,
   },
   /** Asks any member to add the calling node to the cluster. Replies with the membership. */

@@ -22,7 +22,7 @@ const ENCODINGS = [
   { encoding: "gzip", suffix: ".gz" },
 ] as const;
 
-/** Limits for the files that are loaded. The console has only a few small files, so the limits guard against a wrong folder. */
+/** Limits for the files that are loaded. The console has only a few small files, so the limits guard against a wrong directory. */
 const FILES_MAX = 64;
 const FILE_BYTES_MAX = 1024 * 1024;
 
@@ -54,15 +54,15 @@ interface Content {
 }
 
 /**
- * `/ui/`: the console, a folder of static files. They are read once at the start, and requests select them by name.
+ * `/ui/`: the console, a directory of static files. They are read once at the start, and requests select them by name.
  * Requests never become file paths, which excludes path traversal.
  */
 export class ConsoleFiles {
   readonly #files: ReadonlyMap<string, PageFile> | undefined;
 
-  /** @param folder - the built console. If it cannot be read, `/ui/` returns 404 with the reason. */
-  constructor(folder: string, logger: Logger) {
-    this.#files = readFiles(folder, logger);
+  /** @param directory - the built console. If it cannot be read, `/ui/` returns 404 with the reason. */
+  constructor(directory: string, logger: Logger) {
+    this.#files = readFiles(directory, logger);
   }
 
   /**
@@ -72,7 +72,7 @@ export class ConsoleFiles {
    */
   serve(response: ServerResponse): boolean {
     const { method = "", url = "", headers } = response.req;
-    // Not decoded: file names in the folder need no escapes.
+    // Not decoded: file names in the directory need no escapes.
     const [path] = url.split("?", 1) as [string];
     if (!`${path}/`.startsWith(PREFIX)) return false;
     const details = { method, path: path.slice(0, 200) };
@@ -81,7 +81,7 @@ export class ConsoleFiles {
     for (const [name, value] of Object.entries({ ...REPLY_HEADERS, ...HEADERS })) response.setHeader(name, value);
     if (this.#files === undefined) {
       throw new DisterError("DISTER_ERR_ROUTE", details, {
-        message: "the console is not built: its folder has no page",
+        message: "the console is not built: its directory has no page",
       });
     }
     const file = this.#files.get(path.slice(PREFIX.length) || INDEX);
@@ -101,10 +101,10 @@ export class ConsoleFiles {
   }
 }
 
-/** Regular files in the folder by name, without subfolders and symbolic links. */
-function readFiles(folder: string, logger: Logger): ReadonlyMap<string, PageFile> | undefined {
+/** Regular files in the directory by name, without subdirectories and symbolic links. */
+function readFiles(directory: string, logger: Logger): ReadonlyMap<string, PageFile> | undefined {
   try {
-    const root = realpathSync(folder);
+    const root = realpathSync(directory);
     const files = new Map<string, PageFile>();
     for (const name of readdirSync(root).slice(0, FILES_MAX)) {
       const file = readPageFile(root, name);
@@ -113,7 +113,7 @@ function readFiles(folder: string, logger: Logger): ReadonlyMap<string, PageFile
     if (!files.has(INDEX)) throw new Error(`there is no ${INDEX}`);
     return files;
   } catch (error) {
-    logger.warn("console unavailable", { folder, reason: (error as Error).message });
+    logger.warn("console unavailable", { directory, reason: (error as Error).message });
     return undefined;
   }
 }

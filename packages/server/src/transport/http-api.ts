@@ -30,8 +30,8 @@ export interface ApiOptions
   readonly loopback?: boolean | undefined;
   /** If true, every call is refused while this node's state contains no access tokens. By default, every call is then allowed. */
   readonly requiresTokens?: boolean | undefined;
-  /** Folder of the built console, served under `/ui/`. */
-  readonly consoleFolder?: string;
+  /** Directory of the built console, served under `/ui/`. */
+  readonly consoleDirectory?: string;
   /** Milliseconds without traffic after which an active connection is closed, 30,000 by default. Long polls extend it. */
   readonly idleMs?: number | undefined;
 }
@@ -51,7 +51,7 @@ export class HttpApi {
   readonly #console: ConsoleFiles | undefined;
 
   constructor(parts: HttpApiParts, options: ApiOptions) {
-    const { consoleFolder, idleMs = IDLE_MS } = options;
+    const { consoleDirectory, idleMs = IDLE_MS } = options;
     this.#dispatcher = parts.dispatcher;
     this.#options = options;
     this.#listener = new HttpListener(
@@ -59,7 +59,7 @@ export class HttpApi {
       { ...options, idleMs, keepAliveMs: KEEP_ALIVE_MS },
     );
     this.#sockets = new Sockets({ ...parts, router: this.#router, connections: this.#listener.connections }, options);
-    this.#console = consoleFolder === undefined ? undefined : new ConsoleFiles(consoleFolder, parts.logger);
+    this.#console = consoleDirectory === undefined ? undefined : new ConsoleFiles(consoleDirectory, parts.logger);
     this.#listener.server
       .on("clientError", refuseConnection)
       .on("upgrade", (request, socket, head) => this.#sockets.upgrade(request, socket, head));

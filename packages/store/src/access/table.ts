@@ -30,7 +30,7 @@ export const TOKEN_ID: Codec<string> = text(1, TOKEN_ID_BYTES);
 /** A list of access rules. Each rule is a right and a prefix, and each UTF-16 unit of the prefix takes at most three bytes. */
 const RULES = list(text(1, 3 * LIMITS.keyBytesMax) as Codec<Rule>, LIMITS.rulesMax);
 
-const SHARE = optional(struct<Partial<Amounts>>(byResource(() => optional(uint()))));
+const QUOTA = optional(struct<Partial<Amounts>>(byResource(() => optional(uint()))));
 
 export const TOKEN: Codec<Token> = struct<Token>({
   id: TOKEN_ID,
@@ -39,7 +39,7 @@ export const TOKEN: Codec<Token> = struct<Token>({
   rules: RULES,
   roles: list(NAME, LIMITS.rulesMax),
   expiresMs: uint(),
-  share: SHARE,
+  share: QUOTA,
   node: optional(
     struct<NonNullable<Token["node"]>>({
       role: choice([NODE_ROLES.server, NODE_ROLES.client, NODE_ROLES.monitor]),
@@ -64,7 +64,7 @@ export const AUTHORITY: Codec<Authority> = struct<Authority>({
   bridge: text(0, PEM_BYTES_MAX),
 });
 
-export const ROLE: Codec<AccessRole> = struct<AccessRole>({ name: NAME, rules: RULES, share: SHARE });
+export const ROLE: Codec<AccessRole> = struct<AccessRole>({ name: NAME, rules: RULES, share: QUOTA });
 
 export const ACCESS_TABLE: Table<AccessState, Access> = defineTable({
   name: "access",
@@ -87,7 +87,7 @@ export function getAccess({ access }: AccessState): Access {
 
 export function setAccess(state: AccessState, access: Access): void {
   state.access.set(ONLY_ROW, access);
-  state.ledger.setShares(access);
+  state.ledger.setQuotas(access);
 }
 
 /** Returns a codec for a map that stores only the values, because `keyOf` can compute each key from its value. */

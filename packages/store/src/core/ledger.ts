@@ -1,4 +1,4 @@
-import { compareText, sharesByOwner } from "@dister/model";
+import { compareText, quotasByOwner } from "@dister/model";
 import {
   type Access,
   type Amounts,
@@ -28,7 +28,7 @@ export interface LedgerState {
 export type Tally = Pick<Ledger, "add">;
 
 const NOTHING: Amounts = byResource(() => 0);
-const DEFAULT_SHARE: Amounts = byResource((resource) => RESOURCES[resource].share);
+const DEFAULT_QUOTA: Amounts = byResource((resource) => RESOURCES[resource].share);
 const TOTALS: Amounts = byResource((resource) => RESOURCES[resource].total);
 
 /**
@@ -51,7 +51,7 @@ export class Ledger {
 
   share(owner: Owner, resource: Resource): number {
     if (owner === undefined) return TOTALS[resource];
-    return Math.min(this.#overrides.get(owner)?.[resource] ?? DEFAULT_SHARE[resource], TOTALS[resource]);
+    return Math.min(this.#overrides.get(owner)?.[resource] ?? DEFAULT_QUOTA[resource], TOTALS[resource]);
   }
 
   usage(owner: Owner): OwnerUsage {
@@ -64,9 +64,9 @@ export class Ledger {
     return [...this.#used.keys()];
   }
 
-  /** Updates the owners' shares after tokens or roles have changed. */
-  setShares(access: Access): void {
-    this.#overrides = sharesByOwner(access);
+  /** Updates the owners' quotas after tokens or roles have changed. */
+  setQuotas(access: Access): void {
+    this.#overrides = quotasByOwner(access);
   }
 
   /** Adds `amount` to an owner's usage of a resource, and to the total. The amount is negative when something is removed. */
@@ -83,9 +83,9 @@ export class Ledger {
   }
 
   /**
-   * Throws if `amount` more of a resource would exceed the owner's share, or the total for all owners.
-   * @param caller - who writes. Another caller can fill only half of the owner's share, so that it cannot block the owner.
-   * @throws Rejection `DISTER_ERR_SHARE` for the share, `DISTER_ERR_BUSY` for the total.
+   * Throws if `amount` more of a resource would exceed the owner's quota, or the total for all owners.
+   * @param caller - who writes. Another caller can fill only half of the owner's quota, so that it cannot block the owner.
+   * @throws Rejection `DISTER_ERR_SHARE` for the quota, `DISTER_ERR_BUSY` for the total.
    */
   assertRoom(owner: Owner, resource: Resource, amount: number, caller: Owner = owner): void {
     const { what, total } = RESOURCES[resource];

@@ -16,7 +16,7 @@ export interface StateHead {
   serviceLogId: LogId;
   /**
    * The log time, which is the state machine's clock: the highest timestamp of all applied commands, in milliseconds since the
-   * cluster was founded.
+   * cluster was bootstrapped.
    */
   logTimeMs: number;
   /** Position of the last restored snapshot; it differs between members. */

@@ -64,7 +64,7 @@ export const KEY_COMMANDS: CommandDefinitions<KeyCommand["type"], KeysState> = {
 };
 
 /**
- * Throws if writing these keys would exceed a share.
+ * Throws if writing these keys would exceed a quota.
  * @param pairs - keys and values; no key may occur twice.
  * @throws Rejection `DISTER_ERR_SHARE`.
  */

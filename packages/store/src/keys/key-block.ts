@@ -32,7 +32,7 @@ const KEY_BYTES = 250;
 const NO_ATTRIBUTES = new Uint8Array(0);
 
 /**
- * Returns the bytes that a key counts toward its owner's share. Only the key, value, and message matter, so that replacing a
+ * Returns the bytes that a key counts toward its owner's quota. Only the key, value, and message matter, so that replacing a
  * value costs the same for every writer.
  */
 export function keyBytes({ key, value, message }: Pick<KvRecord, "key" | "value" | "message">): number {

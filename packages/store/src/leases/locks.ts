@@ -154,7 +154,7 @@ export class Locks {
 
   #put(lock: Lock): Lock | null {
     const { name, claims, delayedUntilMs } = lock;
-    // A delay counts as a claim of its owner. It outlives its lease, and would otherwise count toward nobody's share.
+    // A delay counts as a claim of its owner. It outlives its lease, and would otherwise count toward nobody's quota.
     if (this.#delayed.has(name)) countClaim(this.#ledger, this.get(name)!.delayOwner, { name, value: "" }, -1);
     if (delayedUntilMs > 0) countClaim(this.#ledger, lock.delayOwner, { name, value: "" }, 1);
     if (delayedUntilMs > 0) this.#delayed.add(name);

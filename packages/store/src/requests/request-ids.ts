@@ -45,11 +45,11 @@ const SESSION_BYTES = 300;
 const OUTCOME_BYTES = 80;
 const RECORD_BYTES = 200;
 /**
- * Sessions are evicted early only when their owner uses this multiple of its share. Below that, new request ids are refused
+ * Sessions are evicted early only when their owner uses this multiple of its quota. Below that, new request ids are refused
  * instead, which protects the stored outcomes.
  */
 const EVICTION_FACTOR = 1.2;
-/** Commands that delete or release are accepted up to this multiple of a share, and of the total for all owners. */
+/** Commands that delete or release are accepted up to this multiple of a quota, and of the total for all owners. */
 const RESERVE_FACTOR = 1.4;
 const ERASED = { code: "DISTER_ERR_ERASED", message: new Rejection("DISTER_ERR_ERASED").message, details: {} } as const;
 const NEW_SESSION: Pick<Session, "openFrom" | "outcomes"> = { openFrom: 1, outcomes: new Map() };
@@ -67,7 +67,7 @@ export class RequestIds implements Rows<Session> {
   #generation = 0;
   /** The sessions of each owner by the second of their last command. */
   readonly #byOwner = new Map<Owner, Map<number, Set<MutableSession>>>();
-  /** The state machine's current time (log time), in whole seconds since the cluster was founded. */
+  /** The state machine's current time (log time), in whole seconds since the cluster was bootstrapped. */
   #second = 0;
   /** The most recent refusals, by request id. They are local to this node, because the state does not record refused requests. */
   readonly #refusals = new Map<string, CommandOutcome>();

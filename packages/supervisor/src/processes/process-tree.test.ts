@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Child, eventually, hasProc, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { temporaryFolder } from "../../test/launching.ts";
+import { temporaryDirectory } from "../../test/launching.ts";
 import { startTree } from "./process-tree.ts";
 
 /** Ways to start a job, after which the first process does not wait for it or dies before it. */
@@ -72,7 +72,7 @@ describe.runIf(hasProc())("the signals of a tree", () => {
    * `./program` is a shell that does not count as a launcher, and the other files are shells that pose as launchers.
    */
   async function startScript(shell: string, script: string, jobs: readonly string[]) {
-    const path = temporaryFolder();
+    const path = temporaryDirectory();
     for (const name of ["program", "pnpm-9.1.cjs", "node", "bun"]) symlinkSync("/bin/sh", path(name));
     for (const name of ["npm-cli.js", "run"]) writeFileSync(path(name), 'eval "$2"');
     const JOB = `exec 2>/dev/null; trap 'echo "$0 USR1" >> log' USR1; trap 'echo "$0 TERM" >> log; exit' TERM
@@ -132,7 +132,7 @@ describe.runIf(hasProc())("the signals of a tree", () => {
 test.runIf(hasProc())(
   "when its owner is killed, a tree gets SIGTERM, can still print, and is killed after the grace",
   async () => {
-    const path = temporaryFolder();
+    const path = temporaryDirectory();
     const job = (onTerm: string) => `trap '${onTerm}' TERM; echo $$ > "$0"; while [ -e "$0" ]; do sleep 0.05; done`;
     const env = { POLITE: job("echo goodbye; echo farewell >&2; exit"), STUBBORN: job("") };
     const script = `const { startTree } = await import(${JSON.stringify(import.meta.resolve("./process-tree.ts"))});

@@ -10,11 +10,11 @@ import {
 } from "node:fs";
 import { hasProc } from "@dister/testing/internal";
 import { expect, test } from "vitest";
-import { temporaryFolder } from "../../test/launching.ts";
+import { temporaryDirectory } from "../../test/launching.ts";
 import { ReleaseDirectory, writeDurably } from "./release-directory.ts";
 
 function setUp() {
-  const path = temporaryFolder();
+  const path = temporaryDirectory();
   mkdirSync(path(".dister"));
   return { path, directory: new ReleaseDirectory(path("v1")) };
 }
@@ -57,7 +57,7 @@ test("each release has its own lock, whatever the path to it", async () => {
 });
 
 test("a durable write replaces a file as a whole, with the mode that is asked for", async () => {
-  const path = temporaryFolder();
+  const path = temporaryDirectory();
   writeFileSync(path("file"), "old");
   await writeDurably(path("file"), "new", 0o600);
   expect([readFileSync(path("file"), "utf8"), statSync(path("file")).mode & 0o777]).toEqual(["new", 0o600]);

@@ -5,7 +5,7 @@ import {
   CURRENT_LINK,
   isSealed,
   RELEASE_VARIABLE,
-  releaseFolderName,
+  releaseDirectoryName,
   releasePart,
   releaseProblem,
   SHARED_DIRECTORY,
@@ -68,7 +68,7 @@ function expand(path: string, { program: { cwd }, variables }: ProcessSpec, base
     if (name !== RELEASE_VARIABLE) return value;
     const problem = releaseProblem(value);
     if (problem !== undefined) throw new Error(problem);
-    return releaseFolderName(value);
+    return releaseDirectoryName(value);
   });
   const absolute = resolve(directory, expanded);
   if (isConfined && /^\.\.(?:\/|$)/.test(relative(directory, absolute))) {

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { hasProc } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
-import { NEVER, specOf, temporaryFolder } from "../../test/launching.ts";
+import { NEVER, specOf, temporaryDirectory } from "../../test/launching.ts";
 import type { ProcessSpec } from "../core/program.ts";
 import { ReleaseDirectory } from "./release-directory.ts";
 import { Releases } from "./releases.ts";
@@ -16,7 +16,7 @@ const [FETCHING, COPYING] = [versionOf("get"), versionOf(undefined)];
 
 /** Returns an instance beside releases that were fetched for `FETCHING`, and that no instance uses. */
 async function setUp(...names: string[]) {
-  const path = temporaryFolder();
+  const path = temporaryDirectory();
   const directory = (name: string) => new ReleaseDirectory(path(name));
   for (const name of names) {
     mkdirSync(path(".dister"), { recursive: true });

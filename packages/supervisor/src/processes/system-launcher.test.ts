@@ -6,7 +6,7 @@ import { createServer } from "node:net";
 import type { Variables } from "@dister/model";
 import { Child, hasProc, reservePort, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { launcherOf, NEVER, specOf, temporaryFolder } from "../../test/launching.ts";
+import { launcherOf, NEVER, specOf, temporaryDirectory } from "../../test/launching.ts";
 import type { ProcessSpec, Program } from "../core/program.ts";
 import type { LauncherOptions } from "./system-launcher.ts";
 
@@ -18,7 +18,7 @@ const shell = (script: string, ...words: string[]) => ({ command: ["sh", "-c", s
 
 /** Returns a launcher whose base directory is new. */
 function setUp(options: Partial<LauncherOptions> = {}) {
-  const path = temporaryFolder();
+  const path = temporaryDirectory();
   const logged: string[] = [];
   const launcher = launcherOf({ directory: path(), ...options }, logged);
   const start = async (spec: ProcessSpec, directory = path()) => {

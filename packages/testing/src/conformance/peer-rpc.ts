@@ -180,7 +180,7 @@ function failureChecks(check: LabCheck): void {
       "DISTER_ERR_FOUNDING",
     );
     expectEqual(error.details, { reason: "no", n: 3, yes: true, none: null }, "details");
-    expectEqual(error.message, "founding proposal rejected: no", "message");
+    expectEqual(error.message, "bootstrap proposal rejected: no", "message");
   });
 
   check("other errors arrive as internal errors without their text", async (lab) => {

@@ -2,13 +2,13 @@ import * as z from "zod";
 import { each, only } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
 import { count, listOf, WrittenSchema } from "../schema/reply.ts";
+import { OwnerUsageSchema, QuotaSchema } from "./quota-schemas.ts";
 import type { AuditView } from "./records.ts";
 import { NewTokenSchema, RoleNamesSchema, RoleSchema, RuleSchema, TokenIdsSchema } from "./schemas.ts";
-import { OwnerUsageSchema, ShareSchema } from "./share-schemas.ts";
 
 const name = z.string();
 const rules = listOf(RuleSchema);
-const share = ShareSchema.exactOptional();
+const share = QuotaSchema.exactOptional();
 const invitation = z.object({ name: name.optional(), services: listOf(name), reusable: z.boolean() }).exactOptional();
 const TokenViewSchema = z
   .object({
@@ -67,7 +67,7 @@ export const ACCESS_OPERATIONS = {
   }),
   "token.list": operation({ summary: "Returns the tokens", reply: listOf(TokenViewSchema), needs: only("admin") }),
   "token.self": operation({
-    summary: "Returns the rules of the caller, and what it uses of its share",
+    summary: "Returns the rules of the caller, and what it uses of its quota",
     reply: z.object({
       id: name.nullable(),
       name,

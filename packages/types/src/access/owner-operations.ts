@@ -2,8 +2,8 @@ import * as z from "zod";
 import { each, only } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
 import { count, listOf } from "../schema/reply.ts";
+import { OwnerUsageSchema } from "./quota-schemas.ts";
 import { TokenNameSchema } from "./schemas.ts";
-import { OwnerUsageSchema } from "./share-schemas.ts";
 
 const holdings = z.object({ count, first: listOf(z.string()).describe("The first 20 names.") });
 

@@ -1,6 +1,6 @@
 import type { ApplicationRight, PREFIX_RIGHTS, Right } from "../base/permission.ts";
 import type { Role } from "../cluster/node-info.ts";
-import type { Amounts } from "./shares.ts";
+import type { Amounts } from "./quotas.ts";
 
 /** A right, optionally with a space and a prefix or an application: `kv:read app/`, `run shop`. */
 export type Rule = Right | `${(typeof PREFIX_RIGHTS)[number] | ApplicationRight} ${string}`;
@@ -34,7 +34,7 @@ export interface Token {
   readonly roles: readonly string[];
   /** When the token expires, in milliseconds since 1970; 0: never. Like the expiry of a certificate, it follows the wall clock. */
   readonly expiresMs: number;
-  /** Overrides parts of the owner's default share. If several of the owner's tokens or roles set a limit, the highest applies. */
+  /** Overrides parts of the owner's default quota. If several of the owner's tokens or roles set a limit, the highest applies. */
   readonly share?: Partial<Amounts>;
   /** Present only in an invitation, and in the token that a node received in exchange for an invitation. */
   readonly node?: {

@@ -3,8 +3,8 @@ import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
 import { APPLICATION_RIGHTS, PREFIX_RIGHTS, RIGHTS } from "../base/permission.ts";
 import { chars } from "../schema/chars.ts";
+import { QuotaSchema } from "./quota-schemas.ts";
 import { ANONYMOUS, type Rule } from "./records.ts";
-import { ShareSchema } from "./share-schemas.ts";
 
 const PREFIX_RULE = `(?:${PREFIX_RIGHTS.join("|")}) \\S.*`;
 /** An application has the name of a service, without a colon. Names that start with `consul.` stand for Consul's nodes. */
@@ -30,10 +30,10 @@ export const NewTokenSchema = z
   .strictObject({
     name: name
       .refine((text) => text !== ANONYMOUS, { error: "another name" })
-      .describe("Who uses the token. Tokens with the same name are one owner, with the same leases and share."),
+      .describe("Who uses the token. Tokens with the same name are one owner, with the same leases and quota."),
     rules: list(RuleSchema).default([]),
     roles: list(name).default([]),
-    share: ShareSchema.exactOptional(),
+    share: QuotaSchema.exactOptional(),
     ttl: z.int().min(1_000).max(TEN_YEARS_MS).optional().describe("Milliseconds until it expires; default: never."),
   })
   .refine(({ rules, roles }) => rules.length + roles.length > 0, { path: ["rules"], error: "a rule, or a role" });
@@ -45,7 +45,7 @@ export const TokenIdsSchema = list(z.string())
 
 /** Body of `POST /role`. */
 export const RoleSchema = z
-  .strictObject({ name, rules: list(RuleSchema), share: ShareSchema.exactOptional() })
+  .strictObject({ name, rules: list(RuleSchema), share: QuotaSchema.exactOptional() })
   .refine((role) => role.name !== ANONYMOUS || !role.rules.includes("admin"), {
     path: ["rules"],
     error: `rules without admin for the role ${ANONYMOUS}`,

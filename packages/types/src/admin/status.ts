@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { OwnerUsageSchema } from "../access/share-schemas.ts";
+import { OwnerUsageSchema } from "../access/quota-schemas.ts";
 import { NodeInfoSchema } from "../cluster/schemas.ts";
 import { count, listOf } from "../schema/reply.ts";
 import { SEVERITIES } from "./node-problems.ts";

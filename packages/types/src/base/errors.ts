@@ -100,7 +100,7 @@ export const ERRORS = Object.freeze({
   ),
   DISTER_ERR_MEMBERSHIP: rejected(409, "membership change rejected: {reason}"),
   DISTER_ERR_STATE_VERSION: rejected(409, "the cluster's state version is {required}: {reason}"),
-  DISTER_ERR_FOUNDING: rejected(409, "founding proposal rejected: {reason}"),
+  DISTER_ERR_FOUNDING: rejected(409, "bootstrap proposal rejected: {reason}"),
   DISTER_ERR_IDENTITY: rejected(500, "unusable data directory: {reason}"),
   DISTER_ERR_OUTDATED: rejected(500, "the data directory is an old copy: {reason}"),
   DISTER_ERR_DIVERGED: fault(500, "the state at index {index} differs from that of a majority of the members"),

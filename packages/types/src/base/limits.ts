@@ -169,7 +169,7 @@ export const LIMITS = Object.freeze({
   /** How long a request id is remembered, in log time. */
   requestIdRetentionMs: 15 * 60_000,
   /**
-   * How long a request id is remembered even if its owner is far above its share. That owner's new requests are refused instead.
+   * How long a request id is remembered even if its owner is far above its quota. That owner's new requests are refused instead.
    * The time outlasts the retries of a call.
    */
   requestIdRetentionMsMin: 60_000,

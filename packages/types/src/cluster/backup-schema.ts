@@ -26,7 +26,7 @@ export const BackupHeadSchema = z
     addresses: z
       .array(z.object({ host: z.string(), raftPort: z.int().min(0).max(65_535) }))
       .optional()
-      .describe("Addresses of the members, including the founders of the cluster."),
+      .describe("Addresses of the members, including the initial members of the cluster."),
     stale: z
       .object({ ageMs: count.optional(), unappliedEntries: count })
       .optional()

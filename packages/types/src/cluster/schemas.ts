@@ -47,8 +47,8 @@ const MembershipSchema = z.unknown().transform((value, context): Membership => {
   }
 });
 
-/** A proposal to found a cluster. */
-export const FoundingProposalSchema = z.object({ clusterId: hexId, membership: MembershipSchema });
+/** A proposal to bootstrap a cluster. */
+export const BootstrapProposalSchema = z.object({ clusterId: hexId, membership: MembershipSchema });
 
 /** Body of `POST /node` and `DELETE /node`. */
 export const NamesSchema = z.array(z.string().min(1).max(255)).min(1).max(1_000);

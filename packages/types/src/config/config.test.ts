@@ -31,8 +31,8 @@ describe("the configuration", () => {
       Checks: { custom: "off", targets: [], ca: "", observers: 1, dampingMs: 5_000 },
       State: { bytesMax: 0 },
       Cache: { bytes: 67_108_864 },
-      Backups: { folder: "", everyMs: 86_400_000, keep: 30 },
-      Agent: { token: "", tokenFile: "", leaseMs: 15_000, folder: "" },
+      Backups: { directory: "", everyMs: 86_400_000, keep: 30 },
+      Agent: { token: "", tokenFile: "", leaseMs: 15_000, directory: "" },
       Datacenter: "dc1",
       Consul: { port: 0, host: "127.0.0.1", legacyGet: false },
       Dns: {

@@ -148,7 +148,7 @@ const listenHost = z.string().min(1).max(255).default("127.0.0.1");
 
 /** Backups that a server or monitor saves by itself. */
 const BackupsSchema = z.strictObject({
-  folder: file.describe("Directory for backups on a schedule; empty: none."),
+  directory: file.describe("Directory for backups on a schedule; empty: none."),
   everyMs: z.int().min(60_000).max(31_536_000_000).default(86_400_000).describe("Milliseconds between two backups."),
   keep: z.int().min(1).max(10_000).default(30).describe("Number of backups that remain in the directory."),
 });
@@ -159,7 +159,7 @@ const AgentSchema = z.strictObject({
     .string()
     .max(200)
     .default("")
-    .describe("Token for what the agent does on its own behalf: its lease, DNS, and its folder; empty: none."),
+    .describe("Token for what the agent does on its own behalf: its lease, DNS, and its directory; empty: none."),
   tokenFile: file.describe("File with the `Agent.token`."),
   leaseMs: z
     .int()
@@ -169,7 +169,7 @@ const AgentSchema = z.strictObject({
     .describe(
       "Milliseconds without contact after which the instances of the agent are critical, and its sessions end.",
     ),
-  folder: file.describe("Directory of service files, read at the start and on SIGHUP; empty: none."),
+  directory: file.describe("Directory of service files, read at the start and on SIGHUP; empty: none."),
 });
 
 /** The HTTP API of Consul. `Api.hosts`, `Api.insecure`, and `Tls` apply to it too. */

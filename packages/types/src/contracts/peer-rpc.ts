@@ -9,7 +9,7 @@ import type { NodeInfo, Ports } from "../cluster/node-info.ts";
 export type RpcHandler = (from: NodeInfo, body: Uint8Array, closed: AbortSignal) => Promise<Uint8Array>;
 
 /**
- * Calls between nodes: forwarded writes and reads, joining, founding.
+ * Calls between nodes: forwarded writes and reads, joining, bootstrap.
  *
  * Duties:
  * 1. Every call ends with the reply, the error of the peer, or a timeout after `timeoutMs`.

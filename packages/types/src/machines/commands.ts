@@ -8,7 +8,7 @@ export interface AgentClaim extends Pick<Machine, "name" | "address" | "aliases"
   readonly isMember: boolean;
   /**
    * True if the cluster has refused this agent for several lease periods. Another agent with the same identity must then be
-   * running, so this agent was probably started on a copy of its data folder.
+   * running, so this agent was probably started on a copy of its data directory.
    */
   readonly isCopy: boolean;
   /** The address that the cluster last confirmed to this process. */

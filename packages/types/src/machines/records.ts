@@ -6,11 +6,11 @@ export const MACHINE_MODES = Object.freeze(["active", "draining"] as const);
 export type MachineMode = (typeof MACHINE_MODES)[number];
 
 /**
- * Where an agent runs. It distinguishes the agent from another agent that was started on a copy of its data folder. An agent
- * locks its data folder, so no two running agents have the same `folder` and `boot`.
+ * Where an agent runs. It distinguishes the agent from another agent that was started on a copy of its data directory. An agent
+ * locks its data directory, so no two running agents have the same `folder` and `boot`.
  */
 export interface AgentPlace {
-  /** Identifies the data folder within its file system. */
+  /** Identifies the data directory within its file system. */
   readonly folder: string;
   /** Identifies the running system. A reboot changes it. */
   readonly boot: string;

@@ -2,7 +2,7 @@
 
 export type { ApiReply } from "../base/reply.ts";
 export { type BackupHead, BackupHeadSchema } from "../cluster/backup-schema.ts";
-export { FoundingProposalSchema, NamesSchema, NodeInfoSchema, NodeInfosSchema } from "../cluster/schemas.ts";
+export { BootstrapProposalSchema, NamesSchema, NodeInfoSchema, NodeInfosSchema } from "../cluster/schemas.ts";
 export { CONFIG_DEFAULTS, type Config, type ConfigInput, ConfigSchema } from "../config/config.ts";
 export { Base64ValueSchema, isBase64Value, KeySchema, ValueSchema } from "../keys/schemas.ts";
 export { FlagsSchema, type KvConditions, type KvWriteQuery, TxnSchema } from "../keys/txn-schema.ts";

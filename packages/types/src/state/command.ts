@@ -32,7 +32,7 @@ export interface StampedCommand {
    * docs/formats/command.md.
    */
   readonly requestId: string;
-  /** Log time: milliseconds since founding, the only clock of the state machine. */
+  /** Log time: milliseconds since the bootstrap, the only clock of the state machine. */
   readonly timeMs: number;
   /** The leader's wall clock, in milliseconds since 1970. The only decision that depends on it is whether a token has expired. */
   readonly wallMs: number;

@@ -1,5 +1,5 @@
+import type { OwnerUsage } from "../access/quotas.ts";
 import type { Access } from "../access/records.ts";
-import type { OwnerUsage } from "../access/shares.ts";
 import type { LeaseId, LogId } from "../base/ids.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { TxnCommand } from "../keys/commands.ts";
@@ -238,7 +238,7 @@ export interface StateReader {
   refusal(requestId: string): CommandOutcome | undefined;
 
   /**
-   * Highest timestamp of all applied commands, in milliseconds since founding.
+   * Highest timestamp of all applied commands, in milliseconds since the bootstrap.
    * @internal
    */
   logTimeMs(): number;

@@ -5,12 +5,14 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { assertPrivatePath, pathProblem } from "./private-path.ts";
 
-/** Runs a shell script in a new folder that contains `a/b`, and returns the problems of a path: judged as private, and as shared. */
+/** Runs a shell script in a new directory that contains `a/b`, and returns the problems of a path: judged as private, and as shared. */
 function problemsAfter(script: string, path: string): (string | undefined)[] {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), "dister-path-")));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  execSync(`umask 022; mkdir -p a/b; ${script}`, { cwd: folder });
-  return [false, true].map((isShared) => pathProblem(`${folder}/${path}`, { isShared })?.replace(`${folder}/`, ""));
+  const directory = realpathSync(mkdtempSync(join(tmpdir(), "dister-path-")));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  execSync(`umask 022; mkdir -p a/b; ${script}`, { cwd: directory });
+  return [false, true].map((isShared) =>
+    pathProblem(`${directory}/${path}`, { isShared })?.replace(`${directory}/`, ""),
+  );
 }
 
 describe.skipIf(process.platform === "win32")("pathProblem", () => {

@@ -8,7 +8,7 @@ import { DisterError } from "../base/errors.ts";
 /** How strictly a path is judged. */
 export interface PathTrust {
   /**
-   * Trusts any owner and group that an administrator has chosen, as for a folder of code that a team shares. A path is then a
+   * Trusts any owner and group that an administrator has chosen, as for a directory of code that a team shares. A path is then a
    * problem only if every user can write to it, or could have created it first.
    */
   readonly isShared?: boolean;
@@ -29,8 +29,8 @@ export function isReadableByAll(path: string): boolean {
 }
 
 /**
- * Says how a user other than this one and root can change a path, any folder above it, or any link on the way. Returns undefined if
- * no such user can, and always on Windows. A path that does not exist yet is judged by its folders, so check again after creating it.
+ * Says how a user other than this one and root can change a path, any directory above it, or any link on the way. Returns undefined if
+ * no such user can, and always on Windows. A path that does not exist yet is judged by its directories, so check again after creating it.
  */
 export function pathProblem(path: string, trust: PathTrust = {}): string | undefined {
   const { isShared = false, mustExist = false, caller } = trust;
@@ -39,22 +39,22 @@ export function pathProblem(path: string, trust: PathTrust = {}): string | undef
   const trusted = [process.geteuid(), 0, lstatSync("/").uid, caller?.uid];
   // The path is not normalized, because `..` after a link leads to the parent of its target.
   const names = namesIn(path.startsWith("/") ? path : `${process.cwd()}/${path}`);
-  let folder = "/";
+  let directory = "/";
   for (let linkCount = 0; names.length > 0 && linkCount <= LINKS_MAX; ) {
-    const entry = join(folder, names.shift()!);
+    const entry = join(directory, names.shift()!);
     const stats = mustExist ? lstatSync(entry) : statsOf(entry);
     if (stats === undefined) return undefined;
-    const isOwnerChosen = isShared && (lstatSync(folder).mode & MODE.allWrite) === 0;
+    const isOwnerChosen = isShared && (lstatSync(directory).mode & MODE.allWrite) === 0;
     if (!trusted.includes(stats.uid) && !isOwnerChosen) return `${entry} belongs to another user (uid ${stats.uid})`;
     if (stats.isSymbolicLink()) {
       const target = readlinkSync(entry);
       names.unshift(...namesIn(target));
-      if (target.startsWith("/")) folder = "/";
+      if (target.startsWith("/")) directory = "/";
       linkCount++;
       continue;
     }
-    folder = entry;
-    // In a sticky folder such as /tmp, users cannot replace each other's entries.
+    directory = entry;
+    // In a sticky directory such as /tmp, users cannot replace each other's entries.
     if (stats.mode & MODE.sticky && names.length > 0) continue;
     if (stats.mode & MODE.allWrite) return `every user can write to ${entry}`;
     if (stats.mode & MODE.groupWrites && !isShared && stats.gid !== caller?.gid && !isOwnGroup(stats.gid))
@@ -73,7 +73,7 @@ export function assertPrivatePath(path: string, trust?: PathTrust): void {
 
 /**
  * Reads a text file that only this user and root can have written.
- * @throws DisterError `DISTER_ERR_CONFIG` if the file or its folder has a {@link pathProblem}, and the errors of the system.
+ * @throws DisterError `DISTER_ERR_CONFIG` if the file or its directory has a {@link pathProblem}, and the errors of the system.
  */
 export function readPrivateFile(path: string): string {
   assertPrivatePath(dirname(path));

@@ -39,20 +39,20 @@ export async function createInstance(site: string, database: string): Promise<vo
 
 /** As after a `git clone`, all files get a new time, which Redmine appends to the addresses of its assets. */
 export async function copyRedmine(site: string, release: string, edits: readonly Edit[]): Promise<void> {
-  const folder = join(site, release);
-  await mkdir(folder);
+  const directory = join(site, release);
+  await mkdir(directory);
   const names = (await readdir(REDMINE)).filter((name) => name !== "instances");
-  await run("cp", ["-rL", ...names, folder], { cwd: REDMINE });
-  await symlink(join(site, "instances"), join(folder, "instances"));
-  await writeFile(join(folder, "Gemfile.local"), "gem 'puma'\n");
-  await writeFile(join(folder, "config.ru"), RACKUP);
-  for (const edit of edits) await apply(folder, edit);
+  await run("cp", ["-rL", ...names, directory], { cwd: REDMINE });
+  await symlink(join(site, "instances"), join(directory, "instances"));
+  await writeFile(join(directory, "Gemfile.local"), "gem 'puma'\n");
+  await writeFile(join(directory, "config.ru"), RACKUP);
+  for (const edit of edits) await apply(directory, edit);
 }
 
-async function apply(folder: string, edit: Edit): Promise<void> {
-  const path = join(folder, edit.file);
+async function apply(directory: string, edit: Edit): Promise<void> {
+  const path = join(directory, edit.file);
   if ("create" in edit) return writeFile(path, edit.create);
-  if ("moveTo" in edit) return rename(path, join(folder, edit.moveTo));
+  if ("moveTo" in edit) return rename(path, join(directory, edit.moveTo));
   const text = await readFile(path, "utf8");
   if (!text.includes(edit.find)) throw new Error(`${edit.file} lacks "${edit.find}". Install Redmine 5.0.`);
   const edited = text.replace(edit.find, () => edit.put);

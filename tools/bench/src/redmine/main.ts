@@ -26,9 +26,9 @@ const { values, positionals } = parseArgs({
   },
 });
 
-const folder = mkdtempSync(join(tmpdir(), "dister-redmine-"));
-console.log(`The sites and their logs stay in ${folder}.`);
-const database = await seedDatabase(join(folder, "seed"));
+const directory = mkdtempSync(join(tmpdir(), "dister-redmine-"));
+console.log(`The sites and their logs stay in ${directory}.`);
+const database = await seedDatabase(join(directory, "seed"));
 const node = await System.dister("dister", { nodes: 1 });
 const url = `http://127.0.0.1:${node.ports[0]}`;
 const client = connect({ urls: url });
@@ -44,14 +44,14 @@ try {
 
 async function work(): Promise<void> {
   for (let release = waiting.shift(); release !== undefined; release = waiting.shift()) {
-    const site = new Site(join(folder, release.name), url);
+    const site = new Site(join(directory, release.name), url);
     try {
       console.log(JSON.stringify(await run(site, release)));
     } catch (error) {
       console.error(`The run of ${release.name} has failed:`, error);
       process.exitCode = 1;
     } finally {
-      writeFileSync(join(folder, `${release.name}.log`), await site.close());
+      writeFileSync(join(directory, `${release.name}.log`), await site.close());
     }
   }
 }

@@ -15,33 +15,33 @@ const DISTER = [process.execPath, join(ROOT, "apps/cli/bin/dister.js")];
 const WEB = { command: "exec puma -e production -b tcp://127.0.0.1:$PORT", check: "/login" };
 
 export class Site {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #url: string;
   readonly #children: Child[] = [];
 
-  constructor(folder: string, url: string) {
-    this.#folder = folder;
+  constructor(directory: string, url: string) {
+    this.#directory = directory;
     this.#url = url;
   }
 
   /** Runs the old release, and returns the port of nginx. */
   async open(release: Release, database: string): Promise<number> {
     const service = release.name;
-    await createInstance(this.#folder, database);
-    await copyRedmine(this.#folder, OLD, release.oldEdits ?? []);
+    await createInstance(this.#directory, database);
+    await copyRedmine(this.#directory, OLD, release.oldEdits ?? []);
     // JSON is valid YAML.
-    const settings = { service, cwd: join(this.#folder, "$RELEASE"), strategy: "canary", processes: { web: WEB } };
-    await writeFile(join(this.#folder, "dister.yaml"), JSON.stringify(settings));
+    const settings = { service, cwd: join(this.#directory, "$RELEASE"), strategy: "canary", processes: { web: WEB } };
+    await writeFile(join(this.#directory, "dister.yaml"), JSON.stringify(settings));
     const first = this.dister("deploy", service, OLD);
     if ((await first.ended).code !== 0) throw new Error(`The old release was not stored:\n${first.output}`);
 
     const [front, port] = await reservePorts(2);
-    await writeFile(join(this.#folder, "nginx.conf"), nginxConfig(front!, port!));
-    this.#start(["nginx", "-p", this.#folder, "-c", "nginx.conf"]);
+    await writeFile(join(this.#directory, "nginx.conf"), nginxConfig(front!, port!));
+    this.#start(["nginx", "-p", this.#directory, "-c", "nginx.conf"]);
     const run = this.dister("run", service, `--listen=${port}`, "--state-dir=state", "--host=127.0.0.1");
     await run.prints(/the cluster lists \S+ as passing/);
     while (!(await fetch(`http://127.0.0.1:${front}/login`)).ok) await delay(500);
-    await copyRedmine(this.#folder, NEW, release.edits);
+    await copyRedmine(this.#directory, NEW, release.edits);
     return front!;
   }
 
@@ -56,7 +56,7 @@ export class Site {
   }
 
   #start(command: readonly string[]): Child {
-    const child = new Child(command, { cwd: this.#folder, env: { DISTER_URL: this.#url } });
+    const child = new Child(command, { cwd: this.#directory, env: { DISTER_URL: this.#url } });
     this.#children.push(child);
     return child;
   }

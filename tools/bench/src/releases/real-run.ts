@@ -51,10 +51,10 @@ export async function runForReal(node: RealNode, plan: RunPlan): Promise<Outcome
   }
 }
 
-/** The folder and the processes of one run. */
+/** The directory and the processes of one run. */
 class RealSite {
   readonly service: string;
-  readonly #folder = mkdtempSync(join(tmpdir(), "dister-bench-"));
+  readonly #directory = mkdtempSync(join(tmpdir(), "dister-bench-"));
   readonly #node: RealNode;
   readonly #plan: RunPlan;
   readonly #children: Child[] = [];
@@ -72,8 +72,8 @@ class RealSite {
     this.#writeWorld(undefined);
     // JSON is valid YAML.
     writeFileSync(
-      join(this.#folder, "dister.yaml"),
-      JSON.stringify({ service, cwd: this.#folder, strategy: "canary", processes: { web } }),
+      join(this.#directory, "dister.yaml"),
+      JSON.stringify({ service, cwd: this.#directory, strategy: "canary", processes: { web } }),
     );
     const first = this.#start([...DISTER, "deploy", service, OLD]);
     if ((await first.ended).code !== 0) throw new Error(`The old release was not stored:\n${first.output}`);
@@ -83,8 +83,8 @@ class RealSite {
       const place = [`--name=${at + 1}`, `--listen=${port}`, `--state-dir=state${at + 1}`, "--host=127.0.0.1"];
       await this.#start([...DISTER, "run", service, ...place]).prints(/the cluster lists \S+ as passing/);
     }
-    writeFileSync(join(this.#folder, "nginx.conf"), nginxConfig(front!, ports));
-    const nginx = this.#start(["nginx", "-p", this.#folder, "-c", "nginx.conf"]);
+    writeFileSync(join(this.#directory, "nginx.conf"), nginxConfig(front!, ports));
+    const nginx = this.#start(["nginx", "-p", this.#directory, "-c", "nginx.conf"]);
     await until(async () => {
       if (nginx.hasEnded) throw new Error(`nginx did not start. Is it on the PATH?\n${nginx.output}`);
       const reply = await fetch(`http://127.0.0.1:${front}${CHECK_PATH}`).catch(() => undefined);
@@ -105,19 +105,19 @@ class RealSite {
     for (const child of this.#children.toReversed()) if (!child.hasEnded) await child.signal("SIGTERM");
     if (this.#plan.isVerbose)
       for (const { process, output } of this.#children) console.log(`$ ${process.spawnargs.join(" ")}\n${output}`);
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 
   #writeWorld(deployAtMs: number | undefined): void {
     const { seed, load } = this.#plan;
     const world: World = { seed, machineRate: load.rate / load.machines, deployAtMs };
-    const path = join(this.#folder, WORLD_FILE);
+    const path = join(this.#directory, WORLD_FILE);
     writeFileSync(`${path}.new`, JSON.stringify(world));
     renameSync(`${path}.new`, path);
   }
 
   #start(command: readonly string[]): Child {
-    const child = new Child(command, { cwd: this.#folder, env: { DISTER_URL: this.#node.url } });
+    const child = new Child(command, { cwd: this.#directory, env: { DISTER_URL: this.#node.url } });
     this.#children.push(child);
     return child;
   }

@@ -1,4 +1,4 @@
-// The shop as a real process. Its argument is the name of a case, and its folder contains the file of the world.
+// The shop as a real process. Its argument is the name of a case, and its directory contains the file of the world.
 
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";

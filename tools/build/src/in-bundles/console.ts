@@ -3,6 +3,6 @@
 import { fileURLToPath } from "node:url";
 
 /** The page lies beside the bundle. */
-export function consoleFolder(): string {
+export function consoleDirectory(): string {
   return fileURLToPath(new URL("page", import.meta.url));
 }

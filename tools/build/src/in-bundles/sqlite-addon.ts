@@ -23,7 +23,7 @@ export function getBinding(): object {
   return addon;
 }
 
-/** The folder `sqlite` beside the bundle contains an addon for each platform. */
+/** The directory `sqlite` beside the bundle contains an addon for each platform. */
 function addonPath(): string {
   const isMusl = existsSync(LOADED_LIBRARIES) && readFileSync(LOADED_LIBRARIES, "latin1").includes("/ld-musl-");
   const file = `${isMusl ? "linuxmusl" : process.platform}-${process.arch}.node`;

@@ -4,15 +4,15 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { logViolations, readNodeLogs } from "./node-logs.ts";
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "dister-logs-"));
+  directory = mkdtempSync(join(tmpdir(), "dister-logs-"));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 function logs(...texts: string[]): { name: string; logPath: string }[] {
   return texts.map((text, i) => {
-    const logPath = join(folder, `${i}.log`);
+    const logPath = join(directory, `${i}.log`);
     writeFileSync(logPath, text);
     return { name: `node${i + 1}`, logPath };
   });

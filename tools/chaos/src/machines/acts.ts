@@ -88,14 +88,14 @@ export function newAddress(agent: Machine, lastByte: number): Act {
   };
 }
 
-/** Starts a copy of an agent's folder. The library is left out: its ids contain the address, so a copy is just one more instance. */
+/** Starts a copy of an agent's directory. The library is left out: its ids contain the address, so a copy is just one more instance. */
 export function clone(agent: Machine): Act {
   return {
     name: `clone of ${agent.name}`,
     async run(site) {
       const { spare } = site;
       for (const end of ["", "-run-2.log"]) rmSync(spare.dir + end, { recursive: true, force: true });
-      // The folders `dister-*` contain the sockets of `dister run`.
+      // The directories `dister-*` contain the sockets of `dister run`.
       cpSync(agent.dir, spare.dir, { recursive: true, filter: (path) => !path.startsWith(join(agent.dir, "dister-")) });
       for (const path of ["dister.json", "node.pub"].map((file) => join(spare.dir, file))) {
         writeFileSync(path, readFileSync(path, "utf8").replaceAll(agent.dir, spare.dir));

@@ -7,9 +7,9 @@ import { SERVICES } from "./services.ts";
 import { Site } from "./site.ts";
 
 interface MachineRun {
-  /** `scene`: each act once, with fixed times. `random`: acts by the seed, for `totalMs`. */
-  readonly plan: "scene" | "random";
-  readonly folder: string;
+  /** `scenario`: each act once, with fixed times. `random`: acts by the seed, for `totalMs`. */
+  readonly plan: "scenario" | "random";
+  readonly directory: string;
   readonly seed: number;
   readonly totalMs: number;
   readonly signal: AbortSignal;
@@ -21,14 +21,14 @@ const AFTERMATH_MS = 8_000;
 const WAY_COUNT = 3;
 
 /** Lets things happen to agents while callers use their instances. Returns the violations. */
-export async function runMachines({ plan, folder, seed, totalMs, signal, onLine }: MachineRun): Promise<string[]> {
+export async function runMachines({ plan, directory, seed, totalMs, signal, onLine }: MachineRun): Promise<string[]> {
   const chance = new Chance(seed);
-  const site = await Site.open(folder);
+  const site = await Site.open(directory);
   const violations: string[] = [];
   try {
     await site.start();
     await untilAllHaveCalled(site);
-    for (const act of plan === "scene" ? scene(site) : randomActs(site, chance, totalMs)) {
+    for (const act of plan === "scenario" ? scenario(site) : randomActs(site, chance, totalMs)) {
       if (signal.aborted) break;
       violations.push(...(await perform(act, site, onLine)).map((problem) => `${act.name}: ${problem}`));
     }
@@ -38,7 +38,7 @@ export async function runMachines({ plan, folder, seed, totalMs, signal, onLine 
   }
 }
 
-function scene({ agents }: Site): Act[] {
+function scenario({ agents }: Site): Act[] {
   const [first, second] = agents as [Machine, Machine];
   return [
     ...[cut(agents, "ports", 25_000), cut(agents, "all packets", 25_000)],

@@ -23,10 +23,14 @@ export class Machine {
   readonly #network: NamespaceNetwork;
   readonly #processes = new Map<string, ChildProcess>();
 
-  constructor(name: string, position: number, { folder, network }: { folder: string; network: NamespaceNetwork }) {
+  constructor(
+    name: string,
+    position: number,
+    { directory, network }: { directory: string; network: NamespaceNetwork },
+  ) {
     this.name = name;
     this.position = position;
-    this.dir = join(folder, name);
+    this.dir = join(directory, name);
     this.#network = network;
   }
 
@@ -61,13 +65,13 @@ export class Machine {
     // The process is an orphan, which stays as a zombie without an executable.
     await waitFor(() => !existsSync(`/proc/${pid}/exe`), 60_000);
     const path = join(this.dir, "dister.json");
-    const folder = join(this.dir, "services");
+    const directory = join(this.dir, "services");
     const config = JSON.parse(readFileSync(path, "utf8"));
-    const added = { Consul: { port: CONSUL_PORT }, Dns: { port: DNS_PORT }, Agent: { ...config.Agent, folder } };
+    const added = { Consul: { port: CONSUL_PORT }, Dns: { port: DNS_PORT }, Agent: { ...config.Agent, directory } };
     writeFileSync(path, JSON.stringify({ ...config, ...added }));
-    mkdirSync(folder);
+    mkdirSync(directory);
     for (const service of this.services.filter(({ kind }) => kind === "file")) {
-      writeFileSync(join(folder, `${service.name}.json`), JSON.stringify({ service: consulDefinition(service) }));
+      writeFileSync(join(directory, `${service.name}.json`), JSON.stringify({ service: consulDefinition(service) }));
     }
     await this.startNode();
     return output;

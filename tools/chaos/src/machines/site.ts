@@ -24,14 +24,14 @@ export class Site {
   #rootToken = "";
   #client: Client | undefined;
 
-  static async open(folder: string): Promise<Site> {
-    mkdirSync(folder, { recursive: true });
+  static async open(directory: string): Promise<Site> {
+    mkdirSync(directory, { recursive: true });
     const links = new Links();
-    return new Site(folder, links, await NamespaceNetwork.open({ size: NAMES.length, links }));
+    return new Site(directory, links, await NamespaceNetwork.open({ size: NAMES.length, links }));
   }
 
-  private constructor(folder: string, links: Links, network: NamespaceNetwork) {
-    const machines = NAMES.map((name, position) => new Machine(name, position, { folder, network }));
+  private constructor(directory: string, links: Links, network: NamespaceNetwork) {
+    const machines = NAMES.map((name, position) => new Machine(name, position, { directory, network }));
     this.links = links;
     this.network = network;
     this.servers = machines.slice(0, 3);

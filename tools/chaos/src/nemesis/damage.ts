@@ -48,7 +48,7 @@ export const damage: Nemesis = {
     const undo = node.expectExit(isDamaged);
     try {
       await node.end(chance.is(0.5) ? "SIGKILL" : "SIGTERM");
-      const layout = newestLogLayout(join(node.dataFolder, "log"));
+      const layout = newestLogLayout(join(node.dataDirectory, "log"));
       if (layout === undefined) return undefined;
       const { what, originals } = damageLog(layout, chance);
       await sleep(systemClock, chance.magnitude(20, 1_000), signal);

@@ -18,7 +18,7 @@ const LARGE_VALUE = "b".repeat(250_000);
 export const fullDisk: Nemesis = {
   name: "full-disk",
   unavailable: ({ diskKind }) =>
-    diskKind === "folder" ? "this machine cannot mount a file system for a node" : undefined,
+    diskKind === "directory" ? "this machine cannot mount a file system for a node" : undefined,
 
   async act(context: NemesisContext): Promise<string | undefined> {
     const { cluster, chance, signal } = context;

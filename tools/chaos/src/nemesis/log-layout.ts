@@ -20,13 +20,13 @@ export interface LogLayout {
 }
 
 /** Reads the records of the newest log file. Undefined if there are only a few entries. */
-export function newestLogLayout(folder: string): LogLayout | undefined {
-  const name = readdirSync(folder)
+export function newestLogLayout(directory: string): LogLayout | undefined {
+  const name = readdirSync(directory)
     .filter((file) => file.endsWith(".dlog"))
     .sort()
     .at(-1);
   if (name === undefined) return undefined;
-  const path = join(folder, name);
+  const path = join(directory, name);
   const bytes = readFileSync(path);
   let at = DATA_OFFSET;
   let syncedEnd = DATA_OFFSET;

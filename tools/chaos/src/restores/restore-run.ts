@@ -26,14 +26,14 @@ interface RestoreRunOptions extends Omit<ClusterOptions, "chance"> {
  * @returns the violations of the first round that has any.
  */
 export async function runRestores(options: RestoreRunOptions): Promise<string[]> {
-  const { folder, count, signal, onRound } = options;
+  const { directory, count, signal, onRound } = options;
   const chance = new Chance(options.seed);
   const cluster = await Cluster.start({ ...options, chance });
   const clients = new RunningClients(cluster.api);
   const backups: string[] = [];
   try {
     for (let round = 1; round <= count && !signal.aborted && clients.violations.length === 0; round++) {
-      backups.push(await saveBackup(cluster, join(folder, `${round}.backup`)));
+      backups.push(await saveBackup(cluster, join(directory, `${round}.backup`)));
       const isRecovery = round % 3 === 0 && cluster.minority > 0;
       const first = chance.one(cluster.nodes);
       const backup = chance.one(backups);

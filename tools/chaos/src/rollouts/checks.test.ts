@@ -70,7 +70,7 @@ test.each<[string, Partial<Evidence>, string?]>([
   ["a switch despite failed requests", undone("some-errors", two, { hasSwitched: true }), "its comparison"],
   ["a start after a failed fetch", undone("broken-fetch", ["a.1"]), "failed fetch"],
   ["a stored harmful value", { ...undone("broken-fetch", []), stored: store(1, "bad") }, "is stored"],
-  ["an incomplete folder", { programs: [start!, { ...start!, type: "incomplete" }] }, "incomplete folder"],
+  ["an incomplete directory", { programs: [start!, { ...start!, type: "incomplete" }] }, "incomplete directory"],
   ["a canary that never ends", undone(undefined, ["a.1"], { lifeMs: [10] }), "outlived the trial"],
   ["a canary that ends late", lateCanary, "outlived the trial"],
   ["a canary whose value is stored", { ...lateCanary, stored: store(100, "bad") }],

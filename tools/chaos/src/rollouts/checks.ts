@@ -30,7 +30,7 @@ export function rolloutViolations(evidence: Evidence): string[] {
   return [
     ...harmViolations(evidence),
     ...leftoverViolations(evidence),
-    ...folderViolations(evidence),
+    ...directoryViolations(evidence),
     ...boundViolations(evidence, "by their own logs", processGaps(evidence)),
     ...boundViolations(evidence, "by a watch", findGaps(instanceChanges(evidence))),
     ...exitViolations(evidence),
@@ -45,9 +45,9 @@ export function progressViolations({ rollouts }: Pick<Evidence, "rollouts">): st
   return isEnough ? [] : [`only ${doneCount} of ${rollouts.length} good rollouts have finished`];
 }
 
-function folderViolations({ programs }: Evidence): string[] {
+function directoryViolations({ programs }: Evidence): string[] {
   const ids = new Set(programs.filter(({ type }) => type === "incomplete").map(({ id }) => id));
-  return [...ids].map((id) => `${id} has run in an incomplete folder`);
+  return [...ids].map((id) => `${id} has run in an incomplete directory`);
 }
 
 /** Free ports allow no gap, and fixed ports one at a time, because each of their stages adds one instance. */

@@ -17,18 +17,18 @@ export interface Child {
 
 /** Starts processes with the addresses of a cluster. Each has a file for its output, and `journal.log` has the order of all acts. */
 export class Children {
-  readonly folder: string;
+  readonly directory: string;
   readonly #urls: readonly string[];
 
-  constructor(folder: string, urls: readonly string[]) {
-    this.folder = folder;
+  constructor(directory: string, urls: readonly string[]) {
+    this.directory = directory;
     this.#urls = urls;
   }
 
   start(name: string, args: readonly string[], variables: Readonly<Record<string, string>> = {}): Child {
     const inherited = Object.entries(process.env).filter(([variable]) => !variable.startsWith("DISTER_"));
-    const own = { DISTER_URL: this.#urls.join(","), NODE_COMPILE_CACHE: join(this.folder, "compiled") };
-    const output = openSync(join(this.folder, `${name}.log`), "a");
+    const own = { DISTER_URL: this.#urls.join(","), NODE_COMPILE_CACHE: join(this.directory, "compiled") };
+    const output = openSync(join(this.directory, `${name}.log`), "a");
     const flags = ["--conditions=@dister/source", "--disable-warning=ExperimentalWarning"];
     const env = { ...Object.fromEntries(inherited), ...own, ...variables };
     const child = spawn(process.execPath, [...flags, ...args], { env, stdio: ["ignore", output, output] });
@@ -41,12 +41,12 @@ export class Children {
     return { ended, signal: (signal) => void (child.kill(signal) && this.note(`${name} gets ${signal}`)) };
   }
 
-  /** Returns the end of the output of a process, for a report that outlasts the folder. */
+  /** Returns the end of the output of a process, for a report that outlasts the directory. */
   lastOutput(name: string): string {
-    return readFileSync(join(this.folder, `${name}.log`), "utf8").slice(-LAST_CHARS_MAX);
+    return readFileSync(join(this.directory, `${name}.log`), "utf8").slice(-LAST_CHARS_MAX);
   }
 
   note(line: string): void {
-    appendFileSync(join(this.folder, "journal.log"), `${Date.now()} ${line}\n`);
+    appendFileSync(join(this.directory, "journal.log"), `${Date.now()} ${line}\n`);
   }
 }

@@ -30,7 +30,7 @@ export interface ProgramEvent {
   readonly instance: string;
   /** Identifies the process: its slot, a dot, and its pid. A process and its replacements under one member share a slot. */
   readonly id: string;
-  /** `request`: a real request, logged twice a second at most. `incomplete`: its folder lacks a file of its release. */
+  /** `request`: a real request, logged twice a second at most. `incomplete`: its directory lacks a file of its release. */
   readonly type: "value" | "serving" | "request" | "incomplete" | "ending";
   /** For `value`. */
   readonly setting?: Setting;

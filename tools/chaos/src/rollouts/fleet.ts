@@ -42,7 +42,7 @@ interface Member {
   absence?: Promise<void>;
 }
 
-/** Writes a release in two halves. `mkdir` fails if an earlier fetch has left its half in the folder. */
+/** Writes a release in two halves. `mkdir` fails if an earlier fetch has left its half in the directory. */
 const FETCH =
   'mkdir "$RELEASE.first" && sleep 1 && test "$HARM" != broken-fetch && test ! -e "$CHAOS_BLOCK" && mkdir "$RELEASE.second"';
 export const RELEASED_SETTINGS: Settings = {
@@ -62,8 +62,8 @@ export class Fleet {
   readonly machines: readonly Machine[];
   readonly outages: Outage[] = [];
   readonly violations: string[] = [];
-  /** The folder with the state files of all machines. */
-  readonly stateFolder: string;
+  /** The directory with the state files of all machines. */
+  readonly stateDirectory: string;
   readonly #disk: SmallDisk;
   readonly #children: Children;
   /** A loopback address that only this run uses. */
@@ -78,20 +78,20 @@ export class Fleet {
 
   /** @param fixedPorts - a free port of 127.0.0.1 for each machine of the service `fixed`. */
   constructor(children: Children, { network, agent, diskKind }: Cluster, fixedPorts: readonly number[]) {
-    this.#disk = new SmallDisk(diskKind, join(children.folder, "disks", "machines"));
+    this.#disk = new SmallDisk(diskKind, join(children.directory, "disks", "machines"));
     this.#disk.mount();
-    this.stateFolder = join(this.#disk.path, "saved");
+    this.stateDirectory = join(this.#disk.path, "saved");
     this.#host = network.real(0);
     this.#agent = agent!;
     this.#agentUrl = `http://${network.real(agent!.position)}:${PORTS.api}`;
     this.#children = children;
-    this.#log = join(children.folder, "programs.log");
+    this.#log = join(children.directory, "programs.log");
     this.machines = [
       ...[2, 1, 1].map((count) => ({ service: "free", count }) as const),
       ...fixedPorts.map((port) => ({ service: "fixed", count: 1, port }) as const),
       ...[true, false].map((usesAgent) => ({ service: "released", count: 1, usesAgent }) as const),
     ].map((machine, at) => ({ ...machine, name: `machine${at + 1}` }));
-    for (const { name } of this.machines) mkdirSync(join(children.folder, name));
+    for (const { name } of this.machines) mkdirSync(join(children.directory, name));
     this.#loops = this.machines.map((machine) => this.#supervise(machine));
   }
 
@@ -143,7 +143,7 @@ export class Fleet {
 
   /** Fills the disk of the state files for a while, if it is a file system of its own. Returns what it has done. */
   async fillDisk(chance: Chance, signal: AbortSignal): Promise<string | undefined> {
-    if (this.#disk.kind === "folder") return undefined;
+    if (this.#disk.kind === "directory") return undefined;
     const outage = this.takeOut("disk");
     this.#children.note("the disk of the state files is full");
     this.#disk.fill();
@@ -184,7 +184,7 @@ export class Fleet {
   }
 
   #blockFile(machine: string): string {
-    return join(this.#children.folder, `${machine}.blocked`);
+    return join(this.#children.directory, `${machine}.blocked`);
   }
 
   #end(member: Member, signal: NodeJS.Signals): void {
@@ -217,8 +217,8 @@ export class Fleet {
       ...(usesAgent && { DISTER_URL: this.#agentUrl }),
     };
     const args = [CLI, "run", service, `--host=${this.#host}`, "--min-wait=200ms", `--ttl=${LEASE_MS}ms`];
-    args.push(`--name=${machine}`, `--tag=${name}`, `--state-dir=${this.stateFolder}`);
-    if (service === "released") args.push(`--base-dir=${join(this.#children.folder, machine)}`);
+    args.push(`--name=${machine}`, `--tag=${name}`, `--state-dir=${this.stateDirectory}`);
+    if (service === "released") args.push(`--base-dir=${join(this.#children.directory, machine)}`);
     else {
       args.push(port === undefined ? `--count=${count}` : `--port=${port}`);
       args.push("--check=/", "--check-interval=400ms", "--check-timeout=1200ms", "--", process.execPath, PROGRAM);

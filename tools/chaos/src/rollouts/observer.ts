@@ -52,7 +52,9 @@ export class Observer {
         if (used !== variables["NAME"]) found.push(`${id} of ${service} uses ${used}, expected ${variables["NAME"]}`);
       }
       for (const { name } of machines) {
-        const state = parseRunState(readFileSync(statePath(fleet.stateFolder, { service, type: "web", name }), "utf8"));
+        const state = parseRunState(
+          readFileSync(statePath(fleet.stateDirectory, { service, type: "web", name }), "utf8"),
+        );
         if (state?.localState?.head?.current.runId !== runId) found.push(`${name} has not saved the current version`);
       }
     }

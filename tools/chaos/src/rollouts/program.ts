@@ -27,7 +27,7 @@ function use(setting: Setting): void {
 }
 
 /** Logs a missing file, but keeps running, so that only dister can keep an incomplete release out of use. */
-function inspectFolder(): void {
+function inspectDirectory(): void {
   if (service !== "released") return;
   if (!["first", "second"].every((half) => existsSync(`${RELEASE}.${half}`))) log({ type: "incomplete" });
 }
@@ -38,7 +38,7 @@ function answer(path: string): number {
     if (Date.now() >= requests.loggedMs + REQUEST_LOG_MS) {
       requests.loggedMs = Date.now();
       log({ type: "request" });
-      inspectFolder();
+      inspectDirectory();
     }
     if (HARM === "lost-routes") return 404;
     if (HARM === "some-errors" && ++requests.count % 3 === 0) return 500;
@@ -50,7 +50,7 @@ process.on("exit", () => log({ type: "ending" }));
 process.on("SIGTERM", () => process.exit(0));
 // A good value sets HARM to the empty text.
 use({ NAME, HARM: HARM || undefined } as Setting);
-inspectFolder();
+inspectDirectory();
 const server = createServer((request, response) => response.writeHead(answer(request.url!)).end());
 await once(server.listen(Number(PORT), HOST), "listening");
 log({ type: "serving" });

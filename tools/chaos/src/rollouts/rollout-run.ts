@@ -17,7 +17,7 @@ import type { Evidence } from "./evidence.ts";
 import { Fleet, RELEASED_SETTINGS, SERVICES } from "./fleet.ts";
 import { Observer } from "./observer.ts";
 import { Operator } from "./operator.ts";
-import { restoreAndDecide } from "./restore-scene.ts";
+import { restoreAndDecide } from "./restore-scenario.ts";
 import { Traffic } from "./traffic.ts";
 
 /** Time limit until all instances use the stored values. A machine whose fetches have failed tries again only after up to a minute. */
@@ -59,7 +59,7 @@ export async function runRollouts(options: RolloutRunOptions): Promise<string[]>
       await deploy(client, { service, variables: { NAME: `${service}-initial` }, ...code });
     }
     const traffic = new Traffic(ending.signal);
-    const [children, observer] = [new Children(options.folder, urls), new Observer(client, traffic)];
+    const [children, observer] = [new Children(options.directory, urls), new Observer(client, traffic)];
     fleet = new Fleet(children, cluster, await reservePorts(3));
     const testing = test({ cluster, client, children, fleet, observer, traffic, ending }, options);
     return await Promise.race([testing, observer.run(ending.signal).then(() => testing)]);
@@ -75,7 +75,7 @@ async function test(parts: Parts, options: RolloutRunOptions): Promise<string[]>
   const { cluster, fleet, observer, traffic } = parts;
   const before = await settle(parts);
   if (before.length > 0) throw new Error(`the services did not start: ${before.join("; ")}`);
-  const backup = await saveBackup(cluster, join(options.folder, "first.backup"));
+  const backup = await saveBackup(cluster, join(options.directory, "first.backup"));
   const { rollouts, violations } = await runFaults(parts, options);
   violations.push(...(await settle(parts)).map((difference) => `after the faults, ${difference}`));
   options.onLine(`requests: ${[...traffic.counts].map(([outcome, count]) => `${count} x ${outcome}`).join(", ")}`);
@@ -90,7 +90,7 @@ async function test(parts: Parts, options: RolloutRunOptions): Promise<string[]>
     outages: [...fleet.outages],
     rollouts,
   };
-  writeFileSync(join(options.folder, "evidence.json"), JSON.stringify(evidence));
+  writeFileSync(join(options.directory, "evidence.json"), JSON.stringify(evidence));
   const outcomes = rollouts.map(({ service, name, harm, code }) => {
     const change = name === undefined ? "restart" : `${harm ?? "good"} value`;
     return `${change} for ${service}, ${code === null ? "killed" : `code ${code}`}`;
@@ -101,9 +101,9 @@ async function test(parts: Parts, options: RolloutRunOptions): Promise<string[]>
   const checkedMs = Date.now();
   if (options.progress) violations.push(...progressViolations(evidence));
   else if (violations.length === 0) {
-    const scene = await restoreAndDecide(parts, backup, new Chance(options.seed).fork("restore"));
-    options.onLine(`decisions after the restore:${countsText(scene.decisions)}`);
-    violations.push(...scene.violations, ...(await settle(parts)).map((text) => `after the restore, ${text}`));
+    const scenario = await restoreAndDecide(parts, backup, new Chance(options.seed).fork("restore"));
+    options.onLine(`decisions after the restore:${countsText(scenario.decisions)}`);
+    violations.push(...scenario.violations, ...(await settle(parts)).map((text) => `after the restore, ${text}`));
   }
   await fleet.stop();
   return [

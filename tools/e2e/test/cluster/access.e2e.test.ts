@@ -12,8 +12,8 @@ import { writeCertificate } from "../../../../apps/daemon/test/certificates.ts";
 import { api, DaemonCluster } from "../../../../apps/daemon/test/daemons.ts";
 
 const DISTER = fileURLToPath(new URL("../../../../apps/cli/dist/dister.cjs", import.meta.url));
-const folder = mkdtempSync(join(tmpdir(), "dister-access-"));
-const [cert, key, ca] = ["node.pem", "node-key.pem", "ca.pem"].map((name) => join(folder, name)) as [
+const directory = mkdtempSync(join(tmpdir(), "dister-access-"));
+const [cert, key, ca] = ["node.pem", "node-key.pem", "ca.pem"].map((name) => join(directory, name)) as [
   string,
   string,
   string,
@@ -32,26 +32,26 @@ const statusWith = async (token: string) =>
   (await api(cluster.url(0), "GET", "/token", undefined, { authorization: `Bearer ${token}` })).status;
 
 beforeAll(async () => {
-  await writeCertificate(folder, "node");
+  await writeCertificate(directory, "node");
   cluster = await DaemonCluster.start(1, [
     `--TlsCert=${cert}`,
     `--TlsKey=${key}`,
     `--TlsCa=${ca}`,
-    `--LogPath=${folder}`,
+    `--LogPath=${directory}`,
   ]);
   url = cluster.url(0).replace("http", "https");
   root = dister("", "token", "bootstrap").out;
 });
 afterAll(async () => {
   await cluster.close();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 it("a team writes only its own keys, and the audit files have both attempts", async () => {
   dister(root, "role", "set", "shop", "kv:write shop/");
   const shop = dister(root, "token", "create", "shop", "--roles", "shop", "--ttl", "1d").out;
   expect(["shop/a", "bank/a"].map((name) => dister(shop, "kv", "put", name, "value").status)).toEqual([0, 9]);
-  const text = (name: string): string => readFileSync(join(folder, `${name}.1.log`), "utf8");
+  const text = (name: string): string => readFileSync(join(directory, `${name}.1.log`), "utf8");
   await until(async () => text("refused").includes('"names":["bank/a"],"outcome":"DISTER_ERR_DENIED"'));
   expect(text("audit")).toContain('"address":"127.0.0.1","call":"POST /kv","names":["shop/a"],"outcome":"ok"');
   expect(["audit", "refused", "disterd"].map(text).join()).not.toContain("dister_");
@@ -72,7 +72,7 @@ it("the API survives broken handshakes, and uses a renewed certificate without a
     return serialNumber;
   };
   const before = await serial();
-  await writeCertificate(folder, "node");
+  await writeCertificate(directory, "node");
   daemon!.process.kill("SIGHUP");
   await until(async () => (await serial()) !== before);
 });

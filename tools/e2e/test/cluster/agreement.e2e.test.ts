@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { startTestNode, type TestNode } from "@dister/daemon/testing";
 import { reservePort } from "@dister/testing/internal";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { folderWith, startLine } from "../input/stage.ts";
+import { directoryWith, startLine } from "../input/stage.ts";
 
 let node: TestNode;
 const resolver = new Resolver();
@@ -105,8 +105,8 @@ test("a preference finds the older of two roles at one address", async () => {
 });
 
 test("instances that a script rejects get no requests, even if they are the majority", async () => {
-  const folder = folderWith({ check: '#!/bin/sh\nif [ -e "$0.$1" ]; then echo 0; else echo 1; fi\n' });
-  const script = join(folder, "check");
+  const directory = directoryWith({ check: '#!/bin/sh\nif [ -e "$0.$1" ]; then echo 0; else echo 1; fi\n' });
+  const script = join(directory, "check");
   chmodSync(script, 0o755);
   await using own = await startTestNode({ Checks: { custom: [script] } });
   const instances = ["a", "b", "c"].map((id) => ({

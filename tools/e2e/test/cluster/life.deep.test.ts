@@ -18,7 +18,7 @@ async function startKnowing(known: readonly number[], config: ConfigInput = {}):
   return node;
 }
 
-test("an operator founds, extends, repairs, and restores a cluster with the command line", async () => {
+test("an operator bootstraps, extends, repairs, and restores a cluster with the command line", async () => {
   // One known address for each node is enough.
   const a = await startKnowing([]);
   const b = await startKnowing([a]);
@@ -51,11 +51,11 @@ test("an operator founds, extends, repairs, and restores a cluster with the comm
 
   // A server that has lost its data joins again, in the place of its old id.
   const wiped = servers.find((node) => node !== leader)!;
-  const { name, folder } = cluster.slots[wiped]!;
+  const { name, directory } = cluster.slots[wiped]!;
   const idOfWiped = async () => (await operator.members(leader)).find((member) => member.name === name)?.id;
   const oldId = await until(idOfWiped);
   await cluster.kill(wiped);
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
   cluster.run(wiped);
   await until(
     async () => ![undefined, oldId].includes(await idOfWiped()),
@@ -64,7 +64,7 @@ test("an operator founds, extends, repairs, and restores a cluster with the comm
   await operator.settled(leader, servers, [monitor]);
 
   // A backup is saved while the cluster runs, and is restored into a new cluster.
-  const backup = join(cluster.folder, "today.backup");
+  const backup = join(cluster.directory, "today.backup");
   await operator.data(client, "kv", "set", "when", "before the backup");
   await operator.data(leader, "snapshot", "save", backup);
   await operator.data(leader, "kv", "set", "when", "after the backup");

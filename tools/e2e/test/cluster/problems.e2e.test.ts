@@ -13,20 +13,20 @@ import { type CreateNodeOptions, createNode, type RunningNode } from "../../../.
 
 const Ports = { raft: 0, repl: 0, api: 0 };
 const nodes: RunningNode[] = [];
-let folder: string;
+let directory: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "dister-problems-"));
+  directory = mkdtempSync(join(tmpdir(), "dister-problems-"));
 });
 
 afterEach(async () => {
   for (const node of nodes.splice(0).reverse()) await node.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 /** Starts a node. The first node of a test stores the key that must survive. */
 async function start(data: string, options: CreateNodeOptions = {}): Promise<RunningNode> {
-  const node = await createNode({ Name: data, SavePath: join(folder, data), Ports, ...options });
+  const node = await createNode({ Name: data, SavePath: join(directory, data), Ports, ...options });
   nodes.push(node);
   await until(() => node.node.notReady === undefined, `${data} is ready`);
   if (nodes.length === 1) await dister(node, "kv", "put", "kept", "intact");
@@ -63,7 +63,7 @@ async function follow(node: RunningNode, problem: string): Promise<string> {
 
 async function reset(node: RunningNode, data: string): Promise<void> {
   await node.stop();
-  expect(await dister(node, "node", "reset", `--SavePath=${join(folder, data)}`, "--yes")).toMatch(/^exit 0/);
+  expect(await dister(node, "node", "reset", `--SavePath=${join(directory, data)}`, "--yes")).toMatch(/^exit 0/);
 }
 
 async function register({ url }: RunningNode, service: object): Promise<void> {
@@ -86,7 +86,7 @@ it("otherCluster: two clusters become one with `kv export` and `node reset`", as
   await dister(second, "kv", "put", "other", "saved");
   await dister(first, "node", "add", ...peersOf(second));
   await expectProblem(first, "The group has a second cluster");
-  const file = join(folder, "keys.jsonl");
+  const file = join(directory, "keys.jsonl");
   await dister(second, "kv", "export", file);
   await reset(second, "b");
   await expectMended(await start("b", { Ports: second.ports, Peers: peersOf(first) }));
@@ -133,24 +133,24 @@ it("stateFull: the state gets room from a higher State.bytesMax", async () => {
   await expectMended(await start("a", { State: { bytesMax: 8_388_608 } }));
 });
 
-it("backup: a failing backup works with another Backups.folder", async () => {
-  writeFileSync(join(folder, "file"), "");
-  const node = await start("a", { Backups: { folder: join(folder, "file/below") } });
+it("backup: a failing backup works with another Backups.directory", async () => {
+  writeFileSync(join(directory, "file"), "");
+  const node = await start("a", { Backups: { directory: join(directory, "file/below") } });
   await expectProblem(node, "a: The scheduled backup .*ENOTDIR");
   await node.stop();
-  await expectMended(await start("a", { Backups: { folder: join(folder, "backups") } }));
+  await expectMended(await start("a", { Backups: { directory: join(directory, "backups") } }));
 });
 
 it("serviceFile, agent: a client node's broken file is mended and reloaded, and a taken Name is changed", async () => {
-  const Agent = { folder: join(folder, "services") };
-  mkdirSync(Agent.folder);
-  writeFileSync(join(Agent.folder, "api.json"), "{");
+  const Agent = { directory: join(directory, "services") };
+  mkdirSync(Agent.directory);
+  writeFileSync(join(Agent.directory, "api.json"), "{");
   const server = await start("a");
   const options = { Role: "client", Name: "app", Peers: peersOf(server), Agent } as const;
   const first = await start("b", options);
   for (const node of [first, server])
     await expectProblem(node, "client node app: The service file api.json is not in effect");
-  rmSync(join(Agent.folder, "api.json"));
+  rmSync(join(Agent.directory, "api.json"));
   first.reload();
   await expectMended(first);
 
@@ -217,7 +217,7 @@ it("blockedPort: a new server and a client node name the repl port, and join whe
   subscribe("net.server.socket", firewall);
   onTestFinished(open);
   for (const Role of ["server", "client"] as const) {
-    nodes.push(await createNode({ Name: Role, Role, SavePath: join(folder, Role), Ports, Peers: peersOf(first) }));
+    nodes.push(await createNode({ Name: Role, Role, SavePath: join(directory, Role), Ports, Peers: peersOf(first) }));
   }
   for (const node of nodes.slice(1))
     await expect.poll(() => dister(node, "status")).toContain(`Allow TCP port ${repl} (Ports.repl)`);

@@ -45,8 +45,8 @@ test.skipIf(isMissing)("MariaDB and nginx are registered, killed, drained, and r
   const explain = async (name: string): Promise<BalanceExplanation["candidates"]> =>
     JSON.parse((await operator.type(2, "--json", "balance", name, "--explain")).output).data.candidates;
   const add = (node: number, definition: string) => {
-    writeFileSync(join(cluster.folder, "services.json"), definition, { mode: 0o600 });
-    return operator.type(node, "service", "add", join(cluster.folder, "services.json"));
+    writeFileSync(join(cluster.directory, "services.json"), definition, { mode: 0o600 });
+    return operator.type(node, "service", "add", join(cluster.directory, "services.json"));
   };
 
   const web = (id: string, { port }: { port: number }, priority: number) => ({

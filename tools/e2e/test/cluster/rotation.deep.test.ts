@@ -24,13 +24,15 @@ afterEach(async () => {
 });
 
 function dister(...argv: string[]): void {
-  execFileSync(process.execPath, [DISTER, ...argv], { cwd: cluster.folder, stdio: "pipe" });
+  execFileSync(process.execPath, [DISTER, ...argv], { cwd: cluster.directory, stdio: "pipe" });
 }
 
 /** Sets the flags for the next start of every node. */
 function configure({ secrets, tls = false }: Step): void {
   const fileFlag = (key: string): string => {
-    writeFileSync(join(cluster.folder, key), secrets.map((secret) => `${secret} ${key}\n`).join(""), { mode: 0o600 });
+    writeFileSync(join(cluster.directory, key), secrets.map((secret) => `${secret} ${key}\n`).join(""), {
+      mode: 0o600,
+    });
     return `--${key}File=${key}`;
   };
   cluster.extraArgs = (name) => [
@@ -70,7 +72,7 @@ async function expectBackupKey(secret: string): Promise<void> {
   expect(await api(cluster.url(0), "POST", "/service", [database])).toMatchObject({ status: 200 });
   dister("snapshot", "save", "backup", "--api", cluster.url(0));
   const argv = ["restore", "--from=backup", "--SavePath=restored", "--force", `--Secret=${secret}`, "--json"];
-  expect(await startDaemon(argv, cluster.folder).ended).toMatchObject({ code: 0 });
+  expect(await startDaemon(argv, cluster.directory).ended).toMatchObject({ code: 0 });
 }
 
 async function expectRefused(node: number, step: Step, reason: string): Promise<void> {
@@ -88,7 +90,7 @@ async function expectRefused(node: number, step: Step, reason: string): Promise<
 it("full restarts enable a secret and TLS, and rolling restarts under load change the secret", async () => {
   cluster = await DaemonCluster.start(3);
   await cluster.add({ Role: "client" });
-  for (const { name } of cluster.slots) await writeCertificate(cluster.folder, name, { client: name === CLIENT });
+  for (const { name } of cluster.slots) await writeCertificate(cluster.directory, name, { client: name === CLIENT });
   await restartAll({ secrets: ["old"] });
   load = new WriteLoad(cluster);
   load.start({ perSecond: 25 });

@@ -1,11 +1,11 @@
 // Takes the pictures of the console in docs/images. Needs `pnpm build` and Chromium.
-// With a folder as its argument, it saves every page there instead: light and dark, desktop and phone.
+// With a directory as its argument, it saves every page there instead: light and dark, desktop and phone.
 import { join } from "node:path";
 import { launchBrowser, PAGES, startShop, startWeb } from "./console-stage.mjs";
 
 const DOCUMENTED = { overview: "console.png", service: "console-service.png", "rollout-undone": "console-rollout.png" };
 const SCREENS = { desktop: { width: 1280, height: 740 }, phone: { width: 390, height: 800 } };
-const [folder] = process.argv.slice(2);
+const [directory] = process.argv.slice(2);
 
 const shop = await startShop();
 const web = await startWeb(shop, ["1", "2", "3"]);
@@ -13,7 +13,7 @@ const browser = await launchBrowser();
 const page = await browser.newPage({ viewport: SCREENS.desktop });
 
 async function save(name) {
-  if (folder === undefined) {
+  if (directory === undefined) {
     if (name in DOCUMENTED)
       await page.screenshot({
         animations: "disabled",
@@ -26,7 +26,7 @@ async function save(name) {
     for (const colorScheme of ["light", "dark"]) {
       await page.emulateMedia({ colorScheme });
       await page.screenshot({
-        path: join(folder, `${name}-${screen}-${colorScheme}.png`),
+        path: join(directory, `${name}-${screen}-${colorScheme}.png`),
         animations: "disabled",
         fullPage: (await page.locator("dialog").count()) === 0,
       });
@@ -82,7 +82,7 @@ try {
     await save("confirmation");
     await page.keyboard.press("Escape");
   }
-  if (folder !== undefined) await saveRejection();
+  if (directory !== undefined) await saveRejection();
 } finally {
   await browser.close();
   await web.end();

@@ -87,7 +87,7 @@ export async function startShop() {
  * `customers.areBuying` is false.
  */
 export async function startWeb({ url, secret }, names) {
-  const folder = mkdtempSync(join(tmpdir(), "dister-console-"));
+  const directory = mkdtempSync(join(tmpdir(), "dister-console-"));
   const client = connect({ urls: url(0), token: secret, name: "ada@ci", timeoutMs: 60_000, onError: () => undefined });
   const settings = {
     cwd: join(EXAMPLES, "demo/releases/$RELEASE"),
@@ -102,7 +102,7 @@ export async function startWeb({ url, secret }, names) {
     return statusOf(deploy(client, change, { author: "ada@ci", ...options }));
   };
   await deployRelease("v1");
-  const env = { DISTER_URL: url(0), DISTER_TOKEN: secret, XDG_STATE_HOME: folder };
+  const env = { DISTER_URL: url(0), DISTER_TOKEN: secret, XDG_STATE_HOME: directory };
   // The picture script runs without the bundle that is built for the tests.
   const dister = [process.execPath, join(ROOT, "apps/cli/bin/dister.js")];
   // The long TTL keeps an instance registered while a test pauses it.
@@ -130,7 +130,7 @@ export async function startWeb({ url, secret }, names) {
     await load;
     await client.close();
     await Promise.all(runs.map((run) => run.signal("SIGTERM")));
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   };
   return { deploy: deployRelease, customers, pause, price: () => ask("/price"), end };
 }

@@ -283,8 +283,8 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
 
 test.runIf(hasBrowser)("the console shows the same processes of a real dister run as dister ps", async () => {
   const cluster = await startCluster(1);
-  const folder = mkdtempSync(join(tmpdir(), "dister-console-"));
-  const env = { DISTER_URL: cluster.url(0), XDG_STATE_HOME: folder };
+  const directory = mkdtempSync(join(tmpdir(), "dister-console-"));
+  const env = { DISTER_URL: cluster.url(0), XDG_STATE_HOME: directory };
   const server =
     'require("node:http").createServer((_, reply) => reply.end()).listen(process.env.PORT, process.env.HOST)';
   await using client = connect({ urls: cluster.url(0), timeoutMs: WAIT.timeout });
@@ -293,7 +293,7 @@ test.runIf(hasBrowser)("the console shows the same processes of a real dister ru
   onTestFinished(async () => {
     await run.signal("SIGTERM");
     await cluster.end();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
   const pidOf = async (number: number) => (await run.prints(new RegExp(`process ${number} .pid (\\d+). passes`)))[1]!;
   const killed = await pidOf(1);

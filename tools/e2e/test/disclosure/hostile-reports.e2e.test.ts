@@ -208,7 +208,7 @@ const COMMANDS = [
 
 const consul = await reservePort();
 const cluster = new DaemonCluster();
-await cluster.found(1, () => ({ Consul: { port: consul.port } }));
+await cluster.bootstrap(1, () => ({ Consul: { port: consul.port } }));
 const url = cluster.url(0);
 const { secret } = await connect({ urls: url }).tokens.bootstrap();
 const client = connect({ urls: url, token: secret, timeoutMs: WAIT.timeout });
@@ -326,7 +326,7 @@ test.runIf(hasBrowser).each(Object.entries(GOOD))("no field of the %s breaks the
 });
 
 test.each(["-Kx", "$(id)", "`id`", "a;b", "a&b", "*", "{a,b}", "a'b"])(
-  "every entrance refuses the host %s",
+  "every transport refuses the host %s",
   async (host) => {
     const instances = [
       { host, checks: [] },
@@ -347,7 +347,7 @@ test.each(["-Kx", "$(id)", "`id`", "a;b", "a&b", "*", "{a,b}", "a'b"])(
         "expected a host",
       );
     }
-    const file = join(cluster.folder, "service.json");
+    const file = join(cluster.directory, "service.json");
     writeFileSync(file, JSON.stringify({ service: { name: "shop", address: host } }));
     expect(await dister(`service import ${file}`)).toContain("expected a host");
   },

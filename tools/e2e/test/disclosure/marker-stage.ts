@@ -77,20 +77,20 @@ async function startOldConsul(): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** Starts the node. All its files, and those of the commands, are in `folder`. */
+/** Starts the node. All its files, and those of the commands, are in `directory`. */
 export async function startStage() {
   const consul = await reservePort();
   const cluster = new DaemonCluster();
-  await cluster.found(1, () => ({ LogLevel: "debug", Consul: { port: consul.port } }));
-  const { folder } = cluster;
+  await cluster.bootstrap(1, () => ({ LogLevel: "debug", Consul: { port: consul.port } }));
+  const { directory } = cluster;
   const { url, traffic } = await startRecorder(cluster.slots[0]!.ports.api);
   const { secret } = await connect({ urls: url }).tokens.bootstrap();
   const client = connect({ urls: url, token: secret, timeoutMs: 240_000 });
-  mkdirSync(join(folder, "bin"));
-  writeFileSync(join(folder, "bin/dister"), `#!/bin/sh\nexec ${DISTER.map(shellQuoted).join(" ")} $FORMAT "$@"`, {
+  mkdirSync(join(directory, "bin"));
+  writeFileSync(join(directory, "bin/dister"), `#!/bin/sh\nexec ${DISTER.map(shellQuoted).join(" ")} $FORMAT "$@"`, {
     mode: 0o700,
   });
-  writeFileSync(join(folder, "program.cjs"), PROGRAM);
+  writeFileSync(join(directory, "program.cjs"), PROGRAM);
   const env = {
     PLAIN,
     SEALED,
@@ -100,14 +100,14 @@ export async function startStage() {
     OLD_CONSUL: await startOldConsul(),
     DISTER_URL: url,
     DISTER_TOKEN: secret,
-    DISTER_KEYPAIR_DIR: join(folder, "keys"),
-    STATE_DIRECTORY: join(folder, "state"),
-    TMPDIR: folder,
-    PATH: join(folder, "bin") + delimiter + process.env["PATH"],
+    DISTER_KEYPAIR_DIR: join(directory, "keys"),
+    STATE_DIRECTORY: join(directory, "state"),
+    TMPDIR: directory,
+    PATH: join(directory, "bin") + delimiter + process.env["PATH"],
   };
   const children: Child[] = [];
   const shell = (line: string, variables: Record<string, string> = {}): Child => {
-    children.push(start(["sh", "-ec", line], { cwd: folder, env: { ...env, ...variables } }));
+    children.push(start(["sh", "-ec", line], { cwd: directory, env: { ...env, ...variables } }));
     return children.at(-1)!;
   };
   /** Stops all processes. The node then writes its database. */
@@ -121,7 +121,18 @@ export async function startStage() {
     await cluster.close();
     consul.release();
   };
-  return { url, secret, client, folder, env, shell, traffic, stop, end, log: () => cluster.slots[0]!.daemon!.output };
+  return {
+    url,
+    secret,
+    client,
+    directory,
+    env,
+    shell,
+    traffic,
+    stop,
+    end,
+    log: () => cluster.slots[0]!.daemon!.output,
+  };
 }
 
 /** Plants the markers. Afterward `shop` has old versions, and `cart` has a trial that keeps running. Returns the running commands. */

@@ -155,7 +155,7 @@ test.runIf(hasBrowser)("no page or dialog that the links of the console lead to 
     const links = await page.evaluate<string[]>(
       "[...document.querySelectorAll('a[href^=\"#/\"]')].map((link) => link.hash)",
     );
-    // The results of a search are also in their folders.
+    // The results of a search are also in their directories.
     const followed = links.filter((link) => !link.includes("search="));
     // Each numbered version or rollout has a page like the others.
     const isNumbered = (link: string): boolean => /\/\d{9}\b/.test(link);
@@ -200,10 +200,10 @@ test("no log, metric, or report contains a value", async () => {
 
 test("the sealed marker is in no file, and in no byte that the node has sent", async () => {
   await stage.stop();
-  const files = readdirSync(stage.folder, { recursive: true, withFileTypes: true })
+  const files = readdirSync(stage.directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map(({ parentPath, name }) => join(parentPath, name));
-  const sources = new Map(files.map((path) => [relative(stage.folder, path), readFileSync(path)])).set(
+  const sources = new Map(files.map((path) => [relative(stage.directory, path), readFileSync(path)])).set(
     "traffic",
     stage.traffic(),
   );

@@ -11,9 +11,9 @@ import { parse, parseAllDocuments } from "yaml";
 import { isInstalled, outcomeOf, start as startProgram } from "../programs.ts";
 
 const ANY_PORTS = { raft: 0, repl: 0, api: 0 };
-const folder = fileURLToPath(new URL("../../../../examples/operations/", import.meta.url));
+const directory = fileURLToPath(new URL("../../../../examples/operations/", import.meta.url));
 const docs = fileURLToPath(new URL("../../../../docs/reference/", import.meta.url));
-const text = (name: string): string => readFileSync(join(folder, name), "utf8");
+const text = (name: string): string => readFileSync(join(directory, name), "utf8");
 
 let temporary: string;
 beforeAll(() => {
@@ -22,8 +22,8 @@ beforeAll(() => {
 afterAll(() => rmSync(temporary, { recursive: true }));
 
 it("every file is listed in the README", () => {
-  const listed = [...readFileSync(join(folder, "../README.md"), "utf8").matchAll(/`operations\/([\w.-]+)` *\|/g)];
-  expect(new Set(listed.map(([, file]) => file))).toEqual(new Set(readdirSync(folder)));
+  const listed = [...readFileSync(join(directory, "../README.md"), "utf8").matchAll(/`operations\/([\w.-]+)` *\|/g)];
+  expect(new Set(listed.map(([, file]) => file))).toEqual(new Set(readdirSync(directory)));
 });
 
 describe.skipIf(!isInstalled("systemd-analyze"))("disterd.service", () => {
@@ -107,7 +107,7 @@ describe("environments", () => {
     const config = read(podEnvironment());
     expect(config).toMatchObject({ MinNode: 3, Ip: "10.0.0.1" });
     const volumes = pod().containers[0]!.volumeMounts.map(({ mountPath }) => mountPath);
-    expect([config.SavePath, config.Backups.folder]).toEqual(volumes);
+    expect([config.SavePath, config.Backups.directory]).toEqual(volumes);
     expect(pod().enableServiceLinks).toBe(false);
   });
 
@@ -178,7 +178,7 @@ describe("probes", () => {
 
 describe.skipIf(!isInstalled("haproxy"))("haproxy.cfg", () => {
   it("is understood by HAProxy, without a warning", async () => {
-    expect(await outcomeOf("haproxy", ["-c", "-dW", "-q", "-f", join(folder, "haproxy.cfg")])).toEqual({
+    expect(await outcomeOf("haproxy", ["-c", "-dW", "-q", "-f", join(directory, "haproxy.cfg")])).toEqual({
       code: 0,
       output: "",
     });

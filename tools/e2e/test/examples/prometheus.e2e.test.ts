@@ -43,7 +43,7 @@ describe("alerts", () => {
     const names = rules().map(({ alert }) => alert);
     expect(Object.keys(TROUBLES).sort()).toEqual([...names].sort());
     const firing = 'count by (alertname) (ALERTS{alertstate="firing"})';
-    const scene = (changed: Record<string, string>, alerts: readonly string[]) => ({
+    const scenario = (changed: Record<string, string>, alerts: readonly string[]) => ({
       interval: "15s",
       input_series: Object.entries({ ...HEALTHY, ...changed }).map(([series, values]) => ({ series, values })),
       promql_expr_test: [
@@ -54,7 +54,7 @@ describe("alerts", () => {
         },
       ],
     });
-    const tests = [scene({}, []), ...names.map((name) => scene(TROUBLES[name]!, [name]))];
+    const tests = [scenario({}, []), ...names.map((name) => scenario(TROUBLES[name]!, [name]))];
     const file = join(temporary, "alerts.test.json");
     writeFileSync(file, JSON.stringify({ rule_files: [ALERTS], evaluation_interval: "15s", tests }));
     const outcome = await outcomeOf("promtool", ["test", "rules", file]);

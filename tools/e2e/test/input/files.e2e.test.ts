@@ -5,7 +5,7 @@ import { startTestNode, type TestNode } from "@dister/daemon/testing";
 import { sampleOf } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DISTER, start } from "../programs.ts";
-import { ALONE, folderWith, startLine } from "./stage.ts";
+import { ALONE, directoryWith, startLine } from "./stage.ts";
 
 let node: TestNode;
 beforeAll(async () => {
@@ -36,7 +36,7 @@ const WEB = "processes:\n  web: { command: node server.js }\nstrategy: canary\n"
 /** For each command that reads the file `f`: wrong contents, and what the error says. */
 const FORMATS: Readonly<Record<string, readonly (readonly [content: string, error: RegExp])[]>> = {
   "disterd --cfg f": [
-    ['{"Backups":{"folder":"b"},\n// more\n"Backups":{"keep":3}}', /"Backups" is set twice, in lines 1 and 3/],
+    ['{"Backups":{"directory":"b"},\n// more\n"Backups":{"keep":3}}', /"Backups" is set twice, in lines 1 and 3/],
     ['{"Checks":{"observers":1},\n"checks":{}}', /"checks" is set twice, in lines 1 and 2/],
     ['{"Checks":{"ca":"a",\n"ca":"b"}}', /"Checks.ca" is set twice, in lines 1 and 2/],
     ['{"Cheks":{}}', /Did you mean Checks/],
@@ -76,7 +76,7 @@ const FORMATS: Readonly<Record<string, readonly (readonly [content: string, erro
 
 describe.each(Object.entries(FORMATS))("%s", (line, mistakes) => {
   test.each(sampleOf(mistakes, 1, line.length))("refuses the file %j", async (content, error) => {
-    const { code, stdout, stderr } = await run(line, folderWith({ f: content }));
+    const { code, stdout, stderr } = await run(line, directoryWith({ f: content }));
     expect(stderr + stdout).toMatch(error);
     expect(code).not.toBe(0);
   });
@@ -85,22 +85,22 @@ describe.each(Object.entries(FORMATS))("%s", (line, mistakes) => {
 test.each([
   ["dister.yaml", /dister\.yaml:5: there is no setting "saok"/],
   ["dister.yml", /dister\.yml would be ignored/],
-])("a wrong %s in the working folder is refused, and nothing is stored", async (name, error) => {
-  const cwd = folderWith({ [name]: `service: typo\n${WEB}saok: 1s\n` });
+])("a wrong %s in the working directory is refused, and nothing is stored", async (name, error) => {
+  const cwd = directoryWith({ [name]: `service: typo\n${WEB}saok: 1s\n` });
   expect(await run("dister deploy typo v1", cwd)).toMatchObject({ code: 2, stderr: expect.stringMatching(error) });
   expect((await run("dister history typo", cwd)).stdout).toBe("typo has no history\n");
 });
 
 test("`dister service import` names the fields of Consul that it does not import", async () => {
-  const { stderr } = await run("dister service import f", folderWith({ f: UNKNOWN_CONSUL_FIELD[0] }));
+  const { stderr } = await run("dister service import f", directoryWith({ f: UNKNOWN_CONSUL_FIELD[0] }));
   expect(stderr).toMatch(/not imported: .*prot/);
 });
 
-test("a node reports each file of its service folder that it cannot use completely", async () => {
+test("a node reports each file of its service directory that it cannot use completely", async () => {
   const mistakes = [...SERVICE_MISTAKES, ...CONSUL_MISTAKES, UNKNOWN_CONSUL_FIELD];
   const files = Object.fromEntries(mistakes.map(([content], at) => [`services/${at}.json`, content]));
-  const cwd = folderWith({ ...files, "services/web.yaml": "" });
-  const daemon = startLine(`disterd ${ALONE} --AgentFolder services`, { cwd });
+  const cwd = directoryWith({ ...files, "services/web.yaml": "" });
+  const daemon = startLine(`disterd ${ALONE} --AgentDirectory services`, { cwd });
   await daemon.prints(/web\.yaml.*service file refused/);
   for (const [at, [, error]] of mistakes.entries()) {
     const [line] = await daemon.prints(new RegExp(`"${at}\\.json".*`));
@@ -113,7 +113,7 @@ test.each([
   ["disterd --Ports.api=0", /Did you mean --apiport/],
   ["disterd --State.bytesMax=1", /DISTER_STATE_BYTESMAX/],
 ])("`%s` is refused", async (line, error) => {
-  expect((await run(line, folderWith())).stderr).toMatch(error);
+  expect((await run(line, directoryWith())).stderr).toMatch(error);
 });
 
 describe("a dash in place of a file", () => {
@@ -124,26 +124,26 @@ describe("a dash in place of a file", () => {
     ["dister kv import -", '{"key":"piped","value":"four"}'],
     ["dister txn -", '{"then":[{"op":"put","key":"piped","value":"five"}]}'],
   ])("is standard input in `%s`", async (line, input) => {
-    expect(await run(line, folderWith(), input)).toMatchObject({ code: 0 });
+    expect(await run(line, directoryWith(), input)).toMatchObject({ code: 0 });
     expect(input).toContain(await node.client.kv.get("piped"));
   });
 
   test.each(["dister env import shop -", "dister deploy shop v1 --file -"])(
     "is standard input in `%s`",
     async (line) => {
-      expect((await run(line, folderWith(), "\n")).stderr).toContain("standard input is empty");
+      expect((await run(line, directoryWith(), "\n")).stderr).toContain("standard input is empty");
     },
   );
 
   test("is standard output in `dister kv export -`", async () => {
-    const cwd = folderWith();
+    const cwd = directoryWith();
     await node.client.kv.set("out/a", "1");
     const { stdout } = await run("dister kv export - --prefix out/", cwd);
     expect([JSON.parse(stdout), readdirSync(cwd)]).toEqual([{ key: "out/a", value: "1" }, []]);
   });
 
   test("is standard output in `dister snapshot save -`, which gets nothing but the backup", async () => {
-    const cwd = folderWith();
+    const cwd = directoryWith();
     const script = '"$@" snapshot save - | gzip > b.gz && gunzip b.gz && "$@" snapshot inspect b';
     const shell = start(["sh", "-c", script, "sh", ...DISTER], { cwd, env: { DISTER_URL: node.url } });
     expect(await shell.ended).toMatchObject({ code: 0, stderr: expect.stringContaining("saved to standard output") });
@@ -166,20 +166,20 @@ describe("a dash in place of a file", () => {
     "dister rollback web --local --state-dir -",
     "dister migrate --from-consul 127.0.0.1:1 --consul-token-file -",
     ...["cfg", "SavePath", "LogPath", "SecretFile", "ClientSecretFile"].map((flag) => `disterd --${flag} -`),
-    ...["ChecksCa", "BackupsFolder", "AgentTokenFile", "AgentFolder"].map((flag) => `disterd --${flag} -`),
+    ...["ChecksCa", "BackupsDirectory", "AgentTokenFile", "AgentDirectory"].map((flag) => `disterd --${flag} -`),
     "disterd --TlsCert - --TlsKey k --TlsCa a",
     "disterd --TlsCert c --TlsKey - --TlsCa a",
     "disterd --TlsCert c --TlsKey k --TlsCa -",
   ])("is refused in `%s`", async (line) => {
-    const cwd = folderWith();
+    const cwd = directoryWith();
     const { code, stdout, stderr } = await run(line, cwd);
     expect(stderr).toMatch(/write \.\/-|cannot be read from -/);
     expect([code === 0, stdout, readdirSync(cwd)]).toEqual([false, "", []]);
   });
 });
 
-test("a folder holds keys that end with a slash, and keys that are the folder of others", async () => {
-  const cwd = folderWith();
+test("a directory holds keys that end with a slash, and keys that are the directory of others", async () => {
+  const cwd = directoryWith();
   const names = ["", "a", "a-b", "a/", "a/b", "a/b/c", "shop/"];
   for (const name of names) await node.client.kv.set(`tree/${name}`, `value of ${name}`);
   expect(await run("dister kv export out/ --prefix tree/", cwd)).toMatchObject({ code: 0 });

@@ -10,19 +10,19 @@ import { type CreateNodeOptions, createNode, type RunningNode } from "../../../.
 
 const Ports = { raft: 0, repl: 0, api: 0 };
 const nodes: RunningNode[] = [];
-let folder: string;
+let directory: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "dister-mistakes-"));
+  directory = mkdtempSync(join(tmpdir(), "dister-mistakes-"));
 });
 
 afterEach(async () => {
   for (const node of nodes.splice(0).reverse()) await node.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 async function start(data: string, options: CreateNodeOptions = {}): Promise<RunningNode> {
-  const node = await createNode({ Name: data, SavePath: join(folder, data), Ports, ...options });
+  const node = await createNode({ Name: data, SavePath: join(directory, data), Ports, ...options });
   nodes.push(node);
   await until(() => node.node.notReady === undefined, `${data} is ready`);
   return node;
@@ -34,15 +34,15 @@ async function dister({ url }: RunningNode, ...argv: string[]): Promise<string> 
   return `exit ${code}\n${io.out}${io.err}`;
 }
 
-it("backups inside the data folder are refused", async () => {
-  await expect(start("b", { Backups: { folder: join(folder, "b/dister.db/backups") } })).rejects.toThrow(
-    "inside the data folder",
+it("backups inside the data directory are refused", async () => {
+  await expect(start("b", { Backups: { directory: join(directory, "b/dister.db/backups") } })).rejects.toThrow(
+    "inside the data directory",
   );
 });
 
 it("commands that miss or replace something say so", async () => {
   const node = await start("a");
-  const file = join(folder, "keys.jsonl");
+  const file = join(directory, "keys.jsonl");
   for (const key of ["shop/a", "shopping"]) await dister(node, "kv", "put", key, "1");
   await dister(node, "kv", "export", file);
   expect(await dister(node, "kv", "import", file, "--prefix", "staging/")).toMatch(/^exit 2\n.*none of the 2 keys/);

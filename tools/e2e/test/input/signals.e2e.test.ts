@@ -3,7 +3,7 @@ import { startTestNode, type TestNode } from "@dister/daemon/testing";
 import { type Child, sampleOf, until } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DISTER, start } from "../programs.ts";
-import { ALONE, folderWith, startLine } from "./stage.ts";
+import { ALONE, directoryWith, startLine } from "./stage.ts";
 
 let node: TestNode;
 beforeAll(async () => {
@@ -21,7 +21,7 @@ const DEBUGGER = /Debugger listening|Starting inspector/;
 
 describe("disterd", () => {
   async function started(): Promise<Child> {
-    const daemon = startLine(`disterd ${ALONE}`, { cwd: folderWith() });
+    const daemon = startLine(`disterd ${ALONE}`, { cwd: directoryWith() });
     await daemon.prints(/node started/);
     daemon.process.kill("SIGHUP");
     await daemon.prints(/reloading certificates and service files/);
@@ -46,7 +46,7 @@ describe("disterd", () => {
   test("closes a debugger that was opened before its code ran", async () => {
     const files = { "early.cjs": 'require("node:inspector").open(0, "127.0.0.1");' };
     const env = { NODE_OPTIONS: "--require ./early.cjs" };
-    const daemon = startLine(`disterd ${ALONE}`, { cwd: folderWith(files), env });
+    const daemon = startLine(`disterd ${ALONE}`, { cwd: directoryWith(files), env });
     const [, port] = await daemon.prints(/ws:\/\/127\.0\.0\.1:(\d+)/);
     const isClosed = () =>
       fetch(`http://127.0.0.1:${port}/json`).then(
@@ -65,7 +65,7 @@ console.log("running"); setInterval(() => {}, 1e6);`;
 test.each(["run shop --protocol none --state-dir state", "lock job", "elect job", "exec shop"])(
   "dister %s passes signals on to its program, and opens no debugger",
   async (words) => {
-    const options = { cwd: folderWith({ "p.cjs": PROGRAM }), env: { DISTER_URL: node.url } };
+    const options = { cwd: directoryWith({ "p.cjs": PROGRAM }), env: { DISTER_URL: node.url } };
     const child = startLine(`dister ${words} -- ${process.execPath} p.cjs`, options);
     await child.prints(/running$/m);
     for (const signal of ["SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"] as const) {
@@ -85,7 +85,7 @@ describe.each([
     "ignores harmless signals, and ends well at %s",
     async (ending) => {
       const line = `dister ${words.replace("HOST", OWN_HOST)}`;
-      const child = startLine(line, { cwd: folderWith(), env: { DISTER_URL: node.url } });
+      const child = startLine(line, { cwd: directoryWith(), env: { DISTER_URL: node.url } });
       await child.prints(ready);
       for (const signal of HARMLESS) child.process.kill(signal);
       expect(await child.signal(ending)).toMatchObject({ code: 0 });

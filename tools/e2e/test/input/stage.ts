@@ -1,4 +1,4 @@
-// Runs `dister` and `disterd` as a user does, in a folder of their own.
+// Runs `dister` and `disterd` as a user does, in a directory of their own.
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -14,15 +14,15 @@ const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
 /** The flags of a node that forms a cluster alone, on free ports. */
 export const ALONE = "--MinNode=1 --RaftPort=0 --ReplPort=0 --ApiPort=0";
 
-/** Creates a folder with the given files, which is removed at the end of the test. */
-export function folderWith(files: Readonly<Record<string, string>> = {}): string {
-  const folder = mkdtempSync(join(tmpdir(), "dister-input-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true, maxRetries: 10 }));
+/** Creates a directory with the given files, which is removed at the end of the test. */
+export function directoryWith(files: Readonly<Record<string, string>> = {}): string {
+  const directory = mkdtempSync(join(tmpdir(), "dister-input-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true, maxRetries: 10 }));
   for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), text, { mode: 0o600 });
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), text, { mode: 0o600 });
   }
-  return folder;
+  return directory;
 }
 
 /** Starts a line such as `dister kv ls`, whose words are separated by spaces. The process is killed at the end of the test. */

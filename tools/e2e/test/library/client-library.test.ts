@@ -12,7 +12,7 @@ let nodes: TestNode[];
 const clock = new SteadyClock();
 beforeAll(async () => {
   cluster = new MemoryCluster({ clock });
-  nodes = await cluster.found(3);
+  nodes = await cluster.bootstrap(3);
 });
 afterAll(() => cluster.close());
 

@@ -13,7 +13,7 @@ let follower: TestNode;
 let client: Client;
 beforeAll(async () => {
   cluster = new MemoryCluster({ ipOf: (number) => `127.0.1.${number}`, loggerOf: () => lines.logger });
-  const nodes = await cluster.found(3, () => ({ dampingMs: 0 }));
+  const nodes = await cluster.bootstrap(3, () => ({ dampingMs: 0 }));
   follower = nodes.find((node) => node !== cluster.leader)!;
   client = connect({ urls: follower.url });
 });

@@ -105,15 +105,15 @@ test.each(sampleOf([1, 2, 3]))(
   "a client chooses as a node does throughout the random history %i",
   { tags: "slow" },
   async (seed) => {
-    const scene = await open();
-    const { state, watched, rng, balancers, apply, sweep } = scene;
+    const scenario = await open();
+    const { state, watched, rng, balancers, apply, sweep } = scenario;
     const client = watched.connect({}, { rng });
     const local = await Promise.all(SELECTIONS.map((selection) => client.balancer(NAME, selection)));
     const random = new SeededRng(seed);
     const summaries = new Set<string>();
     for (let step = 0; step < 150; step++) {
       await watched.pass(1_000 * (1 + Math.floor(random.next() * 4)));
-      await apply(anyCommand(scene, random));
+      await apply(anyCommand(scenario, random));
       const service = state.service(NAME);
       if (service === undefined || service.node.length === 0) continue;
       for (const [at, { policy, ...filters }] of SELECTIONS.entries()) {

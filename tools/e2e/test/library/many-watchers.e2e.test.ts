@@ -18,7 +18,7 @@ let member: TestNode;
 let clientNode: TestClient;
 beforeAll(async () => {
   cluster = new MemoryCluster();
-  [member] = (await cluster.found(1)) as [TestNode];
+  [member] = (await cluster.bootstrap(1)) as [TestNode];
   clientNode = await cluster.startClient(9, { peers: [1] });
   await ready(clientNode);
 });

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { MemoryCluster } from "../../../../packages/server/test/memory-cluster.ts";
 
 const cluster = new MemoryCluster();
-const [node] = await cluster.found(1);
+const [node] = await cluster.bootstrap(1);
 const client = connect({ urls: node!.url });
 afterAll(() => client.close().then(() => cluster.close()));
 

@@ -9,7 +9,7 @@ it("a balancer keeps using the unreachable instances of a protected service", { 
     await cluster.close();
     await Backend.closeAll();
   });
-  const [node] = await cluster.found(1);
+  const [node] = await cluster.bootstrap(1);
   const backends = await Backend.some(4);
   const instances = backends.map(({ port }) => ({ url: `http://127.0.0.1:${port}/`, interval: 100, timeout: 500 }));
   await request(node!, "POST", "/service", [{ name: "web", type: "web", node: instances }]);

@@ -12,9 +12,9 @@ afterAll(() => cluster.close());
 const follower = () => nodes.find((one) => one !== cluster.leader)!;
 
 it("a connected client continues with the new token in its file", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "dister-token-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const file = join(folder, "token");
+  const directory = mkdtempSync(join(tmpdir(), "dister-token-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const file = join(directory, "token");
   const connected = connect({ urls: follower().url }, { env: { DISTER_TOKEN_FILE: file } });
   await expect(connected.tokens.self()).rejects.toThrow("invalid DISTER_TOKEN_FILE");
   for (const { id, secret } of [await tokenWith(["observe"]), await tokenWith(["observe"])]) {

@@ -89,7 +89,7 @@ async function dister(node: number, ...args: string[]): Promise<string> {
 
 async function formCluster(): Promise<void> {
   await Promise.all(
-    SERVERS.map((node) => start(node, `--BackupsFolder=backups${node}`, `--ChecksCustom=${process.execPath}`)),
+    SERVERS.map((node) => start(node, `--BackupsDirectory=backups${node}`, `--ChecksCustom=${process.execPath}`)),
   );
   await waitFor(() => SERVERS.some((node) => nodes.get(node)!.output.includes("backup saved")));
   assert.match((await launch("disterd", flagsOf(0)).ended).stderr, /in use/);

@@ -62,7 +62,7 @@ async function startShop({ instanceCount, options, runCount }: Setup, context: T
   const service = `shop${++serviceCount}`;
   const site = new Site(cluster, service, "NODE_ENV=production", context);
   site.copy("harmful-shop.cjs", "server.cjs");
-  symlinkSync(join(ROOT, "tools/e2e/node_modules"), join(site.folder, "node_modules"));
+  symlinkSync(join(ROOT, "tools/e2e/node_modules"), join(site.directory, "node_modules"));
   await site.storeRelease("first");
   const releases = ["--cwd", "releases/$RELEASE", "--fetch", "cp ../../server.cjs ."];
   const url = await site.serve([...releases, "--check", "/up", "--", "node", "server.cjs"], instanceCount);

@@ -28,17 +28,17 @@ print(json.dumps([dotenv.dotenv_values(stream=io.StringIO(text)).get("V") for te
 };
 const PARTS = [..."abn1=:/{}#$\\\"'` \té-".split(""), "  ", " #", "${A}", "$A", "\\n"];
 
-const folder = mkdtempSync(join(tmpdir(), "dister-dotenv-"));
-afterAll(() => rmSync(folder, { recursive: true }));
-mkdirSync(join(folder, "vendor"));
-writeFileSync(join(folder, "vendor/autoload.php"), `<?php require "${PHP_LOADER}";`);
-symlinkSync(join(ROOT, "tools/e2e/node_modules"), join(folder, "node_modules"));
+const directory = mkdtempSync(join(tmpdir(), "dister-dotenv-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+mkdirSync(join(directory, "vendor"));
+writeFileSync(join(directory, "vendor/autoload.php"), `<?php require "${PHP_LOADER}";`);
+symlinkSync(join(ROOT, "tools/e2e/node_modules"), join(directory, "node_modules"));
 
 async function jsonOf<T>(command: string): Promise<T> {
   // Debian's packages are only for Debian's interpreters.
   const env = { PATH: `/usr/bin:${process.env["PATH"]}`, LANG: "C.UTF-8" };
   const own = command.replace(/^node/, process.execPath);
-  return JSON.parse((await promisify(execFile)("sh", ["-c", own], { cwd: folder, env })).stdout) as T;
+  return JSON.parse((await promisify(execFile)("sh", ["-c", own], { cwd: directory, env })).stdout) as T;
 }
 
 function acceptedTexts(): string[] {
@@ -58,7 +58,7 @@ function acceptedTexts(): string[] {
 describe.skipIf(!PACKAGES.every(existsSync)).for(Object.keys(LOADERS) as (keyof typeof LOADERS)[])("%s", (loader) => {
   test("gives the value that dister gives, for each line that dister accepts", async () => {
     const texts = acceptedTexts();
-    writeFileSync(join(folder, "texts.json"), JSON.stringify(texts));
+    writeFileSync(join(directory, "texts.json"), JSON.stringify(texts));
     const values = await jsonOf<(string | null)[]>(BATCHES[loader]);
     const read = texts.flatMap((text, at) => (values[at] === null ? [] : { text, theirs: values[at] }));
     expect(read.length).toBeGreaterThan(1_500);
@@ -73,7 +73,7 @@ describe.skipIf(!PACKAGES.every(existsSync)).for(Object.keys(LOADERS) as (keyof 
       expect.stringMatching(/^line 2, B/),
       expect.stringMatching(/^line 3, SECRET/),
     ]);
-    writeFileSync(join(folder, ".env"), text);
+    writeFileSync(join(directory, ".env"), text);
     const json = JSON.stringify(await jsonOf(`${LOADERS[loader]} .env`));
     expect([disputedLines(json), parseEnvironment(json).variables]).toEqual([
       [],

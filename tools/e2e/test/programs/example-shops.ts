@@ -18,7 +18,7 @@ export interface ExampleShop {
   readonly secret: string;
   /** The lines of the environment that the file asks for, and those that keep the installation away from the network. */
   readonly variables: readonly string[];
-  /** Creates the folder `repository`, before the files are written. */
+  /** Creates the directory `repository`, before the files are written. */
   readonly generate?: readonly string[];
   /** Writes the lock file, after the files are written. */
   readonly lock?: readonly string[];
@@ -76,7 +76,7 @@ export const RAILS_SHOP: ExampleShop = {
   secret: "SECRET_KEY_BASE",
   variables: [
     ...["RAILS_ENV=production", "RAILS_LOG_TO_STDOUT=1", "RAILS_SERVE_STATIC_FILES=1"],
-    // BUNDLE_DEPLOYMENT would hide Debian's gems. BUNDLE_FROZEN is the same, but without the folder vendor/bundle.
+    // BUNDLE_DEPLOYMENT would hide Debian's gems. BUNDLE_FROZEN is the same, but without the directory vendor/bundle.
     ...["BUNDLE_FROZEN=1", "BUNDLE_WITHOUT=development:test", "PATH=/usr/bin:/bin"],
   ],
   generate: ["/usr/bin/rails", "new", "repository", "--minimal", "--skip-bundle", "--skip-listen"],

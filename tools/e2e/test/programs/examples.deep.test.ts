@@ -37,7 +37,7 @@ class Machine {
   }
 
   path(name: string): string {
-    return join(this.site.folder, name);
+    return join(this.site.directory, name);
   }
 
   /** Creates the repository, and stores its first release. */
@@ -53,7 +53,7 @@ class Machine {
 
     const own = [`REPO=${this.path("repository")}`, `JOBS=${this.path("jobs")}`, `${secret}=${SECRET}`];
     site.write("shop.env", [...own, ...this.#shop.variables, ...variables].join("\n"));
-    site.createFolder("releases");
+    site.createDirectory("releases");
     await site.succeed(["keypair", "create", "shop"]);
     await site.succeed(["env", "import", "shop", "shop.env", "--secret", secret]);
     await site.execute([...IN_REPOSITORY, ...DISTER, "deploy"]);

@@ -159,7 +159,7 @@ test.skipIf(!isInstalled("php"))("the old worker keeps taking jobs while a new o
 test("socket.io with its defaults connects to three processes, and hears their goodbye at a deploy and a stop", async () => {
   const site = new Site(cluster, "chat");
   site.copy("chat.cjs");
-  symlinkSync(join(ROOT, "tools/e2e/node_modules"), join(site.folder, "node_modules"));
+  symlinkSync(join(ROOT, "tools/e2e/node_modules"), join(site.directory, "node_modules"));
   const { port } = await reservePort();
   await site.run(["--listen", String(port), "--count", "3", "--check", "/up", "--", "node", "chat.cjs"]);
   const seen = { errors: 0, goodbyes: 0 };

@@ -59,7 +59,7 @@ async function expectNoFailure(site: Site, args: readonly string[], changes = TE
 function expressSite(service: string): Site {
   const site = new Site(cluster, service);
   site.copy("express-shop.cjs", "server.cjs");
-  symlinkSync(join(ROOT, "tools/e2e/node_modules"), join(site.folder, "node_modules"));
+  symlinkSync(join(ROOT, "tools/e2e/node_modules"), join(site.directory, "node_modules"));
   return site;
 }
 

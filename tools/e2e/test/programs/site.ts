@@ -17,9 +17,9 @@ export const NEXT = { next: "16.5.3", react: "19.3.1", "react-dom": "19.3.1" };
 /** By default, `next build` asks the npm registry for security updates. */
 export const NEXT_CONFIG = "export default { experimental: { agentUpgrade: false } };";
 
-/** One machine of a test: a folder with a program, its `dister run`, and the nginx before it. It ends with the test. */
+/** One machine of a test: a directory with a program, its `dister run`, and the nginx before it. It ends with the test. */
 export class Site {
-  readonly folder = mkdtempSync(join(tmpdir(), "dister-site-"));
+  readonly directory = mkdtempSync(join(tmpdir(), "dister-site-"));
   /** The directives for the server of nginx, apart from its locations. Set them before `serve`. */
   front = "proxy_set_header Host shop.example;";
   /** The values that the variable VERSION has had; the last one is stored. */
@@ -47,7 +47,7 @@ export class Site {
     hooks.onTestFinished(async () => {
       // After a failure, a stream may still be open. Without `dister run`, the guard of each process ends it.
       for (const child of this.#children) child.process.kill("SIGKILL");
-      rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
+      rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
     });
   }
 
@@ -65,30 +65,30 @@ export class Site {
     return this.#run!.pid;
   }
 
-  /** Copies a file of apps/ into the folder. */
+  /** Copies a file of apps/ into the directory. */
   copy(file: string, to = file): void {
-    cpSync(join(import.meta.dirname, "apps", file), join(this.folder, to));
+    cpSync(join(import.meta.dirname, "apps", file), join(this.directory, to));
   }
 
   write(file: string, content: string | Uint8Array = ""): void {
-    this.createFolder(dirname(file));
-    writeFileSync(join(this.folder, file), content);
+    this.createDirectory(dirname(file));
+    writeFileSync(join(this.directory, file), content);
   }
 
-  createFolder(path: string): void {
-    mkdirSync(join(this.folder, path), { recursive: true });
+  createDirectory(path: string): void {
+    mkdirSync(join(this.directory, path), { recursive: true });
   }
 
   remove(file: string): void {
-    rmSync(join(this.folder, file));
+    rmSync(join(this.directory, file));
   }
 
   lines(file: string): string[] {
-    const path = join(this.folder, file);
+    const path = join(this.directory, file);
     return existsSync(path) ? readFileSync(path, "utf8").split("\n").slice(0, -1) : [];
   }
 
-  /** Runs a command in the folder, and expects that it succeeds. */
+  /** Runs a command in the directory, and expects that it succeeds. */
   async execute(command: readonly string[]): Promise<void> {
     const child = this.#start(command);
     expect((await child.ended).code, child.output).toBe(0);
@@ -149,7 +149,7 @@ export class Site {
           location ~ ^/(upload|stream|download) {
             proxy_pass http://shop; proxy_buffering off; proxy_request_buffering off; } } }`,
     );
-    this.#children.push(this.#start(["nginx", "-p", this.folder, "-c", "front.conf"]));
+    this.#children.push(this.#start(["nginx", "-p", this.directory, "-c", "front.conf"]));
     const url = `http://127.0.0.1:${nginxPort}`;
     expect(await eventually(async () => (await fetch(`${url}/up`)).text())).toBe("up");
     return url;
@@ -201,7 +201,7 @@ export class Site {
 
   #start(command: readonly string[]): Child {
     const quiet = { NEXT_TELEMETRY_DISABLED: "1", npm_config_update_notifier: "false" };
-    const dister = { DISTER_URL: this.#cluster.urls.join(","), DISTER_KEYPAIR_DIR: join(this.folder, "keypairs") };
-    return start(command, { cwd: this.folder, env: { ...quiet, ...dister } });
+    const dister = { DISTER_URL: this.#cluster.urls.join(","), DISTER_KEYPAIR_DIR: join(this.directory, "keypairs") };
+    return start(command, { cwd: this.directory, env: { ...quiet, ...dister } });
   }
 }

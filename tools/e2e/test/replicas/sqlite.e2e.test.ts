@@ -32,7 +32,7 @@ test.runIf(await isLocalAddress("127.0.0.2"))(
     const machines = await Promise.all([2, 3, 4, 5, 6, 7].map((last) => machineAt(`127.0.0.${last}`)));
     const members = machines.splice(0, 3);
     const bootstrap = `--bootstrap=${members.map(({ address }) => address).join()}`;
-    const founders = await Promise.all(members.map((member) => member.start(bootstrap)));
+    const initialMembers = await Promise.all(members.map((member) => member.start(bootstrap)));
     await members[0]!.ask("/execute", { sql: "CREATE TABLE numbers (n INTEGER)" });
     for (const value of ["random()", "CURRENT_TIMESTAMP"]) {
       const refusal = await members[1]!.ask("/execute", { sql: `INSERT INTO numbers VALUES (${value})` });
@@ -62,7 +62,7 @@ test.runIf(await isLocalAddress("127.0.0.2"))(
     for (const [at, next] of machines.entries()) {
       const old = members[0]!;
       await writeDuring(async () => {
-        await founders[at]!.signal("SIGKILL");
+        await initialMembers[at]!.signal("SIGKILL");
         const [restarted, added] = await Promise.all([old.start(bootstrap), next.start()]);
         const doubles = { sql: "SELECT n FROM numbers GROUP BY n HAVING count(*) > 1" };
         expect(await old.ask("/query", doubles)).toEqual([]);

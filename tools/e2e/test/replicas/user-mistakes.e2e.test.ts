@@ -63,8 +63,11 @@ test.concurrent.for(SEEDS)("seed %i: replicas stay equal, or refuse to start", a
   const lists: string[][] = [];
 
   // The first round has no mistake, so that there is always a history to lose.
-  const founders = places.slice(0, pick([1, 3]));
-  let starts: Start[] = founders.map((place) => ({ ...place, bootstrap: founders.map(({ address }) => address) }));
+  const initialMembers = places.slice(0, pick([1, 3]));
+  let starts: Start[] = initialMembers.map((place) => ({
+    ...place,
+    bootstrap: initialMembers.map(({ address }) => address),
+  }));
   for (let round = 0; round < ROUNDS; round++) {
     const running: ListReplica[] = [];
     const refused: Start[] = [];

@@ -183,7 +183,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     const stage = await newStage(context, program);
     // With a further command, no shell can replace itself with the program.
     const scripts = { start: `${program.command.join(" ")} && echo done` };
-    writeFileSync(join(stage.folder, "package.json"), JSON.stringify({ scripts }));
+    writeFileSync(join(stage.directory, "package.json"), JSON.stringify({ scripts }));
     const stopped = stage.run(RUN, ["npm", "start"]);
     const killed = stage.run(RUN, ["npm", "start"]);
     const running = () =>

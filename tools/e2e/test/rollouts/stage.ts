@@ -11,7 +11,7 @@ import { Load } from "./load.ts";
 
 export interface Program {
   readonly name: string;
-  /** The interpreter, and a file of this folder. */
+  /** The interpreter, and a file of this directory. */
   readonly command: readonly [string, string];
 }
 
@@ -21,7 +21,7 @@ export interface DnsCluster {
 }
 
 /** Every process of a stage inherits this variable. */
-const MARK = "STAGE_FOLDER";
+const MARK = "STAGE_DIRECTORY";
 
 const openStages = new Set<Stage>();
 for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1));
@@ -38,9 +38,9 @@ export async function startDnsCluster(count: number): Promise<DnsCluster> {
   return { nodes: await startTestCluster(count, configOf), dnsPorts };
 }
 
-/** A service in a folder of its own: its program under `dister run`, its callers, and the commands that change it. */
+/** A service in a directory of its own: its program under `dister run`, its callers, and the commands that change it. */
 export class Stage {
-  readonly folder = mkdtempSync(join(tmpdir(), "dister-programs-"));
+  readonly directory = mkdtempSync(join(tmpdir(), "dister-programs-"));
   readonly service: string;
   readonly program: Program;
   readonly client: Client;
@@ -55,7 +55,7 @@ export class Stage {
     this.service = service;
     this.program = program;
     this.client = connect({ urls: cluster.nodes.urls, token, onError: () => undefined });
-    symlinkSync(join(ROOT, "tools/e2e/node_modules"), join(this.folder, "node_modules"));
+    symlinkSync(join(ROOT, "tools/e2e/node_modules"), join(this.directory, "node_modules"));
     this.deploy((code) => code);
     openStages.add(this);
   }
@@ -63,7 +63,7 @@ export class Stage {
   /** Replaces the file of the program. */
   deploy(edit: (code: string) => string): void {
     const [, file] = this.program.command;
-    writeFileSync(join(this.folder, file), edit(readFileSync(join(import.meta.dirname, file), "utf8")));
+    writeFileSync(join(this.directory, file), edit(readFileSync(join(import.meta.dirname, file), "utf8")));
   }
 
   dister(args: readonly string[], token = ""): Child {
@@ -73,7 +73,7 @@ export class Stage {
 
   /** Starts a `dister run`, as on one more machine, unless the options contain the `--name` of an earlier one. */
   run(options: readonly string[], command: readonly string[] = this.program.command, token = ""): Child {
-    const own = ["--name", `m${this.runs.length}`, "--check", "/up", "--state-dir", this.folder];
+    const own = ["--name", `m${this.runs.length}`, "--check", "/up", "--state-dir", this.directory];
     const run = this.dister(["run", this.service, ...withFlags(own, options), "--", ...command], token);
     this.runs.push(run);
     return run;
@@ -81,7 +81,7 @@ export class Stage {
 
   /** Replaces all variables with those of a dotenv text. */
   rollout(value: string, options: readonly string[], token = ""): Child {
-    writeFileSync(join(this.folder, "next.env"), value);
+    writeFileSync(join(this.directory, "next.env"), value);
     return this.dister(["env", "import", this.service, "next.env", "--prune", ...options], token);
   }
 
@@ -106,7 +106,7 @@ export class Stage {
       .replace(/:860(\d)/g, (_, node: string) => `:${dnsPorts[Number(node) % dnsPorts.length]}`)
       .replace(":8080", `:${port}`)
       .replace("_web.", `_${this.service}.`);
-    writeFileSync(join(this.folder, "haproxy.cfg"), `${config}  retries 0\n`);
+    writeFileSync(join(this.directory, "haproxy.cfg"), `${config}  retries 0\n`);
     this.#start(["haproxy", "-db", "-f", "haproxy.cfg"]);
     const proxy = `http://127.0.0.1:${port}`;
     await until(async () => (await fetch(`${proxy}/up`).catch(() => undefined))?.ok);
@@ -142,7 +142,7 @@ export class Stage {
     return readdirSync("/proc").flatMap((pid) => {
       const variables = environmentOf(pid);
       const read = (name: string) => variables.find((one) => one.startsWith(`${name}=`))?.split("=")[1];
-      if (read(MARK) !== basename(this.folder)) return [];
+      if (read(MARK) !== basename(this.directory)) return [];
       return [{ pid: Number(pid), instance: read("DISTER_INSTANCE"), greeting: read("GREETING") }];
     });
   }
@@ -160,12 +160,12 @@ export class Stage {
     await this.client.close();
     await until(() => !this.kill());
     openStages.delete(this);
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 
   #start(command: readonly string[], env: Record<string, string> = {}): Child {
-    const own = { npm_config_update_notifier: "false", [MARK]: basename(this.folder) };
-    return start(command, { cwd: this.folder, env: { ...own, ...env } });
+    const own = { npm_config_update_notifier: "false", [MARK]: basename(this.directory) };
+    return start(command, { cwd: this.directory, env: { ...own, ...env } });
   }
 }
 

@@ -25,7 +25,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-/** Returns a site whose folder has the sources of some releases. @param startFiles - the name of the site's file, by release. */
+/** Returns a site whose directory has the sources of some releases. @param startFiles - the name of the site's file, by release. */
 function siteWith(service: string, startFiles: Readonly<Record<string, string>>, context: TestContext): Site {
   const site = new Site(cluster, service, "", context);
   const source = (file: string) => readFileSync(join(import.meta.dirname, file));
@@ -33,7 +33,7 @@ function siteWith(service: string, startFiles: Readonly<Record<string, string>>,
     site.write(`source/${release}/${file}`, source("order-site.cjs"));
     site.write(`source/${release}/worker.cjs`, source("order-worker.cjs"));
   }
-  site.createFolder("queue");
+  site.createDirectory("queue");
   return site;
 }
 
@@ -68,7 +68,7 @@ describe.skipIf(!isInstalled("nginx")).concurrent("under load through nginx", ()
           mailer: { command: node worker.cjs, protocol: none }`,
       );
     describeShop("server.cjs", "/up");
-    await succeed(site, "deploy", "shop", "v1", `DATA=${site.folder}`);
+    await succeed(site, "deploy", "shop", "v1", `DATA=${site.directory}`);
     const url = await site.serve([], 2);
     await site.run(["--name", "1", "--process", "mailer"]);
     const load = new Load("nginx", (init) => fetch(`${url}/orders`, init));
@@ -94,7 +94,7 @@ describe.skipIf(!isInstalled("nginx")).concurrent("under load through nginx", ()
     expect(deployed).toContain("web.command: node server.cjs -> node app.cjs\nweb.check: /up -> /health");
     await expectRunning("v2", "app.cjs");
 
-    // The dister.yaml in the folder still describes v2.
+    // The dister.yaml in the directory still describes v2.
     await succeed(site, "rollback", "shop");
     const before = await expectRunning("v1", "server.cjs");
 
@@ -116,7 +116,7 @@ describe.skipIf(!isInstalled("nginx")).concurrent("under load through nginx", ()
     const site = siteWith("slow", { good: "server.cjs", harmful: "server.cjs" }, context);
     const processes = "strategy: canary\nprocesses: { web: { command: node server.cjs, check: /up, count: 8 } }";
     site.write("dister.yaml", `service: slow\n${SHARED_SETTINGS}${processes}`);
-    await succeed(site, "deploy", "slow", "good", `DATA=${site.folder}`, "START_SECONDS=20");
+    await succeed(site, "deploy", "slow", "good", `DATA=${site.directory}`, "START_SECONDS=20");
     const url = await site.serve([]);
     let lastHarmMs = 0;
     const load = new Load("nginx", async (init) => {

@@ -95,11 +95,11 @@ interface Followed {
 describe("a connection that follows a service", async () => {
   /** More than the ten connections of a pool, so that some calls wait in its queue. */
   const CALL_COUNT = 15;
-  const folder = writeRecipes(project);
+  const directory = writeRecipes(project);
   const library = createRequire(join(project, "package.json"));
   const node = await startTestNode();
   vi.stubEnv("DISTER_URL", node.url);
-  const { dister } = await import(join(folder, "dister.mjs"));
+  const { dister } = await import(join(directory, "dister.mjs"));
   afterAll(async () => {
     await dister.close();
     await node.stop();
@@ -134,7 +134,7 @@ describe("a connection that follows a service", async () => {
 
   it("moves gRPC calls to another instance, and makes the drain wait for running calls", async () => {
     const { Server, ServerCredentials } = library("@grpc/grpc-js");
-    const { Stock, find } = await import(join(folder, "stock.mjs"));
+    const { Stock, find } = await import(join(directory, "stock.mjs"));
     const blocked: (() => void)[] = [];
     const serve = async (schedule: (answer: () => void) => unknown): Promise<number> => {
       const server = new Server();
@@ -160,7 +160,7 @@ describe("a connection that follows a service", async () => {
   it.skipIf(databases.length === 0)(
     "moves a pool of pg, and closes the old pool after its queued queries",
     async () => {
-      const { query, withPool } = await import(join(folder, "database.mjs"));
+      const { query, withPool } = await import(join(directory, "database.mjs"));
       const blocker = new (library("pg").Client)();
       await blocker.connect();
       onTestFinished(() => blocker.end());

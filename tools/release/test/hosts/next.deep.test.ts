@@ -48,8 +48,8 @@ describe.each(["webpack", "turbopack"])("Next.js with %s", (bundler) => {
       import { edit } from "../dister.mjs";
       export const PUT = async () => new Response(await callOrders("PUT", edit));`;
     for (const edit of ["1", "2", "3"]) {
-      writeFileSync(join(shop.folder, "dister.mjs"), `${RECIPES["dister.mjs"]}export const edit = "${edit}";`);
-      writeFileSync(join(shop.folder, "app/route.js"), RECIPES["app/route.js"] + route);
+      writeFileSync(join(shop.directory, "dister.mjs"), `${RECIPES["dister.mjs"]}export const edit = "${edit}";`);
+      writeFileSync(join(shop.directory, "app/route.js"), RECIPES["app/route.js"] + route);
       await expect.poll(() => shop.call("PUT")).toBe(`PUT${edit}`);
     }
     await expect.poll(() => promisify(proxy.getConnections.bind(proxy))()).toBe(1);

@@ -14,7 +14,7 @@ export const RECIPES: Readonly<Record<string, string>> = Object.fromEntries(
   [...guide.matchAll(/^```\w+\n\/\/ (\S+)\n([\s\S]*?)^```/gm)].map(([, name, text]) => [name!, text!]),
 );
 
-/** Installs the client and these packages into a folder that lasts as long as the test file, and returns the folder. */
+/** Installs the client and these packages into a directory that lasts as long as the test file, and returns the directory. */
 export async function installProject(libraries: readonly string[]): Promise<string> {
   const project = mkdtempSync(join(tmpdir(), "dister-hosts-"));
   afterAll(() => rmSync(project, { recursive: true, force: true, maxRetries: 5 }));
@@ -24,12 +24,12 @@ export async function installProject(libraries: readonly string[]): Promise<stri
   return project;
 }
 
-/** Writes the recipes, and further files that can replace them, into a new folder of the project. Returns that folder. */
+/** Writes the recipes, and further files that can replace them, into a new directory of the project. Returns that directory. */
 export function writeRecipes(project: string, files: Readonly<Record<string, string>> = {}): string {
-  const folder = mkdtempSync(join(project, "shop-"));
+  const directory = mkdtempSync(join(project, "shop-"));
   for (const [name, text] of Object.entries({ ...RECIPES, ...files })) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), text);
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), text);
   }
-  return folder;
+  return directory;
 }

@@ -29,9 +29,9 @@ interface Backend {
   remove(): Promise<unknown>;
 }
 
-/** The surroundings of one shop of the guide: its folder, its port, a node, and other instances. All of them end with the test. */
+/** The surroundings of one shop of the guide: its directory, its port, a node, and other instances. All of them end with the test. */
 export class Shop {
-  readonly folder: string;
+  readonly directory: string;
   readonly node: TestNode;
   readonly #env: Readonly<Record<string, string>>;
   readonly #test: TestContext;
@@ -42,14 +42,14 @@ export class Shop {
     return new Shop(test, writeRecipes(project, files), node, (await reservePort()).port);
   }
 
-  private constructor(test: TestContext, folder: string, node: TestNode, port: number) {
-    this.folder = folder;
+  private constructor(test: TestContext, directory: string, node: TestNode, port: number) {
+    this.directory = directory;
     this.node = node;
     this.#test = test;
     this.#env = {
       ...OFFLINE,
-      PATH: [join(folder, "../node_modules/.bin"), process.env.PATH].join(delimiter),
-      PM2_HOME: join(folder, ".pm2"),
+      PATH: [join(directory, "../node_modules/.bin"), process.env.PATH].join(delimiter),
+      PM2_HOME: join(directory, ".pm2"),
       NODE_ENV: "production",
       DISTER_URL: node.url,
       HOST: "127.0.0.1",
@@ -58,7 +58,7 @@ export class Shop {
   }
 
   start(command: readonly string[], env: Readonly<Record<string, string>> = {}): Child {
-    const child = new Child(command, { cwd: this.folder, env: { ...this.#env, ...env }, detached: true });
+    const child = new Child(command, { cwd: this.directory, env: { ...this.#env, ...env }, detached: true });
     this.#test.onTestFailed(() => console.error(`${command.join(" ")}:\n${child.output.slice(-3_000)}`));
     this.#test.onTestFinished(async () => {
       // The process group includes the workers of PM2 and of Next.js.

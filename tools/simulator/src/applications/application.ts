@@ -16,7 +16,7 @@ const SILENT_MS = 5_500;
 const OPENING_MS = TIMEOUT_MS + 500;
 
 /** The first election is over before this time. */
-const FOUNDED_MS = 2_500;
+const BOOTSTRAPPED_MS = 2_500;
 
 /** A promise of the client that the application awaits. */
 interface Awaited {
@@ -127,8 +127,8 @@ export class Application {
 
   /** True if its nodes have been usable since a time, and for so long before it that it has left every dead connection. */
   hasNodesSince(startMs: number): boolean {
-    const sinceMs = Math.max(FOUNDED_MS, startMs - this.silentMs);
-    return startMs > FOUNDED_MS && this.routes.every(({ disturbedMs }) => disturbedMs < sinceMs);
+    const sinceMs = Math.max(BOOTSTRAPPED_MS, startMs - this.silentMs);
+    return startMs > BOOTSTRAPPED_MS && this.routes.every(({ disturbedMs }) => disturbedMs < sinceMs);
   }
 
   /** Returns a function that is true as long as this process has not been paused, and all its nodes have been usable. */

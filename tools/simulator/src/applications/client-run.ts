@@ -149,10 +149,10 @@ class ClientRun {
     }
     await simulation.sleep(3_000, "the clients are idle");
     for (const { application } of this.#machines) application.checkIdle();
-    for (const { entrance, member } of cluster.servers) {
+    for (const { transport, member } of cluster.servers) {
       // A client follows a service for some minutes after its last use.
       const isFollowing = (name: string): boolean => this.#hasServices && /^(watch|follower)\./.test(name);
-      const open = entrance!.operations.filter((name) => !isFollowing(name));
+      const open = transport!.operations.filter((name) => !isFollowing(name));
       if (open.length > 0) world.fail("canceled-calls", `${member.name} has calls of idle clients: ${open.join(", ")}`);
     }
     await Promise.all(this.#machines.map(({ application }) => application.close()));

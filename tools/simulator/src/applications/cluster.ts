@@ -74,7 +74,7 @@ export class Cluster {
     return saveBackup(this.history.state, this.#wallMs);
   }
 
-  /** Founds a cluster, empty or from a backup, whose servers are not started yet. */
+  /** Bootstraps a cluster, empty or from a backup, whose servers are not started yet. */
   async create(backup?: Backup): Promise<void> {
     const state = backup === undefined ? await openReplica() : await fromBackup(backup);
     const members = Array.from({ length: this.size }, (_, position) => this.#newMember(position));

@@ -12,7 +12,7 @@ export interface Machine {
   restart(): void;
 }
 
-interface Scene {
+interface Scenario {
   readonly world: World;
   readonly machines: readonly Machine[];
   readonly backups: Backup[];
@@ -21,34 +21,34 @@ interface Scene {
 }
 
 /** Resolves when the fault is over. */
-type Fault = (scene: Scene) => unknown;
+type Fault = (scenario: Scenario) => unknown;
 
 const FAULTS = {
-  "silent route": (scene) => routeFault(scene, "silent"),
-  "refused connections": (scene) => routeFault(scene, "refused"),
-  "slow route": (scene) => routeFault(scene, "slow"),
-  "proxy without a node": (scene) => routeFault(scene, "proxy"),
-  "proxy without WebSockets": (scene) => routeFault(scene, "noSockets"),
-  "reset connections": (scene) => resetConnections(someRoutes(scene)),
-  "half-open connections": async (scene) => {
-    const direction = scene.random.pick(["both", "up", "down"] as const);
-    const connections = someRoutes(scene).flatMap((route) => [...route.connections]);
+  "silent route": (scenario) => routeFault(scenario, "silent"),
+  "refused connections": (scenario) => routeFault(scenario, "refused"),
+  "slow route": (scenario) => routeFault(scenario, "slow"),
+  "proxy without a node": (scenario) => routeFault(scenario, "proxy"),
+  "proxy without WebSockets": (scenario) => routeFault(scenario, "noSockets"),
+  "reset connections": (scenario) => resetConnections(someRoutes(scenario)),
+  "half-open connections": async (scenario) => {
+    const direction = scenario.random.pick(["both", "up", "down"] as const);
+    const connections = someRoutes(scenario).flatMap((route) => [...route.connections]);
     for (const connection of connections) connection.lose(direction);
     // Without acknowledgments, TCP soon stops in the other direction too.
-    await scene.world.simulation.sleep(scene.random.next() * 500, "the windows are full");
+    await scenario.world.simulation.sleep(scenario.random.next() * 500, "the windows are full");
     for (const connection of connections) connection.lose("both");
   },
-  "lost replies": async (scene) => {
-    const routes = someRoutes(scene);
-    for (const route of routes) route.nextReply = scene.random.pick(["reset", "lost"] as const);
-    await lasting(scene);
+  "lost replies": async (scenario) => {
+    const routes = someRoutes(scenario);
+    for (const route of routes) route.nextReply = scenario.random.pick(["reset", "lost"] as const);
+    await lasting(scenario);
     for (const route of routes) route.nextReply = undefined;
   },
-  "stop of a node": (scene) => restart(scene, (server) => server.stop()),
-  "crash of a node": (scene) => restart(scene, (server) => server.kill()),
-  "power loss of a node": (scene) => restart(scene, (server) => server.kill(false)),
-  "isolated node": (scene) => disturb(scene, undefined),
-  "lagging node": (scene) => disturb(scene, scene.random.between(50, 900)),
+  "stop of a node": (scenario) => restart(scenario, (server) => server.stop()),
+  "crash of a node": (scenario) => restart(scenario, (server) => server.kill()),
+  "power loss of a node": (scenario) => restart(scenario, (server) => server.kill(false)),
+  "isolated node": (scenario) => disturb(scenario, undefined),
+  "lagging node": (scenario) => disturb(scenario, scenario.random.between(50, 900)),
   "backup and restore": restore,
   "pause of an application": ({ machines, random, durationMs, world }) => {
     random.pick(machines).application.host.pause(durationMs, random.pick(["timers", "input"] as const));
@@ -113,18 +113,18 @@ export async function runServerFaults(world: World, machines: readonly Machine[]
   }
 }
 
-async function partition(scene: Scene): Promise<void> {
-  const ends = someServers(scene).map((server) => scene.world.cluster.disturb(server));
-  await lasting(scene);
+async function partition(scenario: Scenario): Promise<void> {
+  const ends = someServers(scenario).map((server) => scenario.world.cluster.disturb(server));
+  await lasting(scenario);
   for (const end of ends) end();
 }
 
-function lasting({ world, durationMs }: Scene): Promise<void> {
+function lasting({ world, durationMs }: Scenario): Promise<void> {
   return world.simulation.sleep(durationMs, "a fault ends");
 }
 
 /** Those of one machine, those to one node, or all. */
-function someRoutes({ world, machines, random }: Scene): Route[] {
+function someRoutes({ world, machines, random }: Scenario): Route[] {
   const machine = random.pick(machines);
   const position = random.below(world.cluster.size);
   const routes = random.pick([
@@ -137,11 +137,11 @@ function someRoutes({ world, machines, random }: Scene): Route[] {
   return routes;
 }
 
-async function routeFault(scene: Scene, fault: keyof Route["faults"]): Promise<void> {
-  const routes = someRoutes(scene);
+async function routeFault(scenario: Scenario, fault: keyof Route["faults"]): Promise<void> {
+  const routes = someRoutes(scenario);
   for (const route of routes) route.faults[fault]++;
   if (fault !== "silent" && fault !== "slow") resetConnections(routes);
-  await lasting(scene);
+  await lasting(scenario);
   for (const route of routes) {
     route.faults[fault]--;
     route.retransmit();
@@ -153,7 +153,7 @@ function resetConnections(routes: readonly Route[]): void {
 }
 
 /** The leader, any server, or all. */
-function someServers({ world, random, machines }: Scene): readonly Server[] {
+function someServers({ world, random, machines }: Scenario): readonly Server[] {
   const { leader, servers } = world.cluster;
   const any = random.pick(servers);
   const chosen = random.pick([[leader ?? any], [leader ?? any], [any], [any], servers]);
@@ -165,24 +165,24 @@ function someServers({ world, random, machines }: Scene): readonly Server[] {
   return chosen;
 }
 
-async function restart(scene: Scene, end: (server: Server) => unknown): Promise<void> {
-  const servers = someServers(scene).filter(({ entrance }) => entrance?.isListening);
+async function restart(scenario: Scenario, end: (server: Server) => unknown): Promise<void> {
+  const servers = someServers(scenario).filter(({ transport }) => transport?.isListening);
   await Promise.all(servers.map(end));
-  await lasting(scene);
+  await lasting(scenario);
   for (const server of servers) await server.start();
 }
 
-async function disturb(scene: Scene, delayMs: number | undefined): Promise<void> {
-  const end = scene.world.cluster.disturb(someServers(scene)[0]!, delayMs);
-  await lasting(scene);
+async function disturb(scenario: Scenario, delayMs: number | undefined): Promise<void> {
+  const end = scenario.world.cluster.disturb(someServers(scenario)[0]!, delayMs);
+  await lasting(scenario);
   end();
 }
 
-async function restore(scene: Scene): Promise<void> {
-  const { world, backups, random } = scene;
+async function restore(scenario: Scenario): Promise<void> {
+  const { world, backups, random } = scenario;
   const { cluster, simulation } = world;
   backups.push(await cluster.backup());
-  await lasting(scene);
+  await lasting(scenario);
   await cluster.create(random.pick(backups));
   const { servers } = cluster;
   await simulation.sleep(random.next() * 3_000, "the restored cluster starts");

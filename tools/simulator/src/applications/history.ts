@@ -4,7 +4,7 @@ import { allKeys } from "../restores/watcher.ts";
 
 export type KeyChange = Extract<ChangeEvent, { type: "kv" }>;
 
-/** What has happened in one cluster, from its founding or restore to the next restore. */
+/** What has happened in one cluster, from its bootstrap or restore to the next restore. */
 export class History {
   readonly startLogId: LogId;
   readonly keyChanges: KeyChange[] = [];

@@ -3,9 +3,9 @@ import type { Timer } from "@dister/types/internal";
 import type { Random } from "../simulation/random.ts";
 import { hostAt } from "./cluster.ts";
 import { Connection, type Route } from "./connection.ts";
-import type { HttpRequest } from "./entrance.ts";
 import type { Host } from "./host.ts";
 import type { Server } from "./server.ts";
+import type { HttpRequest } from "./transport.ts";
 
 /** A token that never reaches a node. It shows whether a client passes its token on to others. */
 export const UNUSED_TOKEN = "dister_unused";
@@ -25,7 +25,7 @@ export interface OpenSocket {
 interface PlatformParts {
   readonly host: Host;
   /** The servers, or only the agent of its machine. */
-  readonly cluster: { readonly servers: readonly Pick<Server, "entrance" | "hasPower">[] };
+  readonly cluster: { readonly servers: readonly Pick<Server, "transport" | "hasPower">[] };
   /** One for each address of the cluster. */
   readonly routes: readonly Route[];
   readonly random: Random;
@@ -85,13 +85,13 @@ export class SimulatedPlatform {
     const route = routes[position]!;
     const connection = new Connection(route, `${host.name}-node${position + 1}#${++this.#connectionCount}`);
     connection.client.transmit(() => {
-      const { entrance, hasPower } = cluster.servers[position]!;
+      const { transport, hasPower } = cluster.servers[position]!;
       if (!hasPower || connection.node.isClosed) return connection.lose("both");
-      const greeting = greetingOf(route, entrance?.isListening === true, isSocket);
+      const greeting = greetingOf(route, transport?.isListening === true, isSocket);
       connection.node.send(greeting);
       if (greeting !== "opened") connection.node.close();
-      else if (isSocket) entrance!.acceptSocket(connection);
-      else entrance!.acceptHttp(connection);
+      else if (isSocket) transport!.acceptSocket(connection);
+      else transport!.acceptHttp(connection);
     });
     return connection;
   }

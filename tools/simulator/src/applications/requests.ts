@@ -44,7 +44,7 @@ export class Requests {
   check(applications: readonly Application[]): void {
     const { nowMs, cluster } = this.#world;
     for (const application of applications) {
-      if (!cluster.servers.some(({ entrance }) => entrance?.hasAcknowledgment(application.name))) continue;
+      if (!cluster.servers.some(({ transport }) => transport?.hasAcknowledgment(application.name))) continue;
       const { lastMs = Number.NEGATIVE_INFINITY, sinceMs = nowMs } = this.#presence.get(application) ?? {};
       this.#presence.set(application, { lastMs: nowMs, sinceMs: nowMs - lastMs > ABSENCE_MS ? nowMs : sinceMs });
     }

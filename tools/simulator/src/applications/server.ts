@@ -6,11 +6,11 @@ import { type ClusterId, type Member, type Membership, NO_LOGGER, type Scheduler
 import { openReplica } from "../restores/replica.ts";
 import type { Random } from "../simulation/random.ts";
 import type { Simulation } from "../simulation/simulation.ts";
-import { Entrance } from "./entrance.ts";
 import type { History } from "./history.ts";
 import { Host } from "./host.ts";
+import { Transport } from "./transport.ts";
 
-export const FOLDER = "/dister.db";
+export const DIRECTORY = "/dister.db";
 export const GROUP = "sim";
 /** Fewer heartbeats make a run faster. */
 const RAFT = { heartbeatMs: 250 };
@@ -45,7 +45,7 @@ export class Server {
   readonly member: Member;
   /** Undefined while it is down. */
   running: { readonly node: MemberNode; readonly host: Host; readonly peer: MemoryPeer } | undefined;
-  entrance: Entrance | undefined;
+  transport: Transport | undefined;
   hasPower = true;
   readonly #parts: ServerParts;
   readonly #log: MemoryLogStore;
@@ -61,8 +61,8 @@ export class Server {
     this.#log = log;
     this.#stores = [state];
     const identity = { nodeId: member.id, group: GROUP, clusterId: cluster.clusterId, accepted: cluster };
-    this.#fileSystem.makeDirectory(FOLDER);
-    IdentityFile.make({ fileSystem: this.#fileSystem, folder: FOLDER, identity: { ...identity, logMade: true } });
+    this.#fileSystem.makeDirectory(DIRECTORY);
+    IdentityFile.make({ fileSystem: this.#fileSystem, directory: DIRECTORY, identity: { ...identity, logMade: true } });
   }
 
   async start(): Promise<void> {
@@ -75,7 +75,7 @@ export class Server {
     const fail = (error: unknown): void => simulation.fail(error as Error);
     const host = new Host(simulation, name, fail);
     const { clock, defer } = host;
-    const identity = IdentityFile.open({ fileSystem: this.#fileSystem, rng, folder: FOLDER, group: GROUP });
+    const identity = IdentityFile.open({ fileSystem: this.#fileSystem, rng, directory: DIRECTORY, group: GROUP });
     const software = { version: "0.0.0", stateVersion: STATE_VERSION };
     const self = new Self({ identity, name, role, ip: address.host, ports: address.ports, rng, ...software });
     const peer = network.join(() => self.info());
@@ -94,7 +94,7 @@ export class Server {
         rpc: peer,
         network: NO_NETWORK,
         logger: NO_LOGGER,
-        createApi: (parts) => (this.entrance = new Entrance(parts, host, address.ports.api)),
+        createApi: (parts) => (this.transport = new Transport(parts, host, address.ports.api)),
       },
       {
         minNode: 1,
@@ -125,9 +125,9 @@ export class Server {
     this.#killed.resolve();
     if (hasPower) void peer.close();
     else peer.vanish();
-    this.entrance!.destroy(hasPower);
+    this.transport!.destroy(hasPower);
     this.running = undefined;
-    this.entrance = undefined;
+    this.transport = undefined;
     this.hasPower = hasPower;
   }
 

@@ -6,7 +6,7 @@ export interface SimOptions {
     | "seeds"
     | "one"
     | "mutations"
-    | "founding"
+    | "bootstrap"
     | "lifecycle"
     | "commands"
     | "restores"
@@ -28,7 +28,7 @@ export const USAGE = `pnpm sim [--seeds 1000] [--from 1] [--jobs 2]   run seeds,
 pnpm sim --seed N [--faults 1,4] [--trace]      run one seed, with all faults or only some
          … --services                           also register services with health checks, with any of the above
 pnpm sim --mutations [NAME ...]                 check that each planted bug is detected
-pnpm sim --founding [--seeds 1000] [--from 1]   simulate the founding of clusters, with power losses and mistakes of operators
+pnpm sim --bootstrap [--seeds 1000] [--from 1]   simulate the bootstrap of clusters, with power losses and mistakes of operators
 pnpm sim --lifecycle [--seeds 1000] [--from 1]  simulate an operator who restarts, replaces, renames, and moves nodes
 pnpm sim --commands [--seeds 1000] [--from 1]   simulate deploys, rollbacks, and other changes, and check their exit codes
 pnpm sim --restores [--seeds 1000] [--from 1]   simulate restores and recoveries under running programs
@@ -51,7 +51,7 @@ export function readOptions(args: readonly string[]): SimOptions {
       trace: { type: "boolean", default: false },
       services: { type: "boolean", default: false },
       mutations: { type: "boolean", default: false },
-      founding: { type: "boolean", default: false },
+      bootstrap: { type: "boolean", default: false },
       lifecycle: { type: "boolean", default: false },
       commands: { type: "boolean", default: false },
       restores: { type: "boolean", default: false },
@@ -83,7 +83,7 @@ export function readOptions(args: readonly string[]): SimOptions {
 function commandOf(flags: {
   readonly help: boolean;
   readonly mutations: boolean;
-  readonly founding: boolean;
+  readonly bootstrap: boolean;
   readonly lifecycle: boolean;
   readonly commands: boolean;
   readonly restores: boolean;
@@ -92,7 +92,7 @@ function commandOf(flags: {
 }): SimOptions["command"] {
   if (flags.help) return "help";
   if (flags.mutations) return "mutations";
-  if (flags.founding) return "founding";
+  if (flags.bootstrap) return "bootstrap";
   if (flags.lifecycle) return "lifecycle";
   if (flags.commands) return "commands";
   if (flags.restores) return "restores";

@@ -5,7 +5,7 @@ import type { Cluster } from "../simulation/cluster.ts";
 import type { Random } from "../simulation/random.ts";
 import { type CallResult, call, checkedWrite, type Server } from "./call.ts";
 
-const FOLDERS = [`${GUARDED_PREFIX}a/`, `${GUARDED_PREFIX}b/`];
+const DIRECTORIES = [`${GUARDED_PREFIX}a/`, `${GUARDED_PREFIX}b/`];
 const ROLE = "writer";
 
 /** Turns on access control and changes tokens and a role, while a user writes with current and revoked tokens. */
@@ -57,7 +57,7 @@ export class TokenClient {
   }
 
   #someRule(): Rule {
-    return `kv:write ${this.#random.pick(FOLDERS)}`;
+    return `kv:write ${this.#random.pick(DIRECTORIES)}`;
   }
 
   async #use(): Promise<void> {
@@ -74,7 +74,7 @@ export class TokenClient {
   async #write(number: number): Promise<void> {
     const { coverage } = this.#cluster.simulation;
     const { id, secret } = this.#random.chance(0.8) ? this.#callers.at(-1)! : this.#random.pick(this.#callers);
-    const key = `${this.#random.pick(FOLDERS)}k`;
+    const key = `${this.#random.pick(DIRECTORIES)}k`;
     const command = { type: "kvSet", pairs: [[key, `${id} ${number}`]] } as const;
     let isAuthorized = false;
     const result = await this.#call((server) => {

@@ -10,8 +10,8 @@ export async function createRunTokens(
   routes: readonly Route[],
   names: readonly string[],
 ): Promise<Map<string, string>> {
-  const founder = new Application(world, "founder", routes);
-  const root = await founder.client.tokens.bootstrap();
+  const firstCaller = new Application(world, "founder", routes);
+  const root = await firstCaller.client.tokens.bootstrap();
   const admin = new Application(world, "admin", routes, root.secret);
   await admin.client.roles.set({ name: ANONYMOUS, rules: ["kv:read", "kv:write", "service:read", "service:write"] });
   const secrets = new Map<string, string>();
@@ -19,7 +19,7 @@ export async function createRunTokens(
     const { secret } = await admin.client.tokens.create({ name, rules: [`run ${SERVICE}`] });
     secrets.set(name, secret);
   }
-  await founder.close();
+  await firstCaller.close();
   await admin.close();
   return secrets;
 }

@@ -6,7 +6,7 @@ import type { FaultInjector } from "./fault-injector.ts";
 import type { Fault } from "./plan.ts";
 import { targetOf } from "./process-faults.ts";
 
-const FOLDER = "/data/log";
+const DIRECTORY = "/data/log";
 const LOG_FILE = /^\d+\.dlog$/;
 /** Most records are smaller. */
 const TYPICAL_RECORD_BYTES = 128;
@@ -57,10 +57,10 @@ function damageFile(machine: Machine, path: string, change: FileChange): void {
 
 /** Last log file of a machine, and the offset after its last record; undefined if it has none. */
 export function endOfLog({ disk: { files } }: Machine): { readonly path: string; readonly end: number } | undefined {
-  if (!files.exists(FOLDER)) return undefined;
-  const name = files.list(FOLDER).findLast((each) => LOG_FILE.test(each));
+  if (!files.exists(DIRECTORY)) return undefined;
+  const name = files.list(DIRECTORY).findLast((each) => LOG_FILE.test(each));
   if (name === undefined) return undefined;
-  const path = `${FOLDER}/${name}`;
+  const path = `${DIRECTORY}/${name}`;
   return { path, end: endOfData(files.contents(path)) };
 }
 
@@ -83,13 +83,13 @@ export function damageAt(machine: Machine, path: string, offset: number): void {
 /** Damages a byte or a sector at a random place in the log of a stopped machine. */
 function damageAnywhere(machine: Machine, fault: Fault): void {
   const { files } = machine.disk;
-  if (!files.exists(FOLDER)) return;
+  if (!files.exists(DIRECTORY)) return;
   // Sometimes the copy of the hard state instead. A node cannot recover if both copies are damaged.
   const isCopy = (fault.extra * 7919) % 1 < 0.15;
-  const names = files.list(FOLDER).filter((name) => (isCopy ? name === "state" : LOG_FILE.test(name)));
+  const names = files.list(DIRECTORY).filter((name) => (isCopy ? name === "state" : LOG_FILE.test(name)));
   const name = names[Math.floor(fault.variant * names.length)];
   if (name === undefined) return;
-  const path = `${FOLDER}/${name}`;
+  const path = `${DIRECTORY}/${name}`;
   const bytes = files.contents(path);
   const end = endOfData(bytes);
   if (end === 0) return;

@@ -29,8 +29,8 @@ export class Facts implements Invariant {
   /** Highest index acknowledged to a client. */
   lastAcknowledged = 0;
 
-  constructor(founding: Membership) {
-    this.membership = { index: 0, value: founding };
+  constructor(bootstrap: Membership) {
+    this.membership = { index: 0, value: bootstrap };
   }
 
   entry(index: number, term: number): RecordedEntry | undefined {

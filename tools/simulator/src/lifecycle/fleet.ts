@@ -11,8 +11,8 @@ import {
   type Token,
 } from "@dister/types/internal";
 import { parseOrThrow, ServiceConfigSchema } from "@dister/types/internal/schemas";
-import type { GroupConfig, GroupMachine } from "../founding/group-machine.ts";
-import { GroupNetwork } from "../founding/group-network.ts";
+import type { GroupConfig, GroupMachine } from "../bootstrap/group-machine.ts";
+import { GroupNetwork } from "../bootstrap/group-network.ts";
 import type { Random } from "../simulation/random.ts";
 import type { Simulation } from "../simulation/simulation.ts";
 import { Violation } from "../simulation/violation.ts";
@@ -92,7 +92,7 @@ export class Fleet {
       ip: this.#random.chance(0.5) ? address : "",
       minNode: isInvited ? 3 : this.minNode,
       peers: scan ? [] : this.peers,
-      agent: { token, folder: { isSet: true, read: async () => serviceFile } },
+      agent: { token, directory: { isSet: true, read: async () => serviceFile } },
     };
     const machine = this.network.add(config, address);
     this.names.set(machine, name);

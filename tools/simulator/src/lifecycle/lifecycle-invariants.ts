@@ -1,6 +1,6 @@
 import type { MemberNode } from "@dister/server";
 import { type Member, ROLE } from "@dister/types/internal";
-import type { GroupMachine } from "../founding/group-machine.ts";
+import type { GroupMachine } from "../bootstrap/group-machine.ts";
 import type { Random } from "../simulation/random.ts";
 import type { Simulation } from "../simulation/simulation.ts";
 import { Violation } from "../simulation/violation.ts";

@@ -1,5 +1,5 @@
 // Searches the life of a cluster of whole nodes: an operator restarts, rebuilds, renames, moves, adds, and removes machines under
-// writes. `../founding/group-run.ts` has the accidents of the first day, such as late addresses and copied configurations.
+// writes. `../bootstrap/group-run.ts` has the accidents of the first day, such as late addresses and copied configurations.
 import { Simulation } from "../simulation/simulation.ts";
 import { Trace } from "../simulation/trace.ts";
 import { Fleet } from "./fleet.ts";

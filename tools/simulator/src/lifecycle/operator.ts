@@ -1,5 +1,5 @@
 import type { RoleName } from "@dister/types/internal";
-import type { GroupMachine } from "../founding/group-machine.ts";
+import type { GroupMachine } from "../bootstrap/group-machine.ts";
 import type { Random } from "../simulation/random.ts";
 import { type Fleet, JOIN_METHODS, type NewMachine } from "./fleet.ts";
 import type { LifecycleInvariants } from "./lifecycle-invariants.ts";
@@ -53,7 +53,7 @@ export class Operator {
     const role = random.pick(ROLES);
     const machines = fleet.withRole(role);
     if (machines.length === 0 || (machines.length < SERVERS_MAX && random.chance(0.1))) return this.#add(role);
-    // Preferring the oldest machine lets many runs replace every founder.
+    // Preferring the oldest machine lets many runs replace every initial member.
     const machine = random.chance(0.6) ? machines[0]! : random.pick(machines);
     if ((role !== "server" || machines.length > SERVERS_MIN) && random.chance(0.25)) return this.#remove(machine);
     const name = random.chance(0.5) ? fleet.newName() : fleet.names.get(machine)!;

@@ -5,10 +5,10 @@ import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, type MemoryPeer } from "@dister/testing";
 import { DEFAULT_PORTS, NO_LOGGER, type PeerRpc, ROLE } from "@dister/types/internal";
 import { Route } from "../applications/connection.ts";
-import { Entrance } from "../applications/entrance.ts";
 import { Host } from "../applications/host.ts";
 import { SimulatedPlatform } from "../applications/platform.ts";
-import { FOLDER, GROUP, schedulerOf } from "../applications/server.ts";
+import { DIRECTORY, GROUP, schedulerOf } from "../applications/server.ts";
+import { Transport } from "../applications/transport.ts";
 import { textOf, type World } from "../applications/world.ts";
 
 interface Running {
@@ -33,7 +33,7 @@ export class AgentMachine {
   readonly hasPower = true;
   address: string;
   running: Running | undefined;
-  entrance: Entrance | undefined;
+  transport: Transport | undefined;
   readonly #world: World;
   readonly #identity: IdentityFile;
   readonly #programs: Host[] = [];
@@ -49,8 +49,8 @@ export class AgentMachine {
     this.#boot = address;
     const fileSystem = new MemoryFileSystem();
     const rng = world.simulation.random(address);
-    fileSystem.makeDirectory(FOLDER);
-    this.#identity = IdentityFile.open({ fileSystem, rng, folder: FOLDER, group: GROUP });
+    fileSystem.makeDirectory(DIRECTORY);
+    this.#identity = IdentityFile.open({ fileSystem, rng, directory: DIRECTORY, group: GROUP });
   }
 
   /** Returns another machine with the name and the key of this agent. It has its own node id, which the simulated network needs. */
@@ -87,7 +87,7 @@ export class AgentMachine {
         transport: peer,
         rpc: inProcess(peer, host),
         network: { lookup: () => Promise.reject(new Error("no names")), interfaces },
-        createApi: (api) => (this.entrance = new Entrance(api, host, DEFAULT_PORTS.api)),
+        createApi: (api) => (this.transport = new Transport(api, host, DEFAULT_PORTS.api)),
       },
       {
         peers: cluster.servers.map(({ member }) => ({ host: member.address.host, raftPort: DEFAULT_PORTS.raft })),
@@ -106,9 +106,9 @@ export class AgentMachine {
     if (this.running === undefined) return;
     this.running.host.isAlive = false;
     void this.running.peer.close();
-    this.entrance!.destroy(true);
+    this.transport!.destroy(true);
     this.running = undefined;
-    this.entrance = undefined;
+    this.transport = undefined;
   }
 
   /** Ends all processes. Later ones belong to another boot. */

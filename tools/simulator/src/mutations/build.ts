@@ -6,7 +6,7 @@ import { build, type Plugin } from "esbuild";
 import type { Mutation } from "./mutation.ts";
 
 const ROOT = fileURLToPath(new URL("../../../..", import.meta.url));
-const FOLDER = fileURLToPath(new URL("../../dist", import.meta.url));
+const DIRECTORY = fileURLToPath(new URL("../../dist", import.meta.url));
 const WORKER = fileURLToPath(new URL("../worker.ts", import.meta.url));
 
 /**
@@ -15,8 +15,8 @@ const WORKER = fileURLToPath(new URL("../worker.ts", import.meta.url));
  * @throws Error unless the file contains the code to replace exactly once.
  */
 export async function buildMutant(mutation: Mutation): Promise<string> {
-  await mkdir(FOLDER, { recursive: true });
-  const outfile = join(FOLDER, `${mutation.name}.mjs`);
+  await mkdir(DIRECTORY, { recursive: true });
+  const outfile = join(DIRECTORY, `${mutation.name}.mjs`);
   await build({
     entryPoints: [WORKER],
     outfile,
@@ -33,7 +33,7 @@ export async function buildMutant(mutation: Mutation): Promise<string> {
   return outfile;
 }
 
-/** Lets the store find its database driver from the folder of its sources. The driver is not bundled, because it is native. */
+/** Lets the store find its database driver from the directory of its sources. The driver is not bundled, because it is native. */
 function externalDatabase(): Plugin {
   return {
     name: "external-database",

@@ -33,8 +33,8 @@ export const GROUP_MUTATIONS: readonly Mutation[] = [
   },
   {
     ...OF_GROUPS,
-    name: "founding-before-the-scan",
-    bug: "servers found a cluster before they have scanned the network in which they have just got an address",
+    name: "bootstrap-before-the-scan",
+    bug: "servers bootstrap a cluster before they have scanned the network in which they have just got an address",
     file: `${CLUSTER}/discovery/discovery.ts`,
     find: 'if (this.#scan?.progress === "scanning") return true;',
     replace: "",

@@ -55,7 +55,7 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     ...OF_LIFECYCLES,
     name: "silence-is-absence",
     bug: "servers without `MinNode` bootstrap a cluster while an address in `Peers` is silent",
-    file: `${SERVER}/cluster/founding/founding-decision.ts`,
+    file: `${SERVER}/cluster/bootstrap/bootstrap-decision.ts`,
     find: "if (silentPeers.length === 0) return undefined;",
     replace: "return undefined;",
     detectedBy: ["silence-is-not-absence"],

@@ -19,7 +19,7 @@ export interface Mutation {
   readonly hasServices?: boolean;
   /** Whether the runs are those of `--restores`. */
   readonly hasRestores?: boolean;
-  /** Whether the runs are the groups of `--founding`. */
+  /** Whether the runs are the groups of `--bootstrap`. */
   readonly hasGroups?: boolean;
   /** Whether the runs are those of `--lifecycle`. */
   readonly hasLifecycle?: boolean;

@@ -29,7 +29,7 @@ export interface RestoreResult {
 export async function runRestores(seed: number): Promise<RestoreResult> {
   const run = new RestoreRun(Random.of(seed, "restores"), await openReplica(), await openReplica());
   try {
-    await run.found();
+    await run.bootstrap();
     for (let step = 0; step < STEPS; step++) await run.step();
     await run.verifyWatchers();
     return { clusters: run.clusters, violation: null };
@@ -63,7 +63,7 @@ class RestoreRun {
   }
 
   /** Applies the first entry of a cluster, which sets its state version. */
-  async found(): Promise<void> {
+  async bootstrap(): Promise<void> {
     const payload = encodeMembership(membershipOf([], STATE_VERSION));
     this.#log.push({ index: 1, term: 1, r: 0, kind: ENTRY_KIND.membership, payload });
     for (const store of [this.#leader, this.#follower]) await catchUp(store, this.#log);

@@ -34,10 +34,10 @@ export class Cluster {
     this.simulation = simulation;
     this.settings = settings;
     const members = Array.from({ length: settings.voters + settings.spares }, (_, at) => memberAt(at));
-    const founding = membershipOf(members.slice(0, settings.voters));
+    const bootstrap = membershipOf(members.slice(0, settings.voters));
     const byId = new Map<NodeId, Machine>();
     this.#byId = byId;
-    this.facts = new Facts(founding);
+    this.facts = new Facts(bootstrap);
     this.invariants = createInvariants(this.facts, byId);
     const checker = new InvariantChecker(
       [this.facts, ...this.invariants.all, new CoverageCollector(simulation.coverage, this.facts, byId), this.triggers],
@@ -56,7 +56,7 @@ export class Cluster {
         simulation,
         network: this.network,
         settings,
-        founding,
+        bootstrap,
         checker,
         newProcess: (machine) => new Process(machine),
         startMember: (process, parts) => startMember(process, parts, rpcs),

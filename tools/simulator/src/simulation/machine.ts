@@ -43,7 +43,7 @@ export class Machine {
   readonly disk: MachineDisk;
   readonly clock: MachineClock;
   readonly random: Random;
-  readonly founding: Membership;
+  readonly bootstrap: Membership;
   readonly checker: InvariantChecker;
   readonly #startMember: (process: Process, parts: MemberParts) => Member;
   readonly #newProcess: (machine: Machine) => Process;
@@ -66,7 +66,7 @@ export class Machine {
     simulation: Simulation;
     network: Network;
     settings: RunSettings;
-    founding: Membership;
+    bootstrap: Membership;
     checker: InvariantChecker;
     newProcess: (machine: Machine) => Process;
     startMember: (process: Process, parts: MemberParts) => Member;
@@ -76,7 +76,7 @@ export class Machine {
     this.simulation = options.simulation;
     this.network = options.network;
     this.settings = options.settings;
-    this.founding = options.founding;
+    this.bootstrap = options.bootstrap;
     this.checker = options.checker;
     this.#startMember = options.startMember;
     this.#newProcess = options.newProcess;
@@ -138,7 +138,7 @@ export class Machine {
         },
         {
           id: this.id,
-          foundingMembership: this.founding.members.some(({ id }) => id === this.id) ? this.founding : NO_MEMBERSHIP,
+          bootstrapMembership: this.bootstrap.members.some(({ id }) => id === this.id) ? this.bootstrap : NO_MEMBERSHIP,
           raft: settings.raft,
           compaction: settings.compaction,
           onFatal: (error) => process.fail(error),

@@ -48,7 +48,7 @@ export interface DiscoveryParts {
  * and may know no running peer through which it could find the cluster itself.
  *
  * A member goes on scanning while another member is unreachable, because that member may have a new address. The leader always
- * goes on, because servers that could not reach the cluster may have founded a second one at any time.
+ * goes on, because servers that could not reach the cluster may have bootstrapped a second one at any time.
  */
 export class Discovery {
   /** True if the node has `Scan`, but no `Peers`. */

@@ -4,7 +4,7 @@ import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import type { Self } from "../identity/self.ts";
 
 /**
- * Detects that a data folder was copied, because two processes with the same node id would vote twice. This node asks each
+ * Detects that a data directory was copied, because two processes with the same node id would vote twice. This node asks each
  * connected peer which process the peer reaches when it calls this node's id. If the peer reaches another process, this node
  * counts as the copy, because it connected later. Two copies that have no peer in common are not detected.
  */
@@ -42,7 +42,7 @@ export class DuplicateIdentityCheck {
     if (other === null) return;
     const { id } = this.#self;
     const reason =
-      `node ${id} already runs at ${other.host}, raft port ${other.ports.raft}: one data folder is a copy of the other; ` +
+      `node ${id} already runs at ${other.host}, raft port ${other.ports.raft}: one data directory is a copy of the other; ` +
       "run `dister node reset` on one of them";
     this.#onDuplicate(new DisterError("DISTER_ERR_IDENTITY", { reason }));
   }

@@ -21,8 +21,8 @@ import {
 } from "@dister/types/internal";
 import type { MembersView } from "../../peers/member-messages.ts";
 import type { Peers } from "../../peers/peers.ts";
+import { memberOf } from "../bootstrap/formation.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
-import { memberOf } from "../founding/formation.ts";
 import type { Self } from "../identity/self.ts";
 import type { DuplicateIdentityCheck } from "./duplicate-identity-check.ts";
 import { InvitedMembers } from "./invited-members.ts";

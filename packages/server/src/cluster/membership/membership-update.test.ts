@@ -25,7 +25,7 @@ function info({ id, name, role, address }: Member): NodeInfo {
 type Progress = CoreStatus["progress"][number];
 
 /** A leader, node 1, with the given members; by default, all peers are healthy and up to date. */
-class Scene {
+class Scenario {
   membership: Membership;
   readonly peers = new Map<string, Partial<Progress>>();
   readonly away = new Set<string>();
@@ -76,10 +76,11 @@ const voters = (membership: Membership | undefined): number[] =>
   (membership?.members ?? []).filter(({ voter }) => voter).map(({ id }) => Number.parseInt(id, 16));
 
 describe("promotion of learners", () => {
-  const scene = (rest: Partial<Member> = {}): Scene => new Scene(member(1), member(2, { voter: false, ...rest }));
+  const scenario = (rest: Partial<Member> = {}): Scenario =>
+    new Scenario(member(1), member(2, { voter: false, ...rest }));
 
   it("a learner that is active and has caught up becomes a voter (M7)", () => {
-    expect(voters(scene().next()?.to)).toEqual([1, 2]);
+    expect(voters(scenario().next()?.to)).toEqual([1, 2]);
   });
 
   it.each<[string, Partial<Progress>]>([
@@ -87,38 +88,38 @@ describe("promotion of learners", () => {
     ["it receives a snapshot", { state: "snapshot" }],
     ["it has been silent for a second", { silentMs: 1_000 }],
   ])("a learner gets no vote while %s", (_name, peer) => {
-    const waiting = scene();
+    const waiting = scenario();
     waiting.peers.set(idOf(2), peer);
     expect(waiting.next()).toBeNull();
   });
 
   it("a monitor never becomes a voter", () => {
-    expect(scene({ role: ROLE.monitor as Role }).next()).toBeNull();
+    expect(scenario({ role: ROLE.monitor as Role }).next()).toBeNull();
   });
 
   it.each<[string, Partial<Member>, number]>([
     ["with its name and its address, at once", { name: "n3", address: member(3).address }, 10],
     ["with its name at another address, after a minute", { name: "n3" }, 60_000],
   ])("a learner replaces a disconnected member %s", (_how, same, silentMs) => {
-    const scene = new Scene(member(1), member(2, { voter: false, ...same }), member(3), member(4));
-    scene.away.add(idOf(3));
-    scene.peers.set(idOf(3), { silentMs: silentMs - 1 });
-    if (silentMs > 10) expect(scene.next()).toBeNull();
-    scene.peers.set(idOf(3), { silentMs });
-    const { to } = scene.next()!;
+    const scenario = new Scenario(member(1), member(2, { voter: false, ...same }), member(3), member(4));
+    scenario.away.add(idOf(3));
+    scenario.peers.set(idOf(3), { silentMs: silentMs - 1 });
+    if (silentMs > 10) expect(scenario.next()).toBeNull();
+    scenario.peers.set(idOf(3), { silentMs });
+    const { to } = scenario.next()!;
     expect(to.members.map(({ id }) => id)).toEqual([idOf(1), idOf(2), idOf(4)]);
-    scene.membership = to;
-    expect(voters(scene.next()?.to)).toEqual([1, 2, 4]);
+    scenario.membership = to;
+    expect(voters(scenario.next()?.to)).toEqual([1, 2, 4]);
   });
 
   it.each<[string, Partial<Member>, number]>([
     ["at whose address it answers", { address: member(3).address }, 10],
     ["that has been silent for a minute", {}, 60_000],
   ])("a learner with another name takes the vote of a voter %s, which stays a member", (_how, same, silentMs) => {
-    const scene = new Scene(member(1), member(2, { voter: false, ...same }), member(3), member(4));
-    scene.away.add(idOf(3));
-    scene.peers.set(idOf(3), { silentMs });
-    const { to, next } = scene.next()!;
+    const scenario = new Scenario(member(1), member(2, { voter: false, ...same }), member(3), member(4));
+    scenario.away.add(idOf(3));
+    scenario.peers.set(idOf(3), { silentMs });
+    const { to, next } = scenario.next()!;
     expect([voters(to), voters(next?.to), next?.to.members.length]).toEqual([[1, 4], [1, 2, 4], 4]);
   });
 
@@ -127,55 +128,55 @@ describe("promotion of learners", () => {
     ["the owner of its address", { address: member(7).address }, 7],
     ["the one that has been silent longest", {}, 6],
   ])("of several voters that are gone, a learner replaces %s", (_which, same, replaced) => {
-    const scene = new Scene(...[1, 2, 3, 4, 5, 6, 7].map((n) => member(n)), member(8, { voter: false, ...same }));
+    const scenario = new Scenario(...[1, 2, 3, 4, 5, 6, 7].map((n) => member(n)), member(8, { voter: false, ...same }));
     for (const n of [5, 6, 7]) {
-      scene.away.add(idOf(n));
-      scene.peers.set(idOf(n), { silentMs: n === 6 ? 90_000 : 60_000 });
+      scenario.away.add(idOf(n));
+      scenario.peers.set(idOf(n), { silentMs: n === 6 ? 90_000 : 60_000 });
     }
-    expect(voters(scene.next()?.next?.to)).toEqual([1, 2, 3, 4, 5, 6, 7, 8].filter((n) => n !== replaced));
-    scene.peers.set(idOf(5), { silentMs: 59_999 });
-    expect(scene.next()).toBeNull();
+    expect(voters(scenario.next()?.next?.to)).toEqual([1, 2, 3, 4, 5, 6, 7, 8].filter((n) => n !== replaced));
+    scenario.peers.set(idOf(5), { silentMs: 59_999 });
+    expect(scenario.next()).toBeNull();
   });
 
   it("a voter that only the leader cannot reach delays a learner for a minute, and keeps its vote", () => {
-    const scene = new Scene(member(1), member(2), member(3), member(4, { voter: false }));
-    scene.away.add(idOf(3));
-    scene.connectedToOthers.add(idOf(3));
-    scene.peers.set(idOf(3), { silentMs: 59_999 });
-    expect(scene.next()).toBeNull();
-    scene.peers.set(idOf(3), { silentMs: 60_000 });
-    expect(voters(scene.next()?.to)).toEqual([1, 2, 3, 4]);
+    const scenario = new Scenario(member(1), member(2), member(3), member(4, { voter: false }));
+    scenario.away.add(idOf(3));
+    scenario.connectedToOthers.add(idOf(3));
+    scenario.peers.set(idOf(3), { silentMs: 59_999 });
+    expect(scenario.next()).toBeNull();
+    scenario.peers.set(idOf(3), { silentMs: 60_000 });
+    expect(voters(scenario.next()?.to)).toEqual([1, 2, 3, 4]);
   });
 
   it("a monitor replaces only a monitor with its name and its address", () => {
     const monitor = { role: ROLE.monitor, voter: false, name: "n3" };
     const successor = member(5, { ...monitor, address: member(4).address });
-    const scene = new Scene(member(1), member(2), member(3), member(4, monitor), successor, member(6, monitor));
+    const scenario = new Scenario(member(1), member(2), member(3), member(4, monitor), successor, member(6, monitor));
     for (const n of [3, 4, 6]) {
-      scene.away.add(idOf(n));
-      scene.peers.set(idOf(n), { silentMs: 60_000 });
+      scenario.away.add(idOf(n));
+      scenario.peers.set(idOf(n), { silentMs: 60_000 });
     }
-    scene.membership = scene.next()!.to;
-    expect(scene.membership.members.map(({ id }) => id)).toEqual([1, 2, 3, 5, 6].map(idOf));
-    expect(scene.next()).toBeNull();
+    scenario.membership = scenario.next()!.to;
+    expect(scenario.membership.members.map(({ id }) => id)).toEqual([1, 2, 3, 5, 6].map(idOf));
+    expect(scenario.next()).toBeNull();
   });
 
   it("a learner that only claims the address of a restarting member does not replace it", () => {
-    const scene = new Scene(
+    const scenario = new Scenario(
       member(1),
       member(2, { voter: false, name: "n3", address: member(3).address }),
       member(3),
       member(4),
     );
-    scene.away.add(idOf(3));
-    scene.connectedHosts.set(idOf(2), "10.0.0.2");
-    expect(scene.next()).toBeNull();
+    scenario.away.add(idOf(3));
+    scenario.connectedHosts.set(idOf(2), "10.0.0.2");
+    expect(scenario.next()).toBeNull();
   });
 
   it("a learner replaces neither a connected member with its name nor one that the majority needs", () => {
-    const namesake = new Scene(member(1), member(2, { voter: false, name: "n3" }), member(3));
+    const namesake = new Scenario(member(1), member(2, { voter: false, name: "n3" }), member(3));
     expect(voters(namesake.next()?.to)).toEqual([1, 2, 3]);
-    const alone = new Scene(
+    const alone = new Scenario(
       member(1),
       member(2, { voter: false, name: "n3", address: member(3).address }),
       member(3),
@@ -188,11 +189,11 @@ describe("promotion of learners", () => {
 
 describe("updates of member information", () => {
   it("the address of a member is updated only if it has changed", () => {
-    const scene = new Scene(member(1), member(2));
-    expect(scene.next()).toBeNull();
+    const scenario = new Scenario(member(1), member(2));
+    expect(scenario.next()).toBeNull();
     const address = { host: "10.9.9.9", ports: { raft: 1, repl: 2, api: 3 } };
-    scene.addresses.set(idOf(2), address);
-    const { to, message } = scene.next()!;
+    scenario.addresses.set(idOf(2), address);
+    const { to, message } = scenario.next()!;
     expect(message).toBe("a member's address changed");
     expect(to.members.map((one) => one.address.host)).toEqual(["10.0.0.1", "10.9.9.9"]);
   });
@@ -218,8 +219,8 @@ describe("the raise of the state version", () => {
 });
 
 describe("removal of dead members", () => {
-  const scene = (count: number, gone: readonly number[]): Scene => {
-    const made = new Scene(...Array.from({ length: count }, (_, at) => member(at + 1)));
+  const scenario = (count: number, gone: readonly number[]): Scenario => {
+    const made = new Scenario(...Array.from({ length: count }, (_, at) => member(at + 1)));
     made.cleanup = { deadAfterMs: 60_000, minVoters: 3 };
     for (const n of gone) {
       made.peers.set(idOf(n), { silentMs: 60_000 });
@@ -229,13 +230,13 @@ describe("removal of dead members", () => {
   };
 
   it("dead members stay unless the cleanup is enabled", () => {
-    const off = scene(5, [5]);
+    const off = scenario(5, [5]);
     off.cleanup = NO_CLEANUP;
     expect(off.next()).toBeNull();
   });
 
   it("dead members are removed one at a time while enough voters remain", () => {
-    const five = scene(5, [4, 5]);
+    const five = scenario(5, [4, 5]);
     const first = five.next()!;
     expect([first.message, voters(first.to)]).toEqual(["removing a dead member", [1, 2, 3, 5]]);
     five.membership = first.to;
@@ -245,14 +246,14 @@ describe("removal of dead members", () => {
     expect(five.next()).toBeNull();
   });
 
-  it.each<[string, Scene]>([
-    ["fewer voters than configured would remain", scene(3, [3])],
-    ["half of the remaining members are silent, as in a network partition", scene(5, [3, 4, 5])],
-    ["it is connected", Object.assign(scene(5, [5]), { away: new Set<string>() })],
+  it.each<[string, Scenario]>([
+    ["fewer voters than configured would remain", scenario(3, [3])],
+    ["half of the remaining members are silent, as in a network partition", scenario(5, [3, 4, 5])],
+    ["it is connected", Object.assign(scenario(5, [5]), { away: new Set<string>() })],
     [
       "it has not been silent for long enough",
       (() => {
-        const short = scene(5, [5]);
+        const short = scenario(5, [5]);
         short.peers.set(idOf(5), { silentMs: 59_999 });
         return short;
       })(),
@@ -262,7 +263,7 @@ describe("removal of dead members", () => {
   });
 
   it("the minimum number of voters does not apply to a dead monitor", () => {
-    const made = scene(2, []);
+    const made = scenario(2, []);
     const monitor = member(3, { voter: false, role: ROLE.monitor });
     made.membership = membershipOf([...made.membership.members, monitor]);
     made.peers.set(monitor.id, { silentMs: 60_000 });

@@ -9,9 +9,9 @@ import {
   stateVersionOf,
 } from "@dister/types/internal";
 import type { Peers } from "../../peers/peers.ts";
+import { memberOf } from "../bootstrap/formation.ts";
 import { addressKey, addressOf, helloAddressOf } from "../discovery/peer-address.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
-import { memberOf } from "../founding/formation.ts";
 import type { Self } from "../identity/self.ts";
 import { isNamesake, isSameAddress, type Liveness, replaceableMembers } from "./replacement.ts";
 

@@ -307,7 +307,7 @@ function keptName(recordedName: string, reason: string): DisterError {
   return new DisterError("DISTER_ERR_CONFLICT", { reason, recordedName });
 }
 
-/** Client nodes from one image share their key and their folder, so only an address tells a renamed machine from its clone. */
+/** Client nodes from one image share their key and their directory, so only an address tells a renamed machine from its clone. */
 function isAtPlaceOf(claim: AgentClaim, { place, address, aliases }: Machine): boolean {
   const hasAddress = address === claim.address || aliases.some((alias) => claim.aliases.includes(alias));
   return place?.folder === claim.place.folder && hasAddress;

@@ -20,7 +20,7 @@ import { type AgentCall, PEER_CALLS, type PeerReply, type PeerRequest } from "..
 import { Checker, type CheckerOptions } from "../health/checker.ts";
 import { ReportSender } from "../health/report-sender.ts";
 import type { AgentWrite } from "./agent-write.ts";
-import { type ServiceFiles, ServiceFolder } from "./service-folder.ts";
+import { ServiceDirectory, type ServiceFiles } from "./service-directory.ts";
 
 /** How often the lease is renewed per TTL. Two renewals in a row can fail without ending the lease. */
 const RENEWALS = 4;
@@ -45,19 +45,19 @@ export interface AgentOptions {
    */
   readonly leaseMs?: number;
   /**
-   * Identifies this node's data folder and the current boot of its machine. Without this option, the cluster cannot tell whether
-   * the node has restarted, or a second node runs on a copy of the folder.
+   * Identifies this node's data directory and the current boot of its machine. Without this option, the cluster cannot tell whether
+   * the node has restarted, or a second node runs on a copy of the directory.
    * @internal
    */
   readonly place?: AgentPlace;
   /**
-   * The folder of service files. Without this option, instances that came from files are left as they are.
+   * The directory of service files. Without this option, instances that came from files are left as they are.
    * @internal
    */
-  readonly folder?: {
-    /** True if a folder is configured. The agent then joins as soon as it starts. */
+  readonly directory?: {
+    /** True if a directory is configured. The agent then joins as soon as it starts. */
     readonly isSet: boolean;
-    /** Reads the service files. @throws Error if the folder cannot be read. */
+    /** Reads the service files. @throws Error if the directory cannot be read. */
     readonly read: () => Promise<ServiceFiles>;
   };
 }
@@ -91,7 +91,7 @@ export class Agent {
   readonly #parts: AgentParts;
   readonly #options: AgentOptions;
   readonly #checker: Checker;
-  readonly #folder: ServiceFolder | undefined;
+  readonly #directory: ServiceDirectory | undefined;
   readonly #stopped = new AbortController();
   #sender: ReportSender | undefined;
   /**
@@ -122,10 +122,10 @@ export class Agent {
     this.#options = options;
     this.#hasHadIp = parts.identity.current.ownIp === parts.self.info().ip;
     this.#readAddresses();
-    this.#folder =
-      options.folder &&
-      new ServiceFolder({
-        read: options.folder.read,
+    this.#directory =
+      options.directory &&
+      new ServiceDirectory({
+        read: options.directory.read,
         write,
         signal: this.#stopped.signal,
         clock,
@@ -135,22 +135,22 @@ export class Agent {
         stored: async () => link.call("agent.instances", await this.credentials()),
       });
     const onState = (key: string) => this.#sender?.changed(key);
-    const isOwnScript = (check: AssignedCheck) => this.#folder?.hasScript(check);
+    const isOwnScript = (check: AssignedCheck) => this.#directory?.hasScript(check);
     this.#checker = new Checker({ clock, rng, logger, onState, isOwnScript }, options.checks);
   }
 
   /**
-   * Starts the agent if this node was an agent before its restart, or has a service folder.
+   * Starts the agent if this node was an agent before its restart, or has a service directory.
    * @param isNeeded - starts the agent in any case.
    */
   start(isNeeded = false): void {
     const wasAgent = this.#parts.identity.current.agentKey !== undefined;
-    if (isNeeded || wasAgent || this.#options.folder?.isSet) void this.#run();
+    if (isNeeded || wasAgent || this.#options.directory?.isSet) void this.#run();
   }
 
   /** Reads the service files again. */
   reload(): void {
-    this.#folder?.reload();
+    this.#directory?.reload();
   }
 
   stop(): void {
@@ -196,7 +196,7 @@ export class Agent {
   /** What keeps this agent from registering and checking the instances of its machine. */
   get problems(): Finding[] {
     if (!this.#isRefusedForGood)
-      return [...this.#addressProblems, ...this.#checker.problems, ...(this.#folder?.problems ?? [])];
+      return [...this.#addressProblems, ...this.#checker.problems, ...(this.#directory?.problems ?? [])];
     const title = `The servers refuse the agent (${this.#problem})`;
     return [
       { type: "agent", title, advice: "Its services are neither registered nor checked until the servers accept it." },
@@ -303,7 +303,7 @@ export class Agent {
         await this.#joinOnce();
         await this.#sync(received, wasConnected ? periodMs : 0);
         this.#report(undefined);
-        if (!wasConnected) this.#folder?.apply();
+        if (!wasConnected) this.#directory?.apply();
         wasConnected = true;
         failures = 0;
       } catch (error) {
@@ -348,7 +348,7 @@ export class Agent {
     const { logger } = this.#parts;
     const problem = error === undefined ? undefined : (error as Error).message;
     // A client node without a token is in order as long as it has no services to register.
-    const lacksToken = isDisterError(error, "DISTER_ERR_FORBIDDEN") && this.#options.folder?.isSet === true;
+    const lacksToken = isDisterError(error, "DISTER_ERR_FORBIDDEN") && this.#options.directory?.isSet === true;
     this.#isRefusedForGood = isDisterError(error, "DISTER_ERR_CONFLICT") || lacksToken;
     if (problem === this.#problem) return;
     this.#problem = problem;

@@ -74,7 +74,7 @@ function stateProblems({ stateBytes, stateBytesMax }: ClusterFacts): Finding[] {
 function quotaProblems(usage: OwnerUsage): Finding[] {
   const part = fullness(usage);
   if (part < QUOTA_WARNING_PART) return [];
-  const title = `The share of ${usage.owner ?? "records without an owner"} is ${Math.floor(100 * part)} % full`;
+  const title = `The quota of ${usage.owner ?? "records without an owner"} is ${Math.floor(100 * part)} % full`;
   const advice = "Writes beyond it are refused. Run `dister owner ls` to see what fills it, and delete some of that.";
   return [{ type: "quota", title, advice }];
 }
@@ -101,7 +101,7 @@ function otherClusterProblem({ cluster, nodes }: OtherCluster): Finding {
   };
 }
 
-/** Nodes on one machine may share a name, because the default name is that of the machine. */
+/** Nodes on one machine may quota a name, because the default name is that of the machine. */
 function sameNameProblems(members: readonly Member[]): Finding[] {
   return [...Map.groupBy(members, ({ name }) => name.toLowerCase())].flatMap(([name, namesakes]): Finding[] => {
     const hosts = [...new Set(namesakes.map(({ address }) => address.host))];

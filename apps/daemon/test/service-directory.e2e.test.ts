@@ -1,0 +1,94 @@
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { until } from "@dister/testing/internal";
+import type { InstanceView } from "@dister/types/internal";
+import { expect, onTestFinished, test } from "vitest";
+import { api, DaemonCluster } from "./daemons.ts";
+
+/** A server, and a node whose agent has a directory with these files. */
+async function start(Role: "client" | "monitor", files: Record<string, unknown>) {
+  const cluster = await DaemonCluster.start(1, ["--ChecksDampingMs=0"]);
+  onTestFinished(() => cluster.close());
+  const directory = join(cluster.directory, "services");
+  mkdirSync(directory);
+  const write = (name: string, json: unknown): void => writeFileSync(join(directory, name), JSON.stringify(json));
+  for (const [name, json] of Object.entries(files)) write(name, json);
+  let secret = "";
+  const call = (method: string, path: string, body?: unknown) =>
+    api(cluster.url(0), method, path, body, secret === "" ? {} : { authorization: `Bearer ${secret}` });
+  secret = ((await call("POST", "/token/bootstrap")).data as { secret: string }).secret;
+  const rules = ["agent web1", "checks", "service:write web"];
+  const token = ((await call("POST", "/token", { name: "web1", rules })).data as { secret: string }).secret;
+  const slot = await cluster.add({ Role, Name: "web1", Agent: { directory, token, leaseMs: 8_000 } });
+  const daemon = () => cluster.slots[slot]!.daemon!;
+  const instances = async () => {
+    const { data } = await call("GET", "/service?prefix=web");
+    return Object.values((data ?? {}) as Record<string, { node: InstanceView[] }>).flatMap(({ node }) => node);
+  };
+  const states = async () => (await instances()).map(({ id, state }) => `${id} ${state}`).sort();
+  const untilStates = (...expected: string[]) =>
+    until(
+      async () => (await states()).join() === expected.join(),
+      () => daemon().output,
+    );
+  const untilLogged = (pattern: RegExp) =>
+    until(
+      async () => pattern.test(daemon().output),
+      () => daemon().output,
+    );
+  return { cluster, slot, directory, write, call, daemon, instances, untilStates, untilLogged };
+}
+
+const SCRIPT = { args: ["/bin/sh", "-c", "true"], interval: "1s" };
+
+test.each(["client", "monitor"] as const)(
+  "the agent of a %s follows its service files with its token, and runs only their scripts",
+  async (role) => {
+    const { cluster, slot, directory, write, call, daemon, instances, untilStates, untilLogged } = await start(role, {
+      "a.json": { service: { name: "web", id: "a", check: SCRIPT } },
+      "b.json": { name: "web", node: [{ id: "b", checks: [] }] },
+      "bank.json": { service: { name: "bank" } },
+      "old.hcl": "",
+    });
+    await untilStates("a@web1 passing", "b@web1 passing");
+    await untilLogged(/"file":"old.hcl".*"file":"bank.json","reason":"permission denied/s);
+
+    const proof = join(directory, "proof");
+    const [{ agent } = {}] = await instances();
+    const check = { type: "custom", script: JSON.stringify(["/bin/sh", "-c", `touch ${proof}`]), result: "exit-code" };
+    const node = [{ id: "api", agent, start: "passing", checks: [check] }];
+    expect((await call("POST", "/service/instance", [{ name: "web", node }])).status).toBe(200);
+    await until(async () => JSON.stringify((await call("GET", "/cluster/status")).data).includes("1 check cannot run"));
+    await untilStates("a@web1 passing", "api unknown", "b@web1 passing");
+    expect(existsSync(proof)).toBe(false);
+
+    write("a.json", { service: { name: "web", id: "a", port: "eighty" } });
+    write("b.json", { service: { name: "web", id: "c" } });
+    daemon().process.kill("SIGHUP");
+    await untilLogged(/"file":"a.json","reason":"invalid service.port/);
+    await untilStates("a@web1 passing", "api unknown", "c@web1 passing");
+
+    await cluster.kill(slot);
+    rmSync(join(directory, "a.json"));
+    cluster.run(slot);
+    await untilStates("api unknown", "c@web1 passing");
+  },
+);
+
+test("an agent registers its service files again after a restore", async () => {
+  const cluster = await DaemonCluster.start(1);
+  onTestFinished(() => cluster.close());
+  const directory = join(cluster.directory, "services");
+  const backup = join(cluster.directory, "empty.backup");
+  writeFileSync(backup, Buffer.from(await (await fetch(`${cluster.url(0)}/cluster/snapshot`)).arrayBuffer()));
+  mkdirSync(directory);
+  writeFileSync(join(directory, "web.json"), JSON.stringify({ service: { name: "web" } }));
+  await cluster.add({ Role: "client", Agent: { directory } });
+  const isRegistered = async () => (await api(cluster.url(0), "GET", "/service?name=web")).status === 200;
+  await until(isRegistered);
+  await cluster.kill(0);
+  rmSync(cluster.dataDirectory(0), { recursive: true });
+  expect(await cluster.offline(0, "restore", "--from", backup)).toMatchObject({ code: 0 });
+  cluster.run(0);
+  await until(isRegistered);
+});

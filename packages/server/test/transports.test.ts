@@ -1,0 +1,326 @@
+import { sampleOf, until } from "@dister/testing/internal";
+import {
+  type ErrorCode,
+  type Logger,
+  NO_LOGGER,
+  type OperationBody,
+  type OperationName,
+  type OperationQuery,
+  ROUTES,
+} from "@dister/types/internal";
+import { operationNamed } from "@dister/types/internal/api";
+import { afterAll, describe, expect, it } from "vitest";
+import type { TestClient, TestNode } from "./memory-cluster.ts";
+import { securedCluster } from "./secured-cluster.ts";
+import { type Sent, TRANSPORTS } from "./transports.ts";
+
+const errors: string[] = [];
+const logger: Logger = { ...NO_LOGGER, error: (message) => void errors.push(message) };
+const { cluster, nodes, client, root, asRoot, tokenWith } = await securedCluster({ loggerOf: () => logger });
+afterAll(() => cluster.close());
+const member = nodes.find((one) => one !== cluster.leader)!;
+// A change of a mode waits for this one.
+await nodes.find((one) => one !== cluster.leader && one !== member)!.kill();
+await asRoot("POST", "/role", { name: "nothing", rules: [] });
+const powerless = await tokenWith([], { name: "powerless", roles: ["nothing"] });
+
+const instance = { id: "a", host: "127.0.0.1", ttl: 3_600_000, start: "passing" as const };
+const web = { name: "web", type: "ttl", node: [instance] };
+const newLease = async () => (await asRoot<{ id: number }>("POST", "/lease", { ttl: 3_600_000 })).body.data.id;
+const lease = await newLease();
+await asRoot("POST", "/kv", { "app/color": "red" });
+await asRoot("POST", "/kv", { "app/color": "blue" });
+await asRoot("POST", "/service", [web]);
+await asRoot("POST", "/service/report", [{ name: "web", id: "a" }]);
+await asRoot("POST", "/lock", { name: "held", lease });
+await until(() => member.state.service("web")?.node[0]?.checked === true);
+
+interface Sample<Name extends OperationName> {
+  readonly query?: OperationQuery<Name>;
+  readonly body?: OperationBody<Name>;
+  /** Expected error, where a success would change the cluster for the other tests. */
+  readonly code?: ErrorCode;
+  /** Changes with which the call waits for a minute. */
+  readonly waiting?: Pick<Sample<Name>, "query" | "body">;
+}
+
+/** A log id that this cluster has not reached. */
+const FUTURE = 2 ** 50;
+/** Stands for the log id of the state when the call is sent. */
+const CURRENT = -1;
+/** A read with these parameters, which can also wait for a change. */
+const poll = <const Query extends object>(query: Query) => ({
+  query,
+  waiting: { query: { ...query, index: CURRENT } },
+});
+const other = { ...web, name: "other" };
+
+const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
+  "kv.history": poll({ k: "app/color", history: 1 }),
+  "kv.record": poll({ k: "app/color", meta: "1" }),
+  "kv.get": poll({ k: "app/color" }),
+  "kv.list": poll({ prefix: "app/" }),
+  "kv.all": poll({}),
+  "kv.set": { body: { "new/é": "1" } },
+  "kv.purge": { body: ["count"] },
+  "counter.add": { body: { key: "count", by: 0 } },
+  "kv.delete": { body: ["missing"] },
+  "kv.raw": poll({ k: "app/color", raw: "1" }),
+  "key.put": { query: { k: "new/path" }, body: "text" },
+  "key.delete": { query: { k: "missing" } },
+  "txn.run": {
+    body: {
+      then: [
+        { op: "delete", key: "app/missing" },
+        { op: "get", key: "app/color" },
+      ],
+    },
+  },
+  "watch.changes": {
+    query: { k: "app/color", from: 0, wait: 0 },
+    waiting: { query: { k: "quiet", from: CURRENT, wait: 60_000 } },
+  },
+  "watch.state": { query: { k: "app/color", wait: 0 } },
+  "watch.follow": { query: { k: "app/color" }, waiting: { query: { k: "quiet", from: CURRENT } } },
+  "follower.list": { query: { k: "app/color" } },
+  "follower.acknowledge": {
+    query: { service: "web", name: "shop", follower: "1", logid: 0, leave: "1" },
+    waiting: { query: { service: "web", name: "shop", follower: "1", logid: 0, leave: "1", wait: 60_000 } },
+  },
+  "lease.get": { query: { id: lease } },
+  "lease.list": {},
+  "lease.create": { body: { ttl: 3_600_000 } },
+  "lease.renew": { body: [lease] },
+  "lease.end": { body: [lease] },
+  "lock.get": { query: { name: "held" } },
+  "lock.list": {},
+  "lock.acquire": {
+    body: { name: "held", lease },
+    waiting: { query: { wait: 60_000 }, body: { name: "held", ttl: 3_600_000 } },
+  },
+  "lock.release": { body: [{ name: "free", lease }] },
+  "service.targets": poll({ name: "web", format: "prometheus-sd" }),
+  "service.get": poll({ name: "web" }),
+  "service.list": poll({ limit: 1, prefix: "web" }),
+  "service.all": poll({ prefix: "web" }),
+  "service.set": { body: [other] },
+  "service.delete": { body: ["missing"] },
+  "instance.set": { body: [other] },
+  "instance.delete": { body: [{ name: "web", id: "missing" }] },
+  "instance.setMode": { body: [{ name: "web", id: "a", mode: "active" }], waiting: { query: { wait: "60000" } } },
+  "check.list": { query: { name: "web" } },
+  "check.report": { body: [{ name: "web", id: "a" }] },
+  "balance.explain": { query: { name: "web", explain: "1" } },
+  "balance.pickMany": { query: { name: "web", count: 2 } },
+  "balance.pick": { query: { name: "web", policy: "hash", key: "user" } },
+  "token.bootstrap": { code: "DISTER_ERR_FORBIDDEN" },
+  "token.forServer": { code: "DISTER_ERR_DENIED" },
+  "token.create": { body: { name: "more", rules: ["operate"] } },
+  "token.list": {},
+  "token.self": {},
+  "token.revoke": { body: ["0000000000000000"] },
+  "role.list": {},
+  "role.set": { body: { name: "more", rules: [] } },
+  "role.delete": { body: ["missing"] },
+  "audit.list": {},
+  "owner.list": {},
+  "owner.end": { body: { name: "missing" } },
+  "invitation.create": { body: { role: "client" }, code: "DISTER_ERR_CONFLICT" },
+  "invitation.use": { body: { name: "n", role: "client", secret: root.secret }, code: "DISTER_ERR_DENIED" },
+  "certificate.issue": { query: { key: "k" }, code: "DISTER_ERR_DENIED" },
+  "certificate.rotate": { code: "DISTER_ERR_CONFLICT" },
+  "machine.list": {},
+  "machine.leave": { body: {}, code: "DISTER_ERR_DENIED" },
+  "machine.setMode": { body: { name: "node1", mode: "active" }, waiting: { query: { wait: "60000" } } },
+  "member.list": poll({}),
+  "member.add": { body: ["127.0.0.1:1"], code: "DISTER_ERR_PEER_UNREACHABLE" },
+  "member.remove": { body: ["missing"], code: "DISTER_ERR_INVALID" },
+  "cluster.upgrade": { code: "DISTER_ERR_STATE_VERSION" },
+  "cluster.transfer": { body: { to: "missing" }, code: "DISTER_ERR_INVALID" },
+  "cluster.status": {},
+  "cluster.snapshot": {},
+  "node.live": {},
+  "node.ready": {},
+  "node.metrics": {},
+  "node.openapi": {},
+};
+
+/** Their replies are about the node that answers, or change with time. */
+const VARYING: readonly OperationName[] = [
+  "cluster.status",
+  "node.metrics",
+  "audit.list",
+  "member.list",
+  "cluster.snapshot",
+];
+/** A client node answers these itself, after a server has verified the right with another read. */
+const VERIFIED_BY_READ: readonly OperationName[] = ["cluster.status", "node.metrics"];
+/** It answers these from its cache, whose watch a server refuses. */
+const CACHED = /^(?:service\.get|balance\.)/;
+
+const TRANSPORTS = Object.entries(TRANSPORTS).flatMap(([transport, start]) => [
+  { name: `${transport}, at a member`, start, at: member },
+  { name: `${transport}, at a client node`, start, at: client },
+]);
+type Transport = (typeof TRANSPORTS)[number];
+
+/** Only HTTP at a member carries a stream of bytes. */
+const carries = (transport: Transport, operation: OperationName): boolean =>
+  operationNamed(operation).stream !== "bytes" || transport === TRANSPORTS[0];
+
+async function openAt(nodes: readonly (TestNode | TestClient)[]): Promise<number> {
+  const texts = nodes.map(({ node }) => node.metrics.registry.getSingleMetricAsString("dister_requests_open"));
+  return (await Promise.all(texts)).reduce((sum, text) => sum + Number(text.split(" ").at(-1)), 0);
+}
+
+/** Without the two calls of each service in the cache. */
+async function openRequests(): Promise<number> {
+  return (await openAt([client, ...cluster.nodes.values()])) - 2 * client.node.operations.view.client.cache.watches;
+}
+
+/** Waits until no node works on a request. A request that a client node has forwarded is open nowhere while it is in transit. */
+async function allEnded(what: string): Promise<void> {
+  await until(async () => (await openRequests()) === 0, what);
+  await cluster.network.delivered();
+  await until(async () => (await openRequests()) === 0, what);
+}
+
+/** Sends one call, and returns its reply and everything that it has left. */
+async function observe(transport: Transport, sent: Sent) {
+  const [method, route] = ROUTES[sent.operation].routes[0].split(" ");
+  const counted = async (): Promise<Map<string, number>> => {
+    const start = `dister_http_request_seconds_count{method="${method}",route="${route}",status="`;
+    const lines = (await transport.at.node.metrics.text()).split("\n").filter((line) => line.startsWith(start));
+    return new Map(lines.map((line) => [line.slice(start.length, start.length + 3), Number(line.split(" ")[1])]));
+  };
+  const before = await counted();
+  const auditFrom = cluster.audit.length;
+  const call = await transport.start(transport.at.url, sent);
+  const received = await call.received;
+  call.leave();
+  await allEnded(`the end of ${sent.operation} over ${transport.name}`);
+  const statuses = [...(await counted())].flatMap(([status, count]) =>
+    Array(count - (before.get(status) ?? 0)).fill(Number(status)),
+  );
+  const audit = cluster.audit
+    .slice(auditFrom)
+    .map(({ token, call, names, outcome }) => ({ token, call, name: names[0], outcome }));
+  return { received, statuses, audit };
+}
+
+/** Replaces {@link CURRENT} in a query. */
+function atPosition(query: Sent["query"] = {}, logId = cluster.state.appliedLogId()): Sent["query"] {
+  return Object.fromEntries(Object.entries(query).map(([name, value]) => [name, value === CURRENT ? logId : value]));
+}
+
+/** Without the numbers and ids that differ between two equal calls. */
+const comparable = (value: unknown): string =>
+  JSON.stringify(value).replaceAll(/dister_[\w-]{60}|[\dA-F]{16}|\d+/g, "0");
+
+describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
+  const { code, waiting, ...input } = SAMPLES[operation] as Sample<never>;
+  const { needs, reply, waitMs, stream } = operationNamed(operation);
+  const { effect, routes } = ROUTES[operation];
+  // The sample has one transport of each kind of node, and differs between the operations.
+  const seed = Object.keys(ROUTES).indexOf(operation);
+  const transports = [member, client].flatMap((node, nth) =>
+    sampleOf(
+      TRANSPORTS.filter(({ at }) => at === node),
+      1,
+      2 * seed + nth,
+    ),
+  );
+  const sent = (secret: string | undefined, more = {}): Sent => ({ operation, ...input, ...more, secret });
+
+  it("has the same reply, audit line, and metric at every transport", async () => {
+    const outcomes = new Set<string>();
+    for (const transport of transports) {
+      const body = operation === "lease.end" ? { body: [await newLease()] } : {};
+      const { received, statuses, audit } = await observe(transport, sent(root.secret, body));
+      expect(received.code, transport.name).toBe(carries(transport, operation) ? code : "DISTER_ERR_ROUTE");
+      expect(statuses, transport.name).toEqual([received.status]);
+      if (received.status === 200) expect(reply.safeParse(received.data).error, transport.name).toBeUndefined();
+      const isAdministrative = /^(?:token.list|role.list|audit.list|cluster.snapshot|certificate.issue)$/.test(
+        operation,
+      );
+      const isAudited = effect === "command" || effect === "once" || isAdministrative;
+      expect(audit, transport.name).toMatchObject(
+        isAudited ? [{ token: root.id, call: routes[0], outcome: received.code ?? "ok" }] : [],
+      );
+      if (!VARYING.includes(operation)) outcomes.add(comparable({ received, audit }));
+    }
+    expect([...outcomes].slice(1)).toEqual([]);
+  });
+
+  if (needs !== "public")
+    it("is denied, recorded, and counted in the same way at every transport", async () => {
+      const callers = [
+        { secret: undefined, token: null, status: 401, code: "DISTER_ERR_TOKEN" },
+        { secret: powerless.secret, token: powerless.id, status: 403, code: "DISTER_ERR_DENIED" },
+      ];
+      for (const { secret, token, status, code } of operation === "token.self" ? callers.slice(0, 1) : callers) {
+        for (const transport of sampleOf(transports, 1, seed + status)) {
+          const cached = CACHED.test(operation) ? "GET /watch" : routes[0];
+          const atClient = VERIFIED_BY_READ.includes(operation) ? "GET /cluster/status" : cached;
+          const call = transport.at === client ? atClient : routes[0];
+          expect(await observe(transport, sent(secret)), transport.name).toMatchObject({
+            received: { status, code, data: null, hasLogId: false },
+            statuses: [status],
+            audit: [{ token, call, outcome: code }],
+          });
+        }
+      }
+    });
+
+  const waitingQuery: Sent["query"] = waiting?.query;
+  if (Object.values(waitingQuery ?? {}).includes(CURRENT))
+    it("does not wait at a position of another cluster, at any transport", async () => {
+      const isWatch = operation.startsWith("watch.");
+      const future = atPosition(waitingQuery, FUTURE);
+      const queries = isWatch ? [future, { ...atPosition(waitingQuery), cluster: "0123456789ABCDEF" }] : [future];
+      for (const transport of transports) {
+        for (const query of queries) {
+          const { received } = await observe(transport, sent(root.secret, { query }));
+          expect(received.status, transport.name).toBe(200);
+          if (isWatch) expect(JSON.stringify(received.data), transport.name).toMatch(/"compacted":true|:"compacted"/);
+        }
+        if (isWatch) continue;
+        const ahead = sent(root.secret, { query: { ...atPosition(input.query), minIndex: FUTURE } });
+        expect((await observe(transport, ahead)).received.code, transport.name).toBe("DISTER_ERR_INVALID");
+      }
+    });
+
+  if (waitMs !== undefined || stream === "events")
+    it("leaves nothing when its caller disconnects during the wait", async () => {
+      const leases = [...cluster.state.leases()].length;
+      for (const transport of transports) {
+        const call = await transport.start(
+          transport.at.url,
+          sent(root.secret, { ...waiting, query: atPosition(waiting?.query) }),
+        );
+        const held = transport.at === client ? 2 : 1;
+        await until(async () => (await openRequests()) === held, `the wait over ${transport.name}`);
+        call.leave();
+        // The waits are longer than this.
+        await expect.poll(openRequests, { timeout: stream === undefined ? 50_000 : 9_000 }).toBe(0);
+        expect([...cluster.state.leases()], transport.name).toHaveLength(leases);
+        expect(cluster.state.lock("held")?.claims, transport.name).toHaveLength(1);
+      }
+      expect(errors).toEqual([]);
+    });
+});
+
+it("the waits of a client node end when it is cut off", async () => {
+  const call = await TRANSPORTS.HTTP(client.url, {
+    operation: "kv.get",
+    query: { k: "a", index: cluster.state.appliedLogId(), wait: 600_000 },
+    secret: root.secret,
+  });
+  await until(async () => (await openRequests()) === 2);
+  for (const { id } of nodes) {
+    cluster.network.cut(client.id, id);
+    cluster.network.reset(client.id, id);
+  }
+  await until(async () => (await openAt([...cluster.nodes.values()])) === 0);
+  call.leave();
+});

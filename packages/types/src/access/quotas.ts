@@ -1,0 +1,69 @@
+import { LIMITS } from "../base/limits.ts";
+
+/**
+ * The resources that the state machine limits for each owner. An owner is the name of a token.
+ *
+ * `share` is the default limit for one owner, and `total` the limit for all owners together. Only the total applies to records
+ * without an owner. `atQuota` says what happens to a write beyond the quota: it is refused, or it evicts the owner's oldest
+ * records.
+ * @see docs/formats/command.md, "Quotas"
+ */
+export const RESOURCES = Object.freeze({
+  // The total is `State.bytesMax`, which is not replicated.
+  bytes: {
+    what: "bytes of keys, services, leases, and locks",
+    atQuota: "refuse",
+    share: LIMITS.ownerBytesMax,
+    total: Number.MAX_SAFE_INTEGER,
+  },
+  leases: { what: "leases", atQuota: "refuse", share: LIMITS.ownerLeasesMax, total: LIMITS.leasesMax },
+  claims: { what: "claims for locks", atQuota: "refuse", share: LIMITS.ownerClaimsMax, total: LIMITS.lockClaimsMax },
+  requestBytes: {
+    what: "bytes of request ids and results",
+    atQuota: "refuse",
+    share: LIMITS.ownerRequestBytesMax,
+    total: LIMITS.requestBytesMax,
+  },
+  versions: { what: "earlier versions", atQuota: "evict", share: LIMITS.ownerVersionsMax, total: LIMITS.versionsMax },
+  versionBytes: {
+    what: "bytes of earlier versions",
+    atQuota: "evict",
+    share: LIMITS.ownerVersionsBytesMax,
+    total: LIMITS.versionsBytesMax,
+  },
+  probes: {
+    what: "runs of checks per minute",
+    atQuota: "refuse",
+    share: LIMITS.ownerProbesMax,
+    total: Number.MAX_SAFE_INTEGER,
+  },
+});
+
+export type Resource = keyof typeof RESOURCES;
+
+export const RESOURCE_NAMES = Object.keys(RESOURCES) as readonly Resource[];
+
+/** An amount of each resource. */
+export type Amounts = Readonly<Record<Resource, number>>;
+
+/** What an owner uses, and what it may use. */
+export interface OwnerUsage {
+  /** Null for the records without an owner. */
+  readonly owner: string | null;
+  readonly used: Amounts;
+  readonly share: Amounts;
+}
+
+/** Returns an object with a value for each resource. */
+export function byResource<T>(valueFor: (resource: Resource) => T): Record<Resource, T> {
+  return Object.fromEntries(RESOURCE_NAMES.map((name) => [name, valueFor(name)])) as Record<Resource, T>;
+}
+
+/**
+ * Returns how close an owner is to its nearest storage limit: 0 means nothing is used, and 1 means the limit is reached. The
+ * result can exceed 1. Only limits that refuse writes count, and not those that evict old records.
+ */
+export function fullness({ used, share }: OwnerUsage): number {
+  const refusing = RESOURCE_NAMES.filter((resource) => RESOURCES[resource].atQuota === "refuse");
+  return Math.max(...refusing.map((resource) => used[resource] / Math.max(1, share[resource])));
+}

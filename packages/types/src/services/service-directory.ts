@@ -1,0 +1,21 @@
+import type { ServiceConfig } from "./service-schema.ts";
+
+/** An instance that service files define. */
+export interface FileInstance {
+  /** The names of the files that contribute to this instance. */
+  readonly files: readonly string[];
+  /**
+   * The definition of the service, with only this instance in its list. Checks that belong to no service are collected in a
+   * special instance that stands for the node, and that contains only those checks.
+   */
+  readonly service: ServiceConfig;
+}
+
+/** What the service files of an agent define. */
+export interface DirectoryContent {
+  readonly instances: readonly FileInstance[];
+  /** The error of each file that could not be used, by file name. */
+  readonly errors: ReadonlyMap<string, string>;
+  /** The fields that were ignored because dister has no equivalent, by file name. */
+  readonly omitted: ReadonlyMap<string, readonly string[]>;
+}

@@ -1,0 +1,76 @@
+import { connect } from "@dister/client";
+import { afterAll, expect, it } from "vitest";
+import { request } from "../../../../packages/server/test/memory-cluster.ts";
+import { bearer, securedCluster } from "../../../../packages/server/test/secured-cluster.ts";
+
+const { cluster, nodes, root, asRoot, tokenWith } = await securedCluster();
+afterAll(() => cluster.close());
+
+const follower = nodes.find((one) => one !== cluster.leader)!;
+const clientOf = ({ secret }: { secret: string }) => connect({ urls: follower.url, token: secret });
+const admin = clientOf(root);
+const RULES = ["kv:read", "kv:write", "service:write"] as const;
+
+it("a write beyond a quota is refused once with its owner, use, and limit, which status and metrics show", async () => {
+  const token = await admin.tokens.create({ name: "small", rules: RULES, share: { bytes: 1_000 } });
+  const small = clientOf(token);
+  await small.kv.set("small/a", "x".repeat(500));
+  const { index } = follower.state.applied();
+  await expect(small.kv.set("small/b", "")).rejects.toMatchObject({
+    code: "DISTER_ERR_SHARE",
+    httpStatus: 429,
+    details: { owner: "small", resource: "bytes", used: 757, amount: 257, limit: 1_000 },
+  });
+  expect(follower.state.applied().index).toBe(index + 1);
+  const usage = { owner: "small", used: { bytes: 757 }, share: { bytes: 1_000 } };
+  const [self, [fullest], status] = await Promise.all([small.tokens.self(), admin.owners.list(), admin.status()]);
+  expect([self.usage, fullest, "owners" in status && status.owners[0]]).toMatchObject([usage, usage, usage]);
+  expect(await follower.node.metrics.text()).toContain('dister_owner_used{owner="small",resource="bytes"} 757');
+});
+
+it("a transaction that only reads has no log entry and retains nothing", async () => {
+  await asRoot("POST", "/kv", { read: "v" });
+  const token = await tokenWith(["kv:read"], { name: "reader" });
+  const { index } = cluster.state.applied();
+  const txn = { compare: [{ key: "read", value: "other" }], else: [{ op: "get", key: "read" }] };
+  const { body } = await request(follower, "POST", "/txn", txn, { ...bearer(token), "x-request-id": "r1" });
+  expect(body.data).toMatchObject({ succeeded: false, changed: 0, results: [{ value: "v" }] });
+  expect([follower.state.applied().index, follower.state.owners().includes("reader")]).toEqual([index, false]);
+});
+
+it("ending an owner shows first, then removes what its revoked token has left, and nothing of others", async () => {
+  const shop = await tokenWith([...RULES], { name: "shop" });
+  const bank = await tokenWith([...RULES], { name: "bank" });
+  for (const [name, token] of Object.entries({ shop, bank })) {
+    const post = (path: string, body: unknown) => request(follower, "POST", path, body, bearer(token));
+    await post("/kv", Object.fromEntries(Array.from({ length: 2_500 }, (_, at) => [`${1_000 + at}/${name}`, ""])));
+    await post("/lock", { name, ttl: 60_000 });
+    await post("/service", [{ name, type: "ttl", node: [{ id: "a", host: "127.0.0.1", ttl: 60_000 }] }]);
+  }
+  await admin.tokens.revoke([shop.id]);
+  const ofShop = follower.state.usage("shop");
+  const ofBank = follower.state.usage("bank");
+  const shown = await admin.owners.end({ name: "shop", dryRun: true });
+  expect(cluster.audit.at(-1)!.names).toEqual(["(dry run)", "shop"]);
+  expect(shown).toMatchObject({
+    keys: { count: 2_500 },
+    instances: { first: ["shop/a"] },
+    locks: { first: ["shop"] },
+    leases: 1,
+  });
+  expect([shown.keys.first.length, follower.state.usage("shop")]).toEqual([20, ofShop]);
+  expect(await admin.owners.end({ name: "shop" })).toEqual(shown);
+  expect([follower.state.owners().includes("shop"), follower.state.usage("bank")]).toEqual([false, ofBank]);
+  expect(cluster.audit.at(-1)).toMatchObject({ call: "DELETE /owner", names: ["shop"], outcome: "ok" });
+  expect(await admin.owners.end({ name: "shop" })).toMatchObject({ keys: { count: 0 }, leases: 0 });
+});
+
+it("callers without a token are an owner that can renew its leases", async () => {
+  await admin.roles.set({ name: "anonymous", rules: ["kv:write"], share: { leases: 1 } });
+  const create = () => request<{ id: number }>(follower, "POST", "/lease", { ttl: 60_000 });
+  const first = await create();
+  const second = await create();
+  expect([second.status, (await request(follower, "POST", "/lease/renew", [first.body.data.id])).status]).toEqual([
+    429, 200,
+  ]);
+});

@@ -90,8 +90,8 @@ export function completeLine(program: Command, line: string): Completion {
 /** Asks a node for the names that start with a prefix. Keys are completed only up to the next `/`. */
 export async function namesOf(client: Client, kind: NameKind, prefix: string): Promise<Word[]> {
   if (kind === "key") {
-    const { items, directories = [] } = await client.kv.page(prefix, { separator: "/", consistency: "local" });
-    return [...directories, ...items.map(({ key }) => key)].map((text) => ({ text }));
+    const { items, folders = [] } = await client.kv.page(prefix, { separator: "/", consistency: "local" });
+    return [...folders, ...items.map(({ key }) => key)].map((text) => ({ text }));
   }
   const named = await (kind === "lock" ? client.locks({ prefix }) : client.services.list({ prefix }));
   return named.map(({ name }) => ({ text: name }));

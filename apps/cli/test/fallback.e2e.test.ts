@@ -26,7 +26,7 @@ async function bootstrap(site: Site) {
 }
 
 const sharedSite = new Site();
-let shared: Awaited<ReturnType<typeof found>>;
+let shared: Awaited<ReturnType<typeof bootstrap>>;
 beforeAll(async () => {
   shared = await bootstrap(sharedSite);
 });

@@ -43,12 +43,12 @@ const TRANSPORTS = {
   },
 };
 
-const TRANSPORTS = Object.entries(TRANSPORTS).flatMap(([transport, open]) => [
+const CASES = Object.entries(TRANSPORTS).flatMap(([transport, open]) => [
   { transport: `${transport}-member`, open: () => open(nodes[1]!.url) },
   { transport: `${transport}-client-node`, open: () => open(client.url) },
 ]);
 
-describe.each(TRANSPORTS)("over $transport", ({ transport: name, open }) => {
+describe.each(CASES)("over $transport", ({ transport: name, open }) => {
   it("a drain and its repetition wait for a caller until it has acknowledged", async () => {
     const node = [{ id: "a", host: "a.invalid", port: 1, checks: [] }];
     await asRoot("POST", "/service", [{ name, node }]);

@@ -158,15 +158,15 @@ const VERIFIED_BY_READ: readonly OperationName[] = ["cluster.status", "node.metr
 /** It answers these from its cache, whose watch a server refuses. */
 const CACHED = /^(?:service\.get|balance\.)/;
 
-const TRANSPORTS = Object.entries(TRANSPORTS).flatMap(([transport, start]) => [
+const CASES = Object.entries(TRANSPORTS).flatMap(([transport, start]) => [
   { name: `${transport}, at a member`, start, at: member },
   { name: `${transport}, at a client node`, start, at: client },
 ]);
-type Transport = (typeof TRANSPORTS)[number];
+type Transport = (typeof CASES)[number];
 
 /** Only HTTP at a member carries a stream of bytes. */
 const carries = (transport: Transport, operation: OperationName): boolean =>
-  operationNamed(operation).stream !== "bytes" || transport === TRANSPORTS[0];
+  operationNamed(operation).stream !== "bytes" || transport === CASES[0];
 
 async function openAt(nodes: readonly (TestNode | TestClient)[]): Promise<number> {
   const texts = nodes.map(({ node }) => node.metrics.registry.getSingleMetricAsString("dister_requests_open"));
@@ -225,7 +225,7 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
   const seed = Object.keys(ROUTES).indexOf(operation);
   const transports = [member, client].flatMap((node, nth) =>
     sampleOf(
-      TRANSPORTS.filter(({ at }) => at === node),
+      CASES.filter(({ at }) => at === node),
       1,
       2 * seed + nth,
     ),

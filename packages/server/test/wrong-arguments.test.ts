@@ -98,7 +98,7 @@ const TABLE: Record<string, (() => EdgeCall) | undefined> = {
   "new IdentityFile": PRIVATE,
   "IdentityFile.open": () => ({ args: [{ ...disk, rng }], call: (parts) => IdentityFile.open(parts) }),
   "IdentityFile.read": () => ({
-    args: [disk.fileSystem, disk.folder],
+    args: [disk.fileSystem, disk.directory],
     call: (fileSystem, directory) => IdentityFile.read(fileSystem, directory),
   }),
   "IdentityFile.make": () => {

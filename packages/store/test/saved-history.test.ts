@@ -7,7 +7,7 @@ import { openStore, type Store } from "../src/index.ts";
 import { EntryMaker, filling } from "./check.ts";
 import { open, transfer } from "./harness.ts";
 import { batchesOf, step } from "./history.ts";
-import { temporaryFolder } from "./temporary-folder.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
 /** The store that a node has after a crash: that of the last checkpoint. */
 async function afterCrash(crashed: Store): Promise<Store> {
@@ -37,7 +37,7 @@ test("a store has the same history of any commands after a checkpoint, a crash, 
 });
 
 test("the database has the newest 10,000 changes after each of several restarts", { tags: "slow" }, async () => {
-  const path = temporaryFolder().file("state.db");
+  const path = temporaryDirectory().file("state.db");
   const running = await open();
   const make = new EntryMaker();
   const pairs = Array.from({ length: LIMITS.changesRetainedMax / 4 }, (_, at) => [`k${at}`, ""] as const);
@@ -73,7 +73,7 @@ test("a checkpoint removes the rest of a longer history", async () => {
 });
 
 test("a damaged history is written again from memory", async () => {
-  const path = temporaryFolder().file("state.db");
+  const path = temporaryDirectory().file("state.db");
   const store = await open(path);
   await store.apply(filling(new EntryMaker()));
   await store.checkpoint();

@@ -9,10 +9,10 @@ import type { Staged } from "../src/staged.ts";
 type Env = Readonly<Record<string, string>>;
 
 /** Runs the first example of a package's README in a project that has installed the package. */
-export async function runExample({ name, directory }: Staged, project: string, env: Env = {}): Promise<void> {
+export async function runExample(staged: Staged, project: string, env: Env = {}): Promise<void> {
   const directory = mkdtempSync(join(project, "example-"));
-  writeFileSync(join(directory, "example.mjs"), readmeExample(directory));
-  if (name === "@dister/raft") await runCounter(directory, env);
+  writeFileSync(join(directory, "example.mjs"), readmeExample(staged.directory));
+  if (staged.name === "@dister/raft") await runCounter(directory, env);
   else expect((await run("node", ["example.mjs"], directory, env)).trim()).not.toBe("");
 }
 

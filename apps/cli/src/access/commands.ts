@@ -21,7 +21,7 @@ const RULES =
 const QUOTA = `Override the default limits of the owner, such as bytes=200MiB,leases=20000. Resources: ${RESOURCE_NAMES.join(", ")}`;
 
 interface QuotaOption {
-  readonly share?: Partial<Amounts>;
+  readonly quota?: Partial<Amounts>;
 }
 
 interface CreateOptions extends QuotaOption {
@@ -133,8 +133,10 @@ export function addRole(program: Command, session: Session): void {
     .argument("<rule...>", RULES)
     .option("--quota <amounts>", QUOTA, accumulating(readQuota))
     .addHelpText("after", examples("dister role set shop 'kv:read shop/' 'service:write shop-'"))
-    .action((name: string, rules: Rule[], share: QuotaOption) =>
-      session.write(async ({ client, write }) => done(await client.roles.set({ name, rules, ...share }, write))),
+    .action((name: string, rules: Rule[], { quota }: QuotaOption) =>
+      session.write(async ({ client, write }) =>
+        done(await client.roles.set({ name, rules, ...(quota && { share: quota }) }, write)),
+      ),
     );
   role
     .command("ls")
@@ -171,9 +173,11 @@ export function addAudit(program: Command, session: Session): void {
 }
 
 async function createToken(client: Client, name: string, given: Rule[], options: CreateOptions): Promise<Reply> {
-  const { roles = [], ttl, run = [], deploy = [], ...share } = options;
+  const { roles = [], ttl, run = [], deploy = [], quota } = options;
   const rules = [...run.map(runRule), ...deploy.map(deployRule), ...given];
-  return created(await client.tokens.create({ name, rules, roles, ...share, ...(ttl && { ttlMs: ttl }) }));
+  return created(
+    await client.tokens.create({ name, rules, roles, ...(quota && { share: quota }), ...(ttl && { ttlMs: ttl }) }),
+  );
 }
 
 /** Parses one `--quota` option, and merges it with earlier ones. The node validates the ranges of the amounts. */
@@ -191,7 +195,7 @@ function readQuota(text: string, earlier: Partial<Amounts> | undefined): Partial
   return { ...earlier, ...Object.fromEntries(entries) };
 }
 
-function quotaTexts({ share = {} }: QuotaOption): string[] {
+function quotaTexts({ share = {} }: { readonly share?: Partial<Amounts> }): string[] {
   return Object.entries(share).map(([resource, amount]) => `${resource}=${amount}`);
 }
 

@@ -139,7 +139,7 @@ async function writeSome(descriptor: number, bytes: Buffer): Promise<number> {
 function logFiles(place: { directory: string; name: string }, report: (text: string) => void): Promise<Output> {
   return RollingFile.open({ ...place, ...FILES }, { report, nowMs: () => performance.now() }).catch((cause: Error) => {
     const allowed = `a writable directory: ${cause.message}`;
-    throw new DisterError("DISTER_ERR_CONFIG", { key: "LogPath", got: place.folder, allowed }, { cause });
+    throw new DisterError("DISTER_ERR_CONFIG", { key: "LogPath", got: place.directory, allowed }, { cause });
   });
 }
 

@@ -37,7 +37,7 @@ export function hasData(fileSystem: FileSystem, directory: string): boolean {
  * @throws DisterError `DISTER_ERR_IDENTITY` with the next step.
  */
 export function assertFinished(fileSystem: FileSystem, place: DataDirectories): void {
-  if (hasData(fileSystem, place.folder)) return;
+  if (hasData(fileSystem, place.directory)) return;
   if (fileSystem.exists(place.recovering)) {
     throw unusable(`a recovery was interrupted (${place.recovering}): run dister recover again to complete it`);
   }
@@ -96,17 +96,17 @@ export function putInPlace(
   place: DataDirectories,
   from: string,
 ): void {
-  if (fileSystem.exists(place.folder)) {
-    const unlock = fileSystem.lock(join(place.folder, LOCK_NAME));
+  if (fileSystem.exists(place.directory)) {
+    const unlock = fileSystem.lock(join(place.directory, LOCK_NAME));
     try {
       assertNoData(fileSystem, place);
       allowMove(unlock);
-      removeTree(place.folder);
+      removeTree(place.directory);
     } finally {
       unlock();
     }
   }
-  moveDirectory(fileSystem, place, { from, to: place.folder });
+  moveDirectory(fileSystem, place, { from, to: place.directory });
 }
 
 export function assertNoData(fileSystem: FileSystem, { directory }: DataDirectories): void {

@@ -84,9 +84,9 @@ export async function recover(parts: OfflineParts, options: RecoverOptions): Pro
       allowed: "server, because this node must vote",
     });
   }
-  if (!hasData(fileSystem, place.folder) && fileSystem.exists(place.recovering)) return finish(parts, place, null);
-  if (!hasData(fileSystem, place.folder)) throw unusable(`nothing to recover: ${place.folder} has no data`);
-  const unlock = fileSystem.lock(join(place.folder, LOCK_NAME));
+  if (!hasData(fileSystem, place.directory) && fileSystem.exists(place.recovering)) return finish(parts, place, null);
+  if (!hasData(fileSystem, place.directory)) throw unusable(`nothing to recover: ${place.directory} has no data`);
+  const unlock = fileSystem.lock(join(place.directory, LOCK_NAME));
   try {
     // Remove the directory of an interrupted run, because its data can be outdated.
     if (fileSystem.exists(place.recovering)) parts.removeTree(place.recovering);
@@ -94,13 +94,13 @@ export async function recover(parts: OfflineParts, options: RecoverOptions): Pro
     const cluster = drawSuccessorId(identity.clusterId, parts.rng);
     await prepare(parts, place, { ...options, identity, cluster });
     moveDirectory(fileSystem, place, { from: place.recoveringDraft, to: place.recovering });
-    const before = backupName(fileSystem, place.folder, "before-recover", parts.wallMs());
+    const before = backupName(fileSystem, place.directory, "before-recover", parts.wallMs());
     allowMove(unlock);
-    moveDirectory(fileSystem, place, { from: place.folder, to: before });
+    moveDirectory(fileSystem, place, { from: place.directory, to: before });
     return finish(parts, place, before);
   } catch (error) {
     // The old directory is still in place: remove the temporary directories.
-    if (hasData(fileSystem, place.folder))
+    if (hasData(fileSystem, place.directory))
       for (const left of [place.recoveringDraft, place.recovering]) parts.removeTree(left);
     throw error;
   } finally {
@@ -111,7 +111,7 @@ export async function recover(parts: OfflineParts, options: RecoverOptions): Pro
 function finish(parts: OfflineParts, place: DataDirectories, before: string | null): Recovered {
   const { clusterId: cluster, nodeId: node } = IdentityFile.read(parts.fileSystem, place.recovering);
   putInPlace(parts, place, place.recovering);
-  return { cluster, node, directory: place.folder, before };
+  return { cluster, node, directory: place.directory, before };
 }
 
 function identityIn({ fileSystem }: OfflineParts, { directory }: DataDirectories, config: Config): Identity {
@@ -152,11 +152,11 @@ function openOldLog(
   id: { nodeId: string; clusterId: string; group: string },
   { logMade }: Identity,
 ): Promise<DiskLog> {
-  const directory = join(directory, "log");
-  if (logMade && !hasData(parts.fileSystem, directory)) {
-    throw unusable(`${directory} is missing or empty: recover another node, or restore a backup`);
+  const logDirectory = join(directory, "log");
+  if (logMade && !hasData(parts.fileSystem, logDirectory)) {
+    throw unusable(`${logDirectory} is missing or empty: recover another node, or restore a backup`);
   }
-  return parts.openLog(directory, id);
+  return parts.openLog(logDirectory, id);
 }
 
 /** Reads log and state, and plans the recovery. Closes the database, so that it consists of a single file. */
@@ -244,7 +244,7 @@ async function build(
   const { identity, cluster: clusterId, config, plan } = work;
   const { nodeId, group } = identity;
   const directory = place.recoveringDraft;
-  await copyFile(fileSystem, { from: join(place.folder, "state.db"), to: join(directory, "state.db") });
+  await copyFile(fileSystem, { from: join(place.directory, "state.db"), to: join(directory, "state.db") });
   const after = await completeState(parts, join(directory, "state.db"), work);
   const membership = onlyVoter(nodeId, config, { membership: plan.membership, host: plan.self.address.host });
   const addresses = plan.removedMembers.map(({ address }) => ({ host: address.host, raftPort: address.ports.raft }));

@@ -99,7 +99,7 @@ export async function restore(parts: OfflineParts, options: RestoreOptions): Pro
     const cluster = drawSuccessorId(head.cluster, parts.rng);
     const node = drawHexId(parts.rng);
     const passwords = passwordsOf(head, options);
-    const restored = { head, cluster, node, group: config.Group, directory: place.folder, passwords, start };
+    const restored = { head, cluster, node, group: config.Group, directory: place.directory, passwords, start };
     await build(parts, place.restoring, restored, options);
     fileSystem.syncDirectory(place.restoring);
     allowMove(unlock);

@@ -36,10 +36,10 @@ export function canBootMachines(): boolean {
   return spawnSync("sh", ["-c", probe]).status === 0;
 }
 
-/** Returns a directory with Node.js and the packed packages, which becomes the `/usr/local` of each machine. */
-export async function installPackages(work: string): Promise<string> {
+/** Returns a folder with Node.js and the packed packages, which becomes the `/usr/local` of each machine. */
+export async function installPackages(work: string, tarballs = inject("released").tarballs): Promise<string> {
   const local = join(work, "local");
-  const needed = inject("released").tarballs.filter((file) => /dister-(client-)?\d[^/]*$/.test(file));
+  const needed = tarballs.filter((file) => /dister-(client-)?\d[^/]*$/.test(file));
   await run("npm", ["install", "--global", `--prefix=${local}`, "--offline", ...needed], work);
   cpSync(process.execPath, join(local, "bin/node"), { dereference: true });
   return local;

@@ -96,6 +96,7 @@ function givenSettings({ overrides, process: named = [] }: Typed, type: string, 
   return {
     ...pickSettings(RELEASE_SETTINGS, overrides),
     cwd: cwd.startsWith("$") ? cwd : resolve(here, cwd),
+    strategy: "canary",
     processes: { [type]: { ...pickSettings(PROCESS_SETTINGS, overrides), command } },
   };
 }
@@ -104,7 +105,11 @@ function givenSettings({ overrides, process: named = [] }: Typed, type: string, 
 function assertSame(service: string, stored: Settings, given: Settings): void {
   const [type = WEB] = Object.keys(given.processes);
   const process = processSettings(stored, type);
-  const comparable = { ...pickSettings(RELEASE_SETTINGS, stored), processes: process ? { [type]: process } : {} };
+  const comparable = {
+    ...pickSettings(RELEASE_SETTINGS, stored),
+    strategy: given.strategy,
+    processes: process ? { [type]: process } : {},
+  };
   const lines = settingChanges(comparable, given).map(({ name, before = "(none)", after = "(none)" }) =>
     printable(`  ${name}: ${before} is stored, and ${after} is given`),
   );

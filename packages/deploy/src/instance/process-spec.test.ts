@@ -5,7 +5,12 @@ import type { Overrides, ProcessSettings } from "../settings/settings.ts";
 import { effectiveSettings, likelyProtocol, protocolOf, specOf } from "./process-spec.ts";
 
 function spec(web: Partial<ProcessSettings>, overrides: Overrides = {}) {
-  const settings = { cwd: "/srv/$RELEASE", fetch: "get", processes: { web: { command: ["server"], ...web } } };
+  const settings = {
+    cwd: "/srv/$RELEASE",
+    fetch: "get",
+    strategy: "canary" as const,
+    processes: { web: { command: ["server"], ...web } },
+  };
   const version = { ...NO_VERSION, runId: "id", release: "v1", settings };
   return specOf(version, { type: "web", overrides }, [{ version, cwd: settings.cwd, directory: "/srv/saved" }]);
 }
@@ -152,4 +157,12 @@ test("a release of 0.3.0 keeps the directory with its name, and a variable COMMI
   expect(specOf(numbered(2, { fetchId: "0123456789ABCDEF" }), WEB).fetchId).toBeUndefined();
   expect(specOf(numbered(2, { commit }), WEB).variables["COMMIT"]).toBe(commit);
   expect(specOf(numbered(2, { commit, variables: { COMMIT: "own" } }), WEB).variables["COMMIT"]).toBe("own");
+});
+
+test("settings without a strategy, as 0.3.0 has stored them, keep the TCP check as their default", () => {
+  const checkOf = (web: Partial<ProcessSettings>) =>
+    specOf({ ...NO_VERSION, settings: { processes: { web: { command: "a", ...web } } } }, WEB).program.check.type;
+  const all = [{}, { check: "/up" }, { checkCommand: "ping" }, { protocol: "none" }, { strategy: "rolling" }] as const;
+  expect(all.map(checkOf)).toEqual(["tcp", "http", "command", "none", "reply"]);
+  expect(specOf(NO_VERSION, { ...WEB, overrides: { command: "a" } }).program.check.type).toBe("reply");
 });

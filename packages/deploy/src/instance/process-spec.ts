@@ -69,8 +69,9 @@ export function lacksRelease(version: Version, role: Role): boolean {
 export function specOf(version: Version, role: Role, worked: readonly WorkedVersion[] = []): ProcessSpec {
   const { runId, number, release, commit, kind } = version;
   const settings = effectiveSettings(version, role);
+  const check = settings.check ?? (keepsTcpCheck(version, role) ? "tcp" : undefined);
   // A version without a release has no code, so it is like a version that lacks this process type.
-  const program = programOf(lacksRelease(version, role) ? {} : settings);
+  const program = programOf(lacksRelease(version, role) ? {} : { ...settings, check });
   return {
     id: runId,
     label: `#${number}`,
@@ -85,6 +86,12 @@ export function specOf(version: Version, role: Role, worked: readonly WorkedVers
     isRollback: kind === "rollback",
     problem: (releaseContradiction(settings) ?? processContradiction(settings))?.message,
   };
+}
+
+/** The settings that 0.3.0 has stored name no strategy. They keep its default check, which their programs may rely on. */
+function keepsTcpCheck({ settings }: Version, { type }: Role): boolean {
+  const process = processSettings(settings, type);
+  return process !== undefined && (process.strategy ?? settings.strategy) === undefined;
 }
 
 function programOf(settings: Overrides): Program {

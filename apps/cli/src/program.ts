@@ -19,7 +19,7 @@ import { addService } from "./service/commands.ts";
 import { getService, listServices, removeServices, replaceServices } from "./service/services.ts";
 import { accumulating, durationOption, filled, readList, refuseRepeatedOptions } from "./session/arguments.ts";
 import { type Connection, readApi } from "./session/connection.ts";
-import { examples } from "./session/help.ts";
+import { ALIASES_HEADING, examples, HELP } from "./session/help.ts";
 import type { Session } from "./session/session.ts";
 import { addCert, addSetup } from "./setup/commands.ts";
 import { addKeypair } from "./setup/keypair-commands.ts";
@@ -44,11 +44,11 @@ const SYNONYMS: Readonly<Record<string, readonly string[]>> = { ls: ["list"], rm
  * Every command pays for all that this file imports, so a command loads large modules, above all zod, with `await import`.
  */
 export function buildProgram(session: Session, prepare: (program: Command) => void): Command {
-  const program = new Command("dister");
+  const program = new Command("dister").configureHelp(HELP);
   prepare(program);
   program
     .description(
-      "Deploys and configures services, and manages a dister cluster.\n\nRun `dister up` to start a cluster on this machine.\nRun `dister help COMMAND` for help with a command.",
+      "Manages a dister cluster with its keys and services, and deploys programs to its machines.\n\nRun `dister up` to start a cluster on this machine.\nRun `dister help COMMAND` for help with a command.",
     )
     .version(VERSION, "--version", "Show the version")
     .helpOption("-h, --help", "Show help")
@@ -73,23 +73,16 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
       "--request-id <id>",
       "Request id of a write; a write that is repeated with the same id is applied only once",
     );
-  program.commandsGroup("Run and deploy:");
-  addDeploy(program, session);
-  addEnv(program, session);
-  addDailyCommands(program, session);
-  addInspection(program, session);
-  addRun(program, session);
-  addRareCommands(program, session);
+  program.commandsGroup("Cluster:");
+  addUp(program, session);
+  addSetup(program, session);
+  addCluster(program, session);
+  const node = addNode(program, session);
   program.commandsGroup("Keys and services:");
   addKv(program, session);
   addService(program, session);
   addLock(program, session);
   addWatch(program, session);
-  program.commandsGroup("Cluster:");
-  addSetup(program, session);
-  addCluster(program, session);
-  addUp(program, session);
-  const node = addNode(program, session);
   program.commandsGroup("Access control:");
   addKeypair(program, session);
   addToken(program, session);
@@ -98,6 +91,13 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   addAudit(program, session);
   program.commandsGroup("Backup and recovery:");
   addBackups(program, node, session);
+  program.commandsGroup("Run and deploy:");
+  addDeploy(program, session);
+  addEnv(program, session);
+  addDailyCommands(program, session);
+  addInspection(program, session);
+  addRun(program, session);
+  addRareCommands(program, session);
   program.commandsGroup("Other commands:");
   addMigrate(program, session);
   addCert(program, session);
@@ -112,7 +112,7 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
     if (group.registeredArguments.length === 0) group.helpCommand("help [command]", "Show help for a command");
     for (const command of group.commands) command.aliases(SYNONYMS[command.name()] ?? []);
   }
-  program.commandsGroup("Legacy aliases:");
+  program.commandsGroup(ALIASES_HEADING);
   addOriginal(program, session);
   refuseRepeatedOptions(program);
   return program;

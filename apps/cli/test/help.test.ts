@@ -47,6 +47,14 @@ describe("the help of", () => {
   });
 });
 
+test("no line of any help is wider than 100 columns", async () => {
+  const io = new Capture();
+  const paths = new Set(leaves(program).flatMap((path) => [path[0]!, path.join(" ")]));
+  await run(["--help"], io);
+  for (const path of paths) await run(["help", ...path.split(" ")], io);
+  expect(io.out.split("\n").filter((line) => line.length > 100)).toEqual([]);
+});
+
 function allCommands(command: Command): Command[] {
   return [command, ...command.commands.flatMap(allCommands)];
 }

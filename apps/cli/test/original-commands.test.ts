@@ -341,11 +341,10 @@ describe("addservice and delservice", () => {
 describe("help", () => {
   test.each(["help", "?", "--help"])("%s lists every command of the original system", async (word) => {
     expect(await dister(word)).toBe(0);
-    const names =
-      "nodes addnode delnode kvs getkv addkv delkv services getservice addservice delservice balance help|?";
-    for (const name of names.split(" ")) {
-      expect(io.out).toMatch(new RegExp(`^  ${name.replace(/[|?]/g, "\\$&")}( |$)`, "m"));
-    }
+    expect(io.out.trim().split("\n").slice(-2).join(" ")).toBe(
+      "Aliases from the original dister: nodes, addnode, delnode, kvs, getkv, addkv, delkv, services, getservice, addservice, delservice",
+    );
+    expect(io.out).toMatch(/^ {2}balance .*^ {2}help\|\? /ms);
   });
 
   test("help shows the arguments of a command and rejects an unknown one", async () => {

@@ -106,6 +106,12 @@ export function tableRow(name: string, cells: readonly string[]): string {
   return [name.padEnd(NAME_CHARS), ...cells.map((cell) => cell.padStart(CELL_CHARS))].join("").trimEnd();
 }
 
+/** Returns the numbers in the row of a table that {@link tableRow} has written. */
+export function cellsOf(table: string, name: string): number[] {
+  const row = table.split("\n").find((line) => line.startsWith(name.padEnd(NAME_CHARS)));
+  return row?.slice(NAME_CHARS).trim().split(/ +/).map(Number) ?? [];
+}
+
 export function percentile(sorted: readonly number[], share: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))]!;
 }

@@ -5,6 +5,7 @@ import { ROOT } from "@dister/build";
 
 /** A benchmark of one package lies in the directory `bench` of that package. */
 const BENCHMARKS = [
+  { name: "chart", file: "tools/bench/src/chart.ts", measures: "the rows of the README's chart, and draws it" },
   {
     name: "clients",
     file: "tools/bench/src/clients.ts",

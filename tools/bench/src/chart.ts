@@ -1,0 +1,64 @@
+// Runs the benchmarks whose rows the README shows, and draws their ratios into docs/images/benchmarks.svg.
+
+import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
+import { ROOT } from "@dister/build";
+import { chartSvg } from "./chart-svg.ts";
+import { cellsOf } from "./load.ts";
+
+/** Returns a function that looks up a cell of the benchmark's table. */
+function run(benchmark: string, ...options: string[]): (row: string, column: number) => number {
+  const args = ["--conditions=@dister/source", join(import.meta.dirname, `${benchmark}.ts`), ...options];
+  const table = execFileSync(process.execPath, args, { encoding: "utf8" });
+  console.log(table);
+  return (row, column) => {
+    const cell = cellsOf(table, row).at(column);
+    if (!cell) throw new Error(`The benchmark ${benchmark} has printed no figure for "${row}".`);
+    return cell;
+  };
+}
+
+function versionOf(program: string): string {
+  return /\d+\.\d+/.exec(execFileSync(program, ["--version"], { encoding: "utf8" }))![0];
+}
+
+const [consul, etcd] = ["consul", "etcd"].map(versionOf);
+const discovery = run("discovery", "--rows=^list \\d+$|key|DNS A, 5", "--rounds=5", "--seconds=1");
+const clients = run("clients", "--systems=dister,etcd", "--cells=put:1,put:64,get:64", "--seconds=1");
+const footprint = run("footprint", "--parts=agent,server");
+const serving = run("serving", "--seconds=1");
+const [SERVER, AGENT] = ["a server under load: resident MiB", "an idle agent: resident MiB"];
+const { version } = JSON.parse(readFileSync(join(ROOT, "apps/cli/package.json"), "utf8"));
+
+const svg = chartSvg(
+  `dister ${version} on ${availableParallelism()} cores. Right of the line, dister is faster or smaller.`,
+  {
+    [`Consul ${consul}, over HTTP and DNS`]: {
+      "list 200 instances": discovery("list 200", -1),
+      "list 5 instances": discovery("list 5", -1),
+      "DNS queries": discovery("DNS A, 5", -1),
+      "write a key": discovery("put a key", -1),
+      "read a key": discovery("get a key", -1),
+      "memory of a server": footprint(SERVER, 1) / footprint(SERVER, 0),
+      "memory of an agent": footprint(AGENT, 1) / footprint(AGENT, 0),
+    },
+    [`etcd ${etcd}, through the npm clients`]: {
+      "reads of 64 callers": clients("get:64, dister", -1),
+      "writes of 64 callers": clients("put:64, dister", -1),
+      "writes of one caller": clients("put:1, dister", -1),
+      "memory of a server": footprint("etcd under that load: resident MiB", 0) / footprint(SERVER, 0),
+    },
+    "PM2, with Express behind nginx (the worst of four setups)": {
+      "requests with 2 ms of work": worstServing(2),
+      "requests without work": worstServing(0),
+    },
+  },
+);
+writeFileSync(join(ROOT, "docs/images/benchmarks.svg"), svg);
+
+function worstServing(workMs: number): number {
+  const setups = ["default, GET", "default, POST", "keepalive, GET", "keepalive, POST"];
+  return Math.min(...setups.map((setup) => serving(`${workMs} ms, ${setup}`, 1)));
+}

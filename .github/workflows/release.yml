@@ -34,7 +34,7 @@ jobs:
       - name: The tag is the version of the packages
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./apps/cli/package.json").version')"
       - run: npm run tarballs
-      - run: node tools/pnpm.mjs release
+      - run: npm run release
         env:
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
       - run: gh release create "$GITHUB_REF_NAME" tarballs/*.tgz --verify-tag --notes "See CHANGELOG.md."

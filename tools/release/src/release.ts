@@ -1,10 +1,11 @@
-// Publishes all packages: `pnpm release`. With --dry-run only to a registry on this machine, from which it uses them.
+// Publishes all packages: `npm run release`. With --dry-run only to a registry on this machine, from which it uses them.
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { parseArgs } from "node:util";
 import { run } from "./run.ts";
-import { publish, ROOT, stage } from "./staged.ts";
+import { currentVersion, publish, ROOT, stage } from "./staged.ts";
 
 const { repository } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 
@@ -14,9 +15,17 @@ async function problems(): Promise<string[]> {
   if (!repository) found.push('package.json has no "repository", such as "https://github.com/OWNER/dister"');
   if ((await run("git", ["status", "--porcelain"], ROOT)) !== "") found.push("there are uncommitted changes");
   if (readdirSync(join(ROOT, ".changeset")).some((file) => file.endsWith(".md"))) {
-    found.push("there are changesets: describe them in CHANGELOG.md, run `pnpm changeset version`, then commit");
+    found.push("there are changesets: describe them in CHANGELOG.md, run `pnpm release:version`, then commit");
   }
+  if (!readFileSync(join(ROOT, "CHANGELOG.md"), "utf8").includes(`\n## ${currentVersion()}\n`))
+    found.push(`CHANGELOG.md has no section for ${currentVersion()}`);
   return found;
+}
+
+/** Passes on the registry and the credentials that the caller has chosen. Only a workflow can attest the provenance of a package. */
+function publishingEnvironment(): Record<string, string> {
+  const chosen = Object.entries(process.env).filter(([name]) => /^npm_config_(?:registry|userconfig)$/.test(name));
+  return { ...Object.fromEntries(chosen), npm_config_provenance: String(process.env["GITHUB_ACTIONS"] === "true") };
 }
 
 async function release(isDryRun: boolean): Promise<number> {
@@ -31,12 +40,13 @@ async function release(isDryRun: boolean): Promise<number> {
     if (status !== 0) return 1;
   }
   if (isDryRun) return 0;
-  const directory = mkdtempSync(join(tmpdir(), "dister-release-"));
-  await stage(directory, repository);
-  // `pnpm --recursive` does not pass the flag --provenance on.
-  console.log(await publish(directory, { npm_config_provenance: "true" }));
-  rmSync(directory, { recursive: true });
+  const folder = mkdtempSync(join(tmpdir(), "dister-release-"));
+  await stage(folder, repository);
+  console.log(await publish(folder, publishingEnvironment()));
+  rmSync(folder, { recursive: true });
   return 0;
 }
 
-process.exitCode = await release(process.argv.includes("--dry-run"));
+const { values } = parseArgs({ options: { "dry-run": { type: "boolean", default: false } } });
+// npm keeps the option of `npm run release --dry-run` for itself, and sets this variable.
+process.exitCode = await release(values["dry-run"] || process.env["npm_config_dry_run"] === "true");

@@ -6,6 +6,11 @@ import { run } from "./run.ts";
 /** Root of the repository. */
 export const ROOT: string = fileURLToPath(new URL("../../..", import.meta.url));
 
+/** Returns the version that all packages have. */
+export function currentVersion(): string {
+  return JSON.parse(readFileSync(join(ROOT, "apps/cli/package.json"), "utf8")).version;
+}
+
 /** A package exactly as it is published. */
 export interface Staged {
   readonly name: string;

@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { Child, until } from "@dister/testing/internal";
 import { afterAll, expect, inject, it, onTestFinished } from "vitest";
 import { reservePorts, startTestCluster, startTestNode } from "../../../apps/daemon/src/testing/index.ts";
-import { readmeExample } from "../src/readme-example.ts";
 import { run } from "../src/run.ts";
 import { ROOT } from "../src/staged.ts";
 
@@ -74,20 +73,4 @@ it.each([
   ["vitest", "run", "failover"],
 ])("the test of the guide passes in %s", async (...command) => {
   await run("npx", command, project);
-});
-
-it("the example of the README runs", async () => {
-  await using node = await startTestNode();
-  const program = `
-    import { createServer } from "node:http";
-    import { z } from "zod";
-    const [Flags, day, sendReport] = [z.object({ sale: z.boolean() }), "monday", () => console.log("sent")];
-    const server = createServer((request, response) => response.end(request.url)).listen(0, "127.0.0.1");
-    await (await import("@dister/client")).connect().register("orders", server);
-    ${readmeExample(ROOT)}
-    console.log(flags.value.sale, await reply.text());
-    server.close();`;
-  writeFileSync(join(project, "readme.mjs"), program);
-  await node.client.kv.setJson("shop/flags", { sale: true });
-  expect(await run("node", ["readme.mjs"], project, { DISTER_URL: node.url })).toBe("sent\ntrue /items/7\n");
 });

@@ -2,10 +2,13 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { startTestNode } from "@dister/daemon/testing";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
 import { describe, expect, inject, it } from "vitest";
-import { deadLinks } from "../src/staged.ts";
+import { readmeExample } from "../src/readme-example.ts";
+import { run } from "../src/run.ts";
+import { deadLinks, ROOT } from "../src/staged.ts";
 import { install } from "./application-project.ts";
 import { compileTypes, writeEntries } from "./entry-types.ts";
 import { runExample } from "./run-example.ts";
@@ -41,6 +44,13 @@ describe.each(packages)("$name", ({ directory }) => {
 });
 
 it.each(libraries)("the example in the README of $name runs", (staged) => runExample(staged, project));
+
+it("the example in the README of the repository prints what its comments say, and ends", async () => {
+  await using node = await startTestNode();
+  const example = readmeExample(ROOT);
+  const printed = await run("node", ["--input-type=module", "--eval", example], project, { DISTER_URL: node.url });
+  expect(printed.trimEnd().split("\n")).toEqual(example.match(/(?<=\/\/ prints: ).*/g));
+});
 
 it("the types of all entries compile without skipLibCheck", async () => {
   await compileTypes([writeEntries(project, libraries)], "nodenext");

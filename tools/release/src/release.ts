@@ -40,10 +40,10 @@ async function release(isDryRun: boolean): Promise<number> {
     if (status !== 0) return 1;
   }
   if (isDryRun) return 0;
-  const folder = mkdtempSync(join(tmpdir(), "dister-release-"));
-  await stage(folder, repository);
-  console.log(await publish(folder, publishingEnvironment()));
-  rmSync(folder, { recursive: true });
+  const directory = mkdtempSync(join(tmpdir(), "dister-release-"));
+  await stage(directory, repository);
+  console.log(await publish(directory, publishingEnvironment()));
+  rmSync(directory, { recursive: true });
   return 0;
 }
 

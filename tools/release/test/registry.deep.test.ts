@@ -77,7 +77,7 @@ describe.each(packages.filter(({ entries }) => entries.length > 0))("$name from 
   it("runs its README's example after an installation with npm", async () => {
     const project = emptyProject();
     const flags = ["--prefer-offline", "--no-audit"];
-    await run("npm", ["install", ...flags, ...readmePackages(staged.folder)], project, registry.env);
+    await run("npm", ["install", ...flags, ...readmePackages(staged.directory)], project, registry.env);
     await runExample(staged, project, registry.env);
   });
 });
@@ -137,10 +137,10 @@ it.for([
   ["npx", "--yes"],
   ["pnpm", "--silent", "dlx"],
 ])("dister up runs a cluster through %s", async ([runner, ...flags]) => {
-  const folder = mkdtempSync(join(work, "up-"));
+  const directory = mkdtempSync(join(work, "up-"));
   const args = [...flags, "dister", "--json", "up", "--nodes", "1", "--base-port", String(await freeBase())];
   // A group of its own gets the signal as a whole, as from a terminal.
-  const child = spawn(runner!, args, { cwd: folder, env: { ...environment(), ...registry.env }, detached: true });
+  const child = spawn(runner!, args, { cwd: directory, env: { ...environment(), ...registry.env }, detached: true });
   const ended = new Promise((resolve) => child.once("exit", resolve));
   let printed = "";
   child.stderr.on("data", (text) => {

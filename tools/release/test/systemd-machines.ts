@@ -36,7 +36,7 @@ export function canBootMachines(): boolean {
   return spawnSync("sh", ["-c", probe]).status === 0;
 }
 
-/** Returns a folder with Node.js and the packed packages, which becomes the `/usr/local` of each machine. */
+/** Returns a directory with Node.js and the packed packages, which becomes the `/usr/local` of each machine. */
 export async function installPackages(work: string, tarballs = inject("released").tarballs): Promise<string> {
   const local = join(work, "local");
   const needed = tarballs.filter((file) => /dister-(client-)?\d[^/]*$/.test(file));

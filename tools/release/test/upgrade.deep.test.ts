@@ -33,7 +33,7 @@ async function setUp([first, ...others]: readonly [SystemdMachine, ...SystemdMac
   await first.sh("dister init");
   for (const machine of others) {
     const invitation = await first.sh(`dister invite ${machine.name} --role ${machine.name}`);
-    await machine.sh(/dister join \S+/.exec(invitation)![0]);
+    await machine.sh(/dister join <<< .*/.exec(invitation)![0]);
   }
   first.write("/opt/server.js", SERVER);
   first.write("/root/dister.yaml", OLD_FILE);
@@ -70,7 +70,7 @@ test.skipIf(!canBootMachines() || !hasCommitOf(LAST))(
     await first.sh("cd /; dister rollback shop; dister env set shop COLOR=blue");
     expect(await page()).toBe("v1 blue");
 
-    await expect(first.sh("cd; dister deploy shop v3")).rejects.toThrow(/probation.*bake/);
+    await expect(first.sh("cd; dister deploy shop v3")).rejects.toThrow('replaced by "strategy: recreate"');
     first.write("/root/dister.yaml", NEW_FILE);
     await first.sh("cd; dister deploy shop v3");
     await first.reboot();

@@ -135,8 +135,8 @@ it("a copy of the data directory can neither join nor make the original leave", 
   await original.node.agent.join();
   await original.stop();
   const copy = await startAgent(9, { place: { folder: "another", boot: "" } });
-  await expect(copy.node.agent.join()).rejects.toThrow("a copy of the data directory of client9");
-  expect((await request(copy, "POST", "/machine/leave", {})).body.message).toContain("a copy of the data directory");
+  await expect(copy.node.agent.join()).rejects.toThrow("a copy of the data folder of client9");
+  expect((await request(copy, "POST", "/machine/leave", {})).body.message).toContain("a copy of the data folder");
 });
 
 it("a client node can neither read the checks of another agent, nor report on them, nor renew its lease", async () => {

@@ -274,7 +274,7 @@ check("a copy of an agent is refused, while a restart and a reboot are not", asy
     { place: { folder: "2", boot: "1" } },
     { address: THERE, knownAddress: THERE },
   ];
-  for (const copy of copies) expect(await join(copy)).toContain("a copy of the data directory of web1");
+  for (const copy of copies) expect(await join(copy)).toContain("a copy of the data folder of web1");
   expect(await join()).toBeUndefined();
   expect(await join({ place: { folder: "1", boot: "2" } })).toBeUndefined();
   await loseAgent();

@@ -96,8 +96,9 @@ export function joinConflict(
     return `the machine ${name} belongs to the token ${owner}: ${remedy}`;
   }
   if (agent !== claim.agent || !(isHeld || claim.isCopy) || isSameAgent(claim, machine)) return undefined;
+  // The state stores this text in the outcome of a command, so members of all releases must use the same words.
   return (
-    `this node has a copy of the data directory of ${name}, which runs at ${address}. Run dister leave --force, ` +
+    `this node has a copy of the data folder of ${name}, which runs at ${address}. Run dister leave --force, ` +
     "and join under another name; without dister join, run dister node reset, and set another Name. If it is meant to replace the other one, stop that node and restart this one"
   );
 }

@@ -45,6 +45,7 @@ export const ERRORS = Object.freeze({
     "invalid token: got {got}, expected a valid token in the header Authorization: Bearer",
   ),
   DISTER_ERR_DENIED: rejected(403, "permission denied: {caller} lacks {need}"),
+  // A quota is exceeded. The state stores this code and this text, so they keep the word of 0.3.0.
   DISTER_ERR_SHARE: rejected(
     429,
     "share of '{owner}' exceeded: got {used} + {amount} {what}, expected at most {limit}",

@@ -10,13 +10,13 @@ async function started() {
   return { api, io, bodies: () => api.requests.map(({ body }) => body) };
 }
 
-test("owner end shows what an owner holds, and deletes it only without --dry-run", async () => {
+test("owner rm shows what an owner holds, and deletes it only without --dry-run", async () => {
   const { api, io, bodies } = await started();
   const none = { count: 0, first: [] };
   api.on("DELETE /owner", { keys: { count: 3, first: ["a", "b"] }, instances: none, locks: none, leases: 1 });
-  expect(await run(["owner", "end", "shop", "--dry-run"], io)).toBe(0);
+  expect(await run(["owner", "rm", "shop", "--dry-run"], io)).toBe(0);
   expect(io.out).toBe("shop holds:\n  3 keys: a, b, …\n  0 instances\n  0 locks\n  1 lease\n");
-  expect(await run(["owner", "end", "shop"], io)).toBe(0);
+  expect(await run(["owner", "rm", "shop"], io)).toBe(0);
   expect(bodies()).toEqual([{ name: "shop", dryRun: true }, { name: "shop" }]);
 });
 

@@ -147,11 +147,11 @@ test("Consul's list of all keys is empty for a token that can read only reserved
   expect((await reader.send("GET /v1/kv/@deploy/?keys")).text).toContain(HEAD);
 });
 
-test("a follower of all keys is no follower of a reserved key", async () => {
+test("a subscriber of all keys is no subscriber of a reserved key", async () => {
   const states = admin.watchState({ prefix: "" });
   await states.next();
-  await expect.poll(async () => (await admin.followers({ key: "a/b" })).followers).not.toEqual([]);
-  expect((await admin.followers({ key: "@deploy/other/now/head" })).followers).toEqual([]);
+  await expect.poll(async () => (await admin.subscribers({ key: "a/b" })).followers).not.toEqual([]);
+  expect((await admin.subscribers({ key: "@deploy/other/now/head" })).followers).toEqual([]);
   await states.return();
 });
 
@@ -166,7 +166,7 @@ test("the end of an owner spares its permanent reserved keys, and ends its lease
   const { client } = await pair.caller("former", ["deploy blog", "kv:write own"]);
   await client.kv.set({ "@deploy/blog/versions/1": "1", own: "1" });
   await client.kv.set("@deploy/blog/now/trial", "1", { ttlMs: 600_000 });
-  expect((await admin.owners.end({ name: "former" })).keys).toEqual({ count: 1, first: ["own"] });
+  expect((await admin.owners.remove({ name: "former" })).keys).toEqual({ count: 1, first: ["own"] });
   expect(await keysBelow("@deploy/blog/")).toEqual(["@deploy/blog/versions/1"]);
   expect(await admin.kv.get("own")).toBeUndefined();
 });

@@ -1,9 +1,9 @@
-import { type AuditView, type FollowerList, joinMeta, joinTags, type OperationReply } from "@dister/types/internal";
+import { type AuditView, joinMeta, joinTags, type OperationReply, type SubscriberList } from "@dister/types/internal";
 import { platform } from "#platform";
 import { accessClients, type OwnersClient, type RolesClient, type TokensClient } from "./admin/access.ts";
-import { type Followed, listFollowers } from "./admin/followers.ts";
 import { type NodesClient, nodesClient } from "./admin/nodes.ts";
 import { downloadSnapshot, type SnapshotDownload, type SnapshotOptions } from "./admin/snapshot.ts";
+import { type Followed, listSubscribers } from "./admin/subscribers.ts";
 import {
   type CallOptions,
   type ConnectionState,
@@ -120,7 +120,7 @@ export interface Client extends Namespace, AsyncDisposable {
     options?: Pick<WatchOptions, "signal">,
   ): AsyncGenerator<WatchedState<WatchChange<Target>>, void>;
   /** Returns the subscribers of a key or a service, collected from all members. */
-  followers(followed: Followed, options?: CallOptions): Promise<FollowerList>;
+  subscribers(followed: Followed, options?: CallOptions): Promise<SubscriberList>;
   /**
    * Works like the global `fetch`, except that the host of a URL is the name of a service: `fetch("http://orders/items/7")`. It
    * chooses an instance in this process, and retries at another instance when that is safe. The function is bound, so you can
@@ -246,7 +246,7 @@ function clientMethods(core: Core): Omit<ApiClient, "state" | "close" | typeof S
     onStateChange: (listener) => caller.stateListeners.add(listener),
     watch: (watched, options) => watch(core, watched, options),
     watchState: (watched, options) => watchState(core, watched, options),
-    followers: (followed, options) => listFollowers(caller, followed, options),
+    subscribers: (followed, options) => listSubscribers(caller, followed, options),
     ownAddress: (options = {}) => ownHost(core, undefined, options).finally(core.tasks.hold()),
     lease: (options) => createLease(core.leases, options),
     leases: (options) => caller.call("lease.list", {}, options),

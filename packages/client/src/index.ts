@@ -10,8 +10,6 @@ export type {
   ErrorCode,
   ErrorDetails,
   ErrorEffect,
-  FollowerList,
-  FollowerView,
   InstanceMode,
   InstanceState,
   LeaseId,
@@ -23,13 +21,15 @@ export type {
   ReplyMetadata,
   Right,
   Rule,
+  SubscriberList,
+  SubscriberView,
   TokenView,
 } from "@dister/types/internal";
 export { DisterError, ERRORS, isDisterError } from "@dister/types/internal";
 export type { NewToken, OwnerHoldings, OwnersClient, RolesClient, TokenRequest, TokensClient } from "./admin/access.ts";
-export type { Followed } from "./admin/followers.ts";
 export type { Invitation, InviteOptions, MachineView, NodesClient } from "./admin/nodes.ts";
 export type { SnapshotDownload, SnapshotOptions } from "./admin/snapshot.ts";
+export type { Followed } from "./admin/subscribers.ts";
 export {
   type BalanceOptions,
   type Client,

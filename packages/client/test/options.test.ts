@@ -58,7 +58,7 @@ const ARGUMENTS: Record<string, readonly unknown[] | null> = {
   "tokens.self": [],
   "tokens.revoke": [[]],
   "owners.list": [],
-  "owners.end": [{ name: "t" }],
+  "owners.remove": [{ name: "t" }],
   "roles.list": [],
   "roles.set": [{ name: "r", rules: [] }],
   "roles.remove": [[]],
@@ -67,7 +67,7 @@ const ARGUMENTS: Record<string, readonly unknown[] | null> = {
   lease: [],
   leases: [],
   audit: [],
-  followers: [{ key: "k" }],
+  subscribers: [{ key: "k" }],
   // Its options are those of the platform.
   fetch: null,
   createFetch: [],

@@ -1,5 +1,5 @@
 import { until } from "@dister/testing/internal";
-import type { FollowerList, Propagation } from "@dister/types/internal";
+import type { Propagation, SubscriberList } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { request } from "./memory-cluster.ts";
 import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
@@ -27,7 +27,7 @@ const statusesOf = async (paths: string[], token?: TestToken): Promise<number[]>
 const watchCount = (): number => client.node.operations.view.client.cache.watches;
 
 async function acknowledges(service: string, token: string): Promise<boolean> {
-  const { followers } = (await asRoot<FollowerList>("GET", `/follower?service=${service}`)).body.data;
+  const { followers } = (await asRoot<SubscriberList>("GET", `/follower?service=${service}`)).body.data;
   return followers.some((one) => one.name === "client9" && one.token === token && one.acknowledges);
 }
 
@@ -88,7 +88,7 @@ describe("a client node with the watches of three tokens", () => {
     expect(await statusesOf(["/service?prefix=blue"], blue)).toEqual([200]);
   });
 
-  it("is a follower for which a drain waits, with the watch of the service and with that of all", async () => {
+  it("is a subscriber for which a drain waits, with the watch of the service and with that of all", async () => {
     await until(async () => (await acknowledges("red", "red")) && (await acknowledges("red", "all")));
     const setMode = (mode: string) =>
       asRoot<{ propagation: Propagation }>("POST", "/service/mode?wait=60000&minWait=0", [
@@ -96,7 +96,7 @@ describe("a client node with the watches of three tokens", () => {
       ]);
     const { pending, acknowledged } = (await setMode("draining")).body.data.propagation;
     expect(pending).toEqual([]);
-    // A follower that has just moved counts at two members.
+    // A subscriber that has just moved counts at two members.
     expect(acknowledged).toBeGreaterThanOrEqual(5);
     await setMode("active");
   });

@@ -203,7 +203,7 @@ describe("an owner at its quota", () => {
     for (let round = 0; round < 8; round++) {
       const pairs = Array.from({ length: count }, (_, at) => [`k${round >> 1}/${at}`, value] as const);
       expect((await run(store, "shop", { type: "kvSet", pairs })).error).toBeUndefined();
-      expect(store.usage("shop").used[resource]).toBeLessThanOrEqual(RESOURCES[resource].share);
+      expect(store.usage("shop").used[resource]).toBeLessThanOrEqual(RESOURCES[resource].quota);
     }
     expect(store.kvVersions("config")).toHaveLength(1);
   });

@@ -293,10 +293,10 @@ export type {
 export { sleep } from "./system/sleep.ts";
 export { untilTick } from "./system/until-tick.ts";
 export {
-  FOLLOWER_NAME,
-  type FollowerList,
-  type FollowerView,
   type RecordEvent,
+  SUBSCRIBER_NAME,
+  type SubscriberList,
+  type SubscriberView,
   serviceTarget,
   type WatchBatch,
   type WatchChanges,

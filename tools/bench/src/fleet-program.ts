@@ -87,7 +87,7 @@ export class FleetProgram {
 
   #renewAfter(intervals: number): void {
     if (!this.#isRenewing || this.#isClosed) return;
-    // The followers of its instances report a lost lease.
+    // The subscribers of its instances report a lost lease.
     const renew = (): Promise<unknown> =>
       this.#call("lease.renew", [this.#lease]).then(
         () => this.#renewAfter(1),

@@ -24,8 +24,8 @@ const STARTS_AT_ONCE = 50;
 const SAMPLE_PAUSE_MS = 20;
 const DELIVERY_MS_MAX = 120_000;
 
-const followerCounts = new Map<string, number>();
-/** Instances that were ended on purpose, until all their followers have the event. */
+const subscriberCounts = new Map<string, number>();
+/** Instances that were ended on purpose, until all their subscribers have the event. */
 const ending = new Map<string, { missing: number; readonly resolve: (atMs: number) => void }>();
 const lost = new Set<string>();
 let compactedCount = 0;
@@ -41,10 +41,10 @@ function onEvent(event: WatchEvent): void {
   }
 }
 
-/** Resolves with the time at which the last follower has received the end of an instance. */
+/** Resolves with the time at which the last subscriber has received the end of an instance. */
 function delivered({ name, id }: InstanceName): Promise<number> {
   return new Promise((resolve, reject) => {
-    ending.set(id, { missing: followerCounts.get(name)!, resolve });
+    ending.set(id, { missing: subscriberCounts.get(name)!, resolve });
     setTimeout(() => reject(new Error(`followers have missed the end of ${id}`)), ttlMs + DELIVERY_MS_MAX).unref();
   });
 }
@@ -52,7 +52,7 @@ function delivered({ name, id }: InstanceName): Promise<number> {
 function newProgram(number: number): FleetProgram {
   const positions = Array.from({ length: PER_PROGRAM }, (_, at) => number * PER_PROGRAM + at);
   const followed = positions.map((position) => `s${(position + (services >> 1)) % services}`);
-  for (const name of followed) followerCounts.set(name, (followerCounts.get(name) ?? 0) + 1);
+  for (const name of followed) subscriberCounts.set(name, (subscriberCounts.get(name) ?? 0) + 1);
   const instances = positions.map((position) => ({ name: `s${position % services}`, id: `i${position}` }));
   // The programs of a node move to both others.
   const step = 1 + (Math.floor(number / 3) % 2);
@@ -92,7 +92,7 @@ async function measureRest(): Promise<void> {
   }
 }
 
-/** Removes an instance of a program, and returns the time at which its last follower has that. */
+/** Removes an instance of a program, and returns the time at which its last subscriber has that. */
 async function removeOne(program: FleetProgram): Promise<number> {
   const instance = program.instances[0]!;
   const [atMs] = await Promise.all([delivered(instance), program.remove(instance)]);

@@ -126,20 +126,20 @@ async function restoreOnEveryServer(machines: Machines): Promise<void> {
     all.map((at) =>
       machines.until(
         at,
-        "a twin",
+        "a split brain",
         (status) =>
           isHeld(status) || (status.raft !== null && status.nodeProblems.some(({ type }) => type === "otherCluster")),
       ),
     ),
   );
   const serving = all.filter((at) => !isHeld(reports[at]!));
-  assert.ok(serving.length <= 1, `${serving.length} twins serve`);
+  assert.ok(serving.length <= 1, `${serving.length} restored nodes serve`);
   const [kept = 0] = serving;
   const others = all.filter((at) => at !== kept);
   for (const at of others) {
     assert.match(await machines.run(at, "status", 6), /does not serve yet.*dister node reset/);
     await machines.run(at, "kv set color red", 1);
-    await machines.run(at, "snapshot save twin.backup --consistency local", 1);
+    await machines.run(at, "snapshot save split.backup --consistency local", 1);
   }
   for (const at of others) await machines.stop(at);
   for (const at of others) await machines.reset(at);

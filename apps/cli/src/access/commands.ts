@@ -18,7 +18,7 @@ import { ownersTable } from "./usage-table.ts";
 
 const RULES =
   "kv:read, kv:write, service:read, service:write, agent, each optionally with a prefix; checks, observe, operate, admin; run SERVICE, deploy SERVICE";
-const QUOTA = `Override the default limits of the owner, such as bytes=200MiB,leases=20000. Resources: ${RESOURCE_NAMES.join(", ")}`;
+const QUOTA = `Override the default quota of the owner, such as bytes=200MiB,leases=20000. Resources: ${RESOURCE_NAMES.join(", ")}`;
 
 interface QuotaOption {
   readonly quota?: Partial<Amounts>;
@@ -86,7 +86,7 @@ export function addToken(program: Command, session: Session): void {
     );
   token
     .command("self")
-    .description("Show the rules and the resource limits of the current token")
+    .description("Show the rules and the quota of the current token")
     .addHelpText("after", examples("DISTER_TOKEN_FILE=shop.token dister token self"))
     .action(() =>
       session.read(async ({ client }) => {
@@ -128,7 +128,7 @@ export function addRole(program: Command, session: Session): void {
   const role = program.command("role").description("Manage roles, which are named lists of rules");
   role
     .command("set")
-    .description("Create a role, or replace its rules and its resource limits")
+    .description("Create a role, or replace its rules and its quota")
     .argument("<name>", "Name of the role; the role anonymous applies to local requests without a token")
     .argument("<rule...>", RULES)
     .option("--quota <amounts>", QUOTA, accumulating(readQuota))

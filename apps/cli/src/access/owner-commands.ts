@@ -7,8 +7,8 @@ import { confirm } from "../terminal/confirm.ts";
 import { printable } from "../terminal/table.ts";
 import { ownersTable } from "./usage-table.ts";
 
-/** `owner end` gets a long time limit, because the node scans all keys of the cluster, and deletes the owner's keys in batches. */
-const END_OPTIONS = { timeoutMs: 300_000 };
+/** `owner rm` gets a long time limit, because the node scans all keys of the cluster, and deletes the owner's keys in batches. */
+const REMOVE_OPTIONS = { timeoutMs: 300_000 };
 
 export function addOwner(program: Command, session: Session): void {
   const owner = program
@@ -16,7 +16,7 @@ export function addOwner(program: Command, session: Session): void {
     .description("Show or delete what an owner holds; an owner is the name of a token");
   owner
     .command("ls")
-    .description("List the resources that each owner uses, and its limits")
+    .description("List the resources that each owner uses, and its quota")
     .addHelpText("after", examples("dister owner ls"))
     .action(() =>
       session.read(async ({ client }) => {
@@ -25,21 +25,21 @@ export function addOwner(program: Command, session: Session): void {
       }),
     );
   owner
-    .command("end")
+    .command("rm")
     .description("Delete the keys, instances, leases, and locks of an owner")
     .argument("<name>", "Name of the owner; revoke its tokens first")
     .option("--dry-run", "Only show what the owner holds")
     .option("-y, --yes", "Do not ask for confirmation")
-    .addHelpText("after", examples("dister owner end shop --dry-run"))
+    .addHelpText("after", examples("dister owner rm shop --dry-run"))
     .action((name: string, { dryRun, yes }: { dryRun?: boolean; yes?: boolean }) =>
       session.write(async ({ client }) => {
         if (dryRun || (!yes && session.io.stdin.isTTY)) {
-          const data = await client.owners.end({ name, dryRun: true }, END_OPTIONS);
+          const data = await client.owners.remove({ name, dryRun: true }, REMOVE_OPTIONS);
           const text = holdingsText(`${name} holds`, data);
           if (dryRun) return { data, text };
           await confirm(`${text}\nDelete all of it, with the earlier versions of its keys?`, session.io);
         }
-        const data = await client.owners.end({ name }, END_OPTIONS);
+        const data = await client.owners.remove({ name }, REMOVE_OPTIONS);
         const isEmpty = data.keys.count + data.instances.count + data.locks.count + data.leases === 0;
         // Add a note if nothing was deleted. That is no error, because the command may be a repetition, but the name may also be
         // mistyped.

@@ -9,7 +9,6 @@ import type { Io } from "../terminal/io.ts";
 import { type DeletePrefixOptions, deletePrefix } from "./delete-prefix.ts";
 import { type EditOptions, editKey } from "./edit.ts";
 import { exportToDirectory, exportToFile, printExport } from "./export.ts";
-import { listFollowers } from "./followers.ts";
 import { SHOW_VALUES, type ShowFlag } from "./hidden.ts";
 import { rollBack, showDifference, showHistory } from "./history.ts";
 import type { ImportOptions } from "./import.ts";
@@ -24,6 +23,7 @@ import {
   writeRawValue,
 } from "./kv.ts";
 import { PURGE, purgeAfter, purgeKeys } from "./purge.ts";
+import { listSubscribers } from "./subscribers.ts";
 import { readValue } from "./value.ts";
 
 /** Adds `kv` and `txn`. */
@@ -46,10 +46,10 @@ function addGet(kv: Command, session: Session): void {
     .addArgument(filled("<key>"))
     .option("--meta", "Print the value with its version, indexes, and lease as JSON")
     .addOption(new Option("--raw", "Print exactly the bytes of the value").conflicts("meta"))
-    .addOption(new Option("--followers", "List the subscribers that watch the key").conflicts(["meta", "raw"]))
+    .addOption(new Option("--subscribers", "List the subscribers that watch the key").conflicts(["meta", "raw"]))
     .addHelpText("after", examples("dister kv get color", "dister kv get --raw logo > logo.png"))
-    .action((key: string, { meta, raw, followers }: { meta?: boolean; raw?: boolean; followers?: boolean }) => {
-      if (followers === true) return session.read(({ client }) => listFollowers(client, { key }));
+    .action((key: string, { meta, raw, subscribers }: { meta?: boolean; raw?: boolean; subscribers?: boolean }) => {
+      if (subscribers === true) return session.read(({ client }) => listSubscribers(client, { key }));
       if (raw !== true) return session.read(({ client }) => (meta === true ? getRecord : getValue)(client, key));
       assertNoJson(session, "--raw");
       return session.run(({ client }) => writeRawValue(client, key, session.io));

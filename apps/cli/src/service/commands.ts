@@ -11,7 +11,7 @@ import {
   writtenAddress,
 } from "@dister/types/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { listFollowers } from "../kv/followers.ts";
+import { listSubscribers } from "../kv/subscribers.ts";
 import {
   accumulating,
   durationOption,
@@ -65,10 +65,10 @@ function addReadCommands(service: Command, session: Session): void {
     .description("Print the definition of a service and the state of its instances as JSON")
     .addArgument(filled("<name>"))
     .option("--table", "Print a table instead of JSON")
-    .addOption(new Option("--followers", "List the programs that watch or call the service").conflicts("table"))
+    .addOption(new Option("--subscribers", "List the programs that watch or call the service").conflicts("table"))
     .addHelpText("after", examples("dister service get web --table"))
-    .action((name: string, { table, followers }: { table?: boolean; followers?: boolean }) => {
-      if (followers === true) return session.read(({ client }) => listFollowers(client, { service: name }));
+    .action((name: string, { table, subscribers }: { table?: boolean; subscribers?: boolean }) => {
+      if (subscribers === true) return session.read(({ client }) => listSubscribers(client, { service: name }));
       return session.read(({ client }) => (table === true ? instanceTable : getService)(client, name));
     });
   service

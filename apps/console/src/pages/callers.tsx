@@ -8,7 +8,7 @@ import { Table } from "../parts/table.tsx";
 
 /** Lists the programs that call or watch a service. */
 export function Callers({ name }: { name: string }) {
-  const list = useRead(() => client.followers({ service: name }), [name], RARE_REFRESH_MS);
+  const list = useRead(() => client.subscribers({ service: name }), [name], RARE_REFRESH_MS);
   return (
     <Card title="Callers" note={list.data?.omitted ? `without ${countText(list.data.omitted, "other")}` : ""}>
       <Loaded from={list}>

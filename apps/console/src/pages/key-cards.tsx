@@ -1,4 +1,4 @@
-import type { FollowerView, KeyHistory, KvRecord } from "@dister/client";
+import type { KeyHistory, KvRecord, SubscriberView } from "@dister/client";
 import { bytesText, countText } from "@dister/model";
 import { useMemo, useState } from "preact/hooks";
 import { deleteKey, rollBack } from "../actions/keys.ts";
@@ -32,7 +32,7 @@ export function KeyCards({ name }: { name: string }) {
               <p class="empty">This key does not exist.</p>
             </Card>
           )}
-          <Followers name={name} />
+          <Subscribers name={name} />
           <Card title="History">
             {(current ? [current, ...versions] : versions).map((version, at) => (
               <Version
@@ -84,13 +84,13 @@ function Value({ record }: { record: KvRecord }) {
 }
 
 /** Lists the subscribers of a key: the programs with a named watch on the key, or on a prefix that includes it. */
-function Followers({ name }: { name: string }) {
-  const list = useRead(() => client.followers({ key: name }), [name], RARE_REFRESH_MS);
+function Subscribers({ name }: { name: string }) {
+  const list = useRead(() => client.subscribers({ key: name }), [name], RARE_REFRESH_MS);
   const { followers = [], omitted = 0, unreachable = [] } = list.data ?? {};
   const rows = followers.filter((one) => one.name !== CLIENT_NAME);
   const isEmpty = list.data && rows.length === 0;
   return (
-    <Card title="Followers" note={omitted > 0 ? `without ${countText(omitted, "other")}` : isEmpty && "none"}>
+    <Card title="Subscribers" note={omitted > 0 ? `without ${countText(omitted, "other")}` : isEmpty && "none"}>
       <Notice
         level="warning"
         text={
@@ -102,14 +102,14 @@ function Followers({ name }: { name: string }) {
         <Loaded from={list}>
           {() => (
             <Table
-              label="Followers"
+              label="Subscribers"
               rows={rows}
               empty=""
               columns={[
                 ["Program", ({ name }) => <strong>{visible(name)}</strong>],
                 ["Address", ({ address }) => address, "optional"],
                 ["Token", ({ token }) => visible(token ?? "")],
-                ["State", FollowerState, "narrow"],
+                ["State", SubscriberState, "narrow"],
               ]}
             />
           )}
@@ -119,7 +119,7 @@ function Followers({ name }: { name: string }) {
   );
 }
 
-function FollowerState({ connected, behind }: FollowerView) {
+function SubscriberState({ connected, behind }: SubscriberView) {
   if (!connected) return <Badge state="warning" text="disconnected" />;
   return behind > 0 ? <Badge state="warning" text="behind" /> : <Badge state="passing" text="current" />;
 }

@@ -43,7 +43,7 @@ export function UsagePage({ status }: Cluster) {
   );
   return (
     <Page title="Usage" note="A program that reaches its limit is refused; other programs are not affected.">
-      <Card title="Quotas of the state" note={owners.data?.length}>
+      <Card title="Quotas" note={owners.data?.length}>
         <Loaded from={owners}>{(rows) => <UseTable subject="Owner" uses={rows.flatMap(usesOf)} />}</Loaded>
       </Card>
       <Card title="Callers of this node">

@@ -109,7 +109,7 @@ export function resetDoneLines({ directory, aside }: ResetDone): string[] {
 
 function clusterText(clusterId: string, accepted: string | undefined): string {
   if (clusterId !== "") return `member of cluster ${clusterId}`;
-  if (accepted !== undefined) return `bootstrap cluster ${accepted}`;
+  if (accepted !== undefined) return `bootstrapping cluster ${accepted}`;
   return "no cluster yet";
 }
 

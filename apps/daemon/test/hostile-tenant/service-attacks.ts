@@ -105,14 +105,14 @@ export const SERVICE_ATTACKS = {
       ),
     ),
   },
-  followersListedMax: {
-    "more followers than a list has, which never acknowledge": on(instances(1), async ({ reader, writer }) => {
+  subscribersListedMax: {
+    "more subscribers than a list has, which never acknowledge": on(instances(1), async ({ reader, writer }) => {
       const follow = (at: number) =>
         get(`/follower/acknowledge?service=shop&name=a&logid=0&wait=600000&follower=${at}`);
-      void times(LIMITS.followersListedMax + 1, (at) => reader.send(follow(at), "WebSocket"));
+      void times(LIMITS.subscribersListedMax + 1, (at) => reader.send(follow(at), "WebSocket"));
       await until(
         async () => (await reader.must<{ omitted: number }>(get("/follower?service=shop"))).omitted === 1,
-        () => "the followers are not listed",
+        () => "the subscribers are not listed",
       );
       const drain = post("/service/mode?wait=100", [{ name: "shop", id: "i0", mode: "draining" }]);
       expect(await writer.must(drain)).toMatchObject({ propagation: { omitted: 1 } });

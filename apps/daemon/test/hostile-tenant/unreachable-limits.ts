@@ -34,7 +34,7 @@ export const UNREACHABLE_LIMITS = {
   // Sizes and times by which a node divides its own work.
   requestIdRetentionMs: testsIn("store/test/snapshot")("expired and retained requests are equal on a restored node"),
   requestIdRetentionMsMin: testsIn("store/test/quotas")("keeps the outcomes of its last minute"),
-  followerAbsenceMsMax: testsIn("server/src/features/watches/propagation")("a caller that has lost its connection"),
+  subscriberAbsenceMsMax: testsIn("server/src/features/watches/propagation")("a caller that has lost its connection"),
   cacheWatchesMax: cache("a token that reads many keys displaces only its own watches"),
   cacheIdleMs: cache("an idle watch is closed"),
   cacheStaleMsMax: cache("without a server, a watch answers until it is too old"),

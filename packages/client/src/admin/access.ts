@@ -69,7 +69,7 @@ export interface OwnersClient {
    * Removes everything that belongs to an owner, and returns a summary. It is not atomic, so repeat it after an error. Needs the
    * right `admin`.
    */
-  end(owner: { readonly name: string; readonly dryRun?: boolean }, options?: CallOptions): Promise<OwnerHoldings>;
+  remove(owner: { readonly name: string; readonly dryRun?: boolean }, options?: CallOptions): Promise<OwnerHoldings>;
 }
 
 export function accessClients(caller: Caller): { tokens: TokensClient; roles: RolesClient; owners: OwnersClient } {
@@ -88,7 +88,7 @@ export function accessClients(caller: Caller): { tokens: TokensClient; roles: Ro
     },
     owners: {
       list: (options) => caller.call("owner.list", {}, options),
-      end: (body, options) => caller.call("owner.end", { body }, options),
+      remove: (body, options) => caller.call("owner.end", { body }, options),
     },
     roles: {
       list: (options) => caller.call("role.list", {}, options),

@@ -1,5 +1,5 @@
 import { isLoopback } from "@dister/model";
-import { DEFAULT_PORTS, DisterError, FOLLOWER_NAME, LIMITS } from "@dister/types/internal";
+import { DEFAULT_PORTS, DisterError, LIMITS, SUBSCRIBER_NAME } from "@dister/types/internal";
 import type { Platform } from "./platform.ts";
 import { type TokenSource, tokenFromEnvironment } from "./token-source.ts";
 
@@ -138,7 +138,7 @@ function programName(name: string | undefined, platform: Platform): string {
   const { nameCharsMax } = LIMITS;
   const visible = (text: string): string => text.replace(/[^!-~]/g, "_");
   if (name === undefined) return visible(platform.programName()).slice(0, nameCharsMax);
-  if (FOLLOWER_NAME.test(checkedName(name)) && name.length <= nameCharsMax) return name;
+  if (SUBSCRIBER_NAME.test(checkedName(name)) && name.length <= nameCharsMax) return name;
   throw invalid("name", JSON.stringify(name.slice(0, 80)), `1 to ${nameCharsMax} visible ASCII characters`);
 }
 

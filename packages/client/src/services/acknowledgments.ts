@@ -25,7 +25,7 @@ const WAIT_MS = 50_000;
 const CATCH_UP_MS = 2_000;
 const TICK_MS = 1_000;
 /** If the timer has not run for this long, the process was stalled, and drains may have stopped waiting for it. */
-const STALL_MS = LIMITS.followerAbsenceMsMax / 2;
+const STALL_MS = LIMITS.subscriberAbsenceMsMax / 2;
 
 /**
  * Makes each drain of a service's instances wait until this process has stopped using the drained instance. It keeps one long

@@ -15,21 +15,21 @@ import { compareText } from "../collections/compare-text.ts";
  * tokens or roles set a limit, the highest applies.
  */
 export function quotasByOwner({ tokens, roles }: Access): Map<string, Partial<Amounts>> {
-  const shares = new Map<string, Partial<Record<Resource, number>>>();
+  const quotas = new Map<string, Partial<Record<Resource, number>>>();
   const raise = (owner: string, given: Partial<Amounts> | undefined): void => {
     if (given === undefined) return;
-    const share = shares.get(owner) ?? {};
+    const quota = quotas.get(owner) ?? {};
     for (const resource of RESOURCE_NAMES) {
-      if (given[resource] !== undefined) share[resource] = Math.max(share[resource] ?? 0, given[resource]);
+      if (given[resource] !== undefined) quota[resource] = Math.max(quota[resource] ?? 0, given[resource]);
     }
-    shares.set(owner, share);
+    quotas.set(owner, quota);
   };
   raise(ANONYMOUS, roles.get(ANONYMOUS)?.share);
   for (const token of tokens.values()) {
     raise(token.name, token.share);
     for (const role of token.roles) raise(token.name, roles.get(role)?.share);
   }
-  return shares;
+  return quotas;
 }
 
 /** Returns how much of its storage quota each owner uses, starting with the owner that is closest to a limit. */

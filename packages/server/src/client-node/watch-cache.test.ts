@@ -199,7 +199,7 @@ describe("local reads of a client node", () => {
     await bench.pass(1);
     await bench.deliver();
     expect(await read).toMatchObject({ value: { node: [{ mode: "draining" }] } });
-    expect(HEARTBEAT_SILENT_MS_MAX).toBeLessThan(LIMITS.followerAbsenceMsMax);
+    expect(HEARTBEAT_SILENT_MS_MAX).toBeLessThan(LIMITS.subscriberAbsenceMsMax);
   });
 });
 

@@ -34,10 +34,10 @@ import { memberServiceReads } from "../features/services/service-reads.ts";
 import { tokenHandlers } from "../features/tokens/handlers.ts";
 import { nodeTokenHandlers } from "../features/tokens/node-handlers.ts";
 import { leaveHandler, removeNodes } from "../features/tokens/node-removal.ts";
-import { Followers } from "../features/watches/followers.ts";
-import { followerHandlers, watchHandlers } from "../features/watches/handlers.ts";
+import { subscriberHandlers, watchHandlers } from "../features/watches/handlers.ts";
 import { MemberWatches } from "../features/watches/member-watches.ts";
 import { PropagationTracker } from "../features/watches/propagation.ts";
+import { Subscribers } from "../features/watches/subscribers.ts";
 import type { Gateway } from "../gateway/gateway.ts";
 import { Reads } from "../gateway/reads.ts";
 import type { Metrics } from "../metrics/metrics.ts";
@@ -87,12 +87,12 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
 
   const watches = new MemberWatches({ state, reads, self, member, clock, scheduler });
   const clients = new ClientNodes({ state, member, clock });
-  const followers = new Followers({ state, accounts, clock });
+  const subscribers = new Subscribers({ state, accounts, clock });
   const propagation = new PropagationTracker({
     self: self.id,
     member,
     peers,
-    followers,
+    subscribers,
     scheduler,
     clock,
     isRestarted: log.lastIndex() > 0,
@@ -105,8 +105,8 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const { group } = identity.current;
   const handlers: Handlers = {
     ...keyHandlers({ state, reads, watches }),
-    ...watchHandlers((call, signal) => watches.of(call, signal), followers),
-    ...followerHandlers({ followers, propagation, reads }),
+    ...watchHandlers((call, signal) => watches.of(call, signal), subscribers),
+    ...subscriberHandlers({ subscribers, propagation, reads }),
     ...leaseHandlers({ state, reads, claims, member, peers, clock }),
     ...serviceHandlers({ reads: memberServiceReads(state, reads), watches, propagation, network, rng, clock }),
     ...healthHandlers({ peers, reads, clock }),
@@ -164,7 +164,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const close = async (): Promise<void> => {
     clients.stop();
     watches.stop();
-    followers.stop();
+    subscribers.stop();
     await http.close();
     agents.stop();
   };

@@ -19,7 +19,7 @@ export const CLIENT_ATTEMPT_MS = 1_500;
 export const HEARTBEAT_MS = 1_000;
 /**
  * After this time without a heartbeat, a server no longer lists a client node, and the node no longer trusts its cache. It is
- * less than `LIMITS.followerAbsenceMsMax`, so the node stops trusting its cache before a drain stops waiting for the node.
+ * less than `LIMITS.subscriberAbsenceMsMax`, so the node stops trusting its cache before a drain stops waiting for the node.
  */
 export const HEARTBEAT_SILENT_MS_MAX = 3 * HEARTBEAT_MS;
 

@@ -2,7 +2,7 @@
 
 import type { CoreStatus } from "@dister/raft/internal";
 import type { Commitment } from "@dister/raft/internal/identity";
-import type { FollowerView } from "@dister/types/internal";
+import type { SubscriberView } from "@dister/types/internal";
 import { type NodeId, STATUS } from "@dister/types/internal";
 import * as z from "zod";
 
@@ -50,7 +50,7 @@ export const ObserverReportSchema = z.object({
 export type ObserverReport = Readonly<z.output<typeof ObserverReportSchema>>;
 
 /** A subscriber that a drain may have to wait for. */
-export interface PendingFollower {
+export interface PendingSubscriber {
   readonly name: string;
   /** Present if the subscriber has acknowledged the drain, but still has open requests to the instances listed in `busy`. */
   readonly requests?: { readonly service: string; readonly busy: string };
@@ -67,7 +67,7 @@ export interface PendingFollower {
  */
 export interface Acknowledgments {
   readonly acknowledged: number;
-  readonly pending: readonly PendingFollower[];
+  readonly pending: readonly PendingSubscriber[];
   /** The number of pending subscribers that were left out of `pending`. */
   readonly omitted: number;
   /**
@@ -82,7 +82,7 @@ export interface Acknowledgments {
   readonly overdue: readonly string[];
 }
 
-export interface MemberFollowers {
-  readonly followers: readonly (readonly [key: string, view: Omit<FollowerView, "node">])[];
+export interface MemberSubscribers {
+  readonly followers: readonly (readonly [key: string, view: Omit<SubscriberView, "node">])[];
   readonly omitted: number;
 }

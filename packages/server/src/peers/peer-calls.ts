@@ -36,7 +36,7 @@ import {
   type Acknowledgments,
   type InitialMemberState,
   type LeaderView,
-  type MemberFollowers,
+  type MemberSubscribers,
   type MembersView,
   ObserverReportSchema,
 } from "./member-messages.ts";
@@ -163,7 +163,7 @@ export const PEER_CALLS = Object.freeze({
   "followers.list": {
     from: "member",
     request: z.object({ type: z.enum(["key", "service"]), name: z.string() }),
-    reply: reply<MemberFollowers>(),
+    reply: reply<MemberSubscribers>(),
     timeoutMs: 1_000,
   },
 

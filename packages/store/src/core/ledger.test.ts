@@ -7,10 +7,10 @@ test.each([
   ["claims", LIMITS.lockClaimsMax],
 ] as const)("all owners together are refused more %s than the total", (resource, total) => {
   const ledger = new Ledger();
-  const { share } = RESOURCES[resource];
-  for (let owner = 0; owner < total / share; owner++) {
-    ledger.assertRoom(`owner${owner}`, resource, share);
-    ledger.add(`owner${owner}`, resource, share);
+  const { quota } = RESOURCES[resource];
+  for (let owner = 0; owner < total / quota; owner++) {
+    ledger.assertRoom(`owner${owner}`, resource, quota);
+    ledger.add(`owner${owner}`, resource, quota);
   }
   for (const owner of ["another", undefined]) {
     expect(() => ledger.assertRoom(owner, resource, 1)).toThrow(`of all owners is at its limit of ${total}`);

@@ -28,7 +28,7 @@ export interface LedgerState {
 export type Tally = Pick<Ledger, "add">;
 
 const NOTHING: Amounts = byResource(() => 0);
-const DEFAULT_QUOTA: Amounts = byResource((resource) => RESOURCES[resource].share);
+const DEFAULT_QUOTA: Amounts = byResource((resource) => RESOURCES[resource].quota);
 const TOTALS: Amounts = byResource((resource) => RESOURCES[resource].total);
 
 /**
@@ -49,13 +49,13 @@ export class Ledger {
     return this.#used.get(owner) ?? NOTHING;
   }
 
-  share(owner: Owner, resource: Resource): number {
+  quota(owner: Owner, resource: Resource): number {
     if (owner === undefined) return TOTALS[resource];
     return Math.min(this.#overrides.get(owner)?.[resource] ?? DEFAULT_QUOTA[resource], TOTALS[resource]);
   }
 
   usage(owner: Owner): OwnerUsage {
-    const share = byResource((resource) => this.share(owner, resource));
+    const share = byResource((resource) => this.quota(owner, resource));
     return { owner: owner ?? null, used: { ...this.used(owner) }, share };
   }
 
@@ -90,7 +90,7 @@ export class Ledger {
   assertRoom(owner: Owner, resource: Resource, amount: number, caller: Owner = owner): void {
     const { what, total } = RESOURCES[resource];
     const used = this.used(owner)[resource];
-    const limit = Math.floor(this.share(owner, resource) / (caller === owner ? 1 : 2));
+    const limit = Math.floor(this.quota(owner, resource) / (caller === owner ? 1 : 2));
     if (owner !== undefined && used + amount > limit) {
       const named = caller === owner ? what : `${what} (another caller can fill only half)`;
       throw new Rejection("DISTER_ERR_SHARE", { owner, resource, what: named, used, amount, limit });
@@ -104,7 +104,7 @@ export class Ledger {
    * @returns null if nothing needs to be evicted.
    */
   excessive(writer: Owner, resource: Resource): Owner | null {
-    if (this.used(writer)[resource] > this.share(writer, resource)) return writer;
+    if (this.used(writer)[resource] > this.quota(writer, resource)) return writer;
     return this.#total[resource] > TOTALS[resource] ? this.largest(resource) : null;
   }
 

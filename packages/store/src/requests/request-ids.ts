@@ -134,13 +134,13 @@ export class RequestIds implements Rows<Session> {
    * @throws Rejection `DISTER_ERR_SHARE`, `DISTER_ERR_BUSY`.
    */
   makeRoom(owner: Owner, canUseReserve: boolean): void {
-    const share = this.#ledger.share(owner, "requestBytes");
+    const quota = this.#ledger.quota(owner, "requestBytes");
     const isAbove = (bytes: number): boolean => this.#ledger.used(owner).requestBytes > bytes;
     const recentFrom = this.#second - LIMITS.requestIdRetentionMsMin / SECOND_MS;
-    while (isAbove(EVICTION_FACTOR * share) && this.#oldestSecond(owner) < recentFrom) this.removeOldest(owner);
+    while (isAbove(EVICTION_FACTOR * quota) && this.#oldestSecond(owner) < recentFrom) this.removeOldest(owner);
     // Never refuse the cluster's own commands, which have no owner: it must always be able to end leases.
     if (canUseReserve && owner === undefined) return;
-    if (isAbove((canUseReserve ? RESERVE_FACTOR : EVICTION_FACTOR) * Math.max(share, LIMITS.ownerRequestBytesMax))) {
+    if (isAbove((canUseReserve ? RESERVE_FACTOR : EVICTION_FACTOR) * Math.max(quota, LIMITS.ownerRequestBytesMax))) {
       this.#ledger.assertRoom(owner, "requestBytes", OUTCOME_BYTES);
     }
   }

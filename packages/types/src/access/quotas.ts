@@ -3,7 +3,7 @@ import { LIMITS } from "../base/limits.ts";
 /**
  * The resources that the state machine limits for each owner. An owner is the name of a token.
  *
- * `share` is the default limit for one owner, and `total` the limit for all owners together. Only the total applies to records
+ * `quota` is the default limit for one owner, and `total` the limit for all owners together. Only the total applies to records
  * without an owner. `atQuota` says what happens to a write beyond the quota: it is refused, or it evicts the owner's oldest
  * records.
  * @see docs/formats/command.md, "Quotas"
@@ -13,28 +13,28 @@ export const RESOURCES = Object.freeze({
   bytes: {
     what: "bytes of keys, services, leases, and locks",
     atQuota: "refuse",
-    share: LIMITS.ownerBytesMax,
+    quota: LIMITS.ownerBytesMax,
     total: Number.MAX_SAFE_INTEGER,
   },
-  leases: { what: "leases", atQuota: "refuse", share: LIMITS.ownerLeasesMax, total: LIMITS.leasesMax },
-  claims: { what: "claims for locks", atQuota: "refuse", share: LIMITS.ownerClaimsMax, total: LIMITS.lockClaimsMax },
+  leases: { what: "leases", atQuota: "refuse", quota: LIMITS.ownerLeasesMax, total: LIMITS.leasesMax },
+  claims: { what: "claims for locks", atQuota: "refuse", quota: LIMITS.ownerClaimsMax, total: LIMITS.lockClaimsMax },
   requestBytes: {
     what: "bytes of request ids and results",
     atQuota: "refuse",
-    share: LIMITS.ownerRequestBytesMax,
+    quota: LIMITS.ownerRequestBytesMax,
     total: LIMITS.requestBytesMax,
   },
-  versions: { what: "earlier versions", atQuota: "evict", share: LIMITS.ownerVersionsMax, total: LIMITS.versionsMax },
+  versions: { what: "earlier versions", atQuota: "evict", quota: LIMITS.ownerVersionsMax, total: LIMITS.versionsMax },
   versionBytes: {
     what: "bytes of earlier versions",
     atQuota: "evict",
-    share: LIMITS.ownerVersionsBytesMax,
+    quota: LIMITS.ownerVersionsBytesMax,
     total: LIMITS.versionsBytesMax,
   },
   probes: {
     what: "runs of checks per minute",
     atQuota: "refuse",
-    share: LIMITS.ownerProbesMax,
+    quota: LIMITS.ownerProbesMax,
     total: Number.MAX_SAFE_INTEGER,
   },
 });
@@ -51,6 +51,7 @@ export interface OwnerUsage {
   /** Null for the records without an owner. */
   readonly owner: string | null;
   readonly used: Amounts;
+  /** The quota of the owner. */
   readonly share: Amounts;
 }
 

@@ -9,14 +9,14 @@ import { LEASE_OPERATIONS } from "../leases/operations.ts";
 import { MACHINE_OPERATIONS } from "../machines/operations.ts";
 import type { Operation } from "../schema/operation.ts";
 import { SERVICE_OPERATIONS } from "../services/operations.ts";
-import { FOLLOWER_OPERATIONS } from "../watches/followers.ts";
 import { WATCH_OPERATIONS } from "../watches/operations.ts";
+import { SUBSCRIBER_OPERATIONS } from "../watches/subscribers.ts";
 
 /** The table of operations. Routes, validation, rights, OpenAPI, and the types of handlers and clients follow from it. */
 export const OPERATIONS = Object.freeze({
   ...KEY_OPERATIONS,
   ...WATCH_OPERATIONS,
-  ...FOLLOWER_OPERATIONS,
+  ...SUBSCRIBER_OPERATIONS,
   ...LEASE_OPERATIONS,
   ...SERVICE_OPERATIONS,
   ...ACCESS_OPERATIONS,

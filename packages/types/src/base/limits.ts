@@ -238,12 +238,12 @@ export const LIMITS = Object.freeze({
   /** Longest wait for the propagation of a mode change. */
   propagationWaitMsMax: 60_000,
   /** How long drains keep waiting for a subscriber that has no open call, or whose member has restarted. */
-  followerAbsenceMsMax: 5_000,
+  subscriberAbsenceMsMax: 5_000,
   /**
    * Number of one member's subscribers that are named in a list, or reported as pending by a drain. Further subscribers are only
    * counted.
    */
-  followersListedMax: 1_000,
+  subscribersListedMax: 1_000,
   instanceMetaMax: 100,
   /**
    * Number of instances that one `GET /balance` chooses. It is small because with policy `hash`, each choice scans all instances.

@@ -46,10 +46,10 @@ export interface WatchQuery {
 }
 
 /** The pattern for the name and the id of a subscriber: printable ASCII without spaces, so that it cannot forge lines of output. */
-export const FOLLOWER_NAME = /^[!-~]+$/;
+export const SUBSCRIBER_NAME = /^[!-~]+$/;
 
 /** A subscriber: the caller of a named watch. */
-export interface FollowerView {
+export interface SubscriberView {
   readonly name: string;
   /** The name of the subscriber's token; null in a cluster without tokens. */
   readonly token: string | null;
@@ -69,9 +69,10 @@ export interface FollowerView {
 }
 
 /** The subscribers of a key or a service, collected from all members. */
-export interface FollowerList {
-  readonly followers: readonly FollowerView[];
-  /** The number of subscribers left out because a member has more than `LIMITS.followersListedMax`. */
+export interface SubscriberList {
+  /** The subscribers. The field has its name from the HTTP API. */
+  readonly followers: readonly SubscriberView[];
+  /** The number of subscribers left out because a member has more than `LIMITS.subscribersListedMax`. */
   readonly omitted: number;
   /** The names of the members that did not answer, so that their subscribers are missing. */
   readonly unreachable: readonly string[];

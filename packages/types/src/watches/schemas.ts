@@ -2,11 +2,11 @@ import * as z from "zod";
 import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
 import { integerText, waitText } from "../schema/query.ts";
-import { FOLLOWER_NAME, serviceTarget, type WatchTarget } from "./events.ts";
+import { SUBSCRIBER_NAME, serviceTarget, type WatchTarget } from "./events.ts";
 
-const label = z.string().max(LIMITS.nameCharsMax).regex(FOLLOWER_NAME, { error: "printable ASCII without spaces" });
-export const followerName = label.describe("Lists the caller as a follower with this name.");
-export const followerId = label.describe("With `name`: an id that is unique among the followers of the token.");
+const label = z.string().max(LIMITS.nameCharsMax).regex(SUBSCRIBER_NAME, { error: "printable ASCII without spaces" });
+export const subscriberName = label.describe("Lists the caller as a subscriber with this name.");
+export const subscriberId = label.describe("With `name`: an id that is unique among the subscribers of the token.");
 
 /** Query of `GET /watch`. */
 export const WatchQuerySchema = z
@@ -36,8 +36,8 @@ export const WatchQuerySchema = z
       .optional()
       .describe("Returns the next changes as JSON instead of a stream, after at most this many milliseconds."),
     after: z.string().optional().describe("With `wait`, without `from`: continues the state after `next`."),
-    name: followerName.optional(),
-    follower: followerId.optional(),
+    name: subscriberName.optional(),
+    follower: subscriberId.optional(),
   })
   .transform(({ k, prefix, service, lock, locks, members, previous, records, recent, ...rest }, context) => {
     const targets: WatchTarget[] = [

@@ -117,7 +117,7 @@ export const RELEASES: readonly Release[] = [
       insertBefore(
         ISSUE_PAGE,
         '<div class="subject">',
-        `<p id="followers" data-load="/issues/<%= @issue.id %>/followers"></p><%= javascript_include_tag 'followers' %>`,
+        `<p id="followers" data-load="/issues/<%= @issue.id %>/subscribers"></p><%= javascript_include_tag 'followers' %>`,
       ),
     ],
   },

@@ -163,7 +163,7 @@ describe.runIf(hasBrowser)("the keys and locks of the console", () => {
     expect(await client.kv.get("currency")).toBe("EUR");
   });
 
-  test("show the followers of a key", async () => {
+  test("show the subscribers of a key", async () => {
     for (const value of ["A=1", "A=2"]) await client.kv.set("web/env", value);
     const events = client.watch({ prefix: "web/" });
     onTestFinished(async () => void (await events.return()));

@@ -103,7 +103,7 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   "kv get": [
     asks("dister kv get shop/env"),
     asks("dister kv get @deploy/cart/now/trial --meta"),
-    "dister kv get shop/env --followers",
+    "dister kv get shop/env --subscribers",
     "dister kv get @deploy/shop/rollouts/000000001",
   ],
   "kv put": [
@@ -172,7 +172,7 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   "token rm": [fails("dister token rm DB=$PLAIN", /token/)],
   "role set": ["dister role set readers kv:read"],
   "role rm": ["dister role set readers kv:read; dister role rm readers"],
-  "owner end": ["dister owner end root --dry-run"],
+  "owner rm": ["dister owner rm root --dry-run"],
   "node add": [fails("dister node add 127.0.0.1:1", /127/)],
   addnode: [fails("dister addnode 127.0.0.1:1", /127/)],
   "node drain": ["dister node drain node1 --wait 0; dister node resume node1 --wait 0"],

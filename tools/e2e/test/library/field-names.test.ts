@@ -44,7 +44,7 @@ test.each(Object.values(FIELDS))("an error names the field %s of a service", asy
 
 const LONG = "x".repeat(2_000);
 const WRONG_PARAMETERS: Record<string, (() => Promise<unknown>)[]> = {
-  key: [() => client.followers({ key: LONG })],
+  key: [() => client.subscribers({ key: LONG })],
   limit: [() => client.kv.history("a", { limit: 0 })],
   ttlMs: [
     () => client.kv.set("a", "", { ttlMs: 1 }),

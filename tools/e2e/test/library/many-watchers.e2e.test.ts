@@ -27,7 +27,7 @@ afterAll(() => cluster.close());
 type Events = AsyncGenerator<WatchEvent, void>;
 
 /** Ways to follow a prefix. Each reads from its connection only as fast as its consumer takes the events. */
-const FOLLOWERS: Record<string, (url: string, prefix: string) => Events> = {
+const SUBSCRIBERS: Record<string, (url: string, prefix: string) => Events> = {
   async *"server-sent events"(url, prefix) {
     const response = await fetch(`${url}/watch?prefix=${prefix}`);
     let text = "";
@@ -92,7 +92,7 @@ describe.each([
   ["a member", () => member.url, 1],
   ["a client node", () => clientNode.url, 2],
 ] as const)("at %s", (_node, url, nodeCount) => {
-  it.each(Object.entries(FOLLOWERS))(
+  it.each(Object.entries(SUBSCRIBERS))(
     "an event is encoded once on each node for all watchers by %s",
     async (_name, open) => {
       const prefix = `${++prefixCount}/`;
@@ -109,7 +109,7 @@ describe.each([
     },
   );
 
-  it.each(sampleOf(Object.entries(FOLLOWERS), 1, nodeCount))(
+  it.each(sampleOf(Object.entries(SUBSCRIBERS), 1, nodeCount))(
     "other keys do not overtake a slow watcher by %s",
     async (_name, open) => {
       const prefix = `${++prefixCount}/`;

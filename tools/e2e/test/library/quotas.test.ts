@@ -50,7 +50,7 @@ it("ending an owner shows first, then removes what its revoked token has left, a
   await admin.tokens.revoke([shop.id]);
   const ofShop = follower.state.usage("shop");
   const ofBank = follower.state.usage("bank");
-  const shown = await admin.owners.end({ name: "shop", dryRun: true });
+  const shown = await admin.owners.remove({ name: "shop", dryRun: true });
   expect(cluster.audit.at(-1)!.names).toEqual(["(dry run)", "shop"]);
   expect(shown).toMatchObject({
     keys: { count: 2_500 },
@@ -59,10 +59,10 @@ it("ending an owner shows first, then removes what its revoked token has left, a
     leases: 1,
   });
   expect([shown.keys.first.length, follower.state.usage("shop")]).toEqual([20, ofShop]);
-  expect(await admin.owners.end({ name: "shop" })).toEqual(shown);
+  expect(await admin.owners.remove({ name: "shop" })).toEqual(shown);
   expect([follower.state.owners().includes("shop"), follower.state.usage("bank")]).toEqual([false, ofBank]);
   expect(cluster.audit.at(-1)).toMatchObject({ call: "DELETE /owner", names: ["shop"], outcome: "ok" });
-  expect(await admin.owners.end({ name: "shop" })).toMatchObject({ keys: { count: 0 }, leases: 0 });
+  expect(await admin.owners.remove({ name: "shop" })).toMatchObject({ keys: { count: 0 }, leases: 0 });
 });
 
 it("callers without a token are an owner that can renew its leases", async () => {

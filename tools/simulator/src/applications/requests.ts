@@ -5,7 +5,7 @@ import type { World } from "./world.ts";
 
 export const SERVICE = "web";
 /** Less than the limit by the precision of the observation. */
-const ABSENCE_MS = LIMITS.followerAbsenceMsMax - 300;
+const ABSENCE_MS = LIMITS.subscriberAbsenceMsMax - 300;
 
 /** One call of `fetch`. */
 interface ServiceRequest {

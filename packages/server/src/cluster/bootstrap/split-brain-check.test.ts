@@ -7,7 +7,7 @@ import type { KnownPeer } from "../discovery/peer-directory.ts";
 import { SplitBrainCheck } from "./split-brain-check.ts";
 
 const OLD = "00000000000000C1";
-const TWIN = nodeInfo({ id: "00000000000000BB", name: "b", ip: "10.0.0.2", cluster: "00000000000000C3" });
+const OTHER = nodeInfo({ id: "00000000000000BB", name: "b", ip: "10.0.0.2", cluster: "00000000000000C3" });
 
 let clock: ManualClock;
 let fileSystem: MemoryFileSystem;
@@ -59,15 +59,15 @@ it("a restored node serves after a search that finds no other cluster, and does 
   expect(IdentityFile.read(fileSystem, "/dister.db").origin).toBeUndefined();
 });
 
-it("a restored node waits for the reset of its twin, also while the twin is silent", async () => {
-  others.nodes = [TWIN];
+it("a restored node waits for the reset of another restored node, also while that node is silent", async () => {
+  others.nodes = [OTHER];
   discovery.searching = null;
   await wait();
   others.nodes = [];
   await wait();
   expect(hasPassed).toBe(false);
   expect(search.waitingFor).toMatch(/another cluster of its group runs \(b at 10.0.0.2:4166\).*dister node reset/);
-  free = [{ info: { ...TWIN, id: "00000000000000DD", cluster: "" } } as KnownPeer];
+  free = [{ info: { ...OTHER, id: "00000000000000DD", cluster: "" } } as KnownPeer];
   await wait();
   expect(hasPassed).toBe(true);
 });
@@ -76,7 +76,7 @@ it.each([
   ["does not wait for a follower", RAFT_ROLE.follower, true],
   ["waits for the leader", RAFT_ROLE.leader, false],
 ])("a restored node %s of the old cluster", async (_how, raft, passes) => {
-  others.nodes = [{ ...TWIN, cluster: OLD, raft }];
+  others.nodes = [{ ...OTHER, cluster: OLD, raft }];
   discovery.searching = null;
   await wait();
   expect(hasPassed).toBe(passes);

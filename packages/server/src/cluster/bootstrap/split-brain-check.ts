@@ -17,16 +17,16 @@ interface SplitBrainCheckParts {
 }
 
 /**
- * Keeps a node that `restore` or `recover` has just made from serving beside a *twin*: another cluster of its group, usually
- * from the same command on another server. Each twin would accept writes that the other never sees.
+ * Prevents a split brain: a node that `restore` or `recover` has just made must not serve beside another cluster of its group,
+ * which usually comes from the same command on another server. Each cluster would accept writes that the other never sees.
  *
- * A node listens before it searches, so of two twins that can reach each other, at least one finds the other. A twin that falls
- * silent may only be restarting, so the node waits until the twin has been reset, or until an operator restarts this node.
+ * A node listens before it searches, so of two such nodes that can reach each other, at least one finds the other. A node that falls
+ * silent may only be restarting, so this node waits until the other one has been reset, or until an operator restarts this node.
  */
 export class SplitBrainCheck {
   readonly #parts: SplitBrainCheckParts;
-  /** The twins by their addresses. */
-  readonly #twins = new Map<string, NodeInfo>();
+  /** The nodes of other clusters by their addresses. */
+  readonly #otherNodes = new Map<string, NodeInfo>();
   #timer: Timer | null = null;
   #stopped = false;
 
@@ -38,10 +38,10 @@ export class SplitBrainCheck {
   get waitingFor(): string | null {
     const { identity, discovery } = this.#parts;
     if (identity.current.origin === undefined) return null;
-    if (this.#twins.size === 0) return discovery.searching ?? "starting";
-    const twins = [...this.#twins].map(([address, { name }]) => `${name} at ${address}`).join(", ");
+    if (this.#otherNodes.size === 0) return discovery.searching ?? "starting";
+    const names = [...this.#otherNodes].map(([address, { name }]) => `${name} at ${address}`).join(", ");
     return (
-      `this node was just restored or recovered, but another cluster of its group runs (${twins}). Only one server may be restored. ` +
+      `this node was just restored or recovered, but another cluster of its group runs (${names}). Only one server may be restored. ` +
       "Choose one; on each of the others, stop the node, run `dister node reset`, and start it again. " +
       "If you stop the others for good, restart this node"
     );
@@ -65,15 +65,15 @@ export class SplitBrainCheck {
 
   #isAlone(): boolean {
     const { identity, discovery, others, directory, logger } = this.#parts;
-    const hadTwins = this.#twins.size > 0;
+    const hadOtherNodes = this.#otherNodes.size > 0;
     for (const info of others.nodes) {
       // A leftover member of the old cluster does no harm as long as it does not lead.
       const isLeftover = info.cluster === identity.current.origin?.cluster && info.raft !== RAFT_ROLE.leader;
-      if (!isLeftover) this.#twins.set(addressKey(helloAddressOf(info)), info);
+      if (!isLeftover) this.#otherNodes.set(addressKey(helloAddressOf(info)), info);
     }
-    for (const { info } of directory.freeServers()) this.#twins.delete(addressKey(helloAddressOf(info)));
-    if (!hadTwins && this.#twins.size > 0)
+    for (const { info } of directory.freeServers()) this.#otherNodes.delete(addressKey(helloAddressOf(info)));
+    if (!hadOtherNodes && this.#otherNodes.size > 0)
       logger.error("this restored node does not serve", { reason: this.waitingFor });
-    return this.#twins.size === 0 && discovery.searching === null;
+    return this.#otherNodes.size === 0 && discovery.searching === null;
   }
 }

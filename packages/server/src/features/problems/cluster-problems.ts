@@ -96,7 +96,7 @@ function otherClusterProblem({ cluster, nodes }: OtherCluster): Finding {
     type: "otherCluster",
     title: `The group has a second cluster, ${cluster} (${shown.join(", ")})`,
     advice:
-      "Clusters never merge. Choose one, save the keys of the other with `dister kv export`, and run `dister node reset` on its nodes. " +
+      "This is a split brain, and clusters never merge. Choose one, save the keys of the other with `dister kv export`, and run `dister node reset` on its nodes. " +
       'See "Two clusters of one group" in docs/guides/members.md.',
   };
 }

@@ -4,22 +4,22 @@ import type { Call, Handlers } from "../../dispatch/call.ts";
 import { share } from "../../dispatch/json-chunks.ts";
 import { Shared } from "../../dispatch/shared.ts";
 import type { Reads } from "../../gateway/reads.ts";
-import type { FollowerCall, Followers } from "./followers.ts";
 import type { PropagationTracker } from "./propagation.ts";
+import type { SubscriberCall, Subscribers } from "./subscribers.ts";
 
 type Events = readonly WatchEvent[];
 
 /**
  * Returns the handlers of the watch operations.
  * @param watchesOf - returns the watches for a call; their waits end with the signal.
- * @param followers - the list of subscribers. Absent on a client node, because the servers list its subscribers.
+ * @param subscribers - the list of subscribers. Absent on a client node, because the servers list its subscribers.
  */
 export function watchHandlers(
   watchesOf: (call: Call, signal: AbortSignal) => Watches,
-  followers?: Followers,
+  subscribers?: Subscribers,
 ): Handlers<"watch"> {
-  const open = ({ target, name, follower }: WatchQuery, call: Call): FollowerCall | undefined =>
-    name === undefined ? undefined : followers?.open({ target, name, follower }, call);
+  const open = ({ target, name, follower }: WatchQuery, call: Call): SubscriberCall | undefined =>
+    name === undefined ? undefined : subscribers?.open({ target, name, follower }, call);
   const sharedLists = new WeakMap<Events, Shared<Events>>();
   /** Lets watches that get the same list of events share its encoded bytes. */
   const shared = (events: Events): Events | Shared<Events> => {
@@ -30,35 +30,35 @@ export function watchHandlers(
 
   return {
     "watch.changes": async ({ query }, call) => {
-      const follower = open(query, call);
+      const subscriber = open(query, call);
       try {
-        follower?.sent(query.from ?? 0);
+        subscriber?.sent(query.from ?? 0);
         const changes = await watchesOf(call, call.signal).changes(query, query.from ?? 0, call.waitMs);
         return changes.compacted ? changes : { ...changes, events: shared(changes.events) };
       } finally {
-        follower?.end();
+        subscriber?.end();
       }
     },
     "watch.state": ({ query }, call) => watchesOf(call, call.signal).state(query, query.after),
     async *"watch.follow"({ query }, call) {
       const room = call.request.account.queueRoom();
       const options = { from: call.request.resumeFrom ?? query.from, room, signal: call.signal };
-      const follower = open(query, call);
+      const subscriber = open(query, call);
       try {
-        follower?.sent(options.from ?? 0);
+        subscriber?.sent(options.from ?? 0);
         for await (const batch of follow((signal) => watchesOf(call, signal), query, options)) {
           yield batch.logid === undefined ? batch : { ...batch, events: shared(batch.events) };
-          follower?.sent(batch.logid ?? 0);
+          subscriber?.sent(batch.logid ?? 0);
         }
       } finally {
-        follower?.end();
+        subscriber?.end();
       }
     },
   };
 }
 
-export function followerHandlers(parts: {
-  readonly followers: Followers;
+export function subscriberHandlers(parts: {
+  readonly subscribers: Subscribers;
   readonly propagation: Pick<PropagationTracker, "list">;
   readonly reads: Pick<Reads, "ready">;
 }): Handlers<"follower"> {
@@ -67,7 +67,7 @@ export function followerHandlers(parts: {
     "follower.acknowledge": async ({ query: { service, name, follower, logid, busy, leave } }, call) => {
       await parts.reads.ready("local");
       const query = { target: serviceTarget(service), name, follower };
-      return { logid: await parts.followers.acknowledge(query, leave ? undefined : { logid, busy }, call) };
+      return { logid: await parts.subscribers.acknowledge(query, leave ? undefined : { logid, busy }, call) };
     },
   };
 }

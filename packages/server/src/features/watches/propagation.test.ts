@@ -12,13 +12,13 @@ import {
 import { describe, expect, it } from "vitest";
 import { peersOver } from "../../../test/peers-over.ts";
 import { Accounts } from "../../dispatch/accounts.ts";
-import { Followers } from "./followers.ts";
 import { type PropagationOptions, PropagationTracker } from "./propagation.ts";
+import { Subscribers } from "./subscribers.ts";
 
 const WEB = { type: "service", name: "web" } as const;
 const BEFORE = logIdOf(4, 7);
 const DRAINED = logIdOf(5, 7);
-const ABSENCE_MS = LIMITS.followerAbsenceMsMax;
+const ABSENCE_MS = LIMITS.subscriberAbsenceMsMax;
 const STEP_MS = 50;
 /** The longest pause between two rounds, and a step of the clock. */
 const LATE_MS = 300;
@@ -32,7 +32,7 @@ const member = (id: string) => ({
 });
 
 interface Node {
-  readonly followers: Followers;
+  readonly subscribers: Subscribers;
   readonly tracker: PropagationTracker;
   readonly accounts: Accounts;
 }
@@ -53,7 +53,7 @@ class Bench {
     const { clock } = this;
     const accounts = new Accounts(clock);
     const state = { service: () => ({ modifyIndex: 5 }), kv: () => ({ modifyIndex: 5 }), serviceLogId: () => DRAINED };
-    const followers = new Followers({ state, accounts, clock });
+    const subscribers = new Subscribers({ state, accounts, clock });
     const membership = () => membershipOf(this.members.map(member));
     const applied = async (): Promise<void> => {
       if (clock.nowMs() < this.appliedAtMs) throw new DisterError("DISTER_ERR_NO_LEADER");
@@ -65,14 +65,14 @@ class Bench {
     };
     const tracker = new PropagationTracker({
       self,
-      followers,
+      subscribers,
       isRestarted,
       clock,
       peers: peersOver(this.#rpc),
       scheduler: { isBusy: false, next: async () => undefined },
       member: { services: { raft, gateway: { applied } } },
     });
-    this.nodes.set(self, { followers, tracker, accounts });
+    this.nodes.set(self, { subscribers, tracker, accounts });
   }
 
   readonly #rpc: PeerRpc = {
@@ -93,13 +93,13 @@ class Bench {
   acknowledge(
     at: string,
     logid: number | undefined,
-    { busy = "", token = "team", follower = "1", service = "web" } = {},
+    { busy = "", token = "team", subscriber = "1", service = "web" } = {},
   ) {
     const { call, connection } = callOf(token);
     const replies: number[] = [];
     void this.nodes
       .get(at)!
-      .followers.acknowledge(
+      .subscribers.acknowledge(
         { target: serviceTarget(service), name: "shop", follower },
         logid ? { logid, busy } : undefined,
         call,
@@ -171,10 +171,10 @@ describe("a drain", () => {
       const bench = new Bench();
       const attacked = async () => {
         const startMs = bench.clock.nowMs();
-        bench.acknowledge("B", logid, { busy, token: "reader", follower: String(startMs) });
+        bench.acknowledge("B", logid, { busy, token: "reader", subscriber: String(startMs) });
         bench.nodes
           .get("B")!
-          .followers.open({ target: WEB, name: "shop", follower: String(startMs) }, callOf("reader").call);
+          .subscribers.open({ target: WEB, name: "shop", follower: String(startMs) }, callOf("reader").call);
         const ended = bench.drain({ waitMs: 15_000 });
         await bench.clock.pass(16_000, 250);
         return { seconds: Math.floor((ended[0]!.atMs - startMs) / 1_000), pending: ended[0]!.pending };
@@ -198,7 +198,7 @@ describe("a drain", () => {
     },
   );
 
-  it("waits for a follower of all services", async () => {
+  it("waits for a subscriber of all services", async () => {
     const bench = new Bench();
     const { replies } = bench.acknowledge("B", BEFORE, { service: "*" });
     const ended = bench.drain();
@@ -249,11 +249,11 @@ describe("a drain", () => {
 
   it("waits longer for a stalled caller whose watch is open, but not for ever", async () => {
     const bench = new Bench();
-    bench.nodes.get("B")!.followers.open({ target: WEB, name: "shop", follower: "1" }, callOf().call).sent(DRAINED);
+    bench.nodes.get("B")!.subscribers.open({ target: WEB, name: "shop", follower: "1" }, callOf().call).sent(DRAINED);
     bench.acknowledge("B", BEFORE);
     const first = bench.drain({ waitMs: 50_000 });
     await bench.pass(LATE_MS);
-    expect((await bench.nodes.get("A")!.tracker.list(WEB)).followers).toMatchObject([{ behind: 1 }]);
+    expect((await bench.nodes.get("A")!.tracker.list(WEB)).subscribers).toMatchObject([{ behind: 1 }]);
     await bench.clock.pass(61_000, 250);
     const second = bench.drain();
     await bench.pass(LATE_MS);
@@ -277,7 +277,7 @@ describe("a drain", () => {
 
   it("does not wait for a caller that has left, or for a watch that acknowledges nothing", async () => {
     const bench = new Bench();
-    bench.nodes.get("B")!.followers.open({ target: WEB, name: "console" }, callOf().call);
+    bench.nodes.get("B")!.subscribers.open({ target: WEB, name: "console" }, callOf().call);
     bench.acknowledge("B", BEFORE);
     bench.acknowledge("B", undefined);
     const ended = bench.drain();
@@ -296,10 +296,11 @@ describe("a drain", () => {
 
   it("only counts the pending callers beyond the limit of a list", async () => {
     const bench = new Bench();
-    for (let at = 0; at < LIMITS.followersListedMax + 2; at++) bench.acknowledge("B", BEFORE, { follower: `${at}` });
+    for (let at = 0; at < LIMITS.subscribersListedMax + 2; at++)
+      bench.acknowledge("B", BEFORE, { subscriber: `${at}` });
     const ended = bench.drain({ waitMs: 100 });
     await bench.pass(200);
-    expect([ended[0]!.pending.length, ended[0]!.omitted]).toEqual([LIMITS.followersListedMax, 2]);
+    expect([ended[0]!.pending.length, ended[0]!.omitted]).toEqual([LIMITS.subscribersListedMax, 2]);
   });
 
   it("limits its calls to members, and ends with its caller", async () => {
@@ -313,12 +314,12 @@ describe("a drain", () => {
   });
 });
 
-it("the list of followers has those of prefixes, each once, and names unreachable members", async () => {
+it("the list of subscribers has those of prefixes, each once, and names unreachable members", async () => {
   const bench = new Bench();
   const open = (at: string, prefix: string, name: string) =>
     bench.nodes
       .get(at)!
-      .followers.open({ target: { type: "prefix", name: prefix }, name, follower: name }, callOf().call);
+      .subscribers.open({ target: { type: "prefix", name: prefix }, name, follower: name }, callOf().call);
   open("A", "app/", "moved").end();
   open("B", "app/", "moved").sent(DRAINED);
   open("A", "", "behind").sent(logIdOf(2, 0));
@@ -326,7 +327,7 @@ it("the list of followers has those of prefixes, each once, and names unreachabl
   bench.nodes.delete("C");
   const common = { token: "team", address: "127.0.0.7", connected: true, acknowledges: false };
   expect(await bench.nodes.get("A")!.tracker.list({ type: "key", name: "app/color" })).toEqual({
-    followers: [
+    subscribers: [
       { ...common, name: "behind", node: "nodeA", behind: 3 },
       { ...common, name: "moved", node: "nodeB", behind: 0 },
     ],

@@ -2,8 +2,6 @@ import { compareText } from "@dister/model";
 import {
   type Clock,
   DisterError,
-  type FollowerList,
-  type FollowerView,
   type InstanceMode,
   isDisterError,
   LIMITS,
@@ -14,13 +12,15 @@ import {
   type NodeId,
   type Propagation,
   type Scheduler,
+  type SubscriberList,
+  type SubscriberView,
   sleep,
 } from "@dister/types/internal";
 import type { Gateway } from "../../gateway/gateway.ts";
-import type { Acknowledgments, MemberFollowers, PendingFollower } from "../../peers/member-messages.ts";
+import type { Acknowledgments, MemberSubscribers, PendingSubscriber } from "../../peers/member-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
 import type { Peers } from "../../peers/peers.ts";
-import type { Followers, ListedTarget } from "./followers.ts";
+import type { ListedTarget, Subscribers } from "./subscribers.ts";
 
 type RoundCall = PeerRequest<"followers.acknowledged">;
 
@@ -48,7 +48,7 @@ export interface PropagationParts {
       readonly gateway: Pick<Gateway, "applied">;
     };
   };
-  readonly followers: Pick<Followers, "request" | "list">;
+  readonly subscribers: Pick<Subscribers, "request" | "list">;
   /**
    * True if this process is a restart of the member. The member has then forgotten the subscribers that were connected to it,
    * because it keeps them only in memory.
@@ -83,7 +83,7 @@ export class PropagationTracker {
 
   constructor(parts: PropagationParts) {
     this.#parts = parts;
-    this.#completeAtMs = parts.clock.nowMs() + (parts.isRestarted ? LIMITS.followerAbsenceMsMax : 0);
+    this.#completeAtMs = parts.clock.nowMs() + (parts.isRestarted ? LIMITS.subscriberAbsenceMsMax : 0);
   }
 
   /**
@@ -122,7 +122,7 @@ export class PropagationTracker {
         return propagation;
       }
       absent = answers.flatMap(({ pending }) => pending.flatMap((one) => one.absent ?? []));
-      absent = absent.slice(0, LIMITS.followersListedMax);
+      absent = absent.slice(0, LIMITS.subscribersListedMax);
       await sleep(clock, Math.min(pauseMs, leftOf(waitMs)), signal);
     }
   }
@@ -132,19 +132,19 @@ export class PropagationTracker {
    * itself counts as one acknowledgment once it has applied the change, because all its later replies include the change.
    */
   async acknowledgedHere({ logId, services, absent, waitMs, waitedMs }: RoundCall): Promise<Acknowledgments> {
-    const { followers, member, scheduler, clock, self } = this.#parts;
+    const { subscribers, member, scheduler, clock, self } = this.#parts;
     await member.services.gateway.applied(logIdIndex(logId), waitMs);
     if (scheduler.isBusy) await scheduler.next(this);
-    const callers = followers.request(services, logId, new Set(absent), waitedMs);
+    const callers = subscribers.request(services, logId, new Set(absent), waitedMs);
     if (clock.nowMs() >= this.#completeAtMs) return { ...callers, acknowledged: callers.acknowledged + 1 };
     const name = member.services.raft.membership.members.find(({ id }) => id === self)?.name ?? self;
     return { ...callers, pending: [{ name }, ...callers.pending] };
   }
 
   /** Returns the subscribers of a key or service at all members, sorted by name. */
-  async list(target: ListedTarget): Promise<FollowerList> {
+  async list(target: ListedTarget): Promise<SubscriberList> {
     const { member, peers, self } = this.#parts;
-    const byKey = new Map<string, FollowerView>();
+    const byKey = new Map<string, SubscriberView>();
     const unreachable: string[] = [];
     let omitted = 0;
     const collect = async ({ id, name: node }: Member): Promise<void> => {
@@ -156,17 +156,17 @@ export class PropagationTracker {
       for (const [key, view] of answer?.followers ?? []) byKey.set(key, joined({ ...view, node }, byKey.get(key)));
     };
     await Promise.all(member.services.raft.membership.members.map(collect));
-    const followers = [...byKey.values()].sort(
+    const subscribers = [...byKey.values()].sort(
       (a, b) => compareText(a.name, b.name) || compareText(a.address, b.address),
     );
-    return { followers, omitted, unreachable: unreachable.sort() };
+    return { followers: subscribers, omitted, unreachable: unreachable.sort() };
   }
 
-  async listHere(target: ListedTarget): Promise<MemberFollowers> {
-    const { followers, scheduler } = this.#parts;
+  async listHere(target: ListedTarget): Promise<MemberSubscribers> {
+    const { subscribers, scheduler } = this.#parts;
     if (scheduler.isBusy) await scheduler.next(this);
-    const all = [...followers.list(target)];
-    const listed = all.slice(0, LIMITS.followersListedMax);
+    const all = [...subscribers.list(target)];
+    const listed = all.slice(0, LIMITS.subscribersListedMax);
     return { followers: listed, omitted: all.length - listed.length };
   }
 
@@ -214,7 +214,7 @@ function drainedInstances(changes: ModeChanges["changes"]): Drained {
  */
 function merge(answers: readonly Acknowledgments[], drained: Drained): Propagation {
   const moved = new Set(answers.flatMap((answer) => answer.moved));
-  const isPending = ({ requests }: PendingFollower): boolean =>
+  const isPending = ({ requests }: PendingSubscriber): boolean =>
     requests === undefined || requests.busy.split(",").some((id) => drained.get(requests.service)?.has(id));
   const listed = answers.flatMap((answer) => answer.pending).filter(({ absent = "" }) => !moved.has(absent));
   const pending = listed.filter(isPending).map(({ name }) => name);
@@ -228,7 +228,7 @@ function merge(answers: readonly Acknowledgments[], drained: Drained): Propagati
 }
 
 /** Merges two views of one subscriber, which can have calls at two members, or have just left one of them. */
-function joined(one: FollowerView, other = one): FollowerView {
+function joined(one: SubscriberView, other = one): SubscriberView {
   return {
     ...(one.connected ? one : other),
     acknowledges: one.acknowledges || other.acknowledges,

@@ -4,12 +4,12 @@ import { each } from "../base/permission.ts";
 import { operation } from "../schema/operation.ts";
 import { integerText, waitText } from "../schema/query.ts";
 import { count, listOf, logid } from "../schema/reply.ts";
-import type { FollowerList } from "./events.ts";
-import { followerId, followerName } from "./schemas.ts";
+import type { SubscriberList } from "./events.ts";
+import { subscriberId, subscriberName } from "./schemas.ts";
 
 const service = z.string().min(1).max(LIMITS.nameCharsMax).describe("Name of the service.");
 
-const FollowerListSchema: z.ZodType<FollowerList> = z.object({
+const SubscriberListSchema: z.ZodType<SubscriberList> = z.object({
   followers: listOf(
     z.object({
       name: z.string(),
@@ -21,17 +21,17 @@ const FollowerListSchema: z.ZodType<FollowerList> = z.object({
       behind: count.describe("Log entries from its position to the last change."),
     }),
   ),
-  omitted: count.describe("Number of further followers."),
-  unreachable: listOf(z.string()).describe("Members whose followers are missing."),
+  omitted: count.describe("Number of further subscribers."),
+  unreachable: listOf(z.string()).describe("Members whose subscribers are missing."),
 });
 
 /**
  * The API operations that list the subscribers of a key or a service, and with which subscribers acknowledge that they have
  * stopped using a drained instance.
  */
-export const FOLLOWER_OPERATIONS = {
+export const SUBSCRIBER_OPERATIONS = {
   "follower.list": operation({
-    summary: "Returns the followers of a key or a service",
+    summary: "Returns the subscribers of a key or a service",
     query: z
       .strictObject({
         k: z.string().min(1).max(LIMITS.keyBytesMax).optional().describe("A key."),
@@ -43,15 +43,15 @@ export const FOLLOWER_OPERATIONS = {
         context.addIssue("exactly one of k, service");
         return z.NEVER;
       }),
-    reply: FollowerListSchema,
+    reply: SubscriberListSchema,
     needs: ({ query }) => each(query.type === "key" ? "kv:read" : "service:read", [query.name]),
   }),
   "follower.acknowledge": operation({
     summary: "Reports the position of a caller of a service, and waits until a drain needs a later one",
     query: z.strictObject({
       service: service.describe("Name of the service; `*`: all services."),
-      name: followerName,
-      follower: followerId,
+      name: subscriberName,
+      follower: subscriberId,
       logid: integerText(0).describe("The caller chooses by the state at this log id."),
       busy: z
         .string()

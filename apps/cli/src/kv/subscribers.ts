@@ -1,4 +1,4 @@
-import type { Client, Followed, FollowerView } from "@dister/client";
+import type { Client, Followed, SubscriberView } from "@dister/client";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
 import { tableReply } from "../terminal/table-reply.ts";
@@ -13,8 +13,8 @@ const COLUMNS: readonly Column[] = [
 ];
 
 /** Lists the subscribers of a key or a service as a table. */
-export async function listFollowers(client: Client, followed: Followed): Promise<Reply> {
-  const list = await client.followers(followed);
+export async function listSubscribers(client: Client, followed: Followed): Promise<Reply> {
+  const list = await client.subscribers(followed);
   const { followers, omitted, unreachable } = list;
   return tableReply({
     data: list,
@@ -24,11 +24,11 @@ export async function listFollowers(client: Client, followed: Followed): Promise
       ...(omitted > 0 ? [`and ${omitted} more`] : []),
       ...unreachable.map((node) => `${node} is unreachable, so its subscribers are not listed`),
     ],
-    empty: "no followers",
+    empty: "no subscribers",
   });
 }
 
-function cellsOf({ name, token, address, node, connected, behind, acknowledges }: FollowerView): string[] {
+function cellsOf({ name, token, address, node, connected, behind, acknowledges }: SubscriberView): string[] {
   const place = connected ? node : `${node} (disconnected)`;
   return [name, token ?? "-", address, place, String(behind), acknowledges ? "yes" : "no"];
 }

@@ -1,5 +1,5 @@
 import { until } from "@dister/testing/internal";
-import { type FollowerList, LIMITS, type Propagation } from "@dister/types/internal";
+import { LIMITS, type Propagation, type SubscriberList } from "@dister/types/internal";
 import { afterAll, describe, expect, it } from "vitest";
 import { request } from "./memory-cluster.ts";
 import { bearer, securedCluster } from "./secured-cluster.ts";
@@ -9,7 +9,7 @@ const { cluster, nodes, client, asRoot, tokenWith } = await securedCluster();
 afterAll(() => cluster.close());
 const reader = await tokenWith(["service:read", "kv:read"]);
 
-const list = async (query: string) => (await asRoot<FollowerList>("GET", `/follower?${query}`)).body.data.followers;
+const list = async (query: string) => (await asRoot<SubscriberList>("GET", `/follower?${query}`)).body.data.followers;
 
 async function setMode(name: string, mode: string, wait: number) {
   const path = `/service/mode?wait=${wait}&minWait=0`;
@@ -103,12 +103,12 @@ it.each(["a b", "a\nb", "\u001b[2J", "\u202e", "x".repeat(129)])("the name %j is
   }
 });
 
-it("a drain waits for the former followers of a member that has restarted", { tags: "slow" }, async () => {
+it("a drain waits for the former subscribers of a member that has restarted", { tags: "slow" }, async () => {
   await asRoot("POST", "/service", [{ name: "late", node: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] }]);
   const member = nodes.find((one) => one !== cluster.leader)!;
   await member.kill();
   const startMs = performance.now();
   await cluster.start(member.number, { minNode: 3, peers: [1, 2, 3] });
   expect((await setMode("late", "draining", 60_000)).propagation.pending).toEqual([]);
-  expect(performance.now() - startMs).toBeGreaterThanOrEqual(LIMITS.followerAbsenceMsMax);
+  expect(performance.now() - startMs).toBeGreaterThanOrEqual(LIMITS.subscriberAbsenceMsMax);
 });

@@ -1,6 +1,6 @@
 import { connect } from "@dister/client";
 import { until } from "@dister/testing/internal";
-import type { FollowerList, Propagation } from "@dister/types/internal";
+import type { Propagation, SubscriberList } from "@dister/types/internal";
 import { afterAll, expect, it } from "vitest";
 import { securedCluster } from "../../../../packages/server/test/secured-cluster.ts";
 
@@ -8,7 +8,7 @@ const { cluster, nodes, client, asRoot, tokenWith } = await securedCluster();
 afterAll(() => cluster.close());
 const reader = await tokenWith(["service:read", "kv:read"]);
 
-const list = async (query: string) => (await asRoot<FollowerList>("GET", `/follower?${query}`)).body.data.followers;
+const list = async (query: string) => (await asRoot<SubscriberList>("GET", `/follower?${query}`)).body.data.followers;
 
 async function setMode(name: string, mode: string, wait: number) {
   const path = `/service/mode?wait=${wait}&minWait=0`;
@@ -20,7 +20,7 @@ it.each(["websocket", "http"] as const)("the library follows under its name, ove
   const key = `library/${transport}`;
   const events = library.watch({ key });
   await events.next();
-  await until(async () => (await library.followers({ key })).followers.length === 1);
+  await until(async () => (await library.subscribers({ key })).followers.length === 1);
   expect(await list(`k=${key}`)).toMatchObject([{ name: "checkout", node: "node1", acknowledges: false }]);
   expect(() => connect({ name: "check out" })).toThrow("invalid name");
 });

@@ -2,22 +2,22 @@ import { prefixIncludes } from "@dister/model";
 import {
   type Clock,
   DisterError,
-  type FollowerView,
   LIMITS,
   type LogId,
   logIdIndex,
   logIdOf,
+  type SubscriberView,
   serviceTarget,
   type Timer,
   type WatchTarget,
 } from "@dister/types/internal";
 import { type Accounts, Holding } from "../../dispatch/accounts.ts";
 import type { ApiRequest } from "../../dispatch/request.ts";
-import type { Acknowledgments, PendingFollower } from "../../peers/member-messages.ts";
+import type { Acknowledgments, PendingSubscriber } from "../../peers/member-messages.ts";
 import { DelayAllowances } from "./delay-allowances.ts";
 
 /** Estimated memory of one subscriber, without the name of its target. */
-const FOLLOWER_BYTES = 2 * 1024;
+const SUBSCRIBER_BYTES = 2 * 1024;
 
 export type ListedTarget = Extract<WatchTarget, { type: "key" | "service" }>;
 
@@ -28,7 +28,7 @@ interface Call {
 }
 
 /** How a call identifies its subscriber. */
-export interface FollowerQuery {
+export interface SubscriberQuery {
   readonly target: WatchTarget;
   readonly name: string;
   /** The id of the subscriber. Without an id, all calls with the same name from the same address count as one subscriber. */
@@ -44,7 +44,7 @@ interface Acknowledgment {
   readonly busy: string;
 }
 
-interface Follower extends Pick<FollowerView, "name" | "token" | "address"> {
+interface Subscriber extends Pick<SubscriberView, "name" | "token" | "address"> {
   /**
    * Identifies the subscriber, and has the same value at every member. It includes the name of the subscriber's token, so that a
    * caller with another token cannot act for the subscriber.
@@ -67,12 +67,12 @@ interface Follower extends Pick<FollowerView, "name" | "token" | "address"> {
 }
 
 /** An open watch request of a subscriber. */
-export interface FollowerCall {
+export interface SubscriberCall {
   sent(logId: LogId): void;
   end(): void;
 }
 
-interface FollowersParts {
+interface SubscribersParts {
   readonly state: Record<"service" | "kv", (name: string) => { readonly modifyIndex: number } | undefined> & {
     serviceLogId(): LogId;
   };
@@ -81,32 +81,32 @@ interface FollowersParts {
 }
 
 /**
- * The subscribers (named watches, which the API calls followers) at one member.
+ * The subscribers (named watches, which the API calls subscribers) at one member.
  *
  * A subscriber is *connected* while it has an open call. After its last call, it stays listed as *absent* for
- * `LIMITS.followerAbsenceMsMax`, so that it can reconnect or move to another member. Drains wait only for subscribers that have a
+ * `LIMITS.subscriberAbsenceMsMax`, so that it can reconnect or move to another member. Drains wait only for subscribers that have a
  * valid acknowledgment: one whose request is still waiting, or that has not expired yet.
  */
-export class Followers {
-  readonly #parts: FollowersParts;
+export class Subscribers {
+  readonly #parts: SubscribersParts;
   /** The subscribers by target, then by key. */
-  readonly #byTarget = new Map<string, Map<string, Follower>>();
+  readonly #byTarget = new Map<string, Map<string, Subscriber>>();
   readonly #allowances: DelayAllowances;
   #isStopped = false;
 
-  constructor(parts: FollowersParts) {
+  constructor(parts: SubscribersParts) {
     this.#parts = parts;
     this.#allowances = new DelayAllowances(parts.clock);
   }
 
   /** Registers the subscriber of a watch request. @throws DisterError `DISTER_ERR_ACCOUNT`, `DISTER_ERR_STOPPED`. */
-  open(query: FollowerQuery, call: Call): FollowerCall {
-    const follower = this.#open(query, call);
+  open(query: SubscriberQuery, call: Call): SubscriberCall {
+    const subscriber = this.#open(query, call);
     return {
       sent: (logId) => {
-        follower.sentLogId = logId;
+        subscriber.sentLogId = logId;
       },
-      end: () => this.#close(follower, call),
+      end: () => this.#close(subscriber, call),
     };
   }
 
@@ -117,14 +117,14 @@ export class Followers {
    * @returns the log id that the subscriber must reach to have every change of the service.
    * @throws DisterError as {@link open}.
    */
-  async acknowledge(query: FollowerQuery, acknowledged: Acknowledgment | undefined, call: Call): Promise<LogId> {
-    const follower = this.#open(query, call);
+  async acknowledge(query: SubscriberQuery, acknowledged: Acknowledgment | undefined, call: Call): Promise<LogId> {
+    const subscriber = this.#open(query, call);
     // End the request that is already waiting. If that request is in fact the newer one, the subscriber then sends its position
     // again.
-    follower.wake?.(0);
-    follower.acknowledged = acknowledged;
-    const needed = await this.#wait(follower, call);
-    this.#close(follower, call);
+    subscriber.wake?.(0);
+    subscriber.acknowledged = acknowledged;
+    const needed = await this.#wait(subscriber, call);
+    this.#close(subscriber, call);
     if (this.#isStopped) throw stopped();
     return Math.max(needed, this.#changedAt(query.target) ?? 0);
   }
@@ -135,9 +135,9 @@ export class Followers {
    * @param waitedMs - how long the caller that made the change has been waiting for acknowledgments.
    */
   request(services: readonly string[], logId: LogId, absent: ReadonlySet<string>, waitedMs: number): Acknowledgments {
-    const pending: PendingFollower[] = [];
+    const pending: PendingSubscriber[] = [];
     const moved: string[] = [];
-    const overdue = new Map<Follower["token"], string>();
+    const overdue = new Map<Subscriber["token"], string>();
     let acknowledged = 0;
     let omitted = 0;
     const ofEach = services.map((service) => {
@@ -147,20 +147,20 @@ export class Followers {
     const last = ofEach.reduce((newest, { needed }) => Math.max(newest, needed), 0);
     const ofAll = { service: "*", target: serviceTarget("*"), needed: last };
     for (const { service, target, needed } of [...ofEach, ofAll]) {
-      for (const follower of this.#of(target)) {
-        const position = this.#acknowledgment(follower);
+      for (const subscriber of this.#of(target)) {
+        const position = this.#acknowledgment(subscriber);
         if (position === undefined) continue;
-        const { key, wake } = follower;
+        const { key, wake } = subscriber;
         const isBehind = position.logid < needed;
         if (isBehind) wake?.(needed);
         if (wake !== undefined && !isBehind && absent.has(key)) moved.push(key);
-        const isOverdue = (isBehind || position.busy.split(",").includes("*")) && this.#isOverdue(follower, waitedMs);
+        const isOverdue = (isBehind || position.busy.split(",").includes("*")) && this.#isOverdue(subscriber, waitedMs);
         if (!isBehind && position.busy === "") acknowledged++;
-        else if (isOverdue) overdue.set(follower.token, `${describe(follower)} (no longer awaited)`);
-        else if (pending.length === LIMITS.followersListedMax) omitted++;
+        else if (isOverdue) overdue.set(subscriber.token, `${describe(subscriber)} (no longer awaited)`);
+        else if (pending.length === LIMITS.subscribersListedMax) omitted++;
         else {
           const reason = isBehind ? {} : { requests: { service, busy: position.busy } };
-          pending.push({ name: describe(follower), ...reason, ...(wake === undefined && { absent: key }) });
+          pending.push({ name: describe(subscriber), ...reason, ...(wake === undefined && { absent: key }) });
         }
       }
     }
@@ -168,12 +168,12 @@ export class Followers {
   }
 
   /** Lists the subscribers whose watches cover a key or a service, each with its identifying key. */
-  *list(target: ListedTarget): Generator<[key: string, view: Omit<FollowerView, "node">]> {
+  *list(target: ListedTarget): Generator<[key: string, view: Omit<SubscriberView, "node">]> {
     const changedIndex = logIdIndex(this.#changedAt(target) ?? 0);
     for (const watched of targetsWith(target)) {
-      for (const follower of this.#of(watched)) {
-        const { key, name, token, address, openCount, sentLogId, wake } = follower;
-        const position = this.#acknowledgment(follower);
+      for (const subscriber of this.#of(watched)) {
+        const { key, name, token, address, openCount, sentLogId, wake } = subscriber;
+        const position = this.#acknowledgment(subscriber);
         // A subscriber that owes an acknowledgment may be stalled, so count only what it has acknowledged, not what it was sent.
         const isDue = position !== undefined && wake === undefined;
         const logId = Math.max(isDue ? 0 : sentLogId, position?.logid ?? 0);
@@ -189,8 +189,8 @@ export class Followers {
    */
   stop(): void {
     this.#isStopped = true;
-    for (const followers of this.#byTarget.values()) {
-      for (const { timer, wake } of followers.values()) {
+    for (const subscribers of this.#byTarget.values()) {
+      for (const { timer, wake } of subscribers.values()) {
         timer?.cancel();
         wake?.(0);
       }
@@ -201,15 +201,15 @@ export class Followers {
    * True if the drain of an instance should stop waiting for a subscriber's acknowledgment. A drain always waits long enough for
    * the subscriber to reconnect to another member. Any further wait counts against an hourly limit for the subscriber's token.
    */
-  #isOverdue({ token }: Follower, waitedMs: number): boolean {
-    return token !== null && waitedMs > LIMITS.followerAbsenceMsMax && !this.#allowances.use(token);
+  #isOverdue({ token }: Subscriber, waitedMs: number): boolean {
+    return token !== null && waitedMs > LIMITS.subscriberAbsenceMsMax && !this.#allowances.use(token);
   }
 
-  #of(target: WatchTarget): Iterable<Follower> {
+  #of(target: WatchTarget): Iterable<Subscriber> {
     return this.#byTarget.get(targetText(target))?.values() ?? [];
   }
 
-  #acknowledgment({ acknowledged, wake, expiresAtMs }: Follower): Acknowledgment | undefined {
+  #acknowledgment({ acknowledged, wake, expiresAtMs }: Subscriber): Acknowledgment | undefined {
     return wake !== undefined || this.#parts.clock.nowMs() < expiresAtMs ? acknowledged : undefined;
   }
 
@@ -224,64 +224,64 @@ export class Followers {
     return record && logIdOf(record.modifyIndex, 0);
   }
 
-  #open({ target, name, follower: id }: FollowerQuery, { request }: Call): Follower {
+  #open({ target, name, subscriber: id }: SubscriberQuery, { request }: Call): Subscriber {
     if (this.#isStopped) throw stopped();
     const { caller } = request.account;
     const { address } = request.caller;
     const token = typeof caller === "string" ? caller : null;
     const text = targetText(target);
     const key = JSON.stringify([text, token, id ?? [name, address]]);
-    let follower = this.#byTarget.get(text)?.get(key);
-    if (follower === undefined) {
+    let subscriber = this.#byTarget.get(text)?.get(key);
+    if (subscriber === undefined) {
       const holding = new Holding(this.#parts.accounts, () => this.#remove(text, key, holding));
-      holding.set("waitBytes", caller, FOLLOWER_BYTES + 4 * text.length);
-      follower = { key, name, token, address, holding, openCount: 0, sentLogId: 0, expiresAtMs: 0 };
-      this.#byTarget.set(text, (this.#byTarget.get(text) ?? new Map()).set(key, follower));
+      holding.set("waitBytes", caller, SUBSCRIBER_BYTES + 4 * text.length);
+      subscriber = { key, name, token, address, holding, openCount: 0, sentLogId: 0, expiresAtMs: 0 };
+      this.#byTarget.set(text, (this.#byTarget.get(text) ?? new Map()).set(key, subscriber));
     }
-    follower.timer?.cancel();
-    follower.openCount++;
-    return follower;
+    subscriber.timer?.cancel();
+    subscriber.openCount++;
+    return subscriber;
   }
 
-  #close(follower: Follower, call: Call): void {
-    if (--follower.openCount > 0 || this.#isStopped) return;
+  #close(subscriber: Subscriber, call: Call): void {
+    if (--subscriber.openCount > 0 || this.#isStopped) return;
     // After a disconnect, keep the subscriber only if it sends acknowledgments, because only drains need an absent subscriber.
-    if (follower.acknowledged === undefined && call.signal.aborted) follower.holding.end();
-    else follower.timer = this.#parts.clock.setTimer(LIMITS.followerAbsenceMsMax, follower.holding.end);
+    if (subscriber.acknowledged === undefined && call.signal.aborted) subscriber.holding.end();
+    else subscriber.timer = this.#parts.clock.setTimer(LIMITS.subscriberAbsenceMsMax, subscriber.holding.end);
   }
 
   #remove(text: string, key: string, holding: Holding): void {
-    const followers = this.#byTarget.get(text);
-    const follower = followers?.get(key);
+    const subscribers = this.#byTarget.get(text);
+    const subscriber = subscribers?.get(key);
     // Compare the holding: a displaced subscriber may have been registered again while one of its old calls was still open.
-    if (followers === undefined || follower?.holding !== holding) return;
+    if (subscribers === undefined || subscriber?.holding !== holding) return;
     holding.release();
-    follower.timer?.cancel();
-    followers.delete(key);
-    if (followers.size === 0) this.#byTarget.delete(text);
-    follower.wake?.(0);
+    subscriber.timer?.cancel();
+    subscribers.delete(key);
+    if (subscribers.size === 0) this.#byTarget.delete(text);
+    subscriber.wake?.(0);
   }
 
-  #wait(follower: Follower, { waitMs, signal }: Call): Promise<LogId> {
+  #wait(subscriber: Subscriber, { waitMs, signal }: Call): Promise<LogId> {
     return new Promise((resolve) => {
       const end = (): void => wake(0);
       const wake = (logId: LogId): void => {
         timer.cancel();
         signal.removeEventListener("abort", end);
-        follower.wake = undefined;
-        follower.expiresAtMs = this.#parts.clock.nowMs() + LIMITS.propagationWaitMsMax;
+        subscriber.wake = undefined;
+        subscriber.expiresAtMs = this.#parts.clock.nowMs() + LIMITS.propagationWaitMsMax;
         resolve(logId);
       };
       const timer = this.#parts.clock.setTimer(waitMs, end);
       signal.addEventListener("abort", end);
-      follower.wake = wake;
+      subscriber.wake = wake;
       if (waitMs === 0 || signal.aborted) end();
     });
   }
 }
 
 /** Describes a subscriber for messages. The address and the token are included because, unlike the name, it cannot choose them. */
-function describe({ name, address, token }: Follower): string {
+function describe({ name, address, token }: Subscriber): string {
   return token === null ? `${name} at ${address}` : `${name} at ${address} with the token ${token}`;
 }
 

@@ -1,4 +1,4 @@
-// What the commands say about a bake and about doubt, with records that the test writes in place of the judge.
+// What the commands say about a bake and about an inconclusive rollout, with records that the test writes in place of the judge.
 
 import { startTestNode } from "@dister/daemon/testing";
 import { changesBetween, type RolloutFailure, readApplication } from "@dister/deploy/internal";
@@ -128,7 +128,7 @@ test("Ctrl-C ends only the waiting, and a rollback ends the bake; both exit with
   expect([await waiting.ended, waiting.out]).toEqual([11, expect.stringContaining("has rolled r2 (#3) of left back")]);
 });
 
-test("a rollout that has left doubt is shown as not deployed, with the ways to deploy it", async () => {
+test("a rollout that was inconclusive is shown as not deployed, with the ways to deploy it", async () => {
   await onBake("doubted", { runId: "later", status: "failed", failure: { ...HARM, isInconclusive: true } });
   expect(await outputOf("rollout", "status", "doubted")).toMatch(
     /\nnot deployed: POST \/checkout .*not shown to be harmful.*\n {2}dister deploy doubted r2 --expect 'POST \/checkout'\n.*--force.*is baking/s,

@@ -82,7 +82,7 @@ describe.concurrent("a rollout", () => {
     expect((await fetch(`http://127.0.0.1:${port}/up`)).status).toBe(200);
   });
 
-  test("includes a worker, and is undone by that worker's check", async ({ expect }) => {
+  test("includes a worker, and is rolled back by that worker's check", async ({ expect }) => {
     const { port } = await startService("web", 1);
     const check = ["--check-command", 'test "$BROKER" != wrong', "--start-timeout", "10s"];
     startRun("web", ["--process", "mailer", "--protocol", "none", ...check]);
@@ -97,7 +97,7 @@ describe.concurrent("a rollout", () => {
     expect([(await currentOf("web"))?.number, (await ask(port)).env["BROKER"]]).toEqual([1, undefined]);
   });
 
-  test("is undone if the old version becomes unhealthy beside the canary", async ({ expect }) => {
+  test("is rolled back if the old version becomes unhealthy beside the canary", async ({ expect }) => {
     const { port } = await startService("crowded", 1, "--check", "/up");
     // The first verification runs before the canary gets requests.
     const verify = ({ stage }: { stage: number }) => stage > 2 || ask(port, "/ill");

@@ -16,7 +16,7 @@ async function outputOf(...argv: string[]): Promise<string> {
 }
 
 describe.concurrent("deploy", () => {
-  test("is undone if real requests fail, and shows the counts and the last lines", async ({ expect }) => {
+  test("is rolled back if real requests fail, and shows the counts and the last lines", async ({ expect }) => {
     const { port } = await startService("harmed", 1, "--check", "/up");
     let isOver = false;
     const deploy = outputOf("deploy", "harmed", "r2", "FAILS=requests", ...LONG_SOAK).finally(() => (isOver = true));

@@ -84,7 +84,7 @@ describe.concurrent("a release", () => {
     },
   );
 
-  test("that fails halfway through its fetch, or crashes, is undone with its last lines", async ({ expect }) => {
+  test("that fails halfway through its fetch, or crashes, is rolled back with its last lines", async ({ expect }) => {
     await store("half", "RELEASE=r1");
     startFetching("half");
     const [before] = await settled("half", 1, "#1");
@@ -98,7 +98,7 @@ describe.concurrent("a release", () => {
     expect(await rollOut("half", "RELEASE=r2")).toMatchObject({ status: "done" });
   });
 
-  test("that was undone is fetched again after it was mended under the same name (V12)", async ({ expect }) => {
+  test("that was rolled back is fetched again after it was mended under the same name (V12)", async ({ expect }) => {
     await store("mended", "RELEASE=r1");
     startFetching("mended");
     await settled("mended", 1, "#1");

@@ -43,7 +43,7 @@ describe.concurrent("rollout", () => {
     ]);
   });
 
-  test("is undone if a changed process ends, and run goes on with the stored value", async ({ expect }) => {
+  test("is rolled back if a changed process ends, and run goes on with the stored value", async ({ expect }) => {
     const { lines, port } = await startService("crashing", 1);
     const io = rollOut("crashing", "NAME=b", "--soak", "0", "--verify", "sleep 3600", "--json");
     await until(() => io.err.includes("verifying"));

@@ -29,12 +29,12 @@ const OPEN = {
 };
 const FAILURE = { instance: "vm1", reason: "crashed", route: "GET /", isInconclusive: true, output: ["line"] } as const;
 const POLICY = { responseTimeoutMs: 1, failOn: ["429"], expect: ["/old"], hasCookies: true, pages: "most" } as const;
-const VERSION = version(2, { message: "why", restores: 1, isRejection: true, isPurged: true });
+const VERSION = version(2, { message: "why", restores: 1, isAutoRollback: true, isPurged: true });
 const supersedes = [{ history: "old", revision: 0 }];
 const HEAD = head(VERSION, {
   supersedes,
   previous: version(1),
-  isUndone: true,
+  isRolledBack: true,
   purgedBelow: 2,
   bake: { ...POLICY, mode: "rollback", formerId: "run 1", notify: "page-me" },
 });
@@ -135,7 +135,7 @@ describe.for(Object.keys(RECORDS) as Name[])("the record of a %s", (name) => {
 
 test.each<[Name, string]>([
   ["version", "fetchId release message restores isPurged"],
-  ["head", "previous isUndone purgedBelow"],
+  ["head", "previous isRolledBack purgedBelow"],
   ["trial", "judging"],
   ["rollout", "release message failure failure.instance failure.output traffic warnings stages.0.instances"],
   ["rollout", "changes.release changes.release.before changes.release.after"],

@@ -182,7 +182,7 @@ describe("a rollback", () => {
 });
 
 describe("a purge", () => {
-  test("erases earlier variables in the cluster and on the machines, and leaves the way back to the release", async () => {
+  test("erases earlier variables in the cluster and on the machines, and leaves the release as the rollback target", async () => {
     const { site, vm1 } = await harmed(1);
     await site.deploy({ variables: { A: "new-password" } }, { soak: 0 });
     const lost = await site.finish(purge(site.client, "shop", site.parts));

@@ -141,7 +141,7 @@ describe("a chosen instance", () => {
     expect(scenario.failure).toMatchObject(reason("beside the canary"));
   });
 
-  test("whose old version fails together with the canary waits for the end of the outage, and then is only a doubt", () => {
+  test("whose old version fails together with the canary waits for the end of the outage, and then is only inconclusive", () => {
     const scenario = new Scenario(CANARIES, { a: {} });
     scenario.play(5);
     const processes = [{ number: 1, state: "failing", restarts: 0 }] as const;

@@ -175,7 +175,7 @@ describe.for([2, 3, 4, 5, 6, 7, 8])("a trial with %i processes", (count) => {
       await step();
     }
     const hasSwitched = supervisor.status.trial?.step === "switch";
-    // If the first of two slots is between its processes, an undo leaves it without help, so it starts at once.
+    // If the first of two slots is between its processes, a rollback leaves it without help, so it starts at once.
     if (count === 2 && maxSurge === 1 && supervisor.status.processes[0]!.state !== "serving") slack = 1;
     supervisor.want({ stored: scenario.v1 });
     const wanted = Array.from({ length: count }, (_, at) => `${at + 1}:v1`).join(" ");
@@ -185,7 +185,7 @@ describe.for([2, 3, 4, 5, 6, 7, 8])("a trial with %i processes", (count) => {
   }
 
   test.for([...new Set([1, 2, Math.ceil(count / 2), count])])(
-    "and maxSurge %i never doubles number 1, keeps the limit, and loses no request, whenever it is undone",
+    "and maxSurge %i never doubles number 1, keeps the limit, and loses no request, whenever it is rolled back",
     async (maxSurge) => {
       for (let undoStep = 1; !(await run(maxSurge, undoStep)); undoStep++) expect(undoStep).toBeLessThan(40);
     },

@@ -251,7 +251,7 @@ describe("a standby", () => {
     expect(launcher.releases).toBe("v2");
   });
 
-  test("that fails does not displace a serving process at an undo", async () => {
+  test("that fails does not displace a serving process at a rollback", async () => {
     const { want, v1, launcher, pass, served, pids, trial } = await withTrial({ count: 1 });
     await want(trial, 2);
     launcher.running[0]!.become("fails");
@@ -285,7 +285,7 @@ test("during an ordinary change, old and new processes share the requests", asyn
   expect(served()).toBe("v2 v1");
 });
 
-test("after an undo, a process of the trial that fails gets no overflow, and a trial without a canary no route", async () => {
+test("after a rollback, a process of the trial that fails gets no overflow, and a trial without a canary no route", async () => {
   const { want, v1, launcher, pass, route, overflow, trial } = await withTrial({ count: 3, maxSurge: 1 });
   await want({ ...trial, judging: undefined }, 10);
   expect(route()).toMatchObject({ pair: undefined });

@@ -354,15 +354,15 @@ test("a page without a cookie gets a route that only the new version has, becaus
   expect(send("POST /reviews", CALL, 404), "a request that must not be repeated").toEqual([OLD]);
 });
 
-describe("after an undo, a new process", () => {
-  function undone(ports = [OLD]): Stage {
+describe("after a rollback, a new process", () => {
+  function rolledBack(ports = [OLD]): Stage {
     const stage = duringTrial();
     stage.router.route({ kind: "forward", ports, overflow: [NEW] });
     return stage;
   }
 
   test("gets only the requests that the old ones cannot carry, whatever their cookie", () => {
-    const { submit, reply } = undone();
+    const { submit, reply } = rolledBack();
     const requests = Array.from({ length: OVERLOAD_COUNT + 1 }, () => submit("POST /", [cookieOf("new")]));
     expect(requests.flatMap(({ ports }) => ports)).toEqual([...Array(OVERLOAD_COUNT).fill(OLD), NEW]);
     // A reply to the latest request shows that the earlier ones are long polls, and a late reply does not change that.
@@ -375,7 +375,7 @@ describe("after an undo, a new process", () => {
     { oldCount: 8, isRelieved: true },
     { oldCount: 9, isRelieved: false },
   ])("gets only an equal share beside $oldCount overloaded processes", ({ oldCount, isRelieved }) => {
-    const { submit } = undone(Array.from({ length: oldCount }, (_, at) => 10 + at));
+    const { submit } = rolledBack(Array.from({ length: oldCount }, (_, at) => 10 + at));
     for (let count = 0; count < OVERLOAD_COUNT * oldCount; count++) submit("POST /");
     expect(submit("POST /").ports[0] === NEW).toBe(isRelieved);
   });

@@ -207,7 +207,7 @@ describe("a trial", () => {
     expect(route()).toMatchObject({ pair: { share: 1 / 8 } });
   });
 
-  test("that is undone gives all requests to the standbys at once", async () => {
+  test("that is rolled back gives all requests to the standbys at once", async () => {
     const { want, version, v1, launcher, served, overflow, pass } = await serving({ count: 3 });
     await want({ stored: v1, trial: version("v2") });
     launcher.scripts["v1"] = { startMs: 20_000 };
@@ -259,7 +259,7 @@ describe("a trial", () => {
     expect(launcher.releases).toBe("v1 v1 v2");
   });
 
-  test("that is the first version stops when it is undone", async () => {
+  test("that is the first version stops when it is rolled back", async () => {
     const { want, version, launcher } = stage();
     const stored = { ...version("v0"), problem: "there is no release" };
     await want({ stored, trial: version("v1") });
@@ -268,7 +268,7 @@ describe("a trial", () => {
     expect(launcher.releases).toBe("");
   });
 
-  test("can change the count, and an undo changes it back", async () => {
+  test("can change the count, and a rollback changes it back", async () => {
     const { want, version, v1, served } = await serving();
     await want({ stored: v1, trial: version("v2", { count: 4 }) });
     expect(served()).toBe("v2 v2 v2 v2");

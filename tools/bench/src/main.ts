@@ -32,7 +32,11 @@ const BENCHMARKS = [
   },
   { name: "deploys", file: "tools/bench/src/deploys.ts", measures: "a deploy with 10, 100, and 300 instances" },
   { name: "rollback", file: "tools/bench/src/rollback.ts", measures: "a rollback beside a start of the program" },
-  { name: "releases", file: "tools/bench/src/releases/main.ts", measures: "which good and bad releases are undone" },
+  {
+    name: "releases",
+    file: "tools/bench/src/releases/main.ts",
+    measures: "which good and bad releases are rolled back",
+  },
   { name: "redmine", file: "tools/bench/src/redmine/main.ts", measures: "the same for releases of a real Redmine" },
   { name: "routes", file: "tools/bench/src/routes/main.ts", measures: "which routes the default rule keeps apart" },
 ];

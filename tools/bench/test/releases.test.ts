@@ -23,6 +23,6 @@ test("a simulated run has the same outcome with the same seed, and another with 
   expect(await simulate(shortPlan("wrong-price", 2))).not.toEqual(outcome);
 });
 
-test("a simulated release that fails every request is undone, with a verdict", async () => {
-  expect(await simulate(shortPlan("all-500"))).toMatchObject({ result: "undone", verdict: expect.any(String) });
+test("a simulated release that fails every request is rolled back, with a verdict", async () => {
+  expect(await simulate(shortPlan("all-500"))).toMatchObject({ result: "rolled back", verdict: expect.any(String) });
 });

@@ -65,10 +65,10 @@ function endingOf(service: string, version: Version, application: Application | 
   const { current = version } = head ?? {};
   if (current.runId === version.runId)
     return { status: "ended", message: `${name} stays, and is not baking`, exitCode: EXIT.done };
-  // Somebody can dismiss a rejection before this command has seen the verdict.
-  if (current.isRejection && current.restores! < version.number)
+  // Somebody can dismiss an automatic rollback before this command has seen the verdict.
+  if (current.isAutoRollback && current.restores! < version.number)
     return { status: "rolled back", message: `rolled back: ${current.message ?? name}`, exitCode: EXIT.rolloutFailed };
-  if (current.kind === "rollback" && !current.isRejection)
+  if (current.kind === "rollback" && !current.isAutoRollback)
     return {
       status: "rolled back",
       message: `${current.author} has rolled ${name} back`,

@@ -124,9 +124,11 @@ export function outcomeText(
   const { kind, status, failure, traffic, changes, warnings = [] } = rollout;
   const { following, retry = { command: recordedCommand(service, rollout, changes) } } = known;
   const returning = following?.behind.map(({ name }) => name) ?? [];
-  const doubt = failure?.isInconclusive ? "The version was not shown to be harmful, but neither to be safe. " : "";
+  const inconclusive = failure?.isInconclusive
+    ? "The version was not shown to be harmful, but neither to be safe. "
+    : "";
   const link = " If you have moved a link, move it back, or the next change will use its new target.";
-  const effect = `${doubt}No version was stored.${kind === "restart" ? link : ""}`;
+  const effect = `${inconclusive}No version was stored.${kind === "restart" ? link : ""}`;
   const unconfirmed = `the change may still run on ${returning.join(", ")}. An instance returns to the stored version once it reaches the cluster; check with "dister ps ${service}"`;
   const isOpen = status === "done" || status === "running";
   const hasFailedUnvisited = failure !== undefined && traffic?.new.requests === 0 && traffic.old.requests === 0;

@@ -32,7 +32,7 @@ export function abortRollout({ service, runId }: ServiceRollout): Action {
   };
 }
 
-/** Ends the running bake, or dismisses the rejection or the alerts of the last one. */
+/** Ends the running bake, or dismisses the automatic rollback or the alerts of the last one. */
 export function acceptVersion({ service, head, bake }: deploy.Application): Action {
   const name = deploy.versionText(head!.current);
   return {

@@ -39,7 +39,7 @@ export function rolloutTitle({ kind, release }: Pick<Rollout, "kind" | "release"
   return release === undefined ? "Deploy" : `Deploy of ${release}`;
 }
 
-/** Returns the status of a rollout for people. A rollout that has failed is shown as `rolled back`, or after mere doubt as `not deployed`. */
+/** Returns the status of a rollout for people. A rollout that has failed is shown as `rolled back`, or if it was inconclusive, as `not deployed`. */
 export function statusText({ status, failure, isHalted }: Pick<Rollout, "status" | "failure" | "isHalted">): string {
   if (isHalted) return "halted";
   if (status !== "failed") return status;

@@ -23,7 +23,7 @@ const EFFECTS: Readonly<Record<BakePolicy["mode"], string>> = {
   off: "Nothing judges the version. Old processes stay for the pages that are open.",
 };
 
-/** Shows the bake that is running, or the rejection or the alerts that the last one has left. */
+/** Shows the bake that is running, or the automatic rollback or the alerts that the last one has left. */
 export function BakeCard({ application }: { application: WatchedApplication }) {
   const { bake, verdict } = application;
   if (bake !== undefined) return <Running application={application} bake={bake} />;

@@ -67,7 +67,7 @@ export function Status({ of }: { of: Pick<Rollout, "status" | "failure"> }) {
 /** Shows the latest rollout of an application, if it has had one. */
 export function RolloutCard({ application }: { application: WatchedApplication }) {
   const rollout = latestRollout(application);
-  // A rejection has its own card, and "done" beside it would mislead.
+  // An automatic rollback has its own card, and "done" beside it would mislead.
   if (
     rollout === undefined ||
     (application.verdict?.status === "rejected" && application.verdict.runId === rollout.runId)
@@ -124,7 +124,7 @@ function Outcome({ rollout, returningCount }: { rollout: Rollout; returningCount
   const place = status === "done" || stage === 0 ? "" : ` in stage ${stage} of ${stages.length}`;
   const instances =
     returningCount === 0 ? "no listed instance runs it" : `still returning: ${countText(returningCount, "instance")}`;
-  const doubt = rollout.failure?.isInconclusive
+  const inconclusive = rollout.failure?.isInconclusive
     ? "The version was not shown to be harmful, but neither to be safe. "
     : "";
   const afterFailure = rollout.isHalted
@@ -133,7 +133,7 @@ function Outcome({ rollout, returningCount }: { rollout: Rollout; returningCount
   const effect =
     status === "done"
       ? `All stages have passed, and ${versionText(rollout)} was stored.`
-      : `${doubt}${afterFailure} ${releaseWarning(rollout) ?? ""}`.trimEnd();
+      : `${inconclusive}${afterFailure} ${releaseWarning(rollout) ?? ""}`.trimEnd();
   return (
     <div role="status" class={`notice ${rolloutTone(rollout)}`}>
       <strong>{visible(word.charAt(0).toUpperCase() + word.slice(1) + place)}.</strong> {visible(effect)}

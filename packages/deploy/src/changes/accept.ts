@@ -22,7 +22,7 @@ const POLL_MS = 1_000;
 
 /**
  * Ends the bake of the current version, which stops the processes of the version before it at once. It also dismisses the
- * alerts, or the rejection, that the last bake has left. After a rollout has halted, it lets all instances switch.
+ * alerts, or the automatic rollback, that the last bake has left. After a rollout has halted, it lets all instances switch.
  * @returns the current version, and whether it was baking.
  * @throws DisterError `DISTER_ERR_CONFLICT` if there is nothing to accept, if `runId` is not current, or while a machine has drifted;
  * `DISTER_ERR_LOCK_HELD` during a rollout; and the errors of the client.

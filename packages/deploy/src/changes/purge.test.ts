@@ -20,9 +20,9 @@ test("a purge erases the earlier versions that still have variables, in the list
 
 test("a purge after a rollback leaves the change rolled back", async () => {
   const shop = new WrittenShop(version(1));
-  shop.store(version(2), { previous: undefined, isUndone: true });
+  shop.store(version(2), { previous: undefined, isRolledBack: true });
   await purgeOf(shop);
-  expect(shop.get("now/head")).toEqual(head(version(2), { revision: 2, isUndone: true, purgedBelow: 2 }));
+  expect(shop.get("now/head")).toEqual(head(version(2), { revision: 2, isRolledBack: true, purgedBelow: 2 }));
 });
 
 test("a dry run of a purge names the versions, and erases nothing", async () => {

@@ -34,7 +34,7 @@ test("the differences say what would change in the cluster, and who has been sil
   expect(machine?.changes.variables.added).toEqual(["A"]);
 });
 
-test("taking a machine's version stores it with its counts and its way back, and overrules all driftedInstances", async () => {
+test("taking a machine's version stores it with its counts and its rollback target, and overrules all driftedInstances", async () => {
   const shop = new WrittenShop(version(1));
   const own = { previous: version(6), purgedBelow: 3 };
   shop.listDrifted("vm1", head(version(7), { history: "of vm1", revision: 8, ...own }), { web: 4 });

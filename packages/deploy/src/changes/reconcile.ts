@@ -102,7 +102,7 @@ function machinesHead(context: Context, stored: Stored, machine: string): Chosen
   const number = Math.max(nextVersionNumber(stored), head.current.number + 1);
   const kind = head.current.kind === "rollback" ? "rollback" : "reconcile";
   const { message = `taken from ${chosen.name}`, ...stamp } = context.stamp;
-  const current: Version = { ...head.current, ...stamp, message, number, kind, isRejection: undefined };
+  const current: Version = { ...head.current, ...stamp, message, number, kind, isAutoRollback: undefined };
   const scale: Operation = { op: "put", key: deployKeys(stored.service).scale, value: JSON.stringify(counts) };
   return { head: { ...head, current }, more: [scale] };
 }

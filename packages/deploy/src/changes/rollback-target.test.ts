@@ -39,7 +39,7 @@ describe("the version that a rollback restores", () => {
     expect(restoredVersion(wayOf(versions), destination, "new")).toEqual(expected);
   });
 
-  test.for([{ hasLaterAttempt: true }, { head: head(V2, { isUndone: true }) }])(
+  test.for([{ hasLaterAttempt: true }, { head: head(V2, { isRolledBack: true }) }])(
     "is none once the last change is rolled back, unless it is named (%#)",
     (fields) => {
       const way = wayOf([V1, V2], fields);

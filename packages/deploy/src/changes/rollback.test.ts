@@ -18,7 +18,7 @@ describe("a rollback", () => {
     expect(await shop.rollback({ message: "broken", wait: false })).toEqual({
       plan: { service: "shop", before: version(2), version: restored, changes },
     });
-    expect(shop.get("now/head")).toMatchObject({ current: restored, isUndone: true });
+    expect(shop.get("now/head")).toMatchObject({ current: restored, isRolledBack: true });
   });
 
   test("announces its plan before the write, and its acceptance after it, but a dry run only the plan", async () => {

@@ -115,12 +115,12 @@ export class BakeJudge {
     }
   }
 
-  /** A later change can remove a verdict before this machine has seen it. That change puts a rejection into the history. */
+  /** A later change can remove a verdict before this machine has seen it. That change puts an automatic rollback into the history. */
   async #confirmByHistory(write: Write): Promise<void> {
     const { service, signal } = this.#options;
     const key = listKey(deployKeys(service).versions, write.head.current.number + 1);
     const next = parseVersion((await this.#parts.client.kv.record(key, { signal }))?.value);
-    if (next?.isRejection && next.at === write.verdict?.at) this.#announce(write);
+    if (next?.isAutoRollback && next.at === write.verdict?.at) this.#announce(write);
   }
 
   #announce(write: Write): void {

@@ -53,7 +53,7 @@ export function planLocalRollback(
     ...stamp,
     kind: "rollback",
     restores: restored.number,
-    isRejection: undefined,
+    isAutoRollback: undefined,
   };
   return { plan: { service, before, version, changes: changesBetween(before, version) }, order: { id, version } };
 }

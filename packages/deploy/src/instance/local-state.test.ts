@@ -90,7 +90,7 @@ describe("a local rollback", () => {
       order,
     );
     const left = [at("main", 5), ...supersedes.slice(0, 99)];
-    const own = head(4, { ...at("local", 0), supersedes: left, isUndone: true, purgedBelow: 2 });
+    const own = head(4, { ...at("local", 0), supersedes: left, isRolledBack: true, purgedBelow: 2 });
     expect(after).toEqual(localState({ head: own, counts: { web: 3 }, rolledBack: "run6" }));
     expect(afterOrder(after, order)).toEqual(after);
   });

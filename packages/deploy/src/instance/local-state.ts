@@ -118,7 +118,7 @@ export function afterOrder(localState: LocalState, { id, version }: Order): Loca
     revision: 0,
     supersedes,
     current: version,
-    isUndone: true,
+    isRolledBack: true,
     purgedBelow: head.purgedBelow,
   };
   return { ...localState, head: own, attempt: undefined, rolledBack };

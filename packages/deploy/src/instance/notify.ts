@@ -9,7 +9,7 @@ const ATTEMPT_WAITS_MS = [0, 10_000, 60_000];
 const TIMEOUT_MS = 60_000;
 
 /**
- * Logs a rejection or an alert, and runs the service's `notify` command until it succeeds, at most three times. Never rejects.
+ * Logs an automatic rollback or an alert, and runs the service's `notify` command until it succeeds, at most three times. Never rejects.
  * @param place - the version whose directory and variables the command gets.
  * @param onAttempt - called after each attempt, with a reason such as `exited with code 1` if it has failed.
  */

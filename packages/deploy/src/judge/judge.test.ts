@@ -202,7 +202,7 @@ describe("an anomaly", () => {
     expect(raised(SUSPECT_ROWS, analysis).open).toMatchObject([{ id: 2 }]);
   });
 
-  test("that both versions share comes back after longer and longer rests, and is never a doubt", () => {
+  test("that both versions share comes back after longer and longer rests, and is never inconclusive", () => {
     let analysis = SUSPECTED;
     const restsSeconds = Array.from({ length: 3 }, () => {
       const outage = { new: sample(9, 9), old: sample(8, 8) };
@@ -215,7 +215,7 @@ describe("an anomaly", () => {
     expect(restsSeconds).toEqual([30, 60, 120]);
   });
 
-  test("that fresh callers confirm is a doubt, which lasts after two minutes", () => {
+  test("that fresh callers confirm is inconclusive, which lasts after two minutes", () => {
     const file = { fresh: sample(3, 3) };
     expect(decide([file], INCONCLUSIVE_MS - 1).inconclusive).toMatchObject([
       { isLasting: false, isWidespread: true, isCompared: false },
@@ -227,7 +227,7 @@ describe("an anomaly", () => {
     [0, true],
     [1, false],
   ] as const)(
-    "with 12 hanging requests, and %s of 3 at the old version, is a widespread doubt: %s",
+    "with 12 hanging requests, and %s of 3 at the old version, is a widespread anomaly: %s",
     ([hits, isWidespread]) => {
       const rows: Row[] = [
         { ...CHECKOUT, unit: "requests", baseline: { callers: 2_000 }, recent: { callers: 4, failure: 4 } },
@@ -240,14 +240,14 @@ describe("an anomaly", () => {
     },
   );
 
-  test("is no widespread doubt if one address and a few mistyped passwords make the majority", () => {
+  test("is no widespread anomaly if one address and a few mistyped passwords make the majority", () => {
     const others = sample(2, 6, 10);
     const hostile = [4, 5, 6].map((voter) => ({ voter, second: voter }));
     const fresh = { callers: 9, voters: [...others.voters, 4, 5, 6], hits: [...others.hits, ...hostile] };
     expect(decide([{ fresh }], INCONCLUSIVE_MS).inconclusive).toMatchObject([{ isWidespread: false }]);
   });
 
-  test("that each comparison ends, as when the harm needs the full load, is a lasting doubt the third time", () => {
+  test("that each comparison ends, as when the harm needs the full load, stays inconclusive the third time", () => {
     const ended = { fresh: sample(1, 30), new: sample(0, 20), old: sample(0, 20) };
     const again = (before: AnalysisState) =>
       raised(SUSPECT_ROWS, decide([ended], MINUTE_MS, confirmed(before)).analysis);

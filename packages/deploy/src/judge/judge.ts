@@ -93,7 +93,7 @@ const DISMISS_AFTER_MS = { slow: 60_000, other: 30_000 };
 const IDLE = { requests: 5_000, ms: 60_000 };
 /** A cell that was dismissed undecided is not suspected again for this time, which doubles with each dismissal. */
 const REST_MS = { first: 30_000, max: 600_000 };
-/** An anomaly that comes back within this time continues a streak. After `count` ended comparisons, it is a lasting doubt. */
+/** An anomaly that comes back within this time continues a streak. After `count` ended comparisons, it stays inconclusive. */
 const STREAK = { ms: 60_000, count: 2 };
 
 type Samples = ReturnType<typeof poolEvidence>;

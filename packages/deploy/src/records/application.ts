@@ -3,7 +3,7 @@
 import type { Client, Instance, KvRecord, ReadOptions, Service } from "@dister/client";
 import { deployKeys, instanceReportKey, processOfService, serviceOfProcess, WEB } from "@dister/model";
 import { DisterError, SERVICE_NAME } from "@dister/types/internal";
-import { type Bake, headAfterRejection, parseBake, parseVerdict, type Verdict } from "./bake.ts";
+import { type Bake, headAfterAutoRollback, parseBake, parseVerdict, type Verdict } from "./bake.ts";
 import { parseReleaseJob, type ReleaseJob } from "./release-job.ts";
 import { type InstanceReport, PROCESSES_CHECK, parseReport } from "./report.ts";
 import { parseTrial, type Trial } from "./rollout.ts";
@@ -15,7 +15,7 @@ export type DeployClient = Pick<Client, "kv" | "txn" | "lease" | "services">;
 
 /** What the keys below `now/` say. */
 export interface DeployState {
-  /** Undefined if nothing is stored, or the record is malformed. After a rejection, it is the head that this amounts to. */
+  /** Undefined if nothing is stored, or the record is malformed. After an automatic rollback, it is the head that this amounts to. */
   readonly head: Head | undefined;
   /** The `modifyIndex` of the head's key; 0 if it does not exist. */
   readonly headIndex: number;
@@ -127,7 +127,7 @@ function judgedHead(
   const verdict = parseVerdict(records.verdict.value);
   const isLate = isRestored && records.verdict.createIndex === records.verdict.modifyIndex;
   if (verdict?.runId !== version.runId || isLate) return unjudged;
-  const next = verdict.status === "rejected" ? headAfterRejection(head, verdict) : head;
+  const next = verdict.status === "rejected" ? headAfterAutoRollback(head, verdict) : head;
   return next === undefined ? unjudged : { ...unjudged, head: next, verdict: { ...verdict, version } };
 }
 

@@ -39,7 +39,7 @@ export const BAKE = { minMs: 900_000, requests: 3_000, maxMs: 86_400_000 };
 /** For how long a page can still call the version that has served it, in milliseconds. */
 export const OLD_PAGES_MS = 600_000;
 export const ALERTS_MAX = 5;
-/** The author of a version that a rejection has made. */
+/** The author of a version that an automatic rollback has made. */
 const JUDGE = "bake";
 
 const ALERTS = list(FAILURE, ALERTS_MAX);
@@ -80,10 +80,10 @@ export function bakeTargetOf({ bake, bakeTarget, previous }: Head): Version | un
 }
 
 /**
- * Returns the head that a rejection amounts to: a rollback by one step. Every reader derives it in the same way, and the next change
- * stores it. Undefined if the policy allows no rejection.
+ * Returns the head that an automatic rollback amounts to: a rollback by one step. Every reader derives it in the same way, and the next change
+ * stores it. Undefined if the policy allows no automatic rollback.
  */
-export function headAfterRejection(head: Head, { at, failure }: Verdict): Head | undefined {
+export function headAfterAutoRollback(head: Head, { at, failure }: Verdict): Head | undefined {
   const previous = bakeTargetOf(head);
   const { current, bake: policy, history, revision, supersedes, purgedBelow } = head;
   if (policy?.mode !== "rollback" || previous === undefined) return undefined;
@@ -95,7 +95,7 @@ export function headAfterRejection(head: Head, { at, failure }: Verdict): Head |
     author: JUDGE,
     at,
     message: failure?.reason,
-    isRejection: true,
+    isAutoRollback: true,
   };
-  return { history, revision: revision + 1, supersedes, purgedBelow, current: restored, isUndone: true };
+  return { history, revision: revision + 1, supersedes, purgedBelow, current: restored, isRolledBack: true };
 }

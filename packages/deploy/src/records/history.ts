@@ -68,11 +68,11 @@ export function listsOf(
       .sort((a, b) => (a.key < b.key ? -1 : 1));
   const versions = below(keys.versions).flatMap(({ key, value, author }) => {
     const version = parseVersion(value);
-    // After a purge or a rejection, the author of the key is whoever has made a later change.
-    const token = version?.isPurged || version?.isRejection ? undefined : author;
+    // After a purge or an automatic rollback, the author of the key is whoever has made a later change.
+    const token = version?.isPurged || version?.isAutoRollback ? undefined : author;
     return version?.number === numberOfKey(key) ? [{ ...version, token }] : [];
   });
-  const isUnlisted = head?.current.isRejection && !versions.some(({ number }) => number === head.current.number);
+  const isUnlisted = head?.current.isAutoRollback && !versions.some(({ number }) => number === head.current.number);
   if (isUnlisted) versions.push({ ...head.current, token: undefined });
   const rollouts = below(keys.rollouts).flatMap(({ key, value, modifyIndex }) => {
     const rollout = parseRollout(value);
@@ -117,7 +117,7 @@ export function historyOf({ head, versions, rollouts }: Pick<DeployState, "head"
     const before = versions[at - 1] ?? (number === 1 ? NO_VERSION : undefined);
     const compared = before?.isPurged || isPurged ? { ...before!, variables: version.variables } : before;
     const changes = before && changesBetween(compared!, version);
-    const earlier = versions[at + 1]?.isRejection || wasRolledBack(version, versions) ? "rolled back" : "replaced";
+    const earlier = versions[at + 1]?.isAutoRollback || wasRolledBack(version, versions) ? "rolled back" : "replaced";
     const status = number === head?.current.number ? "current" : earlier;
     const entry: HistoryEntry = { number, status, kind, release, author, token, at: time, message, restores, isPurged };
     return {

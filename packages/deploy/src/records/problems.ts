@@ -102,7 +102,7 @@ export function jobProblems(application: Application): Problem[] {
   return [{ type, service, title, advice: "The database may have changed. Mend the cause, and deploy again." }];
 }
 
-/** Returns the rejection or the alerts of the last bake or rollout. Each text completes a sentence that starts with the service. */
+/** Returns the automatic rollback or the alerts of the last bake or rollout. Each text completes a sentence that starts with the service. */
 export function bakeProblems({
   head,
   bake,

@@ -32,7 +32,7 @@ export interface TrialPolicy extends AnalysisPolicy {
 
 /**
  * The status of a rollout. Only a rollout that is `done`, or has `isHalted`, has stored its version.
- * - `failed`: an instance, the release command, or the verification has failed, or the visitors have shown harm or left doubt.
+ * - `failed`: an instance, the release command, or the verification has failed, or the visitors have shown harm or were inconclusive.
  * - `interrupted`: the program that ran the rollout has died, or has lost the cluster for too long.
  */
 export type RolloutStatus = "running" | "done" | "failed" | "aborted" | "interrupted";

@@ -56,7 +56,7 @@ export interface Version extends Content {
   /** For a rollback: the number of the version that it restores. */
   readonly restores?: number | undefined;
   /** True for a rollback that a bake has made. Its message says why. */
-  readonly isRejection?: true | undefined;
+  readonly isAutoRollback?: true | undefined;
   readonly isPurged?: true | undefined;
 }
 
@@ -76,7 +76,7 @@ export interface Head extends Position {
   /** The version that a rollback without an argument restores. */
   readonly previous?: Version | undefined;
   /** True if the last change that changed something was a rollback. There is no `previous` then. */
-  readonly isUndone?: true | undefined;
+  readonly isRolledBack?: true | undefined;
   /** The variables of all versions with a lower number were erased. */
   readonly purgedBelow?: number | undefined;
   /** The policy of the bake that has begun with this head. */
@@ -141,7 +141,7 @@ export const VERSION = object<Version>({
   at: time,
   message: optional(text),
   restores: optional(integer()),
-  isRejection: TRUE,
+  isAutoRollback: TRUE,
   isPurged: TRUE,
 });
 
@@ -151,7 +151,7 @@ export const HEAD = object<Head>({
   supersedes: list(object<Position>({ history: text, revision: integer() }), SUPERSEDED_MAX),
   current: VERSION,
   previous: optional(VERSION),
-  isUndone: TRUE,
+  isRolledBack: TRUE,
   purgedBelow: optional(integer()),
   bake: optional(BAKE_POLICY),
   bakeTarget: optional(VERSION),

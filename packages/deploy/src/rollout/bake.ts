@@ -52,12 +52,12 @@ export function bakeStep(head: Head, before: Bake, look: BakeLook): BakeStep {
     isLongEnough(before),
   );
   const isFormerBroken = before.isFormerBroken ?? (isOldBroken ? true : undefined);
-  const canUndo = bakeMode(policy, before) === "rollback" && !isFormerBroken;
+  const canRollBack = bakeMode(policy, before) === "rollback" && !isFormerBroken;
   const elapsedMs = before.elapsedMs + look.elapsedMs;
 
   const isJustBroken = isFormerBroken && !before.isFormerBroken;
   const suspected = isJustBroken ? before.analysis.open.map((one) => suspectedFinding(one, counts)) : [];
-  const isFormerMissing = canUndo && !inconclusive.some(({ hasReachedOld }) => hasReachedOld);
+  const isFormerMissing = canRollBack && !inconclusive.some(({ hasReachedOld }) => hasReachedOld);
   const note = alertNote(names.old, { isFormerBroken, isFormerMissing });
   const undecided = [...suspected, ...inconclusive.filter(({ isLasting }) => isLasting)];
   const alerts = [...undecided, ...repeatedCrashes(counts)].flatMap((finding) => {
@@ -66,7 +66,7 @@ export function bakeStep(head: Head, before: Bake, look: BakeLook): BakeStep {
     return isNewAlert(finding, failure, before.alerts) ? { ...failure, reason } : [];
   });
   // Visitors that a comparison has sent to the former version may have its pages.
-  const hasCompared = canUndo && isComparing(before.analysis) && !isComparing(analysis) && hasOldPages(policy);
+  const hasCompared = canRollBack && isComparing(before.analysis) && !isComparing(analysis) && hasOldPages(policy);
   const bake: Bake = {
     runId: before.runId,
     elapsedMs,
@@ -83,7 +83,7 @@ export function bakeStep(head: Head, before: Bake, look: BakeLook): BakeStep {
   const ended = { runId: before.runId, at: new Date(look.wallMs).toISOString(), alerts: bake.alerts };
   const isOverdue = Math.max(elapsedMs, look.knownMs) >= BAKE.maxMs;
   const isNews = visibleText(bake) !== visibleText(before);
-  if (harm !== undefined && canUndo && !isOverdue)
+  if (harm !== undefined && canRollBack && !isOverdue)
     return { bake, isNews, verdict: { ...ended, status: "rejected", failure: failureOf(harm, counts, names) } };
   const isOver = isOverdue || hasServed(bake, policy);
   return { bake, isNews, verdict: isOver ? { ...ended, status: "passed" } : undefined };

@@ -39,8 +39,8 @@ test.for<[string, Report, Goal, string]>([
   ["still reports the rolled back trial", { trial: { id: "run3", beat: 1 } }, UNDO, "waiting"],
   ["still runs the rolled back trial", { running: "run3" }, UNDO, "waiting"],
   ["is returning from a trial", { isChanging: true }, UNDO, "waiting"],
-  ["is broken after an undo", { isChanging: true, isHealthy: false }, UNDO, "followed"],
-  ["is in a later rollout after an undo", { isChanging: true, trial: { id: "run4", beat: 1 } }, UNDO, "followed"],
+  ["is broken after a rollback", { isChanging: true, isHealthy: false }, UNDO, "followed"],
+  ["is in a later rollout after a rollback", { isChanging: true, trial: { id: "run4", beat: 1 } }, UNDO, "followed"],
   ["has returned from a trial", { readyCount: 0 }, UNDO, "followed"],
 ])("the standing of an instance that %s", ([, report, goal, expected]) => {
   const { followed, waiting, behind } = following([instanceWith("a", report)], goal);

@@ -25,14 +25,14 @@ export interface Following {
 
 /** What the instances are to reach. */
 export interface Goal {
-  /** The `runId` of the version, or after an undo that of the trial. Default: the version that each instance runs. */
+  /** The `runId` of the version, or after a rollback that of the trial. Default: the version that each instance runs. */
   readonly runId?: string | undefined;
   /** The names of the instances that count. Default: all. */
   readonly names?: readonly string[] | undefined;
   /** The process types that count. Default: all. */
   readonly types?: readonly string[] | undefined;
   /**
-   * After an undo: the names of the instances that have run the trial. Only they count, and they need not be healthy, because they
+   * After a rollback: the names of the instances that have run the trial. Only they count, and they need not be healthy, because they
    * may have been broken before. Default: all instances.
    */
   readonly returning?: readonly string[] | undefined;

@@ -130,7 +130,7 @@ describe("the rules of a rollout", () => {
     expect([0, 5_000].map((soak) => rules({ soak }, instances).soakMs.switch)).toEqual([0, 5_000]);
   });
 
-  test("refuse a reply timeout that outlasts the longest soak", () => {
+  test("refuse a response timeout that outlasts the longest soak", () => {
     expect(rules({ responseTimeout: 150_000 }).policy?.responseTimeoutMs).toBe(150_000);
     expect(() => rules({ responseTimeout: 150_001 })).toThrow(`at most ${durationText(150_000)}`);
   });

@@ -139,7 +139,7 @@ function policyOf(
   uncompared: readonly string[],
 ): Pick<RolloutRules, "policy" | "warnReason"> {
   const { bake = "rollback", failOn = [], expect = [], skewProtection = true, notify } = settings;
-  const warnReason = bake === "rollback" ? obstacleToUndo(change) : undefined;
+  const warnReason = bake === "rollback" ? obstacleToRollback(change) : undefined;
   const mode = warnReason === undefined ? bake : "warn";
   return {
     warnReason,
@@ -172,8 +172,8 @@ export function forcedRules(version: Version, given: RolloutSettings): RolloutRu
   };
 }
 
-/** Says why a rejection could not be a rollback to the version that runs now, or returns undefined. */
-function obstacleToUndo({ version, before, previous }: Parameters<typeof rulesFor>[0]): string | undefined {
+/** Says why an automatic rollback could not be a rollback to the version that runs now, or returns undefined. */
+function obstacleToRollback({ version, before, previous }: Parameters<typeof rulesFor>[0]): string | undefined {
   if (before === undefined) return "there is no earlier version";
   if (isSameContent(before, version)) return "a restart changes nothing that could be rolled back";
   if (previous?.runId !== before.runId) return "the machines could not run the version before it";

@@ -341,18 +341,18 @@ function isSoaked(state: RolloutState, instances: readonly RunningInstance[]): b
   const overtimeMs = passedMs - unconfirmedMs! - soakOf(rules.soakMs, present);
   const counts = judgedCounts(instances, rules.version.runId);
   // The limit also holds up the promotion, because the canaries may have been skipped.
-  const shortage = rules.policy && requestShortage(counts, rules.minRequests);
+  const tooFewRequests = rules.policy && tooFewRequestsText(counts, rules.minRequests);
   const isWaiting =
     analysis.open.some((one) => isCompared(state, one)) ||
     counts.some((one) => one.counts.overdue > 0) ||
-    shortage !== undefined;
+    tooFewRequests !== undefined;
   const isLastSwitch = !state.stages
     .slice(state.at + 1)
     .some((stage) => chooseFor(stage, rules, instances, stepsOf(state)).length > 0);
   // An anomaly holds up the canaries and the promotion. It goes on into the bake unless it is widespread.
   const isHeld = state.regression !== undefined || (isWaiting && (present === "compare" || isLastSwitch));
   const failure =
-    isHeld && overtimeMs >= INCONCLUSIVE_MS ? (state.regression ?? state.inconclusive ?? shortage) : undefined;
+    isHeld && overtimeMs >= INCONCLUSIVE_MS ? (state.regression ?? state.inconclusive ?? tooFewRequests) : undefined;
   if (failure !== undefined) failWhileServing(state, failure);
   else if (overtimeMs >= (isHeld ? INCONCLUSIVE_MS : 0)) return true;
   else if (rules.hasVerification && !verification.isRunning && timeMs - verification.sinceMs >= VERIFY_PAUSE_MS)
@@ -365,7 +365,7 @@ function stepsOf({ chosen }: RolloutState): StepOf {
 }
 
 /** `minRequests` applies only to `web` if that has canaries. */
-function requestShortage(all: readonly TypedCounts[], minRequests = 0): RolloutFailure | undefined {
+function tooFewRequestsText(all: readonly TypedCounts[], minRequests = 0): RolloutFailure | undefined {
   const web = all.filter(({ type }) => type === WEB);
   const requests = (web.length > 0 ? web : all).reduce((sum, { counts }) => sum + counts.new.requests, 0);
   if (requests >= minRequests) return undefined;

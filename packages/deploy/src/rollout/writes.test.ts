@@ -64,10 +64,10 @@ describe("the next head", () => {
 
   const restart = version(6, { release: "v5", kind: "restart" });
   test.for([
-    ["a deploy can be rolled back", { isUndone: true }, version(6), { previous: version(5) }],
-    ["a rollback cannot", { previous: version(4) }, version(6, { kind: "rollback" }), { isUndone: true }],
-    ["a restart keeps the way back", { previous: version(4) }, restart, { previous: version(4) }],
-    ["a restart keeps a rollback final", { isUndone: true }, restart, { isUndone: true }],
+    ["a deploy can be rolled back", { isRolledBack: true }, version(6), { previous: version(5) }],
+    ["a rollback cannot", { previous: version(4) }, version(6, { kind: "rollback" }), { isRolledBack: true }],
+    ["a restart keeps the rollback target", { previous: version(4) }, restart, { previous: version(4) }],
+    ["a restart keeps a rollback final", { isRolledBack: true }, restart, { isRolledBack: true }],
   ] as const)("remembers a purge, and says what a rollback does: %s", ([, before, current, expected]) => {
     const next = headWith(stored({ head: head(5, { ...before, purgedBelow: 3 }) }), current, "new");
     expect(next).toEqual(head(6, { current, purgedBelow: 3, ...expected }));

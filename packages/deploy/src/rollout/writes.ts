@@ -60,9 +60,9 @@ export function headWith(
 ): Head {
   const { head } = stored;
   const next = { ...nextPosition(stored, newId), current: version, purgedBelow: head?.purgedBelow };
-  if (version.kind === "rollback") return { ...next, isUndone: true };
+  if (version.kind === "rollback") return { ...next, isRolledBack: true };
   if (head !== undefined && isSameContent(head.current, version))
-    return { ...next, previous: head.previous, isUndone: head.isUndone };
+    return { ...next, previous: head.previous, isRolledBack: head.isRolledBack };
   if (stored.isHeld || head?.haltedAt !== undefined) return { ...next, previous: head!.previous };
   const beforeRejected = isCurrentRejected(stored.instances ?? []) ? head?.previous : undefined;
   return { ...next, previous: beforeRejected ?? head?.current };
@@ -86,7 +86,7 @@ export function storeHead(stored: Stored, head: Head, bake?: NextBake): Operatio
   const deletions = ended.map((key): Operation => ({ op: "delete", key }));
   const pointer = [...deletions, put(keys.head, { ...head, bake: bake?.policy, bakeTarget: bake?.target })];
   if (bake !== undefined) pointer.push({ op: "put", key: keys.bake, value: recordText(bake.progress) });
-  // The version that a rejection has made is stored only now.
+  // The version that an automatic rollback has made is stored only now.
   const rejection = stored.verdict?.status === "rejected" ? [stored.head!.current] : [];
   const added = head.current.number === stored.head?.current.number ? rejection : [...rejection, head.current];
   return [

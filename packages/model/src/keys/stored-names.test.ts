@@ -6,6 +6,10 @@ test.each<[object, object]>([
   [{ bake: { mode: "rollback", notify: "alert" } }, { probation: { mode: "undo", notify: "alert" } }],
   [{ problems: [{ type: "drift", text: "drift" }] }, { problems: [{ type: "disagreement", text: "drift" }] }],
   [{ processes: [{ directory: "/srv" }] }, { processes: [{ folder: "/srv" }] }],
+  [
+    { isRolledBack: true, current: { isAutoRollback: true } },
+    { isUndone: true, current: { isRejection: true } },
+  ],
 ])("%j is stored as 0.3.0 stores it", (record, stored) => {
   expect(recordText(record)).toBe(JSON.stringify(stored));
   expect(parseRecord((value) => value, JSON.stringify(stored))).toEqual(record);

@@ -21,7 +21,7 @@ export interface ProcessReport {
   readonly state: ProcessState | "waiting";
   /**
    * Set only during a rollout. A `canary` runs the new version beside the old processes. A `standby` is an old process that keeps
-   * running, so that the rollout can be undone quickly.
+   * running, so that the rollout can be rolled back quickly.
    */
   readonly role?: "canary" | "standby" | undefined;
   readonly pid?: number | undefined;

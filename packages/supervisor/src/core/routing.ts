@@ -58,13 +58,15 @@ export function keepalivePortsOf({ processes }: Layout<Child, SlotView>): number
 
 /** Returns undefined if none of the processes has a port. Those of a version that was rolled back are the last choice. */
 function forwardTo(children: readonly Child[], target: VersionState | undefined): Routing | undefined {
-  const isUndone = ({ version }: Child): boolean =>
+  const isRolledBack = ({ version }: Child): boolean =>
     version !== target && (version.isTrial || target?.spec.isRollback === true);
-  const undone = children.filter(isUndone);
-  const ports = preferredPortsOf(children.filter((child) => !isUndone(child)));
-  if (ports.length > 0) return { kind: "forward", ports, overflow: portsOf(undone), isUndone: false };
-  const undonePorts = preferredPortsOf(undone);
-  return undonePorts.length > 0 ? { kind: "forward", ports: undonePorts, overflow: [], isUndone: true } : undefined;
+  const rolledBack = children.filter(isRolledBack);
+  const ports = preferredPortsOf(children.filter((child) => !isRolledBack(child)));
+  if (ports.length > 0) return { kind: "forward", ports, overflow: portsOf(rolledBack), isRolledBack: false };
+  const rolledBackPorts = preferredPortsOf(rolledBack);
+  return rolledBackPorts.length > 0
+    ? { kind: "forward", ports: rolledBackPorts, overflow: [], isRolledBack: true }
+    : undefined;
 }
 
 /** Leaves out the busy processes, unless all are busy. */

@@ -56,10 +56,10 @@ export type Routing = {
       readonly kind: "forward";
       /** The ports of the processes, at 127.0.0.1. The list is never empty. */
       readonly ports: readonly number[];
-      /** The processes of a version that was undone. They get requests only while those in `ports` cannot carry the load. */
+      /** The processes of a version that was rolled back. They get requests only while those in `ports` cannot carry the load. */
       readonly overflow?: readonly number[] | undefined;
-      /** True if even `ports` still run a version that was undone. Their replies must not become the baseline of the routes. */
-      readonly isUndone?: boolean | undefined;
+      /** True if even `ports` still run a version that was rolled back. Their replies must not become the baseline of the routes. */
+      readonly isRolledBack?: boolean | undefined;
     }
   /** Hold the requests: a process is starting, and they wait for it. `limitMs` replaces the proxy's time limit for that. */
   | { readonly kind: "hold"; readonly limitMs?: number }

@@ -109,7 +109,7 @@ export class SharedDirectories {
       await this.#link(place === source ? { ...place, content: "nothing" } : place, target.path);
   }
 
-  /** Links a path that only another version names. This version is the way back, so it neither adopts nor refuses. */
+  /** Links a path that only another version names. This version is the rollback target, so it neither adopts nor refuses. */
   async #follow({ target, own }: SharingFacts): Promise<void> {
     const hasOwnData = own.content === "file" || (own.isLive && (own.content === "data" || own.content === "link"));
     if (target.content !== "nothing" && !hasOwnData) await this.#link(own, target.path);

@@ -83,7 +83,7 @@ export class Router implements Traffic, Counting<SavedTable> {
   /** The processes in the routing's `ports`, which get the ordinary requests. */
   #listed: readonly Backend[] = [];
   #overflow: readonly number[] = [];
-  #isUndone = false;
+  #isRolledBack = false;
   #pair: Pair | undefined;
   /** Present while there are requests that may hang. */
   #sweep: Timer | undefined;
@@ -98,12 +98,12 @@ export class Router implements Traffic, Counting<SavedTable> {
 
   route(routing: Routing): void {
     const before = this.#listed;
-    const { ports = [], overflow = [], isUndone = false } = routing.kind === "forward" ? routing : {};
+    const { ports = [], overflow = [], isRolledBack = false } = routing.kind === "forward" ? routing : {};
     this.#kind = routing.kind;
     if (routing.kind === "hold") this.#holdMs = routing.limitMs ?? this.#holdMs;
     this.#listed = ports.map((port) => this.#backends.at(port));
     this.#overflow = overflow;
-    this.#isUndone = isUndone;
+    this.#isRolledBack = isRolledBack;
     this.#pair = routing.pair;
     this.#observer.table.declare(routing.routes ?? []);
     this.#observer.follow(routing.pair, this.#clock.nowMs());
@@ -164,7 +164,7 @@ export class Router implements Traffic, Counting<SavedTable> {
   }
 
   checked(isJudged: boolean, hasIncident: boolean, isCrash = false): void {
-    if (!this.#isUndone) this.#observer.checked({ isJudged, hasIncident, isCrash }, this.#clock.nowMs());
+    if (!this.#isRolledBack) this.#observer.checked({ isJudged, hasIncident, isCrash }, this.#clock.nowMs());
   }
 
   observed(): Observed {
@@ -291,7 +291,7 @@ export class Router implements Traffic, Counting<SavedTable> {
   }
 
   /**
-   * After a rollout is undone, processes of its new version may still be running. If `backend` is overloaded, this may return one
+   * After a rollout is rolled back, processes of its new version may still be running. If `backend` is overloaded, this may return one
    * of those processes to take the request instead. The choice is random, so that `backend` still gets an equal share of the
    * requests.
    */
@@ -381,8 +381,8 @@ export class Router implements Traffic, Counting<SavedTable> {
     progress.number = this.#backends.open(backend, request);
     progress.waitingSinceMs = nowMs;
     progress.isDetour = !this.#listed.includes(backend);
-    const isUndone = this.#isUndone || this.#overflow.includes(backend.port);
-    if (seen !== undefined && isUndone) this.#observer.discard(seen, nowMs);
+    const isRolledBack = this.#isRolledBack || this.#overflow.includes(backend.port);
+    if (seen !== undefined && isRolledBack) this.#observer.discard(seen, nowMs);
     else if (seen !== undefined) this.#observer.begin(seen, backend.port, nowMs);
     request.start(backend.port);
   }

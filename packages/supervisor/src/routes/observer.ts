@@ -305,7 +305,7 @@ export class Observer {
     if (visit.isPageLoad && seen.answer?.isPage) table.pages.add({ ...vote, symptom: undefined });
     else if (visit.isFromPage) table.calls.add({ ...vote, symptom: undefined });
 
-    // Otherwise one caller could undo a release with bad input for a route that the old version lacks.
+    // Otherwise one caller could roll back a release with bad input for a route that the old version lacks.
     const isKnown = hasWorkedItself(visit.route, record) || table.all.visitors.baselineCallers < KNOWN_VISITORS;
     if (visit.isFromPage || assignment.cookieSide !== undefined || kind === "asset" || !isKnown) return;
     const failure = symptom === "failure" ? symptom : undefined;

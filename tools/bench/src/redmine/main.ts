@@ -84,7 +84,7 @@ async function run(site: Site, release: Release): Promise<object> {
   };
 }
 
-/** Deploys the new release, and watches it until it is undone or a limit is reached. */
+/** Deploys the new release, and watches it until it is rolled back or a limit is reached. */
 async function deploy(site: Site, service: string, traffic: Traffic): Promise<object> {
   const startMs = performance.now();
   const baselineVisitors = traffic.visitors;
@@ -104,6 +104,6 @@ async function deploy(site: Site, service: string, traffic: Traffic): Promise<ob
   const alerts = application.bake?.alerts.map(({ reason }) => reason) ?? [];
   const verdict = application.verdict?.failure?.reason ?? rollouts.at(-1)?.rollout.failure?.reason;
   const kept = alerts.length > 0 ? "alert" : "stored";
-  const rejected = code === 0 ? "undone" : "not deployed";
+  const rejected = code === 0 ? "rolled back" : "not deployed";
   return { result: application.head?.current.release === NEW ? kept : rejected, seconds, visitors, verdict, alerts };
 }

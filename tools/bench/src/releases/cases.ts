@@ -6,7 +6,7 @@ import { type Behavior, RIGHT_PASSWORD, type Rule, type Situation } from "./shop
 
 export interface Case extends Behavior {
   readonly name: string;
-  /** Whether the release should be undone. */
+  /** Whether the release should be rolled back. */
   readonly isBad: boolean;
   /** Each group has its own sums. No proxy can judge the releases of `beyond`, so that group has none. */
   readonly group: "bad" | "good" | "hostile" | "api" | "beyond";

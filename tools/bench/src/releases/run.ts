@@ -23,7 +23,7 @@ export interface RunPlan {
   readonly baselineRequests: number;
   /** The longest time for which a bake is watched. */
   readonly watchMs: number;
-  /** The time at the usual pace before the command, and for which harm is still counted after an undo. */
+  /** The time at the usual pace before the command, and for which harm is still counted after a rollback. */
   readonly marginMs: number;
   /** Makes a simulation faster: of the checks that a healthy process passes in a row, dister sees only some. */
   readonly skipsChecks: boolean;
@@ -44,7 +44,7 @@ export interface Stage extends Surroundings {
 export type Failure = RolloutFailure & { readonly isInconclusive?: boolean | undefined };
 
 export interface Outcome {
-  readonly result: "undone" | "not deployed" | "stored";
+  readonly result: "rolled back" | "not deployed" | "stored";
   /** The harmed visitors, or for an API the harmed requests. */
   readonly harmed: number;
   /** How many of `harmed` have first suffered from a mix of both releases. */
@@ -52,7 +52,7 @@ export interface Outcome {
   readonly lostSessions: number;
   readonly commandSeconds: number;
   /** From the start of the command. Undefined if the release is stored. */
-  readonly undoSeconds: number | undefined;
+  readonly rollbackSeconds: number | undefined;
   readonly verdict: string | undefined;
   /** The bake had not ended when the run did. */
   readonly isCutShort: boolean;
@@ -98,17 +98,17 @@ export async function play(stage: Stage, plan: RunPlan): Promise<Outcome> {
       standing = await readStanding(stage);
     }
     const isStored = failure === undefined && !standing.isOld;
-    const undoSeconds = isStored ? undefined : seconds();
+    const rollbackSeconds = isStored ? undefined : seconds();
     if (!isStored) await wait(plan.marginMs);
     else if (!wasBaking) await wait(Math.min(stage.unwatchedMs, plan.watchMs));
     const { release, skew, session } = traffic.harms;
     return {
-      result: isStored ? "stored" : failure?.isInconclusive === true ? "not deployed" : "undone",
+      result: isStored ? "stored" : failure?.isInconclusive === true ? "not deployed" : "rolled back",
       harmed: release + skew,
       skewed: skew,
       lostSessions: session,
       commandSeconds,
-      undoSeconds,
+      rollbackSeconds,
       verdict: failure?.reason ?? standing.verdict,
       isCutShort: isStored && standing.isBaking,
     };

@@ -11,9 +11,19 @@ export interface CaseRuns {
   readonly outcomes: readonly Outcome[];
 }
 
-/** An undo counts as early if no more visitors than this were harmed. */
+/** A rollback counts as early if no more visitors than this were harmed. */
 const HARMED_MAX = 25;
-const COLUMNS = ["undone", "doubt", "stored", "harmed", "at most", "by skew", "sessions", "undo s", "command s"];
+const COLUMNS = [
+  "rolled back",
+  "not deployed",
+  "stored",
+  "harmed",
+  "at most",
+  "by skew",
+  "sessions",
+  "rollback s",
+  "command s",
+];
 
 const count = (outcomes: readonly Outcome[], result: Outcome["result"]): number =>
   outcomes.filter((one) => one.result === result).length;
@@ -22,21 +32,21 @@ const middle = (numbers: readonly number[]): string => (numbers.length === 0 ? "
 const highest = (numbers: readonly number[]): number => numbers.reduce((a, b) => Math.max(a, b), 0);
 const harmedOf = (outcomes: readonly Outcome[]): number[] => outcomes.map(({ harmed }) => harmed);
 const line = (name: string, cells: readonly (string | number)[]): string =>
-  name.padEnd(28) + cells.map((cell) => String(cell).padStart(10)).join("");
+  name.padEnd(28) + cells.map((cell) => String(cell).padStart(13)).join("");
 
 export const headerRow = (load: string): string => line(load, COLUMNS);
 
 /** The first three cells count runs, `at most` is the highest harm of a run, and the other cells are medians. */
 export function caseRow({ case: { name, isBad }, outcomes }: CaseRuns): string {
   return line(`${isBad ? "bad " : "good"} ${name}`, [
-    count(outcomes, "undone"),
+    count(outcomes, "rolled back"),
     count(outcomes, "not deployed"),
     count(outcomes, "stored"),
     middle(harmedOf(outcomes)),
     highest(harmedOf(outcomes)),
     middle(outcomes.map(({ skewed }) => skewed)),
     middle(outcomes.map(({ lostSessions }) => lostSessions)),
-    middle(outcomes.flatMap(({ undoSeconds }) => undoSeconds ?? [])),
+    middle(outcomes.flatMap(({ rollbackSeconds }) => rollbackSeconds ?? [])),
     middle(outcomes.map(({ commandSeconds }) => commandSeconds)),
   ]);
 }
@@ -66,7 +76,7 @@ function badRows(bad: readonly CaseRuns[]): string[] {
   const early = harmed.filter((visitors) => visitors <= HARMED_MAX);
   const worst = worstOf(bad, (runs) => highest(harmedOf(runs.filter(({ result }) => result !== "stored"))));
   return [
-    `bad: undone or not deployed ${share(harmed.length, outcomes.length)}; after at most ${HARMED_MAX} harmed visitors ${share(early.length, outcomes.length)}`,
+    `bad: rolled back or not deployed ${share(harmed.length, outcomes.length)}; after at most ${HARMED_MAX} harmed visitors ${share(early.length, outcomes.length)}`,
     `bad: harmed visitors in those runs: median ${middle(harmed)}, highest ${worst}`,
   ];
 }
@@ -76,7 +86,7 @@ function goodRows(title: string, good: readonly CaseRuns[]): string[] {
   const row = (what: string, countIn: (runs: readonly Outcome[]) => number): string =>
     `${title}: ${what} ${share(countIn(outcomes), outcomes.length)}; most in one case: ${worstOf(good, countIn)}`;
   return [
-    row("undone", (runs) => count(runs, "undone")),
+    row("rolled back", (runs) => count(runs, "rolled back")),
     row("not deployed", (runs) => count(runs, "not deployed")),
     row("runs with a harmed visitor", (runs) => runs.filter(({ harmed }) => harmed > 0).length),
   ];

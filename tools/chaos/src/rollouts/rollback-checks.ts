@@ -13,13 +13,13 @@ export function rollbackViolations(evidence: Evidence): string[] {
   );
 }
 
-/** A machine that has served the earlier value after the rollback never starts the undone value again, not even after a crash. */
-function returnViolations({ programs, outages }: Evidence, rollback: StoredValue, undone: string): string[] {
+/** A machine that has served the earlier value after the rollback never starts the rolled-back value again, not even after a crash. */
+function returnViolations({ programs, outages }: Evidence, rollback: StoredValue, rolledBack: string): string[] {
   const starts = programs.filter(({ type, service }) => type === "value" && service === rollback.service);
   const later = starts.filter(({ atMs }) => atMs > rollback.atMs);
   const earlierIds = new Set(later.filter(({ setting }) => setting!.NAME === rollback.name).map(({ id }) => id));
   return later.flatMap(({ id, instance, member, setting, atMs }) => {
-    if (setting!.NAME !== undone) return [];
+    if (setting!.NAME !== rolledBack) return [];
     const served = programs.find(
       (one) => one.type === "serving" && one.instance === instance && earlierIds.has(one.id),
     );
@@ -30,6 +30,8 @@ function returnViolations({ programs, outages }: Evidence, rollback: StoredValue
       ({ member: what, fromMs, toMs }) => what === "disk" && fromMs < served.atMs && toMs > endMs,
     );
     if (member !== served.member && wasUnsaved) return [];
-    return [`${id} has returned to ${undone}, although ${served.id} had served ${rollback.name} after the rollback`];
+    return [
+      `${id} has returned to ${rolledBack}, although ${served.id} had served ${rollback.name} after the rollback`,
+    ];
   });
 }

@@ -72,7 +72,7 @@ export function leftoverViolations({ programs, rollouts, stored, trials, outages
       ({ service, setting }) => CANARY_SERVICES.includes(service) && setting?.NAME === name,
     );
     return starts.flatMap(({ id, member }) => {
-      // A canary must end even without the cluster. An instance that has switched keeps its version until it hears of the undo.
+      // A canary must end even without the cluster. An instance that has switched keeps its version until it hears of the rollback.
       const limitMs = hasSwitched
         ? afterCalm(toMs, RETURN_MS, outagesOf(member, "nodes", "agent"))
         : afterCalm(toMs, INSTANCE_LEASE_MS + MARGIN_MS, outagesOf(member));

@@ -3,7 +3,11 @@
 import { join } from "node:path";
 import { launchBrowser, PAGES, startShop, startWeb } from "./console-stage.mjs";
 
-const DOCUMENTED = { overview: "console.png", service: "console-service.png", "rollout-undone": "console-rollout.png" };
+const DOCUMENTED = {
+  overview: "console.png",
+  service: "console-service.png",
+  "rollout-rolled-back": "console-rollout.png",
+};
 const SCREENS = { desktop: { width: 1280, height: 740 }, phone: { width: 390, height: 800 } };
 const [directory] = process.argv.slice(2);
 
@@ -44,9 +48,9 @@ async function saveRollouts() {
   await page.getByText("All stages have passed").waitFor();
   await save("rollout-done");
   await web.deploy("v3", { message: "Add coupons" });
-  await page.getByText("Undone in stage").waitFor();
+  await page.getByText("Rolled back in stage").waitFor();
   await page.getByText("still returning").waitFor({ state: "detached" });
-  await save("rollout-undone");
+  await save("rollout-rolled-back");
   await page.getByRole("button", { name: "Roll back" }).click();
   await page.getByText("is stored as a new version").waitFor();
   await save("rollback");

@@ -56,7 +56,7 @@ const TRIAL: Required<TrialReport> = {
   previewPort: 1,
   output: ["o"],
 };
-const VERSION: Required<Omit<Version, "isPurged" | "isRejection">> = {
+const VERSION: Required<Omit<Version, "isPurged" | "isAutoRollback">> = {
   number: 2,
   kind: "rollback",
   runId: "other",

@@ -99,7 +99,7 @@ describe.skipIf(!isInstalled("nginx")).concurrent("at 50 requests a second", () 
     ["all requests", "all"],
     ["5 in 100 requests", "some"],
   ] as const) {
-    test.for(SETUPS)(`a release that fails ${what} is undone, with $name`, async (setup, context) => {
+    test.for(SETUPS)(`a release that fails ${what} is rolled back, with $name`, async (setup, context) => {
       const shop = await startShop(setup, context);
       const runs = await shop.repeat(async () => {
         const output = await shop.deploy(10, harm);
@@ -113,13 +113,16 @@ describe.skipIf(!isInstalled("nginx")).concurrent("at 50 requests a second", () 
     });
   }
 
-  test.for(SETUPS)("a release whose requests hang is undone before the switch, with $name", async (setup, context) => {
-    const shop = await startShop(setup, context);
-    await shop.repeat(async () => {
-      await shop.deploy(10, "hang");
-      expect((await shop.rollout()).stages.findLast(({ instances }) => instances)?.step).toBe("compare");
-    });
-  });
+  test.for(SETUPS)(
+    "a release whose requests hang is rolled back before the switch, with $name",
+    async (setup, context) => {
+      const shop = await startShop(setup, context);
+      await shop.repeat(async () => {
+        await shop.deploy(10, "hang");
+        expect((await shop.rollout()).stages.findLast(({ instances }) => instances)?.step).toBe("compare");
+      });
+    },
+  );
 
   test.for(SETUPS)("a release passes while the database is down for 10 s, with $name", async (setup, context) => {
     const shop = await startShop(setup, context);

@@ -87,7 +87,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     );
   });
 
-  it.for(PROGRAMS)("$name: a bad value ends at the canaries, and is undone", async (program, context) => {
+  it.for(PROGRAMS)("$name: a bad value ends at the canaries, and is rolled back", async (program, context) => {
     const stage = await newStage(context, program);
     await startUnderLoad(stage, () => ["--start-timeout", "20s"]);
     const head = async () => (await readApplication(stage.client, stage.service)).head;
@@ -236,7 +236,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     await stage.reaches("first v1", 1);
     // The count is stored, but the instance keeps that of its command line.
     await expectExit(stage.dister(["scale", "shop", "web=3"], pipeline), 14);
-    // The last change is already undone, so only a rollback that names a version goes further back.
+    // The last change is already rolled back, so only a rollback that names a version goes further back.
     await expectExit(stage.dister(["rollback", "shop", "--to", "1"], pipeline), 0);
     await stage.reaches("first v0", 1);
     expect(stage.failures).toEqual([]);

@@ -42,7 +42,7 @@ export const DEPLOYMENT_RULES = [
   "broken-rollouts",
   "good-rollouts",
   "fair-blame",
-  "undone-trials",
+  "rolled-back-trials",
   "fetched-code",
   "extra-processes",
   "supervisor-invariants",

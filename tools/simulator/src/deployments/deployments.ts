@@ -204,7 +204,7 @@ export class Deployments implements Workload {
     const text =
       instance?.lease === undefined ? undefined : state.kv(instanceReportKey(SERVICE, Number(instance.lease)))?.value;
     const { startId, running, trial, isChanging, problems } = JSON.parse(text ?? "{}") as Partial<InstanceReport>;
-    // A rejection or an alert is a problem until the operator has dismissed it.
+    // An automatic rollback or an alert is a problem until the operator has dismissed it.
     const hasProblems = (problems?.length ?? 0) > (rejections.isAcceptable ? 1 : 0);
     const isSettled = startId === application.name && running === runId && !trial && !isChanging && !hasProblems;
     if (instance?.mode === "active" && instance.status === 1 && isSettled) return undefined;

@@ -40,7 +40,7 @@ export class Ledger {
     this.rejections = new RejectionRules(world);
   }
 
-  /** After a rejection, it is the head that this amounts to. */
+  /** After an automatic rollback, it is the head that this amounts to. */
   get head(): Head | undefined {
     this.#noteRestore();
     return this.#lastHead;
@@ -83,7 +83,7 @@ export class Ledger {
   }
 
   /** When the trial of a version has ended, unless that version was ever stored. */
-  undoneAtMs(runId: string): number | undefined {
+  rolledBackAtMs(runId: string): number | undefined {
     return this.#storedMs.has(runId) ? undefined : this.#trialEndsMs.get(runId);
   }
 
@@ -113,7 +113,7 @@ export class Ledger {
     const head = this.rejections.noteVerdict(text);
     if (head === undefined) return;
     this.#noteHead(head);
-    // A rejection has undone the last change, so a rollback without an argument must store nothing.
+    // An automatic rollback has rolled back the last change, so a rollback without an argument must store nothing.
     this.attemptedAfter = head.current;
   }
 

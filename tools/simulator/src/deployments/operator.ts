@@ -156,7 +156,7 @@ export class Operator {
         if (isBare && plan.version && plan.before.number === mustStay?.number && histories.length === historyCount)
           this.#world.fail(
             "repeated-rollbacks",
-            `a rollback undoes #${mustStay.number}, although the last change was undone`,
+            `a rollback undoes #${mustStay.number}, although the last change was rolled back`,
           );
       };
       const options = { ...partsOf(application), ...destination, onStored, wait: this.#random.chance(0.5) };

@@ -97,16 +97,16 @@ export class RejectionRules {
     this.#judges.set(verdictText, judge);
   }
 
-  /** @param last - the head until now, which a rejection may have made. */
+  /** @param last - the head until now, which an automatic rollback may have made. */
   noteHead(head: Head, last: Head | undefined, logId: number): void {
     const world = this.#world;
-    if (last?.current.isRejection && head.history === last.history && head.revision <= last.revision)
+    if (last?.current.isAutoRollback && head.history === last.history && head.revision <= last.revision)
       world.fail("final-rejections", `#${head.current.number} is stored as if there had been no rejection`);
     if (this.onBake !== undefined && head.bakeTarget === undefined) {
       const isSame = head.current.number === last!.current.number;
       world.count(`bakes ended by ${isSame ? "accept or purge" : head.current.kind}`);
     }
-    if (last?.current.isRejection) world.count("changes after a rejection");
+    if (last?.current.isAutoRollback) world.count("changes after a rejection");
     this.#commit = { logId, head, before: head.bakeTarget === undefined ? last?.current : this.#continuedTarget(head) };
     this.#running = undefined;
     this.#checkHistorySoon();
@@ -136,7 +136,7 @@ export class RejectionRules {
     if (alerts?.length) world.count("records of bakes with an alert");
   }
 
-  /** Returns the head that the verdict amounts to, if it is a rejection that must take effect. */
+  /** Returns the head that the verdict amounts to, if it is an automatic rollback that must take effect. */
   noteVerdict(text: string): Head | undefined {
     const world = this.#world;
     const { runId, status, at } = readRecord<Verdict>(text);
@@ -161,11 +161,11 @@ export class RejectionRules {
     }
     world.count(`rejections by ${judge ? "a judge" : "a thief"}`);
     const { head, before } = begun!;
-    const current: Version = { ...before, number: head.current.number + 1, kind: "rollback", isRejection: true };
+    const current: Version = { ...before, number: head.current.number + 1, kind: "rollback", isAutoRollback: true };
     return { ...head, revision: head.revision + 1, current, previous: undefined, bake: undefined };
   }
 
-  /** Called when a machine takes a version for current, or the history lists it, as the result of a rejection. */
+  /** Called when a machine takes a version for current, or the history lists it, as the result of an automatic rollback. */
   checkResult(who: string, version: Version): void {
     const world = this.#world;
     const text = `${who} has #${version.number} as the result of a rejection`;
@@ -179,7 +179,7 @@ export class RejectionRules {
       world.fail("one-step-back", `${text}, which is not the step from #${head.current.number} to #${before.number}`);
   }
 
-  /** Called when a `dister run` runs the command `notify` for the rejection of a version. */
+  /** Called when a `dister run` runs the command `notify` for the automatic rollback of a version. */
   noteNotice(name: string, runId: string, message: string): void {
     if (this.#alertReasons.some((reason) => message.endsWith(reason))) return;
     const rejection = this.#rejections.findLast((one) => one.judge && one.begun?.head.current.runId === runId);
@@ -188,13 +188,13 @@ export class RejectionRules {
     rejection.isNotified = true;
   }
 
-  /** Returns a rejection that nobody has learned of. A restore can erase it before its judge knows that it was stored. */
+  /** Returns an automatic rollback that nobody has learned of. A restore can erase it before its judge knows that it was stored. */
   pending(): readonly [Rule, string] | undefined {
     const silent = this.#effective.find(({ judge, isNotified }) => !isNotified && judge?.isOnDuty());
     return silent && ["announced-rejections", `${silent.judge!.name} does not run notify for its rejection`];
   }
 
-  /** The rejections that have taken effect in the present cluster. */
+  /** The automatic rollbacks that have taken effect in the present cluster. */
   get #effective(): Rejection[] {
     const { length } = this.#world.cluster.histories;
     return this.#rejections.filter(({ obstacle, historyCount }) => obstacle === undefined && historyCount === length);
@@ -218,7 +218,7 @@ export class RejectionRules {
     const now = this.#now;
     const records = world.cluster.history.state.kvPage({ prefix: KEYS.versions, after: "", limit: 1_000 });
     const lists = listsOf(SERVICE, now, records);
-    for (const version of lists.versions) if (version.isRejection) this.checkResult("the history", version);
+    for (const version of lists.versions) if (version.isAutoRollback) this.checkResult("the history", version);
     const entries = historyOf({ ...now, ...lists });
     for (const { begun } of this.#effective) {
       const { number } = begun!.head.current;

@@ -26,7 +26,7 @@ const TTL_MS = 10_000;
 /** A judge looks at its wall clock within this time. */
 const SKIP_MS = 3_000;
 /** An instance that has the cluster learns within this time that a trial has ended. */
-const UNDO_MS = 1_500;
+const ROLLBACK_MS = 1_500;
 
 /** What stays the same on a machine when its `dister run` is started again. */
 export interface Unit {
@@ -96,7 +96,7 @@ export class Run {
         : new Callers(parts, application, {
             processes: this.processes,
             isHttp: options.protocol === "http",
-            onRequest: (process) => this.#checkUndone(process),
+            onRequest: (process) => this.#checkRolledBack(process),
           });
     this.#observeVerdicts();
     rules.noteStart();
@@ -294,11 +294,11 @@ export class Run {
     return isWanted && isSound(version) && this.#ready.has(runId) && own.every((one) => one.defectEndMs === 0);
   }
 
-  /** Called for each request. A trial that was undone must lose its requests soon. */
-  #checkUndone({ runId, name, isInUse, startedMs }: SimulatedProcess): void {
+  /** Called for each request. A trial that was rolled back must lose its requests soon. */
+  #checkRolledBack({ runId, name, isInUse, startedMs }: SimulatedProcess): void {
     const { world, ledger } = this.#parts;
-    const undoneMs = ledger.undoneAtMs(runId);
-    if (undoneMs === undefined || this.state !== "running") return;
+    const rolledBackMs = ledger.rolledBackAtMs(runId);
+    if (rolledBackMs === undefined || this.state !== "running") return;
     const others = this.processes.filter((one) => one.runId !== runId);
     const wanted = this.localState.head?.current.runId;
     const old = others.filter((one) => one.runId === wanted && one.startedMs < startedMs && one.retiredMs > startedMs);
@@ -307,14 +307,18 @@ export class Run {
       this.processes.every((one) => one.runId !== runId || one.launch.spec.program.strategy === "canary") &&
       this.processes.every((one) => !one.isExclusive && !one.isSurplus) &&
       others.every((one) => one.defectEndMs === 0);
-    const isInformed = this.hasClusterSince(undoneMs - TTL_MS);
+    const isInformed = this.hasClusterSince(rolledBackMs - TTL_MS);
     // Without the cluster, a canary ends after one lease, and an instance that has switched keeps its version.
     // A client that uses HTTP can need longer to notice that a long poll is lost, while its other calls succeed.
     const unawareMs = Math.max(TTL_MS, this.application.silentMs);
-    const limitMs = isInformed && hasStandby ? UNDO_MS : isInUse ? Number.POSITIVE_INFINITY : unawareMs + UNDO_MS;
-    const lateMs = world.nowMs - Math.max(undoneMs, this.#pausedUntilMs);
+    const limitMs =
+      isInformed && hasStandby ? ROLLBACK_MS : isInUse ? Number.POSITIVE_INFINITY : unawareMs + ROLLBACK_MS;
+    const lateMs = world.nowMs - Math.max(rolledBackMs, this.#pausedUntilMs);
     if (lateMs > limitMs)
-      world.fail("undone-trials", `${name} gets a request ${lateMs.toFixed(0)} ms after its trial was undone`);
+      world.fail(
+        "rolled-back-trials",
+        `${name} gets a request ${lateMs.toFixed(0)} ms after its trial was rolled back`,
+      );
   }
 
   async #start(launch: Launch): Promise<SimulatedProcess> {
@@ -325,7 +329,7 @@ export class Run {
     if (this.#lacks(launch.spec)) world.fail("fetched-code", `${parent.name} starts a release that it has not fetched`);
     const other = this.remaining.find(({ isExclusive }) => isExclusive || program.strategy === "recreate");
     if (other !== undefined) world.fail("exclusive-programs", `a process starts while ${other.name} still exists`);
-    const earlier = rules.undoneBy(id);
+    const earlier = rules.rolledBackBy(id);
     if (earlier !== undefined && this.#canRun(earlier))
       world.fail("final-rollbacks", `${parent.name} starts ${id}, although it can run ${earlier.runId} of a rollback`);
     ledger.jobs?.checkProcess(parent.name, launch.spec.variables["RELEASE"]);
@@ -375,11 +379,11 @@ export class Run {
       );
   }
 
-  /** Once a process of a rollback serves, those of the undone version get requests only under overload. */
+  /** Once a process of a rollback serves, those of the rolled-back version get requests only under overload. */
   #checkRoute(ports: readonly number[]): void {
     const routed = this.remaining.filter(({ port }) => ports.includes(port!));
     for (const { runId, name } of routed) {
-      const earlier = this.#unit.rules.undoneBy(runId)?.runId;
+      const earlier = this.#unit.rules.rolledBackBy(runId)?.runId;
       const isWanted = earlier !== undefined && earlier === this.#instance.supervisor.status.target?.id;
       if (isWanted && routed.some((one) => one.runId === earlier))
         this.#parts.world.fail("final-rollbacks", `${name} was rolled back, and shares the requests with ${earlier}`);

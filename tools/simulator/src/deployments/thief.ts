@@ -26,7 +26,7 @@ export class Thief {
     this.#application = application;
   }
 
-  /** Writes a rejection in the way in which a judge does. */
+  /** Writes an automatic rollback in the way in which a judge does. */
   reject(runId: string): void {
     this.#send([this.#guard], this.#ending(runId, "rejected"));
   }

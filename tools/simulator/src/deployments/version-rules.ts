@@ -48,8 +48,8 @@ export class VersionRules {
     };
   }
 
-  /** Returns the version of a rollback that the machine has seen, if that has undone a version, and nobody has stored it again. */
-  undoneBy(runId: string): Version | undefined {
+  /** Returns the version of a rollback that the machine has seen, if that has rolled back a version, and nobody has stored it again. */
+  rolledBackBy(runId: string): Version | undefined {
     const rollback = this.#rollback;
     if (rollback?.from !== runId) return undefined;
     return (this.#ledger.storedAtMs(runId) ?? 0) > rollback.acceptedMs ? undefined : rollback.to;
@@ -59,11 +59,12 @@ export class VersionRules {
   checkHead(before: Head, after: Head): void {
     const from = before.current.runId;
     const to = after.current;
-    if (to.isRejection && to.number !== before.current.number) this.#ledger.rejections.checkResult(this.#name, to);
+    if (to.isAutoRollback && to.number !== before.current.number) this.#ledger.rejections.checkResult(this.#name, to);
     if (from === to.runId) return;
     const isOrdered = this.#ordersMs.has(after.history);
     const text = `${this.#name} goes from ${from} to ${to.runId}`;
-    if (!isOrdered && this.undoneBy(to.runId)) this.#world.fail("final-rollbacks", `${text}, which was rolled back`);
+    if (!isOrdered && this.rolledBackBy(to.runId))
+      this.#world.fail("final-rollbacks", `${text}, which was rolled back`);
     if (!isOrdered && !this.#ledger.leads(before, after) && this.#ledger.decidedMs < this.#madeAtMs(before))
       this.#world.fail("kept-versions", `${text} in another history, although nobody has decided that`);
     if (isOrdered) this.#rollback = undefined;

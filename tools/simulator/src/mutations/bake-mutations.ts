@@ -12,11 +12,11 @@ export const BAKE_BUGS: readonly PlantedBug[] = [
     replace: "    ...previous,\n    variables: current.variables,\n",
   },
   {
-    name: "rejection-can-be-undone",
+    name: "automatic-rollback-is-not-final",
     bug: "a rollback after a rejection returns to the rejected version",
     rule: "repeated-rollbacks",
     file: "deploy/src/records/bake.ts",
-    find: "current: restored, isUndone: true }",
+    find: "current: restored, isRolledBack: true }",
     replace: "current: restored, previous: current }",
   },
   {

@@ -7,7 +7,7 @@ import { SLOW_START_STEPS, type SlowStart, slowStartShare } from "./slow-start.t
  * A candidate, with a copy of its fields from the balancer's last update. Changes to the original object take effect only at the
  * next update.
  */
-export interface Member<T> {
+export interface PoolEntry<T> {
   readonly candidate: T;
   /** Identifies it across updates. */
   readonly id: string;
@@ -31,7 +31,7 @@ export class CandidatePool<T extends Candidate> {
   readonly #options: CandidatePoolOptions<T>;
   readonly #strategy: Strategy<T>;
   /** All candidates, by position. A removed candidate leaves a gap until the next rebuild. */
-  #members: (Member<T> | undefined)[] = [];
+  #members: (PoolEntry<T> | undefined)[] = [];
   /** The eligible candidates with their current weights, at the same positions as in `#members`. */
   #entries: (Entry<T> | undefined)[] = [];
   #positions = new Map<string, number>();
@@ -52,7 +52,7 @@ export class CandidatePool<T extends Candidate> {
   }
 
   /** All candidates by position. */
-  get members(): readonly (Member<T> | undefined)[] {
+  get members(): readonly (PoolEntry<T> | undefined)[] {
     return this.#members;
   }
 
@@ -75,7 +75,7 @@ export class CandidatePool<T extends Candidate> {
       throw invalidArgument("candidates", candidates, `at most ${LIMITS.serviceNodesMax} candidates`);
     }
     const seen = new Map<string, number>();
-    const members = Array.from(candidates, (candidate, position): Member<T> => {
+    const members = Array.from(candidates, (candidate, position): PoolEntry<T> => {
       checkCandidate(candidate, position);
       const id = idText(`candidates.${position}.id`, this.#options.idOf(candidate, position));
       const before = seen.get(id);
@@ -131,7 +131,7 @@ export class CandidatePool<T extends Candidate> {
    * Rebuilds the list of candidates without the gaps that removed candidates have left. It reserves room for twice as many
    * candidates, so that rebuilds are rare.
    */
-  #rebuild(withGaps: readonly (Member<T> | undefined)[], nowMs: number): void {
+  #rebuild(withGaps: readonly (PoolEntry<T> | undefined)[], nowMs: number): void {
     const members = withGaps.filter((member) => member !== undefined);
     this.#members = members;
     this.#positions = new Map(members.map(({ id }, position) => [id, position]));
@@ -169,7 +169,7 @@ export class CandidatePool<T extends Candidate> {
   }
 }
 
-function memberOf<T extends Candidate>(id: string, candidate: T): Member<T> {
+function memberOf<T extends Candidate>(id: string, candidate: T): PoolEntry<T> {
   const { weight = 1, healthySinceMs } = candidate;
   return { candidate, id, weight, excluded: exclusionOf(candidate), healthySinceMs };
 }

@@ -1,4 +1,4 @@
-import type { Member } from "./candidate-pool.ts";
+import type { PoolEntry } from "./candidate-pool.ts";
 import { type Entries, type Entry, formatNumber } from "./policies/strategy.ts";
 
 /** How one candidate fared in a choice. */
@@ -32,7 +32,7 @@ export interface Explanation<T> {
 interface Outcome<T> {
   readonly policy: string;
   /** All candidates by position, with gaps. */
-  readonly members: readonly (Member<T> | undefined)[];
+  readonly members: readonly (PoolEntry<T> | undefined)[];
   /** The eligible candidates, by position. */
   readonly entries: Entries<T>;
   readonly chosen: readonly Entry<T>[];
@@ -65,7 +65,7 @@ export function buildExplanation<T>(outcome: Outcome<T>): Explanation<T> {
 }
 
 function reportOf<T>(
-  { candidate, weight, excluded }: Member<T>,
+  { candidate, weight, excluded }: PoolEntry<T>,
   entry: Entry<T> | undefined,
   { chosen, overload }: { readonly chosen: number | null; readonly overload: string | undefined },
 ): CandidateReport<T> {

@@ -21,7 +21,7 @@ import { decodedPath, pathOf } from "./base/ids.ts";
 import { BlockingQueries } from "./calls/blocking-queries.ts";
 import { Catalog } from "./calls/catalog.ts";
 import { assertPathName } from "./calls/path-name.ts";
-import type { Call, Routes } from "./calls/route.ts";
+import type { ConsulCall, Routes } from "./calls/route.ts";
 import { kvRoutes } from "./kv/kv-routes.ts";
 import { sessionRoutes } from "./kv/session-routes.ts";
 import { briefingRoutes } from "./outage/briefing.ts";
@@ -119,7 +119,7 @@ export class ConsulApi implements HttpAdapter {
       const fields = async () => new Fields(parseJson((await body(LIMITS.consulBodyBytesMax)).toString()));
       const node = () => this.#catalog.ownNode(request.node);
       const joinAgent = async () => request.joinAgent?.();
-      const call: Call = {
+      const call: ConsulCall = {
         name,
         query,
         access,

@@ -52,7 +52,7 @@ interface Link {
   waiting: Set<() => void>;
 }
 
-interface Call {
+interface PendingCall {
   readonly to: NodeId;
   readonly timer: Timer;
   settle(result: Uint8Array | DisterError): void;
@@ -67,7 +67,7 @@ export class MemoryPeer implements Transport, PeerRpc {
   readonly #self: () => NodeInfo;
   readonly #links = new Map<NodeId, Link>();
   readonly #handlers = new Map<string, RpcHandler>();
-  readonly #calls = new Map<number, Call>();
+  readonly #calls = new Map<number, PendingCall>();
   /**
    * One abort controller for the connection to each peer. It aborts when that connection closes, which notifies the peer's
    * handlers of the calls from this node.

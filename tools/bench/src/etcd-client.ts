@@ -9,7 +9,7 @@ const HEAD_BYTES = 9;
 /** Received bytes after which the server may send as many again. */
 const WINDOW_BYTES = 16 * 1024;
 
-interface Call {
+interface EtcdCall {
   hasReply: boolean;
   resolve(): void;
   reject(error: Error): void;
@@ -18,7 +18,7 @@ interface Call {
 /** Calls etcd by gRPC: as much of HTTP/2 (RFC 9113) as small calls without errors need. */
 export class EtcdClient implements BenchClient {
   readonly #socket: Socket;
-  readonly #calls = new Map<number, Call>();
+  readonly #calls = new Map<number, EtcdCall>();
   #received: Buffer = Buffer.alloc(0);
   #nextStream = 1;
   #unacknowledged = 0;

@@ -21,7 +21,7 @@ export interface Greeting {
 }
 
 /** Where a stream leads: in plain text to the node of the host, or unchanged to a server, with which the caller speaks TLS. */
-export type Target = "node" | "server";
+export type TunnelEnd = "node" | "server";
 
 /** The most output of a host's shell that may come before the greeting. */
 const NOISE_BYTES_MAX = 65_536;
@@ -139,7 +139,7 @@ export class Tunnel extends Agent {
 
 /** Opens one connection. A failure ends the session, so that the next attempt takes another host. */
 async function connectThrough(session: ClientHttp2Session, ca: string | undefined): Promise<Duplex> {
-  const target: Target = ca === undefined ? "node" : "server";
+  const target: TunnelEnd = ca === undefined ? "node" : "server";
   try {
     const stream = session.request({ ":method": "CONNECT", ":authority": target });
     const closed = once(stream, "close").then(() => [{}]);

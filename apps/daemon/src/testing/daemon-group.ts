@@ -12,7 +12,7 @@ import { daemonCommand, TestDirectory } from "./test-directory.ts";
 const REPLY_MS = 1_000;
 
 /** One node of the group, whether it is running or not. */
-export interface Slot {
+export interface NodeSlot {
   readonly name: string;
   /** The `SavePath` of the node. */
   readonly directory: string;
@@ -25,7 +25,7 @@ export interface Slot {
 
 /** Nodes on loopback, each in a process of its own, numbered from 0. */
 export class DaemonGroup {
-  readonly slots: Slot[] = [];
+  readonly slots: NodeSlot[] = [];
   /** Added to the environment of the nodes. */
   env: Readonly<Record<string, string>> = {};
   /** The script of `disterd` for later starts; default: that of this package. */
@@ -154,7 +154,7 @@ export class DaemonGroup {
     return JSON.parse(readFileSync(join(this.#slot(i).directory, "dister.db", "identity.json"), "utf8")).nodeId;
   }
 
-  #slot(i: number): Slot {
+  #slot(i: number): NodeSlot {
     const slot = this.slots[i];
     if (slot === undefined) throw new RangeError(`invalid node: got ${i}, expected 0 to ${this.slots.length - 1}`);
     return slot;

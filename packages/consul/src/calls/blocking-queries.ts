@@ -4,7 +4,7 @@ import { durationMs } from "../base/duration.ts";
 import { ConsulError } from "../base/errors.ts";
 import { foldedName, pathOf } from "../base/ids.ts";
 import { ChangeIndexes } from "./change-indexes.ts";
-import type { Call, Query } from "./route.ts";
+import type { ConsulCall, Query } from "./route.ts";
 import { VisibleNames } from "./visible-names.ts";
 
 const WAIT_MS = 5 * 60_000;
@@ -57,7 +57,7 @@ export class BlockingQueries {
 
   async answer(
     query: Query,
-    { query: parameters, access }: Call,
+    { query: parameters, access }: ConsulCall,
     request: Pick<AdapterRequest, "signal" | "hold" | "turn" | "url" | "hasSmallBody">,
   ): Promise<AdapterReply> {
     const { backend, clock, rng } = this.#components;

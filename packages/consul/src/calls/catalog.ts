@@ -21,7 +21,7 @@ import {
 import { CANNOT_JOIN, ConsulError } from "../base/errors.ts";
 import { foldedName, serviceIdOf } from "../base/ids.ts";
 import { allCheckIdsOf, type Entry } from "../definitions/checks.ts";
-import type { Call } from "./route.ts";
+import type { ConsulCall } from "./route.ts";
 import type { VisibleNames } from "./visible-names.ts";
 
 /** Identifies an instance by its Consul service id, or by the id of one of its checks. */
@@ -148,7 +148,7 @@ export class Catalog {
    */
   findForAgent(
     lookup: Omit<Lookup, "node">,
-    { address, access, node }: Pick<Call, "address" | "access" | "node">,
+    { address, access, node }: Pick<ConsulCall, "address" | "access" | "node">,
   ): Entry | undefined {
     const ownNode = node();
     const { nodes } = this;

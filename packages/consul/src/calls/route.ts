@@ -6,7 +6,7 @@ import type { ChangeIndexes } from "./change-indexes.ts";
 import type { VisibleNames } from "./visible-names.ts";
 
 /** A request of a known caller. */
-export interface Call {
+export interface ConsulCall {
   /** The decoded path after the prefix of the route, with its slashes. */
   readonly name: string;
   readonly query: URLSearchParams;
@@ -54,7 +54,10 @@ export interface Query {
  * Handlers by method and path after `/v1/`; a path that ends with `/` is a prefix. A handler either returns a query, or checks
  * the caller's rights itself.
  */
-export type Routes = Record<`${"GET" | "PUT" | "DELETE"} ${string}`, (call: Call) => Query | Promise<AdapterReply>>;
+export type Routes = Record<
+  `${"GET" | "PUT" | "DELETE"} ${string}`,
+  (call: ConsulCall) => Query | Promise<AdapterReply>
+>;
 
 export interface RouteParts {
   readonly backend: Backend;

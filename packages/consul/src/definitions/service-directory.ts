@@ -8,7 +8,7 @@ import { type CheckDefinition, checkDefinitionOf, checksIn } from "./check-defin
 import { assertPlainService, Draft } from "./draft.ts";
 
 /** An instance, or the node, to which files can add checks. */
-interface Target {
+interface CheckOwner {
   /**
    * The service id in Consul. It is empty if the checks belong to the node itself, and undefined for an instance that is defined
    * in dister's own file format.
@@ -20,7 +20,7 @@ interface Target {
 
 interface ServiceFile {
   readonly name: string;
-  readonly targets: readonly Target[];
+  readonly targets: readonly CheckOwner[];
   /** The checks that are defined outside of a service, each with the id of its target. */
   readonly checks: readonly { readonly target: string; readonly path: string; readonly check: CheckDefinition }[];
   readonly omitted: readonly string[];
@@ -57,7 +57,7 @@ export function instancesOfDirectory(files: ReadonlyMap<string, unknown>, node: 
 }
 
 interface Instance {
-  readonly target: Target;
+  readonly target: CheckOwner;
   readonly files: Set<string>;
   readonly checks: CheckDefinition[];
   service: ServiceConfig;
@@ -123,7 +123,7 @@ function fileOf(name: string, json: unknown, node: CatalogNode): ServiceFile {
   return { name, targets, checks, omitted: root.unread().filter((path) => !path.includes(".")) };
 }
 
-function consulTarget(id: string, newDraft: () => Draft, own: readonly CheckDefinition[]): Target {
+function consulTarget(id: string, newDraft: () => Draft, own: readonly CheckDefinition[]): CheckOwner {
   const withChecks = (checks: readonly CheckDefinition[]): ServiceConfig => {
     const draft = newDraft();
     draft.setChecks([...own, ...checks]);
@@ -136,7 +136,7 @@ function consulTarget(id: string, newDraft: () => Draft, own: readonly CheckDefi
  * Reads instances in dister's own format. The same file can be on many machines, so each instance gets the node's name in its id,
  * and by default the node's address.
  */
-function ownTargets(given: readonly unknown[], { name, address }: CatalogNode): Target[] {
+function ownTargets(given: readonly unknown[], { name, address }: CatalogNode): CheckOwner[] {
   const withHost = (one: unknown) => (isObject(one) && !("url" in one) ? { host: address, ...one } : one);
   const withHosts = given.map((one) =>
     isObject(one) && Array.isArray(one["node"]) ? { ...one, node: one["node"].map(withHost) } : one,

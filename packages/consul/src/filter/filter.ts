@@ -1,6 +1,6 @@
 import { LIMITS } from "@dister/types/internal";
 import { unsupported } from "../base/errors.ts";
-import { booleanOf, type Call } from "../calls/route.ts";
+import { booleanOf, type ConsulCall } from "../calls/route.ts";
 import { type Comparison, type Expression, FilterParser, invalidFilter } from "./filter-parser.ts";
 import { ANY_KEY, type Selectors } from "./selectors.ts";
 
@@ -18,7 +18,7 @@ export class Filter {
   #steps = 0;
 
   /** @throws ConsulError for an expression that is invalid for these selectors. */
-  constructor({ query }: Pick<Call, "query">, selectors: Selectors) {
+  constructor({ query }: Pick<ConsulCall, "query">, selectors: Selectors) {
     const text = query.get("filter") ?? "";
     const max = LIMITS.consulFilterCharsMax;
     if (text.length > max) throw unsupported(`A filter of more than ${max} characters`);

@@ -5,7 +5,7 @@ import { ConsulError, unsupported } from "../base/errors.ts";
 import { Fields, parseJson } from "../base/fields.ts";
 import { sessionIdOf } from "../base/session-id.ts";
 import {
-  type Call,
+  type ConsulCall,
   enclosed,
   json,
   jsonList,
@@ -29,7 +29,7 @@ const DELETE_VERBS: VerbsByFlag = { cas: "delete-cas", recurse: "delete-tree" };
 /** `/v1/kv` and `/v1/txn`. */
 export function kvRoutes(parts: RouteParts): Routes {
   const { backend } = parts;
-  const write = async ({ name: key, query, access }: Call, verb: KvOperation["verb"], value: Buffer) => {
+  const write = async ({ name: key, query, access }: ConsulCall, verb: KvOperation["verb"], value: Buffer) => {
     const number = (name: string): string => parseOrThrow(FlagsSchema, query.get(name) ?? "0", name);
     const session = query.get("acquire") ?? query.get("release") ?? "";
     const operation = validated({ verb, key, value, flags: number("flags"), index: Number(number("cas")), session });
@@ -52,7 +52,7 @@ export function kvRoutes(parts: RouteParts): Routes {
   };
 }
 
-function keyQuery({ name, query }: Call, { backend, indexes }: RouteParts): Query {
+function keyQuery({ name, query }: ConsulCall, { backend, indexes }: RouteParts): Query {
   if (name === "") throw new ConsulError(400, "Missing key name");
   return {
     needs: [{ right: "kv:read", name }],
@@ -74,7 +74,7 @@ function keyQuery({ name, query }: Call, { backend, indexes }: RouteParts): Quer
   };
 }
 
-function prefixQuery({ name: prefix, query }: Call, { backend: { state }, indexes }: RouteParts): Query {
+function prefixQuery({ name: prefix, query }: ConsulCall, { backend: { state }, indexes }: RouteParts): Query {
   return {
     right: "kv:read",
     targets: [{ type: "prefix", name: prefix }],
@@ -141,7 +141,7 @@ function entryJson({
   return `{"LockIndex":${lockIndex},"Key":${JSON.stringify(key)},"Flags":${flags},${rest.slice(1)}`;
 }
 
-function verbOf({ query }: Call, verbs: VerbsByFlag): KvOperation["verb"] | undefined {
+function verbOf({ query }: ConsulCall, verbs: VerbsByFlag): KvOperation["verb"] | undefined {
   const flags = Object.keys(verbs).filter((flag) => query.has(flag));
   if (flags.length > 1) throw new ConsulError(400, `Conflicting flags: ${flags.join(", ")}`);
   return verbs[flags[0] ?? ""];

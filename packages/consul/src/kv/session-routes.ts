@@ -14,7 +14,7 @@ import { ConsulError, unsupported } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";
 import { leaseIdOf, sessionIdOf } from "../base/session-id.ts";
 import type { Catalog } from "../calls/catalog.ts";
-import { type Call, json, jsonList, type Query, type RouteParts, type Routes } from "../calls/route.ts";
+import { type ConsulCall, json, jsonList, type Query, type RouteParts, type Routes } from "../calls/route.ts";
 import { checkIdsOf, checkStatus, type Entry, SERF_CHECK } from "../definitions/checks.ts";
 
 export const SESSION_TTL_MS = Object.freeze({ min: 10_000, max: 86_400_000 });
@@ -72,7 +72,7 @@ export function sessionRoutes(parts: RouteParts): Routes {
   };
 }
 
-function leaseOf(fields: Fields, catalog: Catalog, call: Call & { readonly hasAgent: boolean }): LeaseOptions {
+function leaseOf(fields: Fields, catalog: Catalog, call: ConsulCall & { readonly hasAgent: boolean }): LeaseOptions {
   const ttlMs = fields.durationMs("TTL") ?? 0;
   if (ttlMs !== 0 && (ttlMs < SESSION_TTL_MS.min || ttlMs > SESSION_TTL_MS.max)) {
     throw new ConsulError(500, `Invalid Session TTL '${ttlMs * NS_PER_MS}', must be between [10s=24h0m0s]`);

@@ -6,7 +6,7 @@ import { assertKnownFields } from "../base/known-fields.ts";
 import type { Catalog, Lookup } from "../calls/catalog.ts";
 import {
   booleanOf,
-  type Call,
+  type ConsulCall,
   EMPTY,
   json,
   jsonFields,
@@ -40,7 +40,7 @@ export function agentRoutes(parts: RouteParts, registrar: Registrar): Routes {
 }
 
 function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
-  const change = (run: (call: Call, fields: Fields) => Promise<void>) => async (call: Call) => {
+  const change = (run: (call: ConsulCall, fields: Fields) => Promise<void>) => async (call: ConsulCall) => {
     const fields = await call.fields();
     await registrar.serialize(call, () => run(call, fields));
     return EMPTY;
@@ -91,7 +91,7 @@ function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
 
 function reportRoutes({ backend, catalog }: RouteParts): Routes {
   const report = async (
-    call: Call,
+    call: ConsulCall,
     status: CheckStatus,
     output = call.query.get("note") ?? "",
   ): Promise<AdapterReply> => {
@@ -117,7 +117,7 @@ function reportRoutes({ backend, catalog }: RouteParts): Routes {
 function readRoutes(parts: RouteParts): Routes {
   const { catalog } = parts;
   const view = (entry: Entry) => ({ ...viewService(entry), Datacenter: catalog.datacenter });
-  const own = async (call: Call) => {
+  const own = async (call: ConsulCall) => {
     await sync(parts);
     const node = call.node();
     const visible = new VisibleNames(call.access, "service:read");
@@ -152,7 +152,7 @@ function healthRoutes(parts: RouteParts): Routes {
   const { catalog } = parts;
   const route =
     (by: "id" | "name") =>
-    async ({ name, query, access, node: ownNode }: Call): Promise<AdapterReply> => {
+    async ({ name, query, access, node: ownNode }: ConsulCall): Promise<AdapterReply> => {
       await sync(parts);
       const node = ownNode().name;
       const entries =
@@ -189,7 +189,7 @@ function sync({ backend }: RouteParts): Promise<void> {
   return backend.sync(backend.freshness().isBehind ? "linearizable" : "local");
 }
 
-function found(catalog: Catalog, kind: Lookup["kind"], call: Call): Entry {
+function found(catalog: Catalog, kind: Lookup["kind"], call: ConsulCall): Entry {
   const id = call.name;
   const entry = catalog.findForAgent({ kind, id }, call);
   if (entry !== undefined) return entry;
@@ -203,7 +203,7 @@ export function unknownId(kind: Lookup["kind"], id: string): ConsulError {
   );
 }
 
-export function replacesChecks({ query }: Pick<Call, "query">): boolean {
+export function replacesChecks({ query }: Pick<ConsulCall, "query">): boolean {
   return query.has("replace-existing-checks") && booleanOf(query.get("replace-existing-checks") || "true") === true;
 }
 
@@ -214,7 +214,7 @@ export function updatedStatus(fields: Fields): CheckStatus {
 }
 
 /** Returns the reason of a maintenance request, or undefined if the request ends the maintenance. */
-export function reasonOf({ query }: Pick<Call, "query">): string | undefined {
+export function reasonOf({ query }: Pick<ConsulCall, "query">): string | undefined {
   const enable = booleanOf(query.get("enable") ?? "");
   if (enable === undefined)
     throw new ConsulError(400, `${query.has("enable") ? "Invalid" : "Missing"} value for enable`);

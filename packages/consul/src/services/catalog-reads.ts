@@ -2,7 +2,7 @@ import { NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model";
 import { serviceNameOf } from "../base/ids.ts";
 import { entriesOf } from "../calls/catalog.ts";
 import {
-  type Call,
+  type ConsulCall,
   enclosed,
   json,
   jsonFields,
@@ -49,7 +49,7 @@ export function catalogReads(parts: RouteParts): Routes {
   };
 }
 
-function tagsByService(call: Call, parts: RouteParts): Query {
+function tagsByService(call: ConsulCall, parts: RouteParts): Query {
   const { catalog, indexes } = parts;
   const filter = new Filter(call, SELECTORS.catalogService);
   return {
@@ -87,7 +87,7 @@ function tagsByName(entries: readonly Entry[]): [string, string[]][] {
   return [...byName].map(([name, tags]) => [name, [...tags]]);
 }
 
-function nodeServices(call: Call, { catalog, indexes }: RouteParts, form: "object" | "list"): Query {
+function nodeServices(call: ConsulCall, { catalog, indexes }: RouteParts, form: "object" | "list"): Query {
   const filter = new Filter(call, SELECTORS.service);
   return {
     ...allServices(() => Math.max(indexes.last.definitions, indexes.last.nodes)),

@@ -6,7 +6,7 @@ import type { Fields } from "../base/fields.ts";
 import { serviceIdOf } from "../base/ids.ts";
 import { assertKnownFields } from "../base/known-fields.ts";
 import type { Catalog } from "../calls/catalog.ts";
-import { type Call, json, type RouteParts, type Routes } from "../calls/route.ts";
+import { type ConsulCall, json, type RouteParts, type Routes } from "../calls/route.ts";
 import { checksIn, fixedCheckOf } from "../definitions/check-definition.ts";
 import { SERF_CHECK } from "../definitions/checks.ts";
 import { assertPlainService, Draft } from "../definitions/draft.ts";
@@ -15,14 +15,15 @@ import type { NodeChange, Registrar } from "./registrar.ts";
 /** The changes under `/v1/catalog`. */
 export function catalogRoutes(parts: RouteParts, registrar: Registrar): Routes {
   const { catalog } = parts;
-  const change = (run: (call: Call, fields: Fields, node: string) => Promise<void>) => async (call: Call) => {
-    const fields = await call.fields();
-    const node = fields.text("Node");
-    if (node === undefined) throw new ConsulError(400, "Must provide node");
-    catalog.assertDatacenter(fields.text("Datacenter"));
-    await registrar.serialize(call, () => run(call, fields, node));
-    return json(true);
-  };
+  const change =
+    (run: (call: ConsulCall, fields: Fields, node: string) => Promise<void>) => async (call: ConsulCall) => {
+      const fields = await call.fields();
+      const node = fields.text("Node");
+      if (node === undefined) throw new ConsulError(400, "Must provide node");
+      catalog.assertDatacenter(fields.text("Datacenter"));
+      await registrar.serialize(call, () => run(call, fields, node));
+      return json(true);
+    };
   return {
     "PUT catalog/register": change(({ access }, fields, name) => {
       assertKnownFields(fields, "node");

@@ -4,7 +4,7 @@
 import { isAway, isLoopback } from "@dister/model";
 import { type Backend, machineNeeds } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
-import { type Call, EMPTY, type RouteParts, type Routes } from "../calls/route.ts";
+import { type ConsulCall, EMPTY, type RouteParts, type Routes } from "../calls/route.ts";
 
 /**
  * After `consul leave` has removed a machine's instances, the longest time to wait until the programs that call those instances
@@ -57,7 +57,7 @@ export function daemonRoutes({ backend, catalog }: RouteParts, daemon: Daemon): 
  * use, so no drain is stored that a crash could leave behind. A machine that an operator has drained keeps its record, because
  * that drain must outlast a restart.
  */
-async function removeOwnMachine(backend: Backend, { access, node }: Call): Promise<void> {
+async function removeOwnMachine(backend: Backend, { access, node }: ConsulCall): Promise<void> {
   const { name, machine } = node();
   if (machine?.agent === undefined) return;
   const instances = backend.state.instancesOfAgent(machine.agent);

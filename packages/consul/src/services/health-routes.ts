@@ -1,7 +1,7 @@
 import { type CatalogNode, NODES_SCOPE } from "@dister/model";
 import { ConsulError } from "../base/errors.ts";
 import { entriesIn } from "../calls/catalog.ts";
-import { booleanOf, type Call, jsonJoined, type Query, type RouteParts, type Routes } from "../calls/route.ts";
+import { booleanOf, type ConsulCall, jsonJoined, type Query, type RouteParts, type Routes } from "../calls/route.ts";
 import type { VisibleNames } from "../calls/visible-names.ts";
 import { type Entry, STATUSES } from "../definitions/checks.ts";
 import { Filter } from "../filter/filter.ts";
@@ -15,7 +15,7 @@ type CheckOwners = (visible: VisibleNames) => [entries: Iterable<Entry>, nodes: 
 export function healthRoutes(parts: RouteParts): Routes {
   const { catalog, indexes } = parts;
   const anyCheck = allServices(() => indexes.last.health);
-  const checks = (call: Call, owners: CheckOwners, state = "any"): Query["reply"] => {
+  const checks = (call: ConsulCall, owners: CheckOwners, state = "any"): Query["reply"] => {
     const filter = new Filter(call, SELECTORS.check);
     return (visible) =>
       jsonJoined(
@@ -50,7 +50,7 @@ export function healthRoutes(parts: RouteParts): Routes {
   };
 }
 
-function serviceHealth(call: Call, parts: RouteParts): Query {
+function serviceHealth(call: ConsulCall, parts: RouteParts): Query {
   const { catalog } = parts;
   const onlyPassing = call.query.has("passing") && booleanOf(call.query.get("passing") || "true");
   if (onlyPassing === undefined) throw new ConsulError(400, "Invalid value for ?passing");

@@ -15,7 +15,7 @@ import {
 import type { ServiceReport } from "@dister/types/internal/schemas";
 import { serviceIdOf } from "../base/ids.ts";
 import type { Lookup } from "../calls/catalog.ts";
-import type { Call, RouteParts } from "../calls/route.ts";
+import type { ConsulCall, RouteParts } from "../calls/route.ts";
 import { allCheckIdsOf, type CheckStatus, type Entry } from "../definitions/checks.ts";
 import { Draft } from "../definitions/draft.ts";
 
@@ -32,7 +32,7 @@ export class Registrar {
   readonly #parts: RouteParts;
   #last: Promise<unknown> = Promise.resolve();
   /** For each token with pending changes, the last of them. */
-  readonly #lastOf = new Map<Call["secret"], Promise<void>>();
+  readonly #lastOf = new Map<ConsulCall["secret"], Promise<void>>();
 
   constructor(parts: RouteParts) {
     this.#parts = parts;
@@ -42,7 +42,7 @@ export class Registrar {
    * Runs the changes that arrive at this node one at a time and on a current state, because each replaces whole instances. Tokens
    * take turns, so that the long queue of one token does not delay the others.
    */
-  async serialize({ secret }: Call, change: () => Promise<void>): Promise<void> {
+  async serialize({ secret }: ConsulCall, change: () => Promise<void>): Promise<void> {
     await this.#parts.backend.sync("linearizable");
     const enqueue = (): Promise<void> => {
       const changed = this.#last.then(change);
@@ -115,7 +115,7 @@ export class Registrar {
   }
 
   /** Drains the machine at which a call has arrived. @param reason - undefined ends the drain. */
-  async setNodeMaintenance({ access, node, joinAgent }: Call, reason: string | undefined): Promise<void> {
+  async setNodeMaintenance({ access, node, joinAgent }: ConsulCall, reason: string | undefined): Promise<void> {
     const { name, member } = node();
     await access.require(machineNeeds(name));
     await joinAgent();

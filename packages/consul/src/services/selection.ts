@@ -1,7 +1,7 @@
 import { type CatalogNode, NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model";
 import { foldedName } from "../base/ids.ts";
 import type { Catalog } from "../calls/catalog.ts";
-import type { Call, Query, RouteParts } from "../calls/route.ts";
+import type { ConsulCall, Query, RouteParts } from "../calls/route.ts";
 import type { VisibleNames } from "../calls/visible-names.ts";
 import type { Entry } from "../definitions/checks.ts";
 
@@ -42,7 +42,7 @@ export function oneService(
 }
 
 /** Returns a predicate for the query parameters `tag` and `node-meta`. */
-export function selector({ query }: Call, { nodes }: Catalog): (entry: Entry) => boolean {
+export function selector({ query }: ConsulCall, { nodes }: Catalog): (entry: Entry) => boolean {
   const tags = [...new Set(query.getAll("tag").map((tag) => tag.toLowerCase()))];
   if (tags.length === 0 && !query.has("node-meta")) return () => true;
   return ({ instance }) => {
@@ -57,13 +57,13 @@ export function selector({ query }: Call, { nodes }: Catalog): (entry: Entry) =>
  * Returns the instances of the service in the request's path that match the query parameters `tag` and `node-meta`. The list is
  * empty if the caller is not allowed to see the service.
  */
-export function selected(call: Call, catalog: Catalog, visible: VisibleNames): Entry[] {
+export function selected(call: ConsulCall, catalog: Catalog, visible: VisibleNames): Entry[] {
   const entries = catalog.ofService(call.name);
   return entries[0] && visible.has(entries[0].service.name) ? entries.filter(selector(call, catalog)) : [];
 }
 
 /** Returns the nodes that the caller can list and that match the parameter `node-meta`. */
-export function selectedNodes({ query }: Call, { nodes }: Catalog, visible: VisibleNames): CatalogNode[] {
+export function selectedNodes({ query }: ConsulCall, { nodes }: Catalog, visible: VisibleNames): CatalogNode[] {
   return visible.has(NODES_SCOPE) ? nodes.all().filter((node) => hasMeta(node, query)) : [];
 }
 

@@ -13,7 +13,7 @@ interface Class<C> {
 }
 
 /** The slot of a running check. */
-export interface Slot {
+export interface QueuedCheck {
   /**
    * Frees this check's place among the `slotsMax` checks, so that another check can start. The check continues, and still counts
    * towards `openMax`. A second call does nothing.
@@ -63,7 +63,7 @@ export class CheckQueue<C extends { readonly answered: boolean }> {
    * Takes the next check that may start out of the queue, and returns it with a handle that frees its place among the running
    * checks. Returns undefined if no check may start.
    */
-  next(isReady: (check: C) => boolean): { readonly check: C; readonly slot: Slot } | undefined {
+  next(isReady: (check: C) => boolean): { readonly check: C; readonly slot: QueuedCheck } | undefined {
     const { slotsMax, openMax } = this.#limits;
     const answered = this.#answered;
     const others = this.#others;
@@ -80,7 +80,7 @@ export class CheckQueue<C extends { readonly answered: boolean }> {
   }
 }
 
-function take<C>(from: Class<C>): Slot {
+function take<C>(from: Class<C>): QueuedCheck {
   from.slots += 1;
   from.open += 1;
   let held = true;

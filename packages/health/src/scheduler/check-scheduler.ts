@@ -9,7 +9,7 @@ import {
   type Timer,
 } from "@dister/types/internal";
 import type { ProbeResult } from "../probes/probe.ts";
-import { CheckQueue, type Slot } from "./check-queue.ts";
+import { CheckQueue, type QueuedCheck } from "./check-queue.ts";
 import {
   assertTargets,
   type CheckReport,
@@ -86,7 +86,7 @@ type CheckResult = Pick<ProbeResult, "ok" | "answered" | "failure" | "output" | 
 /** A running probe. */
 interface Run {
   readonly controller: AbortController;
-  readonly slot: Slot;
+  readonly slot: QueuedCheck;
   /** True if the check has taken longer than `LIMITS.checkSlotMs`. */
   isSlow: boolean;
   timer: Timer;
@@ -281,7 +281,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
       this.#start(next.check, next.slot);
   }
 
-  #start(check: Check<T>, slot: Slot): void {
+  #start(check: Check<T>, slot: QueuedCheck): void {
     const { clock, prober, logger } = this.#components;
     const { target } = check;
     this.#recordLateness(check);

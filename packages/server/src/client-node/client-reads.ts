@@ -19,7 +19,7 @@ import type { WatchCache } from "./watch-cache.ts";
 /** Thrown when the cache cannot answer a read, which must then be forwarded to a server. */
 export const NOT_CACHED = new DisterError("DISTER_ERR_BEHIND", { reason: "its cache has no recent state" });
 
-type Call = { readonly auth: { readonly caller: Pick<Caller, "secret"> } };
+type AuthenticatedCall = { readonly auth: { readonly caller: Pick<Caller, "secret"> } };
 type Subject = "keys" | "services";
 
 /**
@@ -87,20 +87,24 @@ export class ClientReads implements ServiceReads {
    * Reads a key from the cache.
    * @throws DisterError {@link NOT_CACHED}, `DISTER_ERR_TOKEN`, `DISTER_ERR_DENIED`, as do the other reads.
    */
-  async kv(key: string, { auth }: Call): Promise<Answer<KvRecord | undefined>> {
+  async kv(key: string, { auth }: AuthenticatedCall): Promise<Answer<KvRecord | undefined>> {
     const watch = this.#cache.key(auth.caller.secret, key);
     const answer = await this.#read(watch, "keys", ({ record }) => record);
     if (!this.history.acceptKey(key, answer.value, answer.logId)) throw NOT_CACHED;
     return { ...answer, metadata: { cached: true, ageMs: watch!.ageMs, logid: answer.logId, ...answer.metadata } };
   }
 
-  async services(_consistency: Consistency, { auth }: Call): Promise<Answer<readonly Service[]>> {
+  async services(_consistency: Consistency, { auth }: AuthenticatedCall): Promise<Answer<readonly Service[]>> {
     const answer = await this.#readServices(this.#cache.services(auth.caller.secret), (copy) => copy.services());
     if (!this.history.acceptList(answer.value, answer.logId)) throw NOT_CACHED;
     return answer;
   }
 
-  async service(name: string, _consistency: Consistency, { auth }: Call): Promise<Answer<Service | undefined>> {
+  async service(
+    name: string,
+    _consistency: Consistency,
+    { auth }: AuthenticatedCall,
+  ): Promise<Answer<Service | undefined>> {
     // The name `*` cannot be cached, because a watch takes it to mean all services.
     const watch = name === "*" ? undefined : this.#cache.services(auth.caller.secret, name);
     const answer = await this.#readServices(watch, (copy) => copy.service(name));

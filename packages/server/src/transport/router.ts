@@ -6,7 +6,7 @@ import type { ApiRequest } from "../dispatch/request.ts";
 /** The operation, route, and query parameters that a URL stands for. */
 export type Match = Pick<ApiRequest, "operation" | "route" | "query">;
 
-interface Target {
+interface RouteTarget {
   readonly route: Route;
   readonly operations: OperationName[];
 }
@@ -27,7 +27,7 @@ export class Router {
       const [method, path] = route.split(" ") as [Method, string];
       // Streams of bytes get no HEAD route, because HEAD would generate the whole stream and discard it.
       const hasHead = method === "GET" && operationNamed(operations[0]!).stream !== "bytes";
-      const target: Target = { route, operations };
+      const target: RouteTarget = { route, operations };
       const takesKey = path.endsWith("*") || routes.has(`${route}/*`);
       for (const form of takesKey ? [path] : [path, `${path}/`]) {
         this.#router.on(hasHead ? [method, "HEAD"] : method, form, () => undefined, target);
@@ -38,7 +38,7 @@ export class Router {
   find(method: string, url: string): Match | undefined {
     const found = this.#router.find(method as Method, url);
     if (found === null) return undefined;
-    const { route, operations } = found.store as Target;
+    const { route, operations } = found.store as RouteTarget;
     const query: Record<string, unknown> = found.searchParams;
     const key = found.params["*"];
     if (key === "" && !("k" in query)) return undefined;

@@ -62,13 +62,13 @@ const webUrl = z
     error: "a path, or an http or https URL with a host of at most 255 characters",
   });
 
-type Target = Readonly<Partial<Record<"host" | "port" | "url", string | undefined>>>;
+type AddressFields = Readonly<Partial<Record<"host" | "port" | "url", string | undefined>>>;
 
 /**
  * Expands a `url` that is only a path into a full URL. Without a host and a port it stays a path, which the schema of the service
  * rejects.
  */
-function withFullUrl<T extends Target>(target: T, instance: Target): T {
+function withFullUrl<T extends AddressFields>(target: T, instance: AddressFields): T {
   const { host = instance.host, port = instance.port, url } = target;
   if (!url?.startsWith("/") || host === undefined || port === undefined) return target;
   const full = `http://${writtenAddress(host, port)}${url}`;
@@ -76,7 +76,7 @@ function withFullUrl<T extends Target>(target: T, instance: Target): T {
 }
 
 /** Completes the address of an instance from its `url`, and the paths of its checks from its address. */
-function withAddress<T extends Target & { readonly checks?: Target[] | undefined }>(instance: T): T {
+function withAddress<T extends AddressFields & { readonly checks?: AddressFields[] | undefined }>(instance: T): T {
   const { host, port, url, checks } = instance;
   if (checks !== undefined) return { ...instance, checks: checks.map((check) => withFullUrl(check, instance)) };
   if (url === undefined || (host !== undefined && port !== undefined)) return withFullUrl(instance, instance);

@@ -1,6 +1,6 @@
-import { drawNodes, keepFault, type Nemesis, type NemesisContext, type Target } from "./nemesis.ts";
+import { drawNodes, type FaultScope, keepFault, type Nemesis, type NemesisContext } from "./nemesis.ts";
 
-const TARGETS: readonly Target[] = ["one", "leader", "leader", "minority", "majority", "all"];
+const TARGETS: readonly FaultScope[] = ["one", "leader", "leader", "minority", "majority", "all"];
 
 /** Kills nodes with SIGKILL and restarts them later. */
 export const kill: Nemesis = {

@@ -41,12 +41,12 @@ export async function keepFault({ progress, signal }: NemesisContext, durationMs
 }
 
 /** Nodes that an act affects. */
-export type Target = "one" | "leader" | "minority" | "majority" | "all";
+export type FaultScope = "one" | "leader" | "minority" | "majority" | "all";
 
 /** Draws from the allowed nodes. Without a leader, any node replaces it. */
 export async function drawNodes(
   { cluster, chance }: NemesisContext,
-  target: Target,
+  target: FaultScope,
   allowed: (node: ClusterNode) => boolean,
 ): Promise<ClusterNode[]> {
   const nodes = cluster.nodes.filter(allowed);

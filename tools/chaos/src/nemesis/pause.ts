@@ -1,6 +1,6 @@
-import { drawNodes, keepFault, type Nemesis, type NemesisContext, type Target } from "./nemesis.ts";
+import { drawNodes, type FaultScope, keepFault, type Nemesis, type NemesisContext } from "./nemesis.ts";
 
-const TARGETS: readonly Target[] = ["leader", "leader", "leader", "one", "minority", "majority", "all"];
+const TARGETS: readonly FaultScope[] = ["leader", "leader", "leader", "one", "minority", "majority", "all"];
 const PAUSE_MS_MIN = 50;
 const PAUSE_MS_MAX = 15_000;
 

@@ -2,7 +2,7 @@ import { checkLinearizable, type Model, type Operation } from "@dister/lineariza
 import type { Answer } from "../api.ts";
 
 /** Outcome and times of a call. */
-type Call = Pick<Answer, "outcome" | "startMs" | "endMs">;
+type CallTiming = Pick<Answer, "outcome" | "startMs" | "endMs">;
 
 /** All operations on one kind of object, as clients have seen them. */
 export class History<S, I, O> {
@@ -14,12 +14,12 @@ export class History<S, I, O> {
   }
 
   /** Adds a write with any outcome. A write without a reply may be applied at any later time. */
-  wrote(input: I, answer: Call): void {
+  wrote(input: I, answer: CallTiming): void {
     this.operations.push({ ...this.#when(answer), input, outcome: answer.outcome });
   }
 
   /** Adds a successful read, or a write with an output. Other reads prove nothing and are omitted. */
-  read(input: I, answer: Call, output: O): void {
+  read(input: I, answer: CallTiming, output: O): void {
     this.operations.push({ ...this.#when(answer), input, outcome: "ok", output });
   }
 
@@ -32,7 +32,7 @@ export class History<S, I, O> {
   }
 
   /** Each operation has its own client, so that any number of them can overlap. */
-  #when({ startMs, endMs }: Call): { client: number; invokedAt: number; completedAt: number } {
+  #when({ startMs, endMs }: CallTiming): { client: number; invokedAt: number; completedAt: number } {
     return { client: this.operations.length, invokedAt: startMs, completedAt: endMs };
   }
 }

@@ -5,7 +5,7 @@ import { addressKey, type HelloAddress } from "./peer-address.ts";
 const HELLO_MS_MIN = 100;
 const HELLO_MS_MAX = 2_000;
 
-interface Target extends HelloAddress {
+interface HelloTarget extends HelloAddress {
   nextMs: number;
   waitMs: number;
   underWay: boolean;
@@ -26,7 +26,7 @@ export class HelloRound {
   readonly #clock: Clock;
   readonly #hello: (address: HelloAddress) => Promise<NodeInfo>;
   readonly #isUp: (id: NodeId) => boolean;
-  readonly #targets = new Map<string, Target>();
+  readonly #targets = new Map<string, HelloTarget>();
 
   constructor(parts: {
     clock: Clock;
@@ -84,7 +84,7 @@ export class HelloRound {
     }
   }
 
-  async #sendHello(target: Target): Promise<void> {
+  async #sendHello(target: HelloTarget): Promise<void> {
     target.underWay = true;
     try {
       const { id, role } = await this.#hello({ host: target.host, raftPort: target.raftPort });
@@ -105,7 +105,7 @@ export class HelloRound {
   }
 }
 
-function untried({ host, raftPort }: HelloAddress): Target {
+function untried({ host, raftPort }: HelloAddress): HelloTarget {
   return {
     host,
     raftPort,

@@ -46,16 +46,16 @@ export const CHECKER_DEFAULTS: CheckerOptions = Object.freeze({
 /** Tells whether the command of a script check comes from this node's own service files. Such a command runs without permission. */
 type IsOwnScript = (check: AssignedCheck) => Promise<boolean> | undefined;
 
-interface Target extends CheckTarget {
+interface AssignedTarget extends CheckTarget {
   readonly known: AssignedCheck;
 }
 
 /** Runs the checks that are assigned to this node and keeps their results. */
 export class Checker {
   readonly #settings: ProbeSettings;
-  readonly #scheduler: CheckScheduler<Target>;
+  readonly #scheduler: CheckScheduler<AssignedTarget>;
   readonly #isOwnScript: IsOwnScript | undefined;
-  readonly #targets = new Map<string, Target>();
+  readonly #targets = new Map<string, AssignedTarget>();
   /** For each check that could not run the last time, the reason. */
   readonly #notRun = new Map<string, string>();
 
@@ -80,13 +80,13 @@ export class Checker {
       allow: allowChecks(targets),
       secureContext: secureContext ?? undefined,
     };
-    const prober = async (target: Target, signal: AbortSignal): Promise<ProbeResult> => {
+    const prober = async (target: AssignedTarget, signal: AbortSignal): Promise<ProbeResult> => {
       const result = await (probe?.(target.known.definition) ?? this.#check(target, signal));
       if (result.failure === "notRun" && !signal.aborted) this.#notRun.set(target.key, result.output);
       else this.#notRun.delete(target.key);
       return result;
     };
-    this.#scheduler = new CheckScheduler<Target>(
+    this.#scheduler = new CheckScheduler<AssignedTarget>(
       { clock, rng, logger, prober, onState },
       { jitter, checksOpenMax: openMax },
     );
@@ -151,7 +151,7 @@ export class Checker {
     this.#scheduler.stop();
   }
 
-  async #check({ known }: Target, signal: AbortSignal): Promise<ProbeResult> {
+  async #check({ known }: AssignedTarget, signal: AbortSignal): Promise<ProbeResult> {
     const { type, definition } = known;
     invariant(type !== "ttl", "a ttl check has no observers");
     if (!CHECK_TYPE_NAMES.includes(type)) {
@@ -162,7 +162,7 @@ export class Checker {
   }
 }
 
-function targetOf(known: AssignedCheck): Target {
+function targetOf(known: AssignedCheck): AssignedTarget {
   const { key, instance, definition } = known;
   return {
     key,

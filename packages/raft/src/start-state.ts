@@ -101,6 +101,6 @@ export function assertRecoverable(log: LogStore, { id, membership, membershipInd
  * Returns the stored membership, or the bootstrap membership if none is stored. The state machine and its snapshots contain no
  * membership until the first membership change. A node that joins later gets its membership from the log.
  */
-export function effectiveMembership(stored: Membership | undefined, bootstrap: Membership): Membership {
-  return stored === undefined || stored.members.length === 0 ? bootstrap : stored;
+export function effectiveMembership(stored: Membership | undefined, initial: Membership): Membership {
+  return stored === undefined || stored.members.length === 0 ? initial : stored;
 }

@@ -25,7 +25,7 @@ import { voteReply } from "./messages.ts";
 export interface LoneStart {
   /** Number of the node; by default 1. */
   readonly number?: number;
-  /** Number of bootstrap voters, or a membership. */
+  /** Number of initial voters, or a membership. */
   readonly count?: number;
   readonly membership?: Membership;
   readonly entries?: readonly LogEntry[];

@@ -11,7 +11,7 @@ async function withoutAddresses(options: Parameters<MemoryNode["start"]>[2] = {}
   return t;
 }
 
-it("a node connects to the bootstrap members and to added ones, and disconnects from removed ones", async () => {
+it("a node connects to the initial members and to added ones, and disconnects from removed ones", async () => {
   const t = await withoutAddresses();
   const leader = await t.lead();
   const added = new MemoryNode(4, t);

@@ -39,7 +39,7 @@ describe("three daemons in network namespaces", () => {
   it("a program that is not a node receives only the preface of 56 bytes, at most once per scan", (test) => {
     test.skip(found === undefined && status === 0, "this machine allows no network namespaces");
     expect(found?.scanned, stderr).toMatchObject({ strangerBytes: 56 });
-    // The bootstrap node has scanned all addresses; the others stop when they join.
+    // The first node has scanned all addresses; the others stop when they join.
     expect(found!.scanned.strangers).toBeGreaterThanOrEqual(1);
     expect(found!.scanned.strangers).toBeLessThanOrEqual(3);
   });

@@ -15,7 +15,7 @@ import { apiUrls, ownToken } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
 import { socketFor } from "../ssh/socket-for.ts";
 import { repeatWithSudo } from "../ssh/sudo.ts";
-import type { Greeting, Target } from "../ssh/tunnel.ts";
+import type { Greeting, TunnelEnd } from "../ssh/tunnel.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import { isRoot } from "../units/installed-units.ts";
@@ -43,7 +43,7 @@ export async function relay(session: Session, needsToken: boolean): Promise<numb
   probe.destroy();
   const cluster = key === undefined ? undefined : readFallback(key);
   let serverUrl: Promise<URL> | undefined;
-  const connectTo = async (target: Target): Promise<Duplex> => {
+  const connectTo = async (target: TunnelEnd): Promise<Duplex> => {
     if (target !== "server") return await connectToNode(url, key);
     serverUrl ??= isClientNode ? firstToAccept(cluster?.urls ?? []) : Promise.resolve(url);
     // The caller verifies the server itself.
@@ -54,7 +54,7 @@ export async function relay(session: Session, needsToken: boolean): Promise<numb
   io.stdout.write(`${JSON.stringify(greeting)}\n`);
   const server = createServer().on(
     "stream",
-    (stream: ServerHttp2Stream, headers) => void forward(stream, connectTo(headers[":authority"] as Target)),
+    (stream: ServerHttp2Stream, headers) => void forward(stream, connectTo(headers[":authority"] as TunnelEnd)),
   );
   const channel = await socketFor(process.stdin, process.stdout);
   server.emit("connection", channel);

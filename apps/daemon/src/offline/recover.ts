@@ -171,8 +171,8 @@ async function readSurvivor(
     assertNotOlder(directory, log, store);
     const applied = store.applied();
     const inState = store.membership();
-    const bootstrap = identity.accepted?.clusterId === identity.clusterId ? identity.accepted.membership : undefined;
-    const known = inState === undefined || inState.members.length === 0 ? bootstrap : inState;
+    const initial = identity.accepted?.clusterId === identity.clusterId ? identity.accepted.membership : undefined;
+    const known = inState === undefined || inState.members.length === 0 ? initial : inState;
     const termAtApplied = log.termAt(applied.index);
     // A log that conflicts with the state is dropped, including its memberships.
     const tail = readTail(log, applied.index + 1);

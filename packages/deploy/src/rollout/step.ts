@@ -341,7 +341,7 @@ function isSoaked(state: RolloutState, instances: readonly RunningInstance[]): b
   const overtimeMs = passedMs - unconfirmedMs! - soakOf(rules.soakMs, present);
   const counts = judgedCounts(instances, rules.version.runId);
   // The limit also holds up the promotion, because the canaries may have been skipped.
-  const tooFewRequests = rules.policy && tooFewRequestsText(counts, rules.minRequests);
+  const tooFewRequests = rules.policy && minRequestsFailure(counts, rules.minRequests);
   const isWaiting =
     analysis.open.some((one) => isCompared(state, one)) ||
     counts.some((one) => one.counts.overdue > 0) ||
@@ -365,7 +365,7 @@ function stepsOf({ chosen }: RolloutState): StepOf {
 }
 
 /** `minRequests` applies only to `web` if that has canaries. */
-function tooFewRequestsText(all: readonly TypedCounts[], minRequests = 0): RolloutFailure | undefined {
+function minRequestsFailure(all: readonly TypedCounts[], minRequests = 0): RolloutFailure | undefined {
   const web = all.filter(({ type }) => type === WEB);
   const requests = (web.length > 0 ? web : all).reduce((sum, { counts }) => sum + counts.new.requests, 0);
   if (requests >= minRequests) return undefined;

@@ -43,7 +43,7 @@ import {
 
 /**
  * Who can make a call. `node`: any node of the group, including client nodes. `server`: servers and monitors, even while they are
- * bootstrap or joining. `member`: only members of this cluster.
+ * bootstrapping or joining. `member`: only members of this cluster.
  */
 export type PeerCaller = "node" | "server" | "member";
 

@@ -27,7 +27,7 @@ const ended = (code: number | null) => [{ service: "free", name: "new", harm: un
 const drained = (["serving", "ending"] as const).map((type, atMs) => ({ atMs, member: "a", type }));
 
 /** A rollout that is rolled back at 100 ms. Each id is a process of its value, at an instance that was healthy. */
-function rolledBack(
+function failedRollout(
   harm: Harm | undefined,
   ids: readonly string[],
   { service = "free", requested = [] as string[], hasSwitched = false, trialEndMs = 100, lifeMs = [10, 110] } = {},
@@ -46,11 +46,11 @@ function rolledBack(
 }
 
 const two = ["a.1", "b.1"];
-const switched = rolledBack("error-later", two, { service: "fixed", hasSwitched: true });
+const switched = failedRollout("error-later", two, { service: "fixed", hasSwitched: true });
 const failedAt = (atMs: number) => [...switched.instances, { atMs, member: "a", type: "failed" } as const];
-const lateCanary = rolledBack(undefined, ["a.1"], { lifeMs: [10, 9_000] });
-const lateTrial = rolledBack(undefined, [], { trialEndMs: 15_000 });
-const lateReturn = rolledBack(undefined, ["a.1"], { hasSwitched: true, lifeMs: [10, 21_000] });
+const lateCanary = failedRollout(undefined, ["a.1"], { lifeMs: [10, 9_000] });
+const lateTrial = failedRollout(undefined, [], { trialEndMs: 15_000 });
+const lateReturn = failedRollout(undefined, ["a.1"], { hasSwitched: true, lifeMs: [10, 21_000] });
 const outage = (member: string, toMs = 3_000) => [{ member, fromMs: 50, toMs }];
 const [start] = life("released", "a.1", "new", [0]);
 const rollback = (atMs: number, name: string) => ({ atMs, service: "fixed", name, isRollback: true });
@@ -59,19 +59,19 @@ const backAndForth = (id: string) => [...life("fixed", "a.1", "old", [60]), ...l
 const afterCrash = backAndForth("a.2").map((event) => (event.id === "a.2" ? { ...event, member: "a2" } : event));
 
 test.each<[string, Partial<Evidence>, string?]>([
-  ["a crash of two processes of one instance", rolledBack("crash", ["a/1.1", "a/2.2"])],
-  ["a crash at two instances", rolledBack("crash", two), "its stage"],
-  ["a later crash of two canaries, one with requests", rolledBack("crash-later", two, { requested: ["a.1"] })],
-  ["a later crash of two canaries with requests", rolledBack("crash-later", two, { requested: two }), "its stage"],
+  ["a crash of two processes of one instance", failedRollout("crash", ["a/1.1", "a/2.2"])],
+  ["a crash at two instances", failedRollout("crash", two), "its stage"],
+  ["a later crash of two canaries, one with requests", failedRollout("crash-later", two, { requested: ["a.1"] })],
+  ["a later crash of two canaries with requests", failedRollout("crash-later", two, { requested: two }), "its stage"],
   ["a harmful value at two fixed ports", switched, "its stage"],
   ["a harmful value at a healthy and a broken instance", { ...switched, instances: failedAt(2) }],
   ["a harmful value that itself breaks one of two instances", { ...switched, instances: failedAt(20) }, "its stage"],
-  ["failed requests at all canaries", rolledBack("some-errors", two, { requested: two })],
-  ["a switch despite failed requests", rolledBack("some-errors", two, { hasSwitched: true }), "its comparison"],
-  ["a start after a failed fetch", rolledBack("broken-fetch", ["a.1"]), "failed fetch"],
-  ["a stored harmful value", { ...rolledBack("broken-fetch", []), stored: store(1, "bad") }, "is stored"],
+  ["failed requests at all canaries", failedRollout("some-errors", two, { requested: two })],
+  ["a switch despite failed requests", failedRollout("some-errors", two, { hasSwitched: true }), "its comparison"],
+  ["a start after a failed fetch", failedRollout("broken-fetch", ["a.1"]), "failed fetch"],
+  ["a stored harmful value", { ...failedRollout("broken-fetch", []), stored: store(1, "bad") }, "is stored"],
   ["an incomplete directory", { programs: [start!, { ...start!, type: "incomplete" }] }, "incomplete directory"],
-  ["a canary that never ends", rolledBack(undefined, ["a.1"], { lifeMs: [10] }), "outlived the trial"],
+  ["a canary that never ends", failedRollout(undefined, ["a.1"], { lifeMs: [10] }), "outlived the trial"],
   ["a canary that ends late", lateCanary, "outlived the trial"],
   ["a canary whose value is stored", { ...lateCanary, stored: store(100, "bad") }],
   ["a late canary of a paused instance", { ...lateCanary, outages: outage("a") }],

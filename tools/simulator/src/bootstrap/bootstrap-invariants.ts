@@ -6,7 +6,7 @@ import type { BootstrapNode } from "./bootstrap-node.ts";
 const INSTRUCTION =
   /start the other servers, and list a running one in Peers|restart it or, if it is lost|dister node reset/;
 
-/** Invariants of bootstrap, which are checked after every step. */
+/** Invariants of the bootstrap, which are checked after every step. */
 export class BootstrapInvariants {
   readonly #nodes: readonly BootstrapNode[];
   /** All accepted proposals, by cluster id. */

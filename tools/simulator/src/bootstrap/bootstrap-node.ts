@@ -28,7 +28,7 @@ export interface BootstrapEnvironment {
   readonly acceptsMembers: (cluster: string) => boolean;
 }
 
-/** A machine with its disk, and at most one process with the real code for bootstrap and joining. */
+/** A machine with its disk, and at most one process with the real code for bootstrapping and joining. */
 export class BootstrapNode {
   readonly number: number;
   readonly files = new MemoryFileSystem();

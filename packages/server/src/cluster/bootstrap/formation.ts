@@ -224,10 +224,10 @@ export class Formation {
       return this.#wait("another server is not ready to bootstrap a cluster: `dister status` on that server shows why");
     const members = others.map((id) => this.#directory.get(id)!.info);
     const own = { ...this.#self.info(), ip: await this.#ownAddress(others) };
-    const bootstrap = [own, ...members];
-    const stateVersion = Math.min(...bootstrap.map((info) => info.stateVersion));
+    const infos = [own, ...members];
+    const stateVersion = Math.min(...infos.map((info) => info.stateVersion));
     const membership = membershipOf(
-      bootstrap.map((info) => memberOf(info, true)),
+      infos.map((info) => memberOf(info, true)),
       stateVersion,
     );
     const proposal = { clusterId: drawHexId(this.#rng), membership };

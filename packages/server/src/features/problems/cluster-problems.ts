@@ -101,7 +101,7 @@ function otherClusterProblem({ cluster, nodes }: OtherCluster): Finding {
   };
 }
 
-/** Nodes on one machine may quota a name, because the default name is that of the machine. */
+/** Nodes on one machine may share a name, because the default name is that of the machine. */
 function sameNameProblems(members: readonly Member[]): Finding[] {
   return [...Map.groupBy(members, ({ name }) => name.toLowerCase())].flatMap(([name, namesakes]): Finding[] => {
     const hosts = [...new Set(namesakes.map(({ address }) => address.host))];

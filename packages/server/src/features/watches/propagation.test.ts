@@ -100,7 +100,7 @@ class Bench {
     void this.nodes
       .get(at)!
       .subscribers.acknowledge(
-        { target: serviceTarget(service), name: "shop", follower },
+        { target: serviceTarget(service), name: "shop", follower: subscriber },
         logid ? { logid, busy } : undefined,
         call,
       )
@@ -253,7 +253,7 @@ describe("a drain", () => {
     bench.acknowledge("B", BEFORE);
     const first = bench.drain({ waitMs: 50_000 });
     await bench.pass(LATE_MS);
-    expect((await bench.nodes.get("A")!.tracker.list(WEB)).subscribers).toMatchObject([{ behind: 1 }]);
+    expect((await bench.nodes.get("A")!.tracker.list(WEB)).followers).toMatchObject([{ behind: 1 }]);
     await bench.clock.pass(61_000, 250);
     const second = bench.drain();
     await bench.pass(LATE_MS);
@@ -327,7 +327,7 @@ it("the list of subscribers has those of prefixes, each once, and names unreacha
   bench.nodes.delete("C");
   const common = { token: "team", address: "127.0.0.7", connected: true, acknowledges: false };
   expect(await bench.nodes.get("A")!.tracker.list({ type: "key", name: "app/color" })).toEqual({
-    subscribers: [
+    followers: [
       { ...common, name: "behind", node: "nodeA", behind: 3 },
       { ...common, name: "moved", node: "nodeB", behind: 0 },
     ],

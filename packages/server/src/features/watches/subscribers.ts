@@ -224,7 +224,7 @@ export class Subscribers {
     return record && logIdOf(record.modifyIndex, 0);
   }
 
-  #open({ target, name, subscriber: id }: SubscriberQuery, { request }: OpenCall): Subscriber {
+  #open({ target, name, follower: id }: SubscriberQuery, { request }: OpenCall): Subscriber {
     if (this.#isStopped) throw stopped();
     const { caller } = request.account;
     const { address } = request.caller;

@@ -7,6 +7,7 @@ import { assertPrivatePath } from "@dister/types/internal/system";
 import { type ParseError, parse, printParseErrorCode } from "jsonc-parser";
 import { assertApiSecured, assertReachable, assertSecured } from "./listen-rules.ts";
 import { nearest } from "./nearest.ts";
+import { type GivenConfig, OLD_VARIABLES, type OldName, replaceOldKeys } from "./old-keys.ts";
 import { SECRET_KEYS } from "./secrets.ts";
 
 /** Sources of a configuration, in ascending order of precedence. */
@@ -92,13 +93,14 @@ export function isBooleanFlag(flag: string): boolean {
  */
 export function loadConfig(sources: ConfigSources): Config {
   const tree: Tree = {};
-  const file = readConfigFile(sources.cfg ?? sources.env["DISTER_CFG"]);
-  if (file !== undefined) mergeFile(tree, file, CONFIG_DEFAULTS as Tree, "");
-  for (const name of variablesOf(sources.env)) {
+  const given = readSources(sources);
+  replaceOldKeys(given);
+  mergeFile(tree, given.file, CONFIG_DEFAULTS as Tree, "");
+  for (const name of variablesOf(given.env)) {
     const path = keyPathOf(name);
-    if (path !== undefined) setByPath(tree, path, sources.env[name]!);
+    if (path !== undefined) setByPath(tree, path, given.env[name]!);
   }
-  for (const [flag, text] of sources.flags) setByPath(tree, SHORT_FLAGS.get(flag) ?? [flag], text);
+  for (const [flag, text] of Object.entries(given.flags)) setByPath(tree, SHORT_FLAGS.get(flag) ?? [flag], text);
   const read = ConfigSchema.safeParse(tree);
   if (!read.success) {
     const { field, got, allowed } = firstProblem(read.error, tree, "configuration");
@@ -107,6 +109,17 @@ export function loadConfig(sources: ConfigSources): Config {
   for (const [key, path] of Object.entries(pathsOf(read.data))) assertNoDash(key, path);
   assertPossible(read.data);
   return read.data;
+}
+
+/** Returns the names from an earlier release that the configuration still uses. */
+export function oldNamesIn(sources: ConfigSources): OldName[] {
+  return replaceOldKeys(readSources(sources));
+}
+
+function readSources({ cfg, env, flags }: ConfigSources): GivenConfig {
+  const file = readConfigFile(cfg ?? env["DISTER_CFG"]) ?? {};
+  const variables = variablesOf(env).map((name) => [name, env[name]]);
+  return { file, env: Object.fromEntries(variables), flags: Object.fromEntries(flags) };
 }
 
 /** The keys that name a file or a directory, with their values. */
@@ -143,7 +156,9 @@ export function nestedFlagAdvice(name: string): string | undefined {
 
 /** Variables that start with `DISTER_` but set no key. They can belong to other programs, so they only cause a warning. */
 export function unknownVariables(env: ConfigSources["env"]): string[] {
-  return variablesOf(env).filter((variable) => keyPathOf(variable) === undefined);
+  return variablesOf(env).filter(
+    (name) => keyPathOf(name) === undefined && !OLD_VARIABLES.includes(name.toUpperCase()),
+  );
 }
 
 function variablesOf(env: ConfigSources["env"]): string[] {

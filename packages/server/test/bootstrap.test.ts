@@ -94,7 +94,7 @@ describe("bootstrap", () => {
   it("requires a server: a monitor waits for one and joins without a vote", async () => {
     cluster = new MemoryCluster();
     const monitor = await cluster.start(1, { minNode: 1, role: 2, peers: [2] });
-    await waitsFor(monitor, /only servers can found one$/);
+    await waitsFor(monitor, /only servers can bootstrap one$/);
     const server = await cluster.start(2, { minNode: 1 });
     await ready(monitor, server);
     await request(monitor, "POST", "/kv", { seen: "1" });
@@ -114,7 +114,7 @@ describe("a bootstrap that is interrupted", () => {
     const proposer = nodes[0]!;
     await waitsFor(
       proposer,
-      /^waiting for the initialMember node3 \([0-9A-F]{16}, at 127.0.0.1:10003\) to accept cluster [0-9A-F]{16}: restart it or, .*node reset/,
+      /^waiting for the initial member node3 \([0-9A-F]{16}, at 127.0.0.1:10003\) to accept cluster [0-9A-F]{16}: restart it or, .*node reset/,
     );
     const free = (): void => held.fileSystem.setCapacity(Number.POSITIVE_INFINITY);
     return { nodes: [...nodes, held], proposer, held, free };
@@ -140,7 +140,7 @@ describe("a bootstrap that is interrupted", () => {
     await held.kill();
     const substitute = await cluster.start(4, { minNode: 3, peers: [1, 2] });
     for (const node of waiting)
-      await waitsFor(node, /if it is lost, run `dister node reset` on every waiting initialMember/);
+      await waitsFor(node, /if it is lost, run `dister node reset` on every waiting initial member/);
     await expectOneCluster(substitute, ...(await resetAll(waiting, [1, 2, 4])));
   });
 

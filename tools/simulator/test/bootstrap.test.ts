@@ -73,7 +73,7 @@ describe("bootstrap", () => {
     const reasons = run.nodes.flatMap(({ process }) => (process === null ? [] : [process.waitingFor]));
     expect(reasons.length).toBeGreaterThan(0);
     for (const reason of reasons)
-      expect(reason).toMatch(/^waiting for the initialMember n\d .*: restart it or, if .*dister node reset/);
+      expect(reason).toMatch(/^waiting for the initial member n\d .*: restart it or, if .*dister node reset/);
     stop(run);
   });
 });

@@ -14,7 +14,7 @@ export interface CallerParts {
 }
 
 /** The processes of an instance. */
-interface InstanceProcesses {
+interface CalledInstance {
   readonly processes: readonly SimulatedProcess[];
   /** Otherwise a request is a connection, of which the proxy knows nothing. */
   readonly isHttp: boolean;
@@ -44,7 +44,7 @@ export class Callers {
   constructor(
     { world, ledger, visitors }: CallerParts,
     application: Application,
-    { processes, isHttp, onRequest }: InstanceProcesses,
+    { processes, isHttp, onRequest }: CalledInstance,
   ) {
     this.#ledger = ledger;
     this.#visitors = isHttp ? visitors : undefined;

@@ -21,7 +21,7 @@ const SUBSCRIBER_BYTES = 2 * 1024;
 
 export type ListedTarget = Extract<WatchTarget, { type: "key" | "service" }>;
 
-interface OpenCall {
+interface WaitingCall {
   readonly request: Pick<ApiRequest, "caller"> & { readonly account: Pick<ApiRequest["account"], "caller"> };
   readonly waitMs: number;
   readonly signal: AbortSignal;
@@ -100,7 +100,7 @@ export class Subscribers {
   }
 
   /** Registers the subscriber of a watch request. @throws DisterError `DISTER_ERR_ACCOUNT`, `DISTER_ERR_STOPPED`. */
-  open(query: SubscriberQuery, call: OpenCall): SubscriberCall {
+  open(query: SubscriberQuery, call: WaitingCall): SubscriberCall {
     const subscriber = this.#open(query, call);
     return {
       sent: (logId) => {
@@ -117,7 +117,11 @@ export class Subscribers {
    * @returns the log id that the subscriber must reach to have every change of the service.
    * @throws DisterError as {@link open}.
    */
-  async acknowledge(query: SubscriberQuery, acknowledged: Acknowledgment | undefined, call: OpenCall): Promise<LogId> {
+  async acknowledge(
+    query: SubscriberQuery,
+    acknowledged: Acknowledgment | undefined,
+    call: WaitingCall,
+  ): Promise<LogId> {
     const subscriber = this.#open(query, call);
     // End the request that is already waiting. If that request is in fact the newer one, the subscriber then sends its position
     // again.
@@ -224,7 +228,7 @@ export class Subscribers {
     return record && logIdOf(record.modifyIndex, 0);
   }
 
-  #open({ target, name, follower: id }: SubscriberQuery, { request }: OpenCall): Subscriber {
+  #open({ target, name, follower: id }: SubscriberQuery, { request }: WaitingCall): Subscriber {
     if (this.#isStopped) throw stopped();
     const { caller } = request.account;
     const { address } = request.caller;
@@ -243,7 +247,7 @@ export class Subscribers {
     return subscriber;
   }
 
-  #close(subscriber: Subscriber, call: OpenCall): void {
+  #close(subscriber: Subscriber, call: WaitingCall): void {
     if (--subscriber.openCount > 0 || this.#isStopped) return;
     // After a disconnect, keep the subscriber only if it sends acknowledgments, because only drains need an absent subscriber.
     if (subscriber.acknowledged === undefined && call.signal.aborted) subscriber.holding.end();
@@ -262,7 +266,7 @@ export class Subscribers {
     subscriber.wake?.(0);
   }
 
-  #wait(subscriber: Subscriber, { waitMs, signal }: OpenCall): Promise<LogId> {
+  #wait(subscriber: Subscriber, { waitMs, signal }: WaitingCall): Promise<LogId> {
     return new Promise((resolve) => {
       const end = (): void => wake(0);
       const wake = (logId: LogId): void => {

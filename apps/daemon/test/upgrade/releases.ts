@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ROOT, rebuildDaemon } from "@dister/build";
 import { STATE_VERSION } from "@dister/store/internal";
@@ -30,6 +30,10 @@ export function buildRelease(release: Release, directory: string): Promise<strin
     mkdirSync(dirname(link), { recursive: true });
     symlinkSync(join(directory, path), link, "junction");
   }
+  // The bundler puts a module of today in the place of `@dister/console`, whose export had another name in 0.3.0.
+  const importer = join(directory, "apps/daemon/src/node/node.ts");
+  const source = readFileSync(importer, "utf8");
+  writeFileSync(importer, source.replace("import { consoleFolder }", "import { consoleDirectory as consoleFolder }"));
   const nodePaths = packages.map((path) => join(ROOT, path, "node_modules"));
   return rebuildDaemon(join(directory, "apps/daemon/dist"), { root: directory, nodePaths });
 }

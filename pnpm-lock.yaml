@@ -1059,6 +1059,9 @@ importers:
 
   tools/release:
     devDependencies:
+      '@dister/daemon':
+        specifier: workspace:*
+        version: link:../../apps/daemon
       '@dister/testing':
         specifier: workspace:*
         version: link:../../packages/testing

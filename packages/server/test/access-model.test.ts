@@ -1,5 +1,12 @@
 import { sampleOf, sampleSize, until } from "@dister/testing/internal";
-import { newTokenSecret, operationsByRoute, PREFIX_RIGHTS, RIGHTS, type Rule } from "@dister/types/internal";
+import {
+  newTokenSecret,
+  type OperationName,
+  operationsByRoute,
+  PREFIX_RIGHTS,
+  RIGHTS,
+  type Rule,
+} from "@dister/types/internal";
 import { OPERATIONS } from "@dister/types/internal/api";
 import { systemRng } from "@dister/types/internal/system";
 import fc from "fast-check";
@@ -171,6 +178,18 @@ test("the table of this test has every route that is not public", () => {
   const guarded = [...operationsByRoute()].filter(([, [name]]) => OPERATIONS[name!].needs !== "public");
   const routes = rowsOf("*", "", 1).map(([call]) => call.split("?")[0]);
   expect(new Set(routes)).toEqual(new Set(guarded.map(([route]) => route)));
+});
+
+test("the description of each route's rights names the rights that the table of this test has", () => {
+  const routes = new Map<string, readonly OperationName[]>(operationsByRoute());
+  for (const [call, needs] of rowsOf("*", "", 1)) {
+    const described = routes
+      .get(call.split("?")[0]!)!
+      .map((name) => OPERATIONS[name].rights)
+      .join();
+    const words = needs.flatMap((need) => need.split(/[ |]/));
+    for (const right of RIGHTS.filter((one) => words.includes(one))) expect(described, call).toContain(`\`${right}\``);
+  }
 });
 
 test("no request passes without a token, or with a wrong secret for a known id", async () => {

@@ -27,7 +27,7 @@ export function addNode(program: Command, session: Session): Command {
     );
   withWait(node.command("drain"))
     .description("Take all instances of a machine out of use, and wait for their callers")
-    .argument("<machine>", "Its name")
+    .argument("<machine>", "Name of the machine")
     .option("--reason <text>", "Reason for the drain, shown by node ls")
     .option("-y, --yes", "Do not ask before the last instance of a service is drained")
     .addHelpText("after", examples("dister node drain web1 --reason 'new kernel'"))
@@ -44,7 +44,7 @@ export function addNode(program: Command, session: Session): Command {
     );
   withWait(node.command("resume"))
     .description("Put the instances of a drained machine back into use")
-    .argument("<machine>", "Its name")
+    .argument("<machine>", "Name of the machine")
     .addHelpText("after", examples("dister node resume web1"))
     .action((name: string, { wait: waitMs, minWait: minWaitMs }: WaitFlags) =>
       session.write(async ({ client, write }) => {

@@ -87,11 +87,12 @@ function addPut(kv: Command, session: Session): void {
       "Value, @FILE to read a file, or - for standard input. Double a leading @ that is part of the value, and put -- before a value with a leading dash",
     )
     .option("--file <path>", "Read the value from a file; the same as @FILE")
-    .addOption(durationOption("--ttl", "Delete the key after this time", leaseTtlMsMin, leaseTtlMsMax))
+    .addOption(durationOption("--ttl", "Delete the key after this time, from 1s to 1d", leaseTtlMsMin, leaseTtlMsMax))
     .addOption(
-      new Option("--if-version <n>", "Only if the key has this version, as shown by kv get --meta").argParser((text) =>
-        readInteger(text, 0, Number.MAX_SAFE_INTEGER),
-      ),
+      new Option(
+        "--if-version <n>",
+        "Only if the key has this version, as shown by kv get --meta; 0: only if it does not exist",
+      ).argParser((text) => readInteger(text, 0, Number.MAX_SAFE_INTEGER)),
     )
     .addOption(new Option("--if-absent", "Only if the key does not exist").conflicts("ifVersion"))
     .option("--fence <lock:token>", "Only while this lock is held with this fencing token")

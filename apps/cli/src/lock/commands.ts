@@ -14,7 +14,7 @@ export function addLock(program: Command, session: Session): void {
   const { leaseTtlMsMin, leaseTtlMsMax, watchWaitMsMax } = LIMITS;
   const ttl = durationOption(
     "--ttl",
-    "Time until others can get the lock after a crash (default: 15s)",
+    "Time until others can get the lock after a crash or a lost connection, from 1s to 1d (default: 15s)",
     leaseTtlMsMin,
     leaseTtlMsMax,
   );
@@ -31,9 +31,14 @@ export function addLock(program: Command, session: Session): void {
     .argument("<command...>", "Command and its arguments, after --")
     .addOption(ttl)
     .addOption(
-      durationOption("--wait", "Time to wait for the lock; 0 does not wait (default: no limit)", 0, watchWaitMsMax),
+      durationOption(
+        "--wait",
+        "Time to wait for the lock, up to 10m; 0 does not wait (default: no limit)",
+        0,
+        watchWaitMsMax,
+      ),
     )
-    .option("--value <text>", "Text that others see next to the holder of the lock")
+    .option("--value <text>", "Text that others see next to the holder of the lock, up to 1,024 bytes")
     .addHelpText("after", examples("dister lock backup --wait 0 -- ./backup.sh --full"))
     .action((name: string, command: string[], options: LockOptions) => run({ name, command, ...options }));
   // With `--` there are no subcommands: in `lock ls -- ./job`, `ls` is the name of a lock.

@@ -95,7 +95,9 @@ function addAdd(service: Command, session: Session): void {
     )
     .option("--method <method>", "Method of an HTTP check (default: GET)", readNonEmpty)
     .option("--body <text>", "Request body of an HTTP check")
-    .option("--redirects <n>", "Redirects that an HTTP check follows (default: 0)", (text) => readInteger(text, 0, 10))
+    .option("--redirects <n>", "Redirects that an HTTP check follows, up to 10 (default: 0)", (text) =>
+      readInteger(text, 0, 10),
+    )
     .option("--tls-skip-verify", "An HTTP check accepts every certificate")
     .addOption(
       durationOption("--interval", "Time between checks (default: 2s)", checkIntervalMsMin, checkIntervalMsMax),
@@ -181,7 +183,7 @@ function addRegistration(service: Command, session: Session): void {
       "--address <host>",
       "Address of the machine of the file: for services without one, and for checks of localhost",
     )
-    .option("--dry-run", "Only print")
+    .option("--dry-run", "Only print the definition")
     .addHelpText("after", examples("dister service import /etc/consul.d/web.json --address web1.example.com"))
     .action((file: string, options: ImportOptions) =>
       session.write((connection) => importConsulServices(connection, { file, ...options }, session.io)),
@@ -220,10 +222,12 @@ export function withWait(command: Command): Command {
   const waitMsMax = LIMITS.propagationWaitMsMax;
   return command
     .addOption(
-      durationOption("--wait", "Time to wait for all nodes and callers; 0 does not wait", 0, waitMsMax).default(
-        WAIT_MS,
-        formatDuration(WAIT_MS),
-      ),
+      durationOption(
+        "--wait",
+        "Time to wait for all nodes and callers, up to 1m; 0 does not wait",
+        0,
+        waitMsMax,
+      ).default(WAIT_MS, formatDuration(WAIT_MS)),
     )
     .addOption(
       durationOption(
@@ -263,7 +267,7 @@ function addBalance(program: Command, session: Session): void {
     .command("balance")
     .description("Choose a healthy instance of a service")
     .addArgument(filled("<name>"))
-    .addOption(new Option("--policy <policy>", "Balancing policy").choices(BALANCE_POLICIES))
+    .addOption(new Option("--policy <policy>", "Balancing policy, by default weighted").choices(BALANCE_POLICIES))
     .addOption(new Option("--key <key>", "Key for policy hash: equal keys get the same instance"))
     .option("--tag <tags>", "Only instances with all of these comma-separated tags", accumulating(readTags))
     .option(

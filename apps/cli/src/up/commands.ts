@@ -9,7 +9,7 @@ export function addUp(program: Command, session: Session): void {
   program
     .command("up")
     .description("Run a cluster on this machine until Ctrl-C")
-    .option("--nodes <count>", "Number of nodes", (text) => readInteger(text, 1, LIMITS.membersMax), 3)
+    .option("--nodes <count>", "Number of nodes, from 1 to 64", (text) => readInteger(text, 1, LIMITS.membersMax), 3)
     .option("--data <directory>", "Directory for the data of the nodes", readPath, "./dister-data")
     .option(
       "--base-port <port>",

@@ -27,23 +27,33 @@ export function helpText(): string {
     "(DISTER_MINNODE=3, DISTER_PORTS_RAFT=4166). Ports.raft is the key raft in the object Ports:",
     "",
   ];
-  return `${[...lines, ...keyLines(ConfigSchema.shape, CONFIG_DEFAULTS, "")].join("\n")}\n`;
+  const keyLines = configKeys().flatMap(({ path, description, fallback }) => [
+    `  ${path.padEnd(22)} ${description}`,
+    `${" ".repeat(25)}(default: ${JSON.stringify(fallback)})`,
+  ]);
+  return `${[...lines, ...keyLines].join("\n")}\n`;
 }
 
 interface Field {
   readonly description?: string | undefined;
 }
 
-/** Describes the keys of an object of the schema. A nested object is replaced by its keys, such as `Ports.api`. */
-function keyLines(shape: Readonly<Record<string, Field>>, defaults: object, prefix: string): string[] {
+interface ConfigKey extends Field {
+  readonly path: string;
+  readonly fallback: unknown;
+}
+
+/** Lists the keys of the configuration, for the help and the reference. A nested object is replaced by its keys, such as `Ports.api`. */
+export function configKeys(): ConfigKey[] {
+  return keysOf(ConfigSchema.shape, CONFIG_DEFAULTS, "");
+}
+
+function keysOf(shape: Readonly<Record<string, Field>>, defaults: object, prefix: string): ConfigKey[] {
   return Object.entries(shape).flatMap(([key, field]) => {
     const fallback: unknown = defaults[key as keyof typeof defaults];
     const inner = shapeOf(field);
-    if (inner !== undefined) return keyLines(inner, fallback as object, `${key}.`);
-    return [
-      `  ${(prefix + key).padEnd(22)} ${field.description}`,
-      `${" ".repeat(25)}(default: ${JSON.stringify(fallback)})`,
-    ];
+    if (inner !== undefined) return keysOf(inner, fallback as object, `${key}.`);
+    return [{ path: prefix + key, description: field.description, fallback }];
   });
 }
 

@@ -1,5 +1,6 @@
 // Declares each setting once, for dister.yaml, for the options of the command line, and for the stored versions.
 // A setting `stopTimeout` is `stop-timeout` in the file, and `--stop-timeout` on the command line.
+// docs/reference/dister-yaml.md shows the description of each setting, followed by the remarks of its doc comment.
 
 import { ROUTES_MAX } from "@dister/supervisor/internal/reports";
 import {
@@ -56,11 +57,16 @@ function time(description: string, minMs: number, maxMs = DAY_MS) {
 
 /** The settings that all process types of an application share. */
 export const RELEASE_SETTINGS = {
+  /**
+   * @remarks Variables are also resolved once for each version. The default is the base directory of `dister run`, where a
+   * relative path starts too.
+   */
   cwd: {
     kind: text("a path. For a directory named -, write ./-", /^(?!-$)[^\n\r]+$/),
     argument: "directory",
     description: "Working directory, which may contain $RELEASE; a link is resolved once for each version",
   },
+  /** @remarks `cwd` must contain `$RELEASE`. */
   fetch: {
     kind: COMMAND,
     argument: "command",
@@ -72,6 +78,7 @@ export const RELEASE_SETTINGS = {
     argument: "n",
     description: "Number of deployed releases whose directories are kept (default: 5)",
   },
+  /** @remarks There can be up to 20. `cwd` must contain `$RELEASE`. */
   shared: {
     kind: INNER_PATH,
     argument: "directory",
@@ -92,33 +99,44 @@ export const JOB_SETTINGS = {
 
 /** The settings of one process type, apart from its command. */
 export const PROCESS_SETTINGS = {
+  /** @remarks `tcp` passes bytes on. A change closes the port, so that deploy needs `--force`. */
   protocol: {
     kind: choice("http", "tcp", "none"),
     argument: "name",
     description: "http, tcp, or none for a worker without a port (default: http)",
   },
+  /** @remarks A count from `dister scale` takes precedence. */
   count: {
     kind: integer(0, COUNT_MAX),
     argument: "n",
     description: "Number of processes on each machine (default: 1)",
   },
+  /** @remarks The canary is one of them. */
   maxSurge: {
     kind: integer(1, COUNT_MAX),
     argument: "n",
     description: "Most extra processes during a change (default: half of the count, rounded up)",
   },
+  /** @remarks The replacement causes no downtime. */
   maxMemory: {
     kind: MEMORY,
     argument: "size",
     description: "Replace a process that uses more memory than this, such as 500M, together with its children",
   },
+  /** @remarks It replaces the strategy of the file for this process type. */
   strategy: STRATEGY,
+  /** @remarks It must differ from the port of `--listen`. By default, each process gets a free port. */
   port: {
     kind: integer(1, 65_535),
     argument: "port",
     description: "The fixed port of a program that ignores $PORT; implies the strategy recreate",
   },
+  /**
+   * @remarks It is off by default, because a program that sends bytes beyond the end of a reply can then show one visitor's page
+   * to another.
+   */
   keepalive: { kind: FLAG, description: "Let GET requests share connections to the program, which is faster" },
+  /** @remarks The proxy does not serve that port. */
   extraPort: {
     kind: text(
       "the name of a variable other than PORT and HOST, such as METRICS_PORT",
@@ -128,6 +146,7 @@ export const PROCESS_SETTINGS = {
     list: "repeated",
     description: "Variable to set to an additional free port",
   },
+  /** @remarks There can be up to 100. They apply from the promotion of their version on. */
   routes: {
     kind: ROUTE_PATTERN,
     argument: "pattern",
@@ -145,64 +164,107 @@ export const PROCESS_SETTINGS = {
     "Time that an old process gets to finish its open requests (default: 30s, or 5s with recreate)",
     0,
   ),
+  /**
+   * @remarks With `protocol: tcp` or `protocol: none`, the default is the check of that name. With `tcp`, the port must accept a
+   * connection; with `none`, the process must run for a second. On Linux, a process with a port also needs a listening socket on
+   * this machine, and not only a NAT rule.
+   */
   check: {
     kind: text("a path that starts with /, or tcp, or none", /^(\/(?!\/)[!-~]*|tcp|none)$/),
     argument: "path",
     description: "Path that must answer with a status of 2xx; or tcp, or none (default: any HTTP reply)",
   },
+  /** @remarks The default check sends it too. */
   checkHeader: {
     kind: text("a name, a colon, and a value, such as 'Host: shop.example'", /^[\w-]+:[ -~]*$/),
     argument: "header",
     list: "repeated",
     description: "Header to send with the check, such as 'Host: shop.example'",
   },
+  /** @remarks The command gets the environment and the directory of the process. */
   checkCommand: {
     kind: COMMAND,
     argument: "command",
     description: "Check with a shell command, which must exit with 0",
   },
   checkInterval: time("Time between two checks (default: 1s; 10s for a command)", 100, 60_000),
+  /** @remarks The shortest soak is one interval plus this limit, which is 6s by default, but never less than two intervals. */
   checkTimeout: time("Time limit of one check (default: 5s; 20s for a command)", 100, 600_000),
+  /**
+   * @remarks It is also the longest wait of a request for a process. While no process of the instance serves, a new version whose
+   * check gets only redirects or 4xx fails after a tenth of this time, but no sooner than after 5s.
+   */
   startTimeout: time("Time for a new process to pass its check (default: 1m)", 1_000),
+  /** @remarks Until then, the process only counts as busy. */
   hangTimeout: time("Replace a process that does not answer its check for this long (default: 30s)", 1_000),
 } as const satisfies SettingTable;
 
 /** The settings that say how a new version is tried. */
 export const ROLLOUT_SETTINGS = {
-  /** The sizes of the stages, such as `["1", "50%", "100%"]`. */
+  /**
+   * The sizes of the stages, such as `["1", "50%", "100%"]`.
+   * @remarks The sizes apply to each process type. The last stage is always all instances.
+   */
   stages: {
     kind: text("a number of instances, or a percentage from 1% to 100%", /^([1-9]\d{0,5}|[1-9]\d?%|100%)$/),
     argument: "sizes",
     list: "commas",
     description: "How many instances run the change after each stage (default: 1,50%,100%)",
   },
-  /** The time for which the new version is watched, in milliseconds. */
+  /**
+   * The time for which the new version is watched, in milliseconds.
+   * @remarks The stages of the switch share this time. An anomaly can add 2 minutes to each of the two soaks.
+   */
   soak: time("How long the canaries are watched, and then the switch; 0 skips the canaries (default: 30s)", 0),
-  /** The longest time without progress, in milliseconds. */
+  /**
+   * The longest time without progress, in milliseconds.
+   * @remarks Progress means that a further process gets ready. This is also the time limit of `--verify`.
+   */
   stageTimeout: time("Fail a stage that makes no progress for this long (default: 2m, or twice start-timeout)", 1_000),
-  /** As an option, it chooses between `canary` and `rolling`, and never replaces `recreate`. */
+  /**
+   * As an option, it chooses between `canary` and `rolling`, and never replaces `recreate`.
+   * @remarks Without a file, the stored strategy stays, and a new service gets `canary`.
+   */
   strategy: STRATEGY,
-  /** Set it only if the old version can read what the new version has written. */
+  /**
+   * Set it only if the old version can read what the new version has written.
+   * @remarks It is off by default, because a version that has passed its check may have migrated its data.
+   */
   autoRollback: { kind: FLAG, description: "With recreate: roll back even after the new version has served" },
-  /** False turns off the cookie, and the old processes that stay for open pages. */
+  /**
+   * False turns off the cookie, and the old processes that stay for open pages.
+   * @remarks If browsers were seen, the old processes also stay for 10 minutes. `--no-skew-protection` turns both off.
+   */
   skewProtection: {
     kind: FLAG,
     description: "Keep a page and its requests on one version, with a cookie (default: true)",
   },
-  /** What follows from harm after the promotion. */
+  /**
+   * What follows from harm after the promotion.
+   * @remarks `rollback` rolls back by one step, `warn` only raises an alert, and `off` judges nothing. `rollback` becomes `warn`
+   * for a restart, or if a sealed value changes; the plan says so. After a release command, the default becomes `warn` once the
+   * old processes have stopped.
+   */
   bake: {
     kind: choice("rollback", "warn", "off"),
     argument: "mode",
     description:
       "What follows from harm after the promotion: rollback, warn, or off (default: rollback; see release-command)",
   },
-  /** A shell command that one instance runs after an automatic rollback or an alert. */
+  /**
+   * A shell command that one instance runs after an automatic rollback or an alert.
+   * @remarks One instance tries it up to three times, and a failure is a problem in `dister status`. The command gets
+   * `DISTER_EVENT` (`rolledBack` or `alert`), `DISTER_SERVICE`, `DISTER_RELEASE`, `DISTER_ROUTE`, and `DISTER_MESSAGE`.
+   */
   notify: {
     kind: COMMAND,
     argument: "command",
     description: "Shell command to run after an automatic rollback or an alert",
   },
-  /** The routes that are not judged, such as `["POST /checkout"]`. */
+  /**
+   * The routes that are not judged, such as `["POST /checkout"]`.
+   * @remarks A route such as `/products/*` is valid too. The option replaces the list of the file.
+   */
   expect: {
     kind: text(
       "a path, or a method and a path, such as 'POST /checkout'",
@@ -212,7 +274,10 @@ export const ROLLOUT_SETTINGS = {
     list: "repeated",
     description: "Route that changes on purpose, and is not judged",
   },
-  /** The rollout waits up to two minutes beyond its soak for this many requests. */
+  /**
+   * The rollout waits up to two minutes beyond its soak for this many requests.
+   * @remarks The requests of an extended soak count too. The default is 0.
+   */
   minRequests: {
     kind: integer(0, Number.MAX_SAFE_INTEGER),
     argument: "count",

@@ -15,7 +15,7 @@ export class ClientMetrics {
     });
     this.#misses = new Counter({
       name: "dister_client_cache_misses_total",
-      help: "Local reads that needed a server.",
+      help: "Local reads that needed a server, or were stale.",
       registers,
     });
     gauge(registry, "dister_client_cache_bytes", "Approximate memory of the cache.", () => source.cacheBytes());

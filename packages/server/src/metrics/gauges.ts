@@ -50,7 +50,7 @@ export function gauge(registry: Registry, name: string, help: string, read: Read
 export function problemGauge(registry: Registry, source: MetricsSource): void {
   new Gauge({
     name: "dister_problems",
-    help: "Problems that the status of this node lists.",
+    help: "Problems that the status of this node lists, which are those of the whole cluster. A series exists only while its problem lasts.",
     labelNames: ["type", "severity", "node", "service"],
     registers: [registry],
     async collect() {
@@ -69,15 +69,25 @@ export function raftGauges(registry: Registry, source: MetricsSource): void {
       return status === null ? 0 : read(status);
     });
   ofStatus("dister_raft_term", "Current term.", ({ term }) => term);
-  ofStatus("dister_raft_is_leader", "1 if this node is the leader.", ({ role }) => (role === "leader" ? 1 : 0));
+  ofStatus(
+    "dister_raft_is_leader",
+    "1 if this node is the leader. The sum over all nodes is 1, or 0 during an election.",
+    ({ role }) => (role === "leader" ? 1 : 0),
+  );
   ofStatus("dister_raft_has_leader", "1 if this node has a leader.", ({ leader }) => (leader === null ? 0 : 1));
   ofStatus("dister_raft_commit_index", "Highest index known to be committed.", ({ commitIndex }) => commitIndex);
   ofStatus("dister_raft_applied_index", "Highest index applied.", ({ appliedIndex }) => appliedIndex);
   ofStatus("dister_raft_last_index", "Last index of the log.", ({ lastIndex }) => lastIndex);
-  ofStatus("dister_raft_first_index", "First index of the log.", ({ firstIndex }) => firstIndex);
-  ofStatus("dister_raft_members", "Members of the cluster.", ({ membership }) => membership.members.length);
-  ofStatus("dister_raft_log_damaged", "1 while the log of this node is under repair.", ({ damaged }) =>
-    damaged ? 1 : 0,
+  ofStatus("dister_raft_first_index", "First index of the log, after compaction.", ({ firstIndex }) => firstIndex);
+  ofStatus(
+    "dister_raft_members",
+    "Members of the cluster; 0 without a cluster.",
+    ({ membership }) => membership.members.length,
+  );
+  ofStatus(
+    "dister_raft_log_damaged",
+    "1 while the log of this node is under repair. The node does not vote meanwhile.",
+    ({ damaged }) => (damaged ? 1 : 0),
   );
   ofStatus(
     "dister_raft_peers_damaged",
@@ -132,7 +142,10 @@ export function accountMetrics(registry: Registry, { accounts }: MetricsSource):
         for (const use of accounts.report()) this.set({ caller: use.caller, resource: use.resource }, use[field]);
       },
     });
-  perAccount("used", "Connections or bytes that a caller holds of this node.");
+  perAccount(
+    "used",
+    "Connections or bytes that a caller holds of this node, for the ten largest callers and for `(all)`.",
+  );
   perAccount("allowed", "Limit of dister_account_used.");
   new Counter({
     name: "dister_account_limited_total",
@@ -164,31 +177,45 @@ export function ownerGauges(registry: Registry, source: MetricsSource): void {
         }
       },
     });
-  perOwner("dister_owner_used", "What an owner uses of a resource of the state.", "used");
-  perOwner("dister_owner_quota", "What an owner may use of a resource of the state.", "share");
+  perOwner(
+    "dister_owner_used",
+    "What an owner uses of a resource of the state, for the 50 owners that are closest to their quotas.",
+    "used",
+  );
+  perOwner("dister_owner_quota", "What an owner may use of a resource of the state: its quota.", "share");
 }
 
 /** Gauges of the process, the disk, and the connections. */
 export function hostGauges(registry: Registry, source: MetricsSource): void {
-  gauge(registry, "dister_requests_open", "Requests of the API that wait, run, or stream.", () =>
+  gauge(registry, "dister_requests_open", "Requests of the API that wait, run, or stream, including watches.", () =>
     source.openRequests(),
   );
-  gauge(registry, "dister_ready", "1 if this node is ready.", () => (source.notReady() === undefined ? 1 : 0));
+  gauge(registry, "dister_ready", "1 if this node is ready, as in `GET /health`.", () =>
+    source.notReady() === undefined ? 1 : 0,
+  );
   gauge(
     registry,
     "dister_state_age_seconds",
-    "How old the answers of this node can be; +Inf until its state is confirmed after the start.",
+    "How old the answers of this node can be; +Inf until its state is confirmed after the start. It is below 1 on a healthy node.",
     () => source.ageMs() / 1_000,
   );
   gauge(registry, "dister_kv_keys", "Keys in the applied state.", () => source.keyCount());
-  gauge(registry, "dister_state_bytes", "Approximate memory of keys, services, leases, and locks.", () =>
-    source.stateBytes(),
+  gauge(
+    registry,
+    "dister_state_bytes",
+    "Approximate memory of keys, services, leases, and locks, which `State.bytesMax` limits.",
+    () => source.stateBytes(),
   );
   gauge(registry, "dister_peers_up", "Other members that are connected.", () => source.peersUp());
   gauge(registry, "dister_process_resident_bytes", "Resident memory of the process.", residentBytes);
   const { host } = source;
   if (host === undefined) return;
-  gauge(registry, "dister_peer_connections", "Open connections to and from other nodes.", () => host.connections());
+  gauge(
+    registry,
+    "dister_peer_connections",
+    "Open connections to and from other nodes; normally four per member.",
+    () => host.connections(),
+  );
   // The three gauges share one measurement, because a scrape reads them one after the other.
   let use: Promise<DiskUsage> | null = null;
   const ofDisk = (name: string, help: string, read: (use: DiskUsage) => number): void =>
@@ -204,7 +231,11 @@ export function hostGauges(registry: Registry, source: MetricsSource): void {
   ofDisk("dister_disk_free_bytes", "Free space of the data directory's file system.", ({ freeBytes }) => freeBytes);
   const ofMs = (name: string, help: string, read: () => number | undefined): void =>
     gauge(registry, name, help, () => (read() ?? 0) / 1_000);
-  ofMs("dister_backup_age_seconds", "Age of the newest backup on a schedule.", () => host.backups?.()?.ageMs);
+  ofMs(
+    "dister_backup_age_seconds",
+    "Age of the newest backup on a schedule; without one, the time since the start.",
+    () => host.backups?.()?.ageMs,
+  );
   ofMs(
     "dister_backup_interval_seconds",
     "Time between two backups; 0 without a schedule.",

@@ -1,6 +1,8 @@
 interface Definition {
   readonly name: string;
   readonly help: string;
+  /** For the reference: the labels that callers give to `series`. */
+  readonly labelNames?: readonly string[];
   /** Upper bounds, ascending. */
   readonly buckets: readonly number[];
 }
@@ -37,11 +39,11 @@ export class Series {
 
 /** A cheap histogram for the write path. The histogram of prom-client validates and hashes its labels in every observation. */
 export class Histogram {
-  readonly #definition: Definition;
+  readonly definition: Definition;
   readonly #series = new Map<string, Series>();
 
   constructor(definition: Definition) {
-    this.#definition = definition;
+    this.definition = definition;
   }
 
   /** Returns a series, which callers should keep. Label values must be printable. */
@@ -49,13 +51,13 @@ export class Histogram {
     const text = Object.entries(labels)
       .map(([name, value]) => `${name}=${JSON.stringify(String(value))}`)
       .join(",");
-    if (!this.#series.has(text)) this.#series.set(text, new Series(this.#definition.buckets));
+    if (!this.#series.has(text)) this.#series.set(text, new Series(this.definition.buckets));
     return this.#series.get(text)!;
   }
 
   /** Returns the histogram in the text format of Prometheus. */
   text(): string {
-    const { name, help } = this.#definition;
+    const { name, help } = this.definition;
     const lines = [...this.#series].flatMap(([labels, series]) => series.lines(name, labels));
     return [`# HELP ${name} ${help}`, `# TYPE ${name} histogram`, ...lines].join("\n");
   }

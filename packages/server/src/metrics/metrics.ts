@@ -75,7 +75,7 @@ export class Metrics {
     const delay = this.#delay;
     new Gauge({
       name: "dister_event_loop_delay_p99_seconds",
-      help: "Delay of the event loop since the last scrape, 99th percentile.",
+      help: "Delay of the event loop since the last scrape, 99th percentile. It is sampled every 250 ms.",
       registers: [this.registry],
       collect() {
         this.set(delay.percentile(99) / 1e6);
@@ -176,7 +176,7 @@ function countersOf(registry: Registry) {
     }),
     terms: new Counter({
       name: "dister_raft_terms_total",
-      help: "Terms started since the start of the node.",
+      help: "Terms started since the start of the node. It is constant in a stable cluster.",
       registers,
     }),
     elections: new Counter({
@@ -199,7 +199,7 @@ function countersOf(registry: Registry) {
     }),
     snapshotBytes: new Counter({
       name: "dister_snapshot_bytes_total",
-      help: "Bytes of snapshots sent and received.",
+      help: "Bytes of snapshots sent and received, including interrupted ones.",
       labelNames: ["direction"],
       registers,
     }),
@@ -218,11 +218,12 @@ function countersOf(registry: Registry) {
   };
 }
 
-function histogramsOf() {
+export function histogramsOf() {
   return {
     requests: new Histogram({
       name: "dister_http_request_seconds",
-      help: "Duration of API requests.",
+      help: "Duration of API requests over any transport; for a stream, until its start.",
+      labelNames: ["method", "route", "status"],
       buckets: REQUEST_SECONDS,
     }),
     commit: new Histogram({

@@ -76,7 +76,7 @@ export function serviceGauges(registry: Registry, source: ServiceMetricsSource):
   const reports = source.keys && new ReportCounts(source.keys);
   new Gauge({
     name: "dister_service_problems",
-    help: "Instances of dister run that report a problem, by its type.",
+    help: "Instances of dister run that report a problem, by its type. Only services with a report have these series.",
     labelNames: ["service", "type"],
     registers,
     collect() {
@@ -88,7 +88,10 @@ export function serviceGauges(registry: Registry, source: ServiceMetricsSource):
   });
   for (const [field, help] of [
     ["requests", "Requests that the instances of dister run have answered."],
-    ["errors", "Requests for which the caller of dister run has got a status of 500 or more, or a broken reply."],
+    [
+      "errors",
+      "Requests for which the caller of dister run has got a status of 500 or more, or a broken reply, or has given up after an unusually long wait.",
+    ],
   ] as const) {
     new Counter({
       name: `dister_service_${field}_total`,
@@ -102,8 +105,11 @@ export function serviceGauges(registry: Registry, source: ServiceMetricsSource):
       },
     });
   }
-  gauge(registry, "dister_services_left_out", "Services without metrics because of the limit.", () =>
-    Math.max(0, source.services().length - LIMITS.metricServicesMax),
+  gauge(
+    registry,
+    "dister_services_left_out",
+    "Services without metrics because of the limit `metricServicesMax`.",
+    () => Math.max(0, source.services().length - LIMITS.metricServicesMax),
   );
 }
 
@@ -113,7 +119,7 @@ export function latencyGauges(registry: Registry, source: ServiceMetricsSource):
   let omitted = 0;
   new Gauge({
     name: "dister_check_latency_seconds",
-    help: "Smoothed time of the successful checks of an instance, on the leader.",
+    help: "Smoothed time of the successful checks of an instance, on the leader. It covers all observers.",
     labelNames: ["service", "instance"],
     registers,
     collect() {
@@ -138,7 +144,7 @@ export function latencyGauges(registry: Registry, source: ServiceMetricsSource):
   gauge(
     registry,
     "dister_check_latency_left_out",
-    "Instances without check latency because of the limit.",
+    "Instances without check latency because of the limit `metricInstancesMax`, on the leader.",
     () => omitted,
   );
 }
@@ -159,12 +165,16 @@ export function checkMetrics(registry: Registry, source: ServiceMetricsSource): 
     });
   };
   counter("dister_checks_total", "Checks that this node started.", () => stats().checks);
-  counter("dister_checks_late_total", "Checks that this node started late.", () => stats().late);
+  counter(
+    "dister_checks_late_total",
+    "Checks that this node started late, by more than a fifth of their interval: too little CPU, or too many hanging targets.",
+    () => stats().late,
+  );
   gauge(registry, "dister_check_targets", "Instances that this node checks.", () => stats().targets);
   gauge(
     registry,
     "dister_check_lateness_max_seconds",
-    "Maximum delay of a check.",
+    "Maximum delay of a check, since the start of the process.",
     () => stats().worstMs / MS_PER_SECOND,
   );
 }

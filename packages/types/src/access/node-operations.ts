@@ -75,6 +75,7 @@ export const NODE_OPERATIONS = {
       expires: z.string().nullable(),
       token: z.string().describe("The token for `dister join`; only in this reply."),
     }),
+    rights: "`admin`",
     needs: ({ body }) => each("admin", [body.role]),
   }),
   "invitation.use": operation({
@@ -90,6 +91,7 @@ export const NODE_OPERATIONS = {
       }),
     ),
     reply: z.null(),
+    rights: "an invitation as the token",
     needs: () => [],
   }),
   "certificate.issue": operation({
@@ -98,11 +100,13 @@ export const NODE_OPERATIONS = {
       key: z.string().max(200).describe("Its public key on the curve P-256: SubjectPublicKeyInfo in base64url."),
     }),
     reply: CredentialsSchema,
+    rights: "the token that a node got from `dister join`",
     needs: () => [],
   }),
   "certificate.rotate": operation({
     summary: "Replaces the CA",
     reply: z.object({ generation: count, ca: pem }),
+    rights: "`admin`",
     needs: only("admin"),
   }),
 };

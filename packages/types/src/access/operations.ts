@@ -51,21 +51,29 @@ export const ACCESS_OPERATIONS = {
     summary: "Creates the first token and turns access control on",
     reply: CreatedTokenSchema,
     // No token is needed, but the call works only once, and only on the loopback interface of a member.
+    rights: "none; the call needs no token",
     needs: "public",
   }),
   "token.forServer": operation({
     summary:
       "Creates a token with all rights for root on the server whose node token the caller has, in place of an earlier one",
     reply: CreatedTokenSchema,
+    rights: "the token that a server got from `dister join`",
     needs: () => [],
   }),
   "token.create": operation({
     summary: "Creates a token",
     body: jsonBody(NewTokenSchema),
     reply: CreatedTokenSchema,
+    rights: "`admin`",
     needs: administersOne,
   }),
-  "token.list": operation({ summary: "Returns the tokens", reply: listOf(TokenViewSchema), needs: only("admin") }),
+  "token.list": operation({
+    summary: "Returns the tokens",
+    reply: listOf(TokenViewSchema),
+    rights: "`admin`",
+    needs: only("admin"),
+  }),
   "token.self": operation({
     summary: "Returns the rules of the caller, and what it uses of its quota",
     reply: z.object({
@@ -75,34 +83,40 @@ export const ACCESS_OPERATIONS = {
       usage: OwnerUsageSchema,
       memberHost: z.string().describe("Address of a member, as the others reach it; 127.0.0.1 if all use loopback."),
     }),
+    rights: "any token",
     needs: () => [],
   }),
   "token.revoke": operation({
     summary: "Revokes tokens",
     body: jsonBody(TokenIdsSchema),
     reply: WrittenSchema,
+    rights: "`admin`",
     needs: administersEach,
   }),
   "role.list": operation({
     summary: "Returns the roles",
     reply: listOf(z.object({ name, rules, share }).meta({ id: "Role" })),
+    rights: "`admin`",
     needs: only("admin"),
   }),
   "role.set": operation({
     summary: "Creates or replaces a role",
     body: jsonBody(RoleSchema),
     reply: WrittenSchema,
+    rights: "`admin`",
     needs: administersOne,
   }),
   "role.delete": operation({
     summary: "Removes roles",
     body: jsonBody(RoleNamesSchema),
     reply: WrittenSchema,
+    rights: "`admin`",
     needs: administersEach,
   }),
   "audit.list": operation({
     summary: "Returns the newest audit records of this node",
     reply: listOf(AuditViewSchema),
+    rights: "`admin`",
     needs: only("admin"),
   }),
 };

@@ -12,6 +12,7 @@ export const OWNER_OPERATIONS = {
   "owner.list": operation({
     summary: "Returns the resources that each owner uses, starting with the owner closest to its limits",
     reply: listOf(OwnerUsageSchema),
+    rights: "`observe`",
     needs: only("observe"),
   }),
   "owner.end": operation({
@@ -23,6 +24,7 @@ export const OWNER_OPERATIONS = {
       }),
     ),
     reply: z.object({ keys: holdings, instances: holdings, locks: holdings, leases: count }),
+    rights: "`admin`",
     needs: ({ body }) => each("admin", [body.name]),
   }),
 };

@@ -4,33 +4,65 @@
  */
 export const SEVERITIES = Object.freeze(["critical", "warning", "info"] as const);
 
-/** The severity of each type of problem. docs/reference/problems.md explains the types. */
+/** The severity of each type of problem. The comments below are the text of docs/reference/problems.md. */
 export const NODE_PROBLEMS = Object.freeze({
+  // Table: Problems of the cluster
+
+  /** The group has a second cluster: a split brain. */
   otherCluster: "critical",
+  /** The state exceeds `State.bytesMax`. */
   stateFull: "warning",
+  /** An owner uses at least 80 % of its quota. */
   quota: "warning",
+  /** Members on different machines have the same name. */
   sameName: "warning",
+  /** A member is not connected, whether it votes or not. */
   memberDown: "warning",
+  /** A connected member has not reported its problems within 300 ms. */
   memberSlow: "warning",
+  /** A member is more than 1,000 log entries behind the leader. */
   lag: "warning",
+  /** A member has lost log entries that it had acknowledged. */
   lostData: "warning",
 
+  // Table: Problems of a service
+
+  /**
+   * A service has no instance that load balancing can choose. The console leaves it out while an instance of `dister run` starts.
+   */
   serviceDown: "critical",
+  /** Mass-failure protection keeps critical instances in use. */
   serviceProtected: "critical",
+  /** A service works, but has a critical instance or a warning. */
   serviceDegraded: "info",
 
+  // Table: Problems of a node
+
+  /** A server is a cluster by itself, and its `Peers` do not answer. */
   alone: "warning",
+  /** A monitor keeps its vote, because the servers would have no majority. */
   role: "warning",
+  /** A node cannot be renamed to its `Name`. */
   name: "warning",
+  /** The machine of an agent has lost the address in `Ip`. */
   address: "warning",
+  /** A node without `Peers` scans only a /24 of its larger network. A client node reports it only while it has no server. */
   scan: "warning",
+  /** A node reaches the raft port (4166) of another node, but not its repl port (4167). */
   blockedPort: "warning",
+  /** A member's log is under repair. Its alert fires at once. */
   damagedLog: "warning",
+  /** A member's disk has less than 1 GiB and less than 10 % free. */
   disk: "warning",
+  /** A scheduled backup fails, or is late by half its interval. */
   backup: "warning",
+  /** A node's certificate expires within 14 days. */
   certificate: "warning",
+  /** The servers refuse the agent of a node. */
   agent: "warning",
+  /** A service file is not in effect. */
   serviceFile: "warning",
+  /** A node cannot run a health check that is assigned to it. The check keeps its result. */
   check: "warning",
 } as const satisfies Record<string, (typeof SEVERITIES)[number]>);
 

@@ -17,7 +17,12 @@ export const NodeViewSchema = NodeInfoSchema.extend({
     .describe(
       "Milliseconds since its last reply to a heartbeat, or since the last message of the leader; null without a leader.",
     ),
-  mark: z.enum(["damaged", "lost data"]).nullable().describe("Damage of its log that the leader has detected."),
+  mark: z
+    .enum(["damaged", "lost data"])
+    .nullable()
+    .describe(
+      "Damage of its log that the leader has detected. `damaged`: it has lost entries, and is being repaired. `lost data`: remove the member, reset it, and let it join again.",
+    ),
 }).meta({ id: "Node" });
 /** A member in replies. */
 export type NodeView = Readonly<z.output<typeof NodeViewSchema>>;
@@ -27,9 +32,13 @@ const LeadershipSchema = z
     term: count,
     leader: id,
     name: z.string().nullable(),
-    reason: z.string(),
+    reason: z.string().describe("The reason for its election."),
     since: time,
-    ended: z.object({ until: time, reason: z.string() }).meta({ id: "LeadershipEnd" }).nullable(),
+    ended: z
+      .object({ until: time, reason: z.string() })
+      .meta({ id: "LeadershipEnd" })
+      .nullable()
+      .describe("Null for the current leader."),
   })
   .meta({ id: "Leadership" });
 
@@ -60,10 +69,10 @@ const RaftSchema = z
     appliedIndex: count,
     lastIndex: count,
     stateVersion: count.describe("The active state version."),
-    scoreCount: count,
-    score: z.number(),
+    scoreCount: count.describe("Number of peers that answered in the last comparison round."),
+    score: z.number().describe("The sum of their response times, in microseconds."),
     roleForMs: ms,
-    comparison: ComparisonSchema.nullable(),
+    comparison: ComparisonSchema.nullable().describe("The answer of each peer in that round."),
   })
   .meta({ id: "RaftStatus", additionalProperties: true });
 
@@ -106,15 +115,15 @@ export type NodeProblem = Readonly<z.output<typeof NodeProblemSchema>>;
 
 const ofEveryNode = {
   node: NodeInfoSchema,
-  cluster: id.nullable(),
-  waitingFor: z.string().nullable().describe("Why the node is not ready."),
+  cluster: id.nullable().describe("Id of the cluster; null without one."),
+  waitingFor: z.string().nullable().describe("Why the node is not ready; null if it is."),
   nodeProblems: listOf(NodeProblemSchema).describe(
     "What is wrong with the cluster, its nodes, and its services, most urgent first.",
   ),
-  members: listOf(NodeViewSchema),
+  members: listOf(NodeViewSchema).describe("Empty without a cluster. A client node has them from a server."),
   up: listOf(id).describe("Connected members."),
-  appliedLogId: count,
-  services: count,
+  appliedLogId: count.describe("What is applied; for a client node, at its server."),
+  services: count.describe("Number of services; for a client node, in its cache."),
   certificateExpires: time.nullable().describe("When the certificate of this node expires, ISO 8601 in UTC."),
   callers: listOf(AccountUseSchema).describe("For each resource of this node, its total and the ten largest callers."),
 };
@@ -122,16 +131,27 @@ const ofEveryNode = {
 const MemberStatusSchema = z
   .object({
     ...ofEveryNode,
-    raft: RaftSchema.nullable(),
-    leadership: LeadershipSchema.extend({ forMs: ms }).meta({ id: "CurrentLeadership" }).nullable(),
-    leaderless: z.object({ since: time, forMs: ms, reason: z.string() }).meta({ id: "Leaderless" }).nullable(),
-    leaders: listOf(LeadershipSchema).describe("Newest first; can include the current leader."),
+    raft: RaftSchema.nullable().describe(
+      "Null without a cluster. Further fields include `reason`, `membership`, `leaderSilentMs`, and at the leader the `progress` of its peers.",
+    ),
+    leadership: LeadershipSchema.extend({ forMs: ms })
+      .meta({ id: "CurrentLeadership" })
+      .nullable()
+      .describe("Null without a leader."),
+    leaderless: z
+      .object({ since: time, forMs: ms, reason: z.string() })
+      .meta({ id: "Leaderless" })
+      .nullable()
+      .describe("Without a leader: since when, and why the last leader stepped down or failed."),
+    leaders: listOf(LeadershipSchema).describe(
+      "The last ten leaders since the start of this node, newest first; can include the current leader.",
+    ),
     otherClusters: listOf(
       z.object({ cluster: id, nodes: listOf(z.object({ id, name: z.string(), host: z.string(), raftPort: count })) }),
-    ).describe("Other clusters of the same group that were discovered recently."),
+    ).describe("Other clusters of the same group that were seen in the last 30 seconds."),
     ageMs: ms.nullable().describe("Maximum age of the applied state; null until a leader has confirmed it."),
-    durableIndex: count,
-    keys: count,
+    durableIndex: count.describe("The last applied entry that is durable in the database."),
+    keys: count.describe("Number of keys."),
     owners: listOf(OwnerUsageSchema).describe("The five owners that are closest to their limits."),
     clients: listOf(z.object({ id, name: z.string(), ip: z.string(), version: z.string() })).describe(
       "Client nodes that follow this member.",
@@ -139,7 +159,8 @@ const MemberStatusSchema = z
     disk: z
       .object({ folder: z.string(), logBytes: count, stateBytes: count, freeBytes: count, totalBytes: count })
       .meta({ id: "DiskUse" })
-      .nullable(),
+      .nullable()
+      .describe("The size of the data, and the space of its file system; null if unavailable."),
   })
   .meta({ id: "MemberStatus" });
 /** Status of a server or monitor. */
@@ -150,7 +171,7 @@ const ClientStatusSchema = z
     ...ofEveryNode,
     raft: z.null(),
     client: z.object({
-      following: id.nullable(),
+      following: id.nullable().describe("Id of its server."),
       leader: id.nullable(),
       ageMs: ms.nullable(),
       servers: listOf(NodeInfoSchema.pick({ id: true, name: true, ip: true, ports: true })),

@@ -32,6 +32,7 @@ const fault = kind("unknown", "never");
 
 /** The only definition of each error code. docs/reference/errors.md explains them. */
 export const ERRORS = Object.freeze({
+  // Table: Requests
   DISTER_ERR_INVALID: rejected(400, "invalid {field}: got {got}, expected {allowed}"),
   DISTER_ERR_CONFIG: rejected(500, "invalid {key}: got {got}, expected {allowed}"),
   DISTER_ERR_BODY: rejected(400, "invalid request body: {reason}"),
@@ -52,6 +53,7 @@ export const ERRORS = Object.freeze({
   ),
   DISTER_ERR_RULES_CHANGED: unavailable(503, "access rules changed during the request"),
 
+  // Table: Data
   DISTER_ERR_KEY_NOT_FOUND: decided(404, "data not found"),
   DISTER_ERR_TOO_MANY_KEYS: rejected(400, "too large data size, need a key, a prefix or a page to search"),
   DISTER_ERR_CONFLICT: decided(409, "condition not met: {reason}"),
@@ -71,6 +73,7 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_MACHINE_NOT_FOUND: decided(404, "the cluster has no record of a machine '{name}': see dister node ls"),
   DISTER_ERR_NO_HEALTHY_NODE: decided(503, "service '{name}' has no eligible instance: {reason}"),
 
+  // Table: Leaders and outcomes
   DISTER_ERR_NO_LEADER: misdirected(503, "leader not found, please try again after leader election done"),
   DISTER_ERR_NO_SERVER: misdirected(503, "this client node has no available server: {reason}"),
   DISTER_ERR_NOT_LEADER: misdirected(503, "this node is not the leader; the leader is {leader}"),
@@ -95,6 +98,7 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_CLOSED: fault(499, "the client is closed"),
   DISTER_ERR_STOPPED: unavailable(503, "{what} has stopped"),
 
+  // Table: Members
   DISTER_ERR_MEMBERSHIP_PENDING: unavailable(
     503,
     "another membership change is in progress; try again when it has finished",
@@ -106,6 +110,7 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_OUTDATED: rejected(500, "the data directory is an old copy: {reason}"),
   DISTER_ERR_DIVERGED: fault(500, "the state at index {index} differs from that of a majority of the members"),
 
+  // Table: Peers
   DISTER_ERR_PEER_UNREACHABLE: interrupted(503, "peer {peer} is not reachable: {reason}"),
   DISTER_ERR_PEER_METHOD: rejected(501, "peer {peer} does not support the method {method}"),
   DISTER_ERR_PEER_FORBIDDEN: rejected(403, "a {caller} is not allowed to call {method}; only a {allowed} is"),
@@ -113,6 +118,7 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_FRAME: fault(400, "bad frame: {reason}"),
   DISTER_ERR_MESSAGE: fault(400, "bad message: {reason}"),
 
+  // Table: Disk and data
   DISTER_ERR_LOG_GAP: fault(500, "log entries must follow index {lastIndex}, got {index}"),
   DISTER_ERR_LOG_COMPACTED: fault(500, "log entry {index} is compacted, the first entry is {firstIndex}"),
   DISTER_ERR_LOG_CORRUPT: fault(500, "the log is damaged: {file} at byte {offset}: {reason}"),

@@ -1,3 +1,5 @@
+// The comments in `LIMITS` are the text of docs/reference/limits.md.
+
 const KIB = 1024;
 const MIB = 1024 * KIB;
 
@@ -6,236 +8,50 @@ const MIB = 1024 * KIB;
  * Limits are consistent: a command fits into an entry, an entry into a record, and a batch into a frame.
  */
 export const LIMITS = Object.freeze({
-  /** Size of a key, in UTF-8: long enough for any path, short enough for an index page. */
-  keyBytesMax: 1 * KIB,
-  /**
-   * Size of a value, in UTF-8. Values are meant for configuration and not for files, and must stay well below the size of a log
-   * entry.
-   */
-  valueBytesMax: 1 * MIB,
-  /** Size of the message that explains a write of a key, in UTF-8. */
-  keyMessageBytesMax: 1 * KIB,
-  /** Number of keys in one `POST /kv` or `DELETE /kv`. They form one log entry, which is applied at once. */
-  keysPerWriteMax: 10_000,
-  /** Number of earlier versions kept for one key. */
-  keyVersionsMax: 20,
-  /** Total size of the keys and values in the earlier versions of one key. */
-  keyVersionsBytesMax: 1 * MIB,
-  /** Number of earlier versions kept for all keys together. Beyond it, the largest owner loses its oldest versions. */
-  versionsMax: 10_000,
-  /** Total size of the keys and values in all earlier versions. Beyond it, the largest owner loses its oldest versions. */
-  versionsBytesMax: 16 * MIB,
-  /** `GET /kv` without a key fails above this number of pairs, as in the original. */
-  keysListedMax: 1_000,
-  /** Number of comparisons in one `POST /txn`, and number of operations in each of its branches. */
-  txnOperationsMax: 1_000,
-  /**
-   * Size of the records that one transaction returns, in UTF-8. It is small because the result is stored, in case the request is
-   * repeated.
-   */
-  txnReadBytesMax: 64 * KIB,
-  /**
-   * Size of the stored results of one session of request ids. Beyond it, the session's requests cannot return more records. A
-   * session must fit into one record of a snapshot.
-   */
-  sessionRecordsBytesMax: 2 * MIB,
-  /**
-   * Default limit on the size of one owner's keys, services, leases, and locks: about 170,000 small keys, or 30,000 instances.
-   * Together with the owner's other limits, it fits into a heap of 256 MB.
-   */
-  ownerBytesMax: 48 * MIB,
-  /** Default limit on one owner's leases: a tenth of the total. */
-  ownerLeasesMax: 10_000,
-  /** Default limit on one owner's claims for locks: a tenth of the total. */
-  ownerClaimsMax: 10_000,
-  /** Default limit on one owner's part of `requestBytesMax`: about 40,000 request ids that are not numbered within a session. */
-  ownerRequestBytesMax: 16 * MIB,
-  /** Default limit on the earlier versions of one owner's keys. Beyond it, the owner loses its oldest versions. */
-  ownerVersionsMax: 5_000,
-  /** Default limit on the total size of one owner's earlier versions. */
-  ownerVersionsBytesMax: 8 * MIB,
-  /** Default limit on how often one owner's checks run per minute: enough for 10,000 instances at the default interval. */
-  ownerProbesMax: 300_000,
-  /** Number of leases of all owners together. */
-  leasesMax: 100_000,
-  /** Stored size of all tokens and roles, which allows about 5,000 tokens. It is small because each change copies all of them. */
-  accessBytesMax: MIB,
-  /** Number of rules or roles in a token, of rules in a role, and of tokens or roles in one request. */
-  rulesMax: 100,
-  /** Number of audit lines in ten seconds for refusals with the same code and token name. Further refusals are only counted. */
-  auditRefusalsMax: 100,
-  /** Number of leases that one command ends. */
-  leasesPerWriteMax: 1_000,
-  /** Number of claims for one lock: its holder and those that wait. */
-  claimsPerLockMax: 1_000,
-  /** Number of claims for all locks together. */
-  lockClaimsMax: 100_000,
-  /** Number of keys attached to one lease. They are all deleted at once when the lease ends. */
-  leaseKeysMax: 10_000,
-  /** Size of the text that the holder of a lock publishes, in UTF-8. */
-  lockValueBytesMax: 1 * KIB,
-  /** Range of the time to live of a lease. */
-  leaseTtlMsMin: 1_000,
-  leaseTtlMsMax: 86_400_000,
-  /** Number of keys in one page of `GET /kv?prefix=`. */
-  pageKeysMax: 1_000,
-  /**
-   * Size of the keys and values in one page. The page ends with the record that reaches this size. Reading this much takes about
-   * 5 ms.
-   */
-  pageBytesMax: 1 * MIB,
-  /** Keys that one page of a search examines. */
-  searchedKeysMax: 10_000,
-  /** Number of instances in one page of services. The page ends with the service that reaches this number. */
-  pageInstancesMax: 1_000,
-  /** Size of the body of an HTTP request that writes keys or services. */
+  // Table: A request
+
+  /** Size of the body of an HTTP request that writes keys or services. Beyond the limit, the error is `DISTER_ERR_TOO_LARGE`. */
   httpBodyBytesMax: 4 * MIB,
-  /** Size of the body of any other HTTP request. */
+  /** Size of the body of any other HTTP request. Beyond the limit, the error is `DISTER_ERR_TOO_LARGE`. */
   httpSmallBodyBytesMax: 64 * KIB,
-  /** Bytes read and discarded from a rejected request, so that its client can read the reply. */
+  /**
+   * Bytes read and discarded from a rejected request, so that its client can read the reply. Beyond the limit, the connection is
+   * closed.
+   */
   httpDiscardedBytesMax: 64 * MIB,
-  /** Nesting levels of a JSON body: services need 6. */
-  jsonDepthMax: 16,
   /** Number of headers in an HTTP request; further headers are ignored. */
   httpHeadersMax: 100,
-  /**
-   * Number of connections to the API and the Consul API of one node. Two thirds of them can be WebSockets and requests that wait.
-   *
-   * This and the next four limits are totals that a node divides among its callers. They are lower with a small heap or few file
-   * descriptors.
-   */
-  connectionsMax: 65_536,
-  /** Memory of watches and of requests that wait. */
-  waitBytesMax: 512 * MIB,
-  /** Memory for requests that are being received or handled. One caller's part stays below half of `uncommittedBytesMax`. */
-  callBytesMax: 192 * MIB,
-  /** Memory for renewals of leases and reports of checks. It holds fewer of these calls than `peerCallsMax`. */
-  renewalBytesMax: 48 * MIB,
-  /** Memory of replies and events that callers have not received yet. */
-  replyBytesMax: 256 * MIB,
-  /** Pipelined requests on one HTTP connection that wait for earlier replies. */
+  /** Pipelined requests on one HTTP connection that wait for earlier replies. Beyond the limit, the connection is closed. */
   httpPipelinedMax: 32,
-  /** Payload of one log entry; with its header it must fit the 23-bit length of an index item (8,388,607). */
-  entryPayloadBytesMax: 7 * MIB,
-  /** Highest term in a message or entry: far below 2^53, so that a node can always increase its term. */
-  termMax: 2 ** 52,
-  /** Highest index of a log entry: the log id, `index * 10000 + r`, must be a safe integer. */
-  indexMax: 900_719_925_473,
-  /** Entries in one append or one AppendEntries message. */
-  appendEntriesMax: 4_096,
+  /** Nesting levels of a JSON body: services need 6. Beyond the limit, the error is `DISTER_ERR_BODY`. */
+  jsonDepthMax: 16,
   /**
-   * Payload bytes that are sent in one AppendEntries message, or applied in one turn of the event loop. A single entry may be
-   * larger.
+   * Size of a message on a WebSocket; parsing this much takes about 2 ms. Larger requests use HTTP. Beyond the limit, the socket
+   * is closed with code 1009.
    */
-  appendBytesMax: 32 * KIB,
-  /** Unanswered AppendEntries messages to one follower. */
-  inflightAppendsMax: 64,
-  /** Payload bytes of uncommitted proposals; further proposals fail as busy. */
-  uncommittedBytesMax: 64 * MIB,
-  /** Body of one frame on a peer connection. */
-  frameBytesMax: 16 * MIB,
-  /** Send queue of one peer connection; further Raft messages are dropped, and further calls fail. */
-  sendQueueBytesMax: 64 * MIB,
-  /** One chunk of a snapshot. */
-  snapshotChunkBytes: 256 * KIB,
-  /** Concurrent backups of one node: each one delays checkpoints of the database. */
-  backupsAtOnceMax: 2,
-  /** Time from connecting to a peer until the handshake must be complete. */
-  handshakeTimeoutMs: 3_000,
+  socketMessageBytesMax: 256 * KIB,
   /**
-   * Number of incoming connections to one peer port. Connections of client nodes are counted separately, for this limit and the
-   * next.
+   * Size of a message on a WebSocket before it has presented a valid token: enough for `AUTH`. Beyond the limit, the message is
+   * not parsed, and gets `DISTER_ERR_TOKEN`.
    */
-  peerConnectionsMax: 512,
+  socketAuthBytesMax: 2 * KIB,
+  /** Time within which a WebSocket must present a valid token. Beyond the limit, the socket is closed with code 1008. */
+  socketAuthMsMax: 5_000,
   /**
-   * Number of incoming connections from one address (for IPv6, one /64 network). It is half of the total, and leaves room for all
-   * members behind one address.
-   */
-  peerConnectionsPerAddressMax: 256,
-  /**
-   * Number of incoming connections whose handshake is pending. Beyond it, the address with the most loses its oldest connection,
-   * so that idle connections displace each other and not the connections of nodes.
-   */
-  peerHandshakesMax: 128,
-  /** Unanswered calls to one peer. */
-  peerCallsMax: 10_000,
-  /**
-   * Memory that all client nodes together can hold at one server, in incomplete frames, running calls, and unsent replies. Beyond
-   * it, the connection that holds the most is closed.
-   */
-  clientNodesBytesMax: 128 * MIB,
-  /** Length of a client's request id, in characters. */
-  requestIdCharsMax: 128,
-  /** How long a request id is remembered, in log time. */
-  requestIdRetentionMs: 15 * 60_000,
-  /**
-   * How long a request id is remembered even if its owner is far above its quota. That owner's new requests are refused instead.
-   * The time outlasts the retries of a call.
-   */
-  requestIdRetentionMsMin: 60_000,
-  /**
-   * Memory for the remembered request ids and outcomes of all owners, about 0.4 KB each. Beyond it, ids that are not numbered
-   * within a session are refused. At 1.4 times as much, the largest owner loses its oldest ids.
-   */
-  requestBytesMax: 96 * MIB,
-  /**
-   * Largest span between the oldest unconfirmed and the newest request number of a session. The outcomes of these requests must
-   * fit into one record of a snapshot.
-   */
-  requestsOpenMax: 4_000,
-  /** Number of services in one write. */
-  servicesPerWriteMax: 1_000,
-  /** Number of instances of one service. */
-  serviceNodesMax: 10_000,
-  /**
-   * Number of instances in one `POST /service`, across all its services. Validating and applying each block the event loop for 10
-   * to 30 µs per instance.
-   */
-  serviceNodesPerWriteMax: 10_000,
-  /** Size of all instance definitions of one service, as JSON in UTF-8. The service must fit into one message. */
-  serviceBytesMax: 7 * MIB,
-  /** Id of an instance, in characters: enough for host, port, and a suffix. */
-  instanceIdCharsMax: 300,
-  instanceChecksMax: 8,
-  /** Length of the request body that a check sends, in characters. */
-  checkBodyCharsMax: 16_384,
-  /**
-   * Number of tags of an instance. This limit and the next are generous, because Traefik and fabio keep their routing rules in
-   * tags.
-   */
-  instanceTagsMax: 1_000,
-  tagCharsMax: 16_384,
-  /** Length of the text in an application's status report, in characters. */
-  reportOutputCharsMax: 256,
-  /** Length of a check's output in the replicated state, in characters. It leaves room for the text of a status report. */
-  checkOutputCharsMax: 320,
-  /** Longest wait for a change or a lock. */
-  watchWaitMsMax: 600_000,
-  /**
-   * Memory for changes that wait for slow consumers. It applies to all streams of a node together, of which one caller gets at
-   * most half, and to each watch of the client library. Beyond it, a watch continues from the history, and may get `compacted`.
-   */
-  watchQueueBytesMax: 32 * MIB,
-  /**
-   * Number of unanswered calls on one WebSocket, not counting calls that wait on purpose. Beyond it, the node stops reading the
-   * socket.
+   * Number of unanswered calls on one WebSocket, not counting calls that wait on purpose. Beyond the limit, the node stops
+   * reading the socket.
    */
   socketCallsMax: 512,
-  /** Total size of the messages of the calls that `socketCallsMax` counts. */
+  /**
+   * Total size of the messages of the calls that `socketCallsMax` counts. Beyond the limit, the node stops reading the socket
+   * until a call ends.
+   */
   socketCallsBytesMax: 2 * MIB,
-  /** Time within which a WebSocket must present a valid token. */
-  socketAuthMsMax: 5_000,
-  /** Size of a message on a WebSocket before it has presented a valid token: enough for `AUTH`. */
-  socketAuthBytesMax: 2 * KIB,
-  /** Size of a message on a WebSocket; parsing this much takes about 2 ms. Larger requests use HTTP. */
-  socketMessageBytesMax: 256 * KIB,
-  /** Number of watches in the cache of a client node. Each keeps one call open at a server; a watch of services keeps two. */
-  cacheWatchesMax: 1_000,
-  /** Time without a read after which a client node closes a watch of its cache. */
-  cacheIdleMs: 600_000,
-  /** Oldest cached data with which a client node answers while it has no server. It covers an outage over a long weekend. */
-  cacheStaleMsMax: 72 * 3_600_000,
-  /** Longest wait for the propagation of a mode change. */
+  /** Length of a client's request id, in characters. Beyond the limit, the error is `DISTER_ERR_INVALID`. */
+  requestIdCharsMax: 128,
+  /** Longest wait for a change or a lock. Beyond the limit, the error is `DISTER_ERR_INVALID`. */
+  watchWaitMsMax: 600_000,
+  /** Longest wait for the propagation of a mode change. Beyond the limit, the error is `DISTER_ERR_INVALID`. */
   propagationWaitMsMax: 60_000,
   /** How long drains keep waiting for a subscriber that has no open call, or whose member has restarted. */
   subscriberAbsenceMsMax: 5_000,
@@ -244,87 +60,447 @@ export const LIMITS = Object.freeze({
    * counted.
    */
   subscribersListedMax: 1_000,
+  /**
+   * Size of a key or of the name of a lock, in UTF-8: long enough for any path, short enough for an index page. Beyond the limit,
+   * the error is `DISTER_ERR_INVALID`.
+   */
+  keyBytesMax: 1 * KIB,
+  /**
+   * Size of a value, in UTF-8. Values are meant for configuration and not for files, and must stay well below the size of a log
+   * entry. Beyond the limit, the error is `DISTER_ERR_INVALID`; as a body, `DISTER_ERR_TOO_LARGE`.
+   */
+  valueBytesMax: 1 * MIB,
+  /**
+   * Number of keys in one write, or in the prefixes that it deletes. They form one log entry, which is applied at once. Beyond
+   * the limit, the error is `DISTER_ERR_INVALID`.
+   */
+  keysPerWriteMax: 10_000,
+  /**
+   * Number of keys that `GET /kv` returns without parameters, as in the original. Beyond the limit, the error is
+   * `DISTER_ERR_TOO_MANY_KEYS`.
+   */
+  keysListedMax: 1_000,
+  /** Number of keys or services in one page. Beyond the limit, the page ends; continue with `next`. */
+  pageKeysMax: 1_000,
+  /** Number of keys that one page with `contains` examines. Beyond the limit, the page ends; continue with `next`. */
+  searchedKeysMax: 10_000,
+  /**
+   * Size of the keys and values in one page. The page ends with the record that reaches this size. Reading this much takes about
+   * 5 ms.
+   */
+  pageBytesMax: 1 * MIB,
+  /** Number of instances in one page of services. The page ends with the service that reaches this number. */
+  pageInstancesMax: 1_000,
+  /**
+   * Number of comparisons in one `POST /txn`, and number of operations in each of its branches. Beyond the limit, the error is
+   * `DISTER_ERR_INVALID`.
+   */
+  txnOperationsMax: 1_000,
+  /**
+   * Size of the records that one transaction returns, in UTF-8. It is small because the result is stored, in case the request is
+   * repeated. Beyond the limit, the error is `DISTER_ERR_TOO_LARGE`.
+   */
+  txnReadBytesMax: 64 * KIB,
+  /** Number of leases that one request renews or ends. Beyond the limit, the error is `DISTER_ERR_INVALID`. */
+  leasesPerWriteMax: 1_000,
+  /** Shortest time to live (TTL) of a lease. Below the limit, the error is `DISTER_ERR_INVALID`. */
+  leaseTtlMsMin: 1_000,
+  /** Longest TTL of a lease, and longest delay of a lock. Beyond the limit, the error is `DISTER_ERR_INVALID`. */
+  leaseTtlMsMax: 86_400_000,
+  /** Size of the message that explains a write of a key, in UTF-8. Beyond the limit, the error is `DISTER_ERR_INVALID`. */
+  keyMessageBytesMax: 1 * KIB,
+  /** Size of the text that the holder of a lock publishes, in UTF-8. Beyond the limit, the error is `DISTER_ERR_INVALID`. */
+  lockValueBytesMax: 1 * KIB,
+  /** Number of services or status reports in one request. Beyond the limit, the error is `DISTER_ERR_INVALID`. */
+  servicesPerWriteMax: 1_000,
+  /**
+   * Number of instances, and of checks, in one registration. Validating and applying each block the event loop for 10 to 30 µs
+   * per instance. Beyond the limit, the error is `DISTER_ERR_INVALID`.
+   */
+  serviceNodesPerWriteMax: 10_000,
+  /**
+   * Length of the name of a service, token, role, node, or group, in characters. Beyond the limit, the error is
+   * `DISTER_ERR_INVALID`.
+   */
+  nameCharsMax: 128,
+  /**
+   * Length of the id of an instance or a check, in characters: enough for host, port, and a suffix. Beyond the limit, the error
+   * is `DISTER_ERR_INVALID`.
+   */
+  instanceIdCharsMax: 300,
+  /** Number of checks of an instance. Beyond the limit, the error is `DISTER_ERR_INVALID`. */
+  instanceChecksMax: 8,
+  /** Length of the request body that a check sends, in characters. Beyond the limit, the error is `DISTER_ERR_INVALID`. */
+  checkBodyCharsMax: 16_384,
+  /**
+   * Number of tags of an instance. This limit and the next are generous, because Traefik and fabio keep their routing rules in
+   * tags. Beyond the limit, the error is `DISTER_ERR_INVALID`.
+   */
+  instanceTagsMax: 1_000,
+  /** Length of a tag, in characters. Beyond the limit, the error is `DISTER_ERR_INVALID`. */
+  tagCharsMax: 16_384,
+  /** Number of names in the `meta` of an instance. Beyond the limit, the error is `DISTER_ERR_INVALID`. */
   instanceMetaMax: 100,
+  /** Shortest interval or TTL of a check. Below the limit, the error is `DISTER_ERR_INVALID`. */
+  checkIntervalMsMin: 100,
+  /** Longest interval or TTL of a check. Beyond the limit, the error is `DISTER_ERR_INVALID`. */
+  checkIntervalMsMax: 86_400_000,
+  /**
+   * Length of the text in an application's status report, in characters. Beyond the limit, the error is `DISTER_ERR_INVALID`; the
+   * Consul API shortens the text.
+   */
+  reportOutputCharsMax: 256,
   /**
    * Number of instances that one `GET /balance` chooses. It is small because with policy `hash`, each choice scans all instances.
+   * Beyond the limit, the error is `DISTER_ERR_INVALID`.
    */
   balanceCountMax: 100,
   /**
-   * Memory for the cached balancers of a node, which fits about 70,000 instances. DNS gets the same amount again for its
-   * endpoints. Beyond it, the least recently used entries are removed.
+   * Number of rules or roles in a token, of rules in a role, and of tokens or roles in one request. Beyond the limit, the error
+   * is `DISTER_ERR_INVALID`.
    */
-  serviceCacheBytesMax: 48 * MIB,
-  /** Memory for the encoded replies that one port keeps. Beyond it, the least recently used ones are removed. */
-  replyCacheBytesMax: 8 * MIB,
-  /** Number of services that get their own metrics. Each needs several time series. */
-  metricServicesMax: 1_000,
-  /** Number of instances, across all services, that get their own metrics. */
-  metricInstancesMax: 1_000,
-  /** Length of the name of a service, node, or group, in characters. */
-  nameCharsMax: 128,
-  /** Range of check intervals. */
-  checkIntervalMsMin: 100,
-  checkIntervalMsMax: 86_400_000,
+  rulesMax: 100,
+  /**
+   * Size of a key's value, and of a transaction's body, in the Consul API. Consul has the same limit. Beyond the limit, the
+   * status is 413.
+   */
+  consulValueBytesMax: 512 * KIB,
+  /** Size of any other body in the Consul API. Beyond the limit, the status is 413. */
+  consulBodyBytesMax: 128 * KIB,
+  /**
+   * Size of the requests that an agent saves during an outage; one token can use half. It is small because the agent rewrites all
+   * of them for each new request. Beyond the limit, the status is 500.
+   */
+  agentKeptBytesMax: 1024 * KIB,
+  /** Operations of one transaction in the Consul API; as in Consul. Beyond the limit, the status is 413. */
+  consulOperationsMax: 128,
+  /**
+   * Number of keys that the `get-tree` operations of one Consul transaction cover. Each key becomes a comparison in one log
+   * entry. Beyond the limit, the status is 413.
+   */
+  consulTreeKeysMax: 5_000,
+  /**
+   * Number of query parameters in the Consul API. It is small because each `tag` and `node-meta` is compared with every instance.
+   * Beyond the limit, the status is 400.
+   */
+  consulParametersMax: 24,
+  /**
+   * Length of the parameter `filter` in the Consul API, which is evaluated for every element of a list. Beyond the limit, the
+   * status is 400.
+   */
+  consulFilterCharsMax: 2_048,
+
+  // Table: The account of a caller
+
+  /**
+   * Number of connections to the API and the Consul API of one node. Two thirds of them can be WebSockets and requests that wait.
+   * A node's total is at most one connection for each 64 KiB of the heap, and half of the file descriptors. Resource:
+   * `connections`, `lastingConnections`.
+   */
+  connectionsMax: 65_536,
+  /**
+   * Memory for requests that are being received or handled. One caller's part stays below half of `uncommittedBytesMax`. A node's
+   * total is at most an eighth of the heap. Resource: `callBytes`.
+   */
+  callBytesMax: 192 * MIB,
+  /** Memory of watches and of requests that wait. A node's total is at most an eighth of the heap. Resource: `waitBytes`. */
+  waitBytesMax: 512 * MIB,
+  /**
+   * Memory for renewals of leases and reports of checks. It holds fewer of these calls than `peerCallsMax`. A node's total is at
+   * most a sixteenth of the heap. Resource: `renewalBytes`.
+   */
+  renewalBytesMax: 48 * MIB,
+  /**
+   * Memory of replies and events that callers have not received yet. A node's total is at most an eighth of the heap. Resource:
+   * `replyBytes`.
+   */
+  replyBytesMax: 256 * MIB,
+  /**
+   * Memory for changes that wait for slow consumers. It applies to all streams of a node together, of which one caller gets at
+   * most half, and to each watch of the client library. Beyond the limit, a watch continues from the history, and may get
+   * `compacted`. A node's total is at most an eighth of the heap. Resource: `queueBytes`.
+   */
+  watchQueueBytesMax: 32 * MIB,
+
+  // Table: The quota of an owner
+
+  /**
+   * Default limit on the size of one owner's keys, services, leases, and locks: about 170,000 small keys, or 30,000 instances.
+   * Together with the owner's other limits, it fits into a heap of 256 MB. Beyond the limit, the error is `DISTER_ERR_SHARE`.
+   * Resource: `bytes`.
+   */
+  ownerBytesMax: 48 * MIB,
+  /**
+   * Default limit on one owner's leases, including sessions of Consul: a tenth of the total. Beyond the limit, the error is
+   * `DISTER_ERR_SHARE`. Resource: `leases`.
+   */
+  ownerLeasesMax: 10_000,
+  /**
+   * Default limit on one owner's claims, which are held, awaited, and delayed locks: a tenth of the total. Beyond the limit, the
+   * error is `DISTER_ERR_SHARE`. Resource: `claims`.
+   */
+  ownerClaimsMax: 10_000,
+  /**
+   * Default limit on one owner's part of `requestBytesMax`: about 40,000 request ids that are not numbered within a session.
+   * Beyond the limit, the error is `DISTER_ERR_SHARE` for ids without a number; at 1.2 times as much, the owner loses its oldest
+   * ids, or is refused until they are a minute old. Resource: `requestBytes`.
+   */
+  ownerRequestBytesMax: 16 * MIB,
+  /**
+   * Default limit on how often one owner's checks run per minute, without `ttl` checks: enough for 10,000 instances at the
+   * default interval. Beyond the limit, the error is `DISTER_ERR_SHARE`. Resource: `probes`.
+   */
+  ownerProbesMax: 300_000,
+  /**
+   * Default limit on the earlier versions of one owner's keys. Beyond the limit, the owner loses its oldest versions. Resource:
+   * `versions`.
+   */
+  ownerVersionsMax: 5_000,
+  /**
+   * Default limit on the total size of one owner's earlier versions. Beyond the limit, the owner loses its oldest ones. Resource:
+   * `versionBytes`.
+   */
+  ownerVersionsBytesMax: 8 * MIB,
+
+  // Table: One record
+
+  /** Number of earlier versions kept for one key. Beyond the limit, the oldest version is removed. */
+  keyVersionsMax: 20,
+  /** Total size of the keys and values in the earlier versions of one key. Beyond the limit, the oldest version is removed. */
+  keyVersionsBytesMax: 1 * MIB,
+  /**
+   * Number of keys attached to one lease. They are all deleted at once when the lease ends. Beyond the limit, the error is
+   * `DISTER_ERR_BUSY`.
+   */
+  leaseKeysMax: 10_000,
+  /** Number of claims for one lock: its holder and those that wait. Beyond the limit, the error is `DISTER_ERR_BUSY`. */
+  claimsPerLockMax: 1_000,
+  /** Number of instances of one service. Beyond the limit, the error is `DISTER_ERR_INVALID`. */
+  serviceNodesMax: 10_000,
+  /**
+   * Size of all instance definitions of one service, as JSON in UTF-8. The service must fit into one message. Beyond the limit,
+   * the error is `DISTER_ERR_TOO_LARGE`.
+   */
+  serviceBytesMax: 7 * MIB,
+  /**
+   * Length of a check's output in the replicated state, in characters. It leaves room for the text of a status report. Beyond the
+   * limit, the output is shortened.
+   */
+  checkOutputCharsMax: 320,
+  /**
+   * Largest span between the oldest unconfirmed and the newest request number of a session. The outcomes of these requests must
+   * fit into one record of a snapshot. Beyond the limit, the error is `DISTER_ERR_BUSY`.
+   */
+  requestsOpenMax: 4_000,
+  /**
+   * Size of the stored results of one session of request ids. A session must fit into one record of a snapshot. Beyond the limit,
+   * the error is `DISTER_ERR_BUSY`.
+   */
+  sessionRecordsBytesMax: 2 * MIB,
+
+  // Table: The cluster
+
+  /** Number of leases of all owners together. Beyond the limit, the error is `DISTER_ERR_BUSY`. Metric: `dister_owner_used`. */
+  leasesMax: 100_000,
+  /**
+   * Number of claims for all locks together: held, awaited, and delayed ones. Beyond the limit, the error is `DISTER_ERR_BUSY`.
+   * Metric: `dister_owner_used`.
+   */
+  lockClaimsMax: 100_000,
+  /**
+   * Memory for the remembered request ids and outcomes of all owners, about 0.4 KB each. Beyond the limit, the error is
+   * `DISTER_ERR_BUSY` for ids without a number; at 1.4 times as much, the largest owner loses its oldest ids. Metric:
+   * `dister_owner_used`.
+   */
+  requestBytesMax: 96 * MIB,
+  /** How long a request id is remembered, in log time. Beyond the limit, a repeated write is applied again. */
+  requestIdRetentionMs: 15 * 60_000,
+  /**
+   * How long a request id is remembered even if its owner is far above its quota. That owner's new requests are refused instead.
+   * The time outlasts the retries of a call. Beyond the limit, a repeated write can be applied again. Metric:
+   * `dister_owner_used`.
+   */
+  requestIdRetentionMsMin: 60_000,
+  /**
+   * Number of earlier versions kept for all keys together. Beyond the limit, the largest owner loses its oldest versions. Metric:
+   * `dister_owner_used`.
+   */
+  versionsMax: 10_000,
+  /**
+   * Total size of the keys and values in all earlier versions. Beyond the limit, the largest owner loses its oldest versions.
+   * Metric: `dister_owner_used`.
+   */
+  versionsBytesMax: 16 * MIB,
+  /**
+   * Number of recent changes of all owners from which watches can continue. One large write can fill them, but deletions do not
+   * count. Beyond the limit, a watch from an older log id gets `compacted`.
+   */
+  changesRetainedMax: 10_000,
+  /**
+   * Memory for those changes, including the old and the new version of each changed record. Deletions have as much again. Beyond
+   * the limit, a watch from an older log id gets `compacted`.
+   */
+  changesRetainedBytesMax: 32 * MIB,
+  /**
+   * Stored size of all tokens and roles, which allows about 5,000 tokens. It is small because each change copies all of them.
+   * Beyond the limit, the error is `DISTER_ERR_TOO_LARGE`.
+   */
+  accessBytesMax: MIB,
+  /** Members of one cluster. Beyond the limit, the error is `DISTER_ERR_MEMBERSHIP`. Metric: `dister_raft_members`. */
+  membersMax: 64,
+
+  // Table: A node
+
   /**
    * Number of checks that one node starts at a time, so that they do not block the event loop. Each occupies a slot for up to
-   * `checkSlotMs`.
+   * `checkSlotMs`. Beyond the limit, the others wait. Metric: `dister_checks_late_total`.
    */
   checksAtOnceMax: 256,
   /** Milliseconds after which a check that waits for its target releases its slot: most targets respond sooner. */
   checkSlotMs: 100,
-  /** Unfinished checks of one node: each uses a file descriptor. */
+  /**
+   * Number of unfinished checks of one node. Each uses a file descriptor, and together they get at most a quarter of those.
+   * Beyond the limit, the others wait. Metric: `dister_checks_late_total`.
+   */
   checksOpenMax: 4_096,
-  /** Number of recent change events kept in memory, from which watches can continue. */
-  changesRetainedMax: 10_000,
-  /** Memory for those change events, including the old and the new version of each changed record. */
-  changesRetainedBytesMax: 32 * MIB,
-  /** Size of a key's value, and of a transaction's body, in the Consul API. Consul has the same limit. */
-  consulValueBytesMax: 512 * KIB,
-  /** Size of any other body in the Consul API. */
-  consulBodyBytesMax: 128 * KIB,
   /**
-   * Size of the requests that an agent saves during an outage; one token can use half. It is small because the agent rewrites all
-   * of them for each new request.
+   * Memory for the cached balancers of a node, which fits about 70,000 instances. DNS gets the same amount again for its
+   * endpoints. Beyond the limit, the least recently used entries are removed, and their round-robin starts again.
    */
-  agentKeptBytesMax: 1024 * KIB,
-  /** Operations of one transaction in the Consul API; as in Consul. */
-  consulOperationsMax: 128,
+  serviceCacheBytesMax: 48 * MIB,
   /**
-   * Number of keys that the `get-tree` operations of one Consul transaction cover. Each key becomes a comparison in one log
-   * entry.
+   * Memory for encoded lists of instances, for the API and again for the Consul API. Beyond the limit, the least recently used
+   * are encoded again.
    */
-  consulTreeKeysMax: 5_000,
+  replyCacheBytesMax: 8 * MIB,
   /**
    * Size of the data that may be overwritten while a listing of the Consul API is being sent, before the listing is aborted. All
    * listings together keep at most twice as much old data.
    */
   listingReplacedBytesMax: 32 * MIB,
   /**
-   * Number of query parameters in the Consul API. It is small because each `tag` and `node-meta` is compared with every instance.
+   * Number of services that get their own metrics. Each needs several time series. Beyond the limit, the others are left out.
+   * Metric: `dister_services_left_out`.
    */
-  consulParametersMax: 24,
-  /** Length of the parameter `filter` in the Consul API, which is evaluated for every element of a list. */
-  consulFilterCharsMax: 2_048,
+  metricServicesMax: 1_000,
+  /**
+   * Number of instances, across all services, that get their own metrics. Beyond the limit, the others are left out. Metric:
+   * `dister_check_latency_left_out`.
+   */
+  metricInstancesMax: 1_000,
+  /**
+   * Concurrent backups of one node: each one delays checkpoints of the database. Beyond the limit, the error is
+   * `DISTER_ERR_BUSY`.
+   */
+  backupsAtOnceMax: 2,
+  /** Number of audit lines in ten seconds for refusals with the same code and token name. Further refusals are only counted. */
+  auditRefusalsMax: 100,
   /**
    * Default of `Dns.udpBytesMax` for replies to other machines. A reply of this size is not fragmented, and limits the traffic
-   * that a forged sender address can cause.
+   * that a forged sender address can cause. Beyond the limit, the reply is truncated.
    */
   dnsUdpBytesMax: 1_232,
   /**
    * Bytes of DNS replies per second over UDP to one address. Further replies in that second are empty and marked as truncated, so
-   * that resolvers use TCP.
+   * that resolvers use TCP. Metric: `dister_dns_limited_total`.
    */
   dnsBytesPerSecondMax: 256 * KIB,
   /**
    * Number of addresses that each get their own `dnsBytesPerSecondMax` in one second. All further addresses share one allowance.
    */
   dnsAddressesMax: 10_000,
-  /** DNS queries over UDP that wait for the state or the network; further ones are dropped. */
+  /**
+   * DNS queries over UDP that wait for the state or the network; further ones are dropped. Metric: `dister_dns_limited_total`.
+   */
   dnsPendingMax: 1_000,
-  /** Number of DNS connections, each with one query at a time. Beyond it, the address with the most loses its oldest connection. */
+  /**
+   * Number of DNS connections, each with one query at a time. Beyond the limit, the address with the most loses its oldest
+   * connection. Metric: `dister_dns_limited_total`.
+   */
   dnsConnectionsMax: 128,
-  /** Time within which a DNS connection must send its next query and accept the reply (RFC 7766 §6.2.3). */
+  /**
+   * Time within which a DNS connection must send its next query and accept the reply (RFC 7766 §6.2.3). Beyond the limit, the
+   * connection is closed. Metric: `dister_dns_limited_total`.
+   */
   dnsIdleMs: 10_000,
-  /** Members of one cluster. */
-  membersMax: 64,
+
+  // Table: The cache of a client node
+
+  /**
+   * Number of watches in the cache of a client node. Each keeps one call open at a server; a watch of services keeps two. Beyond
+   * the limit, the least recently used one of the token with the most is closed. Metric: `dister_client_cache_watches`.
+   */
+  cacheWatchesMax: 1_000,
+  /** Time without a read after which a client node closes a watch of its cache, while it has a server. */
+  cacheIdleMs: 600_000,
+  /**
+   * Oldest cached data with which a client node answers while it has no server. It covers an outage over a long weekend. Beyond
+   * the limit, the error is `DISTER_ERR_NO_SERVER`, and SERVFAIL in DNS.
+   */
+  cacheStaleMsMax: 72 * 3_600_000,
+
+  // Table: Between nodes
+
+  /**
+   * Number of incoming connections to one peer port. Connections of client nodes are counted separately, for this limit and the
+   * next. Beyond the limit, a new connection is closed. Metric: `dister_peer_connections`.
+   */
+  peerConnectionsMax: 512,
+  /**
+   * Number of incoming connections from one address (for IPv6, one /64 network). It is half of the total, and leaves room for all
+   * members behind one address. Beyond the limit, a new connection is closed.
+   */
+  peerConnectionsPerAddressMax: 256,
+  /**
+   * Number of incoming connections whose handshake is pending. Beyond the limit, the address with the most loses its oldest
+   * connection, so that idle connections displace each other and not the connections of nodes.
+   */
+  peerHandshakesMax: 128,
+  /** Time from connecting to a peer until the handshake must be complete. Beyond the limit, the connection is closed. */
+  handshakeTimeoutMs: 3_000,
+  /**
+   * Memory that all client nodes together can hold at one server, in incomplete frames, running calls, and unsent replies. Beyond
+   * the limit, the connection that holds the most is closed.
+   */
+  clientNodesBytesMax: 128 * MIB,
+  /** Unanswered calls to one peer. Beyond the limit, the error is `DISTER_ERR_BUSY`. Metric: `dister_peer_calls_total`. */
+  peerCallsMax: 10_000,
+  /**
+   * Size of the unsent frames to one peer. Beyond the limit, messages of Raft are dropped, and calls fail, also those whose
+   * answers do not fit. Metric: `dister_peer_calls_total`.
+   */
+  sendQueueBytesMax: 64 * MIB,
+  /** Body of one frame on a peer connection. Beyond the limit, the connection is closed. */
+  frameBytesMax: 16 * MIB,
+  /** Payload bytes of uncommitted writes at the leader. Beyond the limit, the error is `DISTER_ERR_BUSY`. */
+  uncommittedBytesMax: 64 * MIB,
+  /**
+   * Payload of one log entry; with its header it must fit the 23-bit length of an index item (8,388,607). Beyond the limit, the
+   * error is `DISTER_ERR_TOO_LARGE`.
+   */
+  entryPayloadBytesMax: 7 * MIB,
+  /** Entries in one append or one AppendEntries message. Beyond the limit, the other entries follow in the next message. */
+  appendEntriesMax: 4_096,
+  /**
+   * Payload bytes that are sent in one AppendEntries message, or applied in one turn of the event loop. A single entry may be
+   * larger. Beyond the limit, the other entries follow in the next message.
+   */
+  appendBytesMax: 32 * KIB,
+  /**
+   * Unanswered AppendEntries messages to one follower. Beyond the limit, the leader waits. Metric:
+   * `dister_raft_peer_lag_entries`.
+   */
+  inflightAppendsMax: 64,
+  /** One chunk of a snapshot. */
+  snapshotChunkBytes: 256 * KIB,
+  /**
+   * Highest term in a message or entry: far below 2^53, so that a node can always increase its term. Beyond the limit, the
+   * message is refused. Metric: `dister_raft_term`.
+   */
+  termMax: 2 ** 52,
+  /**
+   * Highest index of a log entry: the log id, `index * 10000 + r`, must be a safe integer. Beyond the limit, the message is
+   * refused. Metric: `dister_raft_last_index`.
+   */
+  indexMax: 900_719_925_473,
 } as const);

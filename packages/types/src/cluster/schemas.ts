@@ -21,16 +21,20 @@ export const NodeInfoSchema = z
     group: text,
     id: hexId,
     ip: text,
-    status: z.literal(Object.values(STATUS)),
-    role: z.literal(Object.values(ROLE)),
-    raft: z.literal(Object.values(RAFT_ROLE)),
+    status: z.literal(Object.values(STATUS)).describe("1: alive; 0: it does not answer."),
+    role: z.literal(Object.values(ROLE)).describe("0: server; 1: client node; 2: monitor."),
+    raft: z.literal(Object.values(RAFT_ROLE)).describe("0: follower; 1: candidate; 2: leader."),
     logid: count,
     serviceid: count,
     version: text,
     ports: z.object({ raft: port, repl: port, api: port }),
     cluster: z.union([hexId, z.literal("")]),
-    stateVersion: z.int().min(1).max(255),
-    boot: hexId,
+    stateVersion: z
+      .int()
+      .min(1)
+      .max(255)
+      .describe("The newest version of the replicated state that its software supports."),
+    boot: hexId.describe("Changes with each start of the process."),
   })
   .meta({ id: "NodeInfo" });
 

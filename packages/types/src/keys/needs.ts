@@ -2,6 +2,10 @@ import { allBelow, each, leaseNeeds, type Permission } from "../base/permission.
 import type { TxnCommand, TxnOperation } from "./commands.ts";
 import type { KvWriteQuery } from "./txn-schema.ts";
 
+/** What {@link keyWriteNeeds} returns, in words. */
+export const KEY_WRITE_RIGHTS =
+  "`kv:write` for each key; `kv:read` for the key or lock of a condition; `admin` to attach a key to the lease of another token name";
+
 /**
  * Returns the permissions needed to write keys. A conditional write also needs the right to read the key or lock in its
  * condition, because the outcome reveals something about it.

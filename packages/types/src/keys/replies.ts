@@ -16,8 +16,8 @@ export const KeyRecordSchema = z
       .literal(true)
       .exactOptional()
       .describe("The key is purged when it is deleted, or written without this attribute."),
-    createIndex: count,
-    modifyIndex: count,
+    createIndex: count.describe("Log entry that created the key."),
+    modifyIndex: count.describe("Log entry that last wrote the key."),
     version: count.describe("Number of writes since the key was created."),
   })
   .meta({ id: "KeyRecord" });

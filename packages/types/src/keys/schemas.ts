@@ -54,7 +54,7 @@ export const MessageSchema = z
   .refine((text) => text.isWellFormed() && fits(text, LIMITS.keyMessageBytesMax), {
     error: `well-formed text of at most ${LIMITS.keyMessageBytesMax} bytes`,
   })
-  .describe("Why the value is written. It is stored with this version only.");
+  .describe("Why the value is written. It is stored with this version only, and has up to 1 KiB.");
 
 /** A value of bytes. */
 export const Base64ValueSchema = z.string().refine(isBase64Value, { error: BASE64_VALUE });
@@ -100,21 +100,25 @@ export const KvDeleteSchema = z.array(KeySchema).min(1).max(LIMITS.keysPerWriteM
 export const KvQuerySchema = z.strictObject({
   k: z.string().optional().describe("The key to read."),
   prefix: z.string().optional().describe("Only keys with this prefix."),
-  limit: pageLimit.describe("Keys in one page."),
+  limit: pageLimit.describe("Keys in one page; default: 1,000. A page also ends at about 1 MiB."),
   after: z.string().optional().describe("Only keys after this one: the last key of the previous page."),
   separator: z
     .string()
     .min(1)
     .max(16)
     .optional()
-    .describe("Groups keys with this text after the prefix into `folders`."),
+    .describe("Groups keys with this text after the prefix into `folders`. A folder counts as one key."),
   contains: z
     .string()
     .min(1)
     .max(LIMITS.keyBytesMax)
     .optional()
-    .describe("Only keys whose name contains this text, ignoring case. A page may be empty and still have a `next`."),
-  history: integerText(1, LIMITS.keyVersionsMax).optional().describe("With `k`: number of earlier versions to return."),
+    .describe(
+      "Only keys whose name contains this text, ignoring case. A page may be empty and still have a `next`, because it examines 10,000 keys. Not with `separator`.",
+    ),
+  history: integerText(1, LIMITS.keyVersionsMax)
+    .optional()
+    .describe("With `k`: number of earlier versions to return, also of a deleted key."),
   meta: z.enum(["0", "1"]).optional().describe("1: include createIndex, modifyIndex, and version."),
   consistency: ConsistencySchema.default("linearizable"),
   ...WAITING_READ,

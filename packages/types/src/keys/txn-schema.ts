@@ -45,7 +45,7 @@ const assertValue = z.superRefine<{ value?: string | undefined; encoding?: "base
 const KeyComparisonSchema = z
   .strictObject({
     key: KeySchema,
-    is: is.describe("Relation between the field of the key and the given value; default: equal."),
+    is: is.describe("Relation between the field of the key and the given value."),
     value: z.string().optional().describe("Values are compared by their bytes, text in UTF-8."),
     encoding,
     version: number.describe("Number of writes since the key was created; 0: the key does not exist."),
@@ -72,7 +72,10 @@ const KeyComparisonSchema = z
       ...(encoding && { encoding }),
     };
   })
-  .meta({ id: "KeyComparison" });
+  .meta({
+    id: "KeyComparison",
+    description: "Compares a key by one of `value`, `version`, `createIndex`, `modifyIndex`, `lease`, and `exists`.",
+  });
 
 const LockComparisonSchema = z
   .strictObject({
@@ -125,7 +128,9 @@ export const TxnSchema = z
     compare: list(ComparisonSchema).describe("Conditions on the state before the transaction."),
     then: list(OperationSchema).describe("Operations if all conditions are true."),
     else: list(OperationSchema).describe("Operations otherwise."),
-    ttl: TtlSchema.optional().describe("Creates a lease for all keys that `then` writes without a lease."),
+    ttl: TtlSchema.optional().describe(
+      "Creates a lease for all keys that `then` writes without a lease, with a TTL of this many milliseconds.",
+    ),
   })
   .transform(({ compare, then, else: otherwise, ttl: ttlMs }): TxnCommand => {
     const lease = ttlMs === undefined ? undefined : NEW_LEASE;
@@ -168,7 +173,9 @@ export type KvConditions = z.output<typeof KvConditionsSchema>;
 export const KvWriteQuerySchema = KvConditionsSchema.extend({
   ttl: integerText(LIMITS.leaseTtlMsMin, LIMITS.leaseTtlMsMax)
     .optional()
-    .describe("Creates a lease that deletes the keys this many milliseconds after its last renewal."),
+    .describe(
+      "Creates a lease that deletes the keys this many milliseconds after its last renewal. The lease ends when its last key is deleted or overwritten.",
+    ),
   lease: integerText(1).optional().describe("Lease that deletes the keys when it ends."),
   encoding: z.literal("base64").optional().describe("The values are bytes in base64."),
   flags: FlagsSchema.optional(),

@@ -19,7 +19,7 @@ const bytesMax = LIMITS.lockValueBytesMax;
 export const LockSchema = z
   .strictObject({
     name: KeySchema.describe("Name of the lock."),
-    ttl: TtlSchema.optional().describe("Creates a lease for the lock."),
+    ttl: TtlSchema.optional().describe("Creates a lease for the lock, with a TTL of this many milliseconds."),
     lease: LeaseIdSchema.optional().describe("Uses an existing lease."),
     value: z
       .string()

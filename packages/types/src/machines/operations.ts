@@ -14,7 +14,11 @@ const mode = z.enum(MACHINE_MODES, { error: "active or draining" });
 const MachineViewSchema = z
   .object({
     name: z.string(),
-    address: z.string().describe("Empty for a node that has a token but no record."),
+    address: z
+      .string()
+      .describe(
+        "Empty for a node that has a token but no record: it has not connected, or has been away for three days.",
+      ),
     role: z.enum(["server", "monitor", "client", "external"]).describe("`external`: from Consul's `catalog/register`."),
     state: z
       .enum(["alive", "away", "unknown"])
@@ -40,6 +44,7 @@ export const MACHINE_OPERATIONS = {
     summary: "Returns the machines with their services",
     query: z.strictObject({ name: name.optional().describe("Only this machine.") }),
     reply: listOf(MachineViewSchema),
+    rights: "`observe`; with `name`, `agent` for that machine is enough",
     needs: ({ query }) => (query.name === undefined ? only("observe")() : machineNeeds(query.name, "observe")),
   }),
   "machine.leave": operation({
@@ -48,6 +53,7 @@ export const MACHINE_OPERATIONS = {
       z.strictObject({ dryRun: z.boolean().default(false).describe("Only checks whether the node can leave.") }),
     ),
     reply: z.null(),
+    rights: "the token that a node got from `dister join`",
     needs: () => [],
   }),
   "machine.setMode": operation({
@@ -63,6 +69,7 @@ export const MACHINE_OPERATIONS = {
       }),
     ),
     reply: ModeWrittenSchema,
+    rights: "`operate`, or `agent` for the machine",
     needs: ({ body }) => machineNeeds(body.name),
     waitMs: ({ wait }) => wait,
   }),

@@ -49,6 +49,8 @@ export interface Operation<Query extends z.ZodType, Sent extends z.ZodType, Pars
   readonly reply: Reply;
   /** The permissions that an authenticated caller needs. `public` means that not even a token is needed. */
   readonly needs: "public" | ((input: { query: z.output<Query>; body: Parsed }) => readonly Permission[]);
+  /** What `needs` and the handler require, in words for OpenAPI and the reference. */
+  readonly rights: string;
   /** Milliseconds for which the node can hold the request on purpose. */
   readonly waitMs?: (query: z.output<Query>) => number;
   /** If set, the HTTP reply is the bare data with this media type, without the JSON envelope. Base64 data is sent as its bytes. */

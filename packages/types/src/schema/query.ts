@@ -42,5 +42,7 @@ export function pollMs({ index, wait = 60_000 }: WaitingRead): number {
 }
 
 /** `linearizable` includes every acknowledged write, `local` what this node has applied. */
-export const ConsistencySchema = z.enum(["linearizable", "local"]);
+export const ConsistencySchema = z
+  .enum(["linearizable", "local"])
+  .describe("`linearizable` includes every acknowledged write, and `local` what this node has applied.");
 export type Consistency = z.output<typeof ConsistencySchema>;

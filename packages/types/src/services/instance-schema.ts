@@ -140,22 +140,34 @@ export const typeName = z
 export const forgetTime = numeric("milliseconds", 60_000, 31_536_000_000).optional();
 
 const ADDRESS_FIELDS = {
-  host: hostName.optional().describe("Host name or address."),
+  host: hostName
+    .optional()
+    .describe(
+      "Host name or address, of letters, digits, and `_ . : % -`; IPv6 without brackets. The types `tcp`, `mysql`, `pgsql`, `redis`, and `grpc` require `host` and `port`. Default: those of `url`, unless `host` is another one.",
+    ),
   port: numeric("a port", 1, 65_535).optional().describe("TCP port."),
 };
 
 /** What a check sends and expects. */
 export const TARGET_FIELDS = {
-  user: sentText(255).optional().describe("User for checks with a login."),
+  user: sentText(255)
+    .optional()
+    .describe(
+      "User for checks with a login: `mysql`, `pgsql` (required), and `redis`. A `web` check takes a login in `headers`.",
+    ),
   pass: sentText(1_024)
     .optional()
     .describe("Password for checks with a login; never returned. `******` keeps the stored one."),
-  database: sentText(255).optional().describe("Database for checks with a login."),
+  database: sentText(255)
+    .optional()
+    .describe("Database for checks with a login; default: none for `mysql`, and the name of the user for `pgsql`."),
   tls: z
     .union([z.literal(true), hostName], { error: "true, or the name in the certificate" })
     .transform(String)
     .optional()
-    .describe("true: the check uses TLS. A name: also expects this name in the certificate instead of `host`."),
+    .describe(
+      "true: the check uses TLS. A name: also expects this name in the certificate instead of `host`. For `tcp`, `mysql`, `pgsql`, `redis`, and `grpc`.",
+    ),
   verify: z
     .literal("off")
     .optional()
@@ -163,7 +175,7 @@ export const TARGET_FIELDS = {
   url: webUrl
     .optional()
     .describe(
-      "URL of a `web` check, or a path at `host` and `port`. Its query is never returned; `?******` keeps the stored one. User and password become one of the `headers`.",
+      "Required for a `web` check: an http or https URL, or a path at `host` and `port`. Its query is never returned; `?******` keeps the stored one. User and password become one of the `headers`.",
     ),
   ...WEB_CHECK_FIELDS,
   body: text(LIMITS.checkBodyCharsMax)
@@ -171,23 +183,29 @@ export const TARGET_FIELDS = {
     .describe("Request body of a `web` check; never returned. `******` keeps the stored one."),
   redirects: numeric("a count", 0, 10).optional().describe("Redirects that a `web` check follows; default: 0."),
   service: sentText(255).optional().describe("Service name in a `grpc` check; default: the server as a whole."),
-  script: text(1_024).optional().describe("Command of a `custom` check."),
+  script: text(1_024).optional().describe("Command of a `custom` check, which requires it."),
   result: z
     .literal("exit-code")
     .optional()
     .describe("The exit code of a `custom` check decides instead of its output: 0 is passing, 1 a warning."),
   ttl: numeric("milliseconds", LIMITS.checkIntervalMsMin, LIMITS.checkIntervalMsMax)
     .optional()
-    .describe("Milliseconds for which a report of a `ttl` instance is valid."),
+    .describe("Milliseconds for which a report of a `ttl` instance is valid. That type requires `ttl` and `host`."),
 };
 
 const TIMING_FIELDS = {
   interval: numeric("milliseconds", LIMITS.checkIntervalMsMin, LIMITS.checkIntervalMsMax).describe(
-    "Milliseconds between two checks.",
+    "Milliseconds between two checks. Default for an instance: 2,000.",
   ),
-  timeout: numeric("milliseconds", 10, 60_000).describe("Timeout of a check in milliseconds."),
-  rise: numeric("a count", 1, 100).describe("Consecutive successes until an instance is alive."),
-  fall: numeric("a count", 1, 100).describe("Consecutive failures until an instance is dead."),
+  timeout: numeric("milliseconds", 10, 60_000).describe(
+    "Timeout of a check in milliseconds. Default for an instance: 2,000.",
+  ),
+  rise: numeric("a count", 1, 100).describe(
+    "Consecutive successes until an instance is alive. Default for an instance: 1.",
+  ),
+  fall: numeric("a count", 1, 100).describe(
+    "Consecutive failures until an instance is dead. Default for an instance: 2.",
+  ),
   jitter: numeric("percent of the interval", 0, 50).describe(
     "Maximum random delay of each check, in percent of the interval; default: 10.",
   ),
@@ -212,7 +230,11 @@ export type CheckConfig = z.infer<typeof CheckSchema>;
 
 export const InstanceFieldsSchema = z
   .strictObject({
-    id: idText.optional().describe("Identifies the instance within its service; default: its address."),
+    id: idText
+      .optional()
+      .describe(
+        "Identifies the instance within its service; default: its address, as `host:port` (`host:port#2` for a duplicate), or else `instance-N`. It contains no spaces.",
+      ),
     tags: z
       .array(text(LIMITS.tagCharsMax))
       .max(LIMITS.instanceTagsMax)
@@ -221,13 +243,15 @@ export const InstanceFieldsSchema = z
     meta: z
       .record(z.string().regex(/^[\w-][\w.:/-]{0,127}$/, META_NAME), text(1_024))
       .optional()
-      .describe("Custom metadata by name."),
+      .describe("Custom metadata by name. Up to 100 names of letters, digits, and `_ . : / -`."),
     ...ADDRESS_FIELDS,
     ...TARGET_FIELDS,
     local: z
       .union([z.ipv4(), z.ipv6()], { error: "the IP address of its machine in the cluster" })
       .optional()
-      .describe("For a `host` at loopback: the address of its machine. Only callers on that machine get the instance."),
+      .describe(
+        "For a `host` at loopback: the address of its machine. Only callers on that machine get the instance. All checks must have the type `ttl`. The default `id` contains this address instead of `host`.",
+      ),
     member: z
       .string()
       .refine(isHexId, { error: "the id of a member, 16 hexadecimal digits" })
@@ -253,7 +277,9 @@ export const InstanceFieldsSchema = z
       .literal(true)
       .optional()
       .describe("The holder of `lease` drains the instance. Ends with a registration under another lease."),
-    priority: numeric("a weight", 0, 1_000_000).default("100").describe("Weight for balancing; 0 is never chosen."),
+    priority: numeric("a weight", 0, 1_000_000)
+      .default("100")
+      .describe("Weight for balancing; 0 is never chosen. Default: 100."),
     interval: TIMING_FIELDS.interval.default("2000"),
     timeout: TIMING_FIELDS.timeout.default("2000"),
     rise: TIMING_FIELDS.rise.default("1"),
@@ -265,7 +291,7 @@ export const InstanceFieldsSchema = z
       .max(LIMITS.instanceChecksMax)
       .optional()
       .describe(
-        "Checks that replace the check of the service's type. With an empty list, the status always stays as in `start`.",
+        "Checks that replace the check of the service's type. With an empty list, the status always stays as in `start`. The instance itself then has no fields of a check, except address and timing.",
       ),
     start: z
       .enum(["critical", "passing"], { error: "critical or passing" })

@@ -36,6 +36,8 @@ function registration(schema: z.ZodType<ServiceConfig[]>) {
   return {
     body: { schema: ServiceListSchema, limits: SERVICES_BODY, parse: (body: unknown) => parseServices(schema, body) },
     reply: WrittenSchema,
+    rights:
+      "`service:write` for each service; `checks` for a check that runs a script, writes, or connects to loopback or to another address than that of its instance; `admin` for the lease of another token name",
     needs: ({ body }: { body: ServiceConfig[] }) => registrationNeeds(body),
   };
 }
@@ -47,17 +49,19 @@ const readsNamed = ({ query }: { query: { name: string } }) => each("service:rea
 type ServiceQuery = z.output<typeof ServiceQuerySchema>;
 const readsMany = {
   query: ServiceQuerySchema,
+  rights: "`service:read` for the prefix",
   needs: ({ query }: { query: ServiceQuery }) => allBelow("service:read", query.prefix),
   waitMs: pollMs,
 };
-const chooses = { query: BalanceQuerySchema, needs: readsNamed };
+const chooses = { query: BalanceQuerySchema, rights: "`service:read` for the service", needs: readsNamed };
 
 /** Services, instances, checks, and balancing. */
 export const SERVICE_OPERATIONS = {
   "service.targets": operation({
     ...readsMany,
-    summary: "Returns instances as targets for Prometheus",
+    summary: "Returns instances as targets for Prometheus, given `format`",
     when: ({ format }) => format !== undefined,
+    rights: "`service:read` for the service or the prefix",
     needs: ({ query }) => (query.name ? each("service:read", [query.name]) : allBelow("service:read", query.prefix)),
     reply: listOf(
       z
@@ -68,14 +72,15 @@ export const SERVICE_OPERATIONS = {
   }),
   "service.get": operation({
     ...readsMany,
-    summary: "Returns a service",
+    summary: "Returns a service, given `name`",
     when: ({ name }) => Boolean(name),
+    rights: "`service:read` for the service",
     needs: ({ query }) => each("service:read", [query.name ?? ""]),
     reply: ServiceViewSchema,
   }),
   "service.list": operation({
     ...readsMany,
-    summary: "Returns a page of services",
+    summary: "Returns a page of services, given `limit` or `after`",
     when: ({ limit, after }) => (limit ?? after) !== undefined,
     reply: z.object({ items: listOf(ServiceViewSchema), next }),
   }),
@@ -89,6 +94,7 @@ export const SERVICE_OPERATIONS = {
     summary: "Removes services",
     body: jsonBody(ServiceNamesSchema, SERVICES_BODY),
     reply: WrittenSchema,
+    rights: "`service:write` for each service",
     needs: ({ body }) => each("service:write", body),
   }),
   "instance.set": operation({
@@ -102,6 +108,7 @@ export const SERVICE_OPERATIONS = {
     summary: "Removes instances",
     body: jsonBody(InstanceNamesSchema, SERVICES_BODY),
     reply: WrittenSchema,
+    rights: "`service:write` for each service",
     needs: writesNamed,
   }),
   "instance.setMode": operation({
@@ -109,6 +116,7 @@ export const SERVICE_OPERATIONS = {
     query: WaitQuerySchema,
     body: jsonBody(ModeChangesSchema, SERVICES_BODY),
     reply: ModeWrittenSchema,
+    rights: "`service:write` for each service; `admin` for the lease of another token name",
     needs: (input) => [...writesNamed(input), ...input.body.flatMap(({ lease }) => leaseNeeds(lease))],
     waitMs: ({ wait }) => wait,
   }),
@@ -116,23 +124,25 @@ export const SERVICE_OPERATIONS = {
     summary: "Returns check results",
     query: ChecksQuerySchema,
     reply: ServiceChecksSchema,
+    rights: "`service:read` for the service",
     needs: readsNamed,
   }),
   "check.report": operation({
     summary: "Reports the status of instances",
     body: jsonBody(ServiceReportsSchema, SERVICES_BODY),
     reply: z.object({ taken: count.describe("Number of reports.") }),
+    rights: "`service:write` for each service",
     needs: ({ body }) => body.map(({ name, id = null }) => ({ right: "service:write", name, instance: id })),
   }),
   "balance.explain": operation({
     ...chooses,
-    summary: "Chooses instances and returns the reasons",
+    summary: "Chooses instances and returns the reasons, given `explain=1`",
     when: ({ explain }) => explain === "1",
     reply: BalanceExplanationSchema,
   }),
   "balance.pickMany": operation({
     ...chooses,
-    summary: "Chooses distinct instances",
+    summary: "Chooses distinct instances, given `count`",
     when: (query) => query["count"] !== undefined,
     reply: listOf(InstanceViewSchema),
   }),

@@ -7,9 +7,11 @@ import { type InstanceView, NUMBER_FIELDS, type ServiceView, type SettingsView }
 import { ServiceConfigSchema } from "./service-schema.ts";
 
 const checkState = z.enum(["passing", "warning", "critical", "unknown"]);
-const instanceState = z
-  .enum([...checkState.options, "draining", "maintenance", "absent"])
-  .meta({ id: "InstanceState" });
+const instanceState = z.enum([...checkState.options, "draining", "maintenance", "absent"]).meta({
+  id: "InstanceState",
+  description:
+    "Checks make an instance `passing`, `warning`, or `critical`, and it is `unknown` until their first result. An operator sets `draining` and `maintenance`. An instance that is `installed` and has no lease is `absent`, whatever its mode.",
+});
 const flag = z.literal(true).optional();
 
 /**
@@ -27,7 +29,9 @@ function withNumbers(fields: Readonly<Record<string, z.ZodType>>): Record<string
   return shown;
 }
 
-const CheckViewSchema = z.object(withNumbers(CheckFieldsSchema.shape)).meta({ id: "Check" });
+const CheckViewSchema = z
+  .object(withNumbers(CheckFieldsSchema.shape))
+  .meta({ id: "Check", description: "A check in a reply: its definition, with numbers as numbers." });
 
 export const InstanceViewSchema = z
   .object({
@@ -41,9 +45,17 @@ export const InstanceViewSchema = z
     lastResort: flag.describe(
       "The instance has stopped reporting, and is used only if no other instance is available.",
     ),
-    since: z.string().optional().describe("Time of the last status change, ISO 8601 in UTC."),
+    since: z
+      .string()
+      .optional()
+      .describe(
+        "Time of the last status change, ISO 8601 in UTC. For an absent instance, since when it is absent. Missing before the first result.",
+      ),
   })
-  .meta({ id: "Instance" }) as z.ZodType as z.ZodType<InstanceView>;
+  .meta({
+    id: "Instance",
+    description: "An instance in a reply: its definition, with numbers as numbers, and its state.",
+  }) as z.ZodType as z.ZodType<InstanceView>;
 
 const ProtectViewSchema = z.object({ percent: count, window: count, limit: count }).partial().meta({ id: "Protect" });
 const { node: _node, protection: _protection, ...settingsFields } = ServiceConfigSchema.in.shape;
@@ -70,7 +82,15 @@ export const ServiceViewSchema = settings
  */
 export const ModeWrittenSchema = WrittenSchema.extend({
   propagation: z
-    .object({ acknowledged: count, pending: listOf(z.string()), omitted: count.exactOptional() })
+    .object({
+      acknowledged: count.describe(
+        "Number of nodes and callers that have acknowledged. None of them chooses a drained instance any more.",
+      ),
+      pending: listOf(z.string()).describe(
+        "The others: nodes by name, and up to 1,000 callers of each member as `name at address`.",
+      ),
+      omitted: count.exactOptional().describe("Number of further pending callers."),
+    })
     .exactOptional(),
 }).meta({ id: "ModeResult" });
 
@@ -78,12 +98,18 @@ const name = z.string();
 const observers = listOf(
   z
     .object({
-      node: name,
+      node: name.describe("Id of the observer."),
       state: checkState,
-      output: z.string(),
-      checks: count,
-      latencyMs: z.number().nullable(),
-      silentMs: count.optional(),
+      output: z
+        .string()
+        .describe("Result of its last check in one line. It contains nothing from the target except a status code."),
+      checks: count.describe("Number of checks since the instance was defined as it is now."),
+      latencyMs: z.number().nullable().describe("Moving average of its successful checks; null without one."),
+      silentMs: count
+        .optional()
+        .describe(
+          "Time since its last report, which it sends every two seconds and at a change; absent for the leader.",
+        ),
     })
     .meta({ id: "CheckObserver" }),
 );
@@ -98,31 +124,40 @@ export const ServiceChecksSchema: z.ZodType<ServiceChecks> = z.object({
       state: instanceState,
       since: z.string().exactOptional().describe("Time of the last status change by checks."),
       status: z.literal([0, 1]),
-      retained: z.boolean(),
+      retained: z.boolean().describe("The instance is critical, but in use, because the service is `protected`."),
       away: z.literal(true).exactOptional().describe("The instance is critical because its agent does not answer."),
       owner: name.exactOptional().describe("The token that first registered the instance."),
       author: name.exactOptional().describe("The token that last registered it or changed its mode."),
-      observers,
-      checks: listOf(z.object({ id: name, type: ServiceTypeSchema, state: checkState, observers })).exactOptional(),
+      observers: observers.describe(
+        "The members that check the instance and have reported. The majority of all observers decides.",
+      ),
+      checks: listOf(z.object({ id: name, type: ServiceTypeSchema, state: checkState, observers }))
+        .exactOptional()
+        .describe("Present if the instance was registered with `checks`. Its own `observers` are then empty."),
     }),
   ),
 });
 
 export const BalanceExplanationSchema: z.ZodType<BalanceExplanation> = z.object({
   policy: z.string(),
-  chosen: listOf(InstanceViewSchema),
+  chosen: listOf(InstanceViewSchema).describe("The chosen instances, in order."),
   candidates: listOf(
     z.object({
       id: name,
-      host: name.nullable(),
+      host: name.nullable().describe("With `port`, its address, or else the checked address."),
       port: count.nullable(),
       weight: z.number(),
-      effectiveWeight: z.number(),
-      excluded: z.string().nullable().describe("Why the instance cannot be chosen."),
+      effectiveWeight: z.number().describe("Its weight in this choice."),
+      excluded: z
+        .string()
+        .nullable()
+        .describe(
+          "Why the instance cannot be chosen: `critical`, `unknown`, `draining`, `maintenance`, `absent`, `loopback only`, `duplicate`, or `weight 0`.",
+        ),
       chosen: count.nullable().describe("Its position among the chosen instances, from 1."),
-      summary: z.string(),
+      summary: z.string().describe("The same facts as text."),
     }),
   ),
-  totalWeight: z.number(),
-  draws: listOf(z.string()),
+  totalWeight: z.number().describe("Sum of the effective weights."),
+  draws: listOf(z.string()).describe("One sentence for each choice, or one if there was none."),
 });

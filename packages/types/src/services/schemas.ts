@@ -109,11 +109,11 @@ const propagationMs = integerText(0, LIMITS.propagationWaitMsMax);
 export const WaitQuerySchema = z.strictObject({
   wait: propagationMs
     .default(0)
-    .describe("Milliseconds to wait until all nodes and callers have acknowledged the change."),
+    .describe("Milliseconds to wait until all nodes and callers have acknowledged the change. Default: 0."),
   minWait: propagationMs
     .default(1_000)
     .describe(
-      "Minimum part of `wait`, in milliseconds, when an instance is taken out of use; for callers that use DNS.",
+      "Minimum part of `wait`, in milliseconds, when an instance is taken out of use; for callers that use DNS. Default: 1,000.",
     ),
 });
 
@@ -168,7 +168,7 @@ export const ServiceQuerySchema = z
   .strictObject({
     name: z.string().optional().describe("The service to read."),
     prefix: z.string().optional().describe("Only services whose names have this prefix."),
-    limit: pageLimit.describe("Services in one page."),
+    limit: pageLimit.describe("Services in one page; default: 1,000. A page also ends at about 1,000 instances."),
     after: z.string().optional().describe("Only services after this name: the last one of the previous page."),
     consistency: ConsistencySchema.optional(),
     passing: z.literal("1").optional().describe("1: only instances with status 1."),
@@ -210,7 +210,7 @@ const commaSeparated = (items: string) =>
 /** Query of `GET /balance`. */
 export const BalanceQuerySchema = z
   .strictObject({
-    name: z.string({ error: "the name of a service" }).min(1),
+    name: z.string({ error: "the name of a service" }).min(1).describe("Name of the service."),
     policy: z.enum(BALANCE_POLICIES).default("priority"),
     key: z
       .string()
@@ -218,7 +218,9 @@ export const BalanceQuerySchema = z
         error: `text of 1 to ${LIMITS.keyBytesMax} characters`,
       })
       .optional()
-      .describe("With policy hash: equal keys get the same instance."),
+      .describe(
+        "With policy hash: equal keys get the same instance. That policy requires 1 to 1,024 characters, and the others refuse a key.",
+      ),
     count: z
       .string()
       .refine((text) => /^\d{1,9}$/.test(text) && Number(text) >= 1 && Number(text) <= LIMITS.balanceCountMax, {
@@ -227,7 +229,9 @@ export const BalanceQuerySchema = z
       .meta({ type: "integer", minimum: 1, maximum: LIMITS.balanceCountMax })
       .transform(Number)
       .optional()
-      .describe("Returns up to this number of distinct instances, as a list."),
+      .describe(
+        "Returns up to this number of distinct instances, as a list. The first is the same as without `count`.",
+      ),
     tag: commaSeparated("tags")
       .transform(splitTags)
       .optional()

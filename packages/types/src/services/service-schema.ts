@@ -65,7 +65,10 @@ const ProtectSchema = z.union(
         window: numeric("milliseconds", 1_000, 86_400_000).optional(),
         limit: numeric("milliseconds", 1_000, 2_592_000_000).optional(),
       })
-      .meta({ id: "ProtectDefinition" }),
+      .meta({
+        id: "ProtectDefinition",
+        description: "The settings of mass-failure protection, which `protect` of `ServiceDefinition` explains.",
+      }),
   ],
   { error: "off, or an object with percent, window, and limit" },
 );
@@ -73,8 +76,14 @@ const ProtectSchema = z.union(
 /** A registered service: `{name, type, node: [{…}]}`, where `node` lists its instances. Every instance has an id. */
 export const ServiceConfigSchema = z
   .strictObject({
-    name: text(LIMITS.nameCharsMax).regex(SERVICE_NAME, { error: "letters, digits and _ . : @ % -" }),
-    type: typeName.optional(),
+    name: text(LIMITS.nameCharsMax)
+      .regex(SERVICE_NAME, { error: "letters, digits and _ . : @ % -" })
+      .describe("Letters and digits of any script, and `_ . : @ % -`."),
+    type: typeName
+      .optional()
+      .describe(
+        `Type of the check of the instances without \`checks\`; required if there are any. One of ${CHECK_TYPE_NAMES.join(", ")}.`,
+      ),
     protect: ProtectSchema.optional().describe(
       "Mass-failure protection: off, or its settings. It starts if more than `percent` (50) fail within `window` ms (60000) and " +
         "ends after at most `limit` ms (300000) if some are passing.",
@@ -92,7 +101,10 @@ export const ServiceConfigSchema = z
         additionalProperties: true,
         description: "Active protection in replies; ignored in a registration.",
       }),
-    node: z.array(ServiceNodeSchema).max(LIMITS.serviceNodesMax),
+    node: z
+      .array(ServiceNodeSchema)
+      .max(LIMITS.serviceNodesMax)
+      .describe("The instances. The list can be empty only with `protect`, `slowstart`, or `forget`."),
   })
   .superRefine((service, context) => {
     if (service.type === undefined && service.node.some(({ checks }) => checks === undefined)) {

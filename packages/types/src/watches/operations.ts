@@ -30,11 +30,17 @@ const balancing = z.object({
 });
 const EventSchema: z.ZodType<WatchEvent> = z
   .discriminatedUnion("type", [
-    KeyRecordSchema.extend({ type: z.literal("put"), logid, previous }).meta({ id: "PutEvent" }),
-    z.object({ type: z.enum(["delete", "expire"]), logid, key: name, previous }).meta({ id: "DeleteEvent" }),
+    KeyRecordSchema.extend({ type: z.literal("put"), logid, previous }).meta({
+      id: "PutEvent",
+      description: "A key was written.",
+    }),
     z
-      .object({ type: z.literal("settings"), logid, name, settings, previous: settings.exactOptional() })
-      .meta({ id: "SettingsEvent" }),
+      .object({ type: z.enum(["delete", "expire"]), logid, key: name, previous })
+      .meta({ id: "DeleteEvent", description: "A key was deleted. With `expire`, its lease has expired." }),
+    z.object({ type: z.literal("settings"), logid, name, settings, previous: settings.exactOptional() }).meta({
+      id: "SettingsEvent",
+      description: "A service is new, has other settings, or was deleted. After a deletion, `settings` is null.",
+    }),
     z
       .object({
         type: z.literal("instance"),
@@ -48,24 +54,44 @@ const EventSchema: z.ZodType<WatchEvent> = z
           .literal(true)
           .exactOptional()
           .describe("The instance was removed or is absent because its lease has expired."),
-        lastResort: InstanceViewSchema.exactOptional().describe("A removed instance that is still the last resort."),
+        lastResort: InstanceViewSchema.exactOptional().describe(
+          "A removed instance that is still the last resort. Another event without this field ends that.",
+        ),
         time: z.string().exactOptional().describe("With `recent=1`: the time of the change."),
         output: z.string().exactOptional().describe("With `recent=1`: the output of a failing check."),
       })
-      .meta({ id: "InstanceEvent" }),
+      .meta({
+        id: "InstanceEvent",
+        description: "An instance of the service `name` has changed. After a removal, `instance` is null.",
+      }),
     z
       .object({ type: z.literal("record"), logid, name, id: name.nullable(), record, previous: record.exactOptional() })
-      .meta({ id: "RecordEvent" }),
+      .meta({
+        id: "RecordEvent",
+        description:
+          "With `records=1`, which client nodes use, it replaces the events `settings` and `instance`. `id` is null for the service itself.",
+      }),
     z.object({ type: z.literal("machine"), logid, machine: name, record }).meta({ id: "MachineEvent" }),
-    z.object({ type: z.literal("lock"), logid, name, lock: LockViewSchema.nullable() }).meta({ id: "LockEvent" }),
-    z.object({ type: z.literal("members"), logid, members: listOf(MemberSchema) }).meta({ id: "MembersEvent" }),
-    z.object({ type: z.enum(["progress", "compacted"]), logid }).meta({ id: "PositionEvent" }),
+    z.object({ type: z.literal("lock"), logid, name, lock: LockViewSchema.nullable() }).meta({
+      id: "LockEvent",
+      description:
+        "A lock has changed; `lock` is null if it is free. A state of more than 500 locks can lack those that change while it is sent, whose changes follow.",
+    }),
+    z
+      .object({ type: z.literal("members"), logid, members: listOf(MemberSchema) })
+      .meta({ id: "MembersEvent", description: "Lists all members." }),
+    z.object({ type: z.enum(["progress", "compacted"]), logid }).meta({
+      id: "PositionEvent",
+      description:
+        "`progress` comes at least every 10 seconds: all changes up to `logid` were sent. After `compacted`, changes may be missing: discard what you have. The current state follows, and then `progress`.",
+    }),
   ])
   .meta({ id: "Event" });
 const events = listOf(EventSchema);
 
 const watches = {
   query: WatchQuerySchema,
+  rights: "`kv:read` for keys and locks, `service:read` for services, `observe` for the members",
   needs: ({ query: { target } }: { query: WatchQuery }): Permission[] => {
     if (target.type === "members") return [{ right: "observe" }];
     if (target.type === "services") return [{ right: "service:read" }];
@@ -78,7 +104,7 @@ const watches = {
 export const WATCH_OPERATIONS = {
   "watch.changes": operation({
     ...watches,
-    summary: "Returns the next changes",
+    summary: "Returns the next changes, given `wait` and `from`",
     when: ({ wait, from }) => wait !== undefined && from !== undefined,
     reply: z.union([
       z.object({ compacted: z.literal(false), events, logid, cluster }).meta({ id: "WatchChanges" }),
@@ -88,7 +114,7 @@ export const WATCH_OPERATIONS = {
   }),
   "watch.state": operation({
     ...watches,
-    summary: "Returns a part of the current state as events",
+    summary: "Returns a part of the current state as events, given `wait`",
     when: ({ wait }) => wait !== undefined,
     reply: z.object({ events, logid, next, cluster }),
   }),

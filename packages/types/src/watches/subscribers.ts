@@ -44,6 +44,7 @@ export const SUBSCRIBER_OPERATIONS = {
         return z.NEVER;
       }),
     reply: SubscriberListSchema,
+    rights: "`kv:read` for the key, or `service:read` for the service",
     needs: ({ query }) => each(query.type === "key" ? "kv:read" : "service:read", [query.name]),
   }),
   "follower.acknowledge": operation({
@@ -62,6 +63,7 @@ export const SUBSCRIBER_OPERATIONS = {
       leave: z.literal("1").optional().describe("1: drains no longer wait for this caller."),
     }),
     reply: z.object({ logid: logid.describe("The caller has every change of the service from this log id on.") }),
+    rights: "`service:read` for the service",
     needs: ({ query }) => each("service:read", [query.service === "*" ? "" : query.service]),
     waitMs: ({ wait }) => wait,
   }),

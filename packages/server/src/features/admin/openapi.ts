@@ -86,6 +86,7 @@ class Describer {
       operationId,
       summary: names.length === 1 ? summary : `${summary}, or as the parameters select`,
       description: names.map((name) => `- \`${name}\`: ${operationNamed(name).summary}`).join("\n"),
+      "x-operations": names.map(describeOperation),
       tags: [words[0]],
       ...(needs === "public" && { security: [] }),
       parameters: [...this.#parameters(operations, path), ...(effect === "command" ? [REQUEST_ID] : [])],
@@ -136,8 +137,8 @@ class Describer {
     const content: Record<string, object> = {};
     const anyOf: object[] = [];
     for (const name of names) {
-      const { reply, bare, stream } = operationNamed(name);
-      const type = stream === undefined ? bare?.split(";", 1)[0] : STREAM_TYPES[stream];
+      const { reply } = operationNamed(name);
+      const type = bareTypeOf(name);
       const replyName = `${pascalCase(name)}Reply`;
       if (type === undefined) anyOf.push(this.#component(replyName, this.#envelope(name)));
       else if (type === "application/json") anyOf.push(this.#component(replyName, this.schema(reply)));
@@ -161,6 +162,25 @@ class Describer {
     const schema = type === STREAM_TYPES.bytes ? this.#component("Bytes", BYTES) : this.#component("Text", TEXT);
     return { [type]: { schema } };
   }
+}
+
+/** Describes one of the operations of a route, which OpenAPI itself cannot tell apart. `reply` is the name of a schema. */
+function describeOperation(name: OperationName): object {
+  const { summary, rights } = operationNamed(name);
+  const mediaType = bareTypeOf(name) ?? "application/json";
+  return {
+    name,
+    summary,
+    rights,
+    mediaType,
+    ...(mediaType === "application/json" && { reply: `${pascalCase(name)}Reply` }),
+  };
+}
+
+/** Returns the media type of a reply that has no envelope, and undefined for any other reply. */
+function bareTypeOf(name: OperationName): string | undefined {
+  const { bare, stream } = operationNamed(name);
+  return stream === undefined ? bare?.split(";", 1)[0] : STREAM_TYPES[stream];
 }
 
 /** Converts a name such as `balance.pickMany` to `BalancePickMany`. */

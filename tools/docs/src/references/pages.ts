@@ -1,0 +1,23 @@
+import { readFileSync } from "node:fs";
+import { openApiDocument } from "../../../../packages/server/src/features/admin/openapi.ts";
+import { errorRegions, exitCodeRegions, limitRegions, problemRegions } from "./catalogs.ts";
+import { commandRegions } from "./commands.ts";
+import { deploySettingRegions } from "./deploy-settings.ts";
+import { httpRegions, type OpenApiDocument } from "./http-api.ts";
+import { metricRegions } from "./metrics.ts";
+import { nodeSettingRegions } from "./node-settings.ts";
+import type { Regions } from "./regions.ts";
+
+const source = (path: string): string => readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8");
+
+/** The pages in docs/reference that have generated regions, each with its generator. */
+export const PAGES: Readonly<Record<string, () => Regions>> = {
+  "cli.md": () => new Map([...commandRegions(), ...exitCodeRegions(source("apps/cli/src/terminal/exit-code.ts"))]),
+  "configuration.md": nodeSettingRegions,
+  "dister-yaml.md": () => deploySettingRegions(source("packages/deploy/src/settings/table.ts")),
+  "errors.md": () => errorRegions(source("packages/types/src/base/errors.ts")),
+  "http-api.md": () => httpRegions(openApiDocument("0.0.0") as unknown as OpenApiDocument),
+  "limits.md": () => limitRegions(source("packages/types/src/base/limits.ts")),
+  "metrics.md": metricRegions,
+  "problems.md": () => problemRegions(source("packages/types/src/admin/node-problems.ts")),
+};

@@ -2,7 +2,6 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { expect, test } from "vitest";
-import { EXIT } from "../src/index.ts";
 import { buildProgram } from "../src/program.ts";
 import { noSession } from "./no-session.ts";
 
@@ -10,30 +9,7 @@ const ROOT = join(import.meta.dirname, "../../..");
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 
 const program = buildProgram(noSession, () => {});
-const commands = program.commands.flatMap((command) =>
-  command.commands.length === 0
-    ? [command.name(), ...command.aliases()]
-    : command.commands.map((one) => `${command.name()} ${one.name()}`),
-);
-const all = [program, ...program.commands, ...program.commands.flatMap((command) => command.commands)];
 const optionsOf = (command: Command): string[] => command.options.map(({ long }) => long!);
-
-test("the reference lists every command, option, and exit code", () => {
-  const text = read("docs/reference/cli.md");
-  const settings = read("docs/reference/dister-yaml.md");
-  const isListed = (option: string): boolean =>
-    option === "--version" ||
-    text.includes(option) ||
-    settings.includes(`\n| \`${option.slice(2)}\` |`) ||
-    settings.includes(`\`${option}\``);
-  expect(commands).toContain("kv get");
-  const missing = [
-    ...commands.filter((name) => !new RegExp(`\`${name.replace("?", "\\?")}[ \`]`).test(text)),
-    ...all.flatMap(optionsOf).filter((option) => !isListed(option)),
-    ...Object.values(EXIT).filter((code) => !text.includes(`\n| ${code} | `)),
-  ];
-  expect(missing).toEqual([]);
-});
 
 /** Flags with capitals, and `--cfg`, are those of the daemon. */
 function isCommandLine(line: string): boolean {

@@ -1,4 +1,3 @@
-import { readFile } from "node:fs/promises";
 import { until } from "@dister/testing/internal";
 import { type KvRecord, type Service, STATUS } from "@dister/types/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -130,18 +129,16 @@ describe("GET /metrics of a client node", () => {
     }
   });
 
-  it("has every documented metric and counts cache hits", async () => {
-    const { client } = await withClient();
+  it("has the metrics of a server and its own, and counts cache hits", async () => {
+    const { client, servers } = await withClient();
     await request(client, "POST", "/kv", { a: "1" });
     await until(async () => {
       await request(client, "GET", local("a"));
       return /^dister_client_cache_hits_total 1$/m.test(await client.node.metrics.text());
     });
     const text = await (await fetch(`${client.url}/metrics`)).text();
-    const docs = await readFile(new URL("../../../docs/reference/metrics.md", import.meta.url), "utf8");
-    const rows = [...docs.matchAll(/^\| `(dister_\w+)` +\| (\w+) +\|/gm)].map(([, name, type]) => `${name} ${type}`);
-    const exported = [...text.matchAll(/^# TYPE (\S+) (\S+)$/gm)].map(([, name, type]) => `${name} ${type}`);
-    expect(exported.sort()).toEqual(rows.sort());
+    const sharedMetrics = (scrape: string) => scrape.match(/^# TYPE (?!dister_client_).+$/gm)!;
+    expect(sharedMetrics(text)).toEqual(sharedMetrics(await servers[0]!.node.metrics.text()));
     expect(text).toMatch(/^dister_client_cache_hits_total 1$/m);
     expect(text).toMatch(/^dister_client_servers 3$/m);
     expect(text).toMatch(/^dister_ready 1$/m);

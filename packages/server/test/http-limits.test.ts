@@ -163,7 +163,7 @@ describe("a body that is too large", () => {
 describe("every call of the API", () => {
   it("rejects unknown parameters without any effect", async () => {
     const docs = await readFile(new URL("../../../docs/reference/http-api.md", import.meta.url), "utf8");
-    const calls = [...docs.matchAll(/^### `([A-Z]+) (\/\S+)`$/gm)].filter(([, , path]) => path !== "/ui/");
+    const calls = [...docs.matchAll(/^### `([A-Z]+) (\/[^\s{]+)`$/gm)].filter(([, , path]) => path !== "/ui/");
     expect(calls.length).toBeGreaterThan(20);
     for (const [, method, path] of calls) {
       const reply = await request(node, method!, `${path}?cas=1`, method === "GET" ? undefined : { refused: "1" });

@@ -28,17 +28,6 @@ describe("/openapi.json", () => {
     );
   });
 
-  it("has the calls of docs/reference/http-api.md", async () => {
-    const { paths } = await documentOf(node);
-    const calls = Object.entries(paths).flatMap(([path, operations]) =>
-      Object.keys(operations).map((method) => `${method.toUpperCase()} ${path}`),
-    );
-    const documented = [...REFERENCE.matchAll(/^### `([A-Z]+ \/\S+)`$/gm)].map(([, call]) => call!);
-    expect(calls.filter((call) => !call.includes("{")).sort()).toEqual(
-      documented.filter((call) => call !== "GET /ui/").sort(),
-    );
-  });
-
   it("is the same on a client node", async () => {
     const client = await cluster.startClient(9, { peers: [1] });
     await ready(client);

@@ -40,7 +40,7 @@ function expectAll(found: typeof parts, isValid: (part: Part) => boolean): void 
   expect(found.filter(({ part }) => !isValid(part)).map(({ path }) => path)).toEqual([]);
 }
 
-test("docs/reference/openapi.json is what a node serves; pnpm fixtures:update rewrites it", async () => {
+test("docs/reference/openapi.json is what a node serves; pnpm docs:update rewrites it", async () => {
   // The nodes of these tests have the version 0.0.0.
   const { version } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8"));
   const text = JSON.stringify({ ...document, info: { ...document.info, version } }, null, 2);

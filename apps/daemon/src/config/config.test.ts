@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDisterError } from "@dister/types/internal";
-import { CONFIG_DEFAULTS, ConfigSchema } from "@dister/types/internal/schemas";
+import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { afterAll, describe, expect, it } from "vitest";
 import { parseCommandLine } from "./command-line.ts";
 import { loadConfig, oldNamesIn, unknownVariables } from "./config.ts";
@@ -214,43 +214,6 @@ describe("peer ports beyond loopback", () => {
     expect(load('{ "Role": "client", "Scan": true }').Listen).toBe("127.0.0.1");
   });
 });
-
-describe("docs/reference/configuration.md", () => {
-  const page = readFileSync(new URL("../../../../docs/reference/configuration.md", import.meta.url), "utf8");
-
-  it("lists exactly the existing keys, with their defaults and descriptions", () => {
-    const rows = [...page.matchAll(/^\| `([\w.]+)` \| `(.*?)` \| (.*?) \|$/gm)].map(([, key, fallback, meaning]) => ({
-      key,
-      fallback,
-      meaning,
-    }));
-    expect(rows).toEqual(documentedKeys());
-  });
-});
-
-interface Field {
-  readonly description?: string | undefined;
-  readonly shape?: Record<string, Field>;
-  readonly def?: { readonly innerType?: Field };
-}
-
-function shapeOf(field: Field): Record<string, Field> | undefined {
-  return field.shape ?? (field.def?.innerType === undefined ? undefined : shapeOf(field.def.innerType));
-}
-
-function documentedKeys(): { key: string; fallback: string; meaning: string }[] {
-  const rows: { key: string; fallback: string; meaning: string }[] = [];
-  const visit = (fields: Record<string, Field>, values: Record<string, unknown>, path: string): void => {
-    for (const [key, field] of Object.entries(fields)) {
-      const inner = shapeOf(field);
-      const value = values[key];
-      if (inner !== undefined) visit(inner, value as Record<string, unknown>, `${path}${key}.`);
-      else rows.push({ key: `${path}${key}`, fallback: JSON.stringify(value), meaning: field.description ?? "" });
-    }
-  };
-  visit(ConfigSchema.shape as Record<string, Field>, CONFIG_DEFAULTS, "");
-  return rows;
-}
 
 describe.each(OLD_KEYS)("the old key $section $before", ({ section, before, now }) => {
   const file = (values: object) => JSON.stringify({ [section.toLowerCase()]: values });

@@ -1,23 +1,7 @@
-import { readFile } from "node:fs/promises";
 import { describe, expect, it } from "vitest";
 import { DisterError, ERRORS, type ErrorCode, invariant, isDisterError } from "./errors.ts";
 
 describe("the error catalog", () => {
-  it("the error catalog equals docs/reference/errors.md: code, status, retryable, effect, and message", async () => {
-    const text = await readFile(new URL("../../../../docs/reference/errors.md", import.meta.url), "utf8");
-    const rows = [...text.matchAll(/^\| `(DISTER_ERR_\w+)` +\| (\d+) +\| (yes|no) +\| (\w+) +\| (.*?) +\|$/gm)];
-    const documented = rows.map(([, code, status, ...rest]) => [code, Number(status), ...rest]);
-    const defined = Object.entries(ERRORS).map(([code, kind]) => [
-      code,
-      kind.status,
-      kind.retryable ? "yes" : "no",
-      kind.effect,
-      kind.message,
-    ]);
-    const byCode = (a: unknown[], b: unknown[]): number => (String(a[0]) < String(b[0]) ? -1 : 1);
-    expect(documented.sort(byCode)).toEqual(defined.sort(byCode));
-  });
-
   it.each(Object.entries(ERRORS))(
     "%s has a well-formed code, an HTTP error status, and a message of one line",
     (code, kind) => {

@@ -62,29 +62,13 @@ describe("docs/reference/limits.md", () => {
   const reference = (name: string) =>
     readFileSync(new URL(`../../../../docs/reference/${name}`, import.meta.url), "utf8");
   const page = reference("limits.md");
-  const UNITS: Record<string, number> = {
-    "": 1,
-    KiB: 2 ** 10,
-    MiB: 2 ** 20,
-    ms: 1,
-    s: 1_000,
-    min: 60_000,
-    h: 3_600_000,
-  };
-
-  it("has one row for each limit, with its default", () => {
-    const rows = [...page.matchAll(/^\| `(\w+)` \| ([\d,]+) ?(\w*) \|/gm)];
-    const defaults = rows.map(([, name, digits, unit]) => [name, Number(digits!.replaceAll(",", "")) * UNITS[unit!]!]);
-    expect(Object.fromEntries(defaults)).toEqual(LIMITS);
-    expect(page.match(/^\| `/gm)).toHaveLength(Object.keys(LIMITS).length);
-  });
 
   it("names only errors, metrics, and configuration keys that exist", () => {
     const named = (pattern: RegExp): string[] => [...page.matchAll(pattern)].map(([, name]) => name!);
     const unlisted = (pattern: RegExp, list: string): string[] =>
       named(pattern).filter((name) => !new RegExp(`^\\| \`${name}[\`{]`, "m").test(reference(list)));
     expect(named(/`(DISTER_ERR_\w+)`/g).filter((code) => !Object.hasOwn(ERRORS, code))).toEqual([]);
-    // Tests keep these two pages equal to the code.
+    // These two pages are generated from the code.
     expect(unlisted(/`(dister_\w+)`/g, "metrics.md")).toEqual([]);
     expect(unlisted(/`([A-Z][a-z]+\.\w+)`/g, "configuration.md")).toEqual([]);
   });

@@ -1,5 +1,4 @@
-import { readFileSync } from "node:fs";
-import { byResource, type Member, NODE_PROBLEMS, ROLE } from "@dister/types/internal";
+import { byResource, type Member, ROLE } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import type { HostStats } from "../../metrics/host-stats.ts";
@@ -81,10 +80,4 @@ test("a client node can report only a few short warnings, and only about itself"
   expect(problemList(problemsOf(report, "c"))).toEqual([
     { type: "check", severity: "warning", node: "c", title: "c: x", advice: "y".repeat(400) },
   ]);
-});
-
-test("the reference lists each type of problem with its severity", () => {
-  const text = readFileSync(new URL("../../../../../docs/reference/problems.md", import.meta.url), "utf8");
-  const rows = [...text.matchAll(/^\| `(\w+)` \| (critical|warning|info) \|/gm)];
-  expect(Object.fromEntries(rows.map((row) => row.slice(1)))).toEqual(NODE_PROBLEMS);
 });

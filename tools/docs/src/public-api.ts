@@ -5,46 +5,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Extractor, ExtractorConfig, ExtractorLogLevel } from "@microsoft/api-extractor";
 import type TypeScript from "typescript";
+import { type Entry, publicEntries, ROOT } from "./public-entries.ts";
 import { publicProgram, ts } from "./public-program.ts";
-
-const ROOT = join(import.meta.dirname, "../../..");
-
-const PUBLIC_PACKAGES = [
-  "packages/types",
-  "packages/raft",
-  "packages/log",
-  "packages/wire",
-  "packages/store",
-  "packages/balance",
-  "packages/health",
-  "packages/client",
-  "packages/server",
-  "packages/supervisor",
-  "packages/deploy",
-  "packages/testing",
-  "apps/daemon",
-];
 
 /** The keys of the configuration have descriptions in their schema and in docs/reference/configuration.md, instead of comments. */
 const CONFIG_TYPES = "/types/dist/config/config.d.ts";
 
-export interface Entry {
-  /** What a user imports, such as `@dister/types/system`. */
-  readonly specifier: string;
-  readonly directory: string;
-  readonly typesFile: string;
-  /** The committed report, such as `docs/api/types-system.api.md`, as an absolute path. */
-  readonly reportFile: string;
-}
-
-interface Manifest {
-  readonly name: string;
-  readonly exports: Record<string, string | { readonly types: string }>;
-}
-
 /** All public entries in one run of the compiler, so that the types that they share are loaded only once. */
 export class PublicApi {
-  readonly entries = PUBLIC_PACKAGES.flatMap((path) => entriesOf(join(ROOT, path)));
+  readonly entries = publicEntries();
   readonly #program = publicProgram(this.entries.map(({ typesFile }) => typesFile));
   readonly #checker = this.#program.getTypeChecker();
 
@@ -114,16 +83,6 @@ export class PublicApi {
     };
     return members.filter(({ declarations }) => declarations?.every(needsComment));
   }
-}
-
-function entriesOf(directory: string): Entry[] {
-  const { name, exports }: Manifest = JSON.parse(readFileSync(join(directory, "package.json"), "utf8"));
-  return Object.entries(exports).flatMap(([path, target]) => {
-    if (typeof target === "string" || path.startsWith("./internal")) return [];
-    const specifier = name + path.slice(1);
-    const reportFile = join(ROOT, "docs/api", `${specifier.split("/").slice(1).join("-")}.api.md`);
-    return { specifier, directory, typesFile: join(directory, target.types), reportFile };
-  });
 }
 
 function configOf({ directory, typesFile }: Entry, reportFolder: string): ExtractorConfig {

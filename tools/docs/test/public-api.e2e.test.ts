@@ -1,4 +1,4 @@
-// Compares the built packages with their reports in docs/api. `pnpm api:update` writes the reports again.
+// Compares the built packages with their reports in ./api-reports. `pnpm api:update` writes the reports again.
 
 import { readdirSync } from "node:fs";
 import { basename, dirname } from "node:path";

@@ -221,7 +221,7 @@ export default {
   options: {
     doNotFollow: { path: "node_modules" },
     exclude: {
-      path: "(^|/)(dist|coverage|node_modules)/|^tools/release/test/application/|^tools/e2e/test/openapi/project/|/next-page\\.js$",
+      path: "(^|/)(dist|coverage|node_modules)/|^tools/site/|^tools/release/test/application/|^tools/e2e/test/openapi/project/|/next-page\\.js$",
     },
     tsPreCompilationDeps: true,
     enhancedResolveOptions: {

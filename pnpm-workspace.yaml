@@ -2,6 +2,7 @@ packages:
   - packages/*
   - apps/*
   - tools/*
+  - "!tools/site" # it has its own lockfile, so that only `npm run docs` installs its tools
   - examples
 # The versions of the dependencies that several packages declare.
 catalog:

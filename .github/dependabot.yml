@@ -2,7 +2,7 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    directory: /
+    directories: [/, /tools/site]
     schedule: { interval: weekly }
     cooldown: { default-days: 7 }
     commit-message: { prefix: deps }

@@ -21,3 +21,4 @@ jobs:
         with: { node-version: 24 }
       # Development dependencies count too, because some of them are bundled into the packages.
       - run: node tools/pnpm.mjs audit --audit-level moderate
+      - run: node tools/pnpm.mjs --dir tools/site audit --audit-level moderate

@@ -1,5 +1,11 @@
-// The library for applications, in Node.js and browsers. docs/guides/applications.md introduces it, docs/reference/client.md lists its
-// methods, and packages/client/README.md states its guarantees. Names that start with `LIMITS` are in docs/reference/limits.md.
+/**
+ * The library for applications, in Node.js and browsers. {@link connect} takes {@link ClientOptions}, and returns a {@link Client}.
+ * Most methods take an object of options as their last argument, with `signal` and `timeoutMs` among them.
+ *
+ * docs/guides/applications.md introduces the library, and packages/client/README.md states its guarantees. The codes of errors are in
+ * docs/reference/errors.md, and the names that start with `LIMITS` in docs/reference/limits.md.
+ * @module
+ */
 
 export type {
   AccessRole,

@@ -1,6 +1,5 @@
-import { readFileSync } from "node:fs";
 import { expect, test, vi } from "vitest";
-import { assertOptions, CLIENT_OPTIONS } from "../src/connection/settings.ts";
+import { assertOptions } from "../src/connection/settings.ts";
 import { connect } from "../src/index.ts";
 
 const ANY = { "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value }) } };
@@ -103,19 +102,6 @@ const client = connect({ urls: "http://dister.invalid", token: "", fetch, retrie
 
 test("the table of this test has every method of a client", () => {
   expect(new Set(methodsOf(client).map(([name]) => name))).toEqual(new Set(Object.keys(ARGUMENTS)));
-});
-
-/** Returns the names in the first column of the table under a heading of the reference, sorted. */
-function documented(heading: string): string[] {
-  const page = readFileSync(new URL("../../../docs/reference/client.md", import.meta.url), "utf8");
-  const section = page.split("\n## ").find((one) => one.startsWith(heading))!;
-  return Array.from(section.matchAll(/^\| `([\w.]+)` \|/gm), ([, name]) => name!).sort();
-}
-
-test("the reference lists exactly the methods of a client and the options of connect", () => {
-  const methods = methodsOf(client).map(([name]) => name);
-  expect(documented("Methods")).toEqual(methods.sort());
-  expect(documented("Options")).toEqual([...CLIENT_OPTIONS].sort());
 });
 
 test.each(methodsOf(client).filter(([name]) => ARGUMENTS[name]))(

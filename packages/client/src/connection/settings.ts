@@ -8,7 +8,7 @@ export interface ClientOptions {
   /**
    * The API addresses of nodes, as an array or a comma-separated string. Default: `DISTER_URL`, otherwise
    * `http://127.0.0.1:4168`. Any node can serve every call; the client moves to the next node when the current one is unreachable
-   * or unavailable.
+   * or unavailable. With only the node that `dister init` or `dister join` has installed here, it falls back to the servers.
    */
   readonly urls?: string | readonly string[] | undefined;
   /**
@@ -42,7 +42,10 @@ export interface ClientOptions {
    * `http`: a request for each call, which is slower.
    */
   readonly transport?: "websocket" | "http" | undefined;
-  /** Replaces the fetch function of the platform for requests to the cluster. It must verify certificates itself. */
+  /**
+   * Replaces the fetch function of the platform for requests to the cluster. It must verify certificates itself, also with
+   * `caFile`, which only makes its addresses https.
+   */
   readonly fetch?: typeof globalThis.fetch | undefined;
   /**
    * Directory in which `config` saves the last good value of each key, for a start without the cluster; default: none. The values
@@ -80,7 +83,7 @@ const DEFAULTS = Object.freeze({
   retries: Number.MAX_SAFE_INTEGER,
 });
 
-export const CLIENT_OPTIONS = [
+const CLIENT_OPTIONS = [
   "urls",
   "token",
   "caFile",

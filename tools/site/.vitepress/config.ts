@@ -50,6 +50,6 @@ export default defineConfig({
     // VitePress sends the functions of its search options to the browser as text, so they could not import a stemmer.
     resolve: { alias: { "../support/local-search": join(ROOT, "tools/site/src/search.ts") } },
     // The search index is one large chunk, which is loaded only for a search.
-    build: { chunkSizeWarningLimit: 2_000 },
+    build: { chunkSizeWarningLimit: 4_000 },
   },
 });

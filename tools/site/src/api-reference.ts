@@ -21,6 +21,9 @@ const OPTIONS: TypeDocOptions & PluginOptions = {
   excludeExternals: true,
   disableSources: true,
   groupOrder: ["Functions", "Classes", "Interfaces", "*"],
+  // TypeDoc numbers equal names differently from VitePress, so its links need anchors of their own.
+  useHTMLAnchors: true,
+  anchorPrefix: "api-",
   hidePageHeader: true,
   hideBreadcrumbs: true,
   useCodeBlocks: true,

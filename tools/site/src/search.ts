@@ -11,6 +11,19 @@ const STOP_WORDS = new Set(
   where whether which while who why will with would you your`.split(/\s+/),
 );
 
+/** Readers type these short forms, which a stemmer does not know, and the pages spell the words out. */
+const ABBREVIATIONS = new Map([
+  ["app", "application"],
+  ["auth", "authentication"],
+  ["cert", "certificate"],
+  ["config", "configuration"],
+  ["db", "database"],
+  ["dc", "datacenter"],
+  ["env", "environment"],
+  ["max", "maximum"],
+  ["var", "variable"],
+]);
+
 /** The first matching prefix gives the weight of a page. Most readers want to use dister, and not to change it. */
 const PAGE_WEIGHTS: readonly (readonly [prefix: string, weight: number])[] = [
   ["/docs/guides/", 1],
@@ -22,7 +35,7 @@ const PAGE_WEIGHTS: readonly (readonly [prefix: string, weight: number])[] = [
 
 function wordsOf(text: string): string[] {
   const words = text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
-  return words.filter((word) => !STOP_WORDS.has(word));
+  return words.filter((word) => !STOP_WORDS.has(word)).map((word) => ABBREVIATIONS.get(word.replace(/s$/, "")) ?? word);
 }
 
 /** Also joins neighboring words, so that a phrase counts for more than its words, and "roll back" matches "rollback". */

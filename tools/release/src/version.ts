@@ -13,5 +13,5 @@ for (const file of withImage.trim().split("\n")) {
   const path = join(ROOT, file);
   writeFileSync(path, readFileSync(path, "utf8").replaceAll(` dister:${before}`, ` dister:${after}`));
 }
-await run("pnpm", ["test:unit", "server/test/openapi", "--update"], ROOT);
+await run("pnpm", ["docs:update"], ROOT);
 console.log(`The version is ${after}. Commit the changes.`);

@@ -211,6 +211,15 @@ describe("after the promotion", () => {
     expect(send("GET /", ENTRY, 500)).toEqual([OLD]);
   });
 
+  test("a GET at a canary is still repeated if its trial has given way to the bake of the old version", () => {
+    const { clock, submit, judge, reply } = duringTrial({ anomalies: [ANOMALY] });
+    clock.advance(3_000);
+    const request = submit("GET /", ENTRY);
+    judge({ isPromoted: true, id: "earlier", newPorts: [OLD], judgedPorts: [OLD], oldPorts: [] });
+    reply(request, 500);
+    expect(request.ports).toEqual([NEW, OLD]);
+  });
+
   test("an old page gets its assets also through a CDN, and its GET returns from a failure", () => {
     const { send } = duringTrial(PROMOTED);
     expect(send("GET /old-1a2b.js", [], 404, 200)).toEqual([NEW, OLD]);

@@ -54,6 +54,8 @@ interface Progress {
   hasCrossed?: boolean;
   /** True once it has failed, and was repeated at another process. */
   wasRetried?: boolean;
+  /** True if the comparison of a bake has drawn it. A request of a trial can end during the bake of an earlier version. */
+  readonly isDrawnByBake: boolean;
   /** True once its caller gets a status of 500 or more, or a broken reply, and while it hangs. */
   isError?: boolean;
   /** Undefined for a TCP connection. */
@@ -191,7 +193,8 @@ export class Router implements Traffic, Counting<SavedTable> {
   submit(request: RoutedRequest): void {
     const { kind, visit } = request;
     const seen = visit && this.#observer.arrive({ kind, visit }, this.#clock.nowMs());
-    const progress: Progress = { backend: undefined, refusedBy: [], deadlineMs: undefined, seen };
+    const isDrawnByBake = this.#pair?.isPromoted === true && (seen?.assignment.round ?? 0) > 0;
+    const progress: Progress = { backend: undefined, refusedBy: [], deadlineMs: undefined, seen, isDrawnByBake };
     this.#requests.set(request, progress);
     if (seen !== undefined) this.#sweep ??= this.#clock.setTimer(SWEEP_MS, () => this.#findHangs());
     this.#place(request, progress, this.#chooseFor(request, progress));
@@ -315,7 +318,7 @@ export class Router implements Traffic, Counting<SavedTable> {
     const { backend, isDetour, wasRetried, seen } = progress;
     const isNew = this.#observer.sideAt(backend!.port) === "new";
     // A comparison must treat both versions alike. Otherwise an outage would move all its visitors to the new one.
-    const isFinal = this.#pair?.isPromoted && (isNew || (seen?.assignment.round ?? 0) > 0);
+    const isFinal = this.#pair?.isPromoted && (isNew || progress.isDrawnByBake);
     if (wasRetried || isFinal) return undefined;
     // The old version would answer a route that it lacks with 404, which callers and caches take for a lasting answer.
     if (isNew && seen !== undefined && this.#observer.needsNewVersion(seen)) return undefined;

@@ -168,7 +168,7 @@ function fill(template: string, details: ErrorDetails): string {
  */
 export class DisterError extends Error {
   override readonly name = "DisterError";
-  /** The kind of the failure. docs/reference/errors.md says what to do about each code. */
+  /** The kind of the failure. docs/reference/errors.md lists all codes. */
   readonly code: ErrorCode;
   /** The values in the message by name, such as `field`, `got`, and `allowed` for `DISTER_ERR_INVALID`. */
   readonly details: ErrorDetails;

@@ -9,16 +9,26 @@ import { currentVersion, publish, ROOT, stage } from "./staged.ts";
 
 const { repository } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 
+const version = currentVersion();
+const tag = `v${version}`;
+const git = async (...args: string[]): Promise<string> => (await run("git", args, ROOT)).trim();
+const commit = await git("rev-parse", "HEAD");
+
 /** Reasons not to publish. */
 async function problems(): Promise<string[]> {
   const found = [];
-  if (!repository) found.push('package.json has no "repository", such as "https://github.com/OWNER/dister"');
-  if ((await run("git", ["status", "--porcelain"], ROOT)) !== "") found.push("there are uncommitted changes");
+  if (typeof repository !== "string" || !repository.startsWith("https://") || /(?:\.git|\/)$/.test(repository))
+    found.push('package.json needs a "repository" in the form "https://github.com/OWNER/dister"');
+  if ((await git("status", "--porcelain")) !== "") found.push("there are uncommitted changes");
+  if ((await git("rev-parse", "HEAD")) !== commit) found.push("the commit has changed during the tests");
+  if ((await git("tag", "--list", tag)) !== (await git("tag", "--list", tag, "--points-at", commit)))
+    found.push(`${tag} is the tag of another commit, whose packages may be published: make a new version`);
+  if (version.includes("-")) found.push(`${version} is a prerelease, and would be published as "latest"`);
   if (readdirSync(join(ROOT, ".changeset")).some((file) => file.endsWith(".md"))) {
     found.push("there are changesets: describe them in CHANGELOG.md, run `pnpm release:version`, then commit");
   }
-  if (!readFileSync(join(ROOT, "CHANGELOG.md"), "utf8").includes(`\n## ${currentVersion()}\n`))
-    found.push(`CHANGELOG.md has no section for ${currentVersion()}`);
+  if (!readFileSync(join(ROOT, "CHANGELOG.md"), "utf8").includes(`\n## ${version}\n`))
+    found.push(`CHANGELOG.md has no section for ${version}`);
   return found;
 }
 
@@ -28,10 +38,17 @@ function publishingEnvironment(): Record<string, string> {
   return { ...Object.fromEntries(chosen), npm_config_provenance: String(process.env["GITHUB_ACTIONS"] === "true") };
 }
 
+/** Prints the problems, and returns whether there are none. */
+async function isPublishable(): Promise<boolean> {
+  const found = await problems();
+  for (const problem of found) console.error(`cannot publish: ${problem}`);
+  return found.length === 0;
+}
+
 async function release(isDryRun: boolean): Promise<number> {
-  const found = isDryRun ? [] : await problems();
-  for (const problem of found) console.error(problem);
-  if (found.length > 0) return 1;
+  if (!(await isPublishable()) && !isDryRun) return 1;
+  const registry = await run("npm", ["config", "get", "registry"], tmpdir(), publishingEnvironment());
+  if (!isDryRun) console.log(`After the tests, ${version} is published to ${registry}`);
   for (const args of [
     ["test:e2e", "tools/release"],
     ["test:deep", "registry.deep", "application.deep", "guide.deep"],
@@ -39,7 +56,10 @@ async function release(isDryRun: boolean): Promise<number> {
     const { status } = spawnSync("pnpm", args, { cwd: ROOT, stdio: "inherit", shell: process.platform === "win32" });
     if (status !== 0) return 1;
   }
+  if (!(await isPublishable())) return 1;
   if (isDryRun) return 0;
+  // The tag comes first, so that a second attempt cannot publish the remaining packages from another commit.
+  if ((await git("tag", "--list", tag)) === "") await git("tag", tag);
   const directory = mkdtempSync(join(tmpdir(), "dister-release-"));
   await stage(directory, repository);
   console.log(await publish(directory, publishingEnvironment()));

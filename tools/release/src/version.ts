@@ -7,6 +7,7 @@ import { currentVersion, ROOT } from "./staged.ts";
 const before = currentVersion();
 await run("pnpm", ["changeset", "version"], ROOT);
 const after = currentVersion();
+if (after === before) throw new Error("There is no changeset. Add one with `pnpm changeset`.");
 
 const withImage = await run("git", ["grep", "--files-with-matches", "--fixed-strings", ` dister:${before}`], ROOT);
 for (const file of withImage.trim().split("\n")) {

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { startTestNode } from "@dister/daemon/testing";
+import { startTestCluster } from "@dister/daemon/testing";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
 import { describe, expect, inject, it } from "vitest";
@@ -46,9 +46,11 @@ describe.each(packages)("$name", ({ directory }) => {
 it.each(libraries)("the example in the README of $name runs", (staged) => runExample(staged, project));
 
 it("the example in the README of the repository prints what its comments say, and ends", async () => {
-  await using node = await startTestNode();
+  await using cluster = await startTestCluster();
   const example = readmeExample(ROOT);
-  const printed = await run("node", ["--input-type=module", "--eval", example], project, { DISTER_URL: node.url });
+  const printed = await run("node", ["--input-type=module", "--eval", example], project, {
+    DISTER_URL: cluster.urls[0]!,
+  });
   expect(printed.trimEnd().split("\n")).toEqual(example.match(/(?<=\/\/ prints: ).*/g));
 });
 

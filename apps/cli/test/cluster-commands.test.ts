@@ -101,8 +101,8 @@ describe("status", () => {
     expect(await dister("status")).toBe(0);
     expect(io.out.split("\n")).toEqual([
       "cluster  0000000000000C00, 3 members",
-      "leader   alpha (00000000000000AA), term 7, since 2026-11-22T10:00:00.000Z (12.3 s); elected: silence of the leader",
-      "previous beta, term 6, 2026-11-21T10:00:00.000Z to 2026-11-22T09:59:59.000Z; elected: only voter; lost: higher term",
+      "leader   alpha (00000000000000AA), term 7, since 2026-11-22T10:00:00.000Z (12.3 s); reason for the election: silence of the leader",
+      "previous beta, term 6, 2026-11-21T10:00:00.000Z to 2026-11-22T09:59:59.000Z; reason for the election: only voter; lost: higher term",
       "node     alpha (00000000000000AA), leader",
       "log      last index 20, committed 19, applied 18 (log id 180042)",
       "data     3 keys, 1 service",

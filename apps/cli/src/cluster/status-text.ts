@@ -119,7 +119,7 @@ function upgradeFacts({ members, raft }: MemberStatus): [string, string][] {
 function leaderText({ leadership, leaderless }: MemberStatus): string {
   if (leadership !== null) {
     const { name, leader, term, since, forMs, reason } = leadership;
-    return `${name ?? leader} (${leader}), term ${term}, since ${since} (${durationText(forMs)}); elected: ${reason}`;
+    return `${name ?? leader} (${leader}), term ${term}, since ${since} (${durationText(forMs)}); reason for the election: ${reason}`;
   }
   if (leaderless === null) return "none";
   return `none since ${leaderless.since} (${durationText(leaderless.forMs)}): ${leaderless.reason}`;
@@ -129,7 +129,7 @@ function previousLeaders({ leaders }: MemberStatus): string[] {
   const previous = leaders.filter(({ ended }) => ended !== null).slice(0, PREVIOUS_SHOWN);
   return previous.map(({ name, leader, term, since, ended, reason }) => {
     const period = `${since} to ${ended!.until}`;
-    return `${name ?? leader}, term ${term}, ${period}; elected: ${reason}; lost: ${ended!.reason}`;
+    return `${name ?? leader}, term ${term}, ${period}; reason for the election: ${reason}; lost: ${ended!.reason}`;
   });
 }
 

@@ -47,7 +47,7 @@ test("a few agents print the costs of an idle one and of the servers", async () 
 test.skipIf(spawnSync("nginx", ["-v"]).status !== 0)(
   "with real processes behind nginx, a release that fails every request is rolled back, and a good release is stored",
   async () => {
-    const times = ["--past=600", "--margin-seconds=1", "--watch-minutes=0"];
+    const times = ["--baseline=600", "--margin-seconds=1", "--watch-minutes=0"];
     const options = ["--real", "--cases=all-500,plain", "--loads=1x20", "--jobs=2", ...times];
     const stdout = await bench("releases/main", options);
     expect(stdout).toMatch(/^bad +all-500 +1 +0 +0 /m);

@@ -12,6 +12,7 @@ import { parseArgs, promisify } from "node:util";
 import { Child, eventually, reservePorts, until } from "@dister/testing/internal";
 import { alternate, median, tableRow } from "./load.ts";
 import { CONSUL_SETTINGS, System } from "./systems.ts";
+import { wrk } from "./wrk.ts";
 
 const { values } = parseArgs({
   options: {
@@ -83,17 +84,7 @@ async function fill(ports: Ports): Promise<void> {
 }
 
 function requests(path: string, ...options: string[]): Measure {
-  return async ({ http }) => {
-    const { stdout } = await run("wrk", [
-      "-t1",
-      "-c16",
-      `-d${values.seconds}s`,
-      ...options,
-      `http://127.0.0.1:${http}${path}`,
-    ]);
-    if (/Non-2xx|Socket errors/.test(stdout)) throw new Error(stdout);
-    return Number(/Requests\/sec: +([\d.]+)/.exec(stdout)![1]);
-  };
+  return async ({ http }) => (await wrk(`http://127.0.0.1:${http}${path}`, values.seconds, options)).perSecond;
 }
 
 function questions(question: string): Measure {

@@ -3,13 +3,14 @@
 // and installs PM2 and Express into a temporary directory.
 
 import { execFile } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs, promisify } from "node:util";
 import { Child, reservePorts, until } from "@dister/testing/internal";
 import { alternate, median, tableRow } from "./load.ts";
-import { memoryMibOf, System } from "./systems.ts";
+import { cpuUsOf, memoryMibOf, System } from "./systems.ts";
+import { wrk } from "./wrk.ts";
 
 const { values } = parseArgs({
   options: {
@@ -31,8 +32,6 @@ express().use(express.json()).all("/:ms", ({ params }, reply) => {
   reply.json(items);
 }).listen(process.env.PORT, "127.0.0.1");`;
 const POST_SCRIPT = `wrk.method = "POST"; wrk.body = '{"a":1}'; wrk.headers["content-type"] = "application/json"`;
-/** The unit of the CPU times in /proc. */
-const TICK_US = 10_000;
 
 /** The port of a process manager, and the ports at which nginx passes requests to it. */
 type Ports = Record<"own" | "default" | "keepalive", number>;
@@ -75,28 +74,12 @@ function nginxConfig(all: readonly Ports[]): string {
   return `daemon off; pid nginx.pid; error_log stderr; events {} http { access_log off; ${[...paths, ...servers].join("\n")} }`;
 }
 
-function cpuUsOf(pid: number): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]!.split(" ");
-  return (Number(fields[11]) + Number(fields[12])) * TICK_US;
-}
-
 /** Returns the requests a second, and the CPU time of `dister run` for each. */
 async function measure(url: string, method: string, proxyPid: number) {
   const script = method === "POST" ? ["--script", join(directory, "post.lua")] : [];
   const beforeUs = cpuUsOf(proxyPid);
-  const { stdout } = await run("wrk", [
-    "--threads=1",
-    "--connections=16",
-    `--duration=${values.seconds}s`,
-    ...script,
-    url,
-  ]);
-  if (/Non-2xx|Socket errors/.test(stdout)) throw new Error(`Requests to ${url} have failed:\n${stdout}`);
-  const count = Number(/(\d+) requests in/.exec(stdout)![1]);
-  return {
-    perSecond: Number(/Requests\/sec: +([\d.]+)/.exec(stdout)![1]),
-    proxyUs: (cpuUsOf(proxyPid) - beforeUs) / count,
-  };
+  const { count, perSecond } = await wrk(url, values.seconds, script);
+  return { perSecond, proxyUs: (cpuUsOf(proxyPid) - beforeUs) / count };
 }
 
 /** Prints one row: the rate of the first contender, and for each other one its ratio and its CPU time. */

@@ -71,10 +71,10 @@ export class BlockingQueries {
     // reply makes the client start again.
     const waits = known > 0 && known <= this.indexes.applied;
     if (waits) request.hold();
-    const asked = question(request.url, parameters);
+    const asked = (): string => question(request.url, parameters);
     const isCached = (): boolean =>
       query.sources !== undefined &&
-      request.hasSmallBody?.(bodyKeyOf(asked, new VisibleNames(access, query.right), query.sources())) === true;
+      request.hasSmallBody?.(bodyKeyOf(asked(), new VisibleNames(access, query.right), query.sources())) === true;
     let index: number;
     let visible: VisibleNames;
     for (;;) {
@@ -93,7 +93,7 @@ export class BlockingQueries {
     }
     const isShared = query.right === "service:read" || (waits && index > known && !query.isSmall?.(isCached));
     const sources = query.sources?.() ?? (isShared ? this.#sourcesAt(query, index) : undefined);
-    const bodyKey = sources && bodyKeyOf(asked, visible, sources);
+    const bodyKey = sources && bodyKeyOf(asked(), visible, sources);
     const { status, headers: own, body } = query.reply(visible);
     await (query.needs && access.require(query.needs));
     const freshness = backend.freshness();

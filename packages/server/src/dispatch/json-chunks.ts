@@ -3,7 +3,7 @@ import type { CallAccount } from "./call-account.ts";
 import { type Chunk, Shared } from "./shared.ts";
 
 /** Approximate length of a chunk. Encoding it takes less than 2 ms, even if every character is escaped. */
-export const CHUNK_CHARS = 64 * 1024;
+const CHUNK_CHARS = 64 * 1024;
 /** Values up to this length are encoded in one step. */
 const SMALL_CHARS = 16 * 1024;
 /** Estimated length of a number, name, or bracket. */

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+import { createServer, type Server, type Socket } from "node:net";
 import { reservePort } from "@dister/testing/internal";
 import { onTestFinished } from "vitest";
 
@@ -14,8 +14,8 @@ export interface TestServer {
   close(): Promise<void>;
 }
 
-/** Starts a raw TCP server that passes every connection to `serve`. Port 0 means any free port. */
-export async function listen(serve: (socket: Socket) => void, port = 0): Promise<TestServer> {
+/** Starts a raw TCP server that passes every connection to `serve`. Its port is reserved, so no other test gets it after `close`. */
+export async function listen(serve: (socket: Socket) => void, port?: number): Promise<TestServer> {
   const sockets: Socket[] = [];
   let text = "";
   const server = createServer((socket) => {
@@ -26,11 +26,11 @@ export async function listen(serve: (socket: Socket) => void, port = 0): Promise
     });
     serve(socket);
   });
-  return { ...(await opened(server, port, sockets)), received: () => text };
+  return { ...(await opened(server, port ?? (await deadPort()), sockets)), received: () => text };
 }
 
 /** Starts a server that replies to the first bytes of a connection and closes it. */
-export function answering(words: string, port = 0): Promise<TestServer> {
+export function answering(words: string, port?: number): Promise<TestServer> {
   return listen((socket) => socket.once("data", () => socket.end(words)), port);
 }
 
@@ -45,8 +45,7 @@ async function opened(server: Server, port: number, sockets: Socket[]): Promise<
     await closed;
   };
   onTestFinished(close);
-  const bound = (server.address() as AddressInfo).port;
-  return { port: bound, url: `http://127.0.0.1:${bound}/`, sockets, close };
+  return { port, url: `http://127.0.0.1:${port}/`, sockets, close };
 }
 
 /** Returns a port of 127.0.0.1 without a listener. */

@@ -1,6 +1,6 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { until } from "@dister/testing/internal";
+import { reservePorts, until } from "@dister/testing/internal";
 import { type BalanceExplanation, type InstanceView, type ServiceView, STATUS } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MemoryCluster, type Reply, request, type TestClient, type TestNode } from "./memory-cluster.ts";
@@ -15,7 +15,7 @@ let client: TestClient;
 let listeners: Server[];
 
 beforeAll(async () => {
-  listeners = await Promise.all([0, 0, 0, 0].map(() => webServer(0)));
+  listeners = await Promise.all((await reservePorts(4)).map(webServer));
   listeners.sort((a, b) => portOfServer(a) - portOfServer(b));
   cluster = new MemoryCluster();
   nodes = await cluster.bootstrap(3);

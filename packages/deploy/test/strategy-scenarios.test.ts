@@ -1,7 +1,7 @@
 // The cases of strategies and continued bakes that `pnpm sim --commands` does not draw.
 
 import { describe, expect, test } from "vitest";
-import { accept, deploy, purge, type RolloutError, type Settings, scale } from "../src/internal.ts";
+import { abortRollout, accept, deploy, purge, type RolloutError, type Settings, scale } from "../src/internal.ts";
 import { SETTINGS, Site } from "./site.ts";
 
 const RECREATE: Settings = { ...SETTINGS, strategy: "recreate", processes: { web: { command: "server" } } };
@@ -74,6 +74,72 @@ describe("recreate", () => {
   test("cannot be asked for by one rollout alone", async () => {
     const site = await Site.running(1);
     await expect(site.deploy({ release: "v2" }, { strategy: "recreate" })).rejects.toThrow("into dister.yaml");
+  });
+});
+
+describe("a rollout with recreate that does not finish", () => {
+  async function switched(settings = RECREATE) {
+    const site = await Site.running(2, settings);
+    const caller = new AbortController();
+    const rollout = await site.deployUntil("switch", { release: "v2" }, { signal: caller.signal });
+    const seen = new Set<string>();
+    site.onTick = () => void seen.add(site.runs.split(" | ")[0]!);
+    return { site, first: site.machines[0]!, caller, seen, ...rollout };
+  }
+
+  async function cutOff(site: Site, links: readonly { isCut: boolean }[], meanwhile = () => {}): Promise<void> {
+    for (const link of links) link.isCut = true;
+    meanwhile();
+    await site.pass(40);
+    for (const link of links) link.isCut = false;
+  }
+
+  const ENDS: Record<string, (rollout: Awaited<ReturnType<typeof switched>>) => unknown> = {
+    "Ctrl-C": ({ caller }) => caller.abort(),
+    "rollout abort": ({ site }) => abortRollout(site.client, "shop", site.parts),
+    "the end of its lease": ({ site, link }) => cutOff(site, [link]),
+    "the loss of the machine": ({ site, first }) => cutOff(site, [first.link]),
+    "a reboot": ({ first }) => first.reboot(),
+    "a reboot without the cluster": ({ site, link, first }) => cutOff(site, [link, first.link], () => first.reboot()),
+  };
+
+  test.for(Object.keys(ENDS))("never starts the old code again after %s", async (end) => {
+    const rollout = await switched();
+    const { site, seen, result } = rollout;
+    await ENDS[end]!(rollout);
+    expect((await result()).rollout?.isHalted).toBe(true);
+    await site.pass(40);
+    expect([site.runs, seen.has("v1")]).toEqual(["v2 | v1", false]);
+    expect(await site.problems()).toContainEqual(expect.stringContaining("v2 (#2)"));
+    expect(await site.history()).toEqual(["v2 #2 deploy current", "v1 #1 deploy replaced"]);
+  });
+
+  test.for<[string, (site: Site) => Promise<unknown>, string, string]>([
+    ["a rollback", (site) => site.rollback(), "v1 | v1", "rolled back"],
+    ["accept", (site) => accept(site.client, "shop", site.parts), "v2 | v2", "current"],
+    ["the same deploy", (site) => site.deploy({ release: "v2" }), "v2 | v2", "replaced"],
+    ["a repair", (site) => site.deploy({ release: "v3" }), "v3 | v3", "replaced"],
+  ])("is ended by %s after its command was killed", async ([, decide, runs, status]) => {
+    const { site, link, seen } = await switched();
+    link.isCut = true;
+    await site.pass(40);
+    await decide(site);
+    await site.pass(5);
+    expect([site.runs, seen.has("v1"), await site.problems()]).toEqual([runs, runs === "v1 | v1", []]);
+    expect((await site.history()).slice(-2)).toEqual([`v2 #2 deploy ${status}`, "v1 #1 deploy replaced"]);
+  });
+
+  test("goes back if a rollback aborts it", async () => {
+    const { site, result } = await switched();
+    await site.rollback();
+    expect([(await result()).rollout?.isHalted, site.runs]).toEqual([undefined, "v1 | v1"]);
+  });
+
+  test("goes back with auto-rollback", async () => {
+    const { site, link } = await switched({ ...RECREATE, autoRollback: true });
+    link.isCut = true;
+    await site.pass(40);
+    expect(site.runs).toBe("v1 | v1");
   });
 });
 

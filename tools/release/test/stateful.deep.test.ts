@@ -103,6 +103,16 @@ for (const program of [NODE_RED, GITEA]) {
       await dister("env set LOG=debug");
     });
 
+    test("when the command is killed after the switch, and the rollout halts", async () => {
+      await machine.sh(`cd ~/shop; dister env set LOG=trace --soak 10m >/dev/null 2>&1 &
+        until dister rollout status --json | grep -q '"status": *"running"'; do sleep 1; done
+        until dister rollout status --json | grep -q soaking; do sleep 1; done
+        kill -9 $!
+        until dister rollout status | grep -q 'was not rolled back'; do sleep 1; done`);
+      expect(await dister("exec -- printenv LOG")).toContain("trace");
+      expect(await dister("rollout accept")).toContain("accepted");
+    });
+
     test("when a release breaks its page, and is rolled back by hand", async () => {
       await push("Break the page", program.brokenFiles);
       expect(await dister("deploy shop main", 10)).toContain("GET /");

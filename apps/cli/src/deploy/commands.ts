@@ -137,7 +137,7 @@ function addRollout(program: Command, session: Session): void {
     .addHelpText("after", examples("dister rollout status shop"))
     .action(withService(session, (service) => session.read(({ client }) => showRollout(client, service))));
   forService(rollout.command("abort"))
-    .description("Abort the rollout of a service; the instances return to the stored version")
+    .description("Abort the rollout of a service; it rolls back, or halts with recreate")
     .addHelpText("after", examples("dister rollout abort shop"))
     .action(
       withService(session, (service) => session.write(({ client }) => abortRollout(client, service, session.io))),

@@ -150,7 +150,8 @@ function haltedLines(service: string, rollout: Rollout): string[] {
   return [
     `${versionText(rollout)} was not rolled back, because it may have migrated its data. Instances that had not switched keep the version before.`,
     `To roll back, run: ${commandLine("rollback", service)}`,
-    'To let dister do that by itself, write "auto-rollback: true" into dister.yaml.',
+    `To keep it, and switch all instances, run: ${commandLine("rollout accept", service)}`,
+    'To let dister roll back by itself, write "auto-rollback: true" into dister.yaml.',
   ];
 }
 

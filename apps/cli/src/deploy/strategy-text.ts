@@ -14,9 +14,7 @@ export function strategyLines(plan: Plan): string[] {
 
 function overlapText(strategy: Strategy, { soakMs, bake, version, canHalt }: Plan): string {
   if (strategy === "recreate") {
-    const halt = canHalt
-      ? "; a version that passes its check is not rolled back automatically, unless this command is interrupted"
-      : "";
+    const halt = canHalt ? "; a version that passes its check is not rolled back automatically" : "";
     return `two versions never run on one machine, and requests wait for the new one${halt}`;
   }
   if (strategy === "rolling" || soakMs === 0) return "two versions run on one machine for seconds";

@@ -18,7 +18,8 @@ export function abortRollout({ service, runId }: ServiceRollout): Action {
   return {
     verb: "Abort",
     title: `Abort the rollout of ${service}?`,
-    effect: "The new version is not stored, and all instances that run it return to the current one.",
+    effect:
+      "All instances return to the current version. With the strategy recreate and no auto-rollback, those that have switched keep the new one.",
     disabledReason: changeDenial(service),
     isDestructive: true,
     command: () => commandLine("rollout abort", service),

@@ -6,7 +6,7 @@ import { readWithLists } from "../records/history.ts";
 import { assertAgreement, bakeProblems } from "../records/problems.ts";
 import type { Version } from "../records/version.ts";
 import { Context, type OperationOptions } from "../rollout/operation.ts";
-import { nextPosition, storeHead, unchanged } from "../rollout/writes.ts";
+import { closeRollout, nextPosition, storeHead, unchanged } from "../rollout/writes.ts";
 
 export interface WaitOptions extends OperationOptions {
   /** Called about once a second while the bake lasts. */
@@ -48,8 +48,8 @@ export async function accept(
       throw new DisterError("DISTER_ERR_CONFLICT", { reason: `no version of ${service} is baking` });
     const result = { version: head.current, wasBaking: bake !== undefined };
     const next = { ...head, ...nextPosition(stored, context.newId()), haltedAt: undefined };
-    if (options.dryRun || (await context.write(unchanged(stored), storeHead(stored, next))) !== undefined)
-      return result;
+    const operations = [...closeRollout(stored, "", context.stamp.at), ...storeHead(stored, next)];
+    if (options.dryRun || (await context.write(unchanged(stored), operations)) !== undefined) return result;
   }
 }
 

@@ -7,7 +7,7 @@ import { checkFields, checkFunction, DisterError, isDisterError } from "@dister/
 import type { Application } from "../records/application.ts";
 import { checkApplication, type DeployClient, readApplication, releaseJobOf } from "../records/application.ts";
 import type { BakePolicy } from "../records/policy.ts";
-import { assertAgreement, namesText } from "../records/problems.ts";
+import { namesText } from "../records/problems.ts";
 import { jobText } from "../records/release-job.ts";
 import type { Rollout, Stage } from "../records/rollout.ts";
 import { type Changes, changesBetween, NO_VERSION, type Version, versionText } from "../records/version.ts";
@@ -46,7 +46,7 @@ import {
 } from "../settings/settings.ts";
 import { ROLLOUT_SETTINGS } from "../settings/table.ts";
 import { checkCode, draft } from "./draft.ts";
-import { readWhenReady } from "./ready.ts";
+import { readSettled } from "./ready.ts";
 import { planJob, type ReleaseCommandOptions } from "./release-command.ts";
 import { checkEdits, editedVariables, type VariableEdits } from "./variables.ts";
 
@@ -218,8 +218,7 @@ async function makeVersion(client: DeployClient, request: Request, options: Depl
     throw refused("releaseCommand must be rerun or skip");
   await firstRead(context);
   for (let awaitedJob: string | undefined; ; ) {
-    const stored = await readWhenReady(context, options);
-    assertAgreement(stored);
+    const stored = await readSettled(context, options);
     const planned = await planChange(context, { stored, request }, options);
     const { plan, rules } = planned;
     const earlier = releaseJobOf(stored);

@@ -5,13 +5,21 @@ import { checkInteger, checkString, DisterError } from "@dister/types/internal";
 import type { DeployClient } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import { assertAgreement } from "../records/problems.ts";
-import type { Rollout } from "../records/rollout.ts";
+import { type Rollout, withHalt } from "../records/rollout.ts";
 import { type Changes, changesBetween, codeOf, NO_VERSION, type Version } from "../records/version.ts";
 import { continuedBake } from "../rollout/continued-bake.ts";
 import { awaitConvergence, type Following, type FollowOptions, type Goal } from "../rollout/convergence.ts";
 import { Context, type OperationOptions } from "../rollout/operation.ts";
 import { timeLimitsOf } from "../rollout/plan.ts";
-import { closeRollout, headWith, nextVersionNumber, type Stored, storeHead, unchanged } from "../rollout/writes.ts";
+import {
+  closeRollout,
+  headWith,
+  nextVersionNumber,
+  prepareHalt,
+  type Stored,
+  storeHead,
+  unchanged,
+} from "../rollout/writes.ts";
 import { type Destination, furtherBack, restoredVersion } from "./rollback-target.ts";
 
 /** Where a rollback goes, and how its caller follows it. */
@@ -77,10 +85,10 @@ export async function rollback(
   }
 }
 
-function rollbackOperations(context: Context, stored: Stored, { version }: RollbackPlan): Operation[] {
+function rollbackOperations(context: Context, stored: Stored, { version, aborts }: RollbackPlan): Operation[] {
   const { author, at } = context.stamp;
   const closing = closeRollout(stored, `rolled back by ${author}`, at);
-  if (version === undefined) return closing;
+  if (version === undefined) return aborts ? [...closing, ...prepareHalt(stored, undefined)] : closing;
   const newId = context.newId();
   return [
     ...closing,
@@ -134,7 +142,8 @@ function planRollback(context: Context, stored: Stored, destination: Destination
 }
 
 /**
- * Ends the running rollout of an application, from any program. The instances then return to the stored version.
+ * Ends the running rollout of an application, from any program. The instances then return to the stored version, unless the
+ * result has `isHalted`.
  * @throws DisterError `DISTER_ERR_CONFLICT` if no rollout is running.
  */
 export async function abortRollout(
@@ -150,9 +159,10 @@ export async function abortRollout(
       throw new DisterError("DISTER_ERR_CONFLICT", { reason: `no rollout of ${service} is running` });
     const { author, at } = context.stamp;
     const reason = `aborted by ${author}`;
-    const isApplied = options.dryRun || (await context.write(unchanged(stored), closeRollout(stored, reason, at)));
+    const isApplied =
+      options.dryRun || (await context.write(unchanged(stored), closeRollout(stored, reason, at, stored.halt)));
     if (!isApplied) continue;
-    const { rollout } = latest;
+    const rollout = withHalt(latest.rollout, stored.halt);
     return rollout.status === "running"
       ? { ...rollout, status: "aborted", failure: { reason }, traffic: undefined }
       : rollout;

@@ -18,6 +18,8 @@ import {
 export interface LocalState {
   /** The last head that this machine has accepted, or the one that a local rollback has made. */
   readonly head?: Head | undefined;
+  /** The halt that a running rollout has prepared. A `dister run` that starts again must not run older code than it says. */
+  readonly halt?: Head | undefined;
   readonly counts: Counts;
   /** The last few versions that have worked here, newest first. */
   readonly worked: readonly WorkedVersion[];
@@ -55,6 +57,7 @@ const WORKED_MAX = 5;
 
 export const LOCAL_STATE = object<LocalState>({
   head: optional(HEAD),
+  halt: optional(HEAD),
   counts: COUNTS,
   worked: list(object<WorkedVersion>({ version: VERSION, cwd: text, directory: optional(text) }), WORKED_MAX),
   attempt: optional(object({ runId: text, number: integer() })),
@@ -63,18 +66,23 @@ export const LOCAL_STATE = object<LocalState>({
 export const ORDER = object<Order>({ id: text, version: VERSION });
 
 export function relationTo(
-  { head: own, rolledBack }: LocalState,
+  { head: own, halt, rolledBack }: LocalState,
   { head, isRestored }: Pick<DeployState, "head" | "isRestored">,
 ): Relation {
   if (head === undefined) return own === undefined ? "follow" : "drift";
   if (own === undefined) return head.current.runId === rolledBack ? "drift" : "follow";
   const isSameVersion = head.current.runId === own.current.runId;
-  if (isRestored) return isSameVersion ? "follow" : "drift";
+  if (isRestored) return runsTheSame(head, own) || runsTheSame(head, halt) ? "follow" : "drift";
   if (head.supersedes.some((position) => reaches(position, own))) return "follow";
   const next = { history: head.history, revision: head.revision + 1 };
   if ([own, ...own.supersedes].some((position) => reaches(position, next))) return "stale";
   if (head.current.runId === rolledBack) return "drift";
   return head.history === own.history || isSameVersion ? "follow" : "drift";
+}
+
+/** Whether two heads have the same version for the same instances. */
+function runsTheSame(head: Head, other: Head | undefined): boolean {
+  return head.current.runId === other?.current.runId && head.haltedAt?.join() === other.haltedAt?.join();
 }
 
 /** Whether a position is at or after another one, in the same history. */
@@ -83,7 +91,7 @@ function reaches(position: Position, other: Position): boolean {
 }
 
 /** Returns the local state of a machine that follows the cluster. */
-export function afterFollowing(localState: LocalState, { head, counts, trial }: DeployState): LocalState {
+export function afterFollowing(localState: LocalState, { head, halt, counts, trial }: DeployState): LocalState {
   const hasMovedOn = head?.current.runId !== localState.head?.current.runId;
   const purgedBelow = head?.purgedBelow ?? 0;
   const worked = localState.worked.map((one) => {
@@ -94,7 +102,9 @@ export function afterFollowing(localState: LocalState, { head, counts, trial }: 
   const seen = trial &&
     trial.version.kind !== "restart" && { runId: trial.version.runId, number: trial.version.number };
   const attempt = seen || (hasMovedOn ? undefined : localState.attempt);
-  return { head, counts, worked, attempt, rolledBack: hasMovedOn ? undefined : localState.rolledBack };
+  const rolledBack = hasMovedOn ? undefined : localState.rolledBack;
+  const isPending = trial !== undefined && trial.version.runId !== rolledBack;
+  return { head, halt: isPending ? halt : undefined, counts, worked, attempt, rolledBack };
 }
 
 /** Returns the local state after a version has proved to work. */
@@ -111,7 +121,7 @@ export function afterWorking(localState: LocalState, proven: WorkedVersion): Loc
 export function afterOrder(localState: LocalState, { id, version }: Order): LocalState {
   const { head, attempt } = localState;
   const rolledBack = attempt?.runId ?? localState.rolledBack;
-  if (head === undefined || head.current.runId === version.runId) return { ...localState, rolledBack };
+  if (head === undefined || head.current.runId === version.runId) return { ...localState, halt: undefined, rolledBack };
   const supersedes = [{ history: head.history, revision: head.revision }, ...head.supersedes].slice(0, SUPERSEDED_MAX);
   const own: Head = {
     history: id,
@@ -121,5 +131,5 @@ export function afterOrder(localState: LocalState, { id, version }: Order): Loca
     isRolledBack: true,
     purgedBelow: head.purgedBelow,
   };
-  return { ...localState, head: own, attempt: undefined, rolledBack };
+  return { ...localState, head: own, halt: undefined, attempt: undefined, rolledBack };
 }

@@ -86,8 +86,11 @@ export class Reconciler {
 
   /** The version that this machine takes for current. */
   get current(): Version {
-    const { head } = this.#keeper.localState;
-    return head === undefined ? NO_VERSION : versionFor(head, instanceName(this.#options));
+    const { head, halt } = this.#keeper.localState;
+    const name = instanceName(this.#options);
+    // An earlier start of this instance has switched, so the data may be migrated.
+    if (this.trial === undefined && halt?.haltedAt?.includes(name)) return halt.current;
+    return head === undefined ? NO_VERSION : versionFor(head, name);
   }
 
   /** The version that has worked last, for a supervisor to fall back on. */
@@ -196,10 +199,11 @@ export class Reconciler {
   get drift(): string | undefined {
     const now = this.#now;
     if (now === undefined || relationTo(this.#keeper.localState, now) !== "drift") return undefined;
+    const halted = now.head?.haltedAt === undefined ? "" : "a halted rollout of ";
     const cluster =
       now.head === undefined
         ? "has no version"
-        : `${now.isRestored ? "was restored to" : "has"} ${versionText(now.head.current)}`;
+        : `${now.isRestored ? "was restored to" : "has"} ${halted}${versionText(now.head.current)}`;
     return `keeps ${versionText(this.current)}, but the cluster ${cluster}`;
   }
 
@@ -209,10 +213,10 @@ export class Reconciler {
     this.#options.onChange();
   }
 
-  /** Saves a version that has proved to work. */
+  /** Saves a version that has proved to work, unless its rollout is undecided. */
   noteProven({ id, program, directory }: ProcessSpec): void {
     const version = this.current.runId === id ? this.current : this.#specs.get(id)?.version;
-    if (version !== undefined)
+    if (version !== undefined && id !== this.#keeper.localState.halt?.current.runId)
       this.#remember(afterWorking(this.#keeper.localState, { version, cwd: program.cwd, directory }));
   }
 

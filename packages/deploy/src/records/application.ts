@@ -26,6 +26,11 @@ export interface DeployState {
   /** The version that a rollout is trying, unless the trial is void. */
   readonly trial: Trial | undefined;
   readonly trialIndex: number;
+  /**
+   * The head that a rollout with `recreate` has prepared for the case that it does not finish. Once its trial is gone, `head` is
+   * this same object, until the next change stores it.
+   */
+  readonly halt?: Head | undefined;
   /** Present while the current version is baking. Its policy is in the head. */
   readonly bake: Bake | undefined;
   readonly bakeIndex: number;
@@ -88,11 +93,17 @@ export function deployStateOf(service: string, recordAt: RecordAt): DeployState 
   const scale = recordAt(keys.scale);
   const trialRecord = recordAt(keys.trial);
   const headIndex = head?.modifyIndex ?? 0;
-  const trial = trialRecord?.lease === undefined ? undefined : parseTrial(trialRecord.value);
+  const offered = trialRecord?.lease === undefined ? undefined : parseTrial(trialRecord.value);
+  const trial = offered?.headIndex === headIndex ? offered : undefined;
+  const written = parseHead(head?.value);
+  const haltRecord = recordAt(keys.halt);
+  const halt = haltAfter(written, haltRecord);
+  const isHalted = halt !== undefined && trial?.version.runId !== halt.current.runId;
+  const source = isHalted ? haltRecord : head;
   // Each write creates the head's key anew. A restore gives every key a new `modifyIndex`, and keeps its `createIndex`.
-  const isRestored = head !== undefined && head.createIndex !== head.modifyIndex;
+  const isRestored = source !== undefined && source.createIndex !== source.modifyIndex;
   const records = { bake: recordAt(keys.bake), verdict: recordAt(keys.verdict) };
-  const judged = judgedHead(parseHead(head?.value), records, isRestored);
+  const judged = judgedHead(isHalted ? halt : written, records, isRestored);
   const job = recordAt(keys.job);
   return {
     ...judged,
@@ -106,9 +117,21 @@ export function deployStateOf(service: string, recordAt: RecordAt): DeployState 
     isRestored,
     counts: parseCounts(scale?.value) ?? {},
     scaleIndex: scale?.modifyIndex ?? 0,
-    trial: trial?.headIndex === headIndex ? trial : undefined,
+    trial,
+    halt,
     trialIndex: trialRecord?.modifyIndex ?? 0,
   };
+}
+
+/** A command of 0.3.0 writes the head without deleting the halt, which is void then. */
+function haltAfter(head: Head | undefined, record: KvRecord | undefined): Head | undefined {
+  const halt = parseHead(record?.value);
+  return halt !== undefined && halt.revision > (head?.revision ?? 0) ? halt : undefined;
+}
+
+/** Whether the head is a prepared halt that has taken effect, and that no change has stored yet. */
+export function isHaltUnstored({ head, halt }: Pick<DeployState, "head" | "halt">): boolean {
+  return halt !== undefined && halt === head;
 }
 
 /** No bake from a backup goes on, so only a verdict that was in the backup counts then. */

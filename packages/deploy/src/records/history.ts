@@ -2,8 +2,15 @@
 
 import type { KvRecord, Operation, ReadOptions } from "@dister/client";
 import { deployKeys } from "@dister/model";
-import { type Application, type DeployClient, type DeployState, readApplication, readRecords } from "./application.ts";
-import { interrupted, parseRollout, type Rollout } from "./rollout.ts";
+import {
+  type Application,
+  type DeployClient,
+  type DeployState,
+  isHaltUnstored,
+  readApplication,
+  readRecords,
+} from "./application.ts";
+import { interrupted, parseRollout, type Rollout, withHalt } from "./rollout.ts";
 import { type Changes, changesBetween, NO_VERSION, parseVersion, type Version } from "./version.ts";
 
 /** The record of a rollout, with its place in the list. */
@@ -58,7 +65,7 @@ export async function readWithLists(
 /** @param records - any records; only those of the two lists count. */
 export function listsOf(
   service: string,
-  { trial, head }: Pick<DeployState, "trial" | "head">,
+  { trial, head, halt }: Pick<DeployState, "trial" | "head" | "halt">,
   records: readonly KvRecord[],
 ): Lists {
   const keys = deployKeys(service);
@@ -66,21 +73,24 @@ export function listsOf(
     records
       .filter(({ key }) => key.startsWith(prefix) && numberOfKey(key) > 0)
       .sort((a, b) => (a.key < b.key ? -1 : 1));
-  const versions = below(keys.versions).flatMap(({ key, value, author }) => {
-    const version = parseVersion(value);
-    // After a purge or an automatic rollback, the author of the key is whoever has made a later change.
-    const token = version?.isPurged || version?.isAutoRollback ? undefined : author;
-    return version?.number === numberOfKey(key) ? [{ ...version, token }] : [];
-  });
-  const isUnlisted = head?.current.isAutoRollback && !versions.some(({ number }) => number === head.current.number);
-  if (isUnlisted) versions.push({ ...head.current, token: undefined });
   const rollouts = below(keys.rollouts).flatMap(({ key, value, modifyIndex }) => {
     const rollout = parseRollout(value);
     if (rollout === undefined) return [];
     const isOpen = rollout.status === "running";
     const isDead = isOpen && trial?.version.runId !== rollout.runId;
-    return [{ key, modifyIndex, isOpen, rollout: isDead ? interrupted(rollout) : rollout }];
+    return [{ key, modifyIndex, isOpen, rollout: isDead ? interrupted(withHalt(rollout, halt)) : rollout }];
   });
+  const unfinished = rollouts.filter(({ rollout }) => rollout.isHalted && rollout.status !== "failed");
+  const versions = below(keys.versions).flatMap(({ key, value, author }) => {
+    const version = parseVersion(value);
+    // After a purge, an automatic rollback, or an unfinished rollout, the author of the key is whoever has made a later change.
+    const isUnfinished = unfinished.some(({ rollout }) => rollout.number === version?.number);
+    const token = version?.isPurged || version?.isAutoRollback || isUnfinished ? undefined : author;
+    return version?.number === numberOfKey(key) ? [{ ...version, token }] : [];
+  });
+  const derived = head?.current.isAutoRollback || isHaltUnstored({ head, halt }) ? head!.current : undefined;
+  if (derived && !versions.some(({ number }) => number === derived.number))
+    versions.push({ ...derived, token: undefined });
   return { versions, rollouts, keys: [...below(keys.versions), ...below(keys.rollouts)].map(({ key }) => key) };
 }
 

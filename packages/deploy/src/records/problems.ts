@@ -109,13 +109,17 @@ export function bakeProblems({
   verdict,
   alert,
 }: Pick<DeployState, "head" | "bake" | "verdict" | "alert">): { type: "rolledBack" | "alert"; text: string }[] {
+  if (head?.haltedAt !== undefined) {
+    const name = versionText(head.current);
+    const text =
+      alert?.runId === head.current.runId
+        ? `still runs the failed ${name}: ${alert.failure.reason}`
+        : `has halted at ${name}, whose rollout has not passed`;
+    return [{ type: "alert", text }];
+  }
   if (alert !== undefined && verdict?.status !== "rejected") {
-    const cause = `${versionText(alert)}: ${alert.failure.reason}`;
-    const isHalted = alert.runId === head?.current.runId;
-    const own = isHalted
-      ? { type: "alert" as const, text: `still runs the failed ${cause}` }
-      : { type: "rolledBack" as const, text: `has rolled back ${cause}` };
-    return [own, ...bakeProblems({ head, bake, verdict })];
+    const text = `has rolled back ${versionText(alert)}: ${alert.failure.reason}`;
+    return [{ type: "rolledBack", text }, ...bakeProblems({ head, bake, verdict })];
   }
   if (verdict?.status === "rejected") {
     const reason = verdict.failure?.reason ?? "no reason is known";

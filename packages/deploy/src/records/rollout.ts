@@ -8,7 +8,7 @@ import { TYPED_ANOMALY, type TypedAnomaly } from "../judge/analysis.ts";
 import { SUMMARY, type Summary } from "../judge/summary.ts";
 import type { SettingChange } from "../settings/settings.ts";
 import { type AnalysisPolicy, POLICY_FIELDS } from "./policy.ts";
-import { type Changes, COMMIT_FIELDS, KIND, RELEASE, VERSION, type Version } from "./version.ts";
+import { type Changes, COMMIT_FIELDS, type Head, KIND, RELEASE, VERSION, type Version } from "./version.ts";
 
 /** A version that a rollout is trying. Its key ends with the rollout's lease, and no other rollout starts while it exists. */
 export interface Trial {
@@ -52,7 +52,7 @@ export interface Rollout
   readonly soakMs: number;
   /** Why the rollout has not ended as `done`. */
   readonly failure?: RolloutFailure | undefined;
-  /** True if the version has failed, and stays on the instances that have switched, because its strategy is `recreate`. */
+  /** True if the rollout has not passed, and its version stays on the instances that have switched, because its strategy is `recreate`. */
   readonly isHalted?: true | undefined;
   /** For how many milliseconds after the promotion old processes go on serving their pages. Absent if they stop at once. */
   readonly oldPagesMs?: number | undefined;
@@ -161,6 +161,11 @@ export function currentStage({ stages }: Pick<Rollout, "stages">): number {
 export function releaseWarning({ stages }: Pick<Rollout, "stages">): string | undefined {
   const hasBegun = stages.some(({ step, instances }) => step === "release" && instances !== undefined);
   return hasBegun ? "The release command may have changed the database." : undefined;
+}
+
+/** Returns a rollout as it ends if this halt takes effect. */
+export function withHalt(rollout: Rollout, halt: Head | undefined): Rollout {
+  return halt !== undefined && halt.current.runId === rollout.runId ? { ...rollout, isHalted: true } : rollout;
 }
 
 /** Returns a rollout as it is shown once its trial is gone although its record says `running`. */

@@ -14,6 +14,7 @@ import {
   type Rollout,
   type RolloutFailure,
   type Trial,
+  withHalt,
 } from "../records/rollout.ts";
 import type { RolloutAlert } from "../records/rollout-alert.ts";
 import { changesBetween, type Head, NO_VERSION, type Version } from "../records/version.ts";
@@ -21,8 +22,17 @@ import { startBake } from "./bake.ts";
 import type { NextBake } from "./continued-bake.ts";
 import { type Context, isOutage, PAUSE_MS_MAX } from "./operation.ts";
 import { type RolloutRules, soakOf } from "./plan.ts";
-import { type Observation, type RolloutState, STEP_MS_MAX, startState, step } from "./step.ts";
-import { closeRollout, headWith, type JobWrites, NO_JOB, type Stored, storeHead, unchanged } from "./writes.ts";
+import { haltingNames, type Observation, type RolloutState, STEP_MS_MAX, startState, step } from "./step.ts";
+import {
+  closeRollout,
+  headWith,
+  type JobWrites,
+  NO_JOB,
+  prepareHalt,
+  type Stored,
+  storeHead,
+  unchanged,
+} from "./writes.ts";
 
 export interface RolloutOptions {
   /**
@@ -61,7 +71,7 @@ export interface RolloutProgress {
   readonly soakedMs: number;
 }
 
-/** Milliseconds after the death of the driver until the instances return to the stored version. */
+/** Milliseconds after the death of the driver until its trial ends. */
 export const TRIAL_TTL_MS = 10_000;
 const POLL_MS = 200;
 /** During a soak, the instances report only once a second. */
@@ -73,6 +83,9 @@ const SOAK_POLL_MS = 500;
  * Every write is a transaction that requires the head, the trial, and the rollout's record to be as this driver has left them. So
  * nothing is stored after an abort, a rollback, or a restore. If only the trial is gone, its lease has ended during an outage: the
  * instances have returned, and the stages begin again.
+ *
+ * The write that lets a program with `recreate` switch also prepares a halt. From then on, the end of the trial halts the rollout,
+ * whatever its cause, unless the same transaction deletes the halt.
  */
 export class RolloutDriver {
   readonly #context: Context;
@@ -86,6 +99,8 @@ export class RolloutDriver {
   readonly #ended = new AbortController();
   /** The `modifyIndex` of the record and of the trial, after the last write. */
   #written = { record: 0, trial: 0 };
+  /** The halt that the last write has prepared. */
+  #halt: Head | undefined;
   #lease: Lease | undefined;
   #state: RolloutState;
   #rollout: Rollout;
@@ -212,7 +227,7 @@ export class RolloutDriver {
     const ended = await this.#endedByOthers();
     if (ended !== undefined) return ended;
     const fresh = startState(this.#state.rules, this.#context.clock.nowMs(), this.#state.verification.round);
-    if (trialIndex === 0 && !isOverdue) {
+    if (trialIndex === 0 && !isOverdue && this.#halt === undefined) {
       this.#written.trial = 0;
       await this.#lease!.release().catch(() => undefined);
       this.#context.onWait("the instances have returned during the outage, so the stages begin again");
@@ -231,8 +246,8 @@ export class RolloutDriver {
     if (record?.modifyIndex === this.#written.record) return undefined;
     const found = parseRollout(record?.value);
     const own = this.#recordOf(this.#state);
-    if (found?.runId !== own.runId || found.status === "running") return interrupted(own);
-    return { ...own, status: found.status, failure: found.failure };
+    if (found?.runId !== own.runId || found.status === "running") return interrupted(withHalt(own, this.#halt));
+    return { ...own, status: found.status, failure: found.failure, isHalted: found.isHalted };
   }
 
   #guard(): Condition[] {
@@ -245,7 +260,7 @@ export class RolloutDriver {
     ];
   }
 
-  /** Writes the trial and the record for a state. Returns false if a condition is false. */
+  /** Writes the trial, the halt, and the record for a state. Returns false if a condition is false. */
   async #offer(state: RolloutState, compare: Condition[], before: readonly Operation[] = []): Promise<boolean> {
     const context = this.#context;
     const trial: Trial = {
@@ -256,16 +271,22 @@ export class RolloutDriver {
       strategy: state.rules.strategy,
       judging: trialPolicy(state),
     };
+    const haltedAt = haltingNames(state);
+    const halt = haltedAt && this.#haltedHead(haltedAt);
+    const preparation = (halt ?? this.#halt) ? prepareHalt(this.#stored, halt) : [];
     for (;;) {
       // The client gives a lease up when it cannot renew it. The trial usually outlasts the outage, and moves to a new lease.
       if (this.#lease?.signal.aborted !== false)
         this.#lease = await context.persist((call) => context.client.lease({ ...call, ttlMs: TRIAL_TTL_MS }));
       const { trial: key } = deployKeys(context.service);
       const put: Operation = { op: "put", key, value: recordText(trial), lease: this.#lease.id, autoPurge: true };
+      const operations = [...before, ...preparation, put, this.#putRecord(this.#recordOf(state))];
       try {
-        const logId = await context.write(compare, [...before, put, this.#putRecord(this.#recordOf(state))]);
-        if (logId !== undefined) this.#written = { record: logIdIndex(logId), trial: logIdIndex(logId) };
-        return logId !== undefined;
+        const logId = await context.write(compare, operations);
+        if (logId === undefined) return false;
+        this.#written = { record: logIdIndex(logId), trial: logIdIndex(logId) };
+        this.#halt = halt;
+        return true;
       } catch (error) {
         if (!isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND")) throw error;
         await this.#lease.release().catch(() => undefined);
@@ -277,7 +298,7 @@ export class RolloutDriver {
     const bake = this.#nextBake();
     const oldPagesMs = bake?.progress.formerUntilMs || undefined;
     const done: Rollout = { ...this.#recordOf(this.#state), status: "done", warnings, oldPagesMs };
-    return await this.#store(done, storeHead(this.#stored, this.#headAt(done), bake));
+    return await this.#store(done, storeHead(this.#stored, this.#headAt(done.updatedAt), bake));
   }
 
   #nextBake(): NextBake | undefined {
@@ -296,13 +317,16 @@ export class RolloutDriver {
   /** @param haltedAt - the names of the instances that keep the version. */
   async #fail(failure: RolloutFailure, haltedAt: readonly string[] | undefined): Promise<Rollout | undefined> {
     const alert = haltedAt !== undefined || this.#state.regression !== undefined ? [this.#putAlert(failure)] : [];
-    if (haltedAt === undefined) return await this.#end({ status: "failed", failure }, alert);
-    const halted: Rollout = { ...this.#recordOf(this.#state), status: "failed", failure, isHalted: true };
-    const head = {
-      ...this.#headAt(halted),
-      haltedAt: [...new Set([...haltedAt, ...(this.#stored.head?.haltedAt ?? [])])],
-    };
-    return await this.#store(halted, [...storeHead(this.#stored, head), ...alert]);
+    const failed: Rollout = { ...this.#recordOf(this.#state), status: "failed", failure };
+    if (this.#halt === undefined) return await this.#end(failed, alert);
+    const head = haltedAt && this.#haltedHead(haltedAt);
+    const decision = head ? storeHead(this.#stored, head) : prepareHalt(this.#stored, undefined);
+    return await this.#store(withHalt(failed, head), [...decision, ...alert]);
+  }
+
+  #haltedHead(names: readonly string[]): Head {
+    const haltedAt = [...new Set([...names, ...(this.#stored.head?.haltedAt ?? [])])];
+    return { ...this.#headAt(this.#context.stamp.at), haltedAt };
   }
 
   #putAlert(failure: RolloutFailure): Operation {
@@ -314,11 +338,11 @@ export class RolloutDriver {
     return { op: "put", key: deployKeys(this.#context.service).alert, value: recordText(alert) };
   }
 
-  #headAt({ updatedAt }: Rollout): Head {
-    return headWith(this.#stored, { ...this.#version, at: updatedAt }, this.#context.newId());
+  #headAt(at: string): Head {
+    return headWith(this.#stored, { ...this.#version, at }, this.#context.newId());
   }
 
-  /** Ends the trial together with the operations that store its version. */
+  /** Ends the trial together with the operations that decide about its version, unless it has already ended. */
   async #store(ended: Rollout, operations: readonly Operation[]): Promise<Rollout | undefined> {
     const trial: Operation = { op: "delete", key: deployKeys(this.#context.service).trial };
     const logId = await this.#context.write(this.#guard(), [...operations, trial, this.#putRecord(ended)]);
@@ -331,7 +355,7 @@ export class RolloutDriver {
     more: readonly Operation[] = [],
   ): Promise<Rollout> {
     const context = this.#context;
-    const ended: Rollout = { ...this.#recordOf(this.#state), status, failure };
+    const ended = withHalt({ ...this.#recordOf(this.#state), status, failure }, this.#halt);
     const own = [{ key: this.#recordKey, modifyIndex: this.#written.record }];
     // While the record is unchanged, no other rollout has begun, so any trial is this rollout's.
     const trial: Operation = { op: "delete", key: deployKeys(context.service).trial };
@@ -344,12 +368,12 @@ export class RolloutDriver {
   }
 
   async #endAfter(error: unknown): Promise<Rollout> {
-    const { outcome } = this.#state;
-    const isStoring = outcome?.status === "passed" || outcome?.haltedAt !== undefined;
-    if (isStoring && isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME")) throw error;
+    const { outcome, rules } = this.#state;
+    const mayBeStored = outcome?.status === "passed" || Boolean(rules.haltingTypes?.length);
+    if (mayBeStored && isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME")) throw error;
     if (this.#context.signal?.aborted)
       return await this.#end({ status: "aborted", failure: { reason: "aborted by its caller" } });
-    if (isOutage(error)) return interrupted(this.#recordOf(this.#state));
+    if (isOutage(error)) return interrupted(withHalt(this.#recordOf(this.#state), this.#halt));
     if (error instanceof DisterError) return await this.#end({ status: "failed", failure: { reason: error.message } });
     throw error;
   }

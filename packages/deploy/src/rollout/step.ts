@@ -126,10 +126,12 @@ export function step(before: RolloutState, { instances, job, verified }: Observa
   listen(state, instances, elapsedMs);
   const waiting = state.chosen.filter((choice) => !isComplete(state, choice, instanceOf(choice, instances)));
   measure(state, { instances, waiting, elapsedMs });
-  const breakdown = jobFailure(state, job, elapsedMs) ?? instanceFailure(state, instances);
+  const breakdown = jobFailure(state, job, elapsedMs) ?? instanceFailure(state);
   const harm = breakdown
     ? undefined
-    : (visitorsFailure(state, instances, elapsedMs) ?? verificationFailure(state, verified));
+    : (lossFailure(state, instances) ??
+      visitorsFailure(state, instances, elapsedMs) ??
+      verificationFailure(state, verified));
   const failure = breakdown ?? stallFailure(state, waiting, instances);
   if (harm !== undefined) failWhileServing(state, harm);
   else if (failure !== undefined) state.outcome = { status: "failed", failure };
@@ -137,11 +139,15 @@ export function step(before: RolloutState, { instances, job, verified }: Observa
   return state;
 }
 
-/** Ends a rollout whose processes pass their checks. It halts where it is, if a program may have migrated its data. */
+/** Ends a rollout whose processes are not known to fail. It halts where it is, if a program may have migrated its data. */
 function failWhileServing(state: RolloutState, failure: RolloutFailure): void {
-  const switched = state.chosen.filter((choice) => choice.step === "switch");
-  const halts = switched.some(({ type }) => state.rules.haltingTypes?.includes(type));
-  state.outcome = { status: "failed", failure, haltedAt: halts ? switched.map(({ name }) => name) : undefined };
+  state.outcome = { status: "failed", failure, haltedAt: haltingNames(state) };
+}
+
+/** Returns the names of the instances that keep the version if the rollout halts now, or undefined if all can return. */
+export function haltingNames({ chosen, rules }: RolloutState): string[] | undefined {
+  const switched = chosen.filter((choice) => choice.step === "switch");
+  return switched.some(({ type }) => rules.haltingTypes?.includes(type)) ? switched.map(({ name }) => name) : undefined;
 }
 
 function isCompared({ rules }: RolloutState, { type }: { readonly type: string }): boolean {
@@ -224,19 +230,27 @@ function jobFailure(state: RolloutState, job: ReleaseJob | undefined, elapsedMs:
       };
 }
 
-function instanceFailure(state: RolloutState, instances: readonly RunningInstance[]): RolloutFailure | undefined {
+function instanceFailure(state: RolloutState): RolloutFailure | undefined {
   for (const choice of state.chosen) {
     const failure = (reason: string): RolloutFailure => failureAt(state, choice, reason);
     if (choice.report?.refusal !== undefined) return failure(choice.report.refusal);
-    // A lost instance fails the rollout even if it was stopped on purpose. A harmful version can look the same, and must not take
-    // down one instance after another.
-    if (hasRestarted(choice, instances)) return failure("its dister run was restarted");
-    if (state.timeMs - choice.heardMs > LOST_MS.used)
-      return failure("it stopped, or lost its connection to the cluster");
     if (choice.harmedMs > OLD_VERSION_GRACE_MS)
       return failure(
         "the old version became unhealthy beside the canary. If the change is not the cause, try --strategy rolling",
       );
+  }
+  return undefined;
+}
+
+/**
+ * A lost instance fails the rollout even if it was stopped on purpose. A harmful version can look the same, and must not take
+ * down one instance after another.
+ */
+function lossFailure(state: RolloutState, instances: readonly RunningInstance[]): RolloutFailure | undefined {
+  for (const choice of state.chosen) {
+    if (hasRestarted(choice, instances)) return failureAt(state, choice, "its dister run was restarted");
+    if (state.timeMs - choice.heardMs > LOST_MS.used)
+      return failureAt(state, choice, "it stopped, or lost its connection to the cluster");
   }
   return undefined;
 }
@@ -387,7 +401,7 @@ function nextStage(state: RolloutState, instances: readonly RunningInstance[]): 
   if (choose(state, instances)) return;
   const untried = state.rules.servingTypes.find((type) => !state.chosen.some((choice) => choice.type === type));
   if (untried === undefined) state.outcome = { status: "passed", warnings: warningsOf(state, instances) };
-  else state.outcome = { status: "failed", failure: { reason: `no instance of ${untried} is left to try the change` } };
+  else failWhileServing(state, { reason: `no instance of ${untried} is left to try the change` });
 }
 
 /** Adds the instances that the present stage still needs. Returns whether there were any. */

@@ -2,9 +2,9 @@
 
 import type { Condition, Operation } from "@dister/client";
 import { deployKeys, recordText } from "@dister/model";
-import type { Application } from "../records/application.ts";
+import { type Application, isHaltUnstored } from "../records/application.ts";
 import { type Lists, listKey, makeRoom, nextNumber } from "../records/history.ts";
-import type { Rollout } from "../records/rollout.ts";
+import { type Rollout, withHalt } from "../records/rollout.ts";
 import { type Head, isSameContent, type Position, SUPERSEDED_MAX, type Version } from "../records/version.ts";
 import type { NextBake } from "./continued-bake.ts";
 import { isCurrentRejected } from "./plan.ts";
@@ -69,26 +69,18 @@ export function headWith(
 }
 
 /**
- * Returns the operations that store a head, and its current version if that is new. They end any bake and alert, and the hold of another version.
+ * Returns the operations that store a head, and its current version if that is new. They end any bake, alert, and prepared halt, and the hold of another version.
  * @param bake - the bake that begins, or goes on, with this head.
  */
 export function storeHead(stored: Stored, head: Head, bake?: NextBake): Operation[] {
   const keys = deployKeys(stored.service);
-  // With `autoPurge`, a record leaves no variables in the history of its key.
-  const put = (key: string, value: object): Operation => ({
-    op: "put",
-    key,
-    value: recordText(value),
-    autoPurge: true,
-  });
   const endsHold = stored.isHeld && head.current.runId !== stored.head!.current.runId;
-  const ended = [keys.head, keys.bake, keys.verdict, keys.alert, ...(endsHold ? [keys.hold] : [])];
+  const ended = [keys.head, keys.bake, keys.verdict, keys.alert, keys.halt, ...(endsHold ? [keys.hold] : [])];
   const deletions = ended.map((key): Operation => ({ op: "delete", key }));
   const pointer = [...deletions, put(keys.head, { ...head, bake: bake?.policy, bakeTarget: bake?.target })];
   if (bake !== undefined) pointer.push({ op: "put", key: keys.bake, value: recordText(bake.progress) });
-  // The version that an automatic rollback has made is stored only now.
-  const rejection = stored.verdict?.status === "rejected" ? [stored.head!.current] : [];
-  const added = head.current.number === stored.head?.current.number ? rejection : [...rejection, head.current];
+  const unlisted = unlistedVersions(stored);
+  const added = head.current.number === stored.head?.current.number ? unlisted : [...unlisted, head.current];
   return [
     ...(added.length > 0 ? makeRoom(stored, keys.versions, added.length) : []),
     ...added.map((version) => put(listKey(keys.versions, version.number), version)),
@@ -96,11 +88,31 @@ export function storeHead(stored: Stored, head: Head, bake?: NextBake): Operatio
   ];
 }
 
+/** Returns the operations that replace the halt which takes effect when the trial ends. Without a halt, all instances return then. */
+export function prepareHalt(stored: Stored, halt: Head | undefined): Operation[] {
+  const keys = deployKeys(stored.service);
+  const deletion: Operation = { op: "delete", key: keys.halt };
+  if (halt === undefined) return [deletion];
+  const listings = unlistedVersions(stored).map((version) => put(listKey(keys.versions, version.number), version));
+  return [...listings, deletion, put(keys.halt, halt)];
+}
+
+/** A version that an automatic rollback or a prepared halt has made current gets into the list only with the next change. */
+function unlistedVersions(stored: Stored): Version[] {
+  return stored.verdict?.status === "rejected" || isHaltUnstored(stored) ? [stored.head!.current] : [];
+}
+
+/** With `autoPurge`, a record leaves no variables in the history of its key. */
+function put(key: string, value: object): Operation {
+  return { op: "put", key, value: recordText(value), autoPurge: true };
+}
+
 /**
  * Returns the operations that end the latest rollout for good, if its record is still open. Its command can then neither go on
  * nor come back.
+ * @param halt - the prepared halt, if the same transaction leaves it in place.
  */
-export function closeRollout(stored: Stored, reason: string, at: string): Operation[] {
+export function closeRollout(stored: Stored, reason: string, at: string, halt?: Head): Operation[] {
   const latest = stored.rollouts.at(-1);
   const trial: Operation[] = stored.trialIndex === 0 ? [] : [{ op: "delete", key: deployKeys(stored.service).trial }];
   if (!latest?.isOpen) return trial;
@@ -108,7 +120,7 @@ export function closeRollout(stored: Stored, reason: string, at: string): Operat
   const aborted = { status: "aborted", failure: { reason }, updatedAt: at } as const;
   // The stored counts date from the start of the last phase. Only the rollout's own command knows the final ones.
   const ended: Rollout = { ...rollout, traffic: undefined, ...(rollout.status === "running" && aborted) };
-  return [...trial, { op: "put", key, value: recordText(ended) }];
+  return [...trial, { op: "put", key, value: recordText(withHalt(ended, halt)) }];
 }
 
 /** What the first write of a change does about the release command. */

@@ -43,6 +43,7 @@ export function deployKeys(application: string) {
     head: `${all}now/head`,
     scale: `${all}now/scale`,
     trial: `${all}now/trial`,
+    halt: `${all}now/halt`,
     bake: `${all}now/probation`,
     verdict: `${all}now/verdict`,
     alert: `${all}now/alert`,

@@ -8,6 +8,7 @@ const COMMANDS = [
   "deploy",
   "deploy",
   "deploy",
+  "killed deploy",
   "env set",
   "env set",
   "restart",
@@ -53,6 +54,7 @@ export class Operator {
     );
     const run = {
       deploy: () => this.#deploy(),
+      "killed deploy": () => this.#killDeploy(),
       "env set": () => this.#setVariable(),
       restart: () => this.#restart(),
       scale: () => this.#scale(),
@@ -98,16 +100,33 @@ export class Operator {
     });
     if (!(error instanceof RolloutError)) throw new Violation("bad-releases-fail", `the deploy of ${release} succeeds`);
     await shop.site.pass(5);
-    const { strategy, autoRollback } = shop.settings;
-    const halts = flaw === "bad" && strategy === "recreate" && !autoRollback;
-    const others = shop.site.machines.length > 1 ? before.contents : [];
-    const expected = halts ? [contentText({ ...before, release }), ...others] : before.contents;
-    if (shop.contents.join() !== expected.join())
-      throw new Violation("failures-go-back-or-halt", `${shop.contents.join()} serves, and not ${expected.join()}`);
+    this.#expectBackOrHalted(before.contents, flaw === "bad" ? { ...before, release } : undefined);
     if (flaw !== "bad") return;
-    const isAnnounced = strategy === "canary" || shop.noticeCount === before.noticeCount + 1;
+    const isAnnounced = shop.settings.strategy === "canary" || shop.noticeCount === before.noticeCount + 1;
     if (!error.message.includes("POST /checkout") || !isAnnounced)
       throw new Violation("failures-are-announced", `${error.message}; notify has run ${shop.noticeCount} times`);
+  }
+
+  /** Kills a deploy when its first machine has switched. After a halt, the operator rolls back. */
+  async #killDeploy(): Promise<void> {
+    const { site, contents } = this.#shop;
+    if (contents.length > 1) return;
+    const tried = { ...this.#current, release: this.#shop.publish("good", this.steps.length) };
+    const { link } = await site.deployUntil("switch", { release: tried.release });
+    link.isCut = true;
+    await site.pass(30);
+    this.#expectBackOrHalted(contents, tried);
+    if (this.#current.release === tried.release) await this.#rollBack();
+  }
+
+  /** @param started - what the first machine has switched to, if it has passed its check there. */
+  #expectBackOrHalted(before: readonly string[], started: Content | undefined): void {
+    const { settings, site, contents } = this.#shop;
+    const halts = started !== undefined && settings.strategy === "recreate" && !settings.autoRollback;
+    const others = site.machines.length > 1 ? before : [];
+    const expected = halts ? [contentText(started), ...others].sort() : before;
+    if (contents.join() !== expected.join())
+      throw new Violation("failures-go-back-or-halt", `${contents.join()} serves, and not ${expected.join()}`);
   }
 
   #setVariable(): Promise<void> {

@@ -60,10 +60,12 @@ export class Ledger {
       if (event.type !== "kv") return;
       const { key, record, logId } = event;
       if (key === KEYS.trial) this.#noteTrial(record === null ? undefined : readRecord<Trial>(record.value).version);
+      if (key === KEYS.trial && record === null) this.#noteHalt(logId);
       if (record === null) return;
       if (key === KEYS.bake) this.rejections.noteBake(record.value, logId);
       if (key === KEYS.alert) this.rejections.noteAlert(record.value);
       if (key === KEYS.verdict) this.#noteVerdict(record.value);
+      if (key === KEYS.halt) this.#notePosition(readRecord<Head>(record.value));
       if (key !== KEYS.head) return;
       const head = readRecord<Head>(record.value);
       this.rejections.noteHead(head, this.#lastHead, logId);
@@ -105,8 +107,20 @@ export class Ledger {
     if (histories.length === this.#historyCount) return;
     this.#historyCount = histories.length;
     this.#lastHead = this.rejections.noteRestore();
+    // The halt in the backup of a running rollout takes effect only now.
+    const halted = this.#lastHead?.haltedAt && this.#lastHead.current.runId;
+    if (halted !== undefined && !this.#storedMs.has(halted)) this.#storedMs.set(halted, this.#world.nowMs);
     this.attemptedAfter = undefined;
     this.#noteTrial(undefined);
+  }
+
+  /** A prepared halt that outlasts its trial is the head from now on. */
+  #noteHalt(logId: number): void {
+    const halt = this.#read(KEYS.halt) as Head | undefined;
+    if (halt === undefined || halt.current.runId === this.#lastHead?.current.runId) return;
+    this.#world.count("halts of unfinished rollouts");
+    this.rejections.noteHead(halt, this.#lastHead, logId);
+    this.#noteHead(halt);
   }
 
   #noteVerdict(text: string): void {
@@ -121,12 +135,17 @@ export class Ledger {
     const { nowMs } = this.#world;
     const { runId, kind } = head.current;
     this.#world.log(`the head is ${positionOf(head)}: ${kind} #${head.current.number} ${runId}`);
-    this.#heads.set(positionOf(head), { parent: this.#lastHead && positionOf(this.#lastHead), atMs: nowMs });
+    this.#notePosition(head);
     this.#storedMs.set(runId, nowMs);
     if (kind === "rollback") this.vouchedFor.add(runId);
     if (kind === "rollback") this.jobs?.exempt(head.current);
     this.#lastHead = head;
     this.attemptedAfter = undefined;
+  }
+
+  #notePosition(head: Head): void {
+    const parent = this.#lastHead && positionOf(this.#lastHead);
+    this.#heads.set(positionOf(head), { parent, atMs: this.#world.nowMs });
   }
 
   #noteTrial(version: Version | undefined): void {

@@ -52,6 +52,15 @@ export const COMMAND_MUTATIONS: readonly Mutation[] = [
   },
   {
     ...OF_COMMANDS,
+    name: "killed-recreate-goes-back",
+    bug: "`recreate` starts the old version on migrated data when its command dies",
+    file: `${DEPLOY}/rollout/writes.ts`,
+    find: ", put(keys.halt, halt)",
+    replace: "",
+    detectedBy: ["failures-go-back-or-halt"],
+  },
+  {
+    ...OF_COMMANDS,
     name: "halted-version-spreads",
     bug: "all instances switch to a version that has halted",
     file: `${DEPLOY}/records/version.ts`,

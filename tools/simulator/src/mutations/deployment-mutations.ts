@@ -276,7 +276,7 @@ const BUGS: readonly PlantedBug[] = [
     bug: "a machine follows the version of a backup",
     rule: "kept-versions",
     file: "deploy/src/instance/local-state.ts",
-    find: 'if (isRestored) return isSameVersion ? "follow" : "drift";',
+    find: 'if (isRestored) return runsTheSame(head, own) || runsTheSame(head, halt) ? "follow" : "drift";',
     replace: 'if (isRestored) return "follow";',
   },
   {

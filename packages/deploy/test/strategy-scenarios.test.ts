@@ -90,7 +90,7 @@ describe("a rollout with recreate that does not finish", () => {
   async function cutOff(site: Site, links: readonly { isCut: boolean }[], meanwhile = () => {}): Promise<void> {
     for (const link of links) link.isCut = true;
     meanwhile();
-    await site.pass(40);
+    await site.pass(90);
     for (const link of links) link.isCut = false;
   }
 
@@ -127,6 +127,50 @@ describe("a rollout with recreate that does not finish", () => {
     await site.pass(5);
     expect([site.runs, seen.has("v1"), await site.problems()]).toEqual([runs, runs === "v1 | v1", []]);
     expect((await site.history()).slice(-2)).toEqual([`v2 #2 deploy ${status}`, "v1 #1 deploy replaced"]);
+  });
+
+  test("halts again if the same deploy is repeated and aborted", async () => {
+    const { site, caller, result } = await switched();
+    caller.abort();
+    await result();
+    await site.deployUntil("switch", { release: "v2" });
+    await site.until(() => site.runs === "v2 | v2");
+    await abortRollout(site.client, "shop", site.parts);
+    await site.pass(20);
+    expect(site.runs).toBe("v2 | v2");
+  });
+
+  test("goes back only where the version fails its check", async () => {
+    const { site, seen, result } = await switched();
+    site.machines[1]!.launcher.scripts["v2"] = { behavior: "fails" };
+    await result();
+    await site.pass(20);
+    expect([site.runs, seen.has("v1")]).toEqual(["v2 | v1", false]);
+  });
+
+  test("does not go back because a further machine cannot fetch the release", async () => {
+    const { site, seen, result } = await switched();
+    site.add({ id: "vm3" }).launcher.scripts["v2"] = { fetchMs: 100, fetchFails: true };
+    expect((await result()).rollout?.isHalted).toBe(true);
+    await site.pass(20);
+    expect(seen.has("v1")).toBe(false);
+  });
+
+  test("keeps the release that has proved to work while its machine was cut off", async () => {
+    const { site, link, first } = await switched();
+    await cutOff(site, [link, first.link], () => first.reboot());
+    await site.pass(40);
+    expect(first.held.kept).toBe("v2");
+  });
+
+  test("does not spread a first version", async () => {
+    const site = new Site();
+    for (const id of ["vm1", "vm2"]) site.add({ id, overrides: { command: ["server"] } });
+    await site.pass(5);
+    await site.deployUntil("switch", { release: "v1", settings: RECREATE });
+    await abortRollout(site.client, "shop", site.parts);
+    await site.pass(20);
+    expect(site.machines.map(({ runs }) => runs === "v1")).toEqual([true, false]);
   });
 
   test("goes back if a rollback aborts it", async () => {

@@ -148,7 +148,7 @@ export function outcomeText(
 
 function haltedLines(service: string, rollout: Rollout): string[] {
   return [
-    `${versionText(rollout)} was not rolled back, because it may have migrated its data. Instances that had not switched keep the version before.`,
+    `${versionText(rollout)} was not rolled back, because it may have migrated its data. "${commandLine("ps", service)}" shows where it runs.`,
     `To roll back, run: ${commandLine("rollback", service)}`,
     `To keep it, and switch all instances, run: ${commandLine("rollout accept", service)}`,
     'To let dister roll back by itself, write "auto-rollback: true" into dister.yaml.',

@@ -304,6 +304,7 @@ function withRollout(planned: Planned, options: DeployOptions): Planned {
     ...pickSettings(ROLLOUT_SETTINGS, options),
     hasVerification: options.verify !== undefined,
     hasJob: job.runs,
+    isHalted: stored.head?.haltedAt !== undefined,
   };
   const { previous } = headWith(stored, version, version.runId);
   const rules = rulesFor({ version, before, previous }, given, instances);

@@ -36,10 +36,11 @@ const POLL_MS = 100;
  */
 export function planLocalRollback(
   service: string,
-  { head, worked, attempt }: LocalState,
+  { head: accepted, halt, worked, attempt }: LocalState,
   destination: Destination,
   { id, ...stamp }: Pick<Version, "author" | "at" | "message"> & { readonly id: string },
 ): { plan: RollbackPlan; order: Order } {
+  const head = halt ?? accepted;
   if (head === undefined) throw refused(`this machine has saved no version of ${service}`);
   const saved = [...worked.map(({ version }) => version), ...(head.previous ? [head.previous] : []), head.current];
   const versions = saved.filter((version) => version.number > NO_VERSION.number).sort((a, b) => a.number - b.number);

@@ -13,7 +13,14 @@ import type { Trial } from "../records/rollout.ts";
 import { isSameSource, NO_VERSION, scaledCount, type Version, versionFor, versionText } from "../records/version.ts";
 import { isOutage } from "../rollout/operation.ts";
 import { bakeJudging, haltedJudging, trialJudging } from "./judging.ts";
-import { afterFollowing, afterOrder, afterWorking, type LocalState, relationTo } from "./local-state.ts";
+import {
+  afterFollowing,
+  afterOrder,
+  afterWorking,
+  type LocalState,
+  relationTo,
+  type WorkedVersion,
+} from "./local-state.ts";
 import { type Protocol, protocolOf, type Role, specOf } from "./process-spec.ts";
 import { DONE, type StateKeeper } from "./state-keeper.ts";
 
@@ -61,6 +68,8 @@ export class Reconciler {
   /** The `runId` of the version that did not work when `dister run` last ended. */
   readonly #failedBefore: string | undefined;
   #now: DeployState | undefined;
+  /** A version that has proved to work while its rollout was undecided. It is saved if it becomes current. */
+  #provenEarly: WorkedVersion | undefined;
   /** False until the first order has been looked for, and the cluster has answered or has had its time. */
   #hasStarted = false;
   #isFresh: boolean;
@@ -213,11 +222,13 @@ export class Reconciler {
     this.#options.onChange();
   }
 
-  /** Saves a version that has proved to work, unless its rollout is undecided. */
+  /** Saves a version that has proved to work. */
   noteProven({ id, program, directory }: ProcessSpec): void {
     const version = this.current.runId === id ? this.current : this.#specs.get(id)?.version;
-    if (version !== undefined && id !== this.#keeper.localState.halt?.current.runId)
-      this.#remember(afterWorking(this.#keeper.localState, { version, cwd: program.cwd, directory }));
+    if (version === undefined) return;
+    const proven = { version, cwd: program.cwd, directory };
+    if (id === this.#keeper.localState.halt?.current.runId) this.#provenEarly = proven;
+    else this.#remember(afterWorking(this.#keeper.localState, proven));
   }
 
   /** Forgets the specs that are no longer in use, with their variables. */
@@ -301,7 +312,16 @@ export class Reconciler {
     // A version that is held is not saved, so that it cannot start without the cluster either.
     if (!this.#isFresh && relationTo(localState, now) === "follow")
       this.#remember(afterFollowing(localState, now.isHeld ? { ...now, head: localState.head } : now));
+    this.#saveProvenEarly();
     this.#options.onChange();
+  }
+
+  #saveProvenEarly(): void {
+    const { localState } = this.#keeper;
+    const proven = this.#provenEarly;
+    if (proven === undefined || localState.halt !== undefined) return;
+    this.#provenEarly = undefined;
+    if (proven.version.runId === this.current.runId) this.#remember(afterWorking(localState, proven));
   }
 
   #restartBakeTimer({ bake }: DeployState): void {

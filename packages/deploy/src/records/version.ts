@@ -171,7 +171,7 @@ export const parseCounts = (json: unknown): Counts | undefined => parse(COUNTS, 
 
 /** Returns the version that the instance with this name is to run. */
 export function versionFor({ current, previous, haltedAt }: Head, name: string): Version {
-  return haltedAt === undefined || haltedAt.includes(name) ? current : (previous ?? current);
+  return haltedAt === undefined || haltedAt.includes(name) ? current : (previous ?? NO_VERSION);
 }
 
 /** Returns the count that `scale` has set for a process type, if any. */

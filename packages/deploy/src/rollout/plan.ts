@@ -74,7 +74,11 @@ export function timeLimitsOf(settings: Settings, given: RolloutSettings): TimeLi
  */
 export function rulesFor(
   change: { readonly version: Version; readonly before?: Version | undefined; readonly previous?: Version | undefined },
-  given: RolloutSettings & { readonly hasVerification: boolean; readonly hasJob?: boolean },
+  given: RolloutSettings & {
+    readonly hasVerification: boolean;
+    readonly hasJob?: boolean;
+    readonly isHalted?: boolean;
+  },
   instances: readonly RunningInstance[],
 ): RolloutRules {
   const { version, before = NO_VERSION } = change;
@@ -98,7 +102,8 @@ export function rulesFor(
   const soaking = previewStages({ ...choice, stages }, instances).filter(
     ({ step, instances: added }) => step === "switch" && added!.length > 0,
   );
-  const canHalt = !settings.autoRollback && !isSameContent(before, version);
+  // During a halt, even the current content is new for some instances.
+  const canHalt = !settings.autoRollback && (given.isHalted || !isSameContent(before, version));
   return {
     ...timeLimitsOf(version.settings, given),
     ...choice,

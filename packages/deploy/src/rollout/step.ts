@@ -134,7 +134,7 @@ export function step(before: RolloutState, { instances, job, verified }: Observa
       verificationFailure(state, verified));
   const failure = breakdown ?? stallFailure(state, waiting, instances);
   if (harm !== undefined) failWhileServing(state, harm);
-  else if (failure !== undefined) state.outcome = { status: "failed", failure };
+  else if (failure !== undefined) failAtInstance(state, failure);
   else if (waiting.length === 0) advance(state, instances);
   return state;
 }
@@ -142,6 +142,21 @@ export function step(before: RolloutState, { instances, job, verified }: Observa
 /** Ends a rollout whose processes are not known to fail. It halts where it is, if a program may have migrated its data. */
 function failWhileServing(state: RolloutState, failure: RolloutFailure): void {
   state.outcome = { status: "failed", failure, haltedAt: haltingNames(state) };
+}
+
+/** Ends a rollout whose version does not run at one instance. That instance goes back, and so do all others if it runs nowhere. */
+function failAtInstance(state: RolloutState, failure: RolloutFailure): void {
+  // Silence does not show that the version has failed there.
+  const others = state.chosen.filter(
+    ({ name, heardMs }) => name !== failure.instance || state.timeMs - heardMs > SILENT_MS,
+  );
+  const chosen = others.filter(({ report }) => report?.refusal === undefined);
+  const runsSomewhere = chosen.some(({ report }) => report?.step === "switch");
+  state.outcome = {
+    status: "failed",
+    failure,
+    haltedAt: runsSomewhere ? haltingNames({ ...state, chosen }) : undefined,
+  };
 }
 
 /** Returns the names of the instances that keep the version if the rollout halts now, or undefined if all can return. */

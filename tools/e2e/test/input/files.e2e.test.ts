@@ -31,7 +31,7 @@ const CONSUL_MISTAKES = [
   ['{"service":{"name":"a","port":1,\n"Port":2}}', /"service.Port" is set twice, in lines 1 and 2/],
 ] as const;
 
-const WEB = "processes:\n  web: { command: node server.js }\nstrategy: canary\n";
+const WEB = "strategy: canary\nprocesses:\n  web: { command: node server.js }\n";
 
 /** For each command that reads the file `f`: wrong contents, and what the error says. */
 const FORMATS: Readonly<Record<string, readonly (readonly [content: string, error: RegExp])[]>> = {
@@ -59,11 +59,11 @@ const FORMATS: Readonly<Record<string, readonly (readonly [content: string, erro
     ['\n{"key":"a","value":"1"}{"key":"b","value":"1"}', /line 2, column 24/],
   ],
   "dister deploy shop v1 --file f": [
-    [`service: shop\n${WEB}${WEB}`, /f:4: .*unique/],
-    [`service: shop\n${WEB}  web: { command: node other.js }\n`, /f:4: .*unique/],
+    [`service: shop\n${WEB}${WEB}`, /f:5: .*unique/],
+    [`service: shop\n${WEB}  web: { command: node other.js }\n`, /f:5: .*unique/],
     [`service: shop\nsaok: 1s\n${WEB}`, /f:2: there is no setting "saok"/],
-    [`service: shop\n${WEB}soak: 30\n`, /f:4: soak must be a duration with a unit/],
-    [`service: shop\n${WEB}check: /up\n`, /f:4: check belongs to a process type/],
+    [`service: shop\n${WEB}soak: 30\n`, /f:5: soak must be a duration with a unit/],
+    [`service: shop\n${WEB}check: /up\n`, /f:5: check belongs to a process type/],
     [`service: shop\n${WEB}---\nservice: shop\n`, /f:5: .*documents/],
     [`service: cart\n${WEB}`, /f is for the service cart/],
   ],

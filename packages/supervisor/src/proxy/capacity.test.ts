@@ -56,6 +56,17 @@ test.for(ORDER.slice(0, -1))("a flood in the phase %s displaces only itself, and
   expect(logged).toEqual([expect.stringMatching(/closed 64 of the .* limit of 256 connections/)]);
 });
 
+test("a burst of new connections gets a second for its requests, and up to a quarter of the limit", () => {
+  const { open, evicted, clock } = setUp(100);
+  for (let count = 0; count < 100; count++) open("trickling", "request");
+  const connect = () => open("new", "idle", { hasTimeLimit: true });
+  for (let count = 0; count < 26; count++) connect();
+  expect(evicted.splice(0)).toEqual([...Array(25).fill("trickling"), "new"]);
+  clock.advance(1_000);
+  for (let count = 0; count < 10; count++) open("trickling", "request");
+  expect(evicted).toEqual(Array(10).fill("new"));
+});
+
 test("a body that trickles in does not become younger", () => {
   const { open, evicted, capacity, update } = setUp(2);
   const trickling = open("trickling", "request");

@@ -61,6 +61,11 @@ const LASTING_SHARE = 7 / 8;
 const RESERVED_FILES = { share: 0.5, countMax: 2_048 };
 /** A phase that uses less than this share of a limit is skipped. Otherwise a proxy full of replies would close each new request. */
 const SPARED_SHARE = 1 / 32;
+/**
+ * A caller sends its request a moment after it has connected. So idle connections are spared up to a larger share while all of them
+ * are this new. Otherwise a burst of connections would displace callers before their first byte.
+ */
+const NEW_IDLE = { ageMs: 1_000, sparedShare: 1 / 4 };
 /** The share of the bytes from which the buffers count as tight. */
 const TIGHT_SHARE = 1 / 8;
 /** This many blocked connections stay even if the system is full, because another program may have filled it. */
@@ -208,11 +213,18 @@ export class Capacity {
     record.evict("timeout");
   }
 
-  #evict({ nextToClose }: Usage, reason: string): void {
+  #evict(usage: Usage, reason: string): void {
+    const nextToClose = usage.nextToClose(this.#clock.nowMs());
     this.logClosing(nextToClose.phase, reason);
     this.release(nextToClose);
     nextToClose.evict("crowded");
   }
+}
+
+/** Returns the share of a limit below which a phase is skipped, given its oldest connection. */
+function sparedShare({ phase, waitingSinceMs }: ConnectionRecord, nowMs: number): number {
+  const isNew = phase === "idle" && waitingSinceMs !== undefined && nowMs - waitingSinceMs < NEW_IDLE.ageMs;
+  return isNew ? NEW_IDLE.sparedShare : SPARED_SHARE;
 }
 
 /** How much each connection uses of one limited resource. Each phase lists its connections from the oldest use to the newest. */
@@ -223,9 +235,12 @@ class Usage {
   );
 
   /** The oldest connection of the first phase that is not spared. The total must be above zero. */
-  get nextToClose(): ConnectionRecord {
-    const { amounts } = [...this.phases.values()].find(({ total }) => total >= this.total * SPARED_SHARE)!;
-    return amounts.keys().next().value!;
+  nextToClose(nowMs: number): ConnectionRecord {
+    const groups = Array.from(this.phases.values(), ({ total, amounts }) => ({
+      total,
+      oldest: amounts.keys().next().value,
+    }));
+    return groups.find(({ total, oldest }) => oldest && total >= this.total * sparedShare(oldest, nowMs))!.oldest!;
   }
 
   has(record: ConnectionRecord): boolean {

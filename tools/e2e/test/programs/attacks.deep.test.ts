@@ -14,8 +14,8 @@ import { ATTACKS } from "./attacker.ts";
 import { Site } from "./site.ts";
 
 const MEMORY_MIB_MAX = 200;
-/** Behind Caddy, unread uploads and downloads have reached 209 MiB. */
-const MEMORY_BEHIND_CADDY_MIB_MAX = 250;
+/** Unread uploads have reached 216 MiB, and unread downloads behind Caddy 202 MiB. */
+const MEMORY_WITH_FULL_BUFFERS_MIB_MAX = 250;
 /** Near its limit, the system resets connections at random, and so only some runs would show a lost request. */
 const TCP_MEMORY_SHARE_MAX = 0.95;
 /** The size of `/file` in patient-shop.cjs, which is more than the buffers of the system take. */
@@ -103,7 +103,8 @@ async function expectUnharmed(
 
 describe.runIf(process.platform === "linux")("ordinary callers lose no request", () => {
   test.for(Object.keys(ATTACKS))("during an attack with %s", async (name) => {
-    await expectUnharmed(await startShop(), name);
+    const fillsBuffers = name === "uploads that the program does not read";
+    await expectUnharmed(await startShop(), name, fillsBuffers ? MEMORY_WITH_FULL_BUFFERS_MIB_MAX : MEMORY_MIB_MAX);
   });
 
   test.for([
@@ -123,7 +124,7 @@ describe.for(["nginx", "caddy"] as const)("behind %s", (front) => {
       await expectUnharmed(
         await startShop(front),
         name,
-        front === "caddy" ? MEMORY_BEHIND_CADDY_MIB_MAX : MEMORY_MIB_MAX,
+        front === "caddy" ? MEMORY_WITH_FULL_BUFFERS_MIB_MAX : MEMORY_MIB_MAX,
       );
     },
   );

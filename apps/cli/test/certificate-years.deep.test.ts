@@ -67,7 +67,7 @@ test.skipIf(LIBRARY === undefined)(
     expect(await site.admin(one, "node", "rm", "three", "agent")).toMatchObject({ code: 0 });
     await live([792, 853], one, two);
     for (const removed of [three, agent]) {
-      expect((await removed.start()).err).toContain("its process ended with 78");
+      expect((await removed.start()).err).toMatch(/the node has not started: .* the cluster did not renew it/);
       expect(removed.read("disterd.log")).toContain("the cluster did not renew it");
     }
   },

@@ -194,7 +194,7 @@ function startAndDie(spec: ProcessSpec, changeCount: number) {
   });
 }
 
-test.for(["COMMIT", "RELEASE"])(
+test.runIf(hasProc()).for(["COMMIT", "RELEASE"])(
   "a removed release of a branch that has moved never gets the newer code, by %s",
   async (variable) => {
     const remote = temporaryDirectory()("remote");

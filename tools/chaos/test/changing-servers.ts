@@ -111,6 +111,9 @@ export async function leftoverServer(machines: Machines): Promise<void> {
   await machines.run(CLIENT_NODE, "kv set color blue");
   await machines.run(2, "kv get color");
   for (const at of [1, 2]) await machines.stop(at);
+  // The last server may lead for another election timeout, and a recovered node refuses to serve beside a leader.
+  const health = async () => (await fetch(`${urlOf(machines.address(0))}/health/ready`)).text();
+  assert.ok(await waitFor(async () => (await health()).includes("no leader"), 60_000));
   await machines.run(2, "recover --yes --cfg n2.json");
   machines.start(2, config);
   await untilReady(machines, 2);

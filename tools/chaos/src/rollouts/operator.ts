@@ -188,7 +188,7 @@ export class Operator {
       ...this.#commandFor(setting),
       ...(isRequestHarm(harm) ? [`--min-requests=${MIN_REQUESTS}`] : []),
       ...[`--soak=${harm ? HARMFUL_SOAK_MS : SOAK_MS}ms`, "--stage-timeout=30s", `--message=${name}`],
-      ...(service === "fixed" ? [`--stages=${FIXED_STAGES}`] : []),
+      ...(service === "fixed" ? [`--stages=${FIXED_STAGES}`, "--auto-rollback"] : []),
     ]);
     void child.ended.then((code) =>
       this.finished.push({ service, name: setting?.NAME, harm, code, endMs: Date.now() }),

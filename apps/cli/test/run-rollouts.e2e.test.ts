@@ -116,23 +116,29 @@ describe.concurrent("an exclusive program", () => {
     expect(lines()).toEqual(["start a", "SIGTERM a", "start b", "start a"]);
   });
 
-  test("never has all its instances out of use, not even when a trial is aborted", async ({ expect }) => {
-    await store("staged", "NAME=a");
-    for (const name of ["one", "two"])
-      startRun("staged", ["--name", name, "--strategy", "recreate", "--min-wait", "3s"]);
-    await settled("staged", 2, "#1");
-    const io = rollOut("staged", "NAME=b", "--stages", "1");
-    await io.seen(/switch \(100%\): changing/);
-    await until(async () => (await instancesOf("staged")).some(({ state }) => state === "draining"));
-    await dister(["rollout", "abort", "staged"]).ended;
-    let servingCountMin = 2;
-    await until(async () => {
-      const serving = (await instancesOf("staged")).filter(({ state }) => state === "passing");
-      servingCountMin = Math.min(servingCountMin, serving.length);
-      return serving.filter(({ report }) => report?.processes.every(({ version }) => version === "#1")).length === 2;
-    });
-    expect([await io.ended, servingCountMin]).toEqual([11, 1]);
-  });
+  test.for([
+    { service: "halted", flags: [], kept: "#2" },
+    { service: "returned", flags: ["--auto-rollback"], kept: "#1" },
+  ])(
+    "never has all its instances out of use, not even when an abort leaves it at $kept",
+    async ({ service, flags, kept }, { expect }) => {
+      await store(service, "NAME=a");
+      for (const name of ["one", "two"])
+        startRun(service, ["--name", name, "--strategy", "recreate", "--min-wait", "3s"]);
+      await settled(service, 2, "#1");
+      const io = rollOut(service, "NAME=b", "--stages", "1", ...flags);
+      await io.seen(/switch \(100%\): changing/);
+      await until(async () => (await instancesOf(service)).some(({ state }) => state === "draining"));
+      await dister(["rollout", "abort", service]).ended;
+      let servingCountMin = 2;
+      await until(async () => {
+        const serving = (await instancesOf(service)).filter(({ state }) => state === "passing");
+        servingCountMin = Math.min(servingCountMin, serving.length);
+        return serving.filter(({ report }) => report?.processes.every(({ version }) => version === kept)).length === 2;
+      });
+      expect([await io.ended, servingCountMin]).toEqual([11, 1]);
+    },
+  );
 
   test.for(["maintenance", "draining"] as const)(
     "keeps the mode %s that an operator has set",

@@ -27,7 +27,7 @@ type Subject = "keys" | "services";
  *
  * A watch answers a read only if its copy includes everything that this node has already returned or written. Readers therefore
  * never go back in time, and they see their own writes. Without a server, that holds for each key and each service by itself
- * (see {@link AnswerHistory}): two stale answers about different records can show different moments.
+ * (see {@link AnswerHistory}): two stale answers about different records can show different moments. Load balancing then uses any copy.
  */
 export class ClientReads implements ServiceReads {
   history = new AnswerHistory();
@@ -105,10 +105,15 @@ export class ClientReads implements ServiceReads {
     _consistency: Consistency,
     { auth }: AuthenticatedCall,
   ): Promise<Answer<Service | undefined>> {
-    // The name `*` cannot be cached, because a watch takes it to mean all services.
-    const watch = name === "*" ? undefined : this.#cache.services(auth.caller.secret, name);
-    const answer = await this.#readServices(watch, (copy) => copy.service(name));
+    const answer = await this.#readService(name, auth.caller.secret);
     if (!this.history.acceptService(name, answer.value, answer.logId)) throw NOT_CACHED;
+    return answer;
+  }
+
+  async serviceToBalance(name: string, { auth }: AuthenticatedCall): Promise<Answer<Service | undefined>> {
+    const answer = await this.#readService(name, auth.caller.secret);
+    const isSuperseded = !this.history.acceptService(name, answer.value, answer.logId);
+    if (isSuperseded && !answer.metadata?.stale) throw NOT_CACHED;
     return answer;
   }
 
@@ -119,6 +124,12 @@ export class ClientReads implements ServiceReads {
 
   onServiceChanged(listener: ServiceListener): void {
     this.#cache.onServiceChanged(listener);
+  }
+
+  #readService(name: string, secret: string | undefined): Promise<Answer<Service | undefined>> {
+    // The name `*` cannot be cached, because a watch takes it to mean all services.
+    const watch = name === "*" ? undefined : this.#cache.services(secret, name);
+    return this.#readServices(watch, (copy) => copy.service(name));
   }
 
   /** A stale answer comes from the copy of DNS if that is newer. The caller's own watch has proved its right to the data. */

@@ -388,6 +388,20 @@ describe("a client node whose server was lost after it delivered a change to onl
     },
   );
 
+  it("balances over the older copy, but only while no server is reachable", async () => {
+    const bench = await Bench.start();
+    const balance = () => bench.reads.serviceToBalance("a", callOf("one"));
+    bench.register("a", "active");
+    await balance();
+    bench.register("a", "draining");
+    const watches = new ForwardedWatches(bench).of({ secret: "two", signal: new AbortController().signal });
+    await watches.changes({ target: serviceTarget("a"), previous: false }, 2, 0);
+    await expect(balance()).rejects.toBe(NOT_CACHED);
+    await bench.cutOff();
+    expect(await balance()).toMatchObject({ value: { name: "a" }, logId: 2, metadata: { stale: true } });
+    await expect(bench.service("a")).rejects.toBe(NOT_CACHED);
+  });
+
   it.each(PAIRS)("serves the newer %s, and from then on refuses the older %s", async (newer, older) => {
     const bench = await Bench.start();
     await READS[newer](bench, "one");

@@ -18,7 +18,8 @@ class Bench {
   constructor() {
     const reads: ServiceReads = {
       services: () => expect.fail("unexpected read"),
-      service: async () => ({ value: this.service, logId: 1 }),
+      service: () => expect.fail("unexpected read"),
+      serviceToBalance: async () => ({ value: this.service, logId: 1 }),
       onServiceChanged: () => undefined,
     };
     const parts = { reads, network: { interfaces: () => [] }, rng: new SeededRng(1), clock: new ManualClock() };

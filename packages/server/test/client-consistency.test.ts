@@ -130,7 +130,7 @@ describe("local reads through a client node during writes", () => {
   });
 });
 
-it("a stale service is refused if it differs from a server's reply that the client node has passed on", {
+it("a stale service that differs from a forwarded reply is refused, but still balanced", {
   tags: "slow",
 }, async () => {
   const [server] = await cluster.bootstrap(1);
@@ -165,6 +165,7 @@ it("a stale service is refused if it differs from a server's reply that the clie
   await server!.stop();
   await until(() => client.node.notReady !== undefined);
   expect(await statuses()).toEqual([503, 200]);
+  expect((await request(client, "GET", "/balance?name=changed")).body).toMatchObject({ result: 1, stale: true });
 });
 
 /** Injects a bug: the servers omit the changes of one key. */

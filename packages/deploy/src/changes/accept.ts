@@ -43,7 +43,7 @@ export async function accept(
     }
     if (options.runId !== undefined && options.runId !== head?.current.runId)
       throw new DisterError("DISTER_ERR_CONFLICT", { reason: `${service} has got another version in the meantime` });
-    const hasProblem = bakeProblems(stored).length > 0 || head?.haltedAt !== undefined;
+    const hasProblem = bakeProblems(stored).length > 0;
     if (head === undefined || (bake === undefined && !hasProblem))
       throw new DisterError("DISTER_ERR_CONFLICT", { reason: `no version of ${service} is baking` });
     const result = { version: head.current, wasBaking: bake !== undefined };

@@ -74,6 +74,21 @@ test.for([
   expect(problems).toEqual(row.isProblem ? [problem] : []);
 });
 
+const HALT = "shop has halted at v2 (#2), whose rollout has not passed";
+
+test.for([
+  ["no alert", undefined, HALT],
+  ["its own alert", version(2), "shop still runs the failed v2 (#2): GET / fails"],
+  ["the alert of an earlier rollout", version(2, { runId: "earlier" }), HALT],
+  ["the alert of a repair", version(3), `${HALT}, and has rolled back v3 (#3): GET / fails`],
+] as const)("a halt with %s is one problem", ([, failed, title]) => {
+  const alert = failed && { ...failed, failure: { reason: "GET / fails" } };
+  const halted = application({ head: head(version(2), { haltedAt: ["vm4"] }), alert, instances: [CONTENT] });
+  expect(problemsOf(halted)).toEqual([
+    { type: "alert", service: "shop", title, advice: containing("dister rollout accept shop") },
+  ]);
+});
+
 test("an application without a version and instances has no problems", () => {
   expect(problemsOf(application({ head: undefined }))).toEqual([]);
 });

@@ -5,7 +5,8 @@ import { DisterError } from "@dister/types/internal";
 import type { Application, DeployState, RunningInstance } from "./application.ts";
 import { awaitsJob, releaseJobOf } from "./application.ts";
 import { jobText } from "./release-job.ts";
-import { scaledCount, versionText } from "./version.ts";
+import type { RolloutAlert } from "./rollout-alert.ts";
+import { scaledCount, type Version, versionText } from "./version.ts";
 
 /** Something that an operator must act on. Its texts contain what machines have reported, so escape them for output. */
 export interface Problem {
@@ -109,14 +110,7 @@ export function bakeProblems({
   verdict,
   alert,
 }: Pick<DeployState, "head" | "bake" | "verdict" | "alert">): { type: "rolledBack" | "alert"; text: string }[] {
-  if (head?.haltedAt !== undefined) {
-    const name = versionText(head.current);
-    const text =
-      alert?.runId === head.current.runId
-        ? `still runs the failed ${name}: ${alert.failure.reason}`
-        : `has halted at ${name}, whose rollout has not passed`;
-    return [{ type: "alert", text }];
-  }
+  if (head?.haltedAt !== undefined) return [{ type: "alert", text: haltText(head.current, alert) }];
   if (alert !== undefined && verdict?.status !== "rejected") {
     const text = `has rolled back ${versionText(alert)}: ${alert.failure.reason}`;
     return [{ type: "rolledBack", text }, ...bakeProblems({ head, bake, verdict })];
@@ -130,6 +124,16 @@ export function bakeProblems({
     type: "alert",
     text: `may be broken in ${versionText(head!.current)}: ${reason}`,
   }));
+}
+
+/** A repair that was rolled back is part of this text, because it cannot be dismissed during the halt. */
+function haltText(halted: Version, alert: RolloutAlert | undefined): string {
+  const name = versionText(halted);
+  if (alert?.runId === halted.runId) return `still runs the failed ${name}: ${alert.failure.reason}`;
+  const text = `has halted at ${name}, whose rollout has not passed`;
+  // The alert of an earlier rollout remains until the halt is stored.
+  if (alert === undefined || alert.number <= halted.number) return text;
+  return `${text}, and has rolled back ${versionText(alert)}: ${alert.failure.reason}`;
 }
 
 /** Lists the names of the first few instances. */

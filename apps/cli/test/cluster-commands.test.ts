@@ -143,7 +143,7 @@ describe("status", () => {
     expect(io.out).toContain("warning: two servers are less available than one");
   });
 
-  test("shows the last comparison round", async () => {
+  test("shows the last poll of the voters", async () => {
     const peers = [
       { id: B, responseUs: 850, last: { index: 20, term: 7 }, scoreCount: 2, score: 1_900 },
       { id: C, responseUs: null, last: null, scoreCount: null, score: null },
@@ -152,10 +152,10 @@ describe("status", () => {
     api.on("GET /cluster/status", { ...STATUS, raft: { ...STATUS.raft, comparison } });
     expect(await dister("status")).toBe(0);
     expect(io.out.split("\n").slice(-5)).toEqual([
-      "last comparison round: 4 s ago (measurement); this node reached 2 peers in 1.50 ms",
-      "Peer   Response  Peers    Total  Index  Term",
-      "beta    0.85 ms      2  1.90 ms     20     7",
-      "gamma         -      -        -      -     -",
+      "last poll of the voters: 4 s ago (routine); this node reached 2 peers in 1.50 ms",
+      "Voter  Round trip  Its peers  Their round trips  Log index  Term",
+      "beta      0.85 ms          2            1.90 ms         20     7",
+      "gamma           -          -                  -          -     -",
       "",
     ]);
   });

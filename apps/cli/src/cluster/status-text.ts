@@ -140,11 +140,11 @@ function diskText(disk: NonNullable<MemberStatus["disk"]>): string {
 }
 
 const SCORE_COLUMNS: readonly Column[] = [
-  { title: "Peer" },
-  { title: "Response", align: "right" },
-  { title: "Peers", align: "right" },
-  { title: "Total", align: "right" },
-  { title: "Index", align: "right" },
+  { title: "Voter" },
+  { title: "Round trip", align: "right" },
+  { title: "Its peers", align: "right" },
+  { title: "Their round trips", align: "right" },
+  { title: "Log index", align: "right" },
   { title: "Term", align: "right" },
 ];
 
@@ -157,7 +157,7 @@ function scoresText({ raft, members }: MemberStatus): string | undefined {
     const log = last === null ? ["-", "-"] : [String(last.index), String(last.term)];
     return [nameOf(id), ms(responseUs), scoreCount === null ? "-" : String(scoreCount), ms(score), ...log];
   });
-  const cause = decides ? "suspected leader" : "measurement";
+  const cause = decides ? "the leader seemed lost" : "routine";
   const own = `this node reached ${countText(raft.scoreCount, "peer")} in ${ms(raft.score)}`;
-  return `last comparison round: ${durationText(endedForMs)} ago (${cause}); ${own}\n${formatTable(SCORE_COLUMNS, rows)}`;
+  return `last poll of the voters: ${durationText(endedForMs)} ago (${cause}); ${own}\n${formatTable(SCORE_COLUMNS, rows)}`;
 }

@@ -1,13 +1,13 @@
 import { existsSync } from "node:fs";
 import { localNodeKeyPath } from "@dister/model";
 import { DEFAULT_PORTS } from "@dister/types/internal";
-import { fileName, readProject } from "./deploy/project.ts";
+import { fileName, readProject } from "./deploy/project/project.ts";
+import { unitsOf } from "./deploy/units/installed-units.ts";
 import { type ClusterChoice, type ClusterSources, chooseCluster } from "./session/cluster-choice.ts";
 import { apiUrls, type Connection, connect, type GlobalOptions, LOCAL_URL, ownToken } from "./session/connection.ts";
 import type { CallDefaults, Project } from "./session/session.ts";
 import type { Tunnel } from "./ssh/tunnel.ts";
 import type { Io } from "./terminal/io.ts";
-import { unitsOf } from "./units/installed-units.ts";
 
 /** How one command reaches its cluster: at the address of a node, or through SSH. */
 export class Reach {

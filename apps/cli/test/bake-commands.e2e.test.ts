@@ -4,8 +4,8 @@ import { startTestNode } from "@dister/daemon/testing";
 import { changesBetween, type RolloutFailure, readApplication } from "@dister/deploy/internal";
 import { deployKeys } from "@dister/model";
 import { afterAll, expect, test } from "vitest";
-import { repeatedCommand } from "../src/deploy/change.ts";
-import { retryLines } from "../src/deploy/failure-text.ts";
+import { repeatedCommand } from "../src/deploy/changes/change.ts";
+import { retryLines } from "../src/deploy/text/failure-text.ts";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
 

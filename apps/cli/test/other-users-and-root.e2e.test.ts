@@ -21,8 +21,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Child } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { chosenOwner, createUserDirectory, removeUserDirectory } from "../src/deploy/units/user-directories.ts";
 import { System } from "../src/machine/system.ts";
-import { chosenOwner, createUserDirectory, removeUserDirectory } from "../src/units/user-directories.ts";
 import { Site, type TestMachine } from "./machines.ts";
 import { asOtherUser, CAN_SWITCH_USER, OTHER_UID } from "./other-user.ts";
 

@@ -5,8 +5,8 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Child, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { activityReporter, waitForUnit } from "../src/units/install-wait.ts";
-import type { Installation } from "../src/units/run-unit.ts";
+import { activityReporter, waitForUnit } from "../src/deploy/units/install-wait.ts";
+import type { Installation } from "../src/deploy/units/run-unit.ts";
 import { ask, MAIN, supervisedServices } from "./supervised.ts";
 
 const { node, directory, program, store, startRun, startService, instancesOf, rollOut } = await supervisedServices();

@@ -1,8 +1,8 @@
 import { type Client, connect } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { chooseToken, type TokenSources } from "../src/deploy/units/run-token.ts";
 import { run } from "../src/index.ts";
-import { chooseToken, type TokenSources } from "../src/units/run-token.ts";
 import { Capture } from "./capture.ts";
 
 const node = await startTestNode();

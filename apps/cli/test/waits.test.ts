@@ -3,8 +3,8 @@
 import type { RolloutProgress } from "@dister/deploy/internal";
 import { type Application, activityOf, type RunningInstance } from "@dister/deploy/internal/browser";
 import { describe, expect, test } from "vitest";
-import { RolloutDisplay } from "../src/deploy/display.ts";
-import { activityReporter } from "../src/units/install-wait.ts";
+import { RolloutDisplay } from "../src/deploy/changes/display.ts";
+import { activityReporter } from "../src/deploy/units/install-wait.ts";
 import { Capture } from "./capture.ts";
 
 type Wait = (io: Capture) => (...instances: RunningInstance[]) => void;

@@ -8,8 +8,11 @@ import { ROOT } from "../src/staged.ts";
 
 /** For each file that reads such a text: the number of lines that do so, and why they must. */
 const EXCEPTIONS: Readonly<Record<string, readonly [lines: number, why: string]>> = {
-  "apps/cli/src/deploy/git-commit.ts": [5, "splits the output of Git into lines, and shortens its error for display"],
-  "apps/cli/src/deploy/deploy-file.ts": [1, "escapes each line of a message for display"],
+  "apps/cli/src/deploy/project/git-commit.ts": [
+    5,
+    "splits the output of Git into lines, and shortens its error for display",
+  ],
+  "apps/cli/src/deploy/project/deploy-file.ts": [1, "escapes each line of a message for display"],
   "apps/cli/src/run.ts": [3, "Commander has the words of the user, which must be hidden, only in its message"],
   "apps/cli/src/terminal/failure.ts": [2, "removes Commander's prefix; `reason` holds a code of Node.js"],
   "apps/cli/src/terminal/json-text.ts": [2, "JSON.parse has the position only in its message"],

@@ -3,7 +3,8 @@ import type { TokenView } from "@dister/types/internal";
 import { type Amounts, DisterError, isHexId, RESOURCE_NAMES, type Rule } from "@dister/types/internal";
 import { type Command, InvalidArgumentError } from "commander";
 import { DAEMON_FLAGS, forDaemon } from "../backup/commands.ts";
-import { keyLine } from "../secrets/key-line.ts";
+import { keyLine } from "../deploy/access/key-line.ts";
+import { deployRule, runRule } from "../deploy/access/run-rules.ts";
 import { accumulating, DAY_MS, durationOption, readList, readNonEmpty, repeatable } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
@@ -13,7 +14,6 @@ import { done, type Reply } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import { sinceText } from "../terminal/units.ts";
 import { listAudit } from "./audit.ts";
-import { deployRule, runRule } from "./run-rules.ts";
 import { ownersTable } from "./usage-table.ts";
 
 const RULES =

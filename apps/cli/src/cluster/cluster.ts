@@ -1,7 +1,7 @@
 import type { Client, WriteOptions } from "@dister/client";
 import { type Problem, problemsOf } from "@dister/deploy/internal/browser";
 import { DisterError, isHexId } from "@dister/types/internal";
-import { readAllLocally } from "../service/applications.ts";
+import { readAllLocally } from "../deploy/status/applications.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";

@@ -1,6 +1,6 @@
 import type { RunningInstance } from "@dister/deploy/internal/browser";
 import type { Command } from "commander";
-import { withArrivals } from "../service/arriving-requests.ts";
+import { withArrivals } from "../deploy/status/arriving-requests.ts";
 import { type WaitFlags, withWait } from "../service/commands.ts";
 import { propagatedReply } from "../service/instances.ts";
 import { examples } from "../session/help.ts";

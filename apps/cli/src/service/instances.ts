@@ -3,10 +3,10 @@ import type { RunningInstance } from "@dister/deploy/internal/browser";
 import { formatDuration, serviceOfProcess } from "@dister/model";
 import type { InstanceMode } from "@dister/types/internal";
 import { writtenAddress } from "@dister/types/internal";
+import { withArrivals } from "../deploy/status/arriving-requests.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { done, type Reply, removed } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
-import { withArrivals } from "./arriving-requests.ts";
 import { servicesIn } from "./services.ts";
 
 /** Registers the instances of a file; other instances of these services remain. */

@@ -5,13 +5,13 @@ import type { Client } from "@dister/client";
 import { isDisterError, nodeTokenName, REMOVED_REASON } from "@dister/types/internal";
 import { onDisk } from "@dister/types/internal/system";
 import { confirmDrain, type DrainRequest, drainMachine } from "../cluster/machines.ts";
+import { installedUnits } from "../deploy/units/installed-units.ts";
 import { exists, readText } from "../files/files.ts";
 import { asideSuffix, Machine, setupError } from "../machine/machine.ts";
 import { hasSystemd, System } from "../machine/system.ts";
 import { confirm } from "../terminal/confirm.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
-import { installedUnits } from "../units/installed-units.ts";
 import { Service } from "./service.ts";
 
 export interface LeaveOptions {

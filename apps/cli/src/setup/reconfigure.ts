@@ -1,6 +1,6 @@
+import { installedUnits } from "../deploy/units/installed-units.ts";
 import { configChanges, type ServerAddress } from "../machine/config-changes.ts";
 import { type Machine, setupError } from "../machine/machine.ts";
-import { installedUnits } from "../units/installed-units.ts";
 import type { Service } from "./service.ts";
 
 /**

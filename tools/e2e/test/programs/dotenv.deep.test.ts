@@ -9,7 +9,7 @@ import { promisify } from "node:util";
 import { disputedLines, parseEnvironment } from "@dister/model";
 import { SeededRng } from "@dister/testing";
 import { afterAll, describe, expect, test } from "vitest";
-import { LOADERS } from "../../../../apps/cli/src/deploy/dotenv-advice.ts";
+import { LOADERS } from "../../../../apps/cli/src/deploy/env/dotenv-advice.ts";
 import { ROOT } from "../programs.ts";
 
 const PHP_LOADER = "/usr/share/php/Dotenv/autoload.php";

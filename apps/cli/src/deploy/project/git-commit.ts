@@ -1,0 +1,155 @@
+// What the Git repository beside a dister.yaml knows about releases: their commits, and the commits between two of them.
+
+import { spawnSync } from "node:child_process";
+import { statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { type Code, hashOf } from "@dister/deploy/internal/browser";
+import { countText } from "@dister/model";
+import { withoutCredentials } from "../../terminal/credentials.ts";
+import { usageError } from "../../terminal/failure.ts";
+import type { Io } from "../../terminal/io.ts";
+import { warn } from "../../terminal/output.ts";
+import { printable } from "../../terminal/table.ts";
+import { rootProblem } from "./project.ts";
+
+type NamedCode = Omit<Code, "fetchId"> & { readonly release: string };
+
+/** Runs Git, and returns either its output or the first line of its error. */
+type Git = (...args: string[]) => { readonly output?: string; readonly problem?: string };
+
+interface Repository {
+  readonly git: Git;
+  /** False if the repository belongs to another user, as under sudo. */
+  readonly isOwn: boolean;
+}
+
+/** Git itself needs this many digits only for the largest repositories. */
+const DIGITS = 12;
+const TIMEOUT_MS = 30_000;
+const COMMITS_SHOWN = 10;
+/** A commit can contain a bare repository, whose configuration names commands. Git knows this setting since 2.38. */
+const NO_EMBEDDED_REPOSITORY = ["-c", "safe.bareRepository=explicit"];
+
+/**
+ * Returns the release of a deploy, with its commit if that is known. Only a fetch takes its code from a remote.
+ * @param file - the path of dister.yaml, and its setting `fetch`.
+ * @throws CommandError if there is neither a name nor a commit.
+ */
+export function codeToDeploy(
+  release: string | undefined,
+  file: { readonly path: string; readonly fetch: string | undefined },
+  io: Io,
+): NamedCode {
+  if (release === undefined) return presentCommit(file.path, io);
+  return file.fetch === undefined ? { release } : namedCommit(release, file.path, io);
+}
+
+/**
+ * Returns the commit that is checked out beside a file, as a release. Warns about work that the machines cannot fetch.
+ * @throws CommandError if there is none.
+ */
+function presentCommit(path: string, io: Io): NamedCode {
+  const { git } = repositoryBeside(path, io);
+  const { output: commit, problem } = git("rev-parse", "--verify", "HEAD");
+  if (commit === undefined)
+    throw usageError(
+      printable(`there is no Git commit to deploy (${problem}). Name a release: dister deploy SERVICE RELEASE`),
+    );
+  const release = commit.slice(0, DIGITS);
+  if (git("diff", "--name-only", "HEAD").output)
+    warn(io, `uncommitted changes to the code are not a part of ${release}`);
+  if (git("remote").output && git("branch", "--remotes", "--contains", commit).output === "")
+    warn(io, `${release} is on no remote branch. If its fetch fails, push it first`);
+  return { release, commit, commitSubject: subjectOf(git, commit) };
+}
+
+/**
+ * Returns a release with the commit that its name means at the remote: `origin`, or else the only one. A hash needs no remote. The
+ * commit is missing if Git cannot tell.
+ * @throws CommandError if the name has two meanings. Whoever may push a tag could otherwise replace a reviewed commit or branch.
+ */
+function namedCommit(release: string, path: string, io: Io): NamedCode {
+  const { git, isOwn } = repositoryBeside(path, io);
+  const local = hashOf({ release }) && git("rev-parse", "--verify", `${release}^{commit}`).output;
+  if (local?.startsWith(release)) return { release, commit: local, commitSubject: subjectOf(git, local) };
+
+  const remotes = git("remote").output?.split("\n") ?? [];
+  const remote = remotes.length === 1 ? remotes[0] : remotes.find((name) => name === "origin");
+  if (!remote) return { release };
+  // `^{}` is the commit of an annotated tag.
+  const refs = [`refs/tags/${release}^{}`, `refs/tags/${release}`, `refs/heads/${release}`];
+  const { output = "", problem } = git("ls-remote", "--", remote, ...refs);
+  if (problem !== undefined)
+    warn(
+      io,
+      printable(`cannot ask ${remote} for the commit of ${release} (${problem}), so each machine resolves that name`),
+    );
+  const rows = output.split("\n").map((line) => line.split("\t"));
+  const [peeled, tag, branch] = refs.map((ref) => rows.find(([, name]) => name === ref)?.[0]);
+  const commit = peeled ?? tag ?? branch;
+  if (commit === undefined) return { release };
+  if (branch !== undefined && branch !== commit)
+    throw ambiguous(release, `a tag for ${commit}, and a branch at ${branch}`);
+  if (isHash(release, git) && !commit.startsWith(release))
+    throw ambiguous(release, `a hash, and the name of a tag or a branch at ${commit}`);
+  // The plan and the history need the commits themselves. Fetching a hash changes no branch or tag.
+  if (isOwn && subjectOf(git, commit) === undefined)
+    git("fetch", "--quiet", "--no-tags", "--no-write-fetch-head", "--no-recurse-submodules", "--", remote, commit);
+  return { release, commit, commitSubject: subjectOf(git, commit) };
+}
+
+/** A name of digits alone, such as a date, is a hash only if the repository has such an object. */
+function isHash(release: string, git: Git): boolean {
+  if (hashOf({ release }) === undefined) return false;
+  return /[a-f]/.test(release) || Boolean(git("rev-parse", `--disambiguate=${release}`).output);
+}
+
+function ambiguous(release: string, meanings: string): Error {
+  const advice = "Remove the wrong name at the remote, or fetch the commit that you mean and deploy its full hash";
+  return usageError(printable(`nothing was deployed, because ${release} is both ${meanings}. ${advice}`));
+}
+
+/** Lists the commits that a change adds and removes. Returns no lines unless the repository beside the file has both commits. */
+export function commitLines(
+  { before, after }: Readonly<Record<"before" | "after", Code>>,
+  path: string,
+  io: Io,
+): string[] {
+  const [from, to] = [hashOf(before), hashOf(after)];
+  if (from === undefined || to === undefined || from === to) return [];
+  const { git } = repositoryBeside(path, io);
+  const linesOf = (verb: string, range: string): string[] => {
+    const count = Number(git("rev-list", "--count", range, "--").output ?? 0);
+    if (count === 0) return [];
+    const { output = "" } = git("log", "--no-show-signature", `-${COMMITS_SHOWN}`, "--format=%h %s", range, "--");
+    const more = count > COMMITS_SHOWN ? [`and ${count - COMMITS_SHOWN} more`] : [];
+    return [`${verb} ${countText(count, "commit")}:`, ...[...output.split("\n"), ...more].map((line) => `  ${line}`)];
+  };
+  return [...linesOf("adds", `${from}..${to}`), ...linesOf("removes", `${to}..${from}`)].map(printable);
+}
+
+function subjectOf(git: Git, commit: string): string | undefined {
+  return git("log", "--no-show-signature", "-1", "--format=%s", commit, "--").output || undefined;
+}
+
+/** Without a repository that can be trusted, each call of `git` returns the reason. */
+function repositoryBeside(path: string, io: Io): Repository {
+  const cwd = dirname(path);
+  const env = { ...withoutCredentials(io.env), GIT_TERMINAL_PROMPT: "0" };
+  const git: Git = (...args) => {
+    const { status, stdout, stderr, error } = spawnSync("git", [...NO_EMBEDDED_REPOSITORY, ...args], {
+      cwd,
+      env,
+      encoding: "utf8",
+      timeout: TIMEOUT_MS,
+    });
+    return status === 0 ? { output: stdout.trim() } : { problem: (error?.message ?? stderr).split("\n", 1)[0]! };
+  };
+  const found = git("rev-parse", "--git-dir", "--git-common-dir");
+  if (found.output === undefined) return { git: () => found, isOwn: false };
+  const [own = "", common = ""] = found.output.split("\n").map((directory) => resolve(cwd, directory));
+  // The configuration of a repository can name commands that Git runs, and each release may contain a repository.
+  const problem = [cwd, own, join(common, "config")].map((one) => rootProblem(one, io)).find(Boolean);
+  if (problem !== undefined) return { git: () => ({ problem }), isOwn: false };
+  return { git, isOwn: statSync(common).uid === (process.geteuid?.() ?? 0) };
+}

@@ -97,7 +97,7 @@ describe.concurrent("a change", () => {
       if (!isBack) await post(port, "/exit");
       return isBack;
     });
-    expect(JSON.parse(savedText("unproven")).memory.worked).toMatchObject([{ version: { number: 1 } }]);
+    expect(JSON.parse(savedText("unproven")).localState.worked).toMatchObject([{ version: { number: 1 } }]);
   });
 
   test("that deletes the records leaves the program its variables, also after a restart", async ({ expect }) => {

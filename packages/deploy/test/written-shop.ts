@@ -1,7 +1,8 @@
 // Records of the application `shop` that a test writes by hand, for states that real machines reach slowly or only briefly.
 
 import type { KvRecord, ReadOptions, Transaction } from "@dister/client";
-import { parseRecord, serviceOfProcess } from "@dister/model";
+import { serviceOfProcess } from "@dister/model";
+import { parse } from "@dister/model/shape";
 import { expect } from "vitest";
 import type { Application, RunningInstance } from "../src/records/application.ts";
 import { listKey } from "../src/records/history.ts";
@@ -145,7 +146,7 @@ export class WrittenShop extends Site {
   }
 
   get<Value>(name: string): Value | undefined {
-    return parseRecord((record) => record as Value, this.cluster.records.get(PREFIX + name)?.value);
+    return parse((record) => record as Value, this.cluster.records.get(PREFIX + name)?.value);
   }
 
   store(current: Version, fields: Partial<Head> = {}): void {

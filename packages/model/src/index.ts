@@ -50,7 +50,6 @@ export {
   sealedText,
   unsealedNames,
 } from "./keys/sealed-value.ts";
-export { nameInCode, parseRecord, recordText } from "./keys/stored-names.ts";
 export { type Backoff, backoffMs, retry, withJitter } from "./scheduling/retry.ts";
 export { TurnScheduler } from "./scheduling/turn-scheduler.ts";
 export {

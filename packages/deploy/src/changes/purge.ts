@@ -1,5 +1,5 @@
 import type { Operation } from "@dister/client";
-import { deployKeys, recordText } from "@dister/model";
+import { deployKeys } from "@dister/model";
 import { DisterError } from "@dister/types/internal";
 import type { DeployClient } from "../records/application.ts";
 import { listKey, readWithLists } from "../records/history.ts";
@@ -45,7 +45,7 @@ export async function purge(client: DeployClient, service: string, options: Purg
     if (options.dryRun) return lost;
     // A write without `autoPurge` erases the earlier values of a key that had it.
     const rewrites = lost.map((version): Operation => {
-      return { op: "put", key: listKey(deployKeys(service).versions, version.number), value: recordText(version) };
+      return { op: "put", key: listKey(deployKeys(service).versions, version.number), value: JSON.stringify(version) };
     });
     const next = {
       ...head,

@@ -1,7 +1,7 @@
 // The instance that holds a lock judges the version that is baking for all instances. See docs/internals/judging.md.
 
 import type { KvRecord, Operation } from "@dister/client";
-import { deployKeys, recordText, retry } from "@dister/model";
+import { deployKeys, retry } from "@dister/model";
 import { isDisterError, logIdIndex, sleep } from "@dister/types/internal";
 import type { TypedCounts } from "../judge/sums.ts";
 import type { DeployState } from "../records/application.ts";
@@ -208,7 +208,7 @@ export class BakeJudge {
   async #write(write: Write, modifyIndex: number): Promise<number | undefined> {
     const { bake, verdict } = write;
     const keys = deployKeys(this.#options.service);
-    const put = (key: string, value: object): Operation => ({ op: "put", key, value: recordText(value) });
+    const put = (key: string, value: object): Operation => ({ op: "put", key, value: JSON.stringify(value) });
     const then: Operation[] =
       verdict === undefined ? [put(keys.bake, bake)] : [{ op: "delete", key: keys.bake }, put(keys.verdict, verdict)];
     const hasNotices = noticesOf(write).length > 0;

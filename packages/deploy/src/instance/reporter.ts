@@ -1,6 +1,6 @@
 // Sends the report and the health of one `dister run` to the cluster, whenever they change.
 
-import { backoffMs, instanceReportKey, recordText, serviceOfProcess } from "@dister/model";
+import { backoffMs, instanceReportKey, serviceOfProcess } from "@dister/model";
 import { isDisterError, LIMITS, type LogId, sleep, type Timer } from "@dister/types/internal";
 import { type InstanceReport, PROCESSES_CHECK } from "../records/report.ts";
 import type { ClusterParts } from "./reconciler.ts";
@@ -165,7 +165,7 @@ export class Reporter {
     const text = `${lease} ${JSON.stringify({ ...report, traffic: undefined })}`;
     if (sent.report === text && sent.traffic === report.traffic) return;
     sent.report = "";
-    const value = recordText(report);
+    const value = JSON.stringify(report);
     const key = instanceReportKey(this.#options.service, lease);
     // A report with a version contains its variables, which must not stay in the history of the key.
     const put = { op: "put", key, value, lease, ...(report.kept && { autoPurge: true as const }) } as const;

@@ -4,7 +4,8 @@ import { readdirSync } from "node:fs";
 import { mkdir, readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { unescape as decodePercents } from "node:querystring";
-import { parseRecord, processOfService, recordText, serviceOfProcess } from "@dister/model";
+import { processOfService, serviceOfProcess } from "@dister/model";
+import { parse } from "@dister/model/shape";
 import { writeDurably } from "@dister/supervisor/internal";
 import { isDisterError } from "@dister/types/internal";
 import { assertPrivatePath, readPrivateFile, systemClock } from "@dister/types/internal/system";
@@ -71,7 +72,7 @@ export function readState(path: string, log: (line: string) => void): RunState {
 }
 
 export function writeOrder(path: string, order: Order): Promise<void> {
-  return writePrivately(orderPath(path), recordText(order));
+  return writePrivately(orderPath(path), JSON.stringify(order));
 }
 
 /** Returns the order beside a state file. An order that another user could have written is ignored. */
@@ -79,7 +80,7 @@ export async function readOrder(path: string): Promise<Order | undefined> {
   try {
     const text = await readFile(orderPath(path), "utf8");
     assertPrivatePath(orderPath(path));
-    return parseRecord(ORDER, text);
+    return parse(ORDER, text);
   } catch {
     return undefined;
   }

@@ -1,5 +1,4 @@
-import { parseRecord, recordText } from "@dister/model";
-import { integer, object, optional, orNothing, text } from "@dister/model/shape";
+import { integer, object, optional, orNothing, parse, text } from "@dister/model/shape";
 import type { SavedTable } from "@dister/supervisor";
 import { SAVED_TABLE } from "@dister/supervisor/internal";
 import type { Clock } from "@dister/types/internal";
@@ -54,7 +53,7 @@ const STATE = object<RunState>({
 });
 
 export function parseRunState(json: string): RunState | undefined {
-  return parseRecord(STATE, json);
+  return parse(STATE, json);
 }
 
 /** Returns the stored version that the processes run: the current one once they all do, and otherwise the last that has worked. */
@@ -89,7 +88,7 @@ export class StateKeeper {
     this.#clock = parts.clock;
     this.#log = parts.log;
     this.#state = state;
-    this.#written = recordText(state);
+    this.#written = JSON.stringify(state);
   }
 
   get state(): RunState {
@@ -111,7 +110,7 @@ export class StateKeeper {
       JSON.stringify(value) === JSON.stringify(Reflect.get(this.#state, name));
     if (Object.entries(change).every(isSame)) return;
     this.#state = { ...this.#state, ...change };
-    if (this.#writing === undefined && recordText(this.#state) !== this.#written) this.#writing = this.#catchUp();
+    if (this.#writing === undefined && JSON.stringify(this.#state) !== this.#written) this.#writing = this.#catchUp();
   }
 
   /** Resolves when the state is on disk, or one more attempt has failed. */
@@ -133,13 +132,13 @@ export class StateKeeper {
       }
       if (failure !== undefined && isLastAttempt) break;
       if (failure !== undefined) await sleep(this.#clock, RETRY_MS, this.#closed.signal);
-    } while (this.failure !== undefined || recordText(this.#state) !== this.#written);
+    } while (this.failure !== undefined || JSON.stringify(this.#state) !== this.#written);
     this.#writing = undefined;
   }
 
   async #write(): Promise<string | undefined> {
     const state = this.#state;
-    const text = recordText(state);
+    const text = JSON.stringify(state);
     try {
       await this.disk.write(text);
       await this.afterWrite(state);

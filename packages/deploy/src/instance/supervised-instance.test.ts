@@ -183,7 +183,7 @@ describe("the report of an instance", () => {
     const { open, txn } = rig(site, { localState: { ...NO_LOCAL_STATE, rolledBack } });
     await open();
     const { value } = txn.mock.lastCall![0].then![0] as { value: string };
-    expect([value.includes("disagreement"), value.includes("kept")]).toEqual([true, false]);
+    expect([value.includes("drift"), value.includes("kept")]).toEqual([true, false]);
   });
 
   test.for([{ protocol: "tcp" }, { strategy: "recreate" as const }] as const)(

@@ -1,8 +1,7 @@
 // The records of a bake: its policy in the head, its progress, and its verdict. See docs/internals/judging.md.
 // A machine's token can write the last two, so nothing in them can name a version, or change the policy.
 
-import { parseRecord } from "@dister/model";
-import { integer, list, object, oneOf, optional, text, time } from "@dister/model/shape";
+import { integer, list, object, oneOf, optional, parse, text, time } from "@dister/model/shape";
 import { ANALYSIS_STATE, type AnalysisState } from "../judge/analysis.ts";
 import type { BakePolicy } from "./policy.ts";
 import { FAILURE, type RolloutFailure } from "./rollout.ts";
@@ -62,8 +61,8 @@ const VERDICT = object<Verdict>({
   alerts: ALERTS,
 });
 
-export const parseBake = (json: unknown): Bake | undefined => parseRecord(PROGRESS, json);
-export const parseVerdict = (json: unknown): Verdict | undefined => parseRecord(VERDICT, json);
+export const parseBake = (json: unknown): Bake | undefined => parse(PROGRESS, json);
+export const parseVerdict = (json: unknown): Verdict | undefined => parse(VERDICT, json);
 
 /** Returns the mode that a bake has at present. */
 export function bakeMode(

@@ -1,7 +1,7 @@
 // What an instance of `dister run` says about itself. The report is a key that ends with the instance's lease.
 
-import { parseRecord, REPORTED_PROBLEMS, type ReportedProblem, WEB } from "@dister/model";
-import { boolean, integer, list, matching, object, oneOf, optional, orNothing, text } from "@dister/model/shape";
+import { REPORTED_PROBLEMS, type ReportedProblem, WEB } from "@dister/model";
+import { boolean, integer, list, matching, object, oneOf, optional, orNothing, parse, text } from "@dister/model/shape";
 import {
   FETCH_OUTPUT,
   type FetchOutput,
@@ -127,7 +127,7 @@ const REPORT = object<InstanceReport>({
 
 /** Returns a report with bounded texts and lists, or undefined if it is malformed. A compromised program can write anything. */
 export function parseReport(json: unknown): InstanceReport | undefined {
-  return parseRecord(REPORT, json);
+  return parse(REPORT, json);
 }
 
 /** Returns what the proxies of some instances have counted for the version with this `runId`. */

@@ -1,5 +1,4 @@
-import { parseRecord } from "@dister/model";
-import { integer, object, optional, text } from "@dister/model/shape";
+import { integer, object, optional, parse, text } from "@dister/model/shape";
 import { FAILURE, type RolloutFailure } from "./rollout.ts";
 import { RELEASE, type Version } from "./version.ts";
 
@@ -20,4 +19,4 @@ const ALERT = object<RolloutAlert>({
   notifier: optional(text),
 });
 
-export const parseRolloutAlert = (json: unknown): RolloutAlert | undefined => parseRecord(ALERT, json);
+export const parseRolloutAlert = (json: unknown): RolloutAlert | undefined => parse(ALERT, json);

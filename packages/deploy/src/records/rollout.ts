@@ -1,7 +1,18 @@
 // The records of a rollout: the trial, which instances act on, and the record of its progress, which people read.
 
-import { parseRecord } from "@dister/model";
-import { integer, list, matching, object, oneOf, optional, orNothing, text, time, when } from "@dister/model/shape";
+import {
+  integer,
+  list,
+  matching,
+  object,
+  oneOf,
+  optional,
+  orNothing,
+  parse,
+  text,
+  time,
+  when,
+} from "@dister/model/shape";
 import { ANOMALIES_MAX, OUTPUT, ROUTE, type Strategy, type TrialStep } from "@dister/supervisor/internal/reports";
 import { LIMITS } from "@dister/types/internal";
 import { TYPED_ANOMALY, type TypedAnomaly } from "../judge/analysis.ts";
@@ -144,8 +155,8 @@ const ROLLOUT = object<Rollout>({
   warnings: optional(TEXTS),
 });
 
-export const parseTrial = (json: unknown): Trial | undefined => parseRecord(TRIAL, json);
-export const parseRollout = (json: unknown): Rollout | undefined => parseRecord(ROLLOUT, json);
+export const parseTrial = (json: unknown): Trial | undefined => parse(TRIAL, json);
+export const parseRollout = (json: unknown): Rollout | undefined => parse(ROLLOUT, json);
 
 /** Whether `present` is the given step, or a later one. */
 export function hasReached(present: TrialStep | undefined, step: TrialStep): boolean {

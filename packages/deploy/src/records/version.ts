@@ -3,7 +3,6 @@
 import {
   type EnvironmentChanges,
   environmentChanges,
-  parseRecord,
   releaseProblem,
   type Variables,
   variableProblem,
@@ -165,8 +164,8 @@ export const COUNTS = when<Counts>((counts) =>
 );
 
 /** Each of these returns undefined for a malformed record. Whoever may deploy can write any text there. */
-export const parseVersion = (json: unknown): Version | undefined => parseRecord(VERSION, json);
-export const parseHead = (json: unknown): Head | undefined => parseRecord(HEAD, json);
+export const parseVersion = (json: unknown): Version | undefined => parse(VERSION, json);
+export const parseHead = (json: unknown): Head | undefined => parse(HEAD, json);
 export const parseCounts = (json: unknown): Counts | undefined => parse(COUNTS, json);
 
 /** Returns the version that the instance with this name is to run. */

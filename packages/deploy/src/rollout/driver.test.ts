@@ -1,5 +1,5 @@
 import type { Operation, Transaction } from "@dister/client";
-import { parseRecord } from "@dister/model";
+import { parse } from "@dister/model/shape";
 import { DisterError, sleep } from "@dister/types/internal";
 import { describe, expect, test, vi } from "vitest";
 import { version } from "../../test/rollout-samples.ts";
@@ -18,7 +18,7 @@ const RECORD = recordKey(1);
 const VERSION = version(2, { settings: SETTINGS, author: "bob", message: "why", variables: { A: "2" } });
 
 const read = (site: Site, key: string) =>
-  parseRecord((record) => record as ReturnType<typeof JSON.parse>, site.cluster.records.get(key)?.value) ?? null;
+  parse((record) => record as ReturnType<typeof JSON.parse>, site.cluster.records.get(key)?.value) ?? null;
 const apply = (site: Site, operation: Operation) => site.client.txn({ then: [operation] });
 const put = (site: Site, key: string, value: unknown) => apply(site, { op: "put", key, value: JSON.stringify(value) });
 const changeRecord = (site: Site, fields: object) => put(site, RECORD, { ...read(site, RECORD), ...fields });
@@ -61,7 +61,7 @@ test("a rollout first offers its version to nobody, and its record tells all but
   const rollout = (await run())!;
   const offer = txn.mock.calls[0]![0].then![0] as Operation & { value: string };
   expect(offer).toMatchObject({ key: TRIAL, autoPurge: true, lease: expect.any(Number) });
-  expect(parseRecord((trial) => trial, offer.value)).toEqual({
+  expect(JSON.parse(offer.value)).toEqual({
     version: VERSION,
     headIndex: expect.any(Number),
     steps: {},

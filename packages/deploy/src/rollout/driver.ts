@@ -1,7 +1,7 @@
 // Runs a rollout against the cluster: it looks, calls `step`, and writes what has changed.
 
 import type { Condition, Lease, Operation } from "@dister/client";
-import { deployKeys, recordText } from "@dister/model";
+import { deployKeys } from "@dister/model";
 import { DisterError, HOST_NAME, isDisterError, logIdIndex, writtenAddress } from "@dister/types/internal";
 import { anomaliesOf, NO_ANALYSIS } from "../judge/analysis.ts";
 import { type RunningInstance, readApplication, releaseJobOf } from "../records/application.ts";
@@ -279,7 +279,7 @@ export class RolloutDriver {
       if (this.#lease?.signal.aborted !== false)
         this.#lease = await context.persist((call) => context.client.lease({ ...call, ttlMs: TRIAL_TTL_MS }));
       const { trial: key } = deployKeys(context.service);
-      const put: Operation = { op: "put", key, value: recordText(trial), lease: this.#lease.id, autoPurge: true };
+      const put: Operation = { op: "put", key, value: JSON.stringify(trial), lease: this.#lease.id, autoPurge: true };
       const operations = [...before, ...preparation, put, this.#putRecord(this.#recordOf(state))];
       try {
         const logId = await context.write(compare, operations);
@@ -335,7 +335,7 @@ export class RolloutDriver {
     const notifier = this.#instances.find(({ report }) => report?.trial?.id === runId && report.traffic)?.report
       ?.startId;
     const alert: RolloutAlert = { runId, number, release, failure, notify, notifier };
-    return { op: "put", key: deployKeys(this.#context.service).alert, value: recordText(alert) };
+    return { op: "put", key: deployKeys(this.#context.service).alert, value: JSON.stringify(alert) };
   }
 
   #headAt(at: string): Head {
@@ -385,7 +385,7 @@ export class RolloutDriver {
   }
 
   #putRecord(rollout: Rollout): Operation {
-    return { op: "put", key: this.#recordKey, value: recordText(rollout) };
+    return { op: "put", key: this.#recordKey, value: JSON.stringify(rollout) };
   }
 
   async #verify({ verification: { round }, at, chosen }: RolloutState): Promise<void> {

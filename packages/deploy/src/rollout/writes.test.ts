@@ -5,7 +5,7 @@ import type { Rollout } from "../records/rollout.ts";
 import { closeRollout, headWith, nextPosition, nextVersionNumber, storeHead, unchanged } from "./writes.ts";
 
 const HEAD = "@deploy/shop/now/head";
-const BAKE = "@deploy/shop/now/probation";
+const BAKE = "@deploy/shop/now/bake";
 const VERDICT = "@deploy/shop/now/verdict";
 const TRIAL = "@deploy/shop/now/trial";
 const versionKey = (number: number) => listKey("@deploy/shop/versions/", number);

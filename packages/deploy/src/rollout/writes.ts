@@ -1,7 +1,7 @@
 // The operations with which a transaction stores a version, or ends a rollout.
 
 import type { Condition, Operation } from "@dister/client";
-import { deployKeys, recordText } from "@dister/model";
+import { deployKeys } from "@dister/model";
 import { type Application, isHaltUnstored } from "../records/application.ts";
 import { type Lists, listKey, makeRoom, nextNumber } from "../records/history.ts";
 import { type Rollout, withHalt } from "../records/rollout.ts";
@@ -78,7 +78,7 @@ export function storeHead(stored: Stored, head: Head, bake?: NextBake): Operatio
   const ended = [keys.head, keys.bake, keys.verdict, keys.alert, keys.halt, ...(endsHold ? [keys.hold] : [])];
   const deletions = ended.map((key): Operation => ({ op: "delete", key }));
   const pointer = [...deletions, put(keys.head, { ...head, bake: bake?.policy, bakeTarget: bake?.target })];
-  if (bake !== undefined) pointer.push({ op: "put", key: keys.bake, value: recordText(bake.progress) });
+  if (bake !== undefined) pointer.push({ op: "put", key: keys.bake, value: JSON.stringify(bake.progress) });
   const unlisted = unlistedVersions(stored);
   const added = head.current.number === stored.head?.current.number ? unlisted : [...unlisted, head.current];
   return [
@@ -104,7 +104,7 @@ function unlistedVersions(stored: Stored): Version[] {
 
 /** With `autoPurge`, a record leaves no variables in the history of its key. */
 function put(key: string, value: object): Operation {
-  return { op: "put", key, value: recordText(value), autoPurge: true };
+  return { op: "put", key, value: JSON.stringify(value), autoPurge: true };
 }
 
 /**
@@ -120,7 +120,7 @@ export function closeRollout(stored: Stored, reason: string, at: string, halt?: 
   const aborted = { status: "aborted", failure: { reason }, updatedAt: at } as const;
   // The stored counts date from the start of the last phase. Only the rollout's own command knows the final ones.
   const ended: Rollout = { ...rollout, traffic: undefined, ...(rollout.status === "running" && aborted) };
-  return [...trial, { op: "put", key, value: recordText(withHalt(ended, halt)) }];
+  return [...trial, { op: "put", key, value: JSON.stringify(withHalt(ended, halt)) }];
 }
 
 /** What the first write of a change does about the release command. */

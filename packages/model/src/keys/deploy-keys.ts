@@ -44,7 +44,7 @@ export function deployKeys(application: string) {
     scale: `${all}now/scale`,
     trial: `${all}now/trial`,
     halt: `${all}now/halt`,
-    bake: `${all}now/probation`,
+    bake: `${all}now/bake`,
     verdict: `${all}now/verdict`,
     alert: `${all}now/alert`,
     job: `${all}now/job`,

@@ -1,6 +1,6 @@
 // What a server reads of an instance's report. A compromised program can write anything there.
 
-import { nameInCode, REPORTED_PROBLEMS } from "@dister/model";
+import { REPORTED_PROBLEMS } from "@dister/model";
 import * as z from "zod";
 
 const COUNT_MAX = 2 ** 40;
@@ -10,7 +10,7 @@ const FactsSchema = z.object({
   // The list is cut before it is checked, so that a long list causes no more work than a short list.
   problems: z.preprocess(
     (problems) => (Array.isArray(problems) ? problems.slice(0, REPORTED_PROBLEMS.length) : problems),
-    z.array(z.object({ type: z.string().transform(nameInCode).pipe(z.enum(REPORTED_PROBLEMS)) })),
+    z.array(z.object({ type: z.enum(REPORTED_PROBLEMS) })),
   ),
   /** The requests and errors since the start of the instance's proxy. Absent unless the program speaks HTTP. */
   traffic: z

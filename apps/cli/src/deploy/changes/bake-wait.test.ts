@@ -1,6 +1,6 @@
 import type { Client } from "@dister/client";
 import { NO_VERSION, type Plan } from "@dister/deploy/internal";
-import { deployKeys, recordText } from "@dister/model";
+import { deployKeys } from "@dister/model";
 import { expect, test } from "vitest";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { replyAfterBake } from "./bake-wait.ts";
@@ -19,8 +19,8 @@ test("--wait fails for an alert of a bake that a second fetch of the same commit
   const verdict = { runId: "second", status: "passed", at: version.at, alerts: [{ reason: "POST /checkout failed" }] };
   const keys = deployKeys("shop");
   const records = [
-    { key: keys.head, value: recordText({ history: "one", revision: 3, supersedes: [], current, bake }) },
-    { key: keys.verdict, value: recordText(verdict) },
+    { key: keys.head, value: JSON.stringify({ history: "one", revision: 3, supersedes: [], current, bake }) },
+    { key: keys.verdict, value: JSON.stringify(verdict) },
   ];
   const client: object = { kv: { list: () => records }, services: { get: () => undefined, list: () => [] } };
   const plan: Pick<Plan, "service" | "version"> = { service: "shop", version };

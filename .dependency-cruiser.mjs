@@ -154,7 +154,6 @@ const LAYERS = {
     "ssh",
     "session",
     "files",
-    "secrets",
     "up",
     "kv",
     "service",
@@ -164,12 +163,15 @@ const LAYERS = {
     "access",
     "cluster",
     "machine",
-    "units",
     "setup",
-    "deploy",
-    "run",
-    "daily",
+    "console",
+    "relay",
     "migrate",
+    // The deploy commands come last, so that no other directory can import them.
+    ...["scripts", "text", "access", "status", "units", "project", "changes", "env", "run", "inspect"].map(
+      (name) => `deploy/${name}`,
+    ),
+    "deploy/index\\.ts",
   ],
 };
 const layers = (names) => Object.fromEntries(names.map((name, at) => [name, names.slice(0, at)]));
@@ -196,6 +198,30 @@ export default {
       severity: "error",
       from: { path: "^packages/server/src/features/", pathNot: "\\.test\\.ts$" },
       to: { path: "^packages/server/src/transport/" },
+    },
+    {
+      name: "deploy-commands-have-one-entry",
+      comment: "the rest of the command line reaches the deploy commands only through deploy/index.ts",
+      severity: "error",
+      from: { path: "^apps/cli/src/", pathNot: "^apps/cli/src/deploy/" },
+      to: { path: "^apps/cli/src/deploy/", pathNot: "^apps/cli/src/deploy/index\\.ts$" },
+    },
+    {
+      name: "only-the-root-adds-deploy-commands",
+      comment: "a command of the cluster gets what it needs of deploys from program.ts",
+      severity: "error",
+      from: { path: "^apps/cli/src/[^/]+/", pathNot: "^apps/cli/src/deploy/" },
+      to: { path: "^apps/cli/src/deploy/" },
+    },
+    {
+      name: "only-deploy-commands-import-deploy-packages",
+      comment: "other commands import only the part of the supervisor that starts process trees",
+      severity: "error",
+      from: { path: "^apps/cli/src/", pathNot: "^apps/cli/src/deploy/" },
+      to: {
+        path: "^packages/(deploy|secrets|supervisor)/",
+        pathNot: "^packages/supervisor/src/processes/process-tree\\.ts$",
+      },
     },
     {
       name: "no-deep-import",

@@ -1,4 +1,3 @@
-import { HOSTS_RULE, isSshHost } from "@dister/deploy/internal/browser";
 import { Argument, Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { addAudit, addRole, addToken } from "./access/commands.ts";
 import { addOwner } from "./access/owner-commands.ts";
@@ -6,16 +5,25 @@ import { addBackups } from "./backup/commands.ts";
 import { addCluster, addNode } from "./cluster/commands.ts";
 import { addNodes, listNodes, removeNodes } from "./cluster/nodes.ts";
 import { completeLine, completionText, namesOf, SCRIPTS, SHELLS, type Shell, type Word } from "./completion.ts";
-import { addDailyCommands, addDeploy, addRareCommands } from "./deploy/changes/commands.ts";
-import { addEnv } from "./deploy/env/env-commands.ts";
-import { addKeypair } from "./deploy/env/keypair-commands.ts";
-import { addInspection } from "./deploy/inspect/commands.ts";
-import { addRun } from "./deploy/run/commands.ts";
+import { addConsole } from "./console/commands.ts";
+import {
+  addDailyCommands,
+  addDeploy,
+  addEnv,
+  addInspection,
+  addKeypair,
+  addRareCommands,
+  addRun,
+  applications,
+  HOSTS_RULE,
+  isSshHost,
+} from "./deploy/index.ts";
 import { addKv } from "./kv/commands.ts";
 import { SHOW_VALUES, type ShowFlag } from "./kv/hidden.ts";
 import { allPairs, deleteKeys, getValue, setValue } from "./kv/kv.ts";
 import { addLock } from "./lock/commands.ts";
 import { addMigrate } from "./migrate/migrate.ts";
+import { addRelay } from "./relay/commands.ts";
 import { addService } from "./service/commands.ts";
 import { getService, listServices, removeServices, replaceServices } from "./service/services.ts";
 import { accumulating, durationOption, filled, readList, refuseRepeatedOptions } from "./session/arguments.ts";
@@ -75,17 +83,17 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
     );
   program.commandsGroup("Cluster:");
   addUp(program, session);
-  addSetup(program, session);
-  addCluster(program, session);
-  const node = addNode(program, session);
+  addSetup(program, session, applications);
+  addCluster(program, session, applications);
+  const node = addNode(program, session, applications);
   program.commandsGroup("Keys and services:");
   addKv(program, session);
-  addService(program, session);
+  addService(program, session, applications);
   addLock(program, session);
   addWatch(program, session);
   program.commandsGroup("Access control:");
   addKeypair(program, session);
-  addToken(program, session);
+  addToken(program, session, applications);
   addRole(program, session);
   addOwner(program, session);
   addAudit(program, session);
@@ -96,6 +104,8 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   addEnv(program, session);
   addDailyCommands(program, session);
   addInspection(program, session);
+  addConsole(program, session);
+  addRelay(program, session);
   addRun(program, session);
   addRareCommands(program, session);
   program.commandsGroup("Other commands:");

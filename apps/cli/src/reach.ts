@@ -1,8 +1,7 @@
 import { existsSync } from "node:fs";
 import { localNodeKeyPath } from "@dister/model";
 import { DEFAULT_PORTS } from "@dister/types/internal";
-import { fileName, readProject } from "./deploy/project/project.ts";
-import { unitsOf } from "./deploy/units/installed-units.ts";
+import { fileName, readProject, unitsOf } from "./deploy/index.ts";
 import { type ClusterChoice, type ClusterSources, chooseCluster } from "./session/cluster-choice.ts";
 import { apiUrls, type Connection, connect, type GlobalOptions, LOCAL_URL, ownToken } from "./session/connection.ts";
 import type { CallDefaults, Project } from "./session/session.ts";

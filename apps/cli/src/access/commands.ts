@@ -3,8 +3,7 @@ import type { TokenView } from "@dister/types/internal";
 import { type Amounts, DisterError, isHexId, RESOURCE_NAMES, type Rule } from "@dister/types/internal";
 import { type Command, InvalidArgumentError } from "commander";
 import { DAEMON_FLAGS, forDaemon } from "../backup/commands.ts";
-import { keyLine } from "../deploy/access/key-line.ts";
-import { deployRule, runRule } from "../deploy/access/run-rules.ts";
+import type { Applications } from "../session/applications.ts";
 import { accumulating, DAY_MS, durationOption, readList, readNonEmpty, repeatable } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
@@ -31,7 +30,7 @@ interface CreateOptions extends QuotaOption {
   readonly deploy?: readonly string[];
 }
 
-export function addToken(program: Command, session: Session): void {
+export function addToken(program: Command, session: Session, applications: Applications): void {
   const token = program.command("token").description("Create, list, and revoke tokens");
   token
     .command("bootstrap")
@@ -61,8 +60,9 @@ export function addToken(program: Command, session: Session): void {
       if (options.run && options.deploy) throw new InvalidArgumentError("--run and --deploy need separate tokens");
       if (withKeys && !options.run) throw new InvalidArgumentError("--with-keys requires --run");
       return session.write(async ({ client }) => {
-        const keys = withKeys && (await keyLine(options.run!, session.io.env, client));
-        const reply = await createToken(client, name, rules, options);
+        const keys = withKeys && (await applications.keyLine(options.run!, session.io.env, client));
+        const { run = [], deploy = [] } = options;
+        const reply = await createToken(client, name, [...applications.tokenRules({ run, deploy }), ...rules], options);
         return keys ? { ...reply, data: { ...(reply.data as NewToken), keys }, text: `${reply.text} ${keys}` } : reply;
       });
     });
@@ -172,9 +172,8 @@ export function addAudit(program: Command, session: Session): void {
     .action(() => session.read(({ client }) => listAudit(client)));
 }
 
-async function createToken(client: Client, name: string, given: Rule[], options: CreateOptions): Promise<Reply> {
-  const { roles = [], ttl, run = [], deploy = [], quota } = options;
-  const rules = [...run.map(runRule), ...deploy.map(deployRule), ...given];
+async function createToken(client: Client, name: string, rules: Rule[], options: CreateOptions): Promise<Reply> {
+  const { roles = [], ttl, quota } = options;
   return created(
     await client.tokens.create({ name, rules, roles, ...(quota && { share: quota }), ...(ttl && { ttlMs: ttl }) }),
   );

@@ -1,7 +1,6 @@
 import type { Client, WriteOptions } from "@dister/client";
-import { type Problem, problemsOf } from "@dister/deploy/internal/browser";
 import { DisterError, isHexId } from "@dister/types/internal";
-import { readAllLocally } from "../deploy/status/applications.ts";
+import type { Applications } from "../session/applications.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
@@ -12,7 +11,7 @@ export const TWO_SERVERS =
   "two servers are less available than one, because the cluster stops if either of them fails. Add a third server";
 
 /** Shows the leader, the members, and problems. The exit code tells whether the node is ready, and whether there is any problem. */
-export async function showStatus(client: Client): Promise<Reply> {
+export async function showStatus(client: Client, applications: Applications): Promise<Reply> {
   const report = await client.status();
   const { node, raft, waitingFor, nodeProblems } = report;
   const leader = "client" in report ? report.client.leader : (raft?.leader ?? null);
@@ -36,7 +35,7 @@ export async function showStatus(client: Client): Promise<Reply> {
   const lines = machineLines(await client.nodes.machines().catch(() => []));
   if (lines.length > 0) reply.text += `\n\n${lines.join("\n")}`;
   try {
-    const problems = await readProblems(client);
+    const problems = await applications.readProblems(client);
     const text = withProblems(reply.text, problems);
     return { ...reply, data: { ...report, problems }, text, exitCode: problems.length > 0 ? EXIT.problem : exitCode };
   } catch (error) {
@@ -46,10 +45,6 @@ export async function showStatus(client: Client): Promise<Reply> {
       text: `${reply.text}\n\nCould not check the services for problems: ${printable(error.message)}`,
     };
   }
-}
-
-async function readProblems(client: Client): Promise<Problem[]> {
-  return (await readAllLocally(client)).flatMap(({ application }) => problemsOf(application));
 }
 
 /**

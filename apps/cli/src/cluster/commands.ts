@@ -1,8 +1,7 @@
-import type { RunningInstance } from "@dister/deploy/internal/browser";
 import type { Command } from "commander";
-import { withArrivals } from "../deploy/status/arriving-requests.ts";
 import { type WaitFlags, withWait } from "../service/commands.ts";
 import { propagatedReply } from "../service/instances.ts";
+import type { Applications, InstancePlace } from "../session/applications.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { finishUpgrade, showStatus, transferLeadership } from "./cluster.ts";
@@ -10,7 +9,7 @@ import { confirmDrain, drainMachine, listMachines } from "./machines.ts";
 import { addNodes, listAll, listMembers, removeNodes } from "./nodes.ts";
 
 /** Adds `members` and `node`, and returns the command `node`. */
-export function addNode(program: Command, session: Session): Command {
+export function addNode(program: Command, session: Session, applications: Applications): Command {
   program
     .command("members")
     .description("List the members with role, status, replication lag, and version")
@@ -37,9 +36,9 @@ export function addNode(program: Command, session: Session): Command {
           await confirmDrain(client, name, session.io, yes);
           const reply = await drainMachine(client, name, { ...write, waitMs, minWaitMs, reason });
           const machines = await client.nodes.machines({ name }).catch(() => []);
-          const isDrained = ({ id, host, local }: RunningInstance): boolean =>
-            id === name || machines.some(({ address }) => address === (local ?? host));
-          return withArrivals(reply, client, { isDrained, waitMs });
+          const isDrained = ({ id, address }: InstancePlace): boolean =>
+            id === name || machines.some((machine) => machine.address === address);
+          return applications.withArrivals(reply, client, { isDrained, waitMs });
         }),
     );
   withWait(node.command("resume"))
@@ -68,14 +67,14 @@ export function addNode(program: Command, session: Session): Command {
 }
 
 /** Adds `status`, `leader`, and `upgrade`. */
-export function addCluster(program: Command, session: Session): void {
+export function addCluster(program: Command, session: Session, applications: Applications): void {
   program
     .command("status")
     .description(
       "Show the leader, the members, and problems; exits with 6 without a leader, and with 13 for any problem",
     )
     .addHelpText("after", examples("dister status --json"))
-    .action(() => session.read(({ client }) => showStatus(client)));
+    .action(() => session.read(({ client }) => showStatus(client, applications)));
   program
     .command("leader")
     .description("Manage the leadership")

@@ -1,7 +1,7 @@
-import type { Problem } from "@dister/deploy/internal/browser";
 import { bytesText, countText, durationText, UNITS_MS } from "@dister/model";
 import { type ClientStatus, type MemberStatus, type NodeProblem, STATUS } from "@dister/types/internal";
 import { callersTable, ownersTable } from "../access/usage-table.ts";
+import type { ApplicationProblem } from "../session/applications.ts";
 import { type Column, formatTable, printable } from "../terminal/table.ts";
 import { MEMBER_COLUMNS, memberRow } from "./members.ts";
 
@@ -50,7 +50,7 @@ export function clientText(report: ClientStatus): string {
 }
 
 /** Appends problems to a text, each with what to do about it. */
-export function withProblems(text: string, problems: readonly (NodeProblem | Problem)[]): string {
+export function withProblems(text: string, problems: readonly (NodeProblem | ApplicationProblem)[]): string {
   if (problems.length === 0) return text;
   const lines = problems.slice(0, PROBLEMS_SHOWN).map((one): [string, string] => {
     return ["severity" in one && one.severity === "info" ? "info" : "problem", `${one.title}. ${one.advice}`];

@@ -10,6 +10,10 @@ const USER_TASK_MS = 60_000;
 /** An error quotes at most this much of the output of such a task. */
 const OUTPUT_CHARS_MAX = 1_000;
 
+export function isRoot(): boolean {
+  return process.geteuid?.() === 0;
+}
+
 /** True if systemd manages this machine. The test is that of sd_booted(3). */
 export function hasSystemd(): boolean {
   return exists("/run/systemd/system");

@@ -11,7 +11,7 @@ import tls from "node:tls";
 import { localTrustFile, readFallback } from "@dister/client/internal/node";
 import { isLoopback } from "@dister/model";
 import { memberProblem } from "@dister/types/internal";
-import { isRoot } from "../deploy/units/installed-units.ts";
+import { isRoot } from "../machine/system.ts";
 import { apiUrls, ownToken } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
 import { socketFor } from "../ssh/socket-for.ts";

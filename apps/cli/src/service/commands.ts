@@ -12,6 +12,7 @@ import {
 } from "@dister/types/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { listSubscribers } from "../kv/subscribers.ts";
+import type { Applications } from "../session/applications.ts";
 import {
   accumulating,
   durationOption,
@@ -44,12 +45,12 @@ const ADDRESS_CHECKS: readonly string[] = CHECK_TYPE_NAMES.filter((type) =>
 const WAIT_MS = 15_000;
 
 /** Adds `service` and `balance`. */
-export function addService(program: Command, session: Session): void {
+export function addService(program: Command, session: Session, applications: Applications): void {
   const service = program.command("service").description("Manage services and their instances");
   addReadCommands(service, session);
   addAdd(service, session);
-  addRegistration(service, session);
-  addDrain(service, session);
+  addRegistration(service, session, applications);
+  addDrain(service, session, applications);
   addBalance(program, session);
 }
 
@@ -174,7 +175,7 @@ function readCheck(text: string): readonly CheckDefinition[] {
   throw new InvalidArgumentError(`Expected ${ADDRESS_CHECKS.join(", ")}, none, a path, or a URL.`);
 }
 
-function addRegistration(service: Command, session: Session): void {
+function addRegistration(service: Command, session: Session, applications: Applications): void {
   service
     .command("import")
     .description("Register the services of a Consul file; print their definition and what could not be imported")
@@ -205,7 +206,7 @@ function addRegistration(service: Command, session: Session): void {
         throw new InvalidArgumentError("--instance requires exactly one service name");
       }
       return session.write(async ({ client, write }) => {
-        for (const name of names) await checkRemoval(client, { name, ids }, session.io);
+        for (const name of names) await checkRemoval(client, { name, ids }, session.io, applications);
         if (ids === undefined) return await removeServices(client, names, write);
         return await removeInstances(client, { name: names[0]!, ids }, write);
       });
@@ -244,7 +245,7 @@ interface DrainOptions extends WaitFlags {
   readonly maintenance?: boolean;
 }
 
-function addDrain(service: Command, session: Session): void {
+function addDrain(service: Command, session: Session, applications: Applications): void {
   withWait(service.command("drain"))
     .description("Take an instance out of use, and wait for its callers")
     .addArgument(filled("<name>"))
@@ -254,7 +255,9 @@ function addDrain(service: Command, session: Session): void {
     .addHelpText("after", examples("dister service drain web web-1", "dister service drain web web-1 --off"))
     .action((name: string, id: string, { wait: waitMs, minWait: minWaitMs, off, maintenance }: DrainOptions) => {
       const mode: InstanceMode = off === true ? "active" : maintenance === true ? "maintenance" : "draining";
-      return session.write(({ client, write }) => setMode(client, { name, id, mode, waitMs, minWaitMs }, write));
+      return session.write(({ client, write }) =>
+        setMode(client, { name, id, mode, waitMs, minWaitMs }, write, applications),
+      );
     });
 }
 

@@ -1,9 +1,8 @@
 import type { Client, ModeResult, WriteOptions } from "@dister/client";
-import type { RunningInstance } from "@dister/deploy/internal/browser";
-import { formatDuration, serviceOfProcess } from "@dister/model";
+import { formatDuration } from "@dister/model";
 import type { InstanceMode } from "@dister/types/internal";
 import { writtenAddress } from "@dister/types/internal";
-import { withArrivals } from "../deploy/status/arriving-requests.ts";
+import type { Applications, InstancePlace } from "../session/applications.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { done, type Reply, removed } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
@@ -44,14 +43,18 @@ export interface SetModeRequest {
  * Sets the mode of an instance, such as `draining`. The exit code is `EXIT.notPropagated` if a node, or a program that calls the
  * service, did not acknowledge the new mode in time.
  */
-export async function setMode(client: Client, request: SetModeRequest, options: WriteOptions): Promise<Reply> {
+export async function setMode(
+  client: Client,
+  request: SetModeRequest,
+  options: WriteOptions,
+  applications: Applications,
+): Promise<Reply> {
   const { name, id, mode, waitMs, minWaitMs } = request;
   const result = await client.services.setMode({ name, id, mode }, { ...options, waitMs, minWaitMs });
   const fact = `${id} of ${name} ${result.changed === 0 ? "was already" : "is"} ${MODE_WORDS[mode]}`;
   const reply = propagatedReply(fact, result, waitMs);
-  const isDrained = (one: RunningInstance, service: string) =>
-    one.id === id && serviceOfProcess(service, one.type) === name;
-  return mode === "active" ? reply : await withArrivals(reply, client, { isDrained, waitMs });
+  const isDrained = (one: InstancePlace) => one.id === id && one.service === name;
+  return mode === "active" ? reply : await applications.withArrivals(reply, client, { isDrained, waitMs });
 }
 
 /**

@@ -1,10 +1,9 @@
 // `dister service rm`. A program that holds a lease registers its instance again, so a removal alone does not end that instance.
 
 import type { Client, Instance } from "@dister/client";
-import { isSupervised } from "@dister/deploy/internal/browser";
-import { commandLine, countText, processOfService } from "@dister/model";
+import { countText } from "@dister/model";
 import { isDisterError } from "@dister/types/internal";
-import { refused } from "../terminal/failure.ts";
+import type { Applications } from "../session/applications.ts";
 import type { Io } from "../terminal/io.ts";
 import { warn } from "../terminal/output.ts";
 
@@ -17,16 +16,12 @@ export async function checkRemoval(
   client: Client,
   { name, ids }: { readonly name: string; readonly ids: readonly string[] | undefined },
   io: Io,
+  applications: Applications,
 ): Promise<void> {
   const instances = await readableInstances(client, name);
   const leased = instances.filter(({ id, lease }) => lease !== undefined && (ids?.includes(id) ?? true));
   if (leased.length === 0) return;
-  if (ids === undefined && leased.some(isSupervised)) {
-    const destroy = commandLine("destroy", processOfService(name).application);
-    throw refused(
-      `nothing was removed, because dister run is running ${name}, and would register it again. Stop it first, or remove the whole application with "${destroy}"`,
-    );
-  }
+  if (ids === undefined) applications.assertRemovable(name, leased);
   warn(
     io,
     `${countText(leased.length, "instance")} of ${name} can return, because a running program registers again. Stop the program too`,

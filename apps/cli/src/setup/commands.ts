@@ -2,6 +2,7 @@ import { isIP } from "node:net";
 import { DEFAULT_PORTS, LIMITS, NODE_NAME, ROLE, type RoleName } from "@dister/types/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { type WaitFlags, withWait } from "../service/commands.ts";
+import type { Applications } from "../session/applications.ts";
 import { durationOption, readInteger, readPath } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
@@ -24,7 +25,7 @@ const LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
 const DNS_NAME = new RegExp(`^${LABEL}(\\.${LABEL})*$`);
 
 /** Adds `init`, `invite`, `join`, and `leave`, which load their code on demand. */
-export function addSetup(program: Command, session: Session): void {
+export function addSetup(program: Command, session: Session, applications: Applications): void {
   const { io } = session;
   withMachine(program.command("init"), "its only address")
     .description("Make this machine the first server of a cluster with TLS and tokens")
@@ -32,7 +33,7 @@ export function addSetup(program: Command, session: Session): void {
     .addHelpText("after", examples("dister init", "dister init --dir ./node1 --address 127.0.0.1"))
     .action(async (options: InitOptions) => {
       const { init } = await import("./init.ts");
-      session.show(await init(options, io, session.daemonScript()));
+      session.show(await init(options, io, session.daemonScript(), applications));
     });
   program
     .command("invite")
@@ -83,7 +84,7 @@ export function addSetup(program: Command, session: Session): void {
       const isOptional = given === undefined && hasNode(options, io);
       const line = isArgument ? given : await readSecretInput("the join token", io, { isOptional });
       const token = line.trim().replace(/^dister join (<<< )?/, "");
-      session.show(await join({ ...options, token }, io, session.daemonScript()));
+      session.show(await join({ ...options, token }, io, session.daemonScript(), applications));
     });
   withWait(program.command("leave"))
     .description("Drain this machine, take it out of its cluster, and delete its node")
@@ -93,7 +94,7 @@ export function addSetup(program: Command, session: Session): void {
     .addHelpText("after", examples("dister leave"))
     .action(async ({ wait: waitMs, minWait: minWaitMs, ...options }: WaitFlags & Omit<LeaveOptions, "drain">) => {
       const { leave } = await import("./leave.ts");
-      session.show(await leave({ ...options, drain: { waitMs, minWaitMs } }, io));
+      session.show(await leave({ ...options, drain: { waitMs, minWaitMs } }, io, applications));
     });
 }
 

@@ -25,6 +25,7 @@ import { systemRng } from "@dister/types/internal/system";
 import { exists, readText } from "../files/files.ts";
 import { portsFrom } from "../machine/config-changes.ts";
 import { Machine, type MachineOptions, setupError } from "../machine/machine.ts";
+import type { Applications } from "../session/applications.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { DEFAULT_GROUP } from "./default-group.ts";
@@ -41,7 +42,7 @@ export interface InitOptions extends MachineOptions {
 }
 
 /** Makes this machine the first server of a cluster with TLS and tokens. Each step is skipped if an earlier attempt has done it. */
-export async function init(options: InitOptions, io: Io, script: string): Promise<Reply> {
+export async function init(options: InitOptions, io: Io, script: string, applications: Applications): Promise<Reply> {
   const isNew = new Machine(options, io).config === undefined;
   const machine = new Machine(isNew ? { ...options, address: options.address ?? onlyAddress() } : options, io);
   const service = await Service.open(machine, script, io);
@@ -55,7 +56,7 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
     await machine.writeConfig({ group, role: "server", minNode: 1, servers });
   } else {
     machine.assertSameNode({ Role: "server", Group: options.group });
-    await reconfigure(machine, service);
+    await reconfigure(machine, service, applications);
   }
   await service.start();
   // Raise `MinNode`, so that this server does not bootstrap a second cluster by itself if it ever loses its data.

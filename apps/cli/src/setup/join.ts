@@ -15,6 +15,7 @@ import { TWO_SERVERS } from "../cluster/cluster.ts";
 import { exists, readText } from "../files/files.ts";
 import type { ServerAddress } from "../machine/config-changes.ts";
 import { asideSuffix, Machine, type MachineOptions, setupError } from "../machine/machine.ts";
+import type { Applications } from "../session/applications.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { reconfigure } from "./reconfigure.ts";
@@ -37,9 +38,9 @@ export const JOINED_MIN_NODE = 3;
  * Makes this machine a node of the cluster that has issued the join token. The command can be repeated after any failure, and to
  * give the node another address or other ports.
  */
-export async function join(options: JoinOptions, io: Io, script: string): Promise<Reply> {
+export async function join(options: JoinOptions, io: Io, script: string, applications: Applications): Promise<Reply> {
   const setUp = hasNode(options, io) ? updateNode : createNode;
-  const { machine, service } = await setUp(options, io, script);
+  const { machine, service } = await setUp(options, io, script, applications);
   const { name, paths } = machine;
   const role = machine.config?.Role ?? "server";
   await service.start();
@@ -83,7 +84,7 @@ function earlierNodeToken(machine: Machine): string | undefined {
   return undefined;
 }
 
-async function updateNode(options: JoinOptions, io: Io, script: string) {
+async function updateNode(options: JoinOptions, io: Io, script: string, applications: Applications) {
   const token = options.token === "" ? undefined : parseJoinToken(options.token);
   const machine = new Machine({ ...options, name: options.name ?? token?.name }, io);
   const service = await Service.open(machine, script, io);
@@ -96,7 +97,7 @@ async function updateNode(options: JoinOptions, io: Io, script: string) {
   if (token !== undefined) machine.report(`kept ${machine.paths.nodeToken}, with the rights of its first invitation`);
   // A node that is ready learns of new servers by itself, and needs no restart for them.
   const needsServers = token !== undefined && !(await service.isReady());
-  await reconfigure(machine, service, needsServers ? await presentServers(machine, token) : []);
+  await reconfigure(machine, service, applications, needsServers ? await presentServers(machine, token) : []);
   return { machine, service };
 }
 

@@ -5,10 +5,10 @@ import type { Client } from "@dister/client";
 import { isDisterError, nodeTokenName, REMOVED_REASON } from "@dister/types/internal";
 import { onDisk } from "@dister/types/internal/system";
 import { confirmDrain, type DrainRequest, drainMachine } from "../cluster/machines.ts";
-import { installedUnits } from "../deploy/units/installed-units.ts";
 import { exists, readText } from "../files/files.ts";
 import { asideSuffix, Machine, setupError } from "../machine/machine.ts";
 import { hasSystemd, System } from "../machine/system.ts";
+import type { Applications } from "../session/applications.ts";
 import { confirm } from "../terminal/confirm.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
@@ -26,7 +26,7 @@ export interface LeaveOptions {
  * Takes this machine out of its cluster, and deletes its node. The command can be repeated after an interruption: the node's
  * token file is renamed once the node has left, and the configuration file is among the last files to be deleted.
  */
-export async function leave(options: LeaveOptions, io: Io): Promise<Reply> {
+export async function leave(options: LeaveOptions, io: Io, applications: Applications): Promise<Reply> {
   const machine = new Machine(options, io);
   const { paths, name } = machine;
   if (machine.config === undefined)
@@ -39,12 +39,12 @@ export async function leave(options: LeaveOptions, io: Io): Promise<Reply> {
   const hasLeft = exists(paths.revokedToken) && !exists(paths.nodeToken);
   if (!hasLeft && !options.force) {
     await using client = service.connect(readText(paths.nodeToken).trim());
-    await leaveCluster(client, machine, options, io).catch((error: unknown) => {
+    await leaveCluster(client, machine, options, { io, applications }).catch((error: unknown) => {
       throw explained(error, name);
     });
     onDisk("write", paths.revokedToken, () => renameSync(paths.nodeToken, paths.revokedToken));
   }
-  await disableRunUnits(machine, io);
+  await disableRunUnits(machine, io, applications);
   await service.remove();
   machine.removeFiles(suffix);
   machine.report("stop the programs that you have started here yourself, or they will register again at the servers");
@@ -63,7 +63,12 @@ function asideLines({ paths, dirOption }: Machine, suffix: string): string[] {
   ];
 }
 
-async function leaveCluster(client: Client, machine: Machine, options: LeaveOptions, io: Io): Promise<void> {
+async function leaveCluster(
+  client: Client,
+  machine: Machine,
+  options: LeaveOptions,
+  { io, applications }: { readonly io: Io; readonly applications: Applications },
+): Promise<void> {
   if ((await client.health()).reason === REMOVED_REASON) return;
   try {
     await client.nodes.leave({ dryRun: true });
@@ -81,7 +86,7 @@ async function leaveCluster(client: Client, machine: Machine, options: LeaveOpti
   } catch (error) {
     if (!isDisterError(error, "DISTER_ERR_MACHINE_NOT_FOUND")) throw error;
   }
-  await disableRunUnits(machine, io);
+  await disableRunUnits(machine, io, applications);
   await client.nodes.leave();
 }
 
@@ -104,10 +109,10 @@ function explained(error: unknown, name: string): unknown {
  * Stops and disables the systemd units that `dister run --install` wrote. Once the node is gone, they would send their tokens to
  * any local user who listens on the node's port.
  */
-async function disableRunUnits(machine: Machine, io: Io): Promise<void> {
+async function disableRunUnits(machine: Machine, io: Io, applications: Applications): Promise<void> {
   if (!machine.isSystem || !hasSystemd()) return;
   const system = new System(io.env);
-  for (const { unit } of installedUnits()) {
+  for (const unit of applications.unitNames()) {
     const file = `${unit}.service`;
     const isStopped = (await system.unitProperty(unit, "ActiveState")) === "inactive";
     if (isStopped && (await system.unitProperty(unit, "UnitFileState")) === "disabled") continue;

@@ -1,6 +1,6 @@
-import { installedUnits } from "../deploy/units/installed-units.ts";
 import { configChanges, type ServerAddress } from "../machine/config-changes.ts";
 import { type Machine, setupError } from "../machine/machine.ts";
+import type { Applications } from "../session/applications.ts";
 import type { Service } from "./service.ts";
 
 /**
@@ -11,12 +11,13 @@ import type { Service } from "./service.ts";
 export async function reconfigure(
   machine: Machine,
   service: Service,
+  applications: Applications,
   servers: readonly ServerAddress[] = [],
 ): Promise<void> {
   const { address, basePort, paths } = machine;
   const changes = configChanges(machine.config!, { address, basePort, servers });
   if (Object.keys(changes).length === 0) return machine.report(`kept ${paths.config}`);
-  if ("Ports" in changes && machine.isSystem) assertNoUnits();
+  if ("Ports" in changes && machine.isSystem) assertNoUnits(applications.unitNames());
   await machine.assertCanMove();
   // Stop first. After an interruption, a repeated command would otherwise find no change, and leave the node running as it was.
   await service.stop();
@@ -25,8 +26,7 @@ export async function reconfigure(
   machine.report(`changed ${Object.keys(changes).join(", ")} in ${paths.config}`);
 }
 
-function assertNoUnits(): void {
-  const units = installedUnits().map(({ unit }) => unit);
+function assertNoUnits(units: readonly string[]): void {
   if (units.length === 0) return;
   throw setupError(
     `these units use the present ports of the node: ${units.join(", ")}; nothing was changed\n` +

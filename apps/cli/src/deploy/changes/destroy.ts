@@ -5,6 +5,7 @@ import { namesText, type RunningInstance, readWithLists, versionText } from "@di
 import { commandLine, countText, deployKeys, publicKeyKey, serviceOfProcess } from "@dister/model";
 import { DisterError } from "@dister/types/internal";
 import { deletePrefix } from "../../kv/delete-prefix.ts";
+import { isRoot } from "../../machine/system.ts";
 import type { Session } from "../../session/session.ts";
 import { askRemote, failureLine } from "../../ssh/ssh.ts";
 import { confirm } from "../../terminal/confirm.ts";
@@ -15,7 +16,7 @@ import { type Reply, warn } from "../../terminal/output.ts";
 import { printable } from "../../terminal/table.ts";
 import { deployRule, runRule } from "../access/run-rules.ts";
 import { DRY_RUN } from "../text/change-text.ts";
-import { isRoot, unitsOf } from "../units/installed-units.ts";
+import { unitsOf } from "../units/installed-units.ts";
 import { showCluster } from "./change.ts";
 
 export interface DestroyRequest {

@@ -13,13 +13,14 @@ import {
 } from "@dister/deploy/internal/browser";
 import { commandLine, shellQuoted } from "@dister/model";
 import { stateDirectory } from "../../files/state-directory.ts";
+import { isRoot } from "../../machine/system.ts";
 import type { Session } from "../../session/session.ts";
 import { repeatWithSudo } from "../../ssh/sudo.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { type Reply, warn } from "../../terminal/output.ts";
 import { printable } from "../../terminal/table.ts";
 import { changeLines, DRY_RUN, followedReply, shownVersion } from "../text/change-text.ts";
-import { isRoot, repeatAsUserOf, stateDirectoryOf, unitsOf } from "../units/installed-units.ts";
+import { repeatAsUserOf, stateDirectoryOf, unitsOf } from "../units/installed-units.ts";
 import { type DecisionFlags, showChanges, showCluster, watching } from "./change.ts";
 import { isAtGoal, localRollbackWords, rollBackHosts } from "./rollback-everywhere.ts";
 

@@ -1,8 +1,7 @@
-// `exec`, `logs`, and `console`: the commands that look into a running application.
+// `exec` and `logs`: the commands that look into a running application.
 
 import { parseDuration } from "@dister/model";
 import { type Command, InvalidArgumentError } from "commander";
-import type { ConsoleFlags } from "../../console/console.ts";
 import { DAY_MS, durationOption, readInteger, readNonEmpty } from "../../session/arguments.ts";
 import { examples } from "../../session/help.ts";
 import type { Session } from "../../session/session.ts";
@@ -16,24 +15,6 @@ const LINES_MAX = 1_000_000;
 export function addInspection(program: Command, session: Session): void {
   addLogs(program, session);
   addExec(program, session);
-  program
-    .command("console")
-    .description("Open the web console in a browser; with hosts, through SSH")
-    .option("--no-open", "Only print the link")
-    .addHelpText("after", examples("dister console", "dister console --ssh deploy@vm1.example.com"))
-    .action(async (flags: ConsoleFlags) => {
-      const { showConsole } = await import("../../console/console.ts");
-      await session.run((connection) => showConsole(connection, flags, session.io));
-    });
-  program
-    .command("relay", { hidden: true })
-    .description("Used through SSH: connect standard input and output to the node of this machine")
-    .option("--needs-token", "First print the token of this user, or through sudo that of root")
-    .addHelpText("after", examples("dister relay"))
-    .action(async ({ needsToken = false }: { needsToken?: boolean }) => {
-      const { relay } = await import("../../relay/relay.ts");
-      await session.stream(() => relay(session, needsToken));
-    });
 }
 
 function addLogs(program: Command, session: Session): void {

@@ -10,6 +10,7 @@ import { keyDirectories, openVariables } from "@dister/secrets";
 import { SystemLauncher } from "@dister/supervisor";
 import { type ProcessTree, startTree } from "@dister/supervisor/internal/processes";
 import { stateDirectory } from "../../files/state-directory.ts";
+import { isRoot } from "../../machine/system.ts";
 import { connect, LOCAL_URL } from "../../session/connection.ts";
 import type { Session } from "../../session/session.ts";
 import { askRemote, attachRemote, endWithCaller, failureLine, type HostFailure, noHost } from "../../ssh/ssh.ts";
@@ -24,7 +25,6 @@ import { readCurrent } from "../env/environment.ts";
 import {
   clusterVariables,
   type InstalledUnit,
-  isRoot,
   notInstalled,
   repeatAsUserOf,
   stateDirectoryOf,

@@ -2,6 +2,7 @@
 
 import { createInterface } from "node:readline";
 import { integer, object, optional, parse, text, time, uncutText } from "@dister/model/shape";
+import { isRoot } from "../../machine/system.ts";
 import type { Session } from "../../session/session.ts";
 import { documentOf, failureLine, type HostFailure, noHost, startRemote } from "../../ssh/ssh.ts";
 import { repeatWithSudo } from "../../ssh/sudo.ts";
@@ -9,7 +10,7 @@ import { EXIT } from "../../terminal/exit-code.ts";
 import { type Io, onEnding } from "../../terminal/io.ts";
 import { warn } from "../../terminal/output.ts";
 import { plainLine, printable } from "../../terminal/table.ts";
-import { isRoot, notInstalled, unitsOf } from "../units/installed-units.ts";
+import { notInstalled, unitsOf } from "../units/installed-units.ts";
 import { CAUGHT_UP, canReadJournal, type LogItem, type LogLine, type LogQuery, readJournal } from "./journal.ts";
 
 const DEFAULT_LINES = 100;

@@ -3,10 +3,10 @@
 import { existsSync } from "node:fs";
 import { type DeployFile, parseDeployFile } from "@dister/deploy/file";
 import { isDisterError } from "@dister/types/internal";
+import { isRoot } from "../../machine/system.ts";
 import type { Project } from "../../session/session.ts";
 import { usageError } from "../../terminal/failure.ts";
 import { printable } from "../../terminal/table.ts";
-import { isRoot } from "../units/installed-units.ts";
 import { DEFAULT_FILE, fileName } from "./project.ts";
 
 /**

@@ -4,11 +4,12 @@ import { constants, existsSync, lstatSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { pathProblem } from "@dister/types/internal/system";
 import { readValue } from "../../kv/value.ts";
+import { isRoot } from "../../machine/system.ts";
 import type { Project } from "../../session/session.ts";
 import { usageError } from "../../terminal/failure.ts";
 import type { Io } from "../../terminal/io.ts";
 import { printable } from "../../terminal/table.ts";
-import { installedUnits, isRoot } from "../units/installed-units.ts";
+import { installedUnits } from "../units/installed-units.ts";
 
 export const DEFAULT_FILE = "dister.yaml";
 

@@ -2,6 +2,7 @@ import { isIP } from "node:net";
 import { PROCESS_SETTINGS, PROCESS_TYPE, PROCESS_TYPE_RULE, RELEASE_SETTINGS } from "@dister/deploy/internal/browser";
 import { LIMITS, SERVICE_NAME } from "@dister/types/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { isRoot } from "../../machine/system.ts";
 import {
   accumulating,
   durationWithDefault as duration,
@@ -18,7 +19,7 @@ import { repeatWithSudo } from "../../ssh/sudo.ts";
 import { readService } from "../project/service-argument.ts";
 import { addSettings } from "../project/setting-options.ts";
 import { addInstallOptions } from "../units/install-options.ts";
-import { assertNotInPlaceOfUser, isRoot } from "../units/installed-units.ts";
+import { assertNotInPlaceOfUser } from "../units/installed-units.ts";
 import { instanceId, type Listen, OWN_ADDRESS, type RunOptions, runRequest } from "../units/run-request.ts";
 
 const WEIGHT_MAX = 1_000_000;

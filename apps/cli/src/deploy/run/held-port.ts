@@ -5,8 +5,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync } from "node:fs";
 import type { HeldPort } from "@dister/supervisor";
-import { COPY_SOCKETS, REFUSE_CONNECTIONS } from "../../scripts/index.ts";
 import type { Io } from "../../terminal/io.ts";
+import { COPY_SOCKETS, REFUSE_CONNECTIONS } from "../scripts/index.ts";
 import { PORT_CLOSED_VARIABLE, socketName } from "../units/socket-unit.ts";
 
 /** systemd passes its sockets from this descriptor on, and so does this module to its scripts. */

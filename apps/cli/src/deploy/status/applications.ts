@@ -1,15 +1,18 @@
 // Reads the applications of a cluster for `dister ps` and `dister status`. The reads are local, so they work without a leader.
 
-import type { Client, ReplyMetadata } from "@dister/client";
+import type { Client, Instance, ReplyMetadata } from "@dister/client";
 import {
   type Application,
   applicationOf,
   applicationProblem,
   isSupervised,
+  type Problem,
+  problemsOf,
   readApplication,
 } from "@dister/deploy/internal/browser";
-import { processOfService } from "@dister/model";
+import { commandLine, processOfService } from "@dister/model";
 import { isDisterError } from "@dister/types/internal";
+import { refused } from "../../terminal/failure.ts";
 
 /** Reads one application, and the metadata that says whether a leader has confirmed that data lately. */
 export async function readLocally(
@@ -42,4 +45,17 @@ export async function readAllLocally(client: Client) {
     }
   }
   return all;
+}
+
+export async function readProblems(client: Client): Promise<Problem[]> {
+  return (await readAllLocally(client)).flatMap(({ application }) => problemsOf(application));
+}
+
+/** @throws CommandError if `dister run` is running one of these instances of a service. */
+export function assertRemovable(name: string, leased: readonly Instance[]): void {
+  if (!leased.some(isSupervised)) return;
+  const destroy = commandLine("destroy", processOfService(name).application);
+  throw refused(
+    `nothing was removed, because dister run is running ${name}, and would register it again. Stop it first, or remove the whole application with "${destroy}"`,
+  );
 }

@@ -3,8 +3,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@dister/client";
-import type { RunningInstance } from "@dister/deploy/internal/browser";
-import { countText, durationText } from "@dister/model";
+import { countText, durationText, serviceOfProcess } from "@dister/model";
+import type { Drain } from "../../session/applications.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import type { Reply } from "../../terminal/output.ts";
 import { printable } from "../../terminal/table.ts";
@@ -17,19 +17,15 @@ const QUIET_MS = 3_000;
 const ADVICE =
   "A balancer that does not ask dister still sends them. Let it check /.dister/health, which now fails there, or take the machine out of its list.";
 
-/**
- * Adds to the reply of a drain whether requests still arrive. It waits for their end for at most `waitMs`.
- * @param isDrained - chooses the instances that the drain was about.
- */
-export async function withArrivals(
-  reply: Reply,
-  client: Client,
-  { isDrained, waitMs }: { isDrained: (instance: RunningInstance, service: string) => boolean; waitMs: number },
-): Promise<Reply> {
+/** Adds to the reply of a drain whether requests still arrive. It waits for their end for at most `waitMs`. */
+export async function withArrivals(reply: Reply, client: Client, { isDrained, waitMs }: Drain): Promise<Reply> {
   const look = async (): Promise<Map<string, number>> => {
     const totals = (await readAllLocally(client)).flatMap(({ application: { service, instances } }) =>
       instances
-        .filter((one) => one.report?.traffic !== undefined && isDrained(one, service))
+        .filter(({ report }) => report?.traffic !== undefined)
+        .filter(({ type, id, host, local }) =>
+          isDrained({ service: serviceOfProcess(service, type), id, address: local ?? host }),
+        )
         .map(({ name, report }) => [`${service} on ${name}`, report!.traffic!.total.requests] as const),
     );
     return new Map(totals);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { onDisk } from "@dister/types/internal/system";
 import { exists, readText } from "../../files/files.ts";
 import { runAsUser, runOnTerminal } from "../../machine/as-user.ts";
-import { System } from "../../machine/system.ts";
+import { isRoot, System } from "../../machine/system.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { CommandError, refused } from "../../terminal/failure.ts";
 import type { Io } from "../../terminal/io.ts";
@@ -14,10 +14,6 @@ import { type Installation, readInstallation, UNIT_DIRECTORY, unitPaths } from "
 export interface InstalledUnit extends Installation {
   /** The name of the systemd unit, without `.service`. */
   readonly unit: string;
-}
-
-export function isRoot(): boolean {
-  return process.geteuid?.() === 0;
 }
 
 /** Returns the installed units of all services, in the order of their names. */

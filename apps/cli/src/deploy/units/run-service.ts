@@ -7,10 +7,10 @@ import { serviceOfProcess, WEB } from "@dister/model";
 import { onDisk } from "@dister/types/internal/system";
 import { exists, readText } from "../../files/files.ts";
 import { Machine, setupError } from "../../machine/machine.ts";
-import { hasSystemd, System } from "../../machine/system.ts";
+import { hasSystemd, isRoot, System } from "../../machine/system.ts";
 import { apiUrls, connect, type GlobalOptions } from "../../session/connection.ts";
 import type { Io } from "../../terminal/io.ts";
-import { type InstalledUnit, installedUnits, isRoot } from "./installed-units.ts";
+import { type InstalledUnit, installedUnits } from "./installed-units.ts";
 import type { TokenSources, UnitToken } from "./run-token.ts";
 import {
   DRAIN_UNIT,

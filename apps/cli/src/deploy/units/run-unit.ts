@@ -4,7 +4,7 @@ import { PROCESS_TYPE } from "@dister/deploy/internal/browser";
 import { serviceOfProcess, WEB } from "@dister/model";
 import { setupError } from "../../machine/machine.ts";
 import { commandLine, quoted, shellLine } from "../../machine/unit.ts";
-import { CLEAN_UP_UNIT, DRAIN_AT_SHUTDOWN } from "../../scripts/index.ts";
+import { CLEAN_UP_UNIT, DRAIN_AT_SHUTDOWN } from "../scripts/index.ts";
 import { RESTART_PAUSE_MS, socketSettings } from "./socket-unit.ts";
 
 /**

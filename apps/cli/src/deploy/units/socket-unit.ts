@@ -2,7 +2,7 @@
 
 import { writtenAddress } from "@dister/types/internal";
 import { shellLine } from "../../machine/unit.ts";
-import { DECIDE_PORT } from "../../scripts/index.ts";
+import { DECIDE_PORT } from "../scripts/index.ts";
 
 /** The time for which connections wait for a `dister run` that does not get started. Then the port refuses them. */
 export const FAILING_MS_MAX = 10_000;

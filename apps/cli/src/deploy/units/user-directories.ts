@@ -6,7 +6,7 @@ import { dirname } from "node:path";
 import { onDisk, pathProblem } from "@dister/types/internal/system";
 import type { Account } from "../../machine/as-user.ts";
 import type { System } from "../../machine/system.ts";
-import { EMPTY_DIRECTORY } from "../../scripts/index.ts";
+import { EMPTY_DIRECTORY } from "../scripts/index.ts";
 
 /**
  * Creates a directory for a user, with its parents, unless it exists. Returns true if the directory was created.

@@ -166,7 +166,6 @@ const LAYERS = {
     "setup",
     "console",
     "relay",
-    "migrate",
     // The deploy commands come last, so that no other directory can import them.
     ...["scripts", "text", "access", "status", "units", "project", "changes", "env", "run", "inspect"].map(
       (name) => `deploy/${name}`,
@@ -229,10 +228,9 @@ export default {
         "another package is reached through its exports only, which the resolver checks; never by a relative path",
       severity: "error",
       from: { path: "^(packages|apps)/([^/]+)/" },
-      // One test of the command line starts Consul.
       to: {
         path: "^(packages|apps)/",
-        pathNot: ["^$1/$2/", "^apps/daemon/test/real-consul\\.ts$"],
+        pathNot: "^$1/$2/",
         dependencyTypes: ["local"],
       },
     },

@@ -22,7 +22,6 @@ import { addKv } from "./kv/commands.ts";
 import { SHOW_VALUES, type ShowFlag } from "./kv/hidden.ts";
 import { allPairs, deleteKeys, getValue, setValue } from "./kv/kv.ts";
 import { addLock } from "./lock/commands.ts";
-import { addMigrate } from "./migrate/migrate.ts";
 import { addRelay } from "./relay/commands.ts";
 import { addService } from "./service/commands.ts";
 import { getService, listServices, removeServices, replaceServices } from "./service/services.ts";
@@ -109,7 +108,6 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   addRun(program, session);
   addRareCommands(program, session);
   program.commandsGroup("Other commands:");
-  addMigrate(program, session);
   addCert(program, session);
   addCompletion(program, session);
   program

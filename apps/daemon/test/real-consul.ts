@@ -1,5 +1,6 @@
-import { spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import type { Child } from "@dister/testing/internal";
 import { reservePorts, until } from "@dister/testing/internal";
 import { TestDirectory } from "../src/testing/test-directory.ts";
@@ -19,6 +20,11 @@ const SETTINGS = [
   // A slow machine must not look like a failed one.
   'gossip_lan { probe_interval = "1h", probe_timeout = "1m" }',
 ];
+
+/** Runs Consul's command line, and returns its output. Rejects if the command fails. */
+export async function consulCommand(...args: string[]): Promise<string> {
+  return (await promisify(execFile)(PROGRAM, args)).stdout;
+}
 
 /** Consul on 127.0.0.1: the server `node1` with its state in memory, and the client agent `node2`. */
 export class Consul {

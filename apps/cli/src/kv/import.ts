@@ -42,7 +42,7 @@ interface Plan {
   readonly unchanged: readonly Condition[];
 }
 
-export interface Batch {
+interface Batch {
   readonly compare: Condition[];
   readonly then: Operation[];
 }
@@ -133,7 +133,7 @@ async function readSource({ path, prefix = "", prune }: ImportOptions, io: Io): 
   return source;
 }
 
-export async function planImport(
+async function planImport(
   client: Client,
   source: Map<string, ImportedKey>,
   { prefix = "", prune }: Pick<ImportOptions, "prefix" | "prune">,
@@ -169,7 +169,7 @@ function changeText({ type, key, before, after }: Change, { showValues }: ShowFl
   return `${type} ${printable(key)}\n${difference ? `${coloredDifference(difference, stdout, env)}\n` : ""}`;
 }
 
-export function batchesOf({ changes, unchanged }: Plan, { message }: Pick<ImportOptions, "message">): Batch[] {
+function batchesOf({ changes, unchanged }: Plan, { message }: Pick<ImportOptions, "message">): Batch[] {
   const batches: Batch[] = [];
   let batchBytes = Number.POSITIVE_INFINITY;
   for (const { key, before, after } of changes) {
@@ -195,7 +195,7 @@ export function batchesOf({ changes, unchanged }: Plan, { message }: Pick<Import
   return batches;
 }
 
-export async function writeBatches(client: Client, batches: readonly Batch[], io: Io): Promise<void> {
+async function writeBatches(client: Client, batches: readonly Batch[], io: Io): Promise<void> {
   const progress = new Progress(io);
   const total = countText(
     batches.reduce((sum, { then }) => sum + then.length, 0),

@@ -33,8 +33,6 @@ export const EXIT = Object.freeze({
    * person has rolled the version back, or has ended the waiting.
    */
   rolloutAborted: 11,
-  /** `migrate`: some keys were refused. All other keys were copied, unless `--dry-run` was given. */
-  incomplete: 12,
   /**
    * `status`: the node is ready, but there is a problem, such as a dead member, a failing backup, or a version that was rolled
    * back. `reconcile`: a machine has drifted. `--wait`: the bake has raised an alert.

@@ -150,7 +150,6 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   getkv: [asks("dister getkv shop/env")],
   addkv: ["dister addkv tmp/env DB=$PLAIN"],
   delkv: ["dister delkv tmp/env"],
-  migrate: ["dister migrate --from-consul $OLD_CONSUL"],
   "snapshot save": ["dister snapshot save backup --force"],
   "snapshot inspect": ["dister snapshot inspect backup"],
   "snapshot keys": [asks("FORMAT= dister snapshot keys backup")],

@@ -2,7 +2,6 @@
 
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
-import { createServer as createHttpServer } from "node:http";
 import { type AddressInfo, createConnection, createServer } from "node:net";
 import { delimiter, join } from "node:path";
 import { connect } from "@dister/client";
@@ -67,16 +66,6 @@ async function startRecorder(port: number) {
   };
 }
 
-/** Starts a source for `dister migrate`, and returns its URL. Its only key is an environment that changes with each read. */
-async function startOldConsul(): Promise<string> {
-  const server = createHttpServer(({ url }, response) => {
-    const keys = [{ Key: "migrated/env", Flags: 0, Value: btoa(`DB=${PLAIN}${Date.now()}`) }];
-    response.end(JSON.stringify(url!.startsWith("/v1/kv/") ? keys : []));
-  });
-  await once(server.listen(0, "127.0.0.1").unref(), "listening");
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-}
-
 /** Starts the node. All its files, and those of the commands, are in `directory`. */
 export async function startStage() {
   const consul = await reservePort();
@@ -97,7 +86,6 @@ export async function startStage() {
     NODE: process.execPath,
     WITHOUT_ROOT: WITHOUT_ROOT.join(" "),
     CONSUL: `http://127.0.0.1:${consul.port}`,
-    OLD_CONSUL: await startOldConsul(),
     DISTER_URL: url,
     DISTER_TOKEN: secret,
     DISTER_KEYPAIR_DIR: join(directory, "keys"),

@@ -164,7 +164,6 @@ describe("a dash in place of a file", () => {
     "dister run web --state-dir - -- true",
     "dister run web --base-dir - -- true",
     "dister rollback web --local --state-dir -",
-    "dister migrate --from-consul 127.0.0.1:1 --consul-token-file -",
     ...["cfg", "SavePath", "LogPath", "SecretFile", "ClientSecretFile"].map((flag) => `disterd --${flag} -`),
     ...["ChecksCa", "BackupsDirectory", "AgentTokenFile", "AgentDirectory"].map((flag) => `disterd --${flag} -`),
     "disterd --TlsCert - --TlsKey k --TlsCa a",

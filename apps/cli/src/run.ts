@@ -118,16 +118,8 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
     return exitCode;
   } catch (error) {
     const request = { urls: reach.tried, change, command: commandPath(program) };
-    return showError(await withOldName(error, request.command, words), { argv: words, program, written, request }, io);
+    return showError(error, { argv: words, program, written, request }, io);
   }
-}
-
-/** If the command line was refused because of a name from an earlier release, returns an error that names the successor. */
-async function withOldName(error: unknown, command: readonly string[], argv: readonly string[]): Promise<unknown> {
-  if (!(error instanceof CommanderError) || error.exitCode === 0) return error;
-  const { oldNameMessage } = await import("./session/old-names.ts");
-  const message = oldNameMessage(error, command.join(" "), argv.slice(0, endOfOptions(argv)));
-  return message === undefined ? error : new CommanderError(EXIT.usage, "commander.error", message);
 }
 
 interface EarlyEnd {

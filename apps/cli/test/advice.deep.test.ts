@@ -3,8 +3,6 @@
 import { cpSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually, until } from "@dister/testing/internal";
-import { newTokenSecret } from "@dister/types/internal";
-import { systemRng } from "@dister/types/internal/system";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { freeBase } from "./free-base.ts";
 import { Site, type TestMachine } from "./machines.ts";
@@ -246,11 +244,5 @@ test("an invited client node moves to another lineage with dister leave --force 
     .poll(async () => (await fetch(`${two.url}/health`)).text())
     .toContain("An invited node needs `dister leave --force` and a new invitation");
   await done(leave(two, "--force"));
-  await expectToJoin(two, await invite("client"));
-});
-
-test("a join succeeds where an older release has left a token with a random id", async () => {
-  mkdirSync(two.dir, { mode: 0o700 });
-  writeFileSync(join(two.dir, "node.token"), newTokenSecret(systemRng), { mode: 0o600 });
   await expectToJoin(two, await invite("client"));
 });

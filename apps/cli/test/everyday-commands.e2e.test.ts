@@ -29,7 +29,7 @@ async function dister(...argv: string[]): Promise<{ code: number; out: string; e
 
 test.each<[string, RegExp]>([
   ["version", /^\d+\.\d+\.\d+/],
-  ["members", /leader/],
+  ["node ls", /leader/],
   ["kv list app/", /app\/port/],
   ["kv delete missing", /^ok/],
   ["service list", /web/],

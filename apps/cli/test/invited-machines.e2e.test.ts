@@ -226,11 +226,11 @@ test("a monitor that edits its configuration gets neither a vote nor another nam
   await restartWith(monitor, { Role: "server", Name: "promoted" });
   await until(() => one.read("disterd.log").includes("keeps the name and role of its invitation"));
   await site.expectWorking(monitor);
-  expect(await data("members")).toContainEqual(
+  expect(await data("node", "ls")).toContainEqual(
     expect.objectContaining({ name: "monitor", role: ROLE.monitor, voter: false }),
   );
   await expectToLeave(monitor);
-  expect(await data("members")).toHaveLength(1);
+  expect(await data("node", "ls")).toHaveLength(1);
 });
 
 test("a client node that is down leaves only with --force, and an interrupted leave can be repeated", async () => {

@@ -185,7 +185,7 @@ describe("watch", () => {
   test("prints the current state, then each change with its time, and exits with 0 on Ctrl-C", async () => {
     const client = connect({ urls: url });
     await client.kv.set("w/old", "1");
-    const { child, output, ended } = start("kv", "watch", "w/");
+    const { child, output, ended } = start("watch", "--prefix", "w/");
     await output.seen(/^put w\/old : 1\n/);
     await eventually(async () => {
       await client.kv.set("w/new", "2");

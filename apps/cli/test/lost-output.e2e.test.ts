@@ -55,7 +55,7 @@ describe.runIf(process.platform === "linux")("a lost output", () => {
     ["kv put large 1 --if-absent --json", 8],
     ["kv get missing --json", 4],
     ["kv export", 0],
-    ["kv watch", 0],
+    ["watch --prefix ''", 0],
   ])("of %s keeps the outcome %i", async (command, code) => {
     expect(await shell(`dister ${command}`)).toEqual({ code, err: "" });
     expect((await shell(`dister ${command} > /dev/full 2>&1`)).code).toBe(code || 74);

@@ -174,7 +174,7 @@ export class Site {
   }
 
   async voters(at: TestMachine): Promise<number> {
-    const { data = [] } = JSON.parse((await this.admin(at, "members", "--json")).out);
+    const { data = [] } = JSON.parse((await this.admin(at, "node", "ls", "--json")).out);
     return data.filter(({ voter }: { voter: boolean }) => voter).length;
   }
 

@@ -59,7 +59,7 @@ describe.skipIf(!canBootMachines())("a service with two process types under syst
     pipeline = `sudo -u ci DISTER_TOKEN=${await vm1.sh("dister token create ci --deploy shop")} dister`;
     await vm2.sh(await vm1.sh("dister invite vm2 --role server"));
     await eventually(async () => {
-      const { data } = JSON.parse(await vm1.sh("dister members --json"));
+      const { data } = JSON.parse(await vm1.sh("dister node ls --json"));
       expect(data.filter(({ voter }: { voter: boolean }) => voter)).toHaveLength(2);
     });
   });

@@ -6,15 +6,10 @@ import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { finishUpgrade, showStatus, transferLeadership } from "./cluster.ts";
 import { confirmDrain, drainMachine, listMachines } from "./machines.ts";
-import { addNodes, listAll, listMembers, removeNodes } from "./nodes.ts";
+import { addNodes, listAll, removeNodes } from "./nodes.ts";
 
-/** Adds `members` and `node`, and returns the command `node`. */
+/** Adds the command `node`, and returns it. */
 export function addNode(program: Command, session: Session, applications: Applications): Command {
-  program
-    .command("members")
-    .description("List the members with role, status, replication lag, and version")
-    .addHelpText("after", examples("dister members"))
-    .action(() => session.read(({ client }) => listMembers(client)));
   const node = program.command("node").description("Manage the members and other machines of the cluster");
   node
     .command("ls")

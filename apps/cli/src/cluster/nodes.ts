@@ -27,7 +27,7 @@ export async function listNodes(client: Client): Promise<Reply> {
 }
 
 /** The members with role, status, replication lag, and version. */
-export async function listMembers(client: Client): Promise<Reply> {
+async function listMembers(client: Client): Promise<Reply> {
   const nodes = await client.nodes.list();
   const leader = nodes.find(({ raft, status }) => raft === RAFT_ROLE.leader && status === STATUS.alive)?.id ?? null;
   return {

@@ -193,12 +193,6 @@ function addList(kv: Command, session: Session): void {
         ? session.read(({ client }) => listPairs(client, { prefix, ...flags }))
         : session.run(({ client }) => printPairs(client, { prefix, ...flags }, session.io)),
     );
-  kv.command("watch")
-    .description("Print keys, and then each change until Ctrl-C")
-    .argument("[prefix]", "Only keys with this prefix", "")
-    .option(...SHOW_VALUES)
-    .addHelpText("after", examples("dister kv watch app/", "dister kv watch --json | jq .data"))
-    .action((prefix: string, flag: ShowFlag) => session.follow({ prefix }, flag));
 }
 
 function addHistory(kv: Command, session: Session): void {

@@ -2,7 +2,6 @@ import {
   createKey,
   fetchAuthority,
   fingerprintOf,
-  isNodeToken,
   type JoinToken,
   newNodeToken,
   parseJoinToken,
@@ -74,14 +73,9 @@ async function createNode(options: JoinOptions, io: Io, script: string) {
   return { machine, service };
 }
 
-/** Returns the token of an earlier attempt to join. A token that servers refuse, such as that of an older release, is moved aside. */
-function earlierNodeToken(machine: Machine): string | undefined {
-  const path = machine.paths.nodeToken;
-  if (!exists(path)) return undefined;
-  const token = readText(path).trim();
-  if (isNodeToken(token)) return token;
-  machine.moveAside(path, asideSuffix());
-  return undefined;
+/** Returns the token of an earlier attempt to join. */
+function earlierNodeToken({ paths }: Machine): string | undefined {
+  return exists(paths.nodeToken) ? readText(paths.nodeToken).trim() : undefined;
 }
 
 async function updateNode(options: JoinOptions, io: Io, script: string, applications: Applications) {

@@ -170,7 +170,6 @@ async function exitCodeOf(child: ChildProcess): Promise<number> {
 
 function errorText(exitCode: number, errors: string): string {
   if (exitCode === NO_SUCH_COMMAND) return "dister is not installed there, or is not in the PATH of this user";
-  if (errors.includes(`'${FROM_SSH}'`)) return "its dister is too old for SSH. Upgrade it";
   const lines = errors.split(/[\r\n]+/).filter((line) => line.trim() !== "");
   return lines.slice(-2).join(" ") || `ssh has ended with the code ${exitCode}`;
 }

@@ -12,8 +12,8 @@ import { documentOf, failureLine, type HostFailure, noHost, type Remote, startRe
 
 /** The line with which a relay says that its node answers. */
 export interface Greeting {
-  /** A relay of version 1 has only the target `node`. */
-  readonly relay: 1 | 2;
+  /** The version of the protocol. */
+  readonly relay: 2;
   /** Present if the relay was asked for a token. It is empty if the host has none. */
   readonly token?: string | undefined;
   /** The CA of the servers that may receive that token. */
@@ -116,8 +116,6 @@ export class Tunnel extends Agent {
     // A host can name the CA only for its own token.
     const lent = this.#needsToken ? greeting.token : undefined;
     const ca = this.#ca ?? (lent ? greeting.ca : undefined);
-    if (ca !== undefined && greeting.relay === 1)
-      throw new Error("its dister is too old for TLS through SSH. Upgrade it");
     const channel = await socketFor(remote.stdout, remote.stdin);
     const session = connect("http://node", { createConnection: () => channel });
     void remote.ended.then(() => session.destroy());

@@ -25,7 +25,10 @@ export function addWatch(program: Command, session: Session): void {
     .option("--lock <name>", "A lock or an election", readNonEmpty)
     .option("--members", "The members of the cluster")
     .option(...SHOW_VALUES)
-    .addHelpText("after", examples("dister watch --lock backup", "dister watch --service web --json"))
+    .addHelpText(
+      "after",
+      examples("dister watch --prefix app/", "dister watch --lock backup", "dister watch --service web --json"),
+    )
     .action(({ showValues, ...flags }: WatchFlags & ShowFlag) => session.follow(watchTarget(flags), { showValues }));
 }
 

@@ -126,8 +126,8 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   "kv rollback": ["dister kv rollback tmp/env"],
   "kv rm": [`${SCRATCH} dister kv rm tmp/env`, `${SCRATCH} dister kv rm --prefix tmp/`],
   "kv ls": ["dister kv ls $FLAG", "dister kv ls @deploy/ $FLAG"],
-  "kv watch": [{ line: "exec dister kv watch $FLAG", until: /put shop\/env|"progress"/ }],
   watch: [
+    { line: "exec dister watch --prefix '' $FLAG", until: /put shop\/env|"progress"/ },
     { line: "exec dister watch --key shop/env $FLAG", until: /put/ },
     { line: "exec dister watch --key @deploy/cart/now/trial", until: /put/ },
     { line: "exec dister watch --service", until: /shop .*vm1|"progress"/ },
@@ -184,7 +184,7 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   completion: ["dister completion zsh --line 'dister kv get shop/'"],
   ...Object.fromEntries(
     [
-      ...["ps", "status", "members", "nodes", "services", "version", "help", "audit", "upgrade finish", "token self"],
+      ...["ps", "status", "nodes", "services", "version", "help", "audit", "upgrade finish", "token self"],
       ...["service", "lock", "lease", "node", "token", "role", "owner"].map((group) => `${group} ls`),
     ].map((command) => [command, [`dister ${command}`]]),
   ),

@@ -258,7 +258,6 @@ function unitOf(type: string, { request, plan, account, heldHosts }: Checked, io
     process: type,
     instance,
     user: account.name,
-    keypairs: [service],
     caFile: absolute(io.env["DISTER_CA_FILE"]),
     baseDir,
     stateDir,
@@ -297,7 +296,7 @@ async function awaitUnits(
   const states = results.map((result) => (result.status === "fulfilled" ? result.value : undefined));
   const lines = units.map((unit, at) => {
     const state = states[at] === "passing" ? "is passing" : "has no process to run yet";
-    const name = serviceOfProcess(service, unit.process!);
+    const name = serviceOfProcess(service, unit.process);
     return `${name} ${state} on ${instance}, as the user ${account.name}. Its log: ${commandLine("logs", service)}`;
   });
   if (!states.includes("passing")) lines.push(`Deploy it with: ${commandLine("deploy", service)} RELEASE`);

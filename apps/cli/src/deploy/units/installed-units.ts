@@ -70,7 +70,7 @@ export async function repeatAsUserOf(
 ): Promise<number> {
   const account = await new System(io.env).account(unit.user);
   if (account === undefined) throw refused(`the user ${unit.user} of ${unit.service} no longer exists`);
-  const passed = { PATH: unit.environment?.["PATH"], LANG: io.env["LANG"], TERM: io.env["TERM"] };
+  const passed = { PATH: unit.environment["PATH"], LANG: io.env["LANG"], TERM: io.env["TERM"] };
   const env = {
     ...Object.fromEntries(Object.entries(passed).filter((pair): pair is [string, string] => Boolean(pair[1]))),
     ...job.env,
@@ -85,7 +85,7 @@ export async function repeatAsUserOf(
 
 /** Returns the variables with which a unit reaches its cluster. They contain the token of the unit, and never that of root. */
 export function clusterVariables(unit: Installation): Record<string, string> {
-  const insecure = unit.environment?.["DISTER_INSECURE"];
+  const insecure = unit.environment["DISTER_INSECURE"];
   return {
     DISTER_URL: unit.urls.join(","),
     DISTER_TOKEN: unit.token === undefined ? "" : readText(unitPaths(unit).token).trim(),

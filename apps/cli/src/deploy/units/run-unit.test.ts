@@ -106,7 +106,3 @@ test.skipIf(!hasProc() || spawnSync("systemd-analyze", ["--version"]).status !==
     expect({ status, output: stdout + stderr }).toEqual({ status: 0, output: "" });
   },
 );
-
-test("a unit of an unsupported release counts as somebody else's", () => {
-  expect(readInstallation('X-Dister={"service":"shop","instance":"vm1","user":"shop","urls":[]}')).toBeUndefined();
-});

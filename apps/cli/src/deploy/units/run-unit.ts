@@ -20,8 +20,6 @@ export interface Installation {
   readonly instance: string;
   readonly user: string;
   readonly urls: readonly string[];
-  /** The key pairs whose private keys are copied to the user who runs the service. This includes keys that are created later. */
-  readonly keypairs?: readonly string[];
   /** The public id of the service's token, and whether `--install` created that token. Absent if the cluster needs no token. */
   readonly token?: { readonly id: string; readonly isCreated: boolean } | undefined;
   readonly caFile?: string | undefined;
@@ -79,17 +77,13 @@ export function credentialPath(name: UnitName, variable: string): string {
   return `/run/credentials/${unitName(name)}.service/${variable}`;
 }
 
-/**
- * Reads what `--install` has recorded in the text of a systemd unit. Returns undefined for a unit that `--install` did not write,
- * or whose record lacks the process type, as before 0.3.0.
- */
+/** Reads what `--install` has recorded in the text of a systemd unit. Returns undefined for a unit that `--install` did not write. */
 export function readInstallation(unit: string): Installation | undefined {
   const json = unit
     .split("\n")
     .find((line) => line.startsWith("X-Dister={"))
     ?.slice("X-Dister=".length);
-  const recorded = JSON.parse(json ?? "{}");
-  return "process" in recorded ? recorded : undefined;
+  return json === undefined ? undefined : JSON.parse(json);
 }
 
 export function runUnitText(installation: Installation): string {

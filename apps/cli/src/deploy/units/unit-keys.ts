@@ -44,11 +44,11 @@ export async function storeUnitKeys(keys: readonly PrivateKey[], report: (line: 
 export async function updateUnitKeys(env: Io["env"]): Promise<void> {
   if (!exists(SYSTEM_KEY_DIRECTORY)) return;
   const needed = new Set<string>();
-  for (const { user, keypairs = [] } of installedUnits()) {
+  for (const { user, service } of installedUnits()) {
     const account = await new System(env).account(user);
     if (account === undefined || account.uid === 0) continue;
     const directory = join(SYSTEM_KEY_DIRECTORY, String(account.uid));
-    for (const key of ownKeys(keypairs, {})) {
+    for (const key of ownKeys([service], {})) {
       const path = join(directory, keyFileName(key.keypair, key.keyId));
       if (!isStored(key, directory)) await storeKey(key, directory);
       onDisk("hand over", path, () => {

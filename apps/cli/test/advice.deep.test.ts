@@ -1,4 +1,4 @@
-// Follows advice in a cluster from `dister init` and `dister join`. See docs/internals/advice.md.
+// Follows advice in a cluster from `dister init` and `dister join`.
 
 import { cpSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// Follows the advice of a node that was configured by hand to run a command. See docs/internals/advice.md.
+// Follows the advice of a node that was configured by hand to run a command.
 
 import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

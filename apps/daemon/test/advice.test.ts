@@ -1,4 +1,4 @@
-// Follows the advice of a node that was configured by hand to change a setting. See docs/internals/advice.md.
+// Follows the advice of a node that was configured by hand to change a setting.
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

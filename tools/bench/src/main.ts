@@ -38,7 +38,6 @@ const BENCHMARKS = [
     measures: "which good and bad releases are rolled back",
   },
   { name: "redmine", file: "tools/bench/src/redmine/main.ts", measures: "the same for releases of a real Redmine" },
-  { name: "routes", file: "tools/bench/src/routes/main.ts", measures: "which routes the default rule keeps apart" },
 ];
 
 const [wanted, ...options] = process.argv.slice(2);

@@ -1,6 +1,5 @@
 // The default rule for the name of a route, where no pattern matches. It has no memory, so all machines arrive at the same names.
 // Names leave the machine. In doubt, a segment therefore counts as variable, which at worst puts two routes into one row.
-// `pnpm bench routes` measures the rule, beside rules that need no list of words.
 
 /** The methods in the names of routes. `OTHER` stands for all that are not listed. */
 export const METHODS = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "OTHER"];

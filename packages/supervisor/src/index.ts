@@ -23,6 +23,5 @@ export { type LineSink, lossySink } from "./processes/output.ts";
 export { type ClaimedPort, claimPort } from "./processes/ports.ts";
 export { type LauncherOptions, SystemLauncher } from "./processes/system-launcher.ts";
 export type { CapacityLimits } from "./proxy/capacity.ts";
-export type { HeldPort } from "./proxy/listener.ts";
 export { HEALTH_PATH, type LocalProxy, type ProxyOptions, startProxy } from "./proxy/proxy.ts";
 export type { SavedTable } from "./routes/route-table.ts";

@@ -9,7 +9,6 @@ import { ROOT } from "../src/staged.ts";
 const LINTERS: Readonly<Record<string, readonly [string, ...string[]]>> = {
   ".sh": ["shellcheck"],
   ".bash": ["shellcheck"],
-  ".pl": ["perlcritic", "--quiet"],
   ".zsh": ["zsh", "--no-exec"],
   ".fish": ["fish", "--no-execute"],
 };

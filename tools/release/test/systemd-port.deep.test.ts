@@ -90,13 +90,6 @@ async function startLoad(url = "http://127.0.0.1:8080") {
   return { served, failures };
 }
 
-async function expectLosslessRestart(): Promise<void> {
-  const load = await startLoad();
-  await vm1.sh("systemctl restart dister-shop");
-  await load.served(vm1);
-  expect(await load.failures()).toEqual([]);
-}
-
 /** Lets the jobs of workers and the requests for `/slow` last until the returned function is called, or the test ends. */
 async function keepBusy(): Promise<() => Promise<void>> {
   const finish = async () => void (await vm1.sh("rm -f /tmp/busy"));
@@ -121,7 +114,6 @@ describe.skipIf(!canBootMachines())("the unit of dister run", () => {
     vm1.write("/etc/hosts", "127.0.0.1 localhost vm1\n::1 localhost");
     const servers = [vm1, vm2].map(({ address }) => `server ${address}:3001 max_fails=0;`).join(" ");
     const sites = `server { listen 8080; location / { proxy_pass http://localhost:3000; } }
-      server { listen 8082; location / { proxy_pass http://127.0.0.1:3000; } }
       upstream both { ${servers} } server { listen 8081; location / { proxy_pass http://both; } }`;
     vm1.write("/etc/nginx/conf.d/shop.conf", sites);
     await vm1.sh(`systemctl restart nginx; dister init; cd /srv/shop; ${INSTALL} --listen 3000 ${COMMAND}`);
@@ -137,39 +129,37 @@ describe.skipIf(!canBootMachines())("the unit of dister run", () => {
     rmSync(work, { recursive: true });
   });
 
-  describe("holds requests", onOneMachine);
+  describe("comes back", onOneMachine);
   describe("lets a balancer move on", movingOn);
   describe("is fair to its program", fairness);
   describe("on two machines", onTwoMachines);
 });
 
 function onOneMachine(): void {
-  test("no POST fails in 20 restarts of both units", async () => {
+  test("no POST fails in restarts of the node, or of the program", async () => {
     const load = await startLoad();
     for (let round = 0; round < 20; round++) {
-      await vm1.sh("systemctl restart disterd dister-shop");
+      await vm1.sh("systemctl restart disterd");
       await load.served(vm1);
     }
-    expect(await load.failures()).toEqual([]);
-  });
-
-  test("no POST fails when restarts interrupt each other's starts, or when --install is repeated", async () => {
-    const load = await startLoad();
-    for (const seconds of [0, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.8, 1])
-      await vm1.sh(`systemctl restart dister-shop; sleep ${seconds}`);
-    expect(await vm1.sh(`${INSTALL} --listen 3000 --weight 50 2>&1`)).toContain("restarted dister-shop.service");
+    await vm1.sh("dister restart shop --soak 6s");
     await load.served(vm1);
     expect(await load.failures()).toEqual([]);
   });
 
-  test.each(["KILL", "STOP"])("after SIG%s, dister run comes back, and only requests in flight fail", async (name) => {
-    // With the two addresses of localhost, nginx would give both up for 10 s after the requests in flight have failed.
-    const load = await startLoad("http://127.0.0.1:8082");
+  test("the port opens again when restarts interrupt each other's starts, or when --install is repeated", async () => {
+    for (const seconds of [0, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.8, 1])
+      await vm1.sh(`systemctl restart dister-shop; sleep ${seconds}`);
+    await answers();
+    expect(await vm1.sh(`${INSTALL} --listen 3000 --weight 50 2>&1`)).toContain("restarted dister-shop.service");
+    expect(await vm1.sh(ask("http://127.0.0.1:3000"))).toBe("vm1");
+  });
+
+  test.each(["KILL", "STOP"])("after SIG%s, dister run comes back", async (name) => {
     const pid = await show("MainPID");
     await vm1.sh(`kill -${name} ${pid}`);
     await until(async () => ![pid, "0"].includes(await show("MainPID")));
-    await load.served(vm1);
-    expect((await load.failures()).length).toBeLessThanOrEqual(CALLER_COUNT);
+    await answers();
   });
 }
 
@@ -186,7 +176,7 @@ function movingOn(): void {
     expect((await slow.ended).stdout).toBe("vm1\n");
     await vm1.sh("systemctl stop dister-shop");
     expect(await vm1.sh("node /srv/knock.js 3000")).toBe("0");
-    expect(await show("ActiveState", "dister-shop dister-shop.socket")).toMatch(/^inactive\s+inactive$/);
+    expect(await show("ActiveState")).toBe("inactive");
   });
 
   test("a stop between two starts closes the port too", async () => {
@@ -205,45 +195,41 @@ function movingOn(): void {
     ["dister is missing", "mv /usr/local/bin/dister /root", "mv /root/dister /usr/local/bin"],
     ["its token file is missing", `mv ${TOKEN} /root/token`, `mv /root/token ${TOKEN}`],
     ["the program cannot start", "touch /tmp/broken", "rm /tmp/broken"],
-  ])("while %s, the port refuses; afterwards it opens, and is held again", async (cause, damage, repair) => {
+  ])("while %s, the port refuses; afterwards it opens", async (_cause, damage, repair) => {
     await vm1.sh(`${damage}; systemctl restart dister-shop`);
-    const startMs = performance.now();
-    await until(refuses);
-    console.log(`${cause}: the port refused after ${Math.round(performance.now() - startMs)} ms`);
+    // Requests wait for the first process, so the port can be open until that process has failed.
+    await until(async () => (await vm1.sh("node /srv/knock.js 3000")) === "0");
     expect(await vm1.sh("node /srv/knock.js 3000")).toBe("0");
     await vm1.sh(repair);
     await answers();
-    await expectLosslessRestart();
   });
 
-  test("the port refuses before the first release, and is held after it", async () => {
+  test("the port refuses before the first release, and opens with it", async () => {
     const release = "--cwd '/srv/blog/$RELEASE' --fetch true -- node /srv/shop/server.js";
     await vm1.sh(`dister run blog --install --user shop --listen 3002 ${release}`);
     expect(await refuses(3002)).toBe(true);
     await vm1.sh("dister deploy blog r1 --soak 6s");
-    expect(await vm1.sh(`systemctl restart dister-blog; ${ask("http://127.0.0.1:3002")}`)).toBe("vm1");
+    expect(await vm1.sh(ask("http://127.0.0.1:3002"))).toBe("vm1");
   });
 
-  test("--install moves or removes the socket, and --uninstall leaves nothing of it", async () => {
+  test("--install moves the port, also below 1024, and --uninstall leaves nothing of the unit", async () => {
     const install = "dister run blog --install";
-    await vm1.sh(`${install} --listen 0.0.0.0:3002; ${install} --listen 3003`);
-    expect(await vm1.sh(`systemctl restart dister-blog; ${ask("http://127.0.0.1:3003")}`)).toBe("vm1");
+    await vm1.sh(`${install} --listen 0.0.0.0:3002; ${install} --listen 443`);
+    expect(await vm1.sh(ask("http://127.0.0.1:443"))).toBe("vm1");
     expect(await refuses(3002)).toBe(true);
-    const withoutPerl = `mv /usr/bin/perl /root; ${install} --listen 3003 2>&1; mv /root/perl /usr/bin`;
-    expect(await vm1.sh(withoutPerl)).toMatch(/has no perl.*removed \S+dister-blog.socket.*blog is passing/s);
-    await vm1.sh(`${install} --listen 3003; dister run blog --uninstall`);
-    expect(await refuses(3003)).toBe(true);
-    expect(await vm1.sh("find /etc /run/disterd-port -name 'dister-blog*'; systemctl --failed --no-legend")).toBe("");
+    await vm1.sh("dister run blog --uninstall");
+    expect(await refuses(443)).toBe(true);
+    expect(await vm1.sh("find /etc -name 'dister-blog*'; systemctl --failed --no-legend")).toBe("");
   });
 }
 
 function fairness(): void {
   const inProgram = (script: string) => vm1.sh(ask("http://127.0.0.1:3000/sh", script));
 
-  test("the program inherits neither the sockets nor their variables", async () => {
+  test("the program inherits neither the port nor the variables of the watchdog", async () => {
     expect(await inProgram("env")).not.toMatch(/LISTEN_|NOTIFY_|WATCHDOG_/);
     const holders = (await vm1.sh("ss -Hltnp 'sport = :3000'")).match(/(?<=pid=)\d+/g);
-    expect(new Set(holders)).toEqual(new Set(["1", await show("MainPID")]));
+    expect(new Set(holders)).toEqual(new Set([await show("MainPID")]));
   });
 
   test("the program can write uploads, share /tmp, make a sandbox, and run a setuid program, but not change /etc", async () => {
@@ -292,8 +278,10 @@ function fairness(): void {
     const steps = await installWorker("single", "--exclusive");
     const finish = await keepBusy();
     await vm1.sh(`kill -9 ${await show("MainPID", "dister-single")}`);
-    // dister run reports this status at the latest 10 s after its start.
-    await expect.poll(() => show("NRestarts -p StatusText", "dister-single")).toMatch(/^(1\nstarted|started\n1)$/);
+    await expect
+      .poll(() => vm1.sh("journalctl -u dister-single"))
+      .toContain("waiting for the processes of an earlier dister run");
+    expect(await show("NRestarts", "dister-single")).toBe("1");
     await finish();
     await expect.poll(async () => (await steps()).split(" ").length).toBe(4);
     expect(await steps()).toBe("started signal finished started");
@@ -329,7 +317,7 @@ function onTwoMachines(): void {
     await vm2.sh("systemctl disable slow-network; touch /run/online");
     await rebooted;
     expect(hasRefused).toBe(true);
-    expect(await vm1.sh(ask(`http://${vm2.address}:3001`))).toBe("vm2");
+    expect(await eventually(() => vm1.sh(ask(`http://${vm2.address}:3001`)))).toBe("vm2");
   });
 
   test("a machine with a new address opens the port there by itself", async () => {

@@ -85,7 +85,7 @@ describe.skipIf(!canBootMachines())("a service with two process types under syst
     expect(await vm1.sh(INSTALL)).toMatch(/^shop is passing on vm1.*\nshop:mailer is passing on vm1/);
     expect(await page()).toBe("v1");
     expect(await files()).toBe(
-      "/etc/credstore/dister-shop.token /var/lib/dister-shop /var/lib/dister-shop@mailer dister-shop.service dister-shop.socket dister-shop@mailer.service",
+      "/etc/credstore/dister-shop.token /var/lib/dister-shop /var/lib/dister-shop@mailer dister-shop.service dister-shop@mailer.service",
     );
     expect(await runTokens()).toHaveLength(1);
     expect(await vm1.sh(`cat ${UNITS}/dister-shop*`)).not.toMatch(/site\.js|worker\.js|releases|opt\/code/);
@@ -104,9 +104,7 @@ describe.skipIf(!canBootMachines())("a service with two process types under syst
 
   test("one type can be removed and added, and a new token reaches the other type too", async () => {
     await vm1.sh("dister run shop --uninstall --process mailer");
-    expect(await files()).toBe(
-      "/etc/credstore/dister-shop.token /var/lib/dister-shop dister-shop.service dister-shop.socket",
-    );
+    expect(await files()).toBe("/etc/credstore/dister-shop.token /var/lib/dister-shop dister-shop.service");
     expect(await runTokens()).toHaveLength(1);
     const add = "dister run shop --install --process mailer";
     expect((await vm1.attempt(`${add} --user ci`)).stderr).toContain("dister-shop.service runs as the user shop");

@@ -48,9 +48,6 @@ export async function assertUsable(system: System, { host, port }: { host: strin
   // Without the program `ss`, it is unknown which process uses the port. If the unit is running, assume that the unit does.
   const candidates = pids.length > 0 ? pids : [Number(await system.unitProperty(unit, "MainPID"))];
   if (candidates.some((pid) => isInUnit(pid, unit))) return;
-  // Between two starts of the unit, only its socket unit has the port.
-  const held = await system.run("systemctl", ["list-sockets", "--no-legend", "--full", `${unit}.socket`]);
-  if (held.includes(`:${port} `)) return;
   if (!pids.some(isUnderPm2)) {
     const holder = pids[0] === undefined ? "another program" : `${procFile(pids[0], "comm").trim()} (pid ${pids[0]})`;
     throw setupError(`${holder} already listens on ${address}; nothing was changed. Stop it, or choose another port`);

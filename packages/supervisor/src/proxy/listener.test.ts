@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
+import { createServer } from "node:net";
 import { ManualClock } from "@dister/testing";
 import { isLocalAddress, isOpen, reservePort, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -73,23 +73,6 @@ describe.runIf(await isLocalAddress("127.0.0.2"))("the port of the proxy", () =>
     await listener.set("closed");
     await listener.move([FIRST]);
     expect(await openAt()).toEqual([false, false]);
-  });
-
-  test("keeps accepting on a held port that cannot refuse, and closes its copy of one that can", async () => {
-    const socket = createServer().listen(0, FIRST);
-    await once(socket, "listening");
-    const { port } = socket.address() as AddressInfo;
-    let canRefuse = false;
-    const held = { copies: async () => [socket], refuse: async () => canRefuse };
-    const options = { hosts: [FIRST], port, held, log() {} };
-    const listener = new Listener(new ManualClock(), options, (caller) => caller.destroy());
-    onTestFinished(() => listener.set("closed"));
-    await listener.listen();
-    await listener.set("refusing");
-    expect(listener.port).toBe(port);
-    canRefuse = true;
-    await listener.set("refusing");
-    expect(listener.port).toBeUndefined();
   });
 
   test("follows only the last of several wishes", async () => {

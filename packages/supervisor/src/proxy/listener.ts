@@ -16,22 +16,11 @@ const MISSING_ADDRESS = ["EADDRNOTAVAIL", "EAFNOSUPPORT"];
 /** The number of connections that can wait to be accepted. */
 const BACKLOG = 4_096;
 
-/** Listening sockets that another process also has, such as systemd. Closing a copy of them makes connections wait. */
-export interface HeldPort {
-  /** Returns a new handle of each socket, for `server.listen`. The caller owns the handles. */
-  copies(): Promise<object[]>;
-  /** Makes the sockets refuse connections until a server listens on them again. Resolves with false if that has failed. Never rejects. */
-  refuse(): Promise<boolean>;
-}
-
-/** `refusing` and `closed` differ only for a held port: while it is closed, its connections wait for the next listener. */
-type PortState = "open" | "refusing" | "closed";
+type PortState = "open" | "closed";
 
 export interface ListenerOptions {
   readonly hosts: readonly string[];
   readonly port: number;
-  /** The sockets to use instead of opening the port. */
-  readonly held?: HeldPort | undefined;
   readonly log: (line: string) => void;
 }
 
@@ -63,8 +52,6 @@ export class Listener {
 
   /** Opens the port for the first time. Rejects with the system's error. */
   async listen(): Promise<void> {
-    const { held } = this.#options;
-    if (held !== undefined) return await this.#adopt(held);
     for (const [index, host] of this.#options.hosts.entries()) {
       try {
         this.#servers.push(await this.#listenAt(host));
@@ -81,7 +68,7 @@ export class Listener {
     this.#wanted = wanted;
     this.#changes = this.#changes.then(() => {
       this.#nextTry?.cancel();
-      return this.#wanted === "open" ? this.#reopen() : this.#close(this.#wanted);
+      return this.#wanted === "open" ? this.#reopen() : this.#close();
     });
     return this.#changes;
   }
@@ -89,40 +76,19 @@ export class Listener {
   /** Closes the port at its present addresses, and opens it at others unless it is to stay closed. Never rejects. */
   move(hosts: readonly string[]): Promise<void> {
     this.#changes = this.#changes.then(async () => {
-      await this.#close("refusing");
-      this.#closeServers();
-      this.#options = { ...this.#options, hosts, held: undefined };
+      await this.#close();
+      this.#options = { ...this.#options, hosts };
     });
     return this.set(this.#wanted);
   }
 
-  async #adopt(held: HeldPort): Promise<void> {
-    const servers = (await held.copies()).map((handle) => this.#newServer().listen(handle, BACKLOG));
-    this.#servers.push(...servers);
-    try {
-      await Promise.all(servers.map(async (server) => once(server, "listening").then(() => this.#logErrors(server))));
-    } catch (error) {
-      this.#closeServers();
-      throw error;
-    }
-  }
-
   async #listenAt(host: string): Promise<Server> {
-    const { hosts, port } = this.#options;
-    const server = this.#newServer();
-    await once(server.listen({ host, port, backlog: BACKLOG, ipv6Only: hosts.length > 1 }), "listening");
-    return this.#logErrors(server);
-  }
-
-  #newServer(): Server {
-    return createServer(CALLER_SOCKETS).on("connection", (socket) => {
+    const { hosts, port, log } = this.#options;
+    const server = createServer(CALLER_SOCKETS).on("connection", (socket) => {
       this.#acceptCount++;
       this.#accept(socket);
     });
-  }
-
-  #logErrors(server: Server): Server {
-    const { port, log } = this.#options;
+    await once(server.listen({ host, port, backlog: BACKLOG, ipv6Only: hosts.length > 1 }), "listening");
     return server.on("error", (error) => log(`Could not accept a connection at port ${port}: ${error.message}`));
   }
 
@@ -141,12 +107,9 @@ export class Listener {
     }
   }
 
-  async #close(state: Exclude<PortState, "open">): Promise<void> {
-    const { held } = this.#options;
+  async #close(): Promise<void> {
     if (this.#servers.length === 0) return;
-    if (held === undefined) await this.#waitForQuiet();
-    // If a held port cannot refuse, keep accepting: its callers would otherwise wait for nothing.
-    else if (state === "refusing" && !(await held.refuse())) return;
+    await this.#waitForQuiet();
     this.#closeServers();
   }
 

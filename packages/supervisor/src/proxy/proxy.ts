@@ -9,7 +9,7 @@ import { CallerConnection, type ConnectionContext } from "./caller-connection.ts
 import { Capacity, type CapacityLimits } from "./capacity.ts";
 import { trustedAddresses } from "./headers.ts";
 import { IdlePool } from "./idle-pool.ts";
-import { type HeldPort, Listener } from "./listener.ts";
+import { Listener } from "./listener.ts";
 import { Router } from "./router.ts";
 import { ignoreError } from "./sockets.ts";
 import { isSystemFull, systemLimits } from "./system-limits.ts";
@@ -39,8 +39,6 @@ export interface ProxyOptions {
   readonly hosts: readonly string[];
   /** The port at which callers connect. */
   readonly port: number;
-  /** The sockets for these addresses, if another process holds them. */
-  readonly held?: HeldPort | undefined;
   /** Addresses or CIDR ranges of trusted proxies, besides loopback. Their X-Forwarded-* headers are passed on, and they may read slowly. */
   readonly trustedPeers: readonly string[];
   /**
@@ -129,7 +127,7 @@ class ListeningProxy extends Router implements LocalProxy {
   override route(routing: Routing): void {
     if (this.#state === "running") {
       const isRefusing = routing.kind === "refuse";
-      void this.#listener.set(isRefusing ? "refusing" : "open");
+      void this.#listener.set(isRefusing ? "closed" : "open");
       // An idle connection gets no grace here, because a request on it could only get 503.
       this.#setClosing(isRefusing ? 0 : undefined);
       // The preview also works while no old process serves, because the new version may be the cure for that.
@@ -175,7 +173,6 @@ class ListeningProxy extends Router implements LocalProxy {
         ...this.#options,
         hosts: this.#options.hosts.slice(0, 1),
         port: 0,
-        held: undefined,
         table: undefined,
         limits: PREVIEW_LIMITS,
       };

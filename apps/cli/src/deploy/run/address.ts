@@ -10,8 +10,6 @@ import { PROXY_PORTS } from "@dister/supervisor/internal";
 import { DisterError, isDisterError, writtenAddress } from "@dister/types/internal";
 import { systemClock, systemRng } from "@dister/types/internal/system";
 import { LOOPBACK, OWN_ADDRESS, type RunRequest } from "../units/run-request.ts";
-import { FAILING_MS_MAX } from "../units/socket-unit.ts";
-import type { SystemdPort } from "./held-port.ts";
 
 /** The options of `dister run`, and what its port speaks. */
 type AddressRequest = RunRequest & { readonly protocol: Protocol };
@@ -19,7 +17,6 @@ type AddressRequest = RunRequest & { readonly protocol: Protocol };
 export interface AddressParts extends Pick<ProxyOptions, "log" | "isHealthy"> {
   readonly client: Client;
   readonly keeper: StateKeeper;
-  readonly held: SystemdPort | undefined;
   /** Aborts the wait for the cluster. */
   readonly signal: AbortSignal;
 }
@@ -78,15 +75,11 @@ export function boundHost({ listen, host }: Pick<RunRequest, "listen" | "host">,
 async function openProxy(request: AddressRequest, bound: string, parts: AddressParts) {
   const { service, protocol, listen, trustProxy: trustedPeers = [] } = request;
   const { table } = parts.keeper.state;
-  const isHeld = protocol !== "none" && listen?.port !== undefined && parts.held?.isAt(bound, listen.port);
-  const held = isHeld ? parts.held : undefined;
-  // Nothing will accept connections on sockets at another address, such as one that the machine has had earlier.
-  if (held === undefined) await parts.held?.refuse();
   if (protocol === "none") return { proxy: undefined, port: null };
   // Listen on both IPv4 and IPv6 loopback, because nginx tries both addresses of `localhost`.
   const hosts = listen !== undefined && listen.host === undefined ? [LOOPBACK, "::1"] : [bound];
   const open = (port: number): Promise<LocalProxy> =>
-    startProxy({ protocol, hosts, port, trustedPeers, holdMs: HOLD_MS, ...parts, held, service, table }).catch(
+    startProxy({ protocol, hosts, port, trustedPeers, holdMs: HOLD_MS, ...parts, service, table }).catch(
       (error: NodeJS.ErrnoException) => {
         const [reason, ...advice] = LISTEN_PROBLEMS[error.code ?? ""] ?? [error.message];
         const problem = `cannot listen on ${writtenAddress(bound, port)}: ${reason}`;
@@ -95,7 +88,7 @@ async function openProxy(request: AddressRequest, bound: string, parts: AddressP
     );
   const { proxy, port } =
     listen?.port !== undefined ? { proxy: await open(listen.port), port: listen.port } : await openAnyPort(open, parts);
-  if (!held?.isWithheld) parts.log(`listening on ${writtenAddress(bound, port)}`);
+  parts.log(`listening on ${writtenAddress(bound, port)}`);
   return { proxy, port };
 }
 
@@ -123,9 +116,7 @@ function hasAddress(host: string): boolean {
 }
 
 async function machineAddress(request: AddressRequest, parts: AddressParts): Promise<string> {
-  const { client, keeper, held, signal, log } = parts;
-  // The wait for the cluster has no limit, and callers must not wait with it.
-  using _refusing = setTimeout(() => void held?.refuse(), FAILING_MS_MAX);
+  const { client, keeper, signal, log } = parts;
   const old = keeper.state.host;
   const lookUp = (): Promise<string> =>
     client

@@ -32,9 +32,7 @@ import { EXIT } from "../../terminal/exit-code.ts";
 import type { Io } from "../../terminal/io.ts";
 import { printable } from "../../terminal/table.ts";
 import type { RunRequest } from "../units/run-request.ts";
-import { PORT_CLOSED_VARIABLE } from "../units/socket-unit.ts";
 import { openAddress } from "./address.ts";
-import { heldPort, type SystemdPort } from "./held-port.ts";
 import { journalSinks } from "./journal-sinks.ts";
 import { keepHeapSmall } from "./keep-heap-small.ts";
 import { startWatchdog } from "./watchdog.ts";
@@ -47,18 +45,7 @@ const FLUSH_MS = 5_000;
 /** By this time, the first start has usually loaded and compiled all the code that it needs. */
 const SHRINK_AFTER_MS = 5_000;
 /** Variables that systemd sets, and that the program does not inherit, because they are meant for `dister run` itself. */
-const UNIT_VARIABLES = [
-  "STATE_DIRECTORY",
-  "CREDENTIALS_DIRECTORY",
-  "LISTEN_PID",
-  "LISTEN_PIDFDID",
-  "LISTEN_FDS",
-  "LISTEN_FDNAMES",
-  "NOTIFY_SOCKET",
-  "WATCHDOG_PID",
-  "WATCHDOG_USEC",
-  PORT_CLOSED_VARIABLE,
-];
+const UNIT_VARIABLES = ["STATE_DIRECTORY", "CREDENTIALS_DIRECTORY", "NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC"];
 const FIRST_PROCESS =
   "warning: dister run is process 1, and cannot collect the orphans of the program, which pile up as zombies. Start the container with --init, or put tini before dister";
 
@@ -70,10 +57,9 @@ interface Lasting {
   /** The base environment of the processes. */
   readonly env: object;
   readonly startId: string;
-  readonly held: SystemdPort | undefined;
   /** The instance that is open at present. */
   readonly open: { instance?: SupervisedInstance | undefined };
-  /** Its reason is the name of the signal that has ended `dister run`. */
+  /** Aborts when a signal ends `dister run`. */
   readonly signal: AbortSignal;
   readonly log: (line: string) => void;
 }
@@ -97,20 +83,12 @@ export async function supervise(given: RunRequest, { client, urls }: Connection,
   keepHeapSmall();
   using _shrinking = setTimeout(shrinkHeap, SHRINK_AFTER_MS);
   using _signals = handleSignals(io, ending, launcher);
-  const held = heldPort(io.env, log);
-  const open: Lasting["open"] = {};
-  const onStarted = (): void => {
-    if (!held?.isWithheld) return;
-    // systemd can pass a socket only at a start.
-    log("starting once more to get the port back, which was closed after failed starts");
-    ending.abort();
-  };
-  using _watchdog = startWatchdog(io.env, { isHealthy: () => isHealthy(open), onStarted, log });
+  using _watchdog = startWatchdog(io.env, log);
   using _claim = await claimInstance(request, key);
 
   const keeper = openState(statePath(request.stateDir ?? stateDirectory(io.env), request), log);
   const { env } = options;
-  const lasting = { client, keeper, launcher, env, startId: randomUUID(), held, open, signal: ending.signal, log };
+  const lasting = { client, keeper, launcher, env, startId: randomUUID(), open: {}, signal: ending.signal, log };
   const current = keeper.localState.head?.current ?? NO_VERSION;
   let protocol: Protocol | undefined =
     protocolOf(current, request) ?? likelyProtocol(request, request.listen !== undefined);
@@ -131,10 +109,10 @@ async function runInstance(
   request: RunRequest & { readonly protocol: Protocol },
   lasting: Lasting,
 ): Promise<Protocol | undefined> {
-  const { client, keeper, launcher, startId, held, open, signal, log } = lasting;
+  const { client, keeper, launcher, startId, open, signal, log } = lasting;
   const { service, type, overrides, protocol, instance: id, installed, weight } = request;
   const ended = once(signal, "abort").then(() => undefined);
-  const parts = { client, keeper, held, signal, log, isHealthy: () => isHealthy(open) && !open.instance?.isOutOfUse };
+  const parts = { client, keeper, signal, log, isHealthy: () => isHealthy(open) && !open.instance?.isOutOfUse };
   const address = await openAddress(request, parts).catch((error: unknown) => {
     if (!signal.aborted) throw error;
   });
@@ -194,8 +172,6 @@ async function runInstance(
   if (cause === undefined && proxy)
     log(`stopping when the open requests have finished, or after ${durationText(drainMs)}`);
   if (cause === undefined || isServing) await instance.drain();
-  // The unit of `--install` sends SIGINT for a stop, and SIGTERM for a restart.
-  if (typeof cause !== "string") await held?.release(signal.reason === "SIGINT" ? "refuse" : "wait");
   await proxy?.close(drainMs);
   await instance.stop();
   if (cause instanceof Error) throw cause;
@@ -231,7 +207,7 @@ function handleSignals(io: Io, ending: AbortController, launcher: SystemLauncher
   const onSignal = (name: NodeJS.Signals): void => {
     if (PASSED_SIGNALS.includes(name) && !(name === "SIGHUP" && io.stderr.isTTY)) return launcher.signal(name);
     firstMs ??= performance.now();
-    ending.abort(name);
+    ending.abort();
     // A second Ctrl-C exits at once. Each of the program's processes is then stopped by its guard process.
     if (name === "SIGINT" && performance.now() - firstMs > ECHO_MS) process.exit(codeOfSignal(name));
   };

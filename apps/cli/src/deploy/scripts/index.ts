@@ -4,8 +4,5 @@ import { readFileSync } from "node:fs";
 
 export const CAN_CREATE: string = readFileSync(new URL("can-create.sh", import.meta.url), "utf8");
 export const CLEAN_UP_UNIT: string = readFileSync(new URL("clean-up-unit.sh", import.meta.url), "utf8");
-export const COPY_SOCKETS: string = readFileSync(new URL("copy-sockets.cjs", import.meta.url), "utf8");
-export const DECIDE_PORT: string = readFileSync(new URL("decide-port.sh", import.meta.url), "utf8");
 export const DRAIN_AT_SHUTDOWN: string = readFileSync(new URL("drain-at-shutdown.sh", import.meta.url), "utf8");
 export const EMPTY_DIRECTORY: string = readFileSync(new URL("empty-directory.sh", import.meta.url), "utf8");
-export const REFUSE_CONNECTIONS: string = readFileSync(new URL("refuse-connections.pl", import.meta.url), "utf8");

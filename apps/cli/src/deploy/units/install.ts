@@ -1,6 +1,5 @@
 // `dister run --install` and `--uninstall`.
 
-import { isIP } from "node:net";
 import { dirname, resolve } from "node:path";
 import {
   DEFAULT_RELEASE_TIMEOUT_MS,
@@ -17,16 +16,16 @@ import { isDisterError } from "@dister/types/internal";
 import type { Account } from "../../machine/as-user.ts";
 import { lastingPath } from "../../machine/lasting-path.ts";
 import { assertUsable, currentDirectory } from "../../machine/linux-process.ts";
-import { listenFailure, setupError } from "../../machine/machine.ts";
+import { setupError } from "../../machine/machine.ts";
 import { clientName, type GlobalOptions } from "../../session/connection.ts";
 import type { Io } from "../../terminal/io.ts";
 import type { Reply } from "../../terminal/output.ts";
 import { printable } from "../../terminal/table.ts";
 import { ownKeys, readKeyLine } from "../access/key-line.ts";
-import { CAN_CREATE, REFUSE_CONNECTIONS } from "../scripts/index.ts";
+import { CAN_CREATE } from "../scripts/index.ts";
 import { fixedPart, type InstallPlan, planInstall } from "./install-plan.ts";
 import { activityReporter, waitForRelease, waitForUnit } from "./install-wait.ts";
-import { fixedAddresses, LOOPBACK, OWN_ADDRESS, type RunRequest } from "./run-request.ts";
+import { fixedAddresses, type RunRequest } from "./run-request.ts";
 import { assertUnitIsOwn, RunService, type ServiceName } from "./run-service.ts";
 import { chooseToken, noToken, type TokenSources } from "./run-token.ts";
 import { type Installation, STOP_LIMIT_MS, unitName } from "./run-unit.ts";
@@ -51,8 +50,6 @@ interface Checked {
   readonly request: InstallRequest;
   readonly plan: InstallPlan;
   readonly account: Account;
-  /** The addresses at which a socket unit is to hold the port of `--listen`. */
-  readonly heldHosts: readonly string[] | undefined;
 }
 
 /** How much longer than the start of its processes the installation waits, so that `dister run` itself can start and register. */
@@ -77,7 +74,7 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
   );
   const user = request.user ?? earlier[0]?.user ?? (await defaultUser(installed, plan.baseDir));
   const account = await system.accountThatRuns(user, process.argv[1]!);
-  const checked = { request, plan, account, heldHosts: await hostsToHold(installed, request, tokens) };
+  const checked = { request, plan, account };
   const others = await checkUnits(installed, checked);
   const keys = [...ownKeys([service], {}), ...ownKeys([service], io.env), ...(input?.keys ?? [])];
   assertKeysSuffice(keys, current?.variables ?? {});
@@ -183,26 +180,6 @@ async function defaultUser({ system }: RunService, directory: string): Promise<s
   throw setupError("choose the user of the service with --user. Whoever may deploy gets the rights of that user");
 }
 
-/** Returns the addresses for the socket unit. Without `--listen` there are none, nor after a warning that says why. */
-async function hostsToHold({ system, machine }: RunService, request: RunRequest, tokens: TokenSources) {
-  const { listen } = request;
-  if (listen?.port === undefined) return undefined;
-  const without = (reason: string): undefined => {
-    machine.report(`warning: port ${listen.port} will refuse connections while dister run restarts, because ${reason}`);
-  };
-  // Without arguments, the script only loads its modules.
-  const hasPerl = await system.run("perl", ["-e", REFUSE_CONNECTIONS]).then(
-    () => true,
-    () => false,
-  );
-  if (!hasPerl) return without("this machine has no perl. Install it, and repeat this command");
-  if (listen.host === undefined) return (await listenFailure("::1", 0)) === undefined ? [LOOPBACK, "::1"] : [LOOPBACK];
-  await using client = tokens.connect(tokens.given ?? tokens.root ?? tokens.stored?.secret ?? "");
-  const host = listen.host === OWN_ADDRESS ? (request.host ?? (await client.ownAddress())) : listen.host;
-  const isOwn = isIP(host) !== 0 && (await listenFailure(host, 0)) === undefined;
-  return isOwn ? [host] : without(`${printable(host)} is not an IP address of this machine`);
-}
-
 /** Checks that the planned units can be written and can listen. Returns the installed units that are not among them. */
 async function checkUnits({ earlier, system }: RunService, { request, plan, account }: Checked) {
   const { service, name } = request;
@@ -234,7 +211,7 @@ async function provideDirectories({ system, machine }: RunService, { plan, accou
 }
 
 /** Returns the unit of one process type. It contains no stored setting. */
-function unitOf(type: string, { request, plan, account, heldHosts }: Checked, io: Io) {
+function unitOf(type: string, { request, plan, account }: Checked, io: Io) {
   const { service, name, instance, words, portWords, listen } = request;
   const { baseDir } = plan;
   const absolute = (path: string | undefined) => (path ? resolve(currentDirectory(io), path) : undefined);
@@ -264,7 +241,6 @@ function unitOf(type: string, { request, plan, account, heldHosts }: Checked, io
     command: [node, process.argv[1]!, "run", service, ...options],
     environment: { PATH: [...directories].join(":"), ...(insecure && { DISTER_INSECURE: insecure }) },
     port: isListener ? listen?.port : undefined,
-    heldHosts: isListener ? heldHosts : undefined,
   };
 }
 

@@ -24,7 +24,6 @@ import {
   unitName,
   unitPaths,
 } from "./run-unit.ts";
-import { listenLines, MARKS, markPaths, PORT_UNIT, PORT_UNIT_TEXT, socketUnitText } from "./socket-unit.ts";
 import { updateUnitKeys } from "./unit-keys.ts";
 import { removeUserDirectory } from "./user-directories.ts";
 
@@ -37,7 +36,6 @@ export interface ServiceName {
 }
 
 const DRAIN_PATH = `${UNIT_DIRECTORY}/${DRAIN_UNIT}`;
-const PORT_PATH = `${UNIT_DIRECTORY}/${PORT_UNIT}`;
 
 export class RunService {
   readonly system: System;
@@ -98,17 +96,14 @@ export class RunService {
    */
   async start(units: readonly Installation[], token: UnitToken | undefined): Promise<void> {
     const { machine, system } = this;
-    const texts = new Map([[DRAIN_PATH, DRAIN_UNIT_TEXT], ...units.flatMap(unitFiles)]);
+    const texts = new Map([
+      [DRAIN_PATH, DRAIN_UNIT_TEXT],
+      ...units.map((unit) => [unitPaths(unit).unit, runUnitText(unit)] as const),
+    ]);
     if (token === undefined) machine.remove(this.#tokenPath);
     else if (token.secret !== this.tokens.stored?.secret) {
       onDisk("write", this.#tokenPath, () => mkdirSync(dirname(this.#tokenPath), { recursive: true, mode: 0o700 }));
       await machine.write(this.#tokenPath, token.secret);
-    }
-    for (const unit of units) {
-      const { socket } = unitPaths(unit);
-      // A socket unit keeps running through a restart of its service, so it has to be stopped for other addresses.
-      if (exists(socket) && listenLines(readText(socket)) !== listenLines(texts.get(socket) ?? ""))
-        await this.#removeSocket(unit);
     }
     // A unit file contains the id of the token, so a new token also changes that file.
     for (const [path, text] of texts) {
@@ -146,24 +141,13 @@ export class RunService {
     machine.report(`stopped and disabled ${files.join(", ")}`);
     for (const unit of units) await this.#removeState(unit);
     if (units.length === this.earlier.length) machine.remove(this.#tokenPath);
-    for (const unit of units) {
-      await this.#removeSocket(unit);
-      machine.remove(unitPaths(unit).unit);
-    }
-    if (installedUnits().length === 0) for (const path of [PORT_PATH, MARKS]) machine.remove(path);
+    for (const unit of units) machine.remove(unitPaths(unit).unit);
     if (installedUnits().length === 0 && exists(DRAIN_PATH)) {
       await system.run("systemctl", ["stop", DRAIN_UNIT]);
       machine.remove(DRAIN_PATH);
     }
     await updateUnitKeys(system.env);
     await system.run("systemctl", ["daemon-reload"]);
-  }
-
-  async #removeSocket(unit: UnitName): Promise<void> {
-    const { socket } = unitPaths(unit);
-    if (!exists(socket)) return;
-    await this.system.run("systemctl", ["stop", "--job-mode=ignore-dependencies", `${unitName(unit)}.socket`]);
-    for (const path of [socket, ...markPaths(unitName(unit))]) this.machine.remove(path);
   }
 
   /** Only warns of a failure, because the user could otherwise prevent the removal of its unit. */
@@ -231,18 +215,6 @@ export function assertUnitIsOwn(name: UnitName): void {
   if (earlier?.service === name.service) return;
   const problem = earlier ? `belongs to the service ${earlier.service}` : "was not written by dister run --install";
   throw setupError(`${path} ${problem}; nothing was changed. Remove that unit, or choose another --name`);
-}
-
-/** Returns the path and the text of each file that a process type needs. */
-function unitFiles(unit: Installation): [path: string, text: string][] {
-  const { heldHosts, port } = unit;
-  const paths = unitPaths(unit);
-  if (heldHosts === undefined || port === undefined) return [[paths.unit, runUnitText(unit)]];
-  return [
-    [PORT_PATH, PORT_UNIT_TEXT],
-    [paths.socket, socketUnitText(unitName(unit), heldHosts, port)],
-    [paths.unit, runUnitText(unit)],
-  ];
 }
 
 /** Returns the units that use the token file of this service. @throws DisterError if one of them belongs to another service. */

@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { hasProc } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { DRAIN_UNIT, DRAIN_UNIT_TEXT, readInstallation, runUnitText, unitName, unitPaths } from "./run-unit.ts";
-import { PORT_UNIT, PORT_UNIT_TEXT, socketUnitText } from "./socket-unit.ts";
 
 type Unit = Parameters<typeof runUnitText>[0];
 
@@ -30,7 +29,6 @@ const ODD: Unit = {
   caFile: "/srv/my 100%/$x",
   environment: { PATH: "/opt/a b/$x/%h" },
   port: 80,
-  heldHosts: ["127.0.0.1", "::1"],
 };
 
 const linesOf = (unit: Unit): string[] => runUnitText(unit).split("\n");
@@ -97,8 +95,7 @@ test.skipIf(!hasProc() || spawnSync("systemd-analyze", ["--version"]).status !==
     const directory = mkdtempSync(join(tmpdir(), "dister-unit-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const units = [UNIT, ODD].map((unit) => [`${unitName(unit)}.service`, runUnitText(unit)] as const);
-    const socket = [`${unitName(ODD)}.socket`, socketUnitText(unitName(ODD), ODD.heldHosts!, 80)] as const;
-    const paths = [...units, socket, [DRAIN_UNIT, DRAIN_UNIT_TEXT], [PORT_UNIT, PORT_UNIT_TEXT]].map(([name, text]) => {
+    const paths = [...units, [DRAIN_UNIT, DRAIN_UNIT_TEXT]].map(([name, text]) => {
       writeFileSync(join(directory, name), text);
       return join(directory, name);
     });

@@ -5,7 +5,6 @@ import { serviceOfProcess, WEB } from "@dister/model";
 import { setupError } from "../../machine/machine.ts";
 import { commandLine, quoted, shellLine } from "../../machine/unit.ts";
 import { CLEAN_UP_UNIT, DRAIN_AT_SHUTDOWN } from "../scripts/index.ts";
-import { RESTART_PAUSE_MS, socketSettings } from "./socket-unit.ts";
 
 /**
  * All that a unit is made of. It is also stored in the unit file, in a setting that systemd ignores, for later commands of root.
@@ -31,8 +30,6 @@ export interface Installation {
   readonly environment: Readonly<Record<string, string>>;
   /** The port of `--listen`. */
   readonly port?: number | undefined;
-  /** The addresses at which a socket unit holds that port. Absent without a socket unit. */
-  readonly heldHosts?: readonly string[] | undefined;
 }
 
 /** What the name of a unit consists of. The default process type is `web`. */
@@ -62,11 +59,10 @@ export function unitName({ service, name, process = WEB }: UnitName): string {
   return process === WEB ? shared : `${shared}@${process}`;
 }
 
-/** Returns the paths of a unit: its file, that of its socket, its default state directory, and the token file that all process types share. */
+/** Returns the paths of a unit: its file, its default state directory, and the token file that all process types share. */
 export function unitPaths(name: UnitName) {
   return {
     unit: `${UNIT_DIRECTORY}/${unitName(name)}.service`,
-    socket: `${UNIT_DIRECTORY}/${unitName(name)}.socket`,
     token: `/etc/credstore/${unitName({ ...name, process: WEB })}.token`,
     state: `/var/lib/${unitName(name)}`,
   };
@@ -90,7 +86,6 @@ export function runUnitText(installation: Installation): string {
   const { token, caFile, urls, port } = installation;
   const environment = { ...installation.environment, DISTER_URL: urls.join(",") };
   const name = unitName(installation);
-  const socket = installation.heldHosts && socketSettings(name);
   // systemd passes a copy of each credential to `dister run`, so that only root needs access to the originals.
   const credentials = {
     ...(token && { DISTER_TOKEN_FILE: unitPaths(installation).token }),
@@ -111,7 +106,7 @@ Description=${literal(serviceOfProcess(installation.service, installation.proces
 # This unit starts without waiting for the node. At shutdown, ${DRAIN_UNIT} makes the node wait for this unit.
 After=network-online.target
 Wants=network-online.target ${DRAIN_UNIT}
-${socket?.unit ?? ""}# Never give up, for example while npm replaces dister.
+# Never give up, for example while npm replaces dister.
 StartLimitIntervalSec=0
 X-Dister=${JSON.stringify(installation)}
 
@@ -124,13 +119,10 @@ StateDirectory=${name}
 StateDirectoryMode=0700
 SyslogIdentifier=${name}
 ${settings.join("\n")}
-${socket?.service ?? ""}
+
 Restart=always
-RestartSec=${RESTART_PAUSE_MS / 1_000}
+RestartSec=2
 # Only dister run gets a signal. It drains, waits for open requests, and then stops the program within the timeouts of the service.
-# After SIGINT its port refuses connections, and after SIGTERM they wait for the next start.
-KillSignal=SIGINT
-RestartKillSignal=SIGTERM
 TimeoutStopSec=${STOP_LIMIT_MS / 1_000}
 # If dister run is killed, a guard of each process stops it within its stop-timeout. The command kills whatever has no guard.
 KillMode=process

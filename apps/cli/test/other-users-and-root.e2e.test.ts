@@ -150,6 +150,7 @@ describe.skipIf(!CAN_MOUNT)("whoever may deploy a service, when root runs exec",
       caFile: inSite("node.pub"),
       baseDir: site.directory,
       stateDir: inSite("state"),
+      environment: {},
     };
     mkdirSync(inSite("etc/systemd/system"), { recursive: true });
     writeFileSync(inSite("etc/systemd/system/dister-shop.service"), `X-Dister=${JSON.stringify(installation)}\n`);

@@ -25,9 +25,9 @@ test.skipIf(!HAS_CONSUL)("consul kv export and import copy the bytes and flags o
   const cluster = new DaemonCluster();
   onTestFinished(() => cluster.close());
   await cluster.bootstrap(1, () => ({ Consul: { port } }));
-  const url = cluster.urls[0]!;
-  await using anonymous = connect(url);
-  await using admin = connect(url, { token: (await anonymous.tokens.bootstrap()).secret });
+  const urls = `http://127.0.0.1:${cluster.slots[0]!.ports.api}`;
+  await using anonymous = connect({ urls });
+  await using admin = connect({ urls, token: (await anonymous.tokens.bootstrap()).secret });
   const tokenFile = join(cluster.directory, "import.token");
   const keysFile = join(cluster.directory, "keys.json");
   writeFileSync(tokenFile, `${(await admin.tokens.create({ name: "import", rules: ["kv:write"] })).secret}\n`);

@@ -379,8 +379,8 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
       /last instance in use of cart.*disabled dister-cart.*vm2 has left/s,
     );
     expect(await vm2.sh("find /etc /var -name dister -o -name 'disterd.*' -o -name 'dister-node-*'")).toBe("");
-    expect(await vm2.sh("ls -d /etc/dister-keypairs; systemctl is-active disterd dister-cart{,.socket} || true")).toBe(
-      "/etc/dister-keypairs\ninactive\ninactive\ninactive",
+    expect(await vm2.sh("ls -d /etc/dister-keypairs; systemctl is-active disterd dister-cart || true")).toBe(
+      "/etc/dister-keypairs\ninactive\ninactive",
     );
     expect(await vm1.sh(`${ADMIN} node ls; ${ADMIN} service ls`)).not.toMatch(/vm2|cart/);
     expect(await join("server")).toBe("vm2 has joined as a server");

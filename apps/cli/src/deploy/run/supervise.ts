@@ -57,8 +57,6 @@ interface Lasting {
   /** The base environment of the processes. */
   readonly env: object;
   readonly startId: string;
-  /** The instance that is open at present. */
-  readonly open: { instance?: SupervisedInstance | undefined };
   /** Aborts when a signal ends `dister run`. */
   readonly signal: AbortSignal;
   readonly log: (line: string) => void;
@@ -88,7 +86,7 @@ export async function supervise(given: RunRequest, { client, urls }: Connection,
 
   const keeper = openState(statePath(request.stateDir ?? stateDirectory(io.env), request), log);
   const { env } = options;
-  const lasting = { client, keeper, launcher, env, startId: randomUUID(), open: {}, signal: ending.signal, log };
+  const lasting = { client, keeper, launcher, env, startId: randomUUID(), signal: ending.signal, log };
   const current = keeper.localState.head?.current ?? NO_VERSION;
   let protocol: Protocol | undefined =
     protocolOf(current, request) ?? likelyProtocol(request, request.listen !== undefined);
@@ -109,10 +107,13 @@ async function runInstance(
   request: RunRequest & { readonly protocol: Protocol },
   lasting: Lasting,
 ): Promise<Protocol | undefined> {
-  const { client, keeper, launcher, startId, open, signal, log } = lasting;
+  const { client, keeper, launcher, startId, signal, log } = lasting;
   const { service, type, overrides, protocol, instance: id, installed, weight } = request;
   const ended = once(signal, "abort").then(() => undefined);
-  const parts = { client, keeper, signal, log, isHealthy: () => isHealthy(open) && !open.instance?.isOutOfUse };
+  // The proxy answers checks before the instance exists.
+  let instance: SupervisedInstance | undefined;
+  const isHealthy = (): boolean => instance?.supervisor.status.isHealthy === true && !instance.isOutOfUse;
+  const parts = { client, keeper, signal, log, isHealthy };
   const address = await openAddress(request, parts).catch((error: unknown) => {
     if (!signal.aborted) throw error;
   });
@@ -135,7 +136,7 @@ async function runInstance(
   const first = watchFirstStart(launcher, { hasWorked: keeper.localState.worked.length > 0 });
   const mistakes = isTyped ? [first.failed] : [];
   keeper.update({ pid: process.pid });
-  const instance = new SupervisedInstance(
+  instance = new SupervisedInstance(
     {
       client,
       clock: systemClock,
@@ -162,7 +163,6 @@ async function runInstance(
       minWaitMs: request.minWait,
     },
   );
-  open.instance = instance;
   const cause = await Promise.race([ended, instance.outgrown, instance.refused, ...mistakes]);
 
   const { target, isHealthy: isServing } = instance.supervisor.status;
@@ -176,10 +176,6 @@ async function runInstance(
   await instance.stop();
   if (cause instanceof Error) throw cause;
   return cause;
-}
-
-function isHealthy({ instance }: Lasting["open"]): boolean {
-  return instance?.supervisor.status.isHealthy === true;
 }
 
 function withAbsoluteDirectory(request: RunRequest, io: Io): RunRequest {

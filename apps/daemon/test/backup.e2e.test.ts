@@ -65,7 +65,7 @@ describe("a backup of three nodes", () => {
     const { service, server } = await liveService();
     expect(await api(cluster.url(1), "POST", "/service", [service])).toMatchObject({ status: 200 });
     await until(async () => (await serviceStatus(1)) === 1);
-    await api(cluster.url(1), "POST", "/kv", { once: "1" }, { "x-request-id": "only-once" });
+    await api(cluster.url(1), "POST", "/kv", { once: "1" }, { "idempotency-key": "only-once" });
     const file = await save(1, "cluster.backup");
     const keys = await keysOf(1);
     const old = (await statusOf(0)).cluster;
@@ -95,7 +95,7 @@ describe("a backup of three nodes", () => {
     expect(await serviceStatus(2)).toBe(0);
     expect(await api(cluster.url(2), "GET", "/kv?k=late")).toMatchObject({ status: 404 });
     // Request ids of the old cluster still prevent repeated writes.
-    const again = await api(cluster.url(2), "POST", "/kv", { once: "2" }, { "x-request-id": "only-once" });
+    const again = await api(cluster.url(2), "POST", "/kv", { once: "2" }, { "idempotency-key": "only-once" });
     expect(again.status).toBe(200);
     expect((await api(cluster.url(2), "GET", "/kv?k=once")).data).toBe("1");
     // The new cluster survives the loss of one node.

@@ -60,7 +60,7 @@ export class WriteLoad {
       const nodes = this.#cluster.running;
       if (nodes.length === 0) break;
       const node = nodes[(number + attempt) % nodes.length]!;
-      const headers = { "x-request-id": key };
+      const headers = { "idempotency-key": key };
       const answer = await api(this.#cluster.url(node), "POST", "/kv", { [key]: String(number) }, headers);
       if (answer.result === 1) {
         this.#acknowledged.push(key);

@@ -19,7 +19,7 @@ describe("kv", () => {
       "GET /kv?k=a",
       "GET /kv?k=a&consistency=local",
     ]);
-    expect(node.requests[0]!.headers["x-request-id"]).toBeUndefined();
+    expect(node.requests[0]!.headers["idempotency-key"]).toBeUndefined();
   });
 
   test("kv.get returns an empty value, and undefined for a missing key", async () => {
@@ -68,9 +68,9 @@ describe("kv", () => {
     const { method, url, body, headers } = node.requests[0]!;
     expect([method, url, body]).toEqual(["POST", "/kv", '{"a":"1","b":"2"}']);
     expect(headers["content-type"]).toBe("application/json");
-    expect(headers["x-request-id"]).toMatch(/^[0-9a-f-]{36}~1~1$/);
+    expect(headers["idempotency-key"]).toMatch(/^[0-9a-f-]{36}~1~1$/);
     await client.kv.set("a", "1");
-    expect(node.requests[1]!.headers["x-request-id"]).not.toBe(headers["x-request-id"]);
+    expect(node.requests[1]!.headers["idempotency-key"]).not.toBe(headers["idempotency-key"]);
   });
 
   test("kv.delete accepts a list of keys, or one key", async () => {
@@ -81,7 +81,7 @@ describe("kv", () => {
       ["DELETE", "/kv", '["a","b"]'],
       ["DELETE", "/kv", '["c"]'],
     ]);
-    expect(node.requests[1]!.headers["x-request-id"]).toBe("mine");
+    expect(node.requests[1]!.headers["idempotency-key"]).toBe("mine");
   });
 
   test("tokens.create sends its ttlMs, and refuses ttl", async () => {
@@ -151,7 +151,7 @@ describe("services", () => {
       ["POST", "/service", [definition, definition]],
       ["DELETE", "/service", ["web"]],
     ]);
-    for (const { headers } of node.requests) expect(headers["x-request-id"]).toBeDefined();
+    for (const { headers } of node.requests) expect(headers["idempotency-key"]).toBeDefined();
   });
 
   test("balanceMany and explainBalance send count, key, and policy", async () => {

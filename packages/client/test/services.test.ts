@@ -24,7 +24,7 @@ describe("instances of services", () => {
       ["POST", "/service/instance", [sent, sent]],
       ["DELETE", "/service/instance", [{ name: "web", id: "a" }]],
     ]);
-    expect(node.requests[1]!.headers["x-request-id"]).toBe("mine");
+    expect(node.requests[1]!.headers["idempotency-key"]).toBe("mine");
   });
 
   test("a service from a reply can be registered unchanged", async () => {

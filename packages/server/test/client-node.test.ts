@@ -217,7 +217,7 @@ describe("a client node whose servers fail", () => {
   it("returns an unknown outcome for a write that can have been applied, and the outcome on a retry (C2)", async () => {
     const { servers, client } = await withClient({ holdMs: 1_000 });
     for (const server of servers) cluster.network.cut(server.id, client.id);
-    const id = { "x-request-id": "my-own" };
+    const id = { "idempotency-key": "my-own" };
     const unknown = await request(client, "POST", "/kv", { once: "1" }, id);
     expect(unknown).toMatchObject({ status: 504, body: { code: "DISTER_ERR_UNKNOWN_OUTCOME" } });
     for (const server of servers) cluster.network.heal(server.id, client.id);

@@ -109,7 +109,7 @@ describe("a request of a web page (X7)", () => {
     expect(preflight.headers).toMatchObject({
       "access-control-allow-origin": "http://console.test",
       "access-control-allow-methods": "GET, HEAD, POST, PUT, DELETE",
-      "access-control-allow-headers": "authorization, content-type, x-request-id",
+      "access-control-allow-headers": "authorization, content-type, idempotency-key",
       vary: "origin",
     });
     const written = await send("POST", "/kv", headers, '{"console":"1"}');

@@ -234,22 +234,29 @@ describe("a read", () => {
 
 describe("a request id", () => {
   it("on a retry through another node is applied once and returns the same log id (C3)", async () => {
-    const first = await set(leader, { once: "first" }, { "x-request-id": "order-1" });
+    const first = await set(leader, { once: "first" }, { "idempotency-key": "order-1" });
     await set(leader, { once: "second" });
-    const again = await set(follower, { once: "first" }, { "x-request-id": "order-1" });
+    const again = await set(follower, { once: "first" }, { "idempotency-key": "order-1" });
     expect(again.body).toEqual(first.body);
     expect((await get(follower, "?k=once")).body.data).toBe("second");
   });
 
+  it("stores each write of a caller that passes a trace id on in X-Request-Id", async () => {
+    for (const value of ["a", "b"]) {
+      await set(leader, { traced: value }, { "x-request-id": "trace-1" });
+      expect((await request(leader, "GET", "/kv?k=traced")).body.data).toBe(value);
+    }
+  });
+
   it("sent to all nodes at once is applied once (C3)", async () => {
-    const replies = await Promise.all(nodes.map((node) => set(node, { race: "1" }, { "x-request-id": "race-1" })));
+    const replies = await Promise.all(nodes.map((node) => set(node, { race: "1" }, { "idempotency-key": "race-1" })));
     expect(new Set(replies.map(({ body }) => body.data.logid)).size).toBe(1);
     expect((await get(leader, "?k=race&meta=1")).body.data).toMatchObject({ version: 1 });
   });
 
   it("also applies to deletions", async () => {
     await set(leader, { gone: "1" });
-    const headers = { "x-request-id": "remove-1" };
+    const headers = { "idempotency-key": "remove-1" };
     const first = await request<Written>(follower, "DELETE", "/kv", ["gone"], headers);
     await set(leader, { gone: "2" });
     expect((await request<Written>(leader, "DELETE", "/kv", ["gone"], headers)).body).toEqual(first.body);
@@ -257,9 +264,9 @@ describe("a request id", () => {
   });
 
   it.each(["", "a b", "x".repeat(129), "\u00e9"])("with the invalid form %j is rejected", async (id) => {
-    const { status, body } = await set(leader, { k: "v" }, { "x-request-id": id });
+    const { status, body } = await set(leader, { k: "v" }, { "idempotency-key": id });
     expect([status, body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
-    expect(body.message).toMatch(/^invalid x-request-id: /);
+    expect(body.message).toMatch(/^invalid Idempotency-Key: /);
   });
 });
 

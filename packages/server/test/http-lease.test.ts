@@ -131,7 +131,7 @@ describe("a lock", () => {
     const { data: held } = await call("POST", "/lock", { name: "c", ttl: 60_000 });
     const gone = new AbortController();
     const body = JSON.stringify({ name: "c", ttl: 1_000 });
-    const headers = { "content-type": "application/json", "x-request-id": "continued" };
+    const headers = { "content-type": "application/json", "idempotency-key": "continued" };
     const waitAt = (at: number, signal?: AbortSignal) =>
       fetch(`${nodes[at]!.url}/lock?wait=60000`, { method: "POST", body, headers, ...(signal ? { signal } : {}) });
     const first = waitAt(0, gone.signal);

@@ -161,7 +161,7 @@ describe("/service", () => {
   });
 
   it("applies a repeated request id once (C3)", async () => {
-    const headers = { "x-request-id": "reg-1" };
+    const headers = { "idempotency-key": "reg-1" };
     const body = [{ name: "again", type: "tcp", node: [dead] }];
     const first = await request(leader, "POST", "/service", body, headers);
     expect((await request(follower, "POST", "/service", body, headers)).body).toEqual(first.body);

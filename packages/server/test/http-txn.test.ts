@@ -118,7 +118,7 @@ describe("POST /txn", () => {
         { op: "put", key: "r", value: "1" },
       ],
     };
-    const headers = { "x-request-id": "txn-1" };
+    const headers = { "idempotency-key": "txn-1" };
     const first = await request(nodes[0]!, "POST", "/txn", body, headers);
     const second = await request(nodes[1]!, "POST", "/txn", body, headers);
     expect(first.body.data).toMatchObject({ results: [null] });
@@ -189,7 +189,7 @@ describe("POST /counter", () => {
 
   it("adds once for a repeated request, and returns its first sum", async () => {
     const repeat = (at: number) =>
-      request(nodes[at]!, "POST", "/counter", { key: "n/once" }, { "x-request-id": "add-1" });
+      request(nodes[at]!, "POST", "/counter", { key: "n/once" }, { "idempotency-key": "add-1" });
     const first = await repeat(0);
     await add("n/once", 10);
     expect((await repeat(1)).body).toEqual(first.body);

@@ -86,7 +86,7 @@ describe("single instances", () => {
   });
 
   it("are written once per request id, also through another node (C3)", async () => {
-    const headers = { "x-request-id": "instance-1" };
+    const headers = { "idempotency-key": "instance-1" };
     const body = [tcp("web", { ...unreachable, id: "a" })];
     const first = await request(follower, "POST", "/service/instance", body, headers);
     await remove(follower, { name: "web", id: "a" });

@@ -95,7 +95,7 @@ export class Api {
       // Without its length, the body of a DELETE would be parsed as the next request.
       headers["content-length"] = String(Buffer.byteLength(body));
     }
-    if (call.requestId !== undefined) headers["x-request-id"] = call.requestId;
+    if (call.requestId !== undefined) headers["idempotency-key"] = call.requestId;
     return new Promise((resolve, reject) => {
       const sent = request(url, { method: call.method, headers, agent: this.#agent }, (response) => {
         readAll(response).then(resolve, reject);

@@ -126,7 +126,7 @@ export class Attacker {
     return {
       host: "localhost",
       ...(this.token !== undefined && { authorization: `Bearer ${this.token}` }),
-      ...(request.requestId !== undefined && { "x-request-id": request.requestId }),
+      ...(request.requestId !== undefined && { "idempotency-key": request.requestId }),
       ...(request.body !== undefined && {
         "content-type": "application/json",
         "content-length": String(Buffer.byteLength(bodyText(request))),

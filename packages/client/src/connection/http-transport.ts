@@ -47,7 +47,7 @@ export class HttpTransport implements Transport {
         accept: "application/json",
         ...(token !== "" && { authorization: `Bearer ${token}` }),
         ...(body !== undefined && { "content-type": "application/json" }),
-        ...(requestId !== undefined && { "x-request-id": requestId }),
+        ...(requestId !== undefined && { "idempotency-key": requestId }),
       },
       ...(body !== undefined && { body }),
       signal,

@@ -256,7 +256,7 @@ function abortError({ reason }: AbortSignal): DisterError {
 
 function parseRequestId({ requestId, attemptId }: ApiRequest): string | undefined {
   const id = requestId ?? attemptId;
-  return id === undefined ? undefined : parseOrThrow(compiled(RequestIdSchema), id, "x-request-id");
+  return id === undefined ? undefined : parseOrThrow(compiled(RequestIdSchema), id, "Idempotency-Key");
 }
 
 /** Parses a JSON body. For an operation that takes raw bytes, returns the bytes. */

@@ -60,7 +60,7 @@ export class HttpExchange implements ApiRequest {
   }
 
   get requestId(): unknown {
-    return this.#request.headers["x-request-id"];
+    return this.#request.headers["idempotency-key"];
   }
 
   /** The log id in the header `Last-Event-ID`, which a browser sends when it reconnects to an event stream. */

@@ -58,7 +58,7 @@ export function answerCors(response: ServerResponse, origin: string): boolean {
   response.writeHead(204, {
     ...REPLY_HEADERS,
     "access-control-allow-methods": METHODS,
-    "access-control-allow-headers": "authorization, content-type, x-request-id",
+    "access-control-allow-headers": "authorization, content-type, idempotency-key",
     "access-control-max-age": "600",
   });
   response.end();

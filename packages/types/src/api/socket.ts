@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { LIMITS } from "../base/limits.ts";
 
-/** Request id of a client, in the header `x-request-id`. */
+/** Request id of a client, in the header `Idempotency-Key`. */
 export const RequestIdSchema = z
   .string()
   .min(1)
@@ -12,7 +12,7 @@ const id = z.union([z.int().min(0), z.string().min(1).max(64)], {
   error: "a number, or a string of up to 64 characters",
 });
 const body = z.unknown().optional();
-const requestId = z.string().optional().describe("Same as the header `x-request-id`.");
+const requestId = z.string().optional().describe("Same as the header `Idempotency-Key`.");
 
 /** A message of a client on `/ws`. */
 export const SocketMessageSchema = z.discriminatedUnion(

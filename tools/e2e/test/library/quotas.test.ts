@@ -33,7 +33,7 @@ it("a transaction that only reads has no log entry and retains nothing", async (
   const token = await tokenWith(["kv:read"], { name: "reader" });
   const { index } = cluster.state.applied();
   const txn = { compare: [{ key: "read", value: "other" }], else: [{ op: "get", key: "read" }] };
-  const { body } = await request(follower, "POST", "/txn", txn, { ...bearer(token), "x-request-id": "r1" });
+  const { body } = await request(follower, "POST", "/txn", txn, { ...bearer(token), "idempotency-key": "r1" });
   expect(body.data).toMatchObject({ succeeded: false, changed: 0, results: [{ value: "v" }] });
   expect([follower.state.applied().index, follower.state.owners().includes("reader")]).toEqual([index, false]);
 });

@@ -138,7 +138,7 @@ export class SimulatedPlatform {
   }
 
   #fetch(url: URL, { method = "GET", headers, body, signal }: RequestInit): Promise<Response> {
-    const { "x-request-id": requestId, authorization } = headers as Record<string, string | undefined>;
+    const { "idempotency-key": requestId, authorization } = headers as Record<string, string | undefined>;
     const token = authorization?.replace("Bearer ", "");
     const secret = token === UNUSED_TOKEN ? undefined : token;
     const request: HttpRequest = { method, path: url.pathname + url.search, requestId, secret, body: body as string };

@@ -36,7 +36,7 @@ export function openApiDocument(version: string): Record<string, unknown> {
     content: { "application/json": { schema: describer.schema(ErrorReplySchema) } },
   };
   const requestId = {
-    name: "x-request-id",
+    name: "Idempotency-Key",
     in: "header",
     schema: describer.schema(RequestIdSchema),
     description: "Within 15 minutes, a repeated write with the same id has no effect and returns the first reply.",

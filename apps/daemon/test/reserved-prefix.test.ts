@@ -141,6 +141,17 @@ test("a deletion of all keys includes those that its transaction has written bef
   expect(text).toContain(HEAD);
 });
 
+test("a deletion of all keys deletes each key that the log has before it, also in a race", async () => {
+  for (let round = 0; round < 100; round++) {
+    const [written, deleted] = await Promise.all([
+      admin.kv.set("raced", "1"),
+      admin.txn({ then: [{ op: "deletePrefix", prefix: "" }] }),
+    ]);
+    expect(await keysBelow("")).toEqual(written.logid < deleted.logid ? [] : ["raced"]);
+    await admin.kv.delete("raced");
+  }
+});
+
 test("Consul's list of all keys is empty for a token that can read only reserved keys", async () => {
   const reader = await pair.caller("reader", ["kv:read @deploy/shop/"]);
   expect((await reader.send("GET /v1/kv/?keys")).text).toBe("[]");

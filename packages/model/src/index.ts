@@ -10,10 +10,8 @@ export { mapLazily } from "./collections/map-lazily.ts";
 export { SortedList } from "./collections/sorted-list.ts";
 export { type RepeatedKey, repeatedKey, repeatedKeyText } from "./json/repeated-key.ts";
 export {
-  DEPLOY_PREFIX,
   deployKeys,
   instanceReportKey,
-  isDeployKey,
   processOfService,
   REPORTED_PROBLEMS,
   type ReportedProblem,
@@ -41,7 +39,7 @@ export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "
 export { changedNameLines, hiddenLines, isEnvironment } from "./keys/hidden-values.ts";
 export { exportLine, isExported } from "./keys/key-export.ts";
 export { isEarlyClaim, parseClaims, withClaim } from "./keys/period-claims.ts";
-export { prefixIncludes, skipsDeployKeys } from "./keys/reserved-prefix.ts";
+export { isReservedKey, prefixIncludes, RESERVED_PREFIX, skipsReservedKeys } from "./keys/reserved-prefix.ts";
 export {
   isSealed,
   parseSealed,

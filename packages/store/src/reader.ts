@@ -96,9 +96,8 @@ export class StoreReader implements StateReader {
   kvModifyIndex(prefix: string, keysMax: number): number | undefined {
     checkString("prefix", prefix, 0);
     checkLimit("keysMax", keysMax);
-    const ranges = listedRanges(prefix, "");
-    const count = ranges.reduce((sum, range) => sum + this.#keys.count(range, keysMax), 0);
-    return count > keysMax ? undefined : Math.max(...ranges.map((range) => this.#keys.modifyIndex(range)));
+    if (this.#keys.countListed(prefix, keysMax) > keysMax) return undefined;
+    return Math.max(...listedRanges(prefix, "").map((range) => this.#keys.modifyIndex(range)));
   }
 
   get #keys(): State["keys"] {
@@ -106,9 +105,8 @@ export class StoreReader implements StateReader {
     return this.state.keys;
   }
 
-  kvCount(prefix = ""): number {
-    checkString("prefix", prefix, 0);
-    return prefix === "" ? this.state.keys.size : this.#keys.count(rangeOf(prefix, ""), Number.POSITIVE_INFINITY);
+  kvCount(): number {
+    return this.state.keys.size;
   }
 
   /** @internal */

@@ -1,6 +1,6 @@
 import { mkdir, rm } from "node:fs/promises";
 import type { Client, KvRecord } from "@dister/client";
-import { countText, exportLine, isDeployKey, isExported } from "@dister/model";
+import { countText, exportLine, isExported, isReservedKey } from "@dister/model";
 import { NewFile } from "../files/new-file.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";
@@ -93,7 +93,7 @@ class ExportedKeys {
 
   async *pages(): AsyncGenerator<readonly KvRecord[]> {
     for await (const page of pagesOf(this.#client, this.#prefix)) {
-      const records = page.filter(({ key }) => !isDeployKey(key));
+      const records = page.filter(({ key }) => !isReservedKey(key));
       const permanent = records.filter(isExported);
       this.keys += permanent.length;
       this.omitted += records.length - permanent.length;

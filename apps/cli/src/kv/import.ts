@@ -1,6 +1,6 @@
 import { stat } from "node:fs/promises";
 import type { Client, Condition, KvRecord, Operation } from "@dister/client";
-import { countText, isDeployKey } from "@dister/model";
+import { countText, isReservedKey } from "@dister/model";
 import { DisterError, LIMITS } from "@dister/types/internal";
 import { repeatable } from "../session/repeatable.ts";
 import type { Session } from "../session/session.ts";
@@ -105,7 +105,7 @@ async function readSource({ path, prefix = "", prune }: ImportOptions, io: Io): 
       skipped++;
       continue;
     }
-    if (isDeployKey(item.key))
+    if (isReservedKey(item.key))
       throw invalidInput(
         "key",
         item.key,
@@ -149,7 +149,7 @@ async function planImport(
     const after = source.get(key);
     missing.delete(key);
     if (after === undefined) {
-      if (prune && lease === undefined && !isDeployKey(key)) removed.push({ type: "removed", key, before });
+      if (prune && lease === undefined && !isReservedKey(key)) removed.push({ type: "removed", key, before });
     } else if (isSameValue(value, after.value) && (after.flags ?? flags) === flags)
       unchanged.push({ key, modifyIndex });
     else changed.push({ type: "changed", key, before, after });

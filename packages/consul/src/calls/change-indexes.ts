@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import {
   type CatalogNode,
   type CatalogNodes,
-  isDeployKey,
+  isReservedKey,
   NODE_CHECKS_SERVICE,
   nodeNameOf,
   prefixIncludes,
@@ -41,7 +41,7 @@ export class ChangeIndexes {
 
   /**
    * The log index of the last change of each kind of data. A change of `definitions` (what is registered) or of `nodes` also
-   * counts as a change of `health`. `keys` leaves out the reserved keys of deploys.
+   * counts as a change of `health`. `keys` leaves out the reserved keys.
    */
   get last(): Readonly<Record<"keys" | "leases" | "definitions" | "nodes" | "health", number>> {
     return this.#known.last;
@@ -59,7 +59,7 @@ export class ChangeIndexes {
   #scan(prefix: string): number {
     const index = this.#state.kvModifyIndex(prefix, SCANNED_KEYS_MAX);
     if (index !== undefined) return Math.max(index, this.#known.keys.ofPrefix(prefix));
-    return isDeployKey(prefix) ? this.applied : this.last.keys;
+    return isReservedKey(prefix) ? this.applied : this.last.keys;
   }
 
   /** Returns the index of the last change of a service, including changes of the nodes of its instances. */
@@ -99,7 +99,7 @@ export class ChangeIndexes {
     const { last, keys } = this.#known;
     const index = logIdIndex(event.logId);
     if (event.type === "kv") {
-      if (!isDeployKey(event.key)) last.keys = index;
+      if (!isReservedKey(event.key)) last.keys = index;
       if (this.#scanned && prefixIncludes(this.#scanned.prefix, event.key)) this.#scanned.index = index;
       if (event.record === null) keys.add(event.key, index);
     } else if (event.type === "lease") last.leases = index;

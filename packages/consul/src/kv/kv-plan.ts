@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { compareText, DEPLOY_PREFIX, prefixIncludes, skipsDeployKeys } from "@dister/model";
+import { compareText, prefixIncludes } from "@dister/model";
 import { type BackendState, type Comparison, type KvRecord, LIMITS, type TxnOperation } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
 import { leaseIdOf } from "../base/session-id.ts";
@@ -39,7 +39,7 @@ export interface KvError {
   readonly isInvalidSession?: boolean;
 }
 
-type PlanState = Pick<BackendState, "kv" | "kvCount" | "kvPage" | "lease">;
+type PlanState = Pick<BackendState, "kv" | "kvPage" | "lease">;
 
 /** A placeholder in results for the log index of the transaction, which is not known until it is written. */
 export const PENDING = -1;
@@ -181,12 +181,7 @@ export class KvPlan {
     if (this.#treeKeys > max) throw new ConsulError(413, `get-tree reads more than ${max} keys`);
     // Compare each key and the count. If all of these keys still exist, an equal count proves that no key was added.
     for (const { key, modifyIndex } of stored) this.#expect("modifyIndex", key, modifyIndex);
-    if (skipsDeployKeys(prefix)) {
-      // The state machine also counts the reserved keys, which the page leaves out.
-      const reserved = this.#state.kvCount(DEPLOY_PREFIX);
-      this.#expect("count", DEPLOY_PREFIX, reserved);
-      this.#expect("count", prefix, stored.length + reserved);
-    } else this.#expect("count", prefix, stored.length);
+    this.#expect("count", prefix, stored.length);
     const keys = new Set(
       [...stored.map(({ key }) => key), ...this.#written.keys()].filter((key) => prefixIncludes(prefix, key)),
     );

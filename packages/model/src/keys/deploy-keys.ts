@@ -2,9 +2,7 @@
 // docs/internals/rollouts.md describes the records.
 
 import type { LeaseId } from "@dister/types/internal";
-
-/** The prefix of all records of deploys. Listings, watches, exports, and deletions reach them only if they name this prefix. */
-export const DEPLOY_PREFIX = "@deploy/";
+import { RESERVED_PREFIX } from "./reserved-prefix.ts";
 
 /** The process type that registers under the name of its application. */
 export const WEB = "web";
@@ -29,13 +27,9 @@ export const REPORTED_PROBLEMS = [
   "alert",
 ] as const;
 
-export function isDeployKey(key: string): boolean {
-  return key.startsWith(DEPLOY_PREFIX);
-}
-
 /** Returns the keys of one application. The names that end in a slash are prefixes. */
 export function deployKeys(application: string) {
-  const all = `${DEPLOY_PREFIX}${application}/`;
+  const all = `${RESERVED_PREFIX}${application}/`;
   return {
     all,
     /** The keys that each instance watches: those from `head` to `hold`. */

@@ -1,7 +1,7 @@
 // Decides which keys are environments, and what the command line and the console show in place of their values.
 
-import { isDeployKey } from "./deploy-keys.ts";
 import { environmentChanges, parseEnvironment, RELEASE_VARIABLE } from "./environment.ts";
+import { isReservedKey } from "./reserved-prefix.ts";
 import { isSealed, unsealedNames } from "./sealed-value.ts";
 
 type Value = string | Uint8Array;
@@ -17,7 +17,7 @@ const JSON_MEMBER = /[{,]\s*"[A-Z_][A-Z\d_]*"\s*:/;
  * environment contains passwords too.
  */
 export function isEnvironment(key: string, ...values: readonly (Value | undefined)[]): boolean {
-  if (KEY_NAME.test(key.slice(key.lastIndexOf("/") + 1)) || isDeployKey(key)) return true;
+  if (KEY_NAME.test(key.slice(key.lastIndexOf("/") + 1)) || isReservedKey(key)) return true;
   return values.some((value = "") => {
     const text = textOf(value);
     return ASSIGNMENT.test(text) || hasJsonVariable(text);
@@ -26,7 +26,7 @@ export function isEnvironment(key: string, ...values: readonly (Value | undefine
 
 /** Returns a line for each variable of an environment, such as `DB_PASSWORD (hidden)`. Only the value of `RELEASE` is shown. */
 export function hiddenLines(key: string, value: Value): string[] {
-  if (isDeployKey(key)) return ["(hidden)"];
+  if (isReservedKey(key)) return ["(hidden)"];
   const { variables, problem } = parseEnvironment(textOf(value));
   if (problem !== undefined) return [`(hidden; ${problem})`];
   return Object.entries(variables).map(([name, text]) =>
@@ -36,7 +36,7 @@ export function hiddenLines(key: string, value: Value): string[] {
 
 /** Lists the names that were added, changed, and removed, in one line for each kind. Only the values of `RELEASE` are shown. */
 export function changedNameLines(key: string, oldValue: Value = "", newValue: Value = ""): string[] {
-  if (isDeployKey(key)) return ["(hidden)"];
+  if (isReservedKey(key)) return ["(hidden)"];
   const { variables: before = {}, problem: oldProblem } = parseEnvironment(textOf(oldValue));
   const { variables: after, problem } = parseEnvironment(textOf(newValue));
   if (problem !== undefined) return [`the new value is an ${problem}`];

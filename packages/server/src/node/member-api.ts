@@ -23,7 +23,6 @@ import { healthHandlers } from "../features/health/handlers.ts";
 import type { HealthMonitor } from "../features/health/health-monitor.ts";
 import { withCheckingMember } from "../features/health/loopback-checks.ts";
 import { keyHandlers } from "../features/keys/handlers.ts";
-import { hasWideDeletion, sparingDeployKeys } from "../features/keys/wide-deletions.ts";
 import { leaseHandlers } from "../features/leases/handlers.ts";
 import type { LeaseKeeper } from "../features/leases/lease-keeper.ts";
 import { LockClaims } from "../features/leases/lock-claims.ts";
@@ -215,13 +214,11 @@ function memberWrites(
     write(command, { address, requestId, auth } = { address: "" }) {
       const propose = (policy?: Policy): Promise<CommandOutcome> => {
         const confined = policy?.run?.confine(command, state, clock.wallMs()) ?? command;
-        const narrowed = hasWideDeletion(confined) ? sparingDeployKeys(confined, state) : confined;
-        const final = withCheckingMember(narrowed, memberAt(address));
+        const final = withCheckingMember(confined, memberAt(address));
         return member.services.gateway.write(final, requestId, policy?.authorization);
       };
       const write = (policy?: Policy): Promise<CommandOutcome> => {
-        const needsCurrentState = hasWideDeletion(command) || policy?.run?.dependsOnState(command);
-        if (!needsCurrentState) return propose(policy);
+        if (!policy?.run?.dependsOnState(command)) return propose(policy);
         return Promise.resolve(reads.ready("linearizable")).then(() => propose(policy));
       };
       return auth === undefined ? Promise.resolve(undefined).then(write) : auth.write(write);

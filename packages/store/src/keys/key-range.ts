@@ -1,4 +1,4 @@
-import { compareText, DEPLOY_PREFIX, skipsDeployKeys } from "@dister/model";
+import { compareText, RESERVED_PREFIX, skipsReservedKeys } from "@dister/model";
 
 /**
  * A range of sorted keys. It starts at `from`, or after `from` if `exclusive` is true. It ends before `to`, or has no upper bound
@@ -16,16 +16,13 @@ export function rangeOf(prefix: string, after: string): KeyRange {
   return { from: isExclusive ? after : prefix, exclusive: isExclusive, to: afterPrefix(prefix) };
 }
 
-/**
- * Like {@link rangeOf}, but leaves out the reserved keys of deploys unless the prefix names them. The ranges are sorted. They are
- * for reads only: commands use the whole range, as they do in every release of this state version.
- */
+/** Like {@link rangeOf}, but leaves out the reserved keys unless the prefix names them. The ranges are sorted. */
 export function listedRanges(prefix: string, after: string): KeyRange[] {
   const whole = rangeOf(prefix, after);
-  const reservedEnd = afterPrefix(DEPLOY_PREFIX)!;
-  if (!skipsDeployKeys(prefix) || compareText(whole.from, reservedEnd) >= 0) return [whole];
+  const reservedEnd = afterPrefix(RESERVED_PREFIX)!;
+  if (!skipsReservedKeys(prefix) || compareText(whole.from, reservedEnd) >= 0) return [whole];
   const behind = { from: reservedEnd, exclusive: false, to: whole.to };
-  return compareText(whole.from, DEPLOY_PREFIX) < 0 ? [{ ...whole, to: DEPLOY_PREFIX }, behind] : [behind];
+  return compareText(whole.from, RESERVED_PREFIX) < 0 ? [{ ...whole, to: RESERVED_PREFIX }, behind] : [behind];
 }
 
 /** Returns the first text after all texts with the prefix; undefined if there is none. */

@@ -67,6 +67,11 @@ export class KeyView implements Pick<StateReader, "kvPage"> {
     return count;
   }
 
+  /** Counts the keys that a listing of a prefix has. The count is exact only up to `enough`. */
+  countListed(prefix: string, enough: number): number {
+    return listedRanges(prefix, "").reduce((sum, range) => sum + this.count(range, enough), 0);
+  }
+
   kvPage(query: PageQuery): KvRecord[] {
     checkObject("query", query);
     const { prefix, after = "", limit, bytesMax = Number.POSITIVE_INFINITY } = query;

@@ -10,7 +10,7 @@ import {
 } from "@dister/types/internal";
 import type { ApplyContext } from "../core/command.ts";
 import { deleteKeys, putKey } from "../keys/key-changes.ts";
-import { rangeOf } from "../keys/key-range.ts";
+import { listedRanges } from "../keys/key-range.ts";
 import { addLease, type LeasesState, lockChanged } from "../leases/lease-changes.ts";
 import { TxnPlan } from "./txn-plan.ts";
 
@@ -55,7 +55,7 @@ function numberOf(
 ): number {
   if (field === "token") return locks.get(name)?.claims[0]?.token ?? 0;
   if (field === "delay") return Math.max(0, (locks.get(name)?.delayedUntilMs ?? 0) - logTimeMs);
-  return field === "count" ? keys.count(rangeOf(name, ""), expected) : (keys.get(name)?.[field] ?? 0);
+  return field === "count" ? keys.countListed(name, expected) : (keys.get(name)?.[field] ?? 0);
 }
 
 function holds(order: number, is: Comparison["is"]): boolean {
@@ -73,8 +73,10 @@ function change(context: Context, operation: Exclude<TxnOperation, { type: "get"
       return 1;
     case "delete":
       return deleteKeys(context, [operation.key]);
-    case "deletePrefix":
-      return deleteKeys(context, state.keys.keys(rangeOf(operation.prefix, "")));
+    case "deletePrefix": {
+      const keys = listedRanges(operation.prefix, "").flatMap((range) => state.keys.keys(range));
+      return deleteKeys(context, keys);
+    }
     case "lock":
       return claim(context, withLeaseId(state, operation));
     case "unlock": {

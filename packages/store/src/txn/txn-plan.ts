@@ -2,7 +2,6 @@ import { type LeaseId, LIMITS, type LockOperation, NEW_LEASE, type TxnOperation 
 import { type ApplyContext, busy, Rejection } from "../core/command.ts";
 import { Demand, textBytes } from "../core/ledger.ts";
 import { demandKey, type PlannedKey } from "../keys/key-changes.ts";
-import { rangeOf } from "../keys/key-range.ts";
 import { countLease, type LeasesState } from "../leases/lease-changes.ts";
 import { countClaim } from "../leases/locks.ts";
 
@@ -79,7 +78,7 @@ export class TxnPlan {
   }
 
   #deletePrefix(prefix: string): void {
-    this.#deletable -= this.#context.state.keys.count(rangeOf(prefix, ""), this.#deletable);
+    this.#deletable -= this.#context.state.keys.countListed(prefix, this.#deletable);
     if (this.#deletable >= 0) return;
     const allowed = `prefixes with at most ${LIMITS.keysPerWriteMax} keys together`;
     throw new Rejection("DISTER_ERR_INVALID", { field: "prefix", got: prefix, allowed });

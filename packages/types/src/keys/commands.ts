@@ -35,7 +35,7 @@ export type KeyCommand = KvSetCommand | KvDeleteCommand | KvAddCommand | KvPurge
 export interface Comparison {
   /**
    * A field of a key; `token`: the fencing token of a lock; `delay`: the remaining delay of a lock in milliseconds; `count`:
-   * the number of keys with a prefix.
+   * the number of keys that a listing of a prefix has.
    */
   readonly field:
     | "value"

@@ -32,7 +32,6 @@ export type BackendState = Pick<
   | "appliedLogId"
   | "kv"
   | "kvPage"
-  | "kvCount"
   | "kvFrozen"
   | "kvModifyIndex"
   | "service"

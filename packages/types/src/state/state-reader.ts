@@ -107,7 +107,7 @@ export interface StateDigest {
  * 3. Change events follow the visible change, once each, in log order; a listener that throws does not affect others.
  * 4. Changes after a log id are complete, apart from marked gaps, or `compacted`. A restored snapshot emits no change events: it calls the reset
  *    listeners, and the history before it is compacted.
- * 5. A read of a prefix leaves out the keys below `@deploy/`, unless the prefix starts with `@deploy/`. Only `kvCount` counts them.
+ * 5. A read of a prefix leaves out the reserved keys, unless the prefix starts with theirs, which is `@deploy/`.
  */
 export interface StateReader {
   /** Log id of the last applied entry, 0 for none. */
@@ -141,8 +141,8 @@ export interface StateReader {
    * @internal
    */
   kvHasMore(query: { prefix: string; after: string }): boolean;
-  /** Number of keys with a prefix; default: all keys. */
-  kvCount(prefix?: string): number;
+  /** Number of all keys, including the reserved ones. */
+  kvCount(): number;
   /**
    * Runs a transaction that has no TTL and only `get` operations.
    * @throws DisterError `DISTER_ERR_TOO_LARGE` if the result is too large.

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import type { Client } from "@dister/client";
 import { problemsOf, readApplication, type Trial, type Version } from "@dister/deploy/internal";
 import { parseRunState, statePath } from "@dister/deploy/internal/instance";
-import { DEPLOY_PREFIX, deployKeys } from "@dister/model";
+import { deployKeys, RESERVED_PREFIX } from "@dister/model";
 import { isInUse } from "@dister/types/internal";
 import { CANARY_SERVICES, type InstanceEvent, NEVER_MS, type SeenTrial, type StoredValue } from "./evidence.ts";
 import { type Fleet, SERVICES, type Service } from "./fleet.ts";
@@ -73,7 +73,7 @@ export class Observer {
 
   /** The end of a trial erases its changes, so a watch that is behind at that moment continues with a new state. */
   async #watchKeys(signal: AbortSignal): Promise<void> {
-    for await (const { entries, changes } of this.#client.watchState({ prefix: DEPLOY_PREFIX }, { signal })) {
+    for await (const { entries, changes } of this.#client.watchState({ prefix: RESERVED_PREFIX }, { signal })) {
       for (const service of SERVICES) {
         const keys = deployKeys(service);
         if (changes === undefined && !entries.has(keys.trial)) this.#recordTrial(service, undefined);

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { inspect } from "node:util";
-import { DEPLOY_PREFIX } from "@dister/model";
+import { RESERVED_PREFIX } from "@dister/model";
 import type { Child } from "@dister/testing/internal";
 import { sampleOf } from "@dister/testing/internal";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -193,7 +193,7 @@ test("no log, metric, or report contains a value", async () => {
   // `dister run` passes on what the program prints, with the number and the pid of the process before each line.
   expectMarkers("the lines of the program", output, [PLAIN, SEALED]);
   expectMarkers("the own lines of dister run", output.replace(/^\[\d+:\d+\] .*/gm, ""));
-  for await (const { key } of client.kv.list(DEPLOY_PREFIX)) {
+  for await (const { key } of client.kv.list(RESERVED_PREFIX)) {
     if (/\/(rollouts|reports)\//.test(key)) expectMarkers(key, JSON.stringify(await client.kv.history(key)));
   }
 });

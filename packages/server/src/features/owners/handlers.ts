@@ -14,7 +14,7 @@ export function ownerHandlers({
   readonly reads: Reads;
 }): Handlers<"owner"> {
   /**
-   * Generates the keys of an owner in batches. It reads all keys, a page in each turn. The pages leave out the records of deploys,
+   * Generates the keys of an owner in batches. It reads all keys, a page in each turn. The pages leave out the reserved keys,
    * which belong to their service and must outlast the token that wrote them.
    */
   async function* keysOf(owner: string, call: Call): AsyncGenerator<string[]> {

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import {
   isAbsent,
-  isDeployKey,
+  isReservedKey,
   listed,
   prefixIncludes,
   redactNode,
-  skipsDeployKeys,
+  skipsReservedKeys,
   stateOf,
   viewInstance,
   viewSettings,
@@ -63,9 +63,9 @@ export function isInGap(target: WatchTarget, { of, ranges }: ChangeGap): boolean
   if (target.type === "services") return true;
   const { type, name } = target;
   const isPrefix = type === "prefix" || type === "locks";
-  const skipsReserved = type === "prefix" && skipsDeployKeys(name);
+  const skipsReserved = type === "prefix" && skipsReservedKeys(name);
   return ranges.some(([first, last]) => {
-    if (skipsReserved && isDeployKey(first) && isDeployKey(last)) return false;
+    if (skipsReserved && isReservedKey(first) && isReservedKey(last)) return false;
     return (first <= name && name <= last) || (isPrefix && first.startsWith(name));
   });
 }

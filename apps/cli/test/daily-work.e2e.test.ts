@@ -174,17 +174,6 @@ test.runIf(CAN_SWITCH_USER)("the file of another user in a directory such as /tm
   expect([code, stderr]).toEqual([2, expect.stringContaining("another user owns it")]);
 });
 
-test("exec --once runs a command on one of several machines, and another command too", async () => {
-  await store("cron", "NAME=a");
-  const exec = (word: string) =>
-    new Child([...WITHOUT_ROOT, process.execPath, MAIN, "exec", "cron", "--once", "30d", "--", "echo", word], {
-      env: { DISTER_URL: node.url },
-    }).ended;
-  const ends = await Promise.all(["report", "report", "report", "cleanup"].map(exec));
-  expect(ends.map(({ code }) => code)).toEqual([0, 0, 0, 0]);
-  expect(ends.map(({ stdout }) => stdout).join("")).toBe("report\ncleanup\n");
-});
-
 test("exec takes no variables from whoever happens to listen at the default port", async () => {
   const command = [...WITHOUT_ROOT, process.execPath, MAIN, "exec", "stray", "--", "true"];
   expect(await new Child(command).ended).toMatchObject({ code: 1, stderr: expect.stringContaining("with --api") });
@@ -235,7 +224,7 @@ test("destroy lists what goes, refuses while the application runs, and leaves it
   await eventually(async () => expect(await instancesOf("old")).toEqual([]));
   // The token of a machine can write more of these keys than one transaction can delete.
   for (const part of ["a", "b"]) {
-    const keys = Array.from({ length: 6_000 }, (_, at) => [`@deploy/old/once/${part}${at}`, "x"]);
+    const keys = Array.from({ length: 6_000 }, (_, at) => [`@deploy/old/rollouts/${part}${at}`, "x"]);
     await node.client.kv.set(Object.fromEntries(keys));
   }
   expect((await destroy("--yes")).code).toBe(0);

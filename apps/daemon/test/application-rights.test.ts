@@ -314,7 +314,7 @@ test("a machine can neither create a release job nor hold a version", async () =
     ...wrong.map((operations) => under(modifyIndex, ...operations)),
     txn(put(job)),
     ["DELETE /kv", [hold]],
-    txn(put(`${deployKeys("shopx").once}a`)),
+    txn(put(`${deployKeys("shop").all}other/a`)),
   ]);
 });
 

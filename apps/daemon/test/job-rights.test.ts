@@ -1,8 +1,8 @@
 // Attacks the records that decide which machine runs a command, with the stolen token of another machine.
 
-import { deployKeys, instanceReportKey, isEarlyClaim, parseClaims } from "@dister/model";
+import { deployKeys, instanceReportKey } from "@dister/model";
 import { afterAll, describe, expect, test } from "vitest";
-import { accepted, type Request, refusalsSeenBy, txn } from "./attacks.ts";
+import { accepted, type Request, refusalsSeenBy } from "./attacks.ts";
 import { type Caller, securedPair } from "./secured-pair.ts";
 
 const pair = await securedPair();
@@ -76,25 +76,4 @@ describe("a release job", () => {
     expect(await accepted(vm1, ...claim)).toMatchObject({ succeeded: true });
     expect(await accepted(thief, ...claim)).toMatchObject({ succeeded: false });
   });
-});
-
-test("a machine can neither claim a later period, nor remove the claim of another machine", async () => {
-  const key = `${deployKeys("shop").once}a`;
-  const periodMs = 86_400_000;
-  const today = Math.floor(Date.now() / periodMs);
-  await accepted(vm1, ...(await replacing(key, [{ period: today, machine: "vm1" }])));
-  const forged = (period: number) => [{ period, machine: "x", claimer: `x${period}`, claimedMs: period * periodMs }];
-  await expectRefused(thief, [
-    ["POST /kv", { [key]: "[]" }],
-    ["DELETE /kv", [key]],
-    [`PUT /v1/kv/${key}`, "[]"],
-    [`DELETE /v1/kv/${key}`],
-    txn({ op: "put", key, value: JSON.stringify(forged(today)) }),
-    await replacing(key, []),
-    await replacing(key, forged(today), { ahead: 1_000 }),
-    await replacing(key, forged(today), { also: [{ op: "delete", key }] }),
-  ]);
-  for (let day = 2; day < 25; day++) await accepted(thief, ...(await replacing(key, forged(today + day))));
-  const claims = parseClaims((await admin.kv.record(key))?.value);
-  expect(claims.filter((claim) => !isEarlyClaim(claim, periodMs))).toMatchObject([{ period: today, claimer: "vm1" }]);
 });

@@ -2,7 +2,6 @@
 
 export type { ProcessReport, Strategy, Totals, TrafficReport, TrialStep } from "@dister/supervisor/internal/reports";
 export { type AcceptOptions, accept, awaitBake, type WaitOptions } from "./changes/accept.ts";
-export { claimPeriod, type PeriodClaim } from "./changes/once.ts";
 export { type Outcome, outcomeOf } from "./changes/outcome.ts";
 export { type PurgeOptions, purge } from "./changes/purge.ts";
 export {

@@ -213,29 +213,3 @@ test("the link to the current release follows a commit and a rollback, and no tr
   await site.rollback();
   expect(held.linked).toBe("v1");
 });
-
-test("each period of a scheduled command goes to one machine, also if a clock is wrong", async () => {
-  const site = new Site();
-  const claim = (machine: string, atMs: number, command = ["report"]) =>
-    api.claimPeriod(site.client, { service: "shop", command, periodMs: 60_000, atMs, machine }, site.parts);
-  const first = await Promise.all([claim("vm1", 60_000), claim("vm2", 60_900), claim("vm3", 119_999)]);
-  const winner = `vm${first.indexOf(undefined) + 1}`;
-  expect(first.filter((other) => other !== undefined)).toEqual([winner, winner]);
-  const later = [await claim("vm2", 9e12), await claim("vm3", 120_000), await claim("vm1", 60_001)];
-  expect([...later, await claim("vm1", 60_000, ["other"])]).toEqual([undefined, undefined, winner, undefined]);
-});
-
-test("a claim that was made long before its period does not keep a scheduled command from running", async () => {
-  const site = new Site();
-  const claim = (atMs: number) =>
-    api.claimPeriod(
-      site.client,
-      { service: "shop", command: ["report"], periodMs: 60_000, atMs, machine: "vm1" },
-      site.parts,
-    );
-  await claim(0);
-  const value = JSON.stringify([1, 2].map((period) => ({ period, machine: "vm2", claimedMs: 0 })));
-  for await (const { key } of site.client.kv.list("@deploy/shop/once/"))
-    await site.client.txn({ then: [{ op: "put", key, value }] });
-  expect([await claim(60_000), await claim(120_000)]).toEqual(["vm2", undefined]);
-});

@@ -38,7 +38,6 @@ export {
 export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./keys/folder-page.ts";
 export { changedNameLines, hiddenLines, isEnvironment } from "./keys/hidden-values.ts";
 export { exportLine, isExported } from "./keys/key-export.ts";
-export { isEarlyClaim, parseClaims, withClaim } from "./keys/period-claims.ts";
 export { isReservedKey, prefixIncludes, RESERVED_PREFIX, skipsReservedKeys } from "./keys/reserved-prefix.ts";
 export {
   isSealed,

@@ -129,18 +129,13 @@ describe.skipIf(!canBootMachines())("a year of daily work from a laptop", () => 
     expect(await vm2.sh("cd /srv/shop/current; sudo -u shop dister exec -- hostname")).toBe("vm2");
   });
 
-  test("a cron job that three machines start runs on one", async () => {
-    const table = blocksOf(GUIDE, "Run a cron job once", "text")[0]!.join("\n");
-    const eachMinute = table.replace("*/5", "*").replace("5m", "1m");
-    for (const machine of company.servers) machine.write("/etc/cron.d/shop", eachMinute);
+  test("the guide's cron job runs with the variables of the service", async () => {
+    const table = blocksOf(GUIDE, "Run a cron job", "text")[0]!.join("\n");
+    const [machine] = company.servers;
+    machine.write("/etc/cron.d/shop", table.replace("*/5", "*"));
     const hasRun = "journalctl -u cron | grep -q 'session closed for user shop'";
-    await expect
-      .poll(() => Promise.all(company.servers.map(async (machine) => (await machine.attempt(hasRun)).code)), {
-        timeout: 200_000,
-        interval: 2_000,
-      })
-      .toEqual([0, 0, 0]);
-    for (const machine of company.servers) await machine.sh("rm /etc/cron.d/shop");
+    await expect.poll(async () => (await machine.attempt(hasRun)).code, { timeout: 200_000, interval: 2_000 }).toBe(0);
+    await machine.sh("rm /etc/cron.d/shop");
     expect(await company.query("select distinct count(*) from reports group by date_trunc('minute', at)")).toBe("1");
   });
 

@@ -34,7 +34,7 @@ function applicationPrefixes(rules: readonly Rule[], right: Right): string[] {
   if (right !== "kv:write") return [];
   return applicationsOf(rules, "deploy")
     .map(deployKeys)
-    .flatMap(({ now, versions, rollouts, once }) => [now, versions, rollouts, once]);
+    .flatMap(({ now, versions, rollouts }) => [now, versions, rollouts]);
 }
 
 function applicationNames(rules: readonly Rule[], right: Right): string[] {

@@ -48,8 +48,6 @@ export function deployKeys(application: string) {
     reports: `${all}reports/`,
     /** The locks with which the instances of an exclusive program take turns, one for each process type, and the lock of the judge. */
     turns: `${all}turns/`,
-    /** The last periods in which each command of `dister exec --once` has run. */
-    once: `${all}once/`,
   } as const;
 }
 

@@ -1,18 +1,9 @@
 // The writes that the rule `run APP` allows: a machine's own instances, their reports, their turns, the judging of a bake,
-// the progress of a release command, and the claims of `dister exec --once`.
+// and the progress of a release command.
 // They are checked in two steps. `allows` answers for the permissions of a request, which are only names. `confine` then examines
 // the command that the request writes, so it covers every API.
 
-import {
-  commandLine,
-  deployKeys,
-  instanceReportKey,
-  isAbsent,
-  parseClaims,
-  processOfService,
-  shellQuoted,
-  withClaim,
-} from "@dister/model";
+import { commandLine, deployKeys, instanceReportKey, isAbsent, processOfService, shellQuoted } from "@dister/model";
 import {
   ANONYMOUS,
   type Command,
@@ -70,7 +61,7 @@ export class RunRights {
    * {@link dependsOnState} says so. The result cannot change an instance that another caller registers before the command is applied.
    * @throws DisterError `DISTER_ERR_DENIED`; `DISTER_ERR_INSTANCE_NOT_FOUND` for a change of the mode of a missing instance.
    */
-  confine(command: Command, state: StateWithKeys, wallMs: number): Command {
+  confine(command: Command, state: StateWithKeys): Command {
     switch (command.type) {
       case "instanceSet":
         return this.#confineRegistration(command, state);
@@ -79,7 +70,7 @@ export class RunRights {
       case "instanceMode":
         return { ...command, changes: command.changes.filter((change) => this.#maySetMode(change, state)) };
       case "txn":
-        return this.#confineTransaction(command, state, wallMs);
+        return this.#confineTransaction(command, state);
       default:
         this.#assertOther(command);
         return command;
@@ -100,34 +91,19 @@ export class RunRights {
     }
   }
 
-  /** Whether the result of {@link confine} depends on who has registered an instance, or on a job or the claims of periods. */
+  /** Whether the result of {@link confine} depends on who has registered an instance, or on a job. */
   dependsOnState(command: Command): boolean {
     const { type } = command;
     if (type !== "txn") return type === "instanceSet" || type === "instanceDelete" || type === "instanceMode";
     const [first] = command.then;
-    return first?.type === "put" && (this.#isPeriod(first.key) || this.#applicationOfJob(first.key) !== undefined);
+    return first?.type === "put" && this.#applicationOfJob(first.key) !== undefined;
   }
 
-  #confineTransaction(txn: TxnCommand, state: StateWithKeys, wallMs: number): TxnCommand {
-    const claim = this.#asPeriodClaim(txn, state, wallMs);
-    if (claim !== undefined) return claim;
+  #confineTransaction(txn: TxnCommand, state: StateWithKeys): TxnCommand {
     const hasForm = this.#runner.applications.some((application) => isProgress(txn, application));
     if (hasForm && !this.#isWrongJobStep(txn, state)) return txn;
     for (const one of [...txn.then, ...txn.else]) this.#assertOperation(one);
     return txn;
-  }
-
-  /** Takes only the newest claim from a transaction, and adds it to the stored ones. Returns undefined for any other transaction. */
-  #asPeriodClaim(txn: TxnCommand, state: StateWithKeys, wallMs: number): TxnCommand | undefined {
-    const [put, ...others] = txn.then;
-    if (put?.type !== "put" || others.length > 0 || txn.else.length > 0) return undefined;
-    const { key } = put;
-    if (!this.#isPeriod(key) || this.#runner.has("kv:write", key)) return undefined;
-    const [given] = parseClaims(put.value);
-    if (given === undefined || requiredVersion(txn, key, state) === undefined) return undefined;
-    const claim = { ...given, claimer: this.#runner.owner, claimedMs: Math.floor(wallMs) };
-    const value = JSON.stringify(withClaim(parseClaims(state.kv(key)?.value), claim));
-    return { ...txn, then: [{ type: "put", key, value, autoPurge: true }] };
   }
 
   /** @param txn - a transaction that {@link isProgress} has accepted. */
@@ -150,13 +126,12 @@ export class RunRights {
   #assertNoProgressKey(key: string): void {
     if (!this.#isProgressKey(key) || this.#runner.has("kv:write", key)) return;
     throw this.#denial(
-      `kv:write for '${key}'. The rule run allows only the judging of a bake that is running, the claim of a release command or a period, and the report of its own release command`,
+      `kv:write for '${key}'. The rule run allows only the judging of a bake that is running, the claim of a release command, and the report of its own release command`,
     );
   }
 
   /** Whether a key can be written only by the transactions that `#confineTransaction` knows. */
   #isProgressKey(key: string): boolean {
-    if (this.#isPeriod(key)) return true;
     return this.#runner.applications.some((application) => {
       const { bake, verdict, job, hold } = deployKeys(application);
       return [bake, verdict, job, hold].some((one) => one === key);
@@ -236,11 +211,6 @@ export class RunRights {
 
   #isTurn(name: string): boolean {
     return this.#runner.applications.some((application) => name.startsWith(deployKeys(application).turns));
-  }
-
-  /** Whether a key records the periods of `dister exec --once`. */
-  #isPeriod(key: string): boolean {
-    return this.#runner.applications.some((application) => key.startsWith(deployKeys(application).once));
   }
 
   #isOwnReport(key: string, state: State): boolean {

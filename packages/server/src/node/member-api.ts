@@ -80,7 +80,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const { member, peers, metrics, accounts } = cluster;
 
   const reads = new Reads({ state, member });
-  const writes = memberWrites(self.id, { member, state, reads, clock });
+  const writes = memberWrites(self.id, { member, state, reads });
   const recentAudit = new RecentAudit();
   const control = memberControl(components, { member, reads, recentAudit }, options);
 
@@ -198,12 +198,7 @@ function memberControl(
 
 function memberWrites(
   self: NodeId,
-  {
-    member,
-    state,
-    reads,
-    clock,
-  }: Pick<NodeComponents, "state" | "clock"> & { member: ClusterParts["member"]; reads: Reads },
+  { member, state, reads }: Pick<NodeComponents, "state"> & { member: ClusterParts["member"]; reads: Reads },
 ): Writes {
   /** Returns the member that runs on the machine of a caller. */
   const memberAt = (address: string): NodeId | undefined =>
@@ -213,7 +208,7 @@ function memberWrites(
   return {
     write(command, { address, requestId, auth } = { address: "" }) {
       const propose = (policy?: Policy): Promise<CommandOutcome> => {
-        const confined = policy?.run?.confine(command, state, clock.wallMs()) ?? command;
+        const confined = policy?.run?.confine(command, state) ?? command;
         const final = withCheckingMember(confined, memberAt(address));
         return member.services.gateway.write(final, requestId, policy?.authorization);
       };

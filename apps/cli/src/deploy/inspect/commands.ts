@@ -2,7 +2,7 @@
 
 import { parseDuration } from "@dister/model";
 import { type Command, InvalidArgumentError } from "commander";
-import { DAY_MS, durationOption, readInteger, readNonEmpty } from "../../session/arguments.ts";
+import { readInteger, readNonEmpty } from "../../session/arguments.ts";
 import { examples } from "../../session/help.ts";
 import type { Session } from "../../session/session.ts";
 import { forService, serviceOf } from "../project/service-argument.ts";
@@ -39,19 +39,9 @@ function addExec(program: Command, session: Session): void {
   forService(program.command("exec"))
     .description("Run a command as the user of a service, in its current release, and with its variables")
     .argument("[command...]", "The command and its arguments, after --")
-    .addOption(
-      durationOption("--once", "Run on only one machine in each such period, for a crontab", 1_000, 31 * DAY_MS),
-    )
     .option("--pass-token", "Pass the dister token on to the command")
     .option("--dry-run", "Only print where the command would run")
-    .addHelpText(
-      "after",
-      examples(
-        "dister exec shop -- bash",
-        "dister exec -- bin/rails console",
-        "dister exec shop --once 1d -- node report.js",
-      ),
-    )
+    .addHelpText("after", examples("dister exec shop -- bash", "dister exec -- bin/rails console"))
     .action(async (_first: unknown, _rest: unknown, flags: ExecFlags, { args }: Command) => {
       const { argv } = session;
       const isServiceLeftOut = argv.includes("--") && argv.length - argv.indexOf("--") - 1 === args.length;

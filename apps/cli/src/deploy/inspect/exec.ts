@@ -1,11 +1,11 @@
 // `dister exec`. Only the user of the service reads the saved versions and opens the sealed values, and never root in its place.
 
 import { readFileSync } from "node:fs";
-import { hostname, userInfo } from "node:os";
+import { userInfo } from "node:os";
 import { localTrustFile } from "@dister/client/internal/node";
-import { claimPeriod, isOutage, type Version, versionText } from "@dister/deploy/internal/browser";
+import { isOutage, type Version, versionText } from "@dister/deploy/internal/browser";
 import { readSavedVersion, type SavedVersion, specOf } from "@dister/deploy/internal/instance";
-import { formatDuration, type Variables, WEB } from "@dister/model";
+import { type Variables, WEB } from "@dister/model";
 import { keyDirectories, openVariables } from "@dister/secrets";
 import { SystemLauncher } from "@dister/supervisor";
 import { type ProcessTree, startTree } from "@dister/supervisor/internal/processes";
@@ -33,8 +33,6 @@ import {
 import { credentialPath } from "../units/run-unit.ts";
 
 export interface ExecFlags {
-  /** The length of a period in milliseconds. */
-  readonly once?: number;
   readonly passToken?: boolean;
   readonly dryRun?: boolean;
 }
@@ -51,8 +49,6 @@ interface Place {
   readonly directory: string | undefined;
   /** The variables of this machine. Those of the version go on top. */
   readonly env: Io["env"];
-  /** Runs a call with the client through which this user reaches the cluster. */
-  readonly ask: Session["call"];
 }
 
 /** Milliseconds between SIGTERM and SIGKILL for the command if this process is killed. */
@@ -81,8 +77,8 @@ export async function execute(request: ExecRequest, session: Session): Promise<n
   return await repeatAsUserOf(unit, { ...job, isInteractive: true }, session.io);
 }
 
-function wordsOf({ service, command, once, passToken, dryRun }: ExecRequest): string[] {
-  const options = [once && `--once=${formatDuration(once)}`, passToken && "--pass-token", dryRun && "--dry-run"];
+function wordsOf({ service, command, passToken, dryRun }: ExecRequest): string[] {
+  const options = [passToken && "--pass-token", dryRun && "--dry-run"];
   return ["exec", ...options.filter((option) => typeof option === "string"), service, "--", ...command];
 }
 
@@ -113,16 +109,16 @@ async function installedPlace(units: readonly InstalledUnit[], { io }: Session):
     ...clusterVariables({ ...unit, token: undefined }),
     DISTER_TOKEN: token,
   };
-  const ask: Place["ask"] = async (work) => {
+  const readFromCluster = async (): Promise<Version> => {
     await using client = connect({ env }, unit.urls).client;
-    return await work(client);
+    return await readCurrent(client, service);
   };
   const saved = readSavedVersion(service, units.map(stateDirectoryOf));
-  const version = saved?.version ?? (await ask((client) => readCurrent(client, service)));
+  const version = saved?.version ?? (await readFromCluster());
   const launcher = new SystemLauncher({ env, directory: baseDir, isConfined: true, owner: service }, () => {});
   try {
     const spec = specOf(version, { type: saved?.type ?? type, overrides: {} });
-    return { version, directory: saved?.directory ?? launcher.resolveDirectory(spec), env, ask };
+    return { version, directory: saved?.directory ?? launcher.resolveDirectory(spec), env };
   } catch (error) {
     throw refused(`${versionText(version)} of ${service} is not on this machine: ${(error as Error).message}`);
   }
@@ -151,7 +147,7 @@ async function callersPlace(service: string, session: Session): Promise<Place> {
     .call((client) => readCurrent(client, service))
     .catch((error: unknown) => (saved !== undefined && isOutage(error) ? useSaved(saved, io) : Promise.reject(error)));
   const directory = saved?.version.runId === version.runId ? saved.directory : undefined;
-  return { version, directory, env: io.env, ask: (work) => session.call(work) };
+  return { version, directory, env: io.env };
 }
 
 function useSaved({ version }: SavedVersion, io: Io): Version {
@@ -162,12 +158,8 @@ function useSaved({ version }: SavedVersion, io: Io): Version {
   return version;
 }
 
-async function executeAt(
-  { version, directory, env, ask }: Place,
-  request: ExecRequest,
-  session: Session,
-): Promise<number> {
-  const { service, command, once: periodMs } = request;
+async function executeAt({ version, directory, env }: Place, request: ExecRequest, session: Session): Promise<number> {
+  const { service, command } = request;
   const { io } = session;
   const { variables: stored } = specOf(version, { type: WEB, overrides: {} });
   const variables = await openVariables(service, stored, { directories: keyDirectories(env) });
@@ -176,18 +168,6 @@ async function executeAt(
     const text = `The command would run as ${data.user} in ${data.directory}, with the variables of ${versionText(version)}.`;
     session.show({ data, text: printable(text) });
     return EXIT.done;
-  }
-  // The period is claimed last, so that a machine which cannot run the command leaves it to the others.
-  if (periodMs !== undefined) {
-    const claim = { service, command, periodMs, atMs: performance.timeOrigin, machine: hostname() };
-    const other = await ask((client) => claimPeriod(client, claim)).catch((error: unknown) => {
-      warn(io, "the command was not run, because this machine could not claim the period in the cluster");
-      throw error;
-    });
-    // cron sends any output by mail.
-    if (other !== undefined && io.stderr.isTTY)
-      io.stderr.write(`${printable(other)} has run the command in this period\n`);
-    if (other !== undefined) return EXIT.done;
   }
   const inherited = Object.fromEntries(inheritedVariables(env, request));
   return await runCommand(

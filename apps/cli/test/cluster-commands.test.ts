@@ -78,7 +78,13 @@ const STATUS = {
   services: 1,
   owners: [],
   callers: [],
-  disk: { folder: "/d/dister.db", logBytes: 8_388_608, stateBytes: 4_096, freeBytes: 3 * 2 ** 30, totalBytes: 2 ** 33 },
+  disk: {
+    directory: "/d/dister.db",
+    logBytes: 8_388_608,
+    stateBytes: 4_096,
+    freeBytes: 3 * 2 ** 30,
+    totalBytes: 2 ** 33,
+  },
 };
 const TABLE = [
   "Name   Id                Api            Role    Status  Lag    Contact  Version",
@@ -161,7 +167,7 @@ describe("status", () => {
   });
 
   test("shows the fullest quotas, and the largest callers of the resources that are in use", async () => {
-    const owners = [{ owner: "shop", used: { ...byResource(() => 0), leases: 9 }, share: byResource(() => 10) }];
+    const owners = [{ owner: "shop", used: { ...byResource(() => 0), leases: 9 }, quota: byResource(() => 10) }];
     const callers = [
       { caller: "(all)", resource: "waitBytes", used: 3_072, allowed: 8_192 },
       { caller: "bank", resource: "waitBytes", used: 1_024, allowed: 4_096 },

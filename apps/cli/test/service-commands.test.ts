@@ -328,8 +328,8 @@ test.each([
   ["kv", "k"],
 ])("%s get --subscribers lists them, and the members whose subscribers are missing", async (subject, parameter) => {
   const shop = { name: "shop", token: null, address: "127.0.0.7", node: "one", behind: 2 };
-  const followers = [{ ...shop, connected: false, acknowledges: true }];
-  api.on(`GET /follower?${parameter}=web`, { followers, omitted: 0, unreachable: ["two"] });
+  const subscribers = [{ ...shop, connected: false, acknowledges: true }];
+  api.on(`GET /follower?${parameter}=web`, { subscribers, omitted: 0, unreachable: ["two"] });
   expect(await dister(subject, "get", "web", "--subscribers")).toBe(0);
   expect(io.out).toMatch(/^shop +- +127.0.0.7 +one \(disconnected\) +2 +yes\n\ntwo is unreachable/m);
 });

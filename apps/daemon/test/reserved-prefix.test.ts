@@ -161,8 +161,8 @@ test("Consul's list of all keys is empty for a token that can read only reserved
 test("a subscriber of all keys is no subscriber of a reserved key", async () => {
   const states = admin.watchState({ prefix: "" });
   await states.next();
-  await expect.poll(async () => (await admin.subscribers({ key: "a/b" })).followers).not.toEqual([]);
-  expect((await admin.subscribers({ key: "@deploy/other/now/head" })).followers).toEqual([]);
+  await expect.poll(async () => (await admin.subscribers({ key: "a/b" })).subscribers).not.toEqual([]);
+  expect((await admin.subscribers({ key: "@deploy/other/now/head" })).subscribers).toEqual([]);
   await states.return();
 });
 

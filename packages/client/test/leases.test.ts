@@ -173,9 +173,9 @@ describe("once", () => {
 
   test("a job does not start if its owner has no room for the lease of its mark", async () => {
     const { client } = scriptedClient((call) =>
-      call.op === "lease.create" ? call.fail("DISTER_ERR_SHARE") : undone(call),
+      call.op === "lease.create" ? call.fail("DISTER_ERR_QUOTA") : undone(call),
     );
-    await expect(client.once("a", () => expect.unreachable())).rejects.toMatchObject({ code: "DISTER_ERR_SHARE" });
+    await expect(client.once("a", () => expect.unreachable())).rejects.toMatchObject({ code: "DISTER_ERR_QUOTA" });
   });
 
   test.each([

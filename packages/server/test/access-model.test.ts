@@ -93,7 +93,7 @@ function serviceRows(x: string, y: string, lease: number): Row[] {
   return [
     ...reads.map((path): Row => [`GET ${path}=${x}`, [read]]),
     [`GET /follower?service=${x}`, [read]],
-    [`GET /follower/acknowledge?service=${x}&name=a&follower=1&logid=0`, [read]],
+    [`GET /follower/acknowledge?service=${x}&name=a&subscriber=1&logid=0`, [read]],
     ...["/service", "/service?name=", "/watch?service=*"].map((path): Row => [`GET ${path}`, ["service:read"]]),
     ["POST /service", [write, `service:write ${y}2`], [service("tcp"), service("ttl", { ttl: 9_000 }, `${y}2`)]],
     ["PUT /service", [write], [service("web", { url: "http://a.invalid:1/up" })]],

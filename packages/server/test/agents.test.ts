@@ -134,9 +134,9 @@ it("a copy of the data directory can neither join nor make the original leave", 
   const original = await startAgent(9, { leaseMs: 3_600_000 });
   await original.node.agent.join();
   await original.stop();
-  const copy = await startAgent(9, { place: { folder: "another", boot: "" } });
-  await expect(copy.node.agent.join()).rejects.toThrow("a copy of the data folder of client9");
-  expect((await request(copy, "POST", "/machine/leave", {})).body.message).toContain("a copy of the data folder");
+  const copy = await startAgent(9, { place: { directory: "another", boot: "" } });
+  await expect(copy.node.agent.join()).rejects.toThrow("a copy of the data directory of client9");
+  expect((await request(copy, "POST", "/machine/leave", {})).body.message).toContain("a copy of the data directory");
 });
 
 it("a client node can neither read the checks of another agent, nor report on them, nor renew its lease", async () => {
@@ -162,7 +162,7 @@ it("a client node can neither read the checks of another agent, nor report on th
         key: "other",
         ip: "",
         addresses: [],
-        place: { folder: "", boot: "" },
+        place: { directory: "", boot: "" },
         isCopy: false,
         version: "",
         offset: 0,

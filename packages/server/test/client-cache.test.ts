@@ -27,8 +27,8 @@ const statusesOf = async (paths: string[], token?: TestToken): Promise<number[]>
 const watchCount = (): number => client.node.operations.view.client.cache.watches;
 
 async function acknowledges(service: string, token: string): Promise<boolean> {
-  const { followers } = (await asRoot<SubscriberList>("GET", `/follower?service=${service}`)).body.data;
-  return followers.some((one) => one.name === "client9" && one.token === token && one.acknowledges);
+  const { subscribers } = (await asRoot<SubscriberList>("GET", `/follower?service=${service}`)).body.data;
+  return subscribers.some((one) => one.name === "client9" && one.token === token && one.acknowledges);
 }
 
 /** Reads until the cache has everything: on a slow machine, a server can answer the first reads. */

@@ -80,9 +80,9 @@ const VALID: Partial<Record<OperationName, readonly Input[]>> = {
   "instance.delete": [{ body: [{ name: "s", id: "i" }] }],
   "instance.setMode": [{ body: [{ name: "s", id: "i", mode: "draining" }] }],
   "machine.setMode": [{ body: { name: "node1", mode: "draining", reason: "r" } }],
-  "token.create": [{ body: { name: "t", rules: ["kv:read p"], roles: ["r"], ttl: 1_000, share: { bytes: 1 } } }],
+  "token.create": [{ body: { name: "t", rules: ["kv:read p"], roles: ["r"], ttl: 1_000, quota: { bytes: 1 } } }],
   "token.revoke": [{ body: ["A".repeat(16)] }],
-  "role.set": [{ body: { name: "r", rules: ["kv:read p"], share: { leases: 1 } } }],
+  "role.set": [{ body: { name: "r", rules: ["kv:read p"], quota: { leases: 1 } } }],
   "role.delete": [{ body: ["r"] }],
 };
 

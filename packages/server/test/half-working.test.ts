@@ -57,8 +57,11 @@ const READS: Record<
   "watch.changes": fails({ k: "unchanged", from: 0, wait: 0 }),
   "watch.state": fails({ k: "k", wait: 0 }),
   "watch.follow": fails({ k: "k" }),
-  "follower.list": { query: { k: "k" }, is: "about the node" },
-  "follower.acknowledge": { query: { service: "web", name: "shop", follower: "1", logid: 0 }, is: "about the node" },
+  "subscriber.list": { query: { k: "k" }, is: "about the node" },
+  "subscriber.acknowledge": {
+    query: { service: "web", name: "shop", subscriber: "1", logid: 0 },
+    is: "about the node",
+  },
   "lease.get": fails({ id: 1 }),
   "lease.list": fails(),
   "lock.get": fails({ name: "l" }),

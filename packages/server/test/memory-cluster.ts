@@ -37,7 +37,13 @@ const NO_NETWORK: HostNetwork = {
   interfaces: () => [],
 };
 
-const DISK = { folder: "/dister.db", logBytes: 8_192, stateBytes: 4_096, freeBytes: 1_000_000, totalBytes: 2_000_000 };
+const DISK = {
+  directory: "/dister.db",
+  logBytes: 8_192,
+  stateBytes: 4_096,
+  freeBytes: 1_000_000,
+  totalBytes: 2_000_000,
+};
 const HOST: HostStats = { disk: () => Promise.resolve(DISK), connections: () => 4 };
 
 /** Persistent data of a node. */

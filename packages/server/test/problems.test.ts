@@ -32,7 +32,7 @@ it("quota: the list of owners shows what fills a quota, and a deletion ends the 
   const secured = await securedCluster();
   cluster = secured.cluster;
   const { client, root, asRoot } = secured;
-  const token = bearer(await secured.tokenWith(["kv:write"], { name: "shop", share: { bytes: 100_000 } }));
+  const token = bearer(await secured.tokenWith(["kv:write"], { name: "shop", quota: { bytes: 100_000 } }));
   const status = async () => (await request(client, "GET", "/cluster/status", undefined, bearer(root))).body.data;
   await request(client, "POST", "/kv", { kept: "intact", large: "x".repeat(85_000) }, token);
   await expect.poll(status).toMatchObject({ nodeProblems: [{ type: "quota" }] });

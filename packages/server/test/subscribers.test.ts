@@ -9,7 +9,7 @@ const { cluster, nodes, client, asRoot, tokenWith } = await securedCluster();
 afterAll(() => cluster.close());
 const reader = await tokenWith(["service:read", "kv:read"]);
 
-const list = async (query: string) => (await asRoot<SubscriberList>("GET", `/follower?${query}`)).body.data.followers;
+const list = async (query: string) => (await asRoot<SubscriberList>("GET", `/follower?${query}`)).body.data.subscribers;
 
 async function setMode(name: string, mode: string, wait: number) {
   const path = `/service/mode?wait=${wait}&minWait=0`;
@@ -53,7 +53,7 @@ describe.each(CASES)("over $transport", ({ transport: name, open }) => {
     const node = [{ id: "a", host: "a.invalid", port: 1, checks: [] }];
     await asRoot("POST", "/service", [{ name, node }]);
     const { send, close } = await open();
-    const acknowledge = (more: string) => send(`/follower/acknowledge?service=${name}&name=shop&follower=1&${more}`);
+    const acknowledge = (more: string) => send(`/follower/acknowledge?service=${name}&name=shop&subscriber=1&${more}`);
     const requested = acknowledge("logid=1&wait=60000");
     await until(async () => (await list(`service=${name}`)).length === 1);
     const pending = [expect.stringMatching(/^shop at /)];
@@ -91,7 +91,7 @@ it("a watch of instances gets the log id of a change without events, which a dra
 });
 
 it.each(["a b", "a\nb", "\u001b[2J", "\u202e", "x".repeat(129)])("the name %j is refused", async (name) => {
-  for (const path of ["/watch?k=a&wait=0", "/follower/acknowledge?service=a&follower=1&logid=0"]) {
+  for (const path of ["/watch?k=a&wait=0", "/follower/acknowledge?service=a&subscriber=1&logid=0"]) {
     const { body } = await request(
       nodes[0]!,
       "GET",

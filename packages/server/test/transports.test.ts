@@ -82,10 +82,10 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   },
   "watch.state": { query: { k: "app/color", wait: 0 } },
   "watch.follow": { query: { k: "app/color" }, waiting: { query: { k: "quiet", from: CURRENT } } },
-  "follower.list": { query: { k: "app/color" } },
-  "follower.acknowledge": {
-    query: { service: "web", name: "shop", follower: "1", logid: 0, leave: "1" },
-    waiting: { query: { service: "web", name: "shop", follower: "1", logid: 0, leave: "1", wait: 60_000 } },
+  "subscriber.list": { query: { k: "app/color" } },
+  "subscriber.acknowledge": {
+    query: { service: "web", name: "shop", subscriber: "1", logid: 0, leave: "1" },
+    waiting: { query: { service: "web", name: "shop", subscriber: "1", logid: 0, leave: "1", wait: 60_000 } },
   },
   "lease.get": { query: { id: lease } },
   "lease.list": {},
@@ -124,7 +124,7 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "role.delete": { body: ["missing"] },
   "audit.list": {},
   "owner.list": {},
-  "owner.end": { body: { name: "missing" } },
+  "owner.remove": { body: { name: "missing" } },
   "invitation.create": { body: { role: "client" }, code: "DISTER_ERR_CONFLICT" },
   "invitation.use": { body: { name: "n", role: "client", secret: root.secret }, code: "DISTER_ERR_DENIED" },
   "certificate.issue": { query: { key: "k" }, code: "DISTER_ERR_DENIED" },

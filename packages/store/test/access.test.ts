@@ -23,14 +23,14 @@ async function run(store: Store, command: Command, authorization?: Authorization
 test.each<[string, Command, Authorization?]>([
   [
     "07 00 000005265c00 01a0c4506c00 02 7231  0b  01  01 69 01 68 01 6e  01 05 61646d696e  01 01 72  07  02 09  01",
-    add("i", { name: "n", roles: ["r"], expiresMs: 7, share: { leases: 9 } }, true),
+    add("i", { name: "n", roles: ["r"], expiresMs: 7, quota: { leases: 9 } }, true),
   ],
   [
     "07 01 000005265c00 01a0c4506c00 02 7231  01 69 05  0e  01 01 72",
     { type: "roleDelete", names: ["r"] },
     { token: "i", rulesIndex: 5 },
   ],
-  ["07 00 000005265c00 01a0c4506c00 02 7231  14  01 6e  01 01 6b", { type: "ownerEnd", owner: "n", keys: ["k"] }],
+  ["07 00 000005265c00 01a0c4506c00 02 7231  14  01 6e  01 01 6b", { type: "ownerRemove", owner: "n", keys: ["k"] }],
 ])("the vector %s of docs/formats/command.md is its command", (hex, command, authorization?: Authorization) => {
   const bytes = Buffer.from(hex.replaceAll(" ", ""), "hex");
   const stamped = { requestId: "r1", timeMs: 86_400_000, wallMs: 1_790_000_000_000, authorization, command };

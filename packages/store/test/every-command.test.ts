@@ -119,7 +119,7 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
     address: text,
     aliases: few(text),
     agent: text,
-    place: fc.record({ folder: text, boot: text }),
+    place: fc.record({ directory: text, boot: text }),
     isMember: fc.boolean(),
     isCopy: fc.boolean(),
     knownAddress: text,
@@ -159,7 +159,7 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
     }),
   }),
   authoritySet: fc.record({ authority: fc.record({ generation: number, cert: text, key: text, bridge: text }) }),
-  ownerEnd: fc.record({ owner: text, keys: few(text) }),
+  ownerRemove: fc.record({ owner: text, keys: few(text) }),
   digest: fc.record({}),
 };
 

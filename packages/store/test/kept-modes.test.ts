@@ -14,7 +14,7 @@ const JOIN: MachineJoinCommand = {
   agent: "A",
   address: "127.0.1.1",
   aliases: [],
-  place: { folder: "1", boot: "1" },
+  place: { directory: "1", boot: "1" },
   isMember: false,
   isCopy: false,
   leaseMs: 15_000,

@@ -18,7 +18,7 @@ const JOIN: MachineJoinCommand = {
   agent: "A",
   address: HERE,
   aliases: [HERE],
-  place: { folder: "1", boot: "1" },
+  place: { directory: "1", boot: "1" },
   isMember: false,
   isCopy: false,
   leaseMs: 15_000,
@@ -231,7 +231,7 @@ check(
     await apply({ type: "instanceMode", changes });
     await loseAgent();
     await pass(100 * HOUR_MS);
-    await join({ place: { folder: "1", boot: "2" } });
+    await join({ place: { directory: "1", boot: "2" } });
     for (const [id, fields] of Object.entries(kinds)) await register({ id: `${id}Later`, ...fields });
     expect([...new Set(ids.map(use)), use("elsewhere")]).toEqual(["unused", "used"]);
     await setMode("active");
@@ -265,18 +265,18 @@ check(
 
 check("a copy of an agent is refused, while a restart and a reboot are not", async (store, make) => {
   const { join, loseAgent } = await joined(store, make);
-  const elsewhere = { address: THERE, aliases: [THERE], place: { folder: "1", boot: "other" } };
+  const elsewhere = { address: THERE, aliases: [THERE], place: { directory: "1", boot: "other" } };
   const copies = [
     elsewhere,
     // The same configured address; behind the same NAT; on the same machine; from a snapshot that has missed a move.
     { ...elsewhere, address: HERE },
     { ...elsewhere, address: HERE, aliases: [] },
-    { place: { folder: "2", boot: "1" } },
+    { place: { directory: "2", boot: "1" } },
     { address: THERE, knownAddress: THERE },
   ];
-  for (const copy of copies) expect(await join(copy)).toContain("a copy of the data folder of web1");
+  for (const copy of copies) expect(await join(copy)).toContain("a copy of the data directory of web1");
   expect(await join()).toBeUndefined();
-  expect(await join({ place: { folder: "1", boot: "2" } })).toBeUndefined();
+  expect(await join({ place: { directory: "1", boot: "2" } })).toBeUndefined();
   await loseAgent();
   expect(await join({ ...elsewhere, isCopy: true })).toContain("a copy");
   expect(await join(elsewhere)).toBeUndefined();

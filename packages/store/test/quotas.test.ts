@@ -57,16 +57,16 @@ async function run(
   return outcome!;
 }
 
-function addToken(store: Store, name: string, given: { id?: string; share?: Partial<Amounts>; roles?: string[] } = {}) {
+function addToken(store: Store, name: string, given: { id?: string; quota?: Partial<Amounts>; roles?: string[] } = {}) {
   const token = { id: name, hash: "h", name, rules: ["admin"], roles: [], expiresMs: 0, ...given } as const;
   return run(store, undefined, { type: "tokenAdd", token, isFirst: false });
 }
 
 /** A store with the tokens `bank` and `shop`, which has this quota. */
-async function withQuota(share: Partial<Amounts>, path?: string): Promise<Store> {
+async function withQuota(quota: Partial<Amounts>, path?: string): Promise<Store> {
   const store = await open(path);
   await addToken(store, "bank");
-  await addToken(store, "shop", { share });
+  await addToken(store, "shop", { quota });
   return store;
 }
 
@@ -117,7 +117,7 @@ describe("an owner at its quota", () => {
       ({ error } = await run(store, "shop", command(`s${at}`)));
     }
     expect(error).toMatchObject({
-      code: "DISTER_ERR_SHARE",
+      code: "DISTER_ERR_QUOTA",
       details: { owner: "shop", resource, used: before, limit },
     });
     expect([before > 0, before <= limit, store.usage("shop").used[resource]]).toEqual([true, true, before]);
@@ -136,7 +136,7 @@ describe("an owner at its quota", () => {
       service,
     ];
     for (const command of before) await run(store, "shop", command);
-    await addToken(store, "shop", { id: "low", share: { bytes: 0, leases: 0, claims: 0, requestBytes: 0 } });
+    await addToken(store, "shop", { id: "low", quota: { bytes: 0, leases: 0, claims: 0, requestBytes: 0 } });
     const writes: Command[] = [
       ...before,
       set("a", "v"),
@@ -145,7 +145,7 @@ describe("an owner at its quota", () => {
       { type: "serviceSet", services: [someService("web", [3])] },
     ];
     for (const command of writes) expect((await run(store, "shop", command)).error).toBeUndefined();
-    expect((await run(store, "shop", set("b", "longer"))).error?.code).toBe("DISTER_ERR_SHARE");
+    expect((await run(store, "shop", set("b", "longer"))).error?.code).toBe("DISTER_ERR_QUOTA");
     const removals: Command[] = [
       { type: "leaseRenew", leases: [lease] },
       txn([{ type: "unlock", name: "l", lease }]),
@@ -169,7 +169,7 @@ describe("an owner at its quota", () => {
       false,
       true,
     ]);
-    await addToken(store, "poor", { share: { requestBytes: 500 } });
+    await addToken(store, "poor", { quota: { requestBytes: 500 } });
     await run(store, "poor", set("p"), { id: "first" });
     const refused = [
       await run(store, "poor", set("p"), { id: "plain" }),
@@ -189,7 +189,7 @@ describe("an owner at its quota", () => {
       await send(txn([{ type: "get", key: "k" }]), `c${at}`);
     const lastMs = 10_000 + LIMITS.requestIdRetentionMsMin;
     expect(await send(add, "repeated", lastMs)).toEqual(first);
-    expect((await send(add, "new", lastMs)).error?.code).toBe("DISTER_ERR_SHARE");
+    expect((await send(add, "new", lastMs)).error?.code).toBe("DISTER_ERR_QUOTA");
     expect(await send(txn([{ type: "delete", key: "k" }]), "removal", lastMs)).toMatchObject({ changed: 1 });
     expect(await send(add, "new", lastMs + 1_000)).toMatchObject({ changed: 1 });
   });
@@ -221,7 +221,7 @@ test("the delay of a lock counts as a claim after its lease has expired", async 
   const store = await withQuota({ claims: 1 });
   const { logId } = await run(store, "shop", txn([lock("a", NEW_LEASE, 60_000)], 1_000));
   await run(store, undefined, { type: "leaseEnd", leases: [logId], isExpiry: true });
-  expect((await run(store, "shop", txn([lock("b", NEW_LEASE)], 1_000))).error?.code).toBe("DISTER_ERR_SHARE");
+  expect((await run(store, "shop", txn([lock("b", NEW_LEASE)], 1_000))).error?.code).toBe("DISTER_ERR_QUOTA");
 });
 
 test("another caller can fill only half of the quota of the owner of a key", async () => {
@@ -240,10 +240,10 @@ test("an owner without room can overwrite keys from the time without tokens", as
 
 test("a quota is the highest number of the tokens and roles of a name, and callers without a token have one", async () => {
   const store = await withQuota({ leases: 1, claims: 7 });
-  await run(store, undefined, { type: "roleSet", role: { name: "large", rules: [], share: { leases: 20_000 } } });
-  await run(store, undefined, { type: "roleSet", role: { name: ANONYMOUS, rules: [], share: { leases: 0 } } });
+  await run(store, undefined, { type: "roleSet", role: { name: "large", rules: [], quota: { leases: 20_000 } } });
+  await run(store, undefined, { type: "roleSet", role: { name: ANONYMOUS, rules: [], quota: { leases: 0 } } });
   await addToken(store, "shop", { id: "second", roles: ["large"] });
-  expect(store.usage("shop").share).toMatchObject({ leases: 20_000, claims: 7, bytes: LIMITS.ownerBytesMax });
+  expect(store.usage("shop").quota).toMatchObject({ leases: 20_000, claims: 7, bytes: LIMITS.ownerBytesMax });
   expect((await run(store, ANONYMOUS, LEASE)).error?.details).toMatchObject({ owner: ANONYMOUS });
 });
 
@@ -332,7 +332,7 @@ test("an overwrite is no new key of a lease", async () => {
   expect(outcomes.map(({ error }) => error?.code)).toEqual([undefined, undefined, "DISTER_ERR_BUSY"]);
 });
 
-test("ownerEnd removes every kind of record of its owner in bounded steps, and none of another", async () => {
+test("ownerRemove removes every kind of record of its owner in bounded steps, and none of another", async () => {
   const store = await withQuota({});
   for (const owner of ["shop", "bank"]) {
     const { logId: expired } = await run(store, owner, txn([lock(`${owner}/delayed`, NEW_LEASE, 86_400_000)], 1_000));
@@ -348,7 +348,7 @@ test("ownerEnd removes every kind of record of its owner in bounded steps, and n
   store.onChange((event) => {
     events += event.type === "service" ? event.instances.length : 1;
   });
-  const step = (keys: string[]) => run(store, undefined, { type: "ownerEnd", owner: "shop", keys });
+  const step = (keys: string[]) => run(store, undefined, { type: "ownerRemove", owner: "shop", keys });
   expect((await step(["shop", "bank"])).changed).toBe(1);
   for (events = 0; (await step([])).changed > 0; events = 0) expect(events).toBeLessThanOrEqual(1_000);
   expect([store.owners().includes("shop"), store.usage("bank")]).toEqual([false, before]);
@@ -402,7 +402,7 @@ describe("after any commands", () => {
     }),
     { weight: 2, arbitrary: fc.record({ type: fc.constant("leaseEnd"), leases: few(lease), isExpiry: fc.boolean() }) },
     fc.record({ type: fc.constantFrom("serviceSet", "instanceSet"), services }),
-    fc.record({ type: fc.constant("ownerEnd"), owner: fc.constant("shop"), keys: fc.array(name, { maxLength: 1 }) }),
+    fc.record({ type: fc.constant("ownerRemove"), owner: fc.constant("shop"), keys: fc.array(name, { maxLength: 1 }) }),
     fc.record({ type: fc.constant("serviceDelete"), names: few(name) }),
     fc.record({ type: fc.constant("instanceDelete"), instances: few(fc.record({ service: name, id: name })) }),
   );
@@ -426,13 +426,13 @@ describe("after any commands", () => {
 
   test("the ledger equals a recount from the rows of a snapshot and of the database, and all continue alike", async () => {
     const directory = temporaryDirectory();
-    const share = { bytes: 12_000, leases: 4, claims: 3, requestBytes: 3_000, versions: 3, versionBytes: 4_000 };
+    const quota = { bytes: 12_000, leases: 4, claims: 3, requestBytes: 3_000, versions: 3, versionBytes: 4_000 };
     let count = 0;
     const steps = fc.array(step, { minLength: 80, maxLength: 120 });
     const property = fc.asyncProperty(steps, steps, async (first, second) => {
       const path = directory.file(`${count++}.db`);
-      const live = await withQuota(share);
-      const closed = await withQuota(share, path);
+      const live = await withQuota(quota);
+      const closed = await withQuota(quota, path);
       const copy = await open();
       const runAll = async (stores: Store[], all: typeof first) => {
         for (const { caller, command, isPlain } of all) {

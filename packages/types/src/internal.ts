@@ -1,5 +1,5 @@
 /** All that dister's own packages share. Only the part that `index.ts` exports again is promised to users. */
-export type { AccessCommand, OwnerEndCommand } from "./access/commands.ts";
+export type { AccessCommand, OwnerRemoveCommand } from "./access/commands.ts";
 export {
   type Amounts,
   byResource,

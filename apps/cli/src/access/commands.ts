@@ -135,7 +135,7 @@ export function addRole(program: Command, session: Session): void {
     .addHelpText("after", examples("dister role set shop 'kv:read shop/' 'service:write shop-'"))
     .action((name: string, rules: Rule[], { quota }: QuotaOption) =>
       session.write(async ({ client, write }) =>
-        done(await client.roles.set({ name, rules, ...(quota && { share: quota }) }, write)),
+        done(await client.roles.set({ name, rules, ...(quota && { quota }) }, write)),
       ),
     );
   role
@@ -175,7 +175,7 @@ export function addAudit(program: Command, session: Session): void {
 async function createToken(client: Client, name: string, rules: Rule[], options: CreateOptions): Promise<Reply> {
   const { roles = [], ttl, quota } = options;
   return created(
-    await client.tokens.create({ name, rules, roles, ...(quota && { share: quota }), ...(ttl && { ttlMs: ttl }) }),
+    await client.tokens.create({ name, rules, roles, ...(quota && { quota }), ...(ttl && { ttlMs: ttl }) }),
   );
 }
 
@@ -194,8 +194,8 @@ function readQuota(text: string, earlier: Partial<Amounts> | undefined): Partial
   return { ...earlier, ...Object.fromEntries(entries) };
 }
 
-function quotaTexts({ share = {} }: { readonly share?: Partial<Amounts> }): string[] {
-  return Object.entries(share).map(([resource, amount]) => `${resource}=${amount}`);
+function quotaTexts({ quota = {} }: { readonly quota?: Partial<Amounts> }): string[] {
+  return Object.entries(quota).map(([resource, amount]) => `${resource}=${amount}`);
 }
 
 /** Returns the reply for a new token. Only the secret goes to standard output, so that it can be redirected to a file. */

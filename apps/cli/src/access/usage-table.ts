@@ -11,7 +11,7 @@ export function ownersTable(owners: readonly OwnerUsage[]): string {
   const rows = owners.map((usage) => [
     usage.owner ?? "(none)",
     `${Math.floor(100 * fullness(usage))} %`,
-    ...RESOURCE_NAMES.map((resource) => useText(resource, usage.used[resource], usage.share[resource])),
+    ...RESOURCE_NAMES.map((resource) => useText(resource, usage.used[resource], usage.quota[resource])),
   ]);
   return formatTable([{ title: "Owner" }, ...columns], rows);
 }

@@ -134,9 +134,9 @@ function previousLeaders({ leaders }: MemberStatus): string[] {
 }
 
 function diskText(disk: NonNullable<MemberStatus["disk"]>): string {
-  const { logBytes, stateBytes, freeBytes, totalBytes, folder } = disk;
+  const { logBytes, stateBytes, freeBytes, totalBytes, directory } = disk;
   const used = `log ${bytesText(logBytes)}, database ${bytesText(stateBytes)}`;
-  return `${used}; ${bytesText(freeBytes)} of ${bytesText(totalBytes)} free (${folder})`;
+  return `${used}; ${bytesText(freeBytes)} of ${bytesText(totalBytes)} free (${directory})`;
 }
 
 const SCORE_COLUMNS: readonly Column[] = [

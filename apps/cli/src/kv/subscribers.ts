@@ -15,11 +15,11 @@ const COLUMNS: readonly Column[] = [
 /** Lists the subscribers of a key or a service as a table. */
 export async function listSubscribers(client: Client, followed: Followed): Promise<Reply> {
   const list = await client.subscribers(followed);
-  const { followers, omitted, unreachable } = list;
+  const { subscribers, omitted, unreachable } = list;
   return tableReply({
     data: list,
     columns: COLUMNS,
-    rows: followers.map(cellsOf),
+    rows: subscribers.map(cellsOf),
     below: [
       ...(omitted > 0 ? [`and ${omitted} more`] : []),
       ...unreachable.map((node) => `${node} is unreachable, so its subscribers are not listed`),

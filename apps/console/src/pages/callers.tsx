@@ -12,7 +12,7 @@ export function Callers({ name }: { name: string }) {
   return (
     <Card title="Callers" note={list.data?.omitted ? `without ${countText(list.data.omitted, "other")}` : ""}>
       <Loaded from={list}>
-        {({ followers, unreachable }) => (
+        {({ subscribers, unreachable }) => (
           <>
             <Notice
               level="warning"
@@ -23,7 +23,7 @@ export function Callers({ name }: { name: string }) {
             />
             <Table
               label="Callers"
-              rows={followers.filter((one) => one.acknowledges || one.name !== CLIENT_NAME)}
+              rows={subscribers.filter((one) => one.acknowledges || one.name !== CLIENT_NAME)}
               empty="None. Callers that use DNS are not listed."
               columns={[
                 ["Program", ({ name }) => <strong>{visible(name)}</strong>],

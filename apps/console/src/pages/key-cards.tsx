@@ -86,8 +86,8 @@ function Value({ record }: { record: KvRecord }) {
 /** Lists the subscribers of a key: the programs with a named watch on the key, or on a prefix that includes it. */
 function Subscribers({ name }: { name: string }) {
   const list = useRead(() => client.subscribers({ key: name }), [name], RARE_REFRESH_MS);
-  const { followers = [], omitted = 0, unreachable = [] } = list.data ?? {};
-  const rows = followers.filter((one) => one.name !== CLIENT_NAME);
+  const { subscribers = [], omitted = 0, unreachable = [] } = list.data ?? {};
+  const rows = subscribers.filter((one) => one.name !== CLIENT_NAME);
   const isEmpty = list.data && rows.length === 0;
   return (
     <Card title="Subscribers" note={omitted > 0 ? `without ${countText(omitted, "other")}` : isEmpty && "none"}>

@@ -55,12 +55,12 @@ export function UsagePage({ status }: Cluster) {
   );
 }
 
-function usesOf({ owner, used, share }: OwnerUsage): Use[] {
+function usesOf({ owner, used, quota }: OwnerUsage): Use[] {
   return RESOURCE_NAMES.map((resource) => ({
     caller: owner ?? "(none)",
     resource,
     used: used[resource],
-    allowed: share[resource],
+    allowed: quota[resource],
   }));
 }
 

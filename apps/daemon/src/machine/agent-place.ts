@@ -5,6 +5,6 @@ import { bootId } from "@dister/types/internal/system";
 /** Identifies a data directory and the running system, so that the cluster can tell a restart of an agent from a copy of its directory. */
 export function agentPlace(directory: string): AgentPlace {
   const { dev, ino } = statSync(directory, { bigint: true });
-  // The device number belongs to `boot`, not to `folder`, because it can change at a reboot.
-  return { folder: String(ino), boot: `${bootId() ?? ""} ${dev}` };
+  // The device number belongs to `boot`, not to `directory`, because it can change at a reboot.
+  return { directory: String(ino), boot: `${bootId() ?? ""} ${dev}` };
 }

@@ -30,7 +30,7 @@ async function measure(directory: string): Promise<DiskUsage> {
   const stateBytes = await bytesIn(directory, (name) => name.startsWith("state.db"));
   const { bavail, blocks, bsize } = await statfs(directory);
   return {
-    folder: resolvePath(directory),
+    directory: resolvePath(directory),
     logBytes,
     stateBytes,
     freeBytes: bavail * bsize,

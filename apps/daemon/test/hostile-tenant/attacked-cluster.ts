@@ -21,7 +21,7 @@ const rulesOf = (rights: readonly string[], prefix: string): string[] => rights.
 const READING = ["kv:read", "service:read"];
 const WRITING = [...READING, "kv:write", "service:write"];
 
-/** What a watch of the cache holds of a server: two calls and a follower. */
+/** What a watch of the cache holds of a server: two calls and a subscriber. */
 const WATCH_BYTES = 18 * 1024;
 /** More entries than the cache of the log keeps. */
 const LOG_CACHE_ENTRIES = 1_100;

@@ -37,8 +37,8 @@ interface Filling {
 }
 
 /** Sends requests until the quota of the writer refuses one, and then one more at each transport. */
-function fill(share: number, requestOf: (at: number) => Request, { consul, ...filling }: Filling): Attack {
-  const refusal = { code: "DISTER_ERR_SHARE", naming: share } as const;
+function fill(quota: number, requestOf: (at: number) => Request, { consul, ...filling }: Filling): Attack {
+  const refusal = { code: "DISTER_ERR_QUOTA", naming: quota } as const;
   return async ({ writer }) => {
     const isSmall = (JSON.stringify(requestOf(0).body)?.length ?? 0) < KIB;
     const send = (at: number) => writer.send(requestOf(at), isSmall ? "WebSocket" : "HTTP");
@@ -47,7 +47,7 @@ function fill(share: number, requestOf: (at: number) => Request, { consul, ...fi
       if (!isSmall && transport.startsWith("WebSocket")) continue;
       expectRefusal(await writer.send(requestOf(filling.count + at), transport), refusal, transport);
     }
-    if (consul !== undefined) expectRefusal(await writer.send(consul, "Consul"), { naming: share });
+    if (consul !== undefined) expectRefusal(await writer.send(consul, "Consul"), { naming: quota });
   };
 }
 
@@ -107,7 +107,7 @@ const BY_RESOURCE = {
       await sendAll((round) => writer.send(put("/v1/txn", locking(round)), "Consul"), { count: 100, atOnce: 1 });
       await writer.must(put(`/v1/session/destroy/${session}`), "Consul");
       expectRefusal(await writer.send(post("/lock", { name: "shop", ttl: HOUR_MS })), {
-        code: "DISTER_ERR_SHARE",
+        code: "DISTER_ERR_QUOTA",
         naming: LIMITS.ownerClaimsMax,
       });
     },
@@ -133,16 +133,16 @@ const BY_RESOURCE = {
       let sessions = 0;
       const write = () => target.writer.send({ ...post("/txn", body), requestId: `s${sessions++}~1~1` }, "WebSocket");
       const shares = async () => (await usedBy(target, "shop", "requestBytes")) / LIMITS.ownerRequestBytesMax;
-      const share = { count: LIMITS.ownerRequestBytesMax / (8 * KIB), atOnce: 32 };
-      await sendAll(write, share);
+      const load = { count: LIMITS.ownerRequestBytesMax / (8 * KIB), atOnce: 32 };
+      await sendAll(write, load);
       expect(await shares()).toBeGreaterThan(1);
       // From here on, the speed of the machine decides whether old sessions are forgotten, or new ones refused.
       const writeMore = async (): Promise<void> => {
         const answer = await write();
         if (answer.status !== 200)
-          expectRefusal(answer, { code: "DISTER_ERR_SHARE", naming: LIMITS.ownerRequestBytesMax });
+          expectRefusal(answer, { code: "DISTER_ERR_QUOTA", naming: LIMITS.ownerRequestBytesMax });
       };
-      await keepUp(target, writeMore, share);
+      await keepUp(target, writeMore, load);
       expect(await shares()).toBeLessThan(1.5);
     },
   },

@@ -108,7 +108,7 @@ export const SERVICE_ATTACKS = {
   subscribersListedMax: {
     "more subscribers than a list has, which never acknowledge": on(instances(1), async ({ reader, writer }) => {
       const follow = (at: number) =>
-        get(`/follower/acknowledge?service=shop&name=a&logid=0&wait=600000&follower=${at}`);
+        get(`/follower/acknowledge?service=shop&name=a&logid=0&wait=600000&subscriber=${at}`);
       void times(LIMITS.subscribersListedMax + 1, (at) => reader.send(follow(at), "WebSocket"));
       await until(
         async () => (await reader.must<{ omitted: number }>(get("/follower?service=shop"))).omitted === 1,

@@ -36,7 +36,7 @@ export const SAMPLES: {
   ],
   roleSet: [
     { role: { name: "anonymous", rules: ["kv:read", "kv:write"] } },
-    { role: { name: "gone", rules: ["observe"], share: { leases: 5 } } },
+    { role: { name: "gone", rules: ["observe"], quota: { leases: 5 } } },
   ],
   tokenAdd: [
     { token: token("root"), isFirst: true },
@@ -83,7 +83,7 @@ export const SAMPLES: {
       address: "127.0.0.1",
       aliases: ["127.0.0.1"],
       agent: "A",
-      place: { folder: "1", boot: "1" },
+      place: { directory: "1", boot: "1" },
       isMember: false,
       isCopy: false,
       leaseMs: 3_600_000,
@@ -97,6 +97,6 @@ export const SAMPLES: {
   timersStart: [{ kind: "leases" }],
   leaseRenew: [{ leases: [ENDED_LEASE] }],
   leaseEnd: [{ leases: [ENDED_LEASE], isExpiry: false }],
-  ownerEnd: [{ owner: "root", keys: ["given up"] }],
+  ownerRemove: [{ owner: "root", keys: ["given up"] }],
   digest: [{}],
 };

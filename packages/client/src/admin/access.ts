@@ -14,7 +14,7 @@ export interface TokenRequest {
   /** Milliseconds until the token expires; default: never. */
   readonly ttlMs?: number;
   /** Overrides parts of the default quota: the limits on what the owner with this name may store. */
-  readonly share?: Partial<Amounts>;
+  readonly quota?: Partial<Amounts>;
 }
 
 /** A new token. The cluster cannot return its secret again. */
@@ -56,7 +56,7 @@ export interface RolesClient {
 }
 
 /** The records that belong to an owner: their counts, and the first few names. */
-export type OwnerHoldings = OperationReply<"owner.end">;
+export type OwnerHoldings = OperationReply<"owner.remove">;
 
 /** Manages owners. An owner is the name of a token; the keys, instances, and leases created with the token belong to it. */
 export interface OwnersClient {
@@ -78,7 +78,7 @@ export function accessClients(caller: Caller): { tokens: TokensClient; roles: Ro
       bootstrap: (options) => caller.call("token.bootstrap", {}, options),
       forServer: (options) => caller.call("token.forServer", {}, options),
       async create(token, options) {
-        assertOptions(token, ["name", "rules", "roles", "ttlMs", "share"]);
+        assertOptions(token, ["name", "rules", "roles", "ttlMs", "quota"]);
         const { ttlMs: ttl, ...fields } = token;
         return await caller.call("token.create", { body: { ...fields, ttl } }, options);
       },
@@ -88,7 +88,7 @@ export function accessClients(caller: Caller): { tokens: TokensClient; roles: Ro
     },
     owners: {
       list: (options) => caller.call("owner.list", {}, options),
-      remove: (body, options) => caller.call("owner.end", { body }, options),
+      remove: (body, options) => caller.call("owner.remove", { body }, options),
     },
     roles: {
       list: (options) => caller.call("role.list", {}, options),

@@ -12,5 +12,5 @@ export async function listSubscribers(
 ): Promise<SubscriberList> {
   const query =
     "key" in followed ? { k: checkedName(followed.key, "key") } : { service: checkedName(followed.service, "service") };
-  return caller.call("follower.list", { query }, options);
+  return caller.call("subscriber.list", { query }, options);
 }

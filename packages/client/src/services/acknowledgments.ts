@@ -78,7 +78,7 @@ export class Acknowledgments {
     this.#confirmation?.abort();
     if (caller.state.status !== "connected") return;
     const input = { query: { ...this.#position(), leave: "1" }, retries: 0 } as const;
-    await caller.call("follower.acknowledge", input, { timeoutMs: CATCH_UP_MS }).catch(() => undefined);
+    await caller.call("subscriber.acknowledge", input, { timeoutMs: CATCH_UP_MS }).catch(() => undefined);
   }
 
   /**
@@ -114,7 +114,7 @@ export class Acknowledgments {
     const isOutdated = (): boolean =>
       table.position.logid < query.logid || (query.busy !== "" && this.#busy() !== query.busy);
     const reply = await this.#until(isOutdated, signal, (ended) =>
-      caller.call("follower.acknowledge", input, { signal: ended }),
+      caller.call("subscriber.acknowledge", input, { signal: ended }),
     );
     if (reply === undefined) return;
     // A service that does not exist has no log id.
@@ -149,8 +149,8 @@ export class Acknowledgments {
   }
 
   #position() {
-    const { name, id: follower } = this.#parts.settings;
-    return { service: this.#service, name, follower, logid: this.#table.position.logid, busy: this.#busy() };
+    const { name, id: subscriber } = this.#parts.settings;
+    return { service: this.#service, name, subscriber, logid: this.#table.position.logid, busy: this.#busy() };
   }
 
   #busy(): string {

@@ -78,7 +78,7 @@ export function openWatch(
   options: BackgroundWatchOptions,
 ): AsyncGenerator<WatchBatch, never> {
   const { signal, from, previous = false, recent = false, isRepeated = () => true } = options;
-  const query = { target, previous, recent, name: core.settings.name, follower: core.settings.id };
+  const query = { target, previous, recent, name: core.settings.name, subscriber: core.settings.id };
   const room = queueRoom(LIMITS.watchQueueBytesMax);
   return follow((ended) => new WatchSource(core, ended, isRepeated), query, { from, signal, room });
 }

@@ -24,10 +24,10 @@ export function quotasByOwner({ tokens, roles }: Access): Map<string, Partial<Am
     }
     quotas.set(owner, quota);
   };
-  raise(ANONYMOUS, roles.get(ANONYMOUS)?.share);
+  raise(ANONYMOUS, roles.get(ANONYMOUS)?.quota);
   for (const token of tokens.values()) {
-    raise(token.name, token.share);
-    for (const role of token.roles) raise(token.name, roles.get(role)?.share);
+    raise(token.name, token.quota);
+    for (const role of token.roles) raise(token.name, roles.get(role)?.quota);
   }
   return quotas;
 }

@@ -98,14 +98,14 @@ export function joinConflict(
   if (agent !== claim.agent || !(isHeld || claim.isCopy) || isSameAgent(claim, machine)) return undefined;
   // The state stores this text in the outcome of a command, so members of all releases must use the same words.
   return (
-    `this node has a copy of the data folder of ${name}, which runs at ${address}. Run dister leave --force, ` +
+    `this node has a copy of the data directory of ${name}, which runs at ${address}. Run dister leave --force, ` +
     "and join under another name; without dister join, run dister node reset, and set another Name. If it is meant to replace the other one, stop that node and restart this one"
   );
 }
 
 /** Whether a claim comes from the agent that last joined, possibly after a restart or a reboot, and not from a copy. */
 function isSameAgent({ place, aliases, address, knownAddress }: AgentClaim, machine: Machine): boolean {
-  if (place.folder !== machine.place?.folder) return false;
+  if (place.directory !== machine.place?.directory) return false;
   // The boot id has changed. If an address is still the same, this is a reboot, because two running machines cannot share an
   // address.
   if (place.boot !== machine.place.boot) return aliases.some((alias) => machine.aliases.includes(alias));

@@ -58,12 +58,12 @@ describe("IdentityFile", () => {
     const identity = open(fileSystem);
     const accepted = proposal(CLUSTER, identity.current.nodeId);
     await identity.accept(accepted);
-    expect(await codeOf(() => identity.accept(accepted))).toBe("DISTER_ERR_FOUNDING");
+    expect(await codeOf(() => identity.accept(accepted))).toBe("DISTER_ERR_BOOTSTRAP");
     fileSystem.crash();
     const again = open(fileSystem);
     expect(again.current.accepted).toEqual(accepted);
     expect(await codeOf(() => again.accept(proposal("2222222222222222", identity.current.nodeId)))).toBe(
-      "DISTER_ERR_FOUNDING",
+      "DISTER_ERR_BOOTSTRAP",
     );
     expect(again.current.accepted).toEqual(accepted);
   });
@@ -74,14 +74,16 @@ describe("IdentityFile", () => {
       codeOf(() => identity.accept(proposal(id, identity.current.nodeId))),
     );
     expect(identity.current.accepted).toBeNull();
-    expect((await Promise.all(codes))[1]).toBe("DISTER_ERR_FOUNDING");
+    expect((await Promise.all(codes))[1]).toBe("DISTER_ERR_BOOTSTRAP");
     expect(identity.current.accepted?.clusterId).toBe(CLUSTER);
   });
 
   it("a node in a cluster accepts no bootstrap proposal", async () => {
     const identity = open(new MemoryFileSystem());
     await identity.setCluster(CLUSTER);
-    expect(await codeOf(() => identity.accept(proposal(CLUSTER, identity.current.nodeId)))).toBe("DISTER_ERR_FOUNDING");
+    expect(await codeOf(() => identity.accept(proposal(CLUSTER, identity.current.nodeId)))).toBe(
+      "DISTER_ERR_BOOTSTRAP",
+    );
   });
 
   it("a node cannot change its cluster, and setting the same one again writes nothing", async () => {

@@ -184,7 +184,7 @@ export class IdentityFile {
     return this.#update((identity) => {
       checkProposal("proposal", proposal);
       if (identity.accepted === null && identity.clusterId === "") return { ...identity, accepted: proposal };
-      throw new DisterError("DISTER_ERR_FOUNDING", { reason: "this node has accepted another proposal" });
+      throw new DisterError("DISTER_ERR_BOOTSTRAP", { reason: "this node has accepted another proposal" });
     });
   }
 

@@ -149,7 +149,7 @@ export class Bootstrap {
     try {
       await this.#save(() => identity.accept({ clusterId, membership: NO_MEMBERSHIP }));
     } catch (error) {
-      if (!isDisterError(error, "DISTER_ERR_FOUNDING")) throw error;
+      if (!isDisterError(error, "DISTER_ERR_BOOTSTRAP")) throw error;
       if (this.#commitment.accepted !== clusterId) throw otherCluster(address);
     }
     return null;
@@ -160,7 +160,7 @@ export class Bootstrap {
     if (this.#isStopped) throw new DisterError("DISTER_ERR_STOPPED", { what: "the replica" });
     const written = write();
     this.#saving = written.catch((error: unknown) => {
-      if (!isDisterError(error, "DISTER_ERR_FOUNDING")) this.#parts.onFatal(error);
+      if (!isDisterError(error, "DISTER_ERR_BOOTSTRAP")) this.#parts.onFatal(error);
     });
     await written;
   }

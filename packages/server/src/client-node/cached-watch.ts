@@ -33,7 +33,7 @@ export interface CachedWatchParts {
 
 interface CachedWatchOptions<T> {
   readonly secret: string | undefined;
-  readonly query: WatchQuery & { readonly name: string; readonly follower: string };
+  readonly query: WatchQuery & { readonly name: string; readonly subscriber: string };
   readonly copy: T;
   readonly onChanged: () => void;
   /**
@@ -196,7 +196,7 @@ export class CachedWatch<T extends Copy = Copy> {
     if (run === undefined || !isAcknowledged) return;
     const query = { ...this.#position(), leave: "1" };
     const more = { secret: this.secret, server: run.server };
-    await this.#parts.forwarder.read("follower.acknowledge", query, more).catch(() => undefined);
+    await this.#parts.forwarder.read("subscriber.acknowledge", query, more).catch(() => undefined);
   }
 
   get #isLive(): boolean {
@@ -279,14 +279,17 @@ export class CachedWatch<T extends Copy = Copy> {
       run.isListed = ms > 0;
       this.#notify();
       const query = { ...this.#position(), wait: String(ms) };
-      const reply = await this.#parts.forwarder.read("follower.acknowledge", query, { ...more, wait: { ms, signal } });
+      const reply = await this.#parts.forwarder.read("subscriber.acknowledge", query, {
+        ...more,
+        wait: { ms, signal },
+      });
       needed = replyData(reply).logid;
     }
   }
 
   #position() {
-    const { name, follower } = this.#options.query;
-    return { service: this.#service!, name, follower, logid: String(this.#logId ?? 0) };
+    const { name, subscriber } = this.#options.query;
+    return { service: this.#service!, name, subscriber, logid: String(this.#logId ?? 0) };
   }
 
   #watches({ server }: Run, signal: AbortSignal): Watches {

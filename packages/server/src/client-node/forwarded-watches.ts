@@ -85,5 +85,5 @@ export class ForwardedWatches {
 }
 
 function sharedParameters(query: WatchQuery): Record<string, string> {
-  return watchParameters({ ...query, follower: undefined });
+  return watchParameters({ ...query, subscriber: undefined });
 }

@@ -176,7 +176,7 @@ export class Forwarder {
  * Returns the key by which a server is chosen for a read. Equal reads get the same key, and so do all requests of one subscriber.
  */
 function readKey({ query }: Outgoing): string {
-  return (query as { follower?: string }).follower ?? JSON.stringify(query);
+  return (query as { subscriber?: string }).subscriber ?? JSON.stringify(query);
 }
 
 /**

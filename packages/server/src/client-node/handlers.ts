@@ -22,7 +22,7 @@ import { SharedReads } from "./shared-requests.ts";
 /** How long the status and the metrics wait for a server's status, in milliseconds. They are then returned without it. */
 const STATUS_HOLD_MS = 1_200;
 /** Operations that neither return nor change keys. */
-const OF_SERVICES = /^(?:service|machine|balance|follower)\./;
+const OF_SERVICES = /^(?:service|machine|balance|subscriber)\./;
 
 type CachedQuery = WaitingRead & { consistency?: Consistency; maxStale?: number; prefix?: string };
 

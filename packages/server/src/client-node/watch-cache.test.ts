@@ -132,7 +132,7 @@ class Bench {
     );
     const changed = own.at(-1)?.logid ?? 0;
     const events = own.filter(({ logid }) => logid > Number(query["from"] ?? changed - 1));
-    const logid = operation === "follower.acknowledge" ? changed : this.logId;
+    const logid = operation === "subscriber.acknowledge" ? changed : this.logId;
     const data = { compacted: false, events, logid, next: null, cluster: "K" };
     const reply: Reply = { status: 200, logId: undefined, body: { result: 1, message: "ok", data } };
     return reply as Reply<OperationReply<Name>>;
@@ -256,7 +256,7 @@ describe("the cache of a client node", () => {
     await bench.service("web");
     expect(positions()).toEqual([registered]);
     const drained = bench.register("web", "draining");
-    await bench.deliver("follower.acknowledge");
+    await bench.deliver("subscriber.acknowledge");
     expect(positions()).toEqual([]);
     await bench.deliver();
     expect(positions()).toEqual([drained]);
@@ -302,7 +302,7 @@ describe("the cache of a client node", () => {
     await bench.value("a");
     await bench.pass(LIMITS.cacheIdleMs / 2 + 60_000);
     expect([bench.cache.watchCount, bench.waiting.size]).toEqual([1, 1]);
-    expect(bench.calls.at(-1)).toBe("follower.acknowledge leave");
+    expect(bench.calls.at(-1)).toBe("subscriber.acknowledge leave");
   });
 
   it("without a server, a watch answers until it is too old, and only to its token", async () => {

@@ -164,11 +164,11 @@ export class WatchCache {
     }: { secret: string | undefined; target: WatchTarget; copy: T; keeper?: Entry["keeper"] },
   ): CachedWatch<T> {
     const name = this.#options.name.replaceAll(/[^!-~]/g, "_").slice(0, LIMITS.nameCharsMax);
-    const follower = `${this.#options.id}-${++this.#lastId}`;
+    const subscriber = `${this.#options.id}-${++this.#lastId}`;
     const watch = new CachedWatch(this.#parts, {
       secret,
       copy,
-      query: { target, previous: false, records: target.type !== "key", name, follower },
+      query: { target, previous: false, records: target.type !== "key", name, subscriber },
       onChanged: () => this.#resize(entry),
       onFailed: keeper ?? (() => void this.#remove(entry)),
     });

@@ -163,7 +163,7 @@ export function accountMetrics(registry: Registry, { accounts }: MetricsSource):
 
 /** Registers gauges for the usage and the limit of each resource, for the owners (token names) that are closest to their limits. */
 export function ownerGauges(registry: Registry, source: MetricsSource): void {
-  const perOwner = (name: string, help: string, field: "used" | "share"): Gauge<"owner" | "resource"> =>
+  const perOwner = (name: string, help: string, field: "used" | "quota"): Gauge<"owner" | "resource"> =>
     new Gauge({
       name,
       help,
@@ -182,7 +182,7 @@ export function ownerGauges(registry: Registry, source: MetricsSource): void {
     "What an owner uses of a resource of the state, for the 50 owners that are closest to their quotas.",
     "used",
   );
-  perOwner("dister_owner_quota", "What an owner may use of a resource of the state: its quota.", "share");
+  perOwner("dister_owner_quota", "What an owner may use of a resource of the state: its quota.", "quota");
 }
 
 /** Gauges of the process, the disk, and the connections. */

@@ -1,7 +1,7 @@
 /** Disk space of a node, in bytes. */
 export interface DiskUsage {
   /** The data directory. */
-  readonly folder: string;
+  readonly directory: string;
   readonly logBytes: number;
   /** Size of the database and its auxiliary files. */
   readonly stateBytes: number;

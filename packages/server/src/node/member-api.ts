@@ -154,8 +154,8 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
       await removeNodes(names, { membership: member.services.membership, members, state, writes });
       return state.appliedLogId();
     },
-    "followers.acknowledged": (request) => propagation.acknowledgedHere(request),
-    "followers.list": (target) => propagation.listHere(target),
+    "subscribers.acknowledged": (request) => propagation.acknowledgedHere(request),
+    "subscribers.list": (target) => propagation.listHere(target),
   } satisfies Partial<PeerHandlers>;
   const backend = new MemberBackend({ self, state, member, reads, control, writes, peers, propagation, clock });
 

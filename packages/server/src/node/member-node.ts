@@ -230,9 +230,9 @@ export class MemberNode {
       "node.problems": () => this.#problems.report(),
       "address.seen": (_request, from) => ({ host: this.#directory.connectedHost(from.id) }),
       "identity.duplicate": (_request, from) => this.#duplicates.findDuplicate(from),
-      "founding.state": () => this.#formation.state,
-      "founding.ready": ({ lowest }) => this.#formation.isReadyFor(lowest),
-      "founding.accept": (proposal) => this.#formation.receiveProposal(proposal),
+      "bootstrap.state": () => this.#formation.state,
+      "bootstrap.ready": ({ lowest }) => this.#formation.isReadyFor(lowest),
+      "bootstrap.accept": (proposal) => this.#formation.receiveProposal(proposal),
 
       "cluster.join": (info, from) => member.services.membership.join(info, from),
       "cluster.leader": () => leaderView(member.services.raft.status(), clock),

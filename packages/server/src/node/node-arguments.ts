@@ -106,7 +106,7 @@ const SHARED_OPTIONS = {
     accepts.fields<AgentOptions>({
       token: optional(checkString),
       leaseMs: optional(accepts.integer(1, TIMER_MS_MAX)),
-      place: optional(accepts.fields({ folder: accepts.string(0), boot: accepts.string(0) })),
+      place: optional(accepts.fields({ directory: accepts.string(0), boot: accepts.string(0) })),
       directory: optional(accepts.fields({ isSet: checkBoolean, read: checkFunction })),
     }),
   ),

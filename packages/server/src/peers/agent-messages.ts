@@ -31,7 +31,7 @@ export const AgentSchema = z.object({
   /** The addresses of the agent's network interfaces, without loopback. */
   addresses: z.array(z.string().max(64)).max(AGENT_ADDRESSES_MAX),
   // `AgentClaim` describes these three fields.
-  place: z.object({ folder: PlaceSchema, boot: PlaceSchema }),
+  place: z.object({ directory: PlaceSchema, boot: PlaceSchema }),
   isCopy: z.boolean(),
   knownAddress: z.string().max(255).optional(),
   leaseMs: z.int().min(1_000).max(3_600_000),

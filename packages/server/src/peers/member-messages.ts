@@ -83,6 +83,6 @@ export interface Acknowledgments {
 }
 
 export interface MemberSubscribers {
-  readonly followers: readonly (readonly [key: string, view: Omit<SubscriberView, "node">])[];
+  readonly subscribers: readonly (readonly [key: string, view: Omit<SubscriberView, "node">])[];
   readonly omitted: number;
 }

@@ -119,15 +119,15 @@ export const PEER_CALLS = Object.freeze({
   "address.seen": { from: "server", request: z.null(), reply: reply<{ readonly host: string }>(), timeoutMs: 3_000 },
   /** Address of another process with the id of the caller; null for none. */
   "identity.duplicate": { from: "server", request: z.null(), reply: reply<PeerAddress | null>(), timeoutMs: 2_000 },
-  "founding.state": { from: "server", request: z.null(), reply: reply<InitialMemberState>(), timeoutMs: 1_000 },
+  "bootstrap.state": { from: "server", request: z.null(), reply: reply<InitialMemberState>(), timeoutMs: 1_000 },
   /** Whether the called node would accept a proposal of the node `lowest`. */
-  "founding.ready": {
+  "bootstrap.ready": {
     from: "server",
     request: z.object({ lowest: NodeInfoSchema.shape.id }),
     reply: reply<boolean>(),
     timeoutMs: 1_000,
   },
-  "founding.accept": {
+  "bootstrap.accept": {
     from: "server",
     request: BootstrapProposalSchema,
     reply: reply<InitialMemberState>(),
@@ -148,7 +148,7 @@ export const PEER_CALLS = Object.freeze({
   "node.problems": { from: "member", request: z.null(), reply: reply<readonly NodeProblem[]>(), timeoutMs: 300 },
   "state.digests": { from: "member", request: z.null(), reply: reply<readonly StateDigest[]>(), timeoutMs: 1_000 },
   /** Returns which subscribers of some services have acknowledged a log id. The member first waits up to `waitMs` to apply it. */
-  "followers.acknowledged": {
+  "subscribers.acknowledged": {
     from: "member",
     request: z.object({
       logId: z.int().min(0),
@@ -160,7 +160,7 @@ export const PEER_CALLS = Object.freeze({
     reply: reply<Acknowledgments>(),
     timeoutMs: LIMITS.propagationWaitMsMax,
   },
-  "followers.list": {
+  "subscribers.list": {
     from: "member",
     request: z.object({ type: z.enum(["key", "service"]), name: z.string() }),
     reply: reply<MemberSubscribers>(),

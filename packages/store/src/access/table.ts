@@ -17,7 +17,7 @@ import type { LedgerState } from "../core/ledger.ts";
 import type { RowMap } from "../core/row-map.ts";
 import { defineTable, type Table } from "../core/table.ts";
 
-/** The part of the state that stores the tokens, the roles, and the CA. They all share one row, which the first change creates. */
+/** The part of the state that stores the tokens, the roles, and the CA. They all quota one row, which the first change creates. */
 export interface AccessState extends LedgerState {
   readonly access: RowMap<typeof ONLY_ROW, Access>;
 }
@@ -39,7 +39,7 @@ export const TOKEN: Codec<Token> = struct<Token>({
   rules: RULES,
   roles: list(NAME, LIMITS.rulesMax),
   expiresMs: uint(),
-  share: QUOTA,
+  quota: QUOTA,
   node: optional(
     struct<NonNullable<Token["node"]>>({
       role: choice([NODE_ROLES.server, NODE_ROLES.client, NODE_ROLES.monitor]),
@@ -64,7 +64,7 @@ export const AUTHORITY: Codec<Authority> = struct<Authority>({
   bridge: text(0, PEM_BYTES_MAX),
 });
 
-export const ROLE: Codec<AccessRole> = struct<AccessRole>({ name: NAME, rules: RULES, share: QUOTA });
+export const ROLE: Codec<AccessRole> = struct<AccessRole>({ name: NAME, rules: RULES, quota: QUOTA });
 
 export const ACCESS_TABLE: Table<AccessState, Access> = defineTable({
   name: "access",

@@ -55,8 +55,8 @@ export class Ledger {
   }
 
   usage(owner: Owner): OwnerUsage {
-    const share = byResource((resource) => this.quota(owner, resource));
-    return { owner: owner ?? null, used: { ...this.used(owner) }, share };
+    const quota = byResource((resource) => this.quota(owner, resource));
+    return { owner: owner ?? null, used: { ...this.used(owner) }, quota };
   }
 
   /** The owners that use something, in no defined order. */
@@ -85,7 +85,7 @@ export class Ledger {
   /**
    * Throws if `amount` more of a resource would exceed the owner's quota, or the total for all owners.
    * @param caller - who writes. Another caller can fill only half of the owner's quota, so that it cannot block the owner.
-   * @throws Rejection `DISTER_ERR_SHARE` for the quota, `DISTER_ERR_BUSY` for the total.
+   * @throws Rejection `DISTER_ERR_QUOTA` for the quota, `DISTER_ERR_BUSY` for the total.
    */
   assertRoom(owner: Owner, resource: Resource, amount: number, caller: Owner = owner): void {
     const { what, total } = RESOURCES[resource];
@@ -93,7 +93,7 @@ export class Ledger {
     const limit = Math.floor(this.quota(owner, resource) / (caller === owner ? 1 : 2));
     if (owner !== undefined && used + amount > limit) {
       const named = caller === owner ? what : `${what} (another caller can fill only half)`;
-      throw new Rejection("DISTER_ERR_SHARE", { owner, resource, what: named, used, amount, limit });
+      throw new Rejection("DISTER_ERR_QUOTA", { owner, resource, what: named, used, amount, limit });
     }
     if (this.#total[resource] + amount > total) throw busy(`the number of ${what} of all owners`, total);
   }

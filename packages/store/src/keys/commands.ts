@@ -66,7 +66,7 @@ export const KEY_COMMANDS: CommandDefinitions<KeyCommand["type"], KeysState> = {
 /**
  * Throws if writing these keys would exceed a quota.
  * @param pairs - keys and values; no key may occur twice.
- * @throws Rejection `DISTER_ERR_SHARE`.
+ * @throws Rejection `DISTER_ERR_QUOTA`.
  */
 function assertRoom(context: ApplyContext<KeysState>, pairs: readonly (readonly [string, string])[]): void {
   const { state, caller } = context;

@@ -16,7 +16,7 @@ export const META: Codec<Machine["meta"]> = convert(list(pair(text(1, 3 * 128), 
   unpack: (entries) => Object.fromEntries(entries),
 });
 export const ALIASES: Codec<readonly string[]> = list(ADDRESS, 64);
-export const PLACE: Codec<AgentPlace> = struct<AgentPlace>({ folder: text(0, 64), boot: text(0, 64) });
+export const PLACE: Codec<AgentPlace> = struct<AgentPlace>({ directory: text(0, 64), boot: text(0, 64) });
 
 export const MACHINE_TABLE: Table<ServicesState, Machine> = defineTable({
   name: "machine",

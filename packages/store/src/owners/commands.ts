@@ -1,5 +1,5 @@
 import { compareText, instanceKey } from "@dister/model";
-import { type Lease, LIMITS, type OwnerEndCommand } from "@dister/types/internal";
+import { type Lease, LIMITS, type OwnerRemoveCommand } from "@dister/types/internal";
 import { list, struct } from "../codec/composite.ts";
 import type { ApplyContext, CommandDefinitions } from "../core/command.ts";
 import { KEY, NAME } from "../core/fields.ts";
@@ -13,7 +13,7 @@ type OwnersState = LeasesState & { readonly requests: RequestIds };
 type Context = ApplyContext<OwnersState>;
 
 /**
- * How many records one `ownerEnd` command removes. It removes more if they must go together, such as the keys of one lease.
+ * How many records one `ownerRemove` command removes. It removes more if they must go together, such as the keys of one lease.
  * Earlier versions of keys are an exception: one command removes all of them.
  */
 const STEP_RECORDS = 1_000;
@@ -34,8 +34,8 @@ const STEPS = [
   forgetSomeRequests,
 ];
 
-export const OWNER_COMMANDS: CommandDefinitions<OwnerEndCommand["type"], OwnersState> = {
-  ownerEnd: {
+export const OWNER_COMMANDS: CommandDefinitions<OwnerRemoveCommand["type"], OwnersState> = {
+  ownerRemove: {
     tag: 20,
     codec: struct({ owner: NAME, keys: list(KEY, LIMITS.keysPerWriteMax) }),
     grows: "nothing",

@@ -131,7 +131,7 @@ export class RequestIds implements Rows<Session> {
    * Makes room for the outcome of a new request. While the stored outcomes of `owner` (a token name) are far above its memory
    * limit, its oldest client sessions are evicted. Recent sessions stay, because their requests may still be retried. If they
    * alone are too large, the new request is rejected. For that decision, a limit below the default counts as the default.
-   * @throws Rejection `DISTER_ERR_SHARE`, `DISTER_ERR_BUSY`.
+   * @throws Rejection `DISTER_ERR_QUOTA`, `DISTER_ERR_BUSY`.
    */
   makeRoom(owner: Owner, canUseReserve: boolean): void {
     const quota = this.#ledger.quota(owner, "requestBytes");
@@ -149,7 +149,7 @@ export class RequestIds implements Rows<Session> {
    * Rejects a request if there is no room to store its outcome for retries. Only two kinds of requests are checked: those whose
    * id has no sequence number, which are kept for the full retention time, and those that return records. A client's oldest
    * unfinished request always passes, so that the client can make progress and release its other outcomes.
-   * @throws Rejection `DISTER_ERR_SHARE`, `DISTER_ERR_BUSY`.
+   * @throws Rejection `DISTER_ERR_QUOTA`, `DISTER_ERR_BUSY`.
    */
   assertRoom({ session: id, number, openFrom }: RequestIdParts, owner: Owner, returnsRecords: boolean): void {
     if (number > 0 && (!returnsRecords || number === openFrom)) return;

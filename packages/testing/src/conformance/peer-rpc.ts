@@ -173,11 +173,11 @@ function failureChecks(check: LabCheck): void {
   check("a DisterError of the peer arrives with code, details, and message", async (lab) => {
     const { a, b } = await pair(lab);
     b.rpc.serve("refuse", () =>
-      Promise.reject(new DisterError("DISTER_ERR_FOUNDING", { reason: "no", n: 3, yes: true, none: null })),
+      Promise.reject(new DisterError("DISTER_ERR_BOOTSTRAP", { reason: "no", n: 3, yes: true, none: null })),
     );
     const error = expectCode(
       await ended(lab, a.rpc.call(B, "refuse", bytes(), { timeoutMs: 5_000 })),
-      "DISTER_ERR_FOUNDING",
+      "DISTER_ERR_BOOTSTRAP",
     );
     expectEqual(error.details, { reason: "no", n: 3, yes: true, none: null }, "details");
     expectEqual(error.message, "bootstrap proposal rejected: no", "message");

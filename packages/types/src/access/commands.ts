@@ -20,8 +20,8 @@ export type AccessCommand =
   | { readonly type: "authoritySet"; readonly authority: Authority };
 
 /** Removes a limited number of an owner's records. Repeat it until it changes nothing. */
-export interface OwnerEndCommand {
-  readonly type: "ownerEnd";
+export interface OwnerRemoveCommand {
+  readonly type: "ownerRemove";
   readonly owner: string;
   /**
    * Keys to delete if they belong to this owner. If the list is empty, the command removes the owner's other kinds of records

@@ -8,7 +8,7 @@ import { NewTokenSchema, RoleNamesSchema, RoleSchema, RuleSchema, TokenIdsSchema
 
 const name = z.string();
 const rules = listOf(RuleSchema);
-const share = QuotaSchema.exactOptional();
+const quota = QuotaSchema.exactOptional();
 const invitation = z.object({ name: name.optional(), services: listOf(name), reusable: z.boolean() }).exactOptional();
 const TokenViewSchema = z
   .object({
@@ -17,7 +17,7 @@ const TokenViewSchema = z
     rules,
     roles: listOf(name),
     expires: name.nullable(),
-    share,
+    quota,
     invitation,
   })
   .meta({ id: "Token" });
@@ -34,7 +34,7 @@ const AuditViewSchema: z.ZodType<AuditView> = z
     omitted: count.describe("Number of names that were left out of `names`."),
     count: count.exactOptional().describe("Number of equal calls in a row, if there were several."),
     grants: z
-      .object({ rules, roles: listOf(name).exactOptional(), share })
+      .object({ rules, roles: listOf(name).exactOptional(), quota })
       .exactOptional()
       .describe("What the new token or the role grants."),
     outcome: z.string().describe("`ok`, or the code of the error."),
@@ -95,7 +95,7 @@ export const ACCESS_OPERATIONS = {
   }),
   "role.list": operation({
     summary: "Returns the roles",
-    reply: listOf(z.object({ name, rules, share }).meta({ id: "Role" })),
+    reply: listOf(z.object({ name, rules, quota }).meta({ id: "Role" })),
     rights: "`admin`",
     needs: only("admin"),
   }),

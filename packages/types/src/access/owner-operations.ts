@@ -15,7 +15,7 @@ export const OWNER_OPERATIONS = {
     rights: "`observe`",
     needs: only("observe"),
   }),
-  "owner.end": operation({
+  "owner.remove": operation({
     summary: "Removes all that an owner holds",
     body: jsonBody(
       z.strictObject({

@@ -15,6 +15,6 @@ export const OwnerUsageSchema = z
   .object({
     owner: z.string().nullable().describe("Name of a token; null for what was written without tokens."),
     used: AmountsSchema,
-    share: AmountsSchema,
+    quota: AmountsSchema,
   })
   .meta({ id: "OwnerUsage" }) satisfies z.ZodType<OwnerUsage>;

@@ -52,7 +52,7 @@ export interface OwnerUsage {
   readonly owner: string | null;
   readonly used: Amounts;
   /** The quota of the owner. */
-  readonly share: Amounts;
+  readonly quota: Amounts;
 }
 
 /** Returns an object with a value for each resource. */
@@ -64,7 +64,7 @@ export function byResource<T>(valueFor: (resource: Resource) => T): Record<Resou
  * Returns how close an owner is to its nearest storage limit: 0 means nothing is used, and 1 means the limit is reached. The
  * result can exceed 1. Only limits that refuse writes count, and not those that evict old records.
  */
-export function fullness({ used, share }: OwnerUsage): number {
+export function fullness({ used, quota }: OwnerUsage): number {
   const refusing = RESOURCE_NAMES.filter((resource) => RESOURCES[resource].atQuota === "refuse");
-  return Math.max(...refusing.map((resource) => used[resource] / Math.max(1, share[resource])));
+  return Math.max(...refusing.map((resource) => used[resource] / Math.max(1, quota[resource])));
 }

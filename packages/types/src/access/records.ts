@@ -26,7 +26,7 @@ export interface Token {
   /** SHA-256 of the secret in hexadecimal. */
   readonly hash: string;
   /**
-   * Who uses the token. Tokens with the same name count as one owner and share their leases and limits, so a new token can take
+   * Who uses the token. Tokens with the same name count as one owner and quota their leases and limits, so a new token can take
    * over from an old one.
    */
   readonly name: string;
@@ -35,7 +35,7 @@ export interface Token {
   /** When the token expires, in milliseconds since 1970; 0: never. Like the expiry of a certificate, it follows the wall clock. */
   readonly expiresMs: number;
   /** Overrides parts of the owner's default quota. If several of the owner's tokens or roles set a limit, the highest applies. */
-  readonly share?: Partial<Amounts>;
+  readonly quota?: Partial<Amounts>;
   /** Present only in an invitation, and in the token that a node received in exchange for an invitation. */
   readonly node?: {
     readonly role: Role;
@@ -83,10 +83,10 @@ export interface AccessRole {
   readonly name: string;
   readonly rules: readonly Rule[];
   /**
-   * Overrides some of the default storage limits, like `Token.share`. The limits apply separately to each owner (token name) with
+   * Overrides some of the default storage limits, like `Token.quota`. The limits apply separately to each owner (token name) with
    * this role.
    */
-  readonly share?: Partial<Amounts>;
+  readonly quota?: Partial<Amounts>;
 }
 
 /** Tokens and roles. Access control is on if there is a token. A change replaces the whole object. */
@@ -132,7 +132,7 @@ export interface AuditView {
 }
 
 /** What a new token or a role grants. */
-export type Grants = Pick<Token, "rules" | "share"> & Partial<Pick<Token, "roles">>;
+export type Grants = Pick<Token, "rules" | "quota"> & Partial<Pick<Token, "roles">>;
 
 /** The file in `SavePath` in which `dister init` leaves the id and the hash of the root token, separated by a space. */
 export const FIRST_TOKEN_FILE = "first-token";

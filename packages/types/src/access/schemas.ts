@@ -33,7 +33,7 @@ export const NewTokenSchema = z
       .describe("Who uses the token. Tokens with the same name are one owner, with the same leases and quota."),
     rules: list(RuleSchema).default([]),
     roles: list(name).default([]),
-    share: QuotaSchema.exactOptional(),
+    quota: QuotaSchema.exactOptional(),
     ttl: z.int().min(1_000).max(TEN_YEARS_MS).optional().describe("Milliseconds until it expires; default: never."),
   })
   .refine(({ rules, roles }) => rules.length + roles.length > 0, { path: ["rules"], error: "a rule, or a role" });
@@ -45,7 +45,7 @@ export const TokenIdsSchema = list(z.string())
 
 /** Body of `POST /role`. */
 export const RoleSchema = z
-  .strictObject({ name, rules: list(RuleSchema), share: QuotaSchema.exactOptional() })
+  .strictObject({ name, rules: list(RuleSchema), quota: QuotaSchema.exactOptional() })
   .refine((role) => role.name !== ANONYMOUS || !role.rules.includes("admin"), {
     path: ["rules"],
     error: `rules without admin for the role ${ANONYMOUS}`,

@@ -157,7 +157,7 @@ const MemberStatusSchema = z
       "Client nodes that follow this member.",
     ),
     disk: z
-      .object({ folder: z.string(), logBytes: count, stateBytes: count, freeBytes: count, totalBytes: count })
+      .object({ directory: z.string(), logBytes: count, stateBytes: count, freeBytes: count, totalBytes: count })
       .meta({ id: "DiskUse" })
       .nullable()
       .describe("The size of the data, and the space of its file system; null if unavailable."),

@@ -46,10 +46,9 @@ export const ERRORS = Object.freeze({
     "invalid token: got {got}, expected a valid token in the header Authorization: Bearer",
   ),
   DISTER_ERR_DENIED: rejected(403, "permission denied: {caller} lacks {need}"),
-  // A quota is exceeded. The state stores this code and this text, so they keep the word of 0.3.0.
-  DISTER_ERR_SHARE: rejected(
+  DISTER_ERR_QUOTA: rejected(
     429,
-    "share of '{owner}' exceeded: got {used} + {amount} {what}, expected at most {limit}",
+    "quota of '{owner}' exceeded: got {used} + {amount} {what}, expected at most {limit}",
   ),
   DISTER_ERR_RULES_CHANGED: unavailable(503, "access rules changed during the request"),
 
@@ -105,7 +104,7 @@ export const ERRORS = Object.freeze({
   ),
   DISTER_ERR_MEMBERSHIP: rejected(409, "membership change rejected: {reason}"),
   DISTER_ERR_STATE_VERSION: rejected(409, "the cluster's state version is {required}: {reason}"),
-  DISTER_ERR_FOUNDING: rejected(409, "bootstrap proposal rejected: {reason}"),
+  DISTER_ERR_BOOTSTRAP: rejected(409, "bootstrap proposal rejected: {reason}"),
   DISTER_ERR_IDENTITY: rejected(500, "unusable data directory: {reason}"),
   DISTER_ERR_OUTDATED: rejected(500, "the data directory is an old copy: {reason}"),
   DISTER_ERR_DIVERGED: fault(500, "the state at index {index} differs from that of a majority of the members"),

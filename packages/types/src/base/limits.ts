@@ -226,29 +226,29 @@ export const LIMITS = Object.freeze({
 
   /**
    * Default limit on the size of one owner's keys, services, leases, and locks: about 170,000 small keys, or 30,000 instances.
-   * Together with the owner's other limits, it fits into a heap of 256 MB. Beyond the limit, the error is `DISTER_ERR_SHARE`.
+   * Together with the owner's other limits, it fits into a heap of 256 MB. Beyond the limit, the error is `DISTER_ERR_QUOTA`.
    * Resource: `bytes`.
    */
   ownerBytesMax: 48 * MIB,
   /**
    * Default limit on one owner's leases, including sessions of Consul: a tenth of the total. Beyond the limit, the error is
-   * `DISTER_ERR_SHARE`. Resource: `leases`.
+   * `DISTER_ERR_QUOTA`. Resource: `leases`.
    */
   ownerLeasesMax: 10_000,
   /**
    * Default limit on one owner's claims, which are held, awaited, and delayed locks: a tenth of the total. Beyond the limit, the
-   * error is `DISTER_ERR_SHARE`. Resource: `claims`.
+   * error is `DISTER_ERR_QUOTA`. Resource: `claims`.
    */
   ownerClaimsMax: 10_000,
   /**
    * Default limit on one owner's part of `requestBytesMax`: about 40,000 request ids that are not numbered within a session.
-   * Beyond the limit, the error is `DISTER_ERR_SHARE` for ids without a number; at 1.2 times as much, the owner loses its oldest
+   * Beyond the limit, the error is `DISTER_ERR_QUOTA` for ids without a number; at 1.2 times as much, the owner loses its oldest
    * ids, or is refused until they are a minute old. Resource: `requestBytes`.
    */
   ownerRequestBytesMax: 16 * MIB,
   /**
    * Default limit on how often one owner's checks run per minute, without `ttl` checks: enough for 10,000 instances at the
-   * default interval. Beyond the limit, the error is `DISTER_ERR_SHARE`. Resource: `probes`.
+   * default interval. Beyond the limit, the error is `DISTER_ERR_QUOTA`. Resource: `probes`.
    */
   ownerProbesMax: 300_000,
   /**

@@ -7,11 +7,11 @@ export type MachineMode = (typeof MACHINE_MODES)[number];
 
 /**
  * Where an agent runs. It distinguishes the agent from another agent that was started on a copy of its data directory. An agent
- * locks its data directory, so no two running agents have the same `folder` and `boot`.
+ * locks its data directory, so no two running agents have the same `directory` and `boot`.
  */
 export interface AgentPlace {
   /** Identifies the data directory within its file system. */
-  readonly folder: string;
+  readonly directory: string;
   /** Identifies the running system. A reboot changes it. */
   readonly boot: string;
 }

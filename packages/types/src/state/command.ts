@@ -1,4 +1,4 @@
-import type { AccessCommand, OwnerEndCommand } from "../access/commands.ts";
+import type { AccessCommand, OwnerRemoveCommand } from "../access/commands.ts";
 import type { Authorization } from "../access/records.ts";
 import type { ErrorCode, ErrorDetails } from "../base/errors.ts";
 import type { LogId } from "../base/ids.ts";
@@ -22,7 +22,7 @@ export type Command =
   | ServiceCommand
   | MachineCommand
   | AccessCommand
-  | OwnerEndCommand
+  | OwnerRemoveCommand
   | DigestCommand;
 
 /** A command as stored in the log, with the values that must be equal on every node. */

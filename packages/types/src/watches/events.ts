@@ -42,7 +42,7 @@ export interface WatchQuery {
   /** If set, the cluster lists the caller under this name among the subscribers of the watched key or service. */
   readonly name?: string | undefined;
   /** Used together with `name`: an id that distinguishes this subscriber from others with the same token. */
-  readonly follower?: string | undefined;
+  readonly subscriber?: string | undefined;
 }
 
 /** The pattern for the name and the id of a subscriber: printable ASCII without spaces, so that it cannot forge lines of output. */
@@ -71,7 +71,7 @@ export interface SubscriberView {
 /** The subscribers of a key or a service, collected from all members. */
 export interface SubscriberList {
   /** The subscribers. The field has its name from the HTTP API. */
-  readonly followers: readonly SubscriberView[];
+  readonly subscribers: readonly SubscriberView[];
   /** The number of subscribers left out because a member has more than `LIMITS.subscribersListedMax`. */
   readonly omitted: number;
   /** The names of the members that did not answer, so that their subscribers are missing. */
@@ -154,7 +154,7 @@ export function serviceTarget(name: string): WatchTarget {
 
 /** Parameters of `GET /watch`. */
 export function watchParameters(query: WatchQuery): Record<string, string> {
-  const { target, previous, records, recent, cluster, name, follower } = query;
+  const { target, previous, records, recent, cluster, name, subscriber } = query;
   return {
     ...targetParameters(target),
     ...(previous && { previous: "1" }),
@@ -162,7 +162,7 @@ export function watchParameters(query: WatchQuery): Record<string, string> {
     ...(recent && { recent: "1" }),
     ...(cluster && { cluster }),
     ...(name && { name }),
-    ...(follower && { follower }),
+    ...(subscriber && { subscriber }),
   };
 }
 

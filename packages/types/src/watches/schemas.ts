@@ -37,7 +37,7 @@ export const WatchQuerySchema = z
       .describe("Returns the next changes as JSON instead of a stream, after at most this many milliseconds."),
     after: z.string().optional().describe("With `wait`, without `from`: continues the state after `next`."),
     name: subscriberName.optional(),
-    follower: subscriberId.optional(),
+    subscriber: subscriberId.optional(),
   })
   .transform(({ k, prefix, service, lock, locks, members, previous, records, recent, ...rest }, context) => {
     const targets: WatchTarget[] = [

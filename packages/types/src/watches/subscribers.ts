@@ -10,7 +10,7 @@ import { subscriberId, subscriberName } from "./schemas.ts";
 const service = z.string().min(1).max(LIMITS.nameCharsMax).describe("Name of the service.");
 
 const SubscriberListSchema: z.ZodType<SubscriberList> = z.object({
-  followers: listOf(
+  subscribers: listOf(
     z.object({
       name: z.string(),
       token: z.string().nullable().describe("Name of its token; null in a cluster without tokens."),
@@ -30,7 +30,7 @@ const SubscriberListSchema: z.ZodType<SubscriberList> = z.object({
  * stopped using a drained instance.
  */
 export const SUBSCRIBER_OPERATIONS = {
-  "follower.list": operation({
+  "subscriber.list": operation({
     summary: "Returns the subscribers of a key or a service",
     query: z
       .strictObject({
@@ -47,12 +47,12 @@ export const SUBSCRIBER_OPERATIONS = {
     rights: "`kv:read` for the key, or `service:read` for the service",
     needs: ({ query }) => each(query.type === "key" ? "kv:read" : "service:read", [query.name]),
   }),
-  "follower.acknowledge": operation({
+  "subscriber.acknowledge": operation({
     summary: "Reports the position of a caller of a service, and waits until a drain needs a later one",
     query: z.strictObject({
       service: service.describe("Name of the service; `*`: all services."),
       name: subscriberName,
-      follower: subscriberId,
+      subscriber: subscriberId,
       logid: integerText(0).describe("The caller chooses by the state at this log id."),
       busy: z
         .string()

@@ -31,7 +31,7 @@ const CALLS = [
   "cluster.upgrade",
   "health.votes",
   "health.report",
-  "followers.acknowledged",
+  "subscribers.acknowledged",
 ];
 
 /**

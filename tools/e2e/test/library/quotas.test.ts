@@ -12,17 +12,17 @@ const admin = clientOf(root);
 const RULES = ["kv:read", "kv:write", "service:write"] as const;
 
 it("a write beyond a quota is refused once with its owner, use, and limit, which status and metrics show", async () => {
-  const token = await admin.tokens.create({ name: "small", rules: RULES, share: { bytes: 1_000 } });
+  const token = await admin.tokens.create({ name: "small", rules: RULES, quota: { bytes: 1_000 } });
   const small = clientOf(token);
   await small.kv.set("small/a", "x".repeat(500));
   const { index } = follower.state.applied();
   await expect(small.kv.set("small/b", "")).rejects.toMatchObject({
-    code: "DISTER_ERR_SHARE",
+    code: "DISTER_ERR_QUOTA",
     httpStatus: 429,
     details: { owner: "small", resource: "bytes", used: 757, amount: 257, limit: 1_000 },
   });
   expect(follower.state.applied().index).toBe(index + 1);
-  const usage = { owner: "small", used: { bytes: 757 }, share: { bytes: 1_000 } };
+  const usage = { owner: "small", used: { bytes: 757 }, quota: { bytes: 1_000 } };
   const [self, [fullest], status] = await Promise.all([small.tokens.self(), admin.owners.list(), admin.status()]);
   expect([self.usage, fullest, "owners" in status && status.owners[0]]).toMatchObject([usage, usage, usage]);
   expect(await follower.node.metrics.text()).toContain('dister_owner_used{owner="small",resource="bytes"} 757');
@@ -66,7 +66,7 @@ it("ending an owner shows first, then removes what its revoked token has left, a
 });
 
 it("callers without a token are an owner that can renew its leases", async () => {
-  await admin.roles.set({ name: "anonymous", rules: ["kv:write"], share: { leases: 1 } });
+  await admin.roles.set({ name: "anonymous", rules: ["kv:write"], quota: { leases: 1 } });
   const create = () => request<{ id: number }>(follower, "POST", "/lease", { ttl: 60_000 });
   const first = await create();
   const second = await create();

@@ -8,7 +8,7 @@ const { cluster, nodes, client, asRoot, tokenWith } = await securedCluster();
 afterAll(() => cluster.close());
 const reader = await tokenWith(["service:read", "kv:read"]);
 
-const list = async (query: string) => (await asRoot<SubscriberList>("GET", `/follower?${query}`)).body.data.followers;
+const list = async (query: string) => (await asRoot<SubscriberList>("GET", `/follower?${query}`)).body.data.subscribers;
 
 async function setMode(name: string, mode: string, wait: number) {
   const path = `/service/mode?wait=${wait}&minWait=0`;
@@ -20,7 +20,7 @@ it.each(["websocket", "http"] as const)("the library follows under its name, ove
   const key = `library/${transport}`;
   const events = library.watch({ key });
   await events.next();
-  await until(async () => (await library.subscribers({ key })).followers.length === 1);
+  await until(async () => (await library.subscribers({ key })).subscribers.length === 1);
   expect(await list(`k=${key}`)).toMatchObject([{ name: "checkout", node: "node1", acknowledges: false }]);
   expect(() => connect({ name: "check out" })).toThrow("invalid name");
 });

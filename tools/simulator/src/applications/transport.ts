@@ -52,7 +52,7 @@ export class Transport {
   /** True while the drains of a service can reach a client. */
   hasAcknowledgment(name: string): boolean {
     return [...this.#requests].some(
-      ({ operation, query }) => operation === "follower.acknowledge" && (query as { name: string }).name === name,
+      ({ operation, query }) => operation === "subscriber.acknowledge" && (query as { name: string }).name === name,
     );
   }
 

@@ -119,11 +119,11 @@ export class BootstrapProcess {
       { ...shared, identity: this.identity, discovery: this.#discovery, rng },
       { minNode, formed: () => {} },
     );
-    calls.serve<"peers" | "founding.state" | "founding.ready" | "founding.accept" | "cluster.join">({
+    calls.serve<"peers" | "bootstrap.state" | "bootstrap.ready" | "bootstrap.accept" | "cluster.join">({
       peers: (_request, from) => this.#discovery.peersFor(from),
-      "founding.state": () => this.#formation.state,
-      "founding.ready": ({ lowest }) => this.#formation.isReadyFor(lowest),
-      "founding.accept": (proposal) => this.#formation.receiveProposal(proposal),
+      "bootstrap.state": () => this.#formation.state,
+      "bootstrap.ready": ({ lowest }) => this.#formation.isReadyFor(lowest),
+      "bootstrap.accept": (proposal) => this.#formation.receiveProposal(proposal),
       "cluster.join": () => {
         if (!environment.acceptsMembers(this.identity.current.clusterId)) throw new DisterError("DISTER_ERR_NO_LEADER");
         return NO_MEMBERSHIP;

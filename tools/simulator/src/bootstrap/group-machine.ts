@@ -186,7 +186,7 @@ export class GroupMachine {
 
   async #makeNode(components: ClientComponents, onFatal: (error: unknown) => void): Promise<Running["node"]> {
     const { role, minNode, scan, peers, isInvited = false } = this.config;
-    const agent = { ...this.config.agent, place: { folder: components.self.id, boot: components.self.info().boot } };
+    const agent = { ...this.config.agent, place: { directory: components.self.id, boot: components.self.info().boot } };
     if (role === "client") return new ClientNode(components, { scan, peers, agent });
     const state = await openReplica(this.#state?.image());
     this.#state = state;

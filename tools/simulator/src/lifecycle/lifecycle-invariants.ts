@@ -81,7 +81,8 @@ export class LifecycleInvariants {
       const record = components.state.machine(name);
       const instance = components.state.instance({ service: SERVICE, id: `${SERVICE}@${name}` });
       if (member !== undefined && member.name !== name) return `the member ${name} is listed as ${member.name}`;
-      if (record?.lease === undefined || record.place?.folder !== machine.id) return `${name} has no record of its own`;
+      if (record?.lease === undefined || record.place?.directory !== machine.id)
+        return `${name} has no record of its own`;
       if (instance?.agent !== record.agent || instance?.host !== machine.address)
         return `${name} at ${machine.address} lacks its instance`;
       return drained.has(machine) && !instance.machineDrained ? `${name} is no longer drained` : undefined;

@@ -92,7 +92,7 @@ export class AgentMachine {
       {
         peers: cluster.servers.map(({ member }) => ({ host: member.address.host, raftPort: DEFAULT_PORTS.raft })),
         api: { host: "127.0.0.1", port: 0, hosts: [], origins: [] },
-        agent: { leaseMs: this.leaseMs, place: { folder: "1", boot: this.#boot } },
+        agent: { leaseMs: this.leaseMs, place: { directory: "1", boot: this.#boot } },
         checks: { probe: async ({ port }) => this.#probe(Number(port)) },
         cacheBytes: 1_000_000,
       },

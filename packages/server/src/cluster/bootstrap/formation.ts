@@ -147,7 +147,7 @@ export class Formation {
   async #accept(proposal: BootstrapProposal): Promise<void> {
     const isInitialMember = proposal.membership.members.some((member) => member.id === this.#self.id);
     if (!isInitialMember)
-      throw new DisterError("DISTER_ERR_FOUNDING", { reason: "this node is not one of the initial members" });
+      throw new DisterError("DISTER_ERR_BOOTSTRAP", { reason: "this node is not one of the initial members" });
     await this.#identity.accept(proposal);
     const initialMembers = proposal.membership.members.length;
     this.#logger.info("bootstrap proposal accepted", { cluster: proposal.clusterId, initialMembers });
@@ -204,7 +204,7 @@ export class Formation {
   }
 
   async #askForMinNode(): Promise<void> {
-    const calls = this.#directory.freeServers().map(({ info }) => this.#peers.call(info.id, "founding.state", null));
+    const calls = this.#directory.freeServers().map(({ info }) => this.#peers.call(info.id, "bootstrap.state", null));
     const values = (await replies(calls)).flatMap(({ minNode }) => minNode ?? []);
     this.#minNodeOfOthers = values.length === 0 ? undefined : Math.max(...values);
   }
@@ -219,7 +219,7 @@ export class Formation {
   async #propose(initialMembers: readonly NodeId[]): Promise<void> {
     const others = initialMembers.filter((id) => id !== this.#self.id);
     const lowest = this.#self.id;
-    const ready = await Promise.all(others.map((id) => this.#peers.call(id, "founding.ready", { lowest })));
+    const ready = await Promise.all(others.map((id) => this.#peers.call(id, "bootstrap.ready", { lowest })));
     if (!ready.every(Boolean))
       return this.#wait("another server is not ready to bootstrap a cluster: `dister status` on that server shows why");
     const members = others.map((id) => this.#directory.get(id)!.info);
@@ -243,7 +243,7 @@ export class Formation {
     const seen = await this.#peers.call(others[0]!, "peers", null);
     const own = seen.find((info) => info.id === this.#self.id);
     if (own === undefined)
-      throw new DisterError("DISTER_ERR_FOUNDING", { reason: "no peer knows this node's address yet" });
+      throw new DisterError("DISTER_ERR_BOOTSTRAP", { reason: "no peer knows this node's address yet" });
     return own.ip;
   }
 
@@ -264,7 +264,7 @@ export class Formation {
     await Promise.all(
       proposal.membership.members.map(async ({ id }) => {
         if (id === this.#self.id) return;
-        const call = this.#peers.call(id, "founding.accept", proposal);
+        const call = this.#peers.call(id, "bootstrap.accept", proposal);
         const state = await call.catch(() => undefined);
         if (state !== undefined) states.set(id, state);
       }),

@@ -85,7 +85,7 @@ async function obstacleOf(
   }
   const endMs = clock.nowMs() + JOIN_MS;
   while (!isMember() && clock.nowMs() < endMs) await sleep(clock, JOIN_LOOK_MS);
-  const state = await peers.call(info.id, "founding.state", null).catch(() => undefined);
+  const state = await peers.call(info.id, "bootstrap.state", null).catch(() => undefined);
   return isMember()
     ? undefined
     : `${node} has not joined yet, and keeps trying: ${state?.waitingFor || "its log has the reason"}`;

@@ -310,7 +310,7 @@ function keptName(recordedName: string, reason: string): DisterError {
 /** Client nodes from one image share their key and their directory, so only an address tells a renamed machine from its clone. */
 function isAtPlaceOf(claim: AgentClaim, { place, address, aliases }: Machine): boolean {
   const hasAddress = address === claim.address || aliases.some((alias) => claim.aliases.includes(alias));
-  return place?.folder === claim.place.folder && hasAddress;
+  return place?.directory === claim.place.directory && hasAddress;
 }
 
 function hasLost({ addresses }: AgentCredentials, address: string | undefined): boolean {

@@ -178,7 +178,7 @@ export class Agent {
     const { identity, self, rng } = this.#parts;
     const { name, ip } = self.info();
     if (identity.current.agentKey === undefined) await identity.setAgentKey(Buffer.from(rng.bytes(32)).toString("hex"));
-    const { token: secret, place = { folder: "", boot: "" } } = this.#options;
+    const { token: secret, place = { directory: "", boot: "" } } = this.#options;
     return {
       key: identity.current.agentKey!,
       name: this.#keptName?.name ?? name,

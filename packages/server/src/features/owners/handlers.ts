@@ -3,7 +3,7 @@ import { LIMITS, type StateReader } from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import type { Reads } from "../../gateway/reads.ts";
 
-/** Maximum number of names of each kind (keys, instances, locks) in the reply of `owner.end`. */
+/** Maximum number of names of each kind (keys, instances, locks) in the reply of `owner.remove`. */
 const NAMES_MAX = 20;
 
 export function ownerHandlers({
@@ -36,15 +36,15 @@ export function ownerHandlers({
       await reads.ready("linearizable");
       return fullestOwners(state);
     },
-    "owner.end": async ({ body: { name: owner, dryRun } }, call) => {
+    "owner.remove": async ({ body: { name: owner, dryRun } }, call) => {
       if (dryRun) call.auth.changed = ["(dry run)"];
       const held = { ...holdingsOf(state, owner), keys: summary([]) };
       for await (const keys of keysOf(owner, call)) {
         held.keys = { count: held.keys.count + keys.length, first: summary([...held.keys.first, ...keys]).first };
-        if (!dryRun) await call.write({ type: "ownerEnd", owner, keys });
+        if (!dryRun) await call.write({ type: "ownerRemove", owner, keys });
       }
       if (dryRun) return held;
-      while ((await call.write({ type: "ownerEnd", owner, keys: [] })).changed > 0) call.signal.throwIfAborted();
+      while ((await call.write({ type: "ownerRemove", owner, keys: [] })).changed > 0) call.signal.throwIfAborted();
       return held;
     },
   };

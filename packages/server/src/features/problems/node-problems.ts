@@ -69,9 +69,9 @@ export function* hostProblems(host: HostStats | undefined, wallMs: number): Gene
   }
 }
 
-export function diskProblems({ folder, freeBytes, totalBytes }: DiskUsage): Finding[] {
+export function diskProblems({ directory, freeBytes, totalBytes }: DiskUsage): Finding[] {
   if (freeBytes >= Math.min(DISK_FREE_BYTES_MIN, DISK_FREE_PART_MIN * totalBytes)) return [];
-  const title = `The disk of ${folder} is almost full: ${bytesText(freeBytes)} of ${bytesText(totalBytes)} free`;
+  const title = `The disk of ${directory} is almost full: ${bytesText(freeBytes)} of ${bytesText(totalBytes)} free`;
   return [{ type: "disk", title, advice: "Free some space, because a node with a full disk stops." }];
 }
 

@@ -23,7 +23,7 @@ const HEALTHY: ClusterFacts = {
 
 const typesOf = (problems: Iterable<{ type: string }>): string => Array.from(problems, ({ type }) => type).join();
 const using = (used: number) => ({
-  owners: [{ owner: "o", used: byResource(() => used), share: byResource(() => 10) }],
+  owners: [{ owner: "o", used: byResource(() => used), quota: byResource(() => 10) }],
 });
 const web = (state: Parameters<typeof serviceOf>[1], priority = 1) => ({
   services: [
@@ -69,7 +69,7 @@ test("a node finds a damaged log, an overdue backup, an expiring certificate, an
     );
   expect([ofHost(15, 14), ofHost(16, 13)]).toEqual(["", "backup,certificate"]);
   const ofDisk = (freeBytes: number, totalBytes: number) =>
-    typesOf(diskProblems({ folder: "/d", logBytes: 0, stateBytes: 0, freeBytes, totalBytes }));
+    typesOf(diskProblems({ directory: "/d", logBytes: 0, stateBytes: 0, freeBytes, totalBytes }));
   expect([ofDisk(2e9, 1e12), ofDisk(5e8, 1e9), ofDisk(5e8, 1e10)]).toEqual(["", "", "disk"]);
 });
 

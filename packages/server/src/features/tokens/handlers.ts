@@ -106,9 +106,9 @@ export function tokenHandlers({
   };
 }
 
-function recordToken(auth: RequestAuth, { id, name, rules, roles, share }: Token): void {
+function recordToken(auth: RequestAuth, { id, name, rules, roles, quota }: Token): void {
   auth.changed = [name, id];
-  auth.grants = { rules, roles, ...(share && { share }) };
+  auth.grants = { rules, roles, ...(quota && { quota }) };
 }
 
 export function viewToken({ hash: _hash, node: _node, expiresMs, ...token }: Token): TokenView {

@@ -18,8 +18,8 @@ export function watchHandlers(
   watchesOf: (call: Call, signal: AbortSignal) => Watches,
   subscribers?: Subscribers,
 ): Handlers<"watch"> {
-  const open = ({ target, name, follower }: WatchQuery, call: Call): SubscriberCall | undefined =>
-    name === undefined ? undefined : subscribers?.open({ target, name, follower }, call);
+  const open = ({ target, name, subscriber }: WatchQuery, call: Call): SubscriberCall | undefined =>
+    name === undefined ? undefined : subscribers?.open({ target, name, subscriber }, call);
   const sharedLists = new WeakMap<Events, Shared<Events>>();
   /** Lets watches that get the same list of events share its encoded bytes. */
   const shared = (events: Events): Events | Shared<Events> => {
@@ -61,12 +61,12 @@ export function subscriberHandlers(parts: {
   readonly subscribers: Subscribers;
   readonly propagation: Pick<PropagationTracker, "list">;
   readonly reads: Pick<Reads, "ready">;
-}): Handlers<"follower"> {
+}): Handlers<"subscriber"> {
   return {
-    "follower.list": ({ query }) => parts.propagation.list(query),
-    "follower.acknowledge": async ({ query: { service, name, follower, logid, busy, leave } }, call) => {
+    "subscriber.list": ({ query }) => parts.propagation.list(query),
+    "subscriber.acknowledge": async ({ query: { service, name, subscriber, logid, busy, leave } }, call) => {
       await parts.reads.ready("local");
-      const query = { target: serviceTarget(service), name, follower };
+      const query = { target: serviceTarget(service), name, subscriber };
       return { logid: await parts.subscribers.acknowledge(query, leave ? undefined : { logid, busy }, call) };
     },
   };

@@ -84,7 +84,7 @@ class Bench {
       const tracker = this.nodes.get(peer)?.tracker;
       if (tracker === undefined) throw new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer, reason: "killed" });
       const request = JSON.parse(Buffer.from(body).toString());
-      const reply = method === "followers.list" ? tracker.listHere(request) : tracker.acknowledgedHere(request);
+      const reply = method === "subscribers.list" ? tracker.listHere(request) : tracker.acknowledgedHere(request);
       return Buffer.from(JSON.stringify(await reply));
     },
   };
@@ -100,7 +100,7 @@ class Bench {
     void this.nodes
       .get(at)!
       .subscribers.acknowledge(
-        { target: serviceTarget(service), name: "shop", follower: subscriber },
+        { target: serviceTarget(service), name: "shop", subscriber },
         logid ? { logid, busy } : undefined,
         call,
       )
@@ -174,7 +174,7 @@ describe("a drain", () => {
         bench.acknowledge("B", logid, { busy, token: "reader", subscriber: String(startMs) });
         bench.nodes
           .get("B")!
-          .subscribers.open({ target: WEB, name: "shop", follower: String(startMs) }, callOf("reader").call);
+          .subscribers.open({ target: WEB, name: "shop", subscriber: String(startMs) }, callOf("reader").call);
         const ended = bench.drain({ waitMs: 15_000 });
         await bench.clock.pass(16_000, 250);
         return { seconds: Math.floor((ended[0]!.atMs - startMs) / 1_000), pending: ended[0]!.pending };
@@ -249,11 +249,11 @@ describe("a drain", () => {
 
   it("waits longer for a stalled caller whose watch is open, but not for ever", async () => {
     const bench = new Bench();
-    bench.nodes.get("B")!.subscribers.open({ target: WEB, name: "shop", follower: "1" }, callOf().call).sent(DRAINED);
+    bench.nodes.get("B")!.subscribers.open({ target: WEB, name: "shop", subscriber: "1" }, callOf().call).sent(DRAINED);
     bench.acknowledge("B", BEFORE);
     const first = bench.drain({ waitMs: 50_000 });
     await bench.pass(LATE_MS);
-    expect((await bench.nodes.get("A")!.tracker.list(WEB)).followers).toMatchObject([{ behind: 1 }]);
+    expect((await bench.nodes.get("A")!.tracker.list(WEB)).subscribers).toMatchObject([{ behind: 1 }]);
     await bench.clock.pass(61_000, 250);
     const second = bench.drain();
     await bench.pass(LATE_MS);
@@ -319,7 +319,7 @@ it("the list of subscribers has those of prefixes, each once, and names unreacha
   const open = (at: string, prefix: string, name: string) =>
     bench.nodes
       .get(at)!
-      .subscribers.open({ target: { type: "prefix", name: prefix }, name, follower: name }, callOf().call);
+      .subscribers.open({ target: { type: "prefix", name: prefix }, name, subscriber: name }, callOf().call);
   open("A", "app/", "moved").end();
   open("B", "app/", "moved").sent(DRAINED);
   open("A", "", "behind").sent(logIdOf(2, 0));
@@ -327,7 +327,7 @@ it("the list of subscribers has those of prefixes, each once, and names unreacha
   bench.nodes.delete("C");
   const common = { token: "team", address: "127.0.0.7", connected: true, acknowledges: false };
   expect(await bench.nodes.get("A")!.tracker.list({ type: "key", name: "app/color" })).toEqual({
-    followers: [
+    subscribers: [
       { ...common, name: "behind", node: "nodeA", behind: 3 },
       { ...common, name: "moved", node: "nodeB", behind: 0 },
     ],

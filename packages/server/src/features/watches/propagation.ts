@@ -22,7 +22,7 @@ import type { PeerRequest } from "../../peers/peer-calls.ts";
 import type { Peers } from "../../peers/peers.ts";
 import type { ListedTarget, Subscribers } from "./subscribers.ts";
 
-type RoundCall = PeerRequest<"followers.acknowledged">;
+type RoundCall = PeerRequest<"subscribers.acknowledged">;
 
 /** Additional time for the answer of a member, in milliseconds. */
 const ANSWER_MS = 500;
@@ -149,17 +149,17 @@ export class PropagationTracker {
     let omitted = 0;
     const collect = async ({ id, name: node }: Member): Promise<void> => {
       const asked =
-        id === self ? this.listHere(target) : this.#limited(1, () => peers.call(id, "followers.list", target));
+        id === self ? this.listHere(target) : this.#limited(1, () => peers.call(id, "subscribers.list", target));
       const answer = await asked.catch(() => undefined);
       if (answer === undefined) unreachable.push(node);
       omitted += answer?.omitted ?? 0;
-      for (const [key, view] of answer?.followers ?? []) byKey.set(key, joined({ ...view, node }, byKey.get(key)));
+      for (const [key, view] of answer?.subscribers ?? []) byKey.set(key, joined({ ...view, node }, byKey.get(key)));
     };
     await Promise.all(member.services.raft.membership.members.map(collect));
     const subscribers = [...byKey.values()].sort(
       (a, b) => compareText(a.name, b.name) || compareText(a.address, b.address),
     );
-    return { followers: subscribers, omitted, unreachable: unreachable.sort() };
+    return { subscribers, omitted, unreachable: unreachable.sort() };
   }
 
   async listHere(target: ListedTarget): Promise<MemberSubscribers> {
@@ -167,7 +167,7 @@ export class PropagationTracker {
     if (scheduler.isBusy) await scheduler.next(this);
     const all = [...subscribers.list(target)];
     const listed = all.slice(0, LIMITS.subscribersListedMax);
-    return { followers: listed, omitted: all.length - listed.length };
+    return { subscribers: listed, omitted: all.length - listed.length };
   }
 
   /**
@@ -178,7 +178,7 @@ export class PropagationTracker {
     const { peers, self } = this.#parts;
     try {
       if (id === self) return await this.acknowledgedHere(call);
-      const send = () => peers.call(id, "followers.acknowledged", call, call.waitMs + ANSWER_MS);
+      const send = () => peers.call(id, "subscribers.acknowledged", call, call.waitMs + ANSWER_MS);
       return await this.#limited(call.services.length + call.absent.length, send);
     } catch (error) {
       // If this node is stopping, fail the request, so that the caller can repeat it at another member.

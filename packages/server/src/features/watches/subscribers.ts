@@ -32,7 +32,7 @@ export interface SubscriberQuery {
   readonly target: WatchTarget;
   readonly name: string;
   /** The id of the subscriber. Without an id, all calls with the same name from the same address count as one subscriber. */
-  readonly follower?: string | undefined;
+  readonly subscriber?: string | undefined;
 }
 
 /**
@@ -228,7 +228,7 @@ export class Subscribers {
     return record && logIdOf(record.modifyIndex, 0);
   }
 
-  #open({ target, name, follower: id }: SubscriberQuery, { request }: WaitingCall): Subscriber {
+  #open({ target, name, subscriber: id }: SubscriberQuery, { request }: WaitingCall): Subscriber {
     if (this.#isStopped) throw stopped();
     const { caller } = request.account;
     const { address } = request.caller;

@@ -41,7 +41,7 @@ describe("the exit code of a failed start", () => {
 
 describe("the exit code after a fatal error of a running node", () => {
   it("is 65 if a restart does not help, otherwise 1", () => {
-    for (const code of ["DISTER_ERR_ENTRY", "DISTER_ERR_NEWER", "DISTER_ERR_STATE_VERSION"] as const) {
+    for (const code of ["DISTER_ERR_ENTRY", "DISTER_ERR_NEWER"] as const) {
       expect(stoppedCodeOf(failure(code))).toBe(65);
     }
     for (const code of ["DISTER_ERR_DISK", "DISTER_ERR_LOG_CORRUPT", "DISTER_ERR_STORE"] as const) {

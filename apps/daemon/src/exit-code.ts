@@ -23,10 +23,7 @@ const PERMANENT: ReadonlySet<string> = new Set([
  * damaged log.
  */
 export function stoppedCodeOf(error: unknown): number {
-  const isPermanent =
-    isDisterError(error, "DISTER_ERR_ENTRY") ||
-    isDisterError(error, "DISTER_ERR_NEWER") ||
-    isDisterError(error, "DISTER_ERR_STATE_VERSION");
+  const isPermanent = isDisterError(error, "DISTER_ERR_ENTRY") || isDisterError(error, "DISTER_ERR_NEWER");
   return isPermanent ? EXIT.data : EXIT.failed;
 }
 
@@ -47,7 +44,7 @@ export function exitCodeOf(error: unknown): number {
     case "DISTER_ERR_LOG_CORRUPT":
     case "DISTER_ERR_ENTRY":
     case "DISTER_ERR_NEWER":
-    case "DISTER_ERR_STATE_VERSION":
+    case "DISTER_ERR_OLDER":
       return EXIT.data;
     default:
       return EXIT.failed;

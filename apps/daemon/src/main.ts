@@ -2,7 +2,7 @@ import { type DisterError, isDisterError, ROLE } from "@dister/types/internal";
 import type { Config } from "@dister/types/internal/schemas";
 import { assertNodeVersion } from "@dister/types/internal/system";
 import { parseCommandLine } from "./config/command-line.ts";
-import { fileWithSecret, loadConfig, oldNamesIn, unknownVariables } from "./config/config.ts";
+import { fileWithSecret, loadConfig, unknownVariables } from "./config/config.ts";
 import { helpText } from "./config/help.ts";
 import { warnSecretFlags } from "./config/secrets.ts";
 import { warnIfReadable } from "./config/tls-files.ts";
@@ -46,9 +46,6 @@ async function main(): Promise<void> {
   log.logger.info("starting", { version: VERSION, node: process.version, savePath: config.SavePath });
   for (const variable of unknownVariables(process.env)) {
     log.logger.warn("unknown environment variable ignored", { variable });
-  }
-  for (const { name, use } of oldNamesIn({ ...sources, flags })) {
-    log.logger.warn("deprecated configuration key", { key: name, use });
   }
   warnSecretFlags(flags, log.logger);
   const withSecret = fileWithSecret(sources);

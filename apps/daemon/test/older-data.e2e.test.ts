@@ -1,81 +1,82 @@
-import { mkdirSync } from "node:fs";
+// The files in upgrade/refused were written by dister 0.4.0, whose formats no release reads.
+
+import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { IdentityFile } from "@dister/server";
-import { DEFAULT_PORTS, ENTRY_KIND, encodeMembership, type LogEntry, membershipOf, ROLE } from "@dister/types/internal";
 import { expect, onTestFinished, test } from "vitest";
+import { LOCK_NAME } from "../src/offline/data-directories.ts";
 import { offlineParts } from "../src/offline/offline-parts.ts";
 import { DaemonCluster } from "./daemons.ts";
-import { openSavedLog, SAVED_NODE } from "./upgrade/saved-data.ts";
 
-const { nodeId, clusterId } = SAVED_NODE;
-const MEMBERS = [
-  { id: nodeId, name: "node1", role: ROLE.server, voter: true, address: { host: "127.0.0.1", ports: DEFAULT_PORTS } },
-];
-/** At state version 1, the log of a cluster does not start with its membership. */
-const FIRST: LogEntry = { index: 1, term: 1, r: 0, kind: ENTRY_KIND.empty, payload: new Uint8Array(0) };
-const RAISE: LogEntry = {
-  index: 2,
-  term: 1,
-  r: 0,
-  kind: ENTRY_KIND.membership,
-  payload: encodeMembership(membershipOf(MEMBERS, 2)),
-};
+const OLD = join(import.meta.dirname, "upgrade", "refused");
+const ROLES = ["server", "monitor", "client"] as const;
+const REFUSAL = /is that of an older release of dister: .*dister kv export.*dister kv import/;
 
-/** Writes the data directory of a cluster that was bootstrapped with this membership, by default at state version 1. */
-async function writeDirectory(
-  directory: string,
-  entries: { inLog: LogEntry[]; inDatabase: LogEntry[] },
-  bootstrap = membershipOf(MEMBERS, 1),
-): Promise<void> {
-  const parts = offlineParts();
-  mkdirSync(directory, { recursive: true });
-  const accepted = { clusterId, membership: bootstrap };
-  IdentityFile.make({ fileSystem: parts.fileSystem, directory, identity: { ...SAVED_NODE, accepted, logMade: true } });
-  const log = await openSavedLog(directory);
-  await log.append({ entries: entries.inLog });
-  await log.append({ entries: [], hardState: { term: 1, vote: nodeId, commit: entries.inLog.length } });
-  await log.close();
-  const store = await parts.openStore(join(directory, "state.db"));
-  await store.apply(entries.inDatabase);
-  await store.close();
-}
-
-function newCluster(): DaemonCluster {
+async function stoppedNode(role: (typeof ROLES)[number] = "server"): Promise<DaemonCluster> {
   const cluster = new DaemonCluster();
   onTestFinished(() => cluster.close());
+  await cluster.addSlot(role === "server" ? { MinNode: 1 } : { Role: role, Peers: ["127.0.0.1:1"] });
   return cluster;
 }
 
-test.each([
-  ["in the database", { inLog: [FIRST], inDatabase: [FIRST] }],
-  ["only in the log", { inLog: [FIRST], inDatabase: [] }],
-  ["before a raise that is only in the log", { inLog: [FIRST, RAISE], inDatabase: [FIRST] }],
-])("a start and a recovery refuse state version 1 %s", async (_where, entries) => {
-  const cluster = newCluster();
-  await cluster.addSlot({ MinNode: 1 });
-  await writeDirectory(cluster.dataDirectory(0), entries);
-  const start = await cluster.run(0).ended;
-  const recovery = await cluster.offline(0, "recover", "--yes");
-  expect([start.code, recovery.code]).toEqual([65, 1]);
-  for (const { stdout, stderr } of [start, recovery]) {
-    expect(stdout + stderr).toMatch(/state version is 1: .* cannot use the data in .*dister upgrade finish/);
-  }
+function copyOldData(directory: string): void {
+  cpSync(join(OLD, "data"), directory, { recursive: true });
+  // Every node leaves this file behind.
+  writeFileSync(join(directory, LOCK_NAME), "");
+}
+
+/** Returns each name below a directory, with the bytes of the file. */
+function contentOf(directory: string): [string, string][] {
+  return readdirSync(directory, { recursive: true, encoding: "utf8" }).map((name) => {
+    const path = join(directory, name);
+    return [name, statSync(path).isFile() ? readFileSync(path, "base64") : ""];
+  });
+}
+
+async function expectRefusal(
+  cluster: DaemonCluster,
+  exitCode: number,
+  act: () => ReturnType<DaemonCluster["offline"]>,
+) {
+  const before = contentOf(cluster.directory);
+  const { code, stdout, stderr } = await act();
+  expect(stderr.trim().split("\n")).toEqual([expect.stringMatching(REFUSAL)]);
+  expect(stdout).not.toContain("damaged");
+  expect(code).toBe(exitCode);
+  expect(contentOf(cluster.directory)).toEqual(before);
+}
+
+test.each(ROLES)("a %s refuses an older data directory, and changes nothing", async (role) => {
+  const cluster = await stoppedNode(role);
+  copyOldData(cluster.dataDirectory(0));
+  await expectRefusal(cluster, 65, () => cluster.run(0).ended);
 });
 
-test("a node that was bootstrapped at state version 1 starts if its database contains the raise", async () => {
-  const cluster = newCluster();
-  await cluster.addSlot({ MinNode: 1 });
-  await writeDirectory(cluster.dataDirectory(0), { inLog: [FIRST, RAISE], inDatabase: [FIRST, RAISE] });
-  cluster.run(0);
-  await cluster.ready();
+test.each([["recover", "--yes"], ["token-reset"]])(
+  "%s refuses an older data directory, and changes nothing",
+  async (command, ...flags) => {
+    const cluster = await stoppedNode();
+    copyOldData(cluster.dataDirectory(0));
+    await expectRefusal(cluster, 1, () => cluster.offline(0, command, ...flags));
+  },
+);
+
+test.each(["restore", "inspect", "keys"])("%s refuses an older backup, and changes nothing", async (command) => {
+  const cluster = await stoppedNode();
+  await expectRefusal(cluster, 1, () => cluster.offline(0, command, "--from", join(OLD, "backup")));
 });
 
-test("an initial member that has never received an entry starts after a recovery", async () => {
-  const cluster = newCluster();
-  await cluster.addSlot({ MinNode: 1 });
-  const lost = { ...MEMBERS[0]!, id: "00000000000000B2", name: "node2" };
-  await writeDirectory(cluster.dataDirectory(0), { inLog: [], inDatabase: [] }, membershipOf([...MEMBERS, lost], 2));
-  expect(await cluster.offline(0, "recover", "--yes")).toMatchObject({ code: 0 });
+test("a store refuses an older database, and changes nothing", async () => {
+  const directory = (await stoppedNode()).dataDirectory(0);
+  copyOldData(directory);
+  const before = contentOf(directory);
+  await expect(offlineParts().openStore(join(directory, "state.db"))).rejects.toThrow(REFUSAL);
+  expect(contentOf(directory)).toEqual(expect.arrayContaining(before));
+});
+
+test("a reset moves an older data directory aside, so that the node can start anew", async () => {
+  const cluster = await stoppedNode();
+  copyOldData(cluster.dataDirectory(0));
+  expect(await cluster.offline(0, "reset", "--yes")).toMatchObject({ code: 0 });
   cluster.run(0);
   await cluster.ready();
 });

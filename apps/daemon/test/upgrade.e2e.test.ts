@@ -1,5 +1,4 @@
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { STATE_VERSION } from "@dister/store/internal";
 import { until } from "@dister/testing/internal";
@@ -7,22 +6,12 @@ import { BACKUP, type MemberStatus } from "@dister/types/internal";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestDirectory } from "../src/testing/test-directory.ts";
 import { type ApiAnswer, api, DaemonCluster } from "./daemons.ts";
-import {
-  buildPlantedRelease,
-  buildRelease,
-  hasCommitOf,
-  NEXT_VERSION,
-  RELEASES,
-  type Release,
-} from "./upgrade/releases.ts";
-import { SUPPORTED_VERSIONS } from "./upgrade/saved-data.ts";
+import { buildPlantedRelease, NEXT_VERSION } from "./upgrade/planted-release.ts";
 import { WriteLoad } from "./write-load.ts";
 
 const SERVERS = [0, 1, 2];
 /** The program of all other tests. */
 const PRESENT = undefined;
-const ALL_RELEASES = Object.keys(RELEASES) as Release[];
-const NO_HISTORY = "this checkout lacks the commit of the release";
 
 const builds = new TestDirectory();
 let planted: string;
@@ -30,10 +19,6 @@ beforeAll(async () => {
   planted = await buildPlantedRelease(builds.path);
 });
 afterAll(() => builds.remove());
-
-function programOf(release: Release): Promise<string> {
-  return buildRelease(release, mkdtempSync(join(builds.path, release)));
-}
 
 async function bootstrap(count: number, program: string | undefined): Promise<DaemonCluster> {
   const cluster = new DaemonCluster();
@@ -149,85 +134,57 @@ async function finish(cluster: DaemonCluster) {
   return answer;
 }
 
-test.for(ALL_RELEASES)("the saved data and the layouts of %s are unchanged", (release, { skip }) => {
-  skip(!hasCommitOf(release), NO_HISTORY);
-  const frozen = SUPPORTED_VERSIONS.flatMap((version) => [
-    `:/apps/daemon/test/upgrade/saved/${version}`,
-    `:/packages/store/test/layouts/${version}.txt`,
-  ]);
-  // The comments of the layouts may change.
-  const args = [
-    "diff",
-    "--ignore-matching-lines=^#",
-    "--no-renames",
-    "--diff-filter=MD",
-    RELEASES[release],
-    "--",
-    ...frozen,
-  ];
-  expect(execFileSync("git", args, { cwd: import.meta.dirname, encoding: "utf8" })).toBe("");
+test("a cluster with a client node rolls under load to the next release and back", async () => {
+  const cluster = await bootstrap(3, PRESENT);
+  const client = await cluster.add({ Role: "client" });
+  const service = { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port: "1" }] };
+  // A registration at the client node makes that node an agent.
+  expect((await ask(cluster, client, "POST /service", [service])).status).toBe(200);
+  for (const [program, first, rest] of [
+    [planted, [0], [1, 2, client]],
+    [PRESENT, [client, 2], [1, 0]],
+  ] as const) {
+    // Each release leads the other one.
+    await underLoad(
+      cluster,
+      () => roll(cluster, first, program),
+      () => lead(cluster, 0),
+      () => lead(cluster, 2),
+    );
+    await underLoad(cluster, () => roll(cluster, rest, program));
+    expect((await ask(cluster, client, "GET /service?name=web")).status).toBe(200);
+  }
 });
 
-test.for(ALL_RELEASES)(
-  "a cluster with a client node rolls under load from %s to the present and back",
-  async (release, { skip }) => {
-    skip(!hasCommitOf(release), NO_HISTORY);
-    const pinned = await programOf(release);
-    const cluster = await bootstrap(3, pinned);
-    const client = await cluster.add({ Role: "client" });
-    const service = { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port: "1" }] };
-    // A registration at the client node makes that node an agent.
-    expect((await ask(cluster, client, "POST /service", [service])).status).toBe(200);
-    for (const [program, first, rest] of [
-      [PRESENT, [0], [1, 2, client]],
-      [pinned, [client, 2], [1, 0]],
-    ] as const) {
-      // Each release leads the other one.
-      await underLoad(
-        cluster,
-        () => roll(cluster, first, program),
-        () => lead(cluster, 0),
-        () => lead(cluster, 2),
-      );
-      await underLoad(cluster, () => roll(cluster, rest, program));
-      expect((await ask(cluster, client, "GET /service?name=web")).status).toBe(200);
-    }
-  },
-);
+test("keys, services, and tokens survive an upgrade, and a restore with the next release", async () => {
+  const cluster = await bootstrap(1, PRESENT);
+  const url = cluster.url(0);
+  const bearerOf = ({ data }: ApiAnswer) => ({ authorization: `Bearer ${(data as { secret: string }).secret}` });
+  await ask(cluster, 0, "POST /kv", { "shop/color": "red", private: "1" });
+  await ask(cluster, 0, "POST /service", [
+    { name: "web", type: "tcp", node: [{ id: "a", host: "127.0.0.1", port: 1 }] },
+  ]);
+  const root = bearerOf(await ask(cluster, 0, "POST /token/bootstrap"));
+  const reader = bearerOf(await api(url, "POST", "/token", { name: "reader", rules: ["kv:read shop/"] }, root));
+  const backup = join(cluster.directory, "backup");
+  writeFileSync(backup, await (await fetch(`${url}/cluster/snapshot`, { headers: root })).bytes());
 
-test.for(ALL_RELEASES)(
-  "the keys, services, and tokens of %s survive an upgrade and a restore",
-  async (release, { skip }) => {
-    skip(!hasCommitOf(release), NO_HISTORY);
-    const cluster = await bootstrap(1, await programOf(release));
-    const url = cluster.url(0);
-    const bearerOf = ({ data }: ApiAnswer) => ({ authorization: `Bearer ${(data as { secret: string }).secret}` });
-    await ask(cluster, 0, "POST /kv", { "shop/color": "red", private: "1" });
-    await ask(cluster, 0, "POST /service", [
-      { name: "web", type: "tcp", node: [{ id: "a", host: "127.0.0.1", port: 1 }] },
-    ]);
-    const root = bearerOf(await ask(cluster, 0, "POST /token/bootstrap"));
-    const reader = bearerOf(await api(url, "POST", "/token", { name: "reader", rules: ["kv:read shop/"] }, root));
-    const backup = join(cluster.directory, "backup");
-    writeFileSync(backup, await (await fetch(`${url}/cluster/snapshot`, { headers: root })).bytes());
+  const startAndRead = async (): Promise<void> => {
+    await start(cluster, 0);
+    const read = (path: string, token: typeof root) => api(url, "GET", path, undefined, token);
+    expect(await read("/kv?k=shop/color", reader)).toMatchObject({ data: "red" });
+    expect(await read("/kv?k=private", reader)).toMatchObject({ status: 403 });
+    expect(await read("/service?name=web", root)).toMatchObject({ data: { node: [{ id: "a" }] } });
+  };
+  await cluster.kill(0, "SIGTERM");
+  cluster.program = planted;
+  await startAndRead();
 
-    const startAndRead = async (): Promise<void> => {
-      await start(cluster, 0);
-      const read = (path: string, token: typeof root) => api(url, "GET", path, undefined, token);
-      expect(await read("/kv?k=shop/color", reader)).toMatchObject({ data: "red" });
-      expect(await read("/kv?k=private", reader)).toMatchObject({ status: 403 });
-      expect(await read("/service?name=web", root)).toMatchObject({ data: { node: [{ id: "a" }] } });
-    };
-    await cluster.kill(0, "SIGTERM");
-    cluster.program = PRESENT;
-    await startAndRead();
-
-    await cluster.kill(0, "SIGTERM");
-    rmSync(cluster.dataDirectory(0), { recursive: true });
-    expect(await cluster.offline(0, "restore", "--from", backup)).toMatchObject({ code: 0 });
-    await startAndRead();
-  },
-);
+  await cluster.kill(0, "SIGTERM");
+  rmSync(cluster.dataDirectory(0), { recursive: true });
+  expect(await cluster.offline(0, "restore", "--from", backup)).toMatchObject({ code: 0 });
+  await startAndRead();
+});
 
 test("a new command and a changed rule take effect only when the operator finishes the upgrade", async () => {
   const cluster = await bootstrap(3, PRESENT);

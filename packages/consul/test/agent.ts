@@ -108,7 +108,7 @@ export class Agent {
   /** The JSON of a successful call. */
   /** Lets the agent of a machine join. */
   join(name: string, address: string) {
-    const claim = { name, address, aliases: [], agent: name.padStart(16, "A"), place: { folder: "", boot: "" } };
+    const claim = { name, address, aliases: [], agent: name.padStart(16, "A"), place: { directory: "", boot: "" } };
     return this.write({
       type: "machineJoin",
       ...claim,

@@ -1,7 +1,7 @@
 import { ManualClock } from "@dister/testing";
 import { type AdapterReply, DisterError, NO_LOGGER, type RelayedRequest } from "@dister/types/internal";
 import { onTestFinished } from "vitest";
-import { CANNOT_JOIN, ConsulError, errorReply } from "../src/base/errors.ts";
+import { errorReply, nameTaken } from "../src/base/errors.ts";
 import { KeepingRelay } from "../src/index.ts";
 import type { Agent } from "./agent.ts";
 
@@ -96,7 +96,7 @@ export class CutAgent {
     signal.throwIfAborted();
     if (link === "refusing") throw new DisterError("DISTER_ERR_NO_SERVER", { reason: "refused" });
     if (link === "leaderless") return errorReply(new DisterError("DISTER_ERR_NO_LEADER"));
-    if (link === "name taken") return errorReply(new ConsulError(500, `${CANNOT_JOIN}: its old lease has not ended`));
+    if (link === "name taken") return errorReply(nameTaken("its old lease has not ended"));
     if (link !== "dropping") {
       const line = `${method} ${url.slice("/v1/".length)}${url.includes("?") ? "&" : "?"}token=${secret}`;
       if (method === "PUT") this.delivered.push(`${url} ${Buffer.from(body).toString()}`);

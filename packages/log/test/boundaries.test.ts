@@ -210,7 +210,7 @@ describe("two processes", () => {
     expect(owner.output).toBe("open 4");
     const failed: unknown = await openOnDisk().catch((error: unknown) => error);
     expect(isDisterError(failed, "DISTER_ERR_LOCKED") && failed.details["pid"]).toBe(owner.pid);
-    await owner.remove();
+    await owner.end();
     const again = await openOnDisk({ entriesPerFile: 10 });
     expect(again.read(1, 4, 1e6)).toEqual(entriesOf(1, 4, 1));
     await again.close();

@@ -100,7 +100,6 @@ export {
   isProtectionOver,
   listed,
   MODE_KEPT_MS,
-  MODE_KEPT_SINCE,
   nodeIdentity,
   operatorModeOf,
   PROTECTED_INSTANCES_MIN,

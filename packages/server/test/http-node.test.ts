@@ -37,7 +37,7 @@ describe("GET /node", () => {
         logid: expect.any(Number),
         serviceid: 0,
         version: "0.0.0",
-        stateVersion: 3,
+        stateVersion: 4,
         boot: node.node.components.self.info().boot,
         ports: { raft: 10_000 + node.number, repl: 20_000 + node.number, api: Number(new URL(node.url).port) },
         cluster: leader.node.components.identity.current.clusterId,

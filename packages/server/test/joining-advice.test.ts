@@ -194,19 +194,6 @@ it.each(["server", "client node"])(
   },
 );
 
-it("a drained server of an older cluster is renamed after `upgrade finish`", { tags: "slow" }, async () => {
-  const old = await cluster.start(1, { minNode: 1, stateVersion: 2 });
-  await ready(old);
-  await request(old, "POST", "/machine/mode", { name: "node1", mode: "draining" });
-  await old.stop();
-  const renamed = await cluster.start(1, { name: "renamed" });
-  await ready(renamed);
-  expect(JSON.stringify(renamed.node.problems)).toContain("`dister upgrade finish`");
-  await request(renamed, "POST", "/cluster/upgrade");
-  await expect.poll(() => renamed.state.machines()).toMatchObject([{ name: "renamed", mode: "draining" }]);
-  await expect.poll(() => renamed.node.problems).toEqual([]);
-});
-
 it.each(["is restored", "is given up"])(
   "empty servers that have met a cluster wait until it %s",
   { tags: "slow" },

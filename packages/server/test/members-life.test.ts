@@ -163,18 +163,6 @@ describe("the state version", () => {
     await request(first, "DELETE", "/node", [gone.id]);
     expect(await upgrade()).toBe("ok");
   });
-
-  it("stops a server whose cluster is older than this release supports", async () => {
-    cluster = new MemoryCluster();
-    const peers = [1, 2];
-    const [present] = await Promise.all([
-      cluster.start(1, { minNode: 2, peers }),
-      cluster.start(2, { minNode: 2, peers, stateVersion: 1 }),
-    ]);
-    await until(() => present.fatal.length > 0, "a fatal error");
-    expect(present.fatal[0]).toMatchObject({ code: "DISTER_ERR_STATE_VERSION" });
-    for (const { fatal } of cluster.nodes.values()) fatal.length = 0;
-  });
 });
 
 describe("the cleanup of dead members", () => {

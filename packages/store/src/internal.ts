@@ -6,4 +6,4 @@ export { type BackupTarget, inspectBackup, restoreBackup, type VerifiedBackup } 
 export { type BackupFacts, backupStream } from "./backup/stream.ts";
 export { changesAccess, commandGrowth, commandStateVersion, restampCommand } from "./commands.ts";
 export { moveDatabaseAside } from "./sqlite/database-file.ts";
-export { olderStateError, STATE_VERSION, STATE_VERSION_MIN } from "./state-version.ts";
+export { STATE_VERSION } from "./state-version.ts";

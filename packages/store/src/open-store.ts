@@ -12,7 +12,7 @@ import { checkComponents, checkOptions, type StoreComponents, type StoreOptions 
  * Opens or creates the database and makes its content durable. Blocks while it reads the complete file to verify it.
  * @throws DisterError `DISTER_ERR_INVALID`; `DISTER_ERR_LOCKED` if the file is already open, here or in another process;
  *   `DISTER_ERR_CONFIG` on an unsupported Node.js or inside a bundle; `DISTER_ERR_DAMAGED`; `DISTER_ERR_STORE` for a foreign
- *   database or an older format; `DISTER_ERR_NEWER`, `DISTER_ERR_DISK`, `DISTER_ERR_DISK_FULL`.
+ *   database; `DISTER_ERR_OLDER`, `DISTER_ERR_NEWER`, `DISTER_ERR_DISK`, `DISTER_ERR_DISK_FULL`.
  * @example
  * ```js
  * await using store = await openStore({ options: { path: "state.db" } });

@@ -173,24 +173,6 @@ describe("invalid backups", () => {
     await refused(Buffer.alloc(100_000), /not a dister backup/);
   });
 
-  test.each([
-    ["a membership", [membershipEntry(1, membershipOf(MEMBERS.members, 1))]],
-    ["no membership", [setEntry(1, ["key", "value"])]],
-  ])("a backup of state version 1 with %s is neither verified nor restored", async (_what, entries) => {
-    const from = await open();
-    await from.apply(entries);
-    const bytes = await backupOf(from);
-    const refusal = { code: "DISTER_ERR_STATE_VERSION", message: expect.stringContaining("dister upgrade finish") };
-    await expect(inspectBackup(chunks(bytes))).rejects.toMatchObject(refusal);
-    await expect(restoreBackup(chunks(bytes), await open())).rejects.toMatchObject(refusal);
-  });
-
-  test("a restore rejects an older format", async () => {
-    const bytes = await backupOf(await filled(1));
-    bytes.writeUInt32BE(4, 8);
-    await refused(bytes, /unsupported format 4, expected 5/);
-  });
-
   test("a restore rejects a small backup truncated at any byte", async () => {
     const bytes = await backupOf(await filled(1, 10));
     for (let length = 1; length < bytes.length; length++) {
@@ -277,10 +259,10 @@ test("the head and the end of a backup match the bytes in docs/formats/backup.md
   const expected = [
     "4449535445524 24b 00000005 000000d1",
     Buffer.from(text).toString("hex"),
-    "1bdbd349",
+    "030f0712",
     "00000005 6368756e6b",
     "00000000 00000001 000000000000011e",
-    "a28308eeef102bc75d2dca182178f98cc8da291ca326ff8289f2cef138110640",
+    "5b4e9a46794bb91e692ec03937614706ae01a627f5f9ab716867209d7a2344a8",
   ];
   expect(Buffer.concat(parts).toString("hex")).toBe(expected.join("").replaceAll(" ", ""));
 });

@@ -1,6 +1,6 @@
 // The mode that an operator has set outlasts the lease of its instance.
 import { listed, MODE_KEPT_MS } from "@dister/model";
-import { type Command, type InstanceMode, type MachineJoinCommand, membershipOf } from "@dister/types/internal";
+import type { Command, InstanceMode, MachineJoinCommand } from "@dister/types/internal";
 import fc from "fast-check";
 import { expect } from "vitest";
 import { decodeCommand, encodeCommand, type Store, stateHash } from "../src/index.ts";
@@ -22,7 +22,7 @@ const JOIN: MachineJoinCommand = {
 };
 
 /** Starts an instance with a lease on a machine with an agent, and returns what can happen to the instance. */
-async function started(store: Store, make: EntryMaker, stateVersion = 3) {
+async function started(store: Store, make: EntryMaker) {
   const apply = async (command: Command) => (await store.apply([make.command(command)]))[0]!;
   const loseAgent = () => apply({ type: "leaseEnd", leases: [store.machine("web1")!.lease!], isExpiry: true });
   let lease = 0;
@@ -55,7 +55,6 @@ async function started(store: Store, make: EntryMaker, stateVersion = 3) {
       return apply({ type: "serviceStatus", changes: [] });
     },
   };
-  await store.apply([make.membership(membershipOf([], stateVersion))]);
   await apply(JOIN);
   await steps.start();
   return steps;
@@ -141,35 +140,16 @@ check("the token of another machine can register the id of a kept mode, and gets
   expect([await errorOf(registration), store.instance(NAME)!.mode]).toEqual([undefined, "maintenance"]);
 });
 
-check("at state version 2, a mode ends with the lease", async (store, make) => {
-  const { setMode, expire, start } = await started(store, make, 2);
-  await setMode("maintenance");
-  await expire();
-  expect(store.service("web")).toBeUndefined();
-  await start();
-  await expire();
-  await setMode("maintenance");
-  expect(await start()).toBe("active");
+check("forget removes a drained instance only when its mode is no longer kept", async (store, make) => {
+  const { setMode, pass } = await started(store, make);
+  const node = [{ ...someNode(1), forget: "60000" }];
+  await store.apply([make.command({ type: "instanceSet", services: [{ name: "web", type: "tcp", node }] })]);
+  await setMode("draining");
+  const { definedIndex, checkStates } = store.instance(NAME)!;
+  const failure = { ...NAME, definedIndex, check: checkStates[0]!.id, status: "critical" } as const;
+  await store.apply([make.command({ type: "serviceStatus", changes: [failure] })]);
+  await pass(MODE_KEPT_MS - 1_000);
+  expect(store.instance(NAME)?.mode).toBe("draining");
+  await pass(1_000);
+  expect(store.instance(NAME)).toBeUndefined();
 });
-
-for (const [stateVersion, keptMs] of [
-  [2, 60_000],
-  [3, MODE_KEPT_MS],
-] as const) {
-  check(
-    `at state version ${stateVersion}, forget removes a drained instance after ${keptMs} ms`,
-    async (store, make) => {
-      const { setMode, pass } = await started(store, make, stateVersion);
-      const node = [{ ...someNode(1), forget: "60000" }];
-      await store.apply([make.command({ type: "instanceSet", services: [{ name: "web", type: "tcp", node }] })]);
-      await setMode("draining");
-      const { definedIndex, checkStates } = store.instance(NAME)!;
-      const failure = { ...NAME, definedIndex, check: checkStates[0]!.id, status: "critical" } as const;
-      await store.apply([make.command({ type: "serviceStatus", changes: [failure] })]);
-      await pass(keptMs - 1_000);
-      expect(store.instance(NAME)?.mode).toBe("draining");
-      await pass(1_000);
-      expect(store.instance(NAME)).toBeUndefined();
-    },
-  );
-}

@@ -1,14 +1,15 @@
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { COMMANDS, STAMPED_COMMAND } from "../src/commands.ts";
 import { STATE_HEAD } from "../src/core/state-head.ts";
 import { ATTRIBUTES } from "../src/keys/key-attributes.ts";
 import { HEADER } from "../src/snapshot/records.ts";
-import { STATE_VERSION, STATE_VERSION_MIN } from "../src/state-version.ts";
+import { STATE_VERSION } from "../src/state-version.ts";
 import { TABLES } from "../src/tables.ts";
 
 const fileOf = (stateVersion: number): string => join(import.meta.dirname, "layouts", `${stateVersion}.txt`);
+const OLDEST_VERSION = Math.min(...readdirSync(join(import.meta.dirname, "layouts")).map(Number.parseFloat));
 
 const LINES = [
   "# Written by `pnpm fixtures:update`. After a release, a change needs the next STATE_VERSION: see CONTRIBUTING.md.",
@@ -29,7 +30,7 @@ test("commands and rows have the layouts and limits of the state version", async
 test.each(Object.entries(COMMANDS))(
   "the command %s is not proposed at a version with another layout",
   (type, command) => {
-    const { tag, codec, since = STATE_VERSION_MIN } = command;
+    const { tag, codec, since = OLDEST_VERSION } = command;
     // A function decides for each value; the command has changed, but some of its values have not.
     if (typeof since === "function") return;
     expect(since).toBeLessThanOrEqual(STATE_VERSION);

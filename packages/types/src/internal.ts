@@ -48,6 +48,7 @@ export {
 } from "./base/arguments.ts";
 export { diskError } from "./base/disk-error.ts";
 export {
+  assertFormat,
   assertNotNewer,
   DisterError,
   ERRORS,

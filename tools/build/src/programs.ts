@@ -34,12 +34,10 @@ const PROGRAMS = {
 };
 export type Program = keyof typeof PROGRAMS;
 
-/** Other sources than the present ones, such as those of an earlier release. */
+/** Other sources than the present ones, such as those of the baseline of a benchmark. */
 export interface Sources {
   /** The root of a checkout. Default: this repository. */
   readonly root?: string;
-  /** Further directories in which the libraries of that checkout are looked for. */
-  readonly nodePaths?: string[];
   /** Plugins that change source files. */
   readonly plugins?: Plugin[];
 }
@@ -49,7 +47,7 @@ export interface Sources {
  * its licenses. The output directory must lie beside a `package.json`, from which a program takes its version.
  */
 export function programs(names: readonly Program[], sources: Sources = {}): Options {
-  const { root = ROOT, nodePaths = [], plugins = [] } = sources;
+  const { root = ROOT, plugins = [] } = sources;
   const mains = Object.fromEntries(names.map((name) => [name, join(root, PROGRAMS[name].main)]));
   const parts = [...new Set(names.flatMap((name) => PROGRAMS[name].parts))];
   const entryOf = (part: string): string =>
@@ -73,7 +71,6 @@ export function programs(names: readonly Program[], sources: Sources = {}): Opti
       options.entryPoints = { ...mains, ...Object.fromEntries(parts.map((part) => [part, entryOf(part)])) };
       options.absWorkingDir = root;
       options.outdir = resolve(options.outdir!);
-      options.nodePaths = nodePaths;
       options.conditions = ["@dister/source"];
       // `pg` loads this module only on request.
       options.external = ["pg-native"];

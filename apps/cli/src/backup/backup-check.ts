@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { assertNotNewer, BACKUP, DisterError } from "@dister/types/internal";
+import { assertFormat, BACKUP, DisterError } from "@dister/types/internal";
 import { type BackupHead, BackupHeadSchema } from "@dister/types/internal/schemas";
 
 /**
@@ -16,8 +16,8 @@ export class BackupCheck {
 
   /**
    * Adds the next bytes of the backup file to the verification.
-   * @throws DisterError `DISTER_ERR_SNAPSHOT` if the file is not a backup, or has an older format; `DISTER_ERR_NEWER` if a newer
-   * release wrote it.
+   * @throws DisterError `DISTER_ERR_SNAPSHOT` if the file is not a backup; `DISTER_ERR_OLDER` or `DISTER_ERR_NEWER` if it has the
+   * format of another release.
    */
   add(chunk: Uint8Array): void {
     const bytes = Buffer.concat([this.#tail, chunk]);
@@ -42,10 +42,7 @@ export class BackupCheck {
     if (bytes.toString("latin1", 0, BACKUP.magic.length) !== BACKUP.magic)
       throw snapshotError("it is not a dister backup");
     const format = bytes.readUInt32BE(8);
-    assertNotNewer("the format of the backup", { got: format, supported: BACKUP.format });
-    if (format !== BACKUP.format) {
-      throw snapshotError(`its format is ${format}, but this version of dister reads only format ${BACKUP.format}`);
-    }
+    assertFormat("the format of the backup", { got: format, supported: BACKUP.format });
     const length = bytes.readUInt32BE(12);
     if (length > BACKUP.headBytesMax) throw snapshotError("its header is damaged");
     if (bytes.length < BACKUP.fixedBytes + length) return;

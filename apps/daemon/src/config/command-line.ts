@@ -1,7 +1,6 @@
 import { DisterError } from "@dister/types/internal";
 import { CONFIG_FLAGS, isBooleanFlag, nestedFlagAdvice } from "./config.ts";
 import { nearest } from "./nearest.ts";
-import { OLD_FLAGS } from "./old-keys.ts";
 
 /** The commands for a stopped node or a backup, each with its flags. A flag is `true` if it takes a value. */
 const COMMANDS = {
@@ -12,7 +11,6 @@ const COMMANDS = {
   reset: { yes: false, delete: false, json: false },
   "token-reset": { json: false },
 } as const;
-const KEY_FLAGS = [...CONFIG_FLAGS, ...OLD_FLAGS];
 const SHORT: Readonly<Record<string, string>> = { h: "help", v: "version" };
 
 export type OfflineCommand = keyof typeof COMMANDS;
@@ -37,7 +35,7 @@ export interface CommandLine {
 export function parseCommandLine(argv: readonly string[]): CommandLine {
   const command = (Object.keys(COMMANDS) as OfflineCommand[]).find((name) => name === argv[0]);
   // A backup can be inspected without a configuration, or with a broken one.
-  const configFlags = command === "inspect" || command === "keys" ? [] : ["cfg", ...KEY_FLAGS];
+  const configFlags = command === "inspect" || command === "keys" ? [] : ["cfg", ...CONFIG_FLAGS];
   const flags = new Map<string, boolean>([
     ...configFlags.map((name) => [name, true] as const),
     ...Object.entries({ help: false, version: false, ...(command === undefined ? {} : COMMANDS[command]) }),
@@ -70,7 +68,7 @@ export function parseCommandLine(argv: readonly string[]): CommandLine {
       throw invalid(`--${name}`, "a value", "no value", `--${name} does not take a value`);
     const value = takesValue ? (inline ?? takeValue(key, words)) : "";
     if (value === undefined) throw invalid(`--${name}`, "nothing", "a value", `--${name} needs a value`);
-    const values = KEY_FLAGS.includes(key) ? config : options;
+    const values = CONFIG_FLAGS.includes(key) ? config : options;
     if ((values.get(key) ?? value) !== value) {
       const message = `--${name} is given twice. Give it once; the items of a list are separated by commas`;
       throw invalid(`--${name}`, "two values", "one value", message);

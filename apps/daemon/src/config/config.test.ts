@@ -5,8 +5,7 @@ import { isDisterError } from "@dister/types/internal";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { afterAll, describe, expect, it } from "vitest";
 import { parseCommandLine } from "./command-line.ts";
-import { loadConfig, oldNamesIn, unknownVariables } from "./config.ts";
-import { OLD_KEYS } from "./old-keys.ts";
+import { loadConfig, unknownVariables } from "./config.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "dister-config-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -212,28 +211,5 @@ describe("peer ports beyond loopback", () => {
   it("are not required on a client node", () => {
     expect(load('{ "Role": "client", "Peers": ["10.0.0.1"] }').Listen).toBe("127.0.0.1");
     expect(load('{ "Role": "client", "Scan": true }').Listen).toBe("127.0.0.1");
-  });
-});
-
-describe.each(OLD_KEYS)("the old key $section $before", ({ section, before, now }) => {
-  const file = (values: object) => JSON.stringify({ [section.toLowerCase()]: values });
-  const variable = (key: string) => `DISTER_${section}_${key}`.toUpperCase();
-  const flag = (key: string) => `--${section}${key}`.toLowerCase();
-
-  it.each([
-    [`${section}.${now}`, file({ [before.toUpperCase()]: "/old" }), [], {}],
-    [variable(now), "{}", [], { [variable(before)]: "/old" }],
-    [flag(now), "{}", [flag(before), "/old"], {}],
-  ])("still works, and is reported with its new name %s", (use, text, argv, env) => {
-    expect(load(text, argv, env)).toMatchObject({ [section]: { [now]: "/old" } });
-    const sources = { cfg: join(directory, "dister.json"), env, flags: parseCommandLine(argv).config };
-    expect(oldNamesIn(sources)).toMatchObject([{ use }]);
-    expect(unknownVariables(env)).toEqual([]);
-  });
-
-  it("yields to the new key in the same source, and keeps the precedence of its source", () => {
-    const both = file({ [now]: "/new", [before]: "/old" });
-    expect(load(both)).toMatchObject({ [section]: { [now]: "/new" } });
-    expect(load(both, [flag(before), "/flag"])).toMatchObject({ [section]: { [now]: "/flag" } });
   });
 });

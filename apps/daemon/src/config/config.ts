@@ -7,7 +7,6 @@ import { assertPrivatePath } from "@dister/types/internal/system";
 import { type ParseError, parse, printParseErrorCode } from "jsonc-parser";
 import { assertApiSecured, assertReachable, assertSecured } from "./listen-rules.ts";
 import { nearest } from "./nearest.ts";
-import { type GivenConfig, OLD_VARIABLES, type OldName, replaceOldKeys } from "./old-keys.ts";
 import { SECRET_KEYS } from "./secrets.ts";
 
 /** Sources of a configuration, in ascending order of precedence. */
@@ -91,16 +90,14 @@ export function isBooleanFlag(flag: string): boolean {
  * const config = loadConfig({ env: process.env, flags: new Map([["minnode", "1"]]) });
  * ```
  */
-export function loadConfig(sources: ConfigSources): Config {
+export function loadConfig({ cfg, env, flags }: ConfigSources): Config {
   const tree: Tree = {};
-  const given = readSources(sources);
-  replaceOldKeys(given);
-  mergeFile(tree, given.file, CONFIG_DEFAULTS as Tree, "");
-  for (const name of variablesOf(given.env)) {
+  mergeFile(tree, readConfigFile(cfg ?? env["DISTER_CFG"]) ?? {}, CONFIG_DEFAULTS as Tree, "");
+  for (const name of variablesOf(env)) {
     const path = keyPathOf(name);
-    if (path !== undefined) setByPath(tree, path, given.env[name]!);
+    if (path !== undefined) setByPath(tree, path, env[name]!);
   }
-  for (const [flag, text] of Object.entries(given.flags)) setByPath(tree, SHORT_FLAGS.get(flag) ?? [flag], text);
+  for (const [flag, text] of flags) setByPath(tree, SHORT_FLAGS.get(flag) ?? [flag], text);
   const read = ConfigSchema.safeParse(tree);
   if (!read.success) {
     const { field, got, allowed } = firstProblem(read.error, tree, "configuration");
@@ -109,17 +106,6 @@ export function loadConfig(sources: ConfigSources): Config {
   for (const [key, path] of Object.entries(pathsOf(read.data))) assertNoDash(key, path);
   assertPossible(read.data);
   return read.data;
-}
-
-/** Returns the names from an earlier release that the configuration still uses. */
-export function oldNamesIn(sources: ConfigSources): OldName[] {
-  return replaceOldKeys(readSources(sources));
-}
-
-function readSources({ cfg, env, flags }: ConfigSources): GivenConfig {
-  const file = readConfigFile(cfg ?? env["DISTER_CFG"]) ?? {};
-  const variables = variablesOf(env).map((name) => [name, env[name]]);
-  return { file, env: Object.fromEntries(variables), flags: Object.fromEntries(flags) };
 }
 
 /** The keys that name a file or a directory, with their values. */
@@ -156,9 +142,7 @@ export function nestedFlagAdvice(name: string): string | undefined {
 
 /** Variables that start with `DISTER_` but set no key. They can belong to other programs, so they only cause a warning. */
 export function unknownVariables(env: ConfigSources["env"]): string[] {
-  return variablesOf(env).filter(
-    (name) => keyPathOf(name) === undefined && !OLD_VARIABLES.includes(name.toUpperCase()),
-  );
+  return variablesOf(env).filter((name) => keyPathOf(name) === undefined);
 }
 
 function variablesOf(env: ConfigSources["env"]): string[] {

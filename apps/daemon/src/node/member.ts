@@ -12,7 +12,6 @@ import { partLogger } from "../logging/part-logger.ts";
 import { type DamagedStart, isDamage } from "../offline/damaged-start.ts";
 import { LOCK_NAME } from "../offline/data-directories.ts";
 import { offlineParts } from "../offline/offline-parts.ts";
-import { assertNotOlder } from "../offline/older-state.ts";
 import { reset } from "../offline/reset.ts";
 import { addPendingTokens } from "../offline/token-reset.ts";
 import { openMemberAdapters } from "./adapters.ts";
@@ -115,7 +114,6 @@ async function openData(parts: Parts & Pick<Start, "fileSystem" | "directory">, 
     await store.scrub();
     await store.close();
   });
-  assertNotOlder(directory, log, store);
   return { log, store };
 }
 

@@ -3,7 +3,15 @@ import { join } from "node:path";
 import { consoleDirectory } from "@dister/console";
 import { NodeFileSystem } from "@dister/log/internal/file-system";
 import { TurnScheduler } from "@dister/model";
-import type { AgentOptions, ApiOptions, ClientComponents, HelloAddress, MemberNode, NodeOptions } from "@dister/server";
+import type {
+  AgentOptions,
+  ApiOptions,
+  ClientComponents,
+  HelloAddress,
+  Identity,
+  MemberNode,
+  NodeOptions,
+} from "@dister/server";
 import { ClientNode, IdentityFile, machineNetwork, parsePeerAddress, Self } from "@dister/server/internal/any-role";
 import { STATE_VERSION, takeFileLock } from "@dister/store/internal/any-role";
 import { DisterError, type FileSystem, type Logger, NO_LOGGER, type Ports, ROLE, sleep } from "@dister/types/internal";
@@ -86,7 +94,8 @@ export interface CreateNodeOptions extends ConfigInput {
 /**
  * Runs a node in this process. A standalone node serves requests as soon as this resolves; others need their peers first.
  * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_CONFIG` (also for a port in use), `DISTER_ERR_LOCKED`,
- * `DISTER_ERR_IDENTITY`, `DISTER_ERR_LOG_CORRUPT`, `DISTER_ERR_DAMAGED`, `DISTER_ERR_STORE`. Everything is closed after an error.
+ * `DISTER_ERR_IDENTITY`, `DISTER_ERR_LOG_CORRUPT`, `DISTER_ERR_DAMAGED`, `DISTER_ERR_STORE`, `DISTER_ERR_OLDER`, `DISTER_ERR_NEWER`.
+ * Everything is closed after an error.
  * An error about damaged data contains `details.leader` if the cluster works without this node, which can then join again with an
  * empty directory.
  * @example
@@ -145,7 +154,11 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   fileSystem.makeDirectory(directory);
   closers.push(fileSystem.lock(join(directory, LOCK_NAME)));
 
-  if (config.Role === ROLE.client) assertNotMember(fileSystem, config);
+  // The identity is read before anything is written, such as a new certificate, because it reveals the data of another release.
+  const stored = fileSystem.exists(join(directory, "identity.json"))
+    ? IdentityFile.read(fileSystem, directory)
+    : undefined;
+  if (config.Role === ROLE.client) assertNotMember(fileSystem, config, stored);
   const name = config.Name || hostname();
   const { tls, renewal } = await openCertificates(config, name, outputs, closers);
   const Peers = [...new Set([...config.Peers, ...(renewal?.servers.peers ?? [])])];
@@ -301,11 +314,8 @@ function apiOptions({ Api, Ports, Insecure, Tls }: Config): ApiOptions {
 }
 
 /** Refuses to start a client node on the data of a member, which would forget its votes and its acknowledged entries. */
-function assertNotMember(fileSystem: FileSystem, { SavePath, Tls }: Config): void {
+function assertNotMember(fileSystem: FileSystem, { SavePath, Tls }: Config, identity: Identity | undefined): void {
   const { directory } = dataDirectories(SavePath);
-  const identity = fileSystem.exists(join(directory, "identity.json"))
-    ? IdentityFile.read(fileSystem, directory)
-    : undefined;
   const { clusterId = "", accepted = null, logMade = false, nodeId = "NAME" } = identity ?? {};
   const isMember = clusterId !== "" || accepted !== null || logMade || fileSystem.exists(join(directory, "state.db"));
   if (!isMember) return;

@@ -30,7 +30,6 @@ import {
 } from "./data-directories.ts";
 import { forceConfiguration, onlyVoter } from "./forced-configuration.ts";
 import type { OfflineParts } from "./offline-parts.ts";
-import { assertNotOlder } from "./older-state.ts";
 import { planRecovery, type RecoverableData, type RecoveryPlan } from "./recovery-plan.ts";
 
 const COPY_BYTES = 1024 * 1024;
@@ -168,7 +167,6 @@ async function readSurvivor(
 ): Promise<RecoverFound> {
   const store = await parts.openStore(join(directory, "state.db"));
   try {
-    assertNotOlder(directory, log, store);
     const applied = store.applied();
     const inState = store.membership();
     const initial = identity.accepted?.clusterId === identity.clusterId ? identity.accepted.membership : undefined;

@@ -1,9 +1,8 @@
-import { cpSync, readFileSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { DiskLog } from "@dister/log";
 import { type Store, stateHash } from "@dister/store";
-import { STATE_VERSION, STATE_VERSION_MIN } from "@dister/store/internal";
 import { LIMITS, type LogEntry, type StateDigest } from "@dister/types/internal";
 import { offlineParts } from "../../src/offline/offline-parts.ts";
 
@@ -17,11 +16,10 @@ export interface SavedState {
   readonly digests: readonly StateDigest[];
 }
 
-/** The state versions that this release supports. Each has saved data. */
-export const SUPPORTED_VERSIONS = Array.from(
-  { length: STATE_VERSION - STATE_VERSION_MIN + 1 },
-  (_, at) => STATE_VERSION_MIN + at,
-);
+/** Returns the state versions that have saved data. This release must read all of them. */
+export function savedVersions(): number[] {
+  return readdirSync(join(import.meta.dirname, "saved")).map(Number);
+}
 
 /** The directory with `data`, `backup`, and `state.json` of a state version. */
 export function savedDirectory(stateVersion: number): string {

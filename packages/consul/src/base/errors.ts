@@ -3,10 +3,12 @@ import { type AdapterReply, DisterError, type ErrorCode, isDisterError } from "@
 /** An error with the HTTP status and the text that Consul would return. Consul's clients depend on both. */
 export class ConsulError extends DisterError {
   readonly consulStatus: number;
+  readonly headers: Readonly<Record<string, string>>;
 
-  constructor(status: number, message: string) {
+  constructor(status: number, message: string, headers: Readonly<Record<string, string>> = {}) {
     super("DISTER_ERR_INVALID", {}, { message });
     this.consulStatus = status;
+    this.headers = headers;
   }
 }
 
@@ -29,18 +31,22 @@ const NO_LEADER: ReadonlySet<ErrorCode> = new Set([
 export const RETRYABLE_HEADER = "X-Dister-Retryable";
 
 /**
- * The start of the error message that an agent (a node that registers its machine in the cluster) gets if another agent has its
- * name. A machine that reboots with a new address gets this error too, until the lease that its agent held before the reboot has
- * expired.
+ * A response header that marks the error which an agent (a node that registers its machine in the cluster) gets if another agent has
+ * its name. A machine that reboots with a new address gets this error too, until the lease that its agent held before the reboot has
+ * expired. So queued writes are tried again, but new writes fail.
  */
-export const CANNOT_JOIN = "This agent cannot join";
+export const NAME_TAKEN_HEADER = "X-Dister-Name-Taken";
+
+export function nameTaken(conflict: string): ConsulError {
+  return new ConsulError(500, `This agent cannot join: ${conflict}`, { [NAME_TAKEN_HEADER]: "true" });
+}
 
 /**
  * Converts an error into a reply as Consul would send it. Every failure of the cluster becomes a 500, because Patroni repeats a
  * request after a 500, but demotes its primary after a 503.
  */
 export function errorReply(error: unknown): AdapterReply {
-  if (error instanceof ConsulError) return text(error.consulStatus, error.message);
+  if (error instanceof ConsulError) return text(error.consulStatus, error.message, error.headers);
   if (!isDisterError(error)) return text(500, "internal error");
   const { code, httpStatus: status, message, details } = error;
   if (code === "DISTER_ERR_DENIED" && "need" in details)

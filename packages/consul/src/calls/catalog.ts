@@ -18,7 +18,7 @@ import {
   type Service,
   type ServiceInstance,
 } from "@dister/types/internal";
-import { CANNOT_JOIN, ConsulError } from "../base/errors.ts";
+import { ConsulError, nameTaken } from "../base/errors.ts";
 import { foldedName, serviceIdOf } from "../base/ids.ts";
 import { allCheckIdsOf, type Entry } from "../definitions/checks.ts";
 import type { ConsulCall } from "./route.ts";
@@ -174,7 +174,7 @@ export class Catalog {
    * @throws ConsulError if another node uses the same name, because the client node must not act on that node's instances.
    */
   #clientNode({ name, address, conflict }: AgentNode): CatalogNode {
-    if (conflict !== undefined) throw new ConsulError(500, `${CANNOT_JOIN}: ${conflict}`);
+    if (conflict !== undefined) throw nameTaken(conflict);
     return { ...this.nodes.get(name), name, address };
   }
 

@@ -6,7 +6,7 @@ import {
   type RelayedRequest,
   sleep,
 } from "@dister/types/internal";
-import { CANNOT_JOIN, errorReply, RETRYABLE_HEADER } from "../base/errors.ts";
+import { errorReply, NAME_TAKEN_HEADER, RETRYABLE_HEADER } from "../base/errors.ts";
 import { AgentMemory, keyOf, type MemoryComponents, type Sent } from "./agent-memory.ts";
 import type { Briefing } from "./briefing.ts";
 import { localRequestOf } from "./local-call.ts";
@@ -227,7 +227,7 @@ export class KeepingRelay implements AdapterRelay {
     const { status, headers, body: received } = await this.#components.relay.send(request);
     signal.throwIfAborted();
     const text = received instanceof Uint8Array ? Buffer.from(received).toString() : [...received].join("");
-    if (RETRYABLE_HEADER in headers || text.startsWith(CANNOT_JOIN))
+    if (RETRYABLE_HEADER in headers || NAME_TAKEN_HEADER in headers)
       throw new DisterError("DISTER_ERR_NO_SERVER", { reason: text });
     return { status, text };
   }

@@ -137,9 +137,6 @@ export const AWAY_FORGET_MS: number = 72 * 3_600_000;
 /** Milliseconds for which an operator's drain or maintenance outlasts the lease of its instance. */
 export const MODE_KEPT_MS: number = AWAY_FORGET_MS;
 
-/** The first state version in which {@link MODE_KEPT_MS} applies. */
-export const MODE_KEPT_SINCE = 3;
-
 /** The mode that an operator has set for the instance itself. */
 export function operatorModeOf({ operatorMode, machineDrained, mode }: ServiceInstance): InstanceMode {
   return operatorMode ?? (machineDrained ? "active" : mode);
@@ -225,7 +222,7 @@ export function isProtectionOver(service: Service, settings: Protection, nowMs: 
 export function isForgotten(
   instance: ServiceInstance,
   { forget: ofService }: Pick<Service, "forget">,
-  { nowMs, stateVersion }: { nowMs: number; stateVersion: number },
+  nowMs: number,
 ): boolean {
   const { checked, status, mode, statusChangedAtMs, away, machineDrained, forget: own } = instance;
   // A drained machine is expected back, with its instances.
@@ -233,7 +230,7 @@ export function isForgotten(
   // If only the agent is away, the program may be healthy and will not register again, so keep the instance longer.
   const forget = away ? AWAY_FORGET_MS : (own ?? ofService);
   if (forget === undefined || !checked || status === 1 || mode === "maintenance") return false;
-  const keepsDrain = stateVersion >= MODE_KEPT_SINCE && operatorModeOf(instance) === "draining";
+  const keepsDrain = operatorModeOf(instance) === "draining";
   return nowMs - statusChangedAtMs >= Math.max(Number(forget), keepsDrain ? MODE_KEPT_MS : 0);
 }
 
@@ -243,7 +240,7 @@ export function isForgotten(
  */
 export function hasDeadline(instance: ServiceInstance, service: Pick<Service, "forget">): boolean {
   if (instance.expired || instance.lastResortUntilMs !== undefined) return true;
-  return isForgotten(instance, service, { nowMs: Number.POSITIVE_INFINITY, stateVersion: MODE_KEPT_SINCE });
+  return isForgotten(instance, service, Number.POSITIVE_INFINITY);
 }
 
 /** An instance as it was registered. */

@@ -1,7 +1,7 @@
 import { dirname, join } from "node:path";
 import { crc32 } from "node:zlib";
 import {
-  assertNotNewer,
+  assertFormat,
   type ClusterId,
   CONTRACT_CHECKS,
   checkFunction,
@@ -59,7 +59,7 @@ export interface Identity {
    */
   readonly agentKey?: string;
   /**
-   * The name under which the agent has last joined. The checksum leaves it out, so that release 0.3.0 can still read the file.
+   * The name under which the agent has last joined.
    * @internal
    */
   readonly agentName?: string;
@@ -70,13 +70,12 @@ export interface Identity {
    */
   readonly origin?: KnownCluster;
   /**
-   * The cluster that a client node follows. The checksum leaves it out, so that release 0.3.0 can still read the file.
+   * The cluster that a client node follows.
    * @internal
    */
   readonly followed?: KnownCluster;
   /**
-   * The configured `Ip`, once an interface of the machine has had it. An `Ip` that the machine has never had is that of a NAT. The
-   * checksum leaves it out, like `followed`.
+   * The configured `Ip`, once an interface of the machine has had it. An `Ip` that the machine has never had is that of a NAT.
    * @internal
    */
   readonly ownIp?: string | undefined;
@@ -91,7 +90,7 @@ interface KnownCluster {
   readonly addresses: readonly { host: string; raftPort: number }[];
 }
 
-const FORMAT = 1;
+const FORMAT = 2;
 
 /**
  * The identity file `identity.json`. Each change replaces the file atomically: after a crash, the old or the new
@@ -105,7 +104,8 @@ export class IdentityFile {
 
   /**
    * Reads the identity of a data directory, or creates one.
-   * @throws DisterError `DISTER_ERR_IDENTITY` if the directory belongs to another group or the file is not readable.
+   * @throws DisterError `DISTER_ERR_IDENTITY` if the directory belongs to another group or the file is not readable;
+   *   `DISTER_ERR_OLDER` or `DISTER_ERR_NEWER` if it has the format of another release.
    */
   static open(parts: { fileSystem: FileSystem; rng?: Rng; directory: string; group: string }): IdentityFile {
     checkOpenParts("parts", parts);
@@ -309,19 +309,19 @@ function encodeIdentity(identity: Identity): Uint8Array {
 }
 
 /** CRC-32 of the fields in a fixed order, eight hexadecimal digits. */
-function checkOf({ nodeId, group, clusterId, accepted, logMade, agentKey, origin, address }: Identity): string {
-  const optional = [agentKey, origin, address].filter((field) => field !== undefined);
+function checkOf(identity: Identity): string {
+  const { nodeId, group, clusterId, accepted, logMade, agentKey, agentName, origin, address, followed, ownIp } =
+    identity;
+  const optional = [agentKey, agentName, origin, address, followed, ownIp];
   return crc32(JSON.stringify([nodeId, group, clusterId, accepted, logMade, ...optional]))
     .toString(16)
     .padStart(8, "0");
 }
 
-function checkFields({ nodeId, group, clusterId, logMade, agentName, followed }: Identity): void {
+function checkFields({ nodeId, group, clusterId, logMade }: Identity): void {
   if (!isHexId(nodeId) || typeof group !== "string" || typeof logMade !== "boolean")
     throw new Error("missing or invalid field");
   if (clusterId !== "" && !isHexId(clusterId)) throw new Error("invalid cluster id");
-  if (agentName !== undefined) checkString("agentName", agentName);
-  if (followed !== undefined) checkKnownCluster("followed", followed);
 }
 
 function readIdentity(fileSystem: FileSystem, path: string): Identity {
@@ -336,8 +336,8 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
     const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
     const read = JSON.parse(text) as Identity & { format: number; check: string };
     const { nodeId, group, clusterId, accepted, logMade, agentKey, agentName, origin, address, followed, ownIp } = read;
-    assertNotNewer(`the format of ${path}`, { got: read.format, supported: FORMAT });
-    if (read.format !== FORMAT) throw new Error(`format ${read.format}, this version reads ${FORMAT}`);
+    assertFormat(`the format of ${path}`, { got: read.format, supported: FORMAT });
+    if (read.format !== FORMAT) throw new Error("missing or invalid format");
     checkFields(read);
     const identity = {
       nodeId,
@@ -350,13 +350,13 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
       ...(origin !== undefined && { origin }),
       ...(address !== undefined && { address }),
       ...(followed !== undefined && { followed }),
-      ...(typeof ownIp === "string" && { ownIp }),
+      ...(ownIp !== undefined && { ownIp }),
     };
     // An id with a wrong digit is still valid, so only the checksum detects it.
     if (read.check !== checkOf(identity)) throw new Error("damaged file: wrong checksum");
     return identity;
   } catch (cause) {
-    if (isDisterError(cause, "DISTER_ERR_NEWER")) throw cause;
+    if (isDisterError(cause, "DISTER_ERR_OLDER") || isDisterError(cause, "DISTER_ERR_NEWER")) throw cause;
     const wayOut =
       "if it is damaged, move the data aside (`dister node reset` does that for a node of dister), and let the node join as a new member";
     throw new DisterError(

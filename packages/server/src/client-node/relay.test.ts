@@ -14,7 +14,7 @@ const credentials = async () => ({
   key: "a".repeat(64),
   ip: "",
   addresses: [],
-  place: { folder: "", boot: "" },
+  place: { directory: "", boot: "" },
   isCopy: false,
   leaseMs: 15_000,
 });

@@ -148,7 +148,6 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     "client.heartbeat": async (call, from, closed) => ({
       ...(await clients.heartbeat(call, from, closed)),
       memberIds: members().map(({ id }) => id),
-      problems: [] as const,
     }),
     "members.remove": async (names) => {
       await removeNodes(names, { membership: member.services.membership, members, state, writes });

@@ -1,7 +1,6 @@
 import { fullestOwners, listed } from "@dister/model";
 import { COMPACTION_DEFAULTS, type CoreStatus, RaftNode, raftOptions } from "@dister/raft/internal";
 import { decodeCommand } from "@dister/store";
-import { olderStateError } from "@dister/store/internal";
 import {
   type Backend,
   type Command,
@@ -425,12 +424,6 @@ export class MemberNode {
     const supported = self.stateVersion;
     if (got > supported) {
       this.#options.onFatal(new DisterError("DISTER_ERR_NEWER", { what: "the state in the log", got, supported }));
-      return;
-    }
-    // A node that is still joining has no members, and does not know the state version yet.
-    const tooOld = status.membership.members.length > 0 && olderStateError("this cluster", status.membership);
-    if (tooOld) {
-      this.#options.onFatal(tooOld);
       return;
     }
     const { role, term, leader, reason } = status;

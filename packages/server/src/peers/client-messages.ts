@@ -39,6 +39,4 @@ export interface HeartbeatReply {
   readonly confirmedMs: number;
   /** The ids of all members. */
   readonly memberIds: readonly NodeId[];
-  /** Always empty. Client nodes of 0.3.0 need the field. */
-  readonly problems: readonly [];
 }

@@ -108,7 +108,7 @@ export const PEER_CALLS = Object.freeze({
     from: "node",
     request: z.object({
       waits: z.boolean(),
-      problems: z.array(ReportedProblemSchema).max(REPORTED_PROBLEMS_MAX).optional(),
+      problems: z.array(ReportedProblemSchema).max(REPORTED_PROBLEMS_MAX),
     }),
     reply: reply<HeartbeatReply>(),
     timeoutMs: HEARTBEAT_MS + CLIENT_ATTEMPT_MS,

@@ -17,7 +17,7 @@ import type { LedgerState } from "../core/ledger.ts";
 import type { RowMap } from "../core/row-map.ts";
 import { defineTable, type Table } from "../core/table.ts";
 
-/** The part of the state that stores the tokens, the roles, and the CA. They all quota one row, which the first change creates. */
+/** The part of the state that stores the tokens, the roles, and the CA. They all share one row, which the first change creates. */
 export interface AccessState extends LedgerState {
   readonly access: RowMap<typeof ONLY_ROW, Access>;
 }

@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { crc32 } from "node:zlib";
 import {
-  assertNotNewer,
+  assertFormat,
   BACKUP,
   decodeMembership,
   encodeMembership,
@@ -10,7 +10,7 @@ import {
 } from "@dister/types/internal";
 import { type BackupHead, BackupHeadSchema } from "@dister/types/internal/schemas";
 import { snapshotError } from "../snapshot/chunks.ts";
-import { assertStateVersion, olderStateError } from "../state-version.ts";
+import { assertStateVersion } from "../state-version.ts";
 
 //  byte 0                 8             12            16
 // +----------------------+-------------+-------------+-----------------+-----------+
@@ -34,16 +34,12 @@ export function encodeBackupHead(head: BackupHead): Buffer {
 
 /**
  * Returns the length of the head at the start of these bytes; undefined if more bytes are required.
- * @throws DisterError `DISTER_ERR_SNAPSHOT` for bytes that are not a backup, or for an older format.
+ * @throws DisterError `DISTER_ERR_SNAPSHOT` for bytes that are not a backup.
  */
 export function backupHeadLength(bytes: Buffer): number | undefined {
   const magic = bytes.subarray(0, MAGIC.length);
   if (!magic.equals(MAGIC.subarray(0, magic.length))) throw snapshotError("not a dister backup");
   if (bytes.length < BACKUP.fixedBytes) return undefined;
-  const format = bytes.readUInt32BE(8);
-  if (format < BACKUP.format) {
-    throw snapshotError(`unsupported format ${format}, expected ${BACKUP.format}`);
-  }
   const length = bytes.readUInt32BE(12);
   if (length > BACKUP.headBytesMax) throw snapshotError(`damaged head: invalid length ${length}`);
   return BACKUP.fixedBytes + length + CRC_BYTES;
@@ -51,21 +47,19 @@ export function backupHeadLength(bytes: Buffer): number | undefined {
 
 /**
  * Decodes a complete head.
- * @throws DisterError `DISTER_ERR_SNAPSHOT`, `DISTER_ERR_NEWER`, `DISTER_ERR_STATE_VERSION` for a state that is too old.
+ * @throws DisterError `DISTER_ERR_SNAPSHOT`, `DISTER_ERR_OLDER`, `DISTER_ERR_NEWER`.
  */
 export function decodeBackupHead(bytes: Buffer): { head: BackupHead; membership: Membership } {
   const crcAt = bytes.length - CRC_BYTES;
   if (crc32(bytes.subarray(0, crcAt)) !== bytes.readUInt32BE(crcAt)) {
     throw snapshotError("damaged head: wrong checksum");
   }
-  assertNotNewer("the format of the backup", { got: bytes.readUInt32BE(8), supported: BACKUP.format });
+  assertFormat("the format of the backup", { got: bytes.readUInt32BE(8), supported: BACKUP.format });
   const text = bytes.subarray(BACKUP.fixedBytes, crcAt);
   const json = isUtf8(text) ? (parsed(text.toString()) as { membership?: Membership } | null) : undefined;
   assertStateVersion("the backup", json?.membership);
   const read = BackupHeadSchema.safeParse(json);
   if (!read.success) throw snapshotError("invalid head");
-  const tooOld = olderStateError("the backup", json?.membership);
-  if (tooOld !== undefined) throw tooOld;
   try {
     return { head: read.data, membership: decodeMembership(encodeMembership(read.data.membership as Membership)) };
   } catch (error) {

@@ -70,7 +70,6 @@ export const MACHINE_COMMANDS: CommandDefinitions<MachineCommand["type"], Leases
   },
   machineRename: {
     tag: 28,
-    since: 3,
     codec: struct({ from: NAME, name: NAME, agent: optional(NAME) }),
     grows: "nothing",
     apply: renameMachine,

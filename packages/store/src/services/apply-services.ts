@@ -6,7 +6,6 @@ import {
   type ServiceInstance,
   type ServiceRecord,
   type StatusChange,
-  stateVersionOf,
 } from "@dister/types/internal";
 import { Rejection } from "../core/command.ts";
 import { clearCheckTimer } from "./check-deadlines.ts";
@@ -126,11 +125,10 @@ export function changeInstances<Change extends InstanceName>(
 
 /** Removes the instances that have been critical or expired for too long, and ends each last resort whose time is over. */
 function forgetInstances(context: Context): void {
-  const { services, logTimeMs, membership } = context.state;
-  const now = { nowMs: logTimeMs, stateVersion: stateVersionOf(membership) };
+  const { services, logTimeMs } = context.state;
   const isOver = (instance: ServiceInstance): boolean => isLastResortOver(instance, logTimeMs);
   const forgotten = services.find((one, service) =>
-    one.expired ? isExpiredForGood(one, logTimeMs) : isForgotten(one, service, now),
+    one.expired ? isExpiredForGood(one, logTimeMs) : isForgotten(one, service, logTimeMs),
   );
   deleteInstances(context, forgotten);
   changeInstances(context, services.find(isOver), withoutLastResort);

@@ -1,8 +1,8 @@
 // An operator's drain or maintenance outlasts the lease of its instance. The instance stays stored as `expired`, which no list
 // shows, and passes its mode on to the next registration with its id. It is never a last resort at the same time.
 
-import { MODE_KEPT_MS, MODE_KEPT_SINCE, operatorModeOf } from "@dister/model";
-import { type ServiceInstance, stateVersionOf } from "@dister/types/internal";
+import { MODE_KEPT_MS, operatorModeOf } from "@dister/model";
+import type { ServiceInstance } from "@dister/types/internal";
 import type { Context } from "./service-edit.ts";
 import { withoutLastResort } from "./silence.ts";
 
@@ -11,7 +11,7 @@ import { withoutLastResort } from "./silence.ts";
  * until which its mode is kept, or without that time if it is active again. Returns the same object if nothing changes.
  */
 export function withKeptMode({ state }: Context, instance: ServiceInstance): ServiceInstance {
-  if (!instance.expired || stateVersionOf(state.membership) < MODE_KEPT_SINCE) return instance;
+  if (!instance.expired) return instance;
   const { modeKeptUntilMs, ...rest } = instance;
   const isKept = modeKeptUntilMs !== undefined;
   if (operatorModeOf(instance) === "active") return isKept ? rest : instance;

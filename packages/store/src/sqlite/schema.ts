@@ -1,4 +1,4 @@
-import { assertNotNewer, DisterError } from "@dister/types/internal";
+import { assertFormat, DisterError } from "@dister/types/internal";
 import type { Table } from "../core/table.ts";
 import type { Database } from "./database.ts";
 import { DIGEST_TABLE } from "./row-reader.ts";
@@ -7,7 +7,7 @@ import { DIGEST_TABLE } from "./row-reader.ts";
  * Version of the database format: the layout that all tables share, and the head row. The state version covers the other tables
  * and their rows.
  */
-const FORMAT_VERSION = 9;
+const FORMAT_VERSION = 10;
 
 /** "dist" in ASCII: identifies databases of dister, also for file(1). */
 const APPLICATION_ID = 0x64697374;
@@ -41,15 +41,12 @@ export function isEmpty(db: Database): boolean {
 
 /**
  * Verifies that a database belongs to dister and has this format; changes nothing.
- * @throws DisterError `DISTER_ERR_STORE`, `DISTER_ERR_NEWER`.
+ * @throws DisterError `DISTER_ERR_STORE`, `DISTER_ERR_OLDER`, `DISTER_ERR_NEWER`.
  */
 export function checkFormat(db: Database): void {
   if (numberOf(db, "application_id") !== APPLICATION_ID) throw unusable(db, "not a dister database");
   const version = numberOf(db, "user_version");
-  assertNotNewer(`the format of ${db.name}`, { got: version, supported: FORMAT_VERSION });
-  if (version !== FORMAT_VERSION) {
-    throw unusable(db, `unsupported format ${version}, expected ${FORMAT_VERSION}`);
-  }
+  assertFormat(`the format of ${db.name}`, { got: version, supported: FORMAT_VERSION });
 }
 
 function numberOf(db: Database, pragma: string): number {

@@ -26,7 +26,7 @@ export interface Token {
   /** SHA-256 of the secret in hexadecimal. */
   readonly hash: string;
   /**
-   * Who uses the token. Tokens with the same name count as one owner and quota their leases and limits, so a new token can take
+   * Who uses the token. Tokens with the same name count as one owner and share their leases and limits, so a new token can take
    * over from an old one.
    */
   readonly name: string;

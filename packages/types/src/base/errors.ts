@@ -129,6 +129,10 @@ export const ERRORS = Object.freeze({
   ),
   DISTER_ERR_DISK: fault(500, "{operation} of {path} failed: {reason}"),
   DISTER_ERR_DAMAGED: fault(500, "{path} is damaged: {reason}"),
+  DISTER_ERR_OLDER: rejected(
+    500,
+    "{what} is that of an older release of dister: it has version {got}, and this release reads only version {supported}. To keep your keys, run `dister kv export` with the older release, and `dister kv import` in a new cluster",
+  ),
   DISTER_ERR_NEWER: rejected(
     500,
     "{what} needs a newer release of dister: it has version {got}, and this release supports up to version {supported}",
@@ -243,4 +247,13 @@ export function invariant(condition: boolean, message: string, got?: number): as
  */
 export function assertNotNewer(what: string, versions: { readonly got: number; readonly supported: number }): void {
   if (versions.got > versions.supported) throw new DisterError("DISTER_ERR_NEWER", { what, ...versions });
+}
+
+/**
+ * Like {@link assertNotNewer}, for a format of which an older version exists that this release cannot read.
+ * @throws DisterError `DISTER_ERR_OLDER`, `DISTER_ERR_NEWER`.
+ */
+export function assertFormat(what: string, versions: { readonly got: number; readonly supported: number }): void {
+  if (versions.got < versions.supported) throw new DisterError("DISTER_ERR_OLDER", { what, ...versions });
+  assertNotNewer(what, versions);
 }

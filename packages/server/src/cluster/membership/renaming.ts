@@ -1,9 +1,6 @@
 // The one rule for when `Name` renames a node, for members and for client nodes (docs/guides/members.md).
 import { tokenOfNode } from "@dister/model";
-import { type Membership, type NodeId, type StateReader, stateVersionOf } from "@dister/types/internal";
-
-/** The first state version in which the record of a machine can be renamed. */
-const RENAME_SINCE = 3;
+import type { Membership, NodeId, StateReader } from "@dister/types/internal";
 
 /** The records that refer to a node by its name. */
 export type NameRecords = Pick<StateReader, "access" | "machine">;
@@ -38,6 +35,5 @@ export function renameObstacle(
     (record !== undefined && !record.aliases.includes(id));
   if (isTaken)
     return `another node has the name ${to}: set another Name or, if that node is gone, run \`dister node rm ${to}\``;
-  if (state.machine(from) === undefined || stateVersionOf(membership) >= RENAME_SINCE) return undefined;
-  return "the upgrade of the cluster is not finished: run `dister upgrade finish`";
+  return undefined;
 }

@@ -16,7 +16,8 @@ function server() {
     member: { services: { raft: { leader: "L", freshness: () => now } } },
   });
   const connection = new AbortController();
-  const beat = (waits = false, closed = connection.signal) => clients.heartbeat({ waits }, CLIENT, closed);
+  const beat = (waits = false, closed = connection.signal) =>
+    clients.heartbeat({ waits, problems: [] }, CLIENT, closed);
   return { clock, now, clients, connection, beat };
 }
 

@@ -58,10 +58,10 @@ export class ClientNodes {
    * @throws DisterError if this server may lack changes: `DISTER_ERR_NO_LEADER`, `DISTER_ERR_BEHIND`, `DISTER_ERR_STOPPED`.
    */
   async heartbeat(
-    { waits, problems = [] }: PeerRequest<"client.heartbeat">,
+    { waits, problems }: PeerRequest<"client.heartbeat">,
     { id, name, ip, version }: ConnectedClient,
     closed: AbortSignal,
-  ): Promise<Omit<HeartbeatReply, "memberIds" | "problems">> {
+  ): Promise<Omit<HeartbeatReply, "memberIds">> {
     const { state, member, clock } = this.#parts;
     const seenMs = clock.nowMs();
     this.#leader();

@@ -34,7 +34,6 @@ class Bench {
     const aggregator = new HealthAggregator(
       {
         self: "A",
-        stateVersion: () => 3,
         state: { machines: () => [], services: () => [this.service], service: () => this.service },
         gateway: {
           writeAsLeader: (command) => this.#write(command),

@@ -30,8 +30,6 @@ const SILENT_MS = 3 * VOTES_EVERY_MS;
 export interface HealthAggregatorParts {
   readonly self: NodeId;
   readonly state: Pick<StateReader, "service" | "services" | "machines">;
-  /** Returns the active state version. */
-  readonly stateVersion: () => number;
   readonly gateway: LeaderGateway;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
@@ -68,7 +66,6 @@ export class HealthAggregator {
     this.#publisher = new StatusPublisher({ gateway, clock, scheduler, logger, instances, decide }, dampingMs);
     this.#protection = new ProtectionWatch({
       state,
-      stateVersion: parts.stateVersion,
       gateway,
       clock,
       logger,

@@ -16,7 +16,6 @@ import {
   type ServiceChecks,
   type ServiceInstance,
   type StateReader,
-  stateVersionOf,
   writtenAddress,
 } from "@dister/types/internal";
 import type { ServiceReport } from "@dister/types/internal/schemas";
@@ -261,7 +260,6 @@ export class HealthMonitor {
         checker: this.#checker,
         observersOf: (known) => this.#observersOf(known),
         peers: () => raft.status().progress,
-        stateVersion: () => stateVersionOf(raft.status().membership),
         waitsForLogTime: () => ttlChecks.hasLoggedDeadlines,
       },
       this.#options,

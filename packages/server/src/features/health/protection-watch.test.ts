@@ -17,7 +17,6 @@ class Bench {
 
   watch(): ProtectionWatch {
     const watch = new ProtectionWatch({
-      stateVersion: () => 3,
       state: { machines: () => [], services: () => this.services },
       gateway: {
         writeAsLeader: async (command) => {

@@ -26,8 +26,6 @@ const FIRST_CHECK_MS = 100;
 
 interface WatchParts {
   readonly state: Pick<StateReader, "services" | "machines">;
-  /** Returns the active state version. */
-  readonly stateVersion: () => number;
   readonly gateway: Pick<LeaderGateway, "writeAsLeader" | "logClock">;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -101,7 +99,7 @@ export class ProtectionWatch {
   }
 
   async #check(): Promise<void> {
-    const { state, gateway, logger, recheck, stateVersion } = this.#parts;
+    const { state, gateway, logger, recheck } = this.#parts;
     for (const { name, node } of this.#protected.values()) {
       for (const { id, retained } of node) if (retained) recheck(instanceKey({ service: name, id }));
     }
@@ -110,7 +108,7 @@ export class ProtectionWatch {
       [...instances.values()].map((instance) => ({ service, instance })),
     );
     const forgotten = waiting
-      .filter(({ service, instance }) => isForgotten(instance, service, { nowMs, stateVersion: stateVersion() }))
+      .filter(({ service, instance }) => isForgotten(instance, service, nowMs))
       .map(({ service, instance }) => instanceKey({ service: service.name, id: instance.id }));
     if (forgotten.length > 0) {
       logger.warn("removing instances that were critical for too long", {

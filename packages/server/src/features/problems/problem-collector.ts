@@ -64,7 +64,7 @@ export class ProblemCollector {
     try {
       return await this.#parts.peers.call(id, "node.problems", null);
     } catch (error) {
-      // Any other error is an answer, for example of an older release that does not know the call.
+      // Any other error does not show that the member is slow.
       if (!isDisterError(error, "DISTER_ERR_TIMEOUT") && !isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE"))
         return [];
       const title = `The member is connected, but does not answer in time on port ${address.ports.repl}`;

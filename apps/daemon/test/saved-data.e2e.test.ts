@@ -12,9 +12,9 @@ import {
   describeState,
   entriesUpTo,
   openSavedLog,
-  SUPPORTED_VERSIONS,
   savedDirectory,
   savedState,
+  savedVersions,
 } from "./upgrade/saved-data.ts";
 
 const parts = offlineParts();
@@ -39,7 +39,7 @@ async function savedEntries(version: number): Promise<LogEntry[]> {
   return entries;
 }
 
-describe.each(SUPPORTED_VERSIONS)("the saved data of state version %i", (version) => {
+describe.each(savedVersions())("the saved data of state version %i", (version) => {
   const backup = join(savedDirectory(version), "backup");
 
   test("has commands that are encoded to the same bytes today", async () => {

@@ -1,42 +1,7 @@
-import { execFileSync, spawnSync } from "node:child_process";
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { copyFileSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { ROOT, rebuildDaemon } from "@dister/build";
 import { STATE_VERSION } from "@dister/store/internal";
-
-/** The commit of each release. Its formats are frozen, and a cluster must roll from it to the present and back. */
-export const RELEASES = {
-  "0.3.0": "04a54e0a419c620f47df37db74667615312b1072",
-} as const;
-export type Release = keyof typeof RELEASES;
-
-/** False in an archive and in a shallow clone. */
-export function hasCommitOf(release: Release): boolean {
-  return spawnSync("git", ["cat-file", "-e", RELEASES[release]], { cwd: ROOT }).status === 0;
-}
-
-/** Builds `disterd` of a release in an empty directory, with the libraries of the present, and returns its path. */
-export function buildRelease(release: Release, directory: string): Promise<string> {
-  const archive = join(directory, "sources.tar");
-  const paths = ["apps", "packages", "tsconfig.base.json"];
-  execFileSync("git", ["archive", `--output=${archive}`, RELEASES[release], ...paths], { cwd: ROOT });
-  execFileSync("tar", ["-xf", "sources.tar"], { cwd: directory });
-  const packages = ["apps", "packages"].flatMap((parent) =>
-    readdirSync(join(directory, parent)).map((name) => join(parent, name)),
-  );
-  for (const path of packages) {
-    const { name } = JSON.parse(readFileSync(join(directory, path, "package.json"), "utf8"));
-    const link = join(directory, "node_modules", name);
-    mkdirSync(dirname(link), { recursive: true });
-    symlinkSync(join(directory, path), link, "junction");
-  }
-  // The bundler puts a module of today in the place of `@dister/console`, whose export had another name in 0.3.0.
-  const importer = join(directory, "apps/daemon/src/node/node.ts");
-  const source = readFileSync(importer, "utf8");
-  writeFileSync(importer, source.replace("import { consoleFolder }", "import { consoleDirectory as consoleFolder }"));
-  const nodePaths = packages.map((path) => join(ROOT, path, "node_modules"));
-  return rebuildDaemon(join(directory, "apps/daemon/dist"), { root: directory, nodePaths });
-}
 
 /** The state version of the planted release. */
 export const NEXT_VERSION = STATE_VERSION + 1;

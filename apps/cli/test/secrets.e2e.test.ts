@@ -117,7 +117,7 @@ test("the saved version stays sealed, and starts without the cluster's records",
 
 test("without its key, an exclusive program is not stopped for a change, and still restarts after a crash", async () => {
   const { env, keys, attempt } = await withPassword("lost");
-  const run = startRun("lost", ["--exclusive"], env);
+  const run = startRun("lost", ["--strategy=recreate"], env);
   const [{ pid } = { pid: 0 }] = await settled("lost", 1, "#1");
   const port = (await instancesOf("lost"))[0]!.port!;
   rmSync(keys, { recursive: true });

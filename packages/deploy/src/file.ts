@@ -28,14 +28,6 @@ const OF_THE_MACHINE = [
   "tag",
   "weight",
 ];
-/** What has replaced the settings of 0.3.0. */
-const REPLACED = new Map([
-  ["canary", '"strategy: canary" or "strategy: rolling"'],
-  ["exclusive", '"strategy: recreate"'],
-  ["probation", "bake, whose modes are rollback, warn, and off"],
-  ["reply-timeout", "response-timeout"],
-  ["verify", "the option --verify, so that whoever can change this file cannot run a command with your token"],
-]);
 const NO_STRATEGY = `say whether two copies of your program may run at once. Add one of these lines:
   strategy: recreate  # never: it has state in memory or in its own files, such as SQLite, or a fixed port
   strategy: rolling   # for seconds: its state is in a database server, and old code must not stay
@@ -198,7 +190,6 @@ function offsetOf(document: Document, path: readonly PropertyKey[]): number {
 function unknownText(name: string, isAtTop: boolean): string {
   const shared = Object.keys(SHARED_SETTINGS).map(writtenName);
   const ofProcess = ["command", ...Object.keys(PROCESS_SETTINGS).map(writtenName)];
-  if (REPLACED.has(name)) return `${name} was replaced by ${REPLACED.get(name)}`;
   if (OF_THE_MACHINE.includes(name)) return `${name} belongs to a machine. Give it to "dister run" as --${name}`;
   if (isAtTop && ofProcess.includes(name)) return `${name} belongs to a process type, below processes`;
   if (!isAtTop && shared.includes(name)) return `${name} belongs at the top of the file`;

@@ -1,7 +1,7 @@
 // The cases of strategies and continued bakes that `pnpm sim --commands` does not draw.
 
 import { describe, expect, test } from "vitest";
-import { abortRollout, accept, deploy, purge, type RolloutError, type Settings, scale } from "../src/internal.ts";
+import { abortRollout, accept, purge, type RolloutError, type Settings, scale } from "../src/internal.ts";
 import { SETTINGS, Site } from "./site.ts";
 
 const RECREATE: Settings = { ...SETTINGS, strategy: "recreate", processes: { web: { command: "server" } } };
@@ -62,7 +62,7 @@ describe("recreate", () => {
     expect([rollout?.isHalted, site.runs]).toEqual([true, "v2"]);
   });
 
-  test.for<Settings>([RECREATE, { ...SETTINGS, processes: { web: { command: "server", exclusive: true } } }])(
+  test.for<Settings>([RECREATE, { ...SETTINGS, processes: { web: { command: "server", strategy: "recreate" } } }])(
     "is not replaced by the strategy of one rollout, with %j",
     async (settings) => {
       const site = await Site.running(1, settings);
@@ -265,13 +265,4 @@ test("a deploy names a skipped instance that still serves old code", async () =>
     status: "done",
     following: { behind: [{ name: "vm2" }] },
   });
-});
-
-test("a deploy is refused while an instance runs the dister run of 0.3.0, but a change of variables is not", async () => {
-  const { client, cluster, parts } = await Site.running(1);
-  const [key, report] = [...cluster.records].find(([name]) => name.includes("/reports/"))!;
-  cluster.records.set(key, { ...report, value: String(report.value).replace('"strategy":"canary",', "") });
-  const plan = (change: object) => deploy(client, { service: "shop", ...change }, { ...parts, dryRun: true });
-  await expect(plan({ release: "v2" })).rejects.toThrow("vm1 still runs the dister run of 0.3.0");
-  expect((await plan({ variables: { A: "2" } })).status).toBe("planned");
 });

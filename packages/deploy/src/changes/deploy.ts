@@ -269,7 +269,6 @@ async function planChange(
   const version = isUnchanged ? current : drafted;
   const changes = changesBetween(current, version);
   const job = isUnchanged ? NO_JOB : planJob(context, { application: stored, version }, options);
-  if (request.kind === "deploy") assertUpgraded(stored);
   const bake = isUnchanged
     ? undefined
     : continuedBake(stored, version, { ...options, newId: `${version.runId}-target` });
@@ -314,15 +313,6 @@ function withRollout(planned: Planned, options: DeployOptions): Planned {
     plan.bake ?? (policy && { mode: policy.mode, isFormerFinal: policy.isFormerFinal, reason: rules.warnReason });
   const canHalt = rules.haltingTypes!.length > 0;
   return { ...planned, rules, plan: { ...plan, stages, soakMs: totalSoakMs(rules, stages), bake, canHalt } };
-}
-
-/** The `dister run` of 0.3.0 would ignore `strategy` and `shared`, and would not fetch a known release again. */
-function assertUpgraded({ instances }: Stored): void {
-  const old = instances.filter(({ report }) => report !== undefined && report.strategy === undefined);
-  if (old.length > 0)
-    throw refused(
-      `${namesText(old)} still runs the dister run of 0.3.0. Upgrade dister there, restart dister run, and deploy again`,
-    );
 }
 
 /** @throws DisterError `DISTER_ERR_INVALID` if a rollout would pass although it has not shown that the site still works. */

@@ -8,7 +8,6 @@ import {
   type Code,
   type Content,
   codeOf,
-  FETCH_ID_CHARS,
   isSameContent,
   NO_VERSION,
   type Version,
@@ -32,6 +31,7 @@ interface Draft {
   readonly isUnchanged: boolean;
 }
 
+const FETCH_ID_CHARS = 8;
 const SUBJECT_CHARS_MAX = 100;
 
 /** @throws DisterError `DISTER_ERR_INVALID` for a wrong release or commit. */

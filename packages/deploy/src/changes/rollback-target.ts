@@ -3,7 +3,6 @@
 import { commandLine } from "@dister/model";
 import { wasRolledBack } from "../records/history.ts";
 import {
-  directoryIdOf,
   type Head,
   hashOf,
   isSameContent,
@@ -131,9 +130,8 @@ function fitsHash(version: Version, hash: string): boolean {
   return own !== undefined && (own.startsWith(hash) || hash.startsWith(own));
 }
 
-function fetchName(version: Version): string | undefined {
-  const id = directoryIdOf(version);
-  return id && `${version.release}-${id}`;
+function fetchName({ release, fetchId }: Version): string | undefined {
+  return fetchId && `${release}-${fetchId}`;
 }
 
 /** Returns the most familiar name that leads a rollback to the code of a version, and not to another fetch of its release. */

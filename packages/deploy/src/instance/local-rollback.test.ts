@@ -100,7 +100,7 @@ test("a damaged state counts as empty, and neither a state nor an order that oth
   await keeper.disk.removeOrder("an earlier order");
   expect(await keeper.disk.readOrder()).toBeDefined();
   const lines: string[] = [];
-  writeFileSync(path, '{"localState":{"worked":1}}');
+  writeFileSync(path, '{"format":1,"localState":{"worked":1}}');
   expect([readState(path, (line) => lines.push(line)), lines]).toEqual([
     {},
     [expect.stringContaining("it is damaged")],
@@ -176,7 +176,7 @@ test("web decides among equally informed types, and the plan is told before and 
 
 test("a process type that has saved no version does not decide", async () => {
   const { directory, save } = machine();
-  writeFileSync(statePath(directory, { service: "shop", type: "api" }), "{}", { mode: 0o600 });
+  writeFileSync(statePath(directory, { service: "shop", type: "api" }), '{"format":1}', { mode: 0o600 });
   await save("shop", "mailer", 3);
   const { plan } = await rollbackLocally("shop", { directories: [directory], dryRun: true });
   expect(plan.version?.release).toBe("v2");

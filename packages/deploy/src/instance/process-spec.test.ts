@@ -152,17 +152,16 @@ test("a fetch that is given for a fixed directory is a problem", () => {
   expect(spec({}, { cwd: "/here", fetch: "get" }).problem).toContain("fetch needs $RELEASE");
 });
 
-test("a release of 0.3.0 keeps the directory with its name, and a variable COMMIT keeps its value", () => {
+test("a variable COMMIT keeps its value", () => {
   const commit = "a".repeat(40);
-  expect(specOf(numbered(2, { fetchId: "0123456789ABCDEF" }), WEB).fetchId).toBeUndefined();
   expect(specOf(numbered(2, { commit }), WEB).variables["COMMIT"]).toBe(commit);
   expect(specOf(numbered(2, { commit, variables: { COMMIT: "own" } }), WEB).variables["COMMIT"]).toBe("own");
 });
 
-test("settings without a strategy, as 0.3.0 has stored them, keep the TCP check as their default", () => {
+test("the default check is any HTTP reply, with or without a strategy", () => {
   const checkOf = (web: Partial<ProcessSettings>) =>
     specOf({ ...NO_VERSION, settings: { processes: { web: { command: "a", ...web } } } }, WEB).program.check.type;
   const all = [{}, { check: "/up" }, { checkCommand: "ping" }, { protocol: "none" }, { strategy: "rolling" }] as const;
-  expect(all.map(checkOf)).toEqual(["tcp", "http", "command", "none", "reply"]);
+  expect(all.map(checkOf)).toEqual(["reply", "http", "command", "none", "reply"]);
   expect(specOf(NO_VERSION, { ...WEB, overrides: { command: "a" } }).program.check.type).toBe("reply");
 });

@@ -3,7 +3,7 @@
 import { COMMIT_VARIABLE, RELEASE_VARIABLE, releasePart, WEB } from "@dister/model";
 import type { ProcessCheck, ProcessSpec, Program, Timing } from "@dister/supervisor";
 import { shellCommand } from "@dister/supervisor/internal/processes";
-import { directoryIdOf, type Version } from "../records/version.ts";
+import type { Version } from "../records/version.ts";
 import { DEFAULT_FETCH_TIMEOUT_MS, DEFAULT_START_TIMEOUT_MS } from "../rollout/plan.ts";
 import {
   type Overrides,
@@ -33,7 +33,10 @@ export interface Role {
 const SIMPLE_COMMAND = /^(?!exec\b)[\w./-]+(?: [^;&|()`\n]*)?$/;
 
 /** Returns the settings of a version for one process type, with the overrides. Without a command, no process runs. */
-export function effectiveSettings({ settings }: Version, { type, overrides }: Role): Overrides {
+export function effectiveSettings(
+  { settings }: Version,
+  { type, overrides }: Role,
+): Overrides & Pick<Program, "strategy"> {
   const { cwd, fetch, fetchTimeout, keepReleases, shared } = settings;
   const stored: Overrides = { cwd, fetch, fetchTimeout, keepReleases, shared, ...processSettings(settings, type) };
   // An override also replaces the stored settings that it would contradict.
@@ -67,11 +70,10 @@ export function lacksRelease(version: Version, role: Role): boolean {
 
 /** @param worked - the versions that have run here. One of them may know the directory. */
 export function specOf(version: Version, role: Role, worked: readonly WorkedVersion[] = []): ProcessSpec {
-  const { runId, number, release, commit, kind } = version;
+  const { runId, number, release, fetchId, commit, kind } = version;
   const settings = effectiveSettings(version, role);
-  const check = settings.check ?? (keepsTcpCheck(version, role) ? "tcp" : undefined);
   // A version without a release has no code, so it is like a version that lacks this process type.
-  const program = programOf(lacksRelease(version, role) ? {} : { ...settings, check });
+  const program = programOf(lacksRelease(version, role) ? {} : settings);
   return {
     id: runId,
     label: `#${number}`,
@@ -81,17 +83,11 @@ export function specOf(version: Version, role: Role, worked: readonly WorkedVers
       release === undefined
         ? version.variables
         : { ...(commit && { [COMMIT_VARIABLE]: commit }), ...version.variables, [RELEASE_VARIABLE]: release },
-    fetchId: directoryIdOf(version),
+    fetchId,
     directory: worked.find((one) => one.version.runId === runId && one.cwd === program.cwd)?.directory,
     isRollback: kind === "rollback",
     problem: (releaseContradiction(settings) ?? processContradiction(settings))?.message,
   };
-}
-
-/** The settings that 0.3.0 has stored name no strategy. They keep its default check, which their programs may rely on. */
-function keepsTcpCheck({ settings }: Version, { type }: Role): boolean {
-  const process = processSettings(settings, type);
-  return process !== undefined && (process.strategy ?? settings.strategy) === undefined;
 }
 
 function programOf(settings: Overrides): Program {

@@ -60,6 +60,11 @@ export function trafficProblems(traffic: TrafficReport | undefined): InstanceRep
   return [{ type: "failing", text }];
 }
 
+/** @param failure - why the command of `notify` has failed, such as `exited with code 1`. */
+export function notifyProblems(failure: string | undefined): InstanceReport["problems"] {
+  return failure === undefined ? [] : [{ type: "notify", text: `cannot notify: its command ${failure}` }];
+}
+
 /** Returns how the processes are doing with the current version. */
 export function outcomeOf(status: SupervisorStatus, situation: Situation): Outcome {
   const { runId } = situation.current;

@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -49,7 +49,7 @@ test("nothing is written into a directory that others can write", async () => {
 test("a state is opened as it was saved, and only one that exists and cannot be read is worth a line in the log", () => {
   const directory = temporaryDirectory();
   const { log, lines } = surroundings();
-  writeFileSync(join(directory, "saved.json"), '{"port":80}', { mode: 0o600 });
+  writeFileSync(join(directory, "saved.json"), '{"format":1,"port":80}', { mode: 0o600 });
   mkdirSync(join(directory, "directory.json"), { mode: 0o700 });
   expect(openState(join(directory, "saved.json"), log).state).toEqual({ port: 80 });
   expect([readState(join(directory, "missing.json"), log), lines]).toEqual([{}, []]);
@@ -57,6 +57,20 @@ test("a state is opened as it was saved, and only one that exists and cannot be 
     {},
     [expect.stringContaining("EISDIR")],
   ]);
+});
+
+test.for([
+  ["an earlier", { port: 80, memory: { counts: {}, worked: [] } }],
+  ["a later", { format: 2, port: 80 }],
+] as const)("the state of %s release is refused, its order is not followed, and both stay", async ([, state]) => {
+  const directory = temporaryDirectory();
+  const path = join(directory, "shop.json");
+  writeFileSync(path, JSON.stringify(state), { mode: 0o600 });
+  writeFileSync(join(directory, "shop.rollback"), JSON.stringify({ ...state, ...ORDER }), { mode: 0o600 });
+  expect(() => openState(path, () => {})).toThrow(`another release of dister has written the state file ${path}`);
+  expect(await readOrder(path)).toBeUndefined();
+  expect(readFileSync(path, "utf8")).toBe(JSON.stringify(state));
+  expect(readdirSync(directory)).toEqual(["shop.json", "shop.rollback"]);
 });
 
 test("an order that others can write is ignored", async () => {

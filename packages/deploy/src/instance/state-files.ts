@@ -5,12 +5,12 @@ import { mkdir, readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { unescape as decodePercents } from "node:querystring";
 import { processOfService, serviceOfProcess } from "@dister/model";
-import { parse } from "@dister/model/shape";
+import { integer, object, orNothing, parse } from "@dister/model/shape";
 import { writeDurably } from "@dister/supervisor/internal";
-import { isDisterError } from "@dister/types/internal";
+import { DisterError, isDisterError } from "@dister/types/internal";
 import { assertPrivatePath, readPrivateFile, systemClock } from "@dister/types/internal/system";
 import { ORDER, type Order } from "./local-state.ts";
-import { parseRunState, type RunState, StateKeeper } from "./state-keeper.ts";
+import { FORMAT, fileText, parseRunState, type RunState, StateKeeper } from "./state-keeper.ts";
 
 /** Identifies one `dister run` on a machine. */
 export interface RunName {
@@ -19,6 +19,8 @@ export interface RunName {
   /** Distinguishes a second instance of the same type. */
   readonly name?: string | undefined;
 }
+
+const HEADER = object({ format: orNothing(integer()) });
 
 export function statePath(directory: string, { service, type, name }: RunName): string {
   const parts = [serviceOfProcess(service, type), ...(name === undefined ? [] : [name])];
@@ -44,7 +46,8 @@ export function findStateFiles(
 
 /**
  * Opens the state file of one `dister run`. A missing or damaged file counts as empty.
- * @throws DisterError `DISTER_ERR_CONFIG` if another user can change the file, and so choose what the program runs.
+ * @throws DisterError `DISTER_ERR_CONFIG` if another user can change the file, and so choose what the program runs; or if the file
+ * has the format of another release.
  */
 export function openState(path: string, log: (line: string) => void): StateKeeper {
   const disk = {
@@ -60,7 +63,9 @@ export function openState(path: string, log: (line: string) => void): StateKeepe
 /** @throws as {@link openState}. */
 export function readState(path: string, log: (line: string) => void): RunState {
   try {
-    const state = parseRunState(readPrivateFile(path));
+    const text = readPrivateFile(path);
+    if (hasOtherFormat(text)) throw otherFormatError(path);
+    const state = parseRunState(text);
     if (state === undefined) log(`ignoring the state file ${path}: it is damaged`);
     return state ?? {};
   } catch (error) {
@@ -72,18 +77,31 @@ export function readState(path: string, log: (line: string) => void): RunState {
 }
 
 export function writeOrder(path: string, order: Order): Promise<void> {
-  return writePrivately(orderPath(path), JSON.stringify(order));
+  return writePrivately(orderPath(path), fileText(order));
 }
 
-/** Returns the order beside a state file. An order that another user could have written is ignored. */
+/** Returns the order beside a state file. An order that another user could have written, or that has another format, is ignored. */
 export async function readOrder(path: string): Promise<Order | undefined> {
   try {
     const text = await readFile(orderPath(path), "utf8");
     assertPrivatePath(orderPath(path));
-    return parse(ORDER, text);
+    return hasOtherFormat(text) ? undefined : parse(ORDER, text);
   } catch {
     return undefined;
   }
+}
+
+/** Returns false for a text that is no JSON object, because such a file is only damaged. */
+function hasOtherFormat(text: string): boolean {
+  const header = parse(HEADER, text);
+  return header !== undefined && header.format !== FORMAT;
+}
+
+function otherFormatError(path: string): DisterError {
+  const message =
+    `another release of dister has written the state file ${path}, and this release cannot read it. Nothing was changed. ` +
+    "Use that release, or move the file away and start dister run again. It then takes its version from the cluster";
+  return new DisterError("DISTER_ERR_CONFIG", {}, { message });
 }
 
 function orderPath(path: string): string {

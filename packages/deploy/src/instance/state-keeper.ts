@@ -41,6 +41,8 @@ export interface StateDisk {
 }
 
 export const DONE = "done";
+/** The version of the format of a state file, and of an order. */
+export const FORMAT = 1;
 const RETRY_MS = 1_000;
 
 const STATE = object<RunState>({
@@ -51,6 +53,11 @@ const STATE = object<RunState>({
   outcome: optional(object<Outcome>({ runId: text, result: optional(text), check: orNothing(text) })),
   table: orNothing(SAVED_TABLE),
 });
+
+/** Returns the JSON with which a state or an order is saved. */
+export function fileText(content: RunState | Order): string {
+  return JSON.stringify({ format: FORMAT, ...content });
+}
 
 export function parseRunState(json: string): RunState | undefined {
   return parse(STATE, json);
@@ -88,7 +95,7 @@ export class StateKeeper {
     this.#clock = parts.clock;
     this.#log = parts.log;
     this.#state = state;
-    this.#written = JSON.stringify(state);
+    this.#written = fileText(state);
   }
 
   get state(): RunState {
@@ -110,7 +117,7 @@ export class StateKeeper {
       JSON.stringify(value) === JSON.stringify(Reflect.get(this.#state, name));
     if (Object.entries(change).every(isSame)) return;
     this.#state = { ...this.#state, ...change };
-    if (this.#writing === undefined && JSON.stringify(this.#state) !== this.#written) this.#writing = this.#catchUp();
+    if (this.#writing === undefined && fileText(this.#state) !== this.#written) this.#writing = this.#catchUp();
   }
 
   /** Resolves when the state is on disk, or one more attempt has failed. */
@@ -132,13 +139,13 @@ export class StateKeeper {
       }
       if (failure !== undefined && isLastAttempt) break;
       if (failure !== undefined) await sleep(this.#clock, RETRY_MS, this.#closed.signal);
-    } while (this.failure !== undefined || JSON.stringify(this.#state) !== this.#written);
+    } while (this.failure !== undefined || fileText(this.#state) !== this.#written);
     this.#writing = undefined;
   }
 
   async #write(): Promise<string | undefined> {
     const state = this.#state;
-    const text = JSON.stringify(state);
+    const text = fileText(state);
     try {
       await this.disk.write(text);
       await this.afterWrite(state);

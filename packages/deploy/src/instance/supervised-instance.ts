@@ -21,7 +21,16 @@ import { type ClusterParts, Reconciler, type ReconcilerOptions } from "./reconci
 import { type OwnMachine, Registrar, type RegistrarOptions, type RegistrarParts } from "./registrar.ts";
 import { ReleaseRunner } from "./release-runner.ts";
 import { type InstanceSnapshot, Reporter, type ReporterParts } from "./reporter.ts";
-import { healthOf, hintOf, outcomeOf, problemsOf, type Situation, trafficProblems, weightOf } from "./reports.ts";
+import {
+  healthOf,
+  hintOf,
+  notifyProblems,
+  outcomeOf,
+  problemsOf,
+  type Situation,
+  trafficProblems,
+  weightOf,
+} from "./reports.ts";
 import { type RunState, runningVersion, type StateKeeper } from "./state-keeper.ts";
 import { TrafficReporter } from "./traffic-reporter.ts";
 
@@ -286,6 +295,8 @@ export class SupervisedInstance {
     const traffic = this.#traffic?.report(state, () => this.supervisor.suspectOutput, clock.nowMs());
     const { followed } = this.#reconciler;
     const ofBake = followed === undefined ? [] : bakeProblems(followed).slice(0, 1);
+    const notifyFailure =
+      this.#lastNotify?.headIndex === this.#reconciler.headIndex ? this.#lastNotify?.failure : undefined;
     return {
       startId,
       type,
@@ -303,8 +314,12 @@ export class SupervisedInstance {
       strategy: effectiveSettings(situation.current, this.#options).strategy,
       detectionMs,
       overrides: Object.keys(overrides).map(writtenName),
-      problems: [...problemsOf(status, situation), ...trafficProblems(traffic), ...ofBake],
-      notifyFailure: this.#lastNotify?.headIndex === this.#reconciler.headIndex ? this.#lastNotify?.failure : undefined,
+      problems: [
+        ...problemsOf(status, situation),
+        ...trafficProblems(traffic),
+        ...notifyProblems(notifyFailure),
+        ...ofBake,
+      ],
       hint: hintOf(status),
       fetch: this.#fetchOutput,
       traffic,

@@ -97,7 +97,7 @@ export function deployStateOf(service: string, recordAt: RecordAt): DeployState 
   const trial = offered?.headIndex === headIndex ? offered : undefined;
   const written = parseHead(head?.value);
   const haltRecord = recordAt(keys.halt);
-  const halt = haltAfter(written, haltRecord);
+  const halt = parseHead(haltRecord?.value);
   const isHalted = halt !== undefined && trial?.version.runId !== halt.current.runId;
   const source = isHalted ? haltRecord : head;
   // Each write creates the head's key anew. A restore gives every key a new `modifyIndex`, and keeps its `createIndex`.
@@ -121,12 +121,6 @@ export function deployStateOf(service: string, recordAt: RecordAt): DeployState 
     halt,
     trialIndex: trialRecord?.modifyIndex ?? 0,
   };
-}
-
-/** A command of 0.3.0 writes the head without deleting the halt, which is void then. */
-function haltAfter(head: Head | undefined, record: KvRecord | undefined): Head | undefined {
-  const halt = parseHead(record?.value);
-  return halt !== undefined && halt.revision > (head?.revision ?? 0) ? halt : undefined;
 }
 
 /** Whether the head is a prepared halt that has taken effect, and that no change has stored yet. */

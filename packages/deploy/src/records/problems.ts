@@ -12,10 +12,9 @@ import { scaledCount, type Version, versionText } from "./version.ts";
 export interface Problem {
   /**
    * `restored`: a machine has not confirmed the version from a backup. `nowhere`: a process type has no instance. `releaseCommand`:
-   * the outcome of a release command is unknown, or the current version cannot start without one. `notify`: the command of
-   * that setting has failed.
+   * the outcome of a release command is unknown, or the current version cannot start without one.
    */
-  readonly type: ReportedProblem | "absent" | "restored" | "nowhere" | "releaseCommand" | "notify";
+  readonly type: ReportedProblem | "absent" | "restored" | "nowhere" | "releaseCommand";
   readonly service: string;
   /** The name of the instance, if the problem has one. */
   readonly id?: string | undefined;
@@ -62,7 +61,6 @@ export function problemsOf(application: Application): Problem[] {
   const { service, head, counts, instances } = application;
   const problems = [
     ...instances.flatMap((instance) => instanceProblems(service, instance)),
-    ...instances.flatMap((instance) => notifyProblems(service, instance)),
     ...jobProblems(application),
   ];
   const accept = `\`${commandLine("rollout accept", service)}\``;
@@ -154,6 +152,7 @@ function instanceProblems(service: string, { type, id, name, state, report }: Ru
     drift: reconcileAdvice(service),
     unsaved: "It keeps trying. Until that works, a start without the cluster may run an older version.",
     failing: `Run \`${commandLine("logs", service)}\` for the program's output. If the last change is the cause, run \`${commandLine("rollback", service)}\`.`,
+    notify: `Run \`${commandLine("logs", service)}\` for its output. Correct the command, and deploy.`,
   };
   // Each instance repeats the problems of a bake, for the metrics.
   return (report?.problems ?? []).flatMap(({ type: problem, text }) =>
@@ -161,13 +160,6 @@ function instanceProblems(service: string, { type, id, name, state, report }: Ru
       ? []
       : { type: problem, service, id: name, title: `${service} on ${name} ${text}`, advice: advice[problem] },
   );
-}
-
-function notifyProblems(service: string, { name, report }: RunningInstance): Problem[] {
-  if (report?.notifyFailure === undefined) return [];
-  const title = `the notify command of ${service} on ${name} ${report.notifyFailure}`;
-  const advice = `Run \`${commandLine("logs", service)}\` for its output. Correct the command, and deploy.`;
-  return [{ type: "notify", service, id: name, title, advice }];
 }
 
 function reconcileAdvice(service: string): string {

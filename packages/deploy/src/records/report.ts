@@ -1,6 +1,6 @@
 // What an instance of `dister run` says about itself. The report is a key that ends with the instance's lease.
 
-import { REPORTED_PROBLEMS, type ReportedProblem, WEB } from "@dister/model";
+import { REPORTED_PROBLEMS, type ReportedProblem } from "@dister/model";
 import { boolean, integer, list, matching, object, oneOf, optional, orNothing, parse, text } from "@dister/model/shape";
 import {
   FETCH_OUTPUT,
@@ -17,14 +17,14 @@ import {
 } from "@dister/supervisor/internal/reports";
 import type { TypedCounts } from "../judge/sums.ts";
 import { PROCESS_TYPE } from "../settings/settings.ts";
-import { STEP, STRATEGY } from "./rollout.ts";
+import { STEP } from "./rollout.ts";
 import { COUNTS, type Counts, HEAD, type Head } from "./version.ts";
 
 export interface InstanceReport {
   /** A random id for this start of `dister run`. Unlike the id of the instance, it is never used again. */
   readonly startId: string;
   /** The process type. */
-  readonly type?: string | undefined;
+  readonly type: string;
   /** The `modifyIndex` of the last head that the instance has seen; 0 if there is no head, and absent before it has looked. */
   readonly headIndex?: number | undefined;
   /** The `runId` of the version that the instance takes for current. */
@@ -45,16 +45,14 @@ export interface InstanceReport {
   readonly isFetching: boolean;
   /** True if the program speaks HTTP, and two copies of it may run at once. */
   readonly canCompare: boolean;
-  /** The strategy of the current version on this machine. Only the `dister run` of 0.3.0 reports none. */
-  readonly strategy?: Strategy | undefined;
+  /** The strategy of the current version on this machine. */
+  readonly strategy: Strategy;
   /** Milliseconds that the instance needs to notice that a process has failed. */
   readonly detectionMs: number;
   /** The settings that the command line of `dister run` replaces, such as `command`. */
   readonly overrides: readonly string[];
   /** At most one of each type. Each text completes a sentence that starts with the instance, such as "keeps crashing". */
   readonly problems: readonly { readonly type: ReportedProblem; readonly text: string }[];
-  /** Why `notify` has failed. It is not among the `problems`, because 0.3.0 ignores a report with an unknown type of problem. */
-  readonly notifyFailure?: string | undefined;
   /** Present while a starting process listens at the wrong address, or while the stored version is refused and nothing serves. */
   readonly hint?: StartHint | undefined;
   /** The output of the fetch for the trial, or else for the current version, until a few seconds after its end. */
@@ -101,7 +99,7 @@ const TRIAL = object<TrialReport>({
 
 const REPORT = object<InstanceReport>({
   startId: text,
-  type: optional(matching(PROCESS_TYPE)),
+  type: matching(PROCESS_TYPE),
   headIndex: optional(integer()),
   wanted: optional(text),
   running: optional(text),
@@ -113,11 +111,10 @@ const REPORT = object<InstanceReport>({
   isChanging: boolean,
   isFetching: boolean,
   canCompare: boolean,
-  strategy: STRATEGY,
+  strategy: oneOf("canary", "rolling", "recreate"),
   detectionMs: integer(),
   overrides: list(text, OVERRIDES_MAX),
   problems: list(object({ type: oneOf(...REPORTED_PROBLEMS), text }), REPORTED_PROBLEMS.length),
-  notifyFailure: orNothing(text),
   hint: orNothing(START_HINT),
   fetch: orNothing(FETCH_OUTPUT),
   traffic: orNothing(TRAFFIC),
@@ -137,7 +134,7 @@ export function judgedCounts(
 ): TypedCounts[] {
   return instances.flatMap(({ report }) => {
     const counts = report?.traffic?.judged;
-    return counts?.id === runId ? { type: report!.type ?? WEB, counts } : [];
+    return counts?.id === runId ? { type: report!.type, counts } : [];
   });
 }
 

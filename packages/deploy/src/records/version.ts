@@ -111,9 +111,6 @@ export const NO_VERSION: Version = {
 /** The most histories in {@link Head.supersedes}. */
 export const SUPERSEDED_MAX = 100;
 
-/** The length of a `fetchId`. Those of 0.3.0 are longer. */
-export const FETCH_ID_CHARS = 8;
-
 export const KIND = oneOf("deploy", "env", "restart", "rollback", "reconcile");
 export const RELEASE = optional(
   when<string>((name) => releaseProblem(text(name)) === undefined && text(name) === name),
@@ -210,12 +207,7 @@ export function isSameSource(a: Code, b: Code): boolean {
   return isSameRelease(a, b) || (a.commit !== undefined && a.commit === b.commit);
 }
 
-/** Returns the id in the name of a release's directory. A release that 0.3.0 has deployed has none, and keeps its directory. */
-export function directoryIdOf({ fetchId }: Code): string | undefined {
-  return fetchId?.length === FETCH_ID_CHARS ? fetchId : undefined;
-}
-
-/** Returns as much of a commit's hash as is known. 0.3.0 stored no commit, but named a release after the start of its hash. */
+/** Returns as much of a commit's hash as is known. A deploy outside of Git stores no commit, but its release may be a hash. */
 export function hashOf({ commit, release = "" }: Code): string | undefined {
   return commit ?? /^[0-9a-f]{7,64}$/.exec(release)?.[0];
 }

@@ -16,7 +16,7 @@ test.each<[string, object]>([
   ["an empty argument", web({ command: ["x", ""] })],
   ["a list of 20 items", web({ extraPort: many(20, "A") })],
   ["a fixed port for one process", web({ port: 80, count: 1 })],
-  ["several processes that are not exclusive", web({ exclusive: false, count: 2 })],
+  ["several processes with the strategy rolling", web({ strategy: "rolling", count: 2 })],
   ["a header for the default check", web({ checkHeader: ["Host: a"] })],
   ["a worker without a check", web({ protocol: "none", check: "none" })],
   ["a worker with a command as its check", web({ protocol: "none", checkCommand: "true" })],
@@ -64,8 +64,6 @@ test.for([
   [{ strategy: "recreate" }, {}, "recreate"],
   [{ strategy: "recreate" }, { strategy: "rolling" }, "rolling"],
   [{ strategy: "canary" }, { port: 80 }, "recreate"],
-  [{ canary: false }, { exclusive: false }, "rolling"],
-  [{ canary: false }, { exclusive: true }, "recreate"],
 ] as const)("with %j, a process type with %j has the strategy %s", ([common, own, strategy]) => {
   expect(strategyOf({ ...common, processes: { web: { ...PROCESS, ...own } } }, "web")).toBe(strategy);
 });

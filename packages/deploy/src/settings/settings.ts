@@ -21,16 +21,12 @@ export type RolloutSettings = ValuesOf<typeof ROLLOUT_SETTINGS>;
 export interface ProcessSettings extends ValuesOf<typeof PROCESS_SETTINGS> {
   /** A shell command, or a program and its arguments. */
   readonly command: string | readonly string[];
-  /** Only in the versions that 0.3.0 has stored. True means the strategy `recreate`. */
-  readonly exclusive?: boolean | undefined;
 }
 
 /** What dister.yaml says about an application. It contains only the settings that were given, and no defaults. */
 export interface Settings extends ReleaseSettings, ValuesOf<typeof JOB_SETTINGS>, RolloutSettings {
   /** The process types by name. */
   readonly processes: Readonly<Record<string, ProcessSettings>>;
-  /** Only in the versions that 0.3.0 has stored. False means the strategy `rolling`. */
-  readonly canary?: boolean | undefined;
 }
 
 /** Settings that replace the stored ones for one `dister run`. */
@@ -68,16 +64,12 @@ export function processSettings({ processes }: Settings, type: string): ProcessS
 }
 
 export function strategyOf(settings: Settings, type: string): Strategy {
-  return ownStrategy(processSettings(settings, type) ?? {}) ?? commonStrategy(settings) ?? "canary";
+  return ownStrategy(processSettings(settings, type) ?? {}) ?? settings.strategy ?? "canary";
 }
 
 /** Returns the strategy with which a process type, or a command line, overrides that of the application. */
-export function ownStrategy({ strategy, exclusive, port }: Partial<ProcessSettings>): Strategy | undefined {
-  return strategy ?? (exclusive === true || port !== undefined ? "recreate" : undefined);
-}
-
-function commonStrategy({ strategy, canary }: Settings): Strategy | undefined {
-  return strategy ?? (canary === false ? "rolling" : undefined);
+export function ownStrategy({ strategy, port }: Partial<ProcessSettings>): Strategy | undefined {
+  return strategy ?? (port === undefined ? undefined : "recreate");
 }
 
 /** Returns the first thing that is wrong with settings from any source. It ignores unknown fields, which a later release may add. */
@@ -167,7 +159,7 @@ export function settingChanges(before: Settings, after: Settings): SettingChange
 }
 
 function settingTexts(settings: Settings): Map<string, string> {
-  const texts = new Map(textsOf(SHARED_SETTINGS, { ...settings, strategy: commonStrategy(settings) }));
+  const texts = new Map(textsOf(SHARED_SETTINGS, settings));
   for (const [type, process] of Object.entries(settings.processes)) {
     const { command } = process;
     texts.set(`${type}.command`, typeof command === "string" ? command : command.map(shellQuoted).join(" "));

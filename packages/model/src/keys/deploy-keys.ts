@@ -14,6 +14,7 @@ export const WEB = "web";
  * - `drift`: it keeps another version than the cluster's, after a restore or a local rollback.
  * - `unsaved`: it cannot write its state file.
  * - `failing`: most of its latest requests have failed.
+ * - `notify`: the command of that setting has failed.
  * - `rolledBack`, `alert`: the last bake of its application has rolled back a version, or has raised an alert.
  */
 export type ReportedProblem = (typeof REPORTED_PROBLEMS)[number];
@@ -23,6 +24,7 @@ export const REPORTED_PROBLEMS = [
   "drift",
   "unsaved",
   "failing",
+  "notify",
   "rolledBack",
   "alert",
 ] as const;
@@ -46,7 +48,7 @@ export function deployKeys(application: string) {
     versions: `${all}versions/`,
     rollouts: `${all}rollouts/`,
     reports: `${all}reports/`,
-    /** The locks with which the instances of an exclusive program take turns, one for each process type, and the lock of the judge. */
+    /** The locks with which the instances of a program with `recreate` take turns, one for each process type, and the lock of the judge. */
     turns: `${all}turns/`,
   } as const;
 }

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { serviceOf } from "../../test/service-of.ts";
 import { ReportCounts } from "./report-counts.ts";
 
-const NONE = { crashLoop: 0, outdated: 0, drift: 0, unsaved: 0, failing: 0, rolledBack: 0, alert: 0 };
+const NONE = { crashLoop: 0, outdated: 0, drift: 0, unsaved: 0, failing: 0, notify: 0, rolledBack: 0, alert: 0 };
 
 function service(name: string, leases: readonly number[]): Service {
   return serviceOf({ name, node: leases.map((lease) => ({ id: `vm${lease}`, lease, checks: [] })) });

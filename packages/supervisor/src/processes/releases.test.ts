@@ -146,9 +146,9 @@ test("an abort ends the wait for a lock", async () => {
   await expect(fetch("v1", FETCHING, AbortSignal.abort())).rejects.toThrow("aborted");
 });
 
-test("data is expected where a program ran last or 0.3.0 saved a release, and not where a task runs", async () => {
+test("data is expected where a program ran last, and not where a task runs", async () => {
   const { releases, directory, path, writeOther } = await setUp("v1");
-  writeOther('{"saved":["v1","v0"]}');
+  writeOther('{"saved":["v0"],"latest":["v1"]}');
   releases.keepUntil(directory("v2"), Promise.resolve());
   releases.keepUntil(directory("v3"), new Promise(() => {}), "task");
   await releases.keepSaved(directory("v4"), COPYING);

@@ -197,8 +197,7 @@ export class Releases {
 
 function readUses(path: string): Uses {
   const stored = JSON.parse(readFileSync(path, "utf8")) as Partial<Uses>;
-  // The records of 0.3.0 lack `latest`.
-  return { ...NO_USES, latest: stored.saved?.slice(0, 1) ?? [], ...stored };
+  return { ...NO_USES, ...stored };
 }
 
 function usesFiles(records: string): string[] {

@@ -170,7 +170,6 @@ const REPORT: Required<Omit<InstanceReport, "headIndex" | "kept" | "traffic">> =
   detectionMs: 1,
   overrides: ["command"],
   problems: [{ type: "failing", text: "fails most" }],
-  notifyFailure: "n",
   fetch: { pid: 1, isRunning: true, output: ["o"], lineCount: 1 },
   hint: { text: "t", output: ["o"] },
   trial: TRIAL,

@@ -40,8 +40,6 @@ export function addRun(program: Command, session: Session): void {
     ...RELEASE_SETTINGS,
     ...PROCESS_SETTINGS,
   });
-  // The units that 0.3.0 has installed contain this option.
-  run.addOption(new Option("--exclusive").hideHelp().implies({ strategy: "recreate" }));
   const installer = addInstallOptions(run.optionsGroup("systemd:"), session);
   run
     .addHelpText(

@@ -36,7 +36,7 @@ try {
   void sendCustomers();
 
   step("A good release: it lowers the price");
-  await expectExit(0, "deploy shop v2 --soak 6s --stages 100%");
+  await expectExit(0, "deploy shop v2 --soak 6s");
   summarize();
   step("A bad release: its health check passes, but every checkout fails");
   await expectExit(10, "deploy shop v3");

@@ -2,6 +2,7 @@
 service: shop
 cwd: releases/$RELEASE
 strategy: canary
+stages: 100%
 processes:
   web:
     command: node shop.cjs

@@ -137,14 +137,14 @@ test("a rollout that was inconclusive is shown as not deployed, with the ways to
 });
 
 test("the command with --expect keeps the options and the expected routes, and quotes them for a shell", () => {
-  const flags = { file: "my app.yaml", soak: 60_000, stages: ["1", "100%"], skewProtection: false, wait: true };
+  const flags = { file: "my app.yaml", soak: 60_000, wait: true };
   const command = repeatedCommand(["deploy", "shop", "v2"], flags);
   expect(retryLines({ reason: "", route: "GET /it's/*" }, { command, expect: ["/old"] })[1]).toBe(
-    "  dister deploy shop v2 --file 'my app.yaml' --soak 1m --stages '1,100%' --no-skew-protection --wait --expect /old --expect 'GET /it'\\''s/*'",
+    "  dister deploy shop v2 --file 'my app.yaml' --soak 1m --wait --expect /old --expect 'GET /it'\\''s/*'",
   );
 });
 
 test("no command is offered that contains a shell command, or a route that --expect would refuse", () => {
-  expect(repeatedCommand(["restart", "shop"], { notify: "curl -u password" })).toBeUndefined();
+  expect(repeatedCommand(["restart", "shop"], { verify: "curl -u password" })).toBeUndefined();
   expect(retryLines({ reason: "", route: "; rm -r /" }, {}).join()).not.toContain("--expect");
 });

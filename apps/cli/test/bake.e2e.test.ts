@@ -6,7 +6,7 @@ import { until } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { ask, SOAK, supervisedServices } from "./supervised.ts";
 
-const { directory, startService, instancesOf, dister } = await supervisedServices();
+const { directory, program, startService, instancesOf, dister } = await supervisedServices();
 
 async function outputOf(...argv: string[]): Promise<string> {
   const io = dister(argv);
@@ -31,7 +31,13 @@ test("a version is rejected during its bake: --wait fails, notify runs, and stat
 
   const notice = join(directory, "notice");
   const notify = `echo "$DISTER_EVENT $DISTER_ROUTE" > ${notice}.new && mv ${notice}.new ${notice}`;
-  const deploy = dister(["deploy", "shop", "r2", "FAILS=checkout", "--wait", "--notify", notify, ...SOAK]);
+  const file = JSON.stringify({
+    service: "shop",
+    strategy: "canary",
+    notify,
+    processes: { web: { command: program } },
+  });
+  const deploy = dister(["deploy", "shop", "r2", "FAILS=checkout", "--wait", "--file", "-", ...SOAK], file);
   let isOver = false;
   void deploy.ended.finally(() => (isOver = true));
   await until(() => visitor(false).then(() => isOver || deploy.out.includes("is baking")));

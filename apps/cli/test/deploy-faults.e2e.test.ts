@@ -121,9 +121,9 @@ describe.concurrent("a rollout", () => {
   test("does not pretend to deploy to a mistyped service, or to a program without release directories", async ({
     expect,
   }) => {
-    await startService("plain", 1);
+    await startService("plain", 1, "--strategy", "rolling");
     expect([await dister(["deploy", "plian", "r1"]).ended, await currentOf("plian")]).toEqual([4, undefined]);
-    const deploy = dister(["deploy", "plain", "r1", "--strategy", "rolling", ...SOAK]);
+    const deploy = dister(["deploy", "plain", "r1", ...SOAK]);
     expect([await deploy.ended, deploy.err + deploy.out]).toEqual([
       0,
       expect.stringMatching(/only that variable changes.*got no requests/s),

@@ -68,8 +68,8 @@ describe.concurrent("deploy", () => {
   });
 
   test("says where the change may still run if an instance is lost after its switch", async ({ expect }) => {
-    const { child, id } = await startService("lost", 1);
-    const deploy = dister(["deploy", "lost", "r2", "--strategy", "rolling", ...LONG_SOAK]);
+    const { child, id } = await startService("lost", 1, "--strategy", "rolling");
+    const deploy = dister(["deploy", "lost", "r2", ...LONG_SOAK]);
     await deploy.seen(/soaking/);
     child.kill("SIGSTOP");
     expect([await deploy.ended, deploy.out]).toEqual([10, expect.stringContaining(`may still run on ${id}`)]);
@@ -81,10 +81,10 @@ describe.concurrent("rollback during a rollout", () => {
     { service: "aborting", version: [], name: "b" },
     { service: "going-on", version: ["--to", "1"], name: "a" },
   ])("with the arguments $version ends with NAME=$name", async ({ service, version, name }, { expect }) => {
-    const { port } = await startService(service, 1);
+    const { port } = await startService(service, 1, "--strategy", "rolling");
     await store(service, "NAME=b");
     await settled(service, 1, "#2");
-    const change = dister(["env", "set", service, "NAME=c", "--strategy", "rolling", ...LONG_SOAK]);
+    const change = dister(["env", "set", service, "NAME=c", ...LONG_SOAK]);
     await change.seen(/soaking/);
     expect(await outputOf("rollback", service, ...version)).toMatch(/^exit 0\ncluster: [^\n]+\naborting the rollout/);
     expect([(await ask(port)).env["NAME"], await change.ended]).toEqual([name, 11]);

@@ -92,7 +92,7 @@ describe("completion", () => {
     ["kv rm x app/p", "app/port"],
     ["kv get odd:", "\\$\\(a\\ b\\)"],
     ["service drain ", "web"],
-    ["env set --strategy rolling w", "web"],
+    ["env set --soak 10s w", "web"],
     ["token create ci --deploy w", "web"],
     ["watch --service w", "web"],
     ["lock n", "nightly"],

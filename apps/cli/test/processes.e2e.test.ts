@@ -52,7 +52,16 @@ beforeAll(async () => {
   await client.services.report(["vm1", "vm2"].map((id) => ({ name: "shop", id })));
   const report = (service: string, lease: number, fields: object) => {
     const flags = { isHealthy: true, isChanging: false, isFetching: false, canCompare: true, strategy: "canary" };
-    const rest = { startId: "1", count: 1, readyCount: 1, detectionMs: 1, overrides: [], problems: [], ...flags };
+    const rest = {
+      startId: "1",
+      type: "web",
+      count: 1,
+      readyCount: 1,
+      detectionMs: 1,
+      overrides: [],
+      problems: [],
+      ...flags,
+    };
     return client.kv.set(instanceReportKey(service, lease), JSON.stringify({ ...rest, ...fields }), { lease });
   };
   await report("shop", leases.vm1, { ...REPORTS["vm1"], overrides: ["command"], traffic: TRAFFIC });

@@ -109,8 +109,8 @@ describe.runIf(process.platform === "linux")("a program that cannot be reached",
         clearInterval(timer);
         ${SERVER}.listen(process.env.PORT, process.env.HOST);
       }, 20)`;
-    const { stop } = await startService("slow", 1, ...script(code));
-    const rollout = rollOut("slow", "NAME=b", "--strategy", "rolling");
+    const { stop } = await startService("slow", 1, "--strategy", "rolling", ...script(code));
+    const rollout = rollOut("slow", "NAME=b");
     await until(() => /listens on 127\.0\.0\.1:\d+, but not on .*\| warming up/s.test(rollout.err));
     writeFileSync(gate, "");
     expect(await rollout.ended).toBe(0);

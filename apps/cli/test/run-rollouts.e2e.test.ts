@@ -117,16 +117,16 @@ describe.concurrent("an exclusive program", () => {
   });
 
   test.for([
-    { service: "halted", flags: [], kept: "#2" },
-    { service: "returned", flags: ["--auto-rollback"], kept: "#1" },
+    { service: "halted", autoRollback: false, kept: "#2" },
+    { service: "returned", autoRollback: true, kept: "#1" },
   ])(
     "never has all its instances out of use, not even when an abort leaves it at $kept",
-    async ({ service, flags, kept }, { expect }) => {
-      await store(service, "NAME=a");
+    async ({ service, autoRollback, kept }, { expect }) => {
+      await store(service, "NAME=a", { stages: ["1"], autoRollback });
       for (const name of ["one", "two"])
         startRun(service, ["--name", name, "--strategy", "recreate", "--min-wait", "3s"]);
       await settled(service, 2, "#1");
-      const io = rollOut(service, "NAME=b", "--stages", "1", ...flags);
+      const io = rollOut(service, "NAME=b");
       await io.seen(/switch \(100%\): changing/);
       await until(async () => (await instancesOf(service)).some(({ state }) => state === "draining"));
       await dister(["rollout", "abort", service]).ended;

@@ -12,7 +12,6 @@ import { ask, MAIN, SOAK, supervisedServices } from "./supervised.ts";
 const { node, currentOf, directory, program, dister, startRun, settled, instancesOf, processesOf, savedText } =
   await supervisedServices();
 const { kv } = node.client;
-const QUICK = [...SOAK, "--stages", "100%"];
 const FIRST = "first-password";
 const SECOND = "second-password";
 const LOAD_PAUSE_MS = 25;
@@ -73,19 +72,19 @@ test("a password and its key are rotated without a failed request, and a machine
   const endLoad = startLoad(ports);
 
   await vm1.succeed(["keypair", "rotate", "shop"]);
-  const failed = await pipeline.attempt(["env", "set", "shop", "--secret", "DB", ...QUICK], SECOND);
+  const failed = await pipeline.attempt(["env", "set", "shop", "--secret", "DB", ...SOAK], SECOND);
   expect(failed.code).not.toBe(0);
   expect(failed.text).toMatch(/vm2.*cannot open DB: the private key \w{8} is not in .*"dister keypair import"/s);
   expect((await settled("shop", 2, "#1")).map(({ pid }) => pid)).toEqual(processes.map(({ pid }) => pid));
 
   await copyKeys();
   expect((await vm2.succeed(["keypair", "purge", "shop"])).out).toMatch(/^kept the key \w+, because DB needs it/);
-  await pipeline.succeed(["env", "set", "shop", "--secret", "DB", ...QUICK], SECOND);
+  await pipeline.succeed(["env", "set", "shop", "--secret", "DB", ...SOAK], SECOND);
   expect(await passwords()).toEqual([SECOND, SECOND]);
   await pipeline.succeed(["rollback", "shop"]);
   expect(await passwords()).toEqual([FIRST, FIRST]);
 
-  await vm1.succeed(["env", "reseal", "shop", ...QUICK, "--strategy", "rolling"]);
+  await vm1.succeed(["env", "reseal", "shop", "--soak", "0"]);
   expect((await vm2.succeed(["keypair", "purge", "shop"])).out).toMatch(/^removed the key/);
   expect(readdirSync(vm2.keys)).toHaveLength(1);
   expect((await pipeline.attempt(["rollback", "shop", "--to", "1"])).text).toContain("cannot open DB");
@@ -121,7 +120,7 @@ test("without its key, an exclusive program is not stopped for a change, and sti
   const [{ pid } = { pid: 0 }] = await settled("lost", 1, "#1");
   const port = (await instancesOf("lost"))[0]!.port!;
   rmSync(keys, { recursive: true });
-  expect((await attempt(["env", "set", "lost", "COLOR=red", ...QUICK])).text).toContain("cannot open DB");
+  expect((await attempt(["env", "set", "lost", "COLOR=red", ...SOAK])).text).toContain("cannot open DB");
   expect((await ask(port)).pid).toBe(pid);
   process.kill(pid!, "SIGKILL");
   await until(async () => (await processesOf("lost")).some((one) => one.pid !== pid && one.state === "serving"));

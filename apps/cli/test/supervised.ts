@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { startTestNode } from "@dister/daemon/testing";
-import { deploy, type ProcessReport, readApplication } from "@dister/deploy/internal";
+import { deploy, type ProcessReport, readApplication, type Settings } from "@dister/deploy/internal";
 import { parseEnvironment } from "@dister/model";
 import { until, withFlags } from "@dister/testing/internal";
 import { afterAll } from "vitest";
@@ -107,15 +107,12 @@ export async function supervisedServices() {
   }
 
   /** Stores a version with exactly the variables of some dotenv text, untried, and does not wait for the instances. */
-  async function store(service: string, text: string): Promise<void> {
+  async function store(service: string, text: string, rollout?: Partial<Settings>): Promise<void> {
     const { RELEASE: release, ...variables } = parseEnvironment(text).variables!;
+    const settings = release || rollout ? { processes: {}, ...rollout } : undefined;
     const stored = new AbortController();
     const options = { force: true, signal: stored.signal, onFollowing: () => stored.abort() };
-    await deploy(
-      node.client,
-      { service, release, variables, prune: true, ...(release && { settings: { processes: {} } }) },
-      options,
-    );
+    await deploy(node.client, { service, release, variables, prune: true, settings }, options);
   }
 
   /** Waits until the service passes, and has exactly this number of processes, which all serve a version such as `#1`. */

@@ -87,6 +87,7 @@ export type { Following, FollowOptions } from "./rollout/convergence.ts";
 export { isOutage, type OperationOptions } from "./rollout/operation.ts";
 export { HOSTS_RULE, isSshHost } from "./settings/hosts.ts";
 export {
+  type ChangeSettings,
   type Overrides,
   PROCESS_TYPE,
   PROCESS_TYPE_RULE,
@@ -94,7 +95,6 @@ export {
   pickSettings,
   processContradiction,
   processSettings,
-  type RolloutSettings,
   releaseContradiction,
   type SettingChange,
   type Settings,
@@ -102,6 +102,7 @@ export {
   strategyOf,
 } from "./settings/settings.ts";
 export {
+  CHANGE_SETTINGS,
   PROCESS_SETTINGS,
   RELEASE_SETTINGS,
   ROLLOUT_SETTINGS,

@@ -2,11 +2,16 @@
 
 import { deployKeys } from "@dister/model";
 import { describe, expect, test } from "vitest";
-import { accept, awaitBake, BAKE, bakeSummary, type DeployOptions, purge } from "../src/internal.ts";
+import { accept, awaitBake, BAKE, bakeSummary, type DeployOptions, purge, type Settings } from "../src/internal.ts";
 import { SETTINGS, Site } from "./site.ts";
 
 const KEYS = deployKeys("shop");
 const REASON = /^POST \/checkout failed for \d+ of \d+ visitors with v2, and for 0 of \d+ with v1$/;
+
+/** The options of a deploy, and the settings that it changes. */
+interface Variant extends DeployOptions {
+  readonly settings?: Partial<Settings>;
+}
 
 /** A site at which a new visitor loads a page and pays twice a second, on different machines. */
 class Shop {
@@ -25,11 +30,12 @@ class Shop {
   }
 
   /** Returns a shop that has a baseline with v1, and has just stored v2. */
-  static async onBake(options: DeployOptions = {}, machineCount = 2, count = 2): Promise<Shop> {
+  static async onBake({ settings, ...options }: Variant = {}, machineCount = 2, count = 2): Promise<Shop> {
     const processes = { web: { command: "server", count } };
-    const shop = new Shop(await Site.running(machineCount, { ...SETTINGS, notify: "page-me", processes }));
+    const before = { ...SETTINGS, notify: "page-me", processes };
+    const shop = new Shop(await Site.running(machineCount, before));
     await shop.site.pass(30);
-    await shop.site.deploy({ release: "v2" }, options);
+    await shop.site.deploy({ release: "v2", settings: { ...before, ...settings } }, options);
     await shop.site.pass(1);
     return shop;
   }
@@ -156,7 +162,7 @@ describe("a good version", () => {
     await expect(accept(site.client, "shop", site.parts)).rejects.toMatchObject({ code: "DISTER_ERR_CONFLICT" });
   });
 
-  test.for<DeployOptions>([{ force: true }, { strategy: "rolling" as const }])(
+  test.for<Variant>([{ force: true }, { settings: { strategy: "rolling" } }])(
     "has neither a bake nor an old process with %j",
     async (options) => {
       const { site } = await Shop.onBake(options);
@@ -256,8 +262,8 @@ describe("a version that breaks a page after its promotion", () => {
     expect(shop.site.runs).toBe("v1 v1 | v1 v1");
   });
 
-  test.for<[string, DeployOptions, (shop: Shop) => unknown, RegExp]>([
-    ["with warn", { bake: "warn" }, () => {}, / before$/],
+  test.for<[string, Variant, (shop: Shop) => unknown, RegExp]>([
+    ["with warn", { settings: { bake: "warn" } }, () => {}, / before$/],
     [
       "if the old version no longer starts",
       {},
@@ -278,10 +284,10 @@ describe("a version that breaks a page after its promotion", () => {
       expect.stringMatching(/^shop may be broken in v2 \(#2\): .*POST \/checkout/),
     );
     expect((await site.read()).bake!.alerts[0]!.reason).toMatch(cause);
-    expect(site.machines[0]!.launcher.started.length - startCount).toBe(options.bake ? 0 : 1);
+    expect(site.machines[0]!.launcher.started.length - startCount).toBe(options.settings?.bake ? 0 : 1);
   });
 
-  test.for<DeployOptions>([{ expect: ["/checkout"] }, { expect: ["POST /checkout"] }, { bake: "off" }])(
+  test.for<Variant>([{ expect: ["/checkout"] }, { expect: ["POST /checkout"] }, { settings: { bake: "off" } }])(
     "is left alone with %j",
     { tags: "slow" },
     async (options) => {
@@ -357,7 +363,7 @@ test.for(["succeeds", "is dismissed"])("a notify command that fails is a problem
   const { site } = shop;
   site.script("v2", { taskFails: true });
   await shop.untilRejected();
-  expect(await site.problems()).toContain("the notify command of shop on vm1 exited with code 1");
+  expect(await site.problems()).toContain("shop on vm1 cannot notify: its command exited with code 1");
   if (end === "succeeds") site.script("v2", {});
   else await site.finish(accept(site.client, "shop", site.parts));
   await shop.idle(2);

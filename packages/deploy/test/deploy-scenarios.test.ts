@@ -5,12 +5,14 @@ import {
   deploy,
   type RolloutProgress,
   restart,
+  type Settings,
   scale,
   type VerifiedStage,
 } from "../src/internal.ts";
 import { SETTINGS, Site } from "./site.ts";
 
 const V2 = { release: "v2" };
+const v2With = (settings: Partial<Settings>) => ({ ...V2, settings: { ...SETTINGS, ...settings } });
 const WITH_WORKER = {
   ...SETTINGS,
   processes: { ...SETTINGS.processes, mailer: { command: "mail", protocol: "none" } },
@@ -71,18 +73,17 @@ describe("a good deploy", () => {
   }, async () => {
     const site = await Site.running(1, {
       ...SETTINGS,
+      strategy: "rolling",
       processes: { web: { command: "server", count: 8, maxSurge: 1 } },
     });
     site.script("v2", { startMs: 50_000 });
-    expect((await site.deploy(V2, { strategy: "rolling" as const })).rollout?.warnings).toEqual([
-      expect.stringContaining("got no requests"),
-    ]);
+    expect((await site.deploy(V2)).rollout?.warnings).toEqual([expect.stringContaining("got no requests")]);
   });
 
   test("waits for a fetch that takes longer than a stage may", async () => {
     const site = await Site.running(1);
     site.script("v2", { fetchMs: 30_000 });
-    expect((await site.deploy(V2, { stageTimeout: 10_000 })).status).toBe("done");
+    expect((await site.deploy(v2With({ stageTimeout: 10_000 }))).status).toBe("done");
   });
 
   test("includes a machine that starts meanwhile, and skips one in maintenance or dead", async () => {
@@ -113,11 +114,12 @@ describe("a good deploy", () => {
   test("lets exclusive instances take turns, each drained for its turn", async () => {
     const site = await Site.running(2, {
       ...SETTINGS,
+      stages: ["100%"],
       processes: { web: { command: "server", strategy: "recreate" as const } },
     });
     const states = new Set<string>();
     site.onTick = () => states.add([...site.cluster.instances.values()].map(({ state }) => state).join());
-    await site.deploy(V2, { stages: ["100%"] });
+    await site.deploy(V2);
     expect([site.runs, [...states].sort()]).toEqual([
       "v2 | v2",
       ["draining,passing", "passing,draining", "passing,passing"],
@@ -166,9 +168,9 @@ describe("a bad deploy is rolled back", () => {
 
   test("if it gets fewer requests than were demanded", async () => {
     const site = await Site.running(1);
-    await expect(site.deploy(V2, { minRequests: 5 })).rejects.toThrow("at least 5 are required");
+    await expect(site.deploy(v2With({ minRequests: 5 }))).rejects.toThrow("at least 5 are required");
     site.onTick = () => site.machines[0]!.serve(1);
-    expect((await site.deploy(V2, { minRequests: 5 })).status).toBe("done");
+    expect((await site.deploy(v2With({ minRequests: 5 }))).status).toBe("done");
   });
 
   test("if a process fails late in the soak after the switch, and the command waits until the old ones are back", async () => {
@@ -202,7 +204,7 @@ describe("a bad deploy is rolled back", () => {
   test("if it makes no progress", async () => {
     const site = await Site.running(1);
     site.script("v2", { startMs: 50_000 });
-    await expect(site.deploy(V2, { stageTimeout: 10_000 })).rejects.toThrow(
+    await expect(site.deploy(v2With({ stageTimeout: 10_000 }))).rejects.toThrow(
       "did not become healthy with the change within 10 s",
     );
   });
@@ -231,7 +233,7 @@ describe("a bad deploy is rolled back", () => {
     const site = await Site.running(1);
     const change = { settings: { ...SETTINGS, processes: { web: { command: "server", protocol: "tcp" } } } } as const;
     await expect(site.deploy(change)).rejects.toThrow("only a deploy with --force");
-    await site.deploy(change, { force: true, stageTimeout: 1_000 });
+    await site.deploy({ settings: { ...change.settings, stageTimeout: 1_000 } }, { force: true });
     expect(await site.machines[0]!.instance.outgrown).toBe("tcp");
   });
 
@@ -305,7 +307,7 @@ describe("an outage", () => {
 
   test("that loses the reply to the commit stores one version, and says so", async () => {
     const site = await Site.running(1);
-    const { link, status } = await site.deployUntil("switch", V2, { stages: ["100%"] });
+    const { link, status } = await site.deployUntil("switch", v2With({ stages: ["100%"] }));
     link.losesReply = true;
     expect([await status(), link.losesReply, (await site.history()).length]).toEqual(["done", false, 2]);
   });
@@ -385,8 +387,8 @@ describe("without a rollout", () => {
     [{ settings: { processes: { Web: { command: "x" } } } }, {}, "settings.processes.Web: the name of a process type"],
     [V2, { soak: 1_000 }, "the soak must be 0, or at least 6 s"],
     [V2, { soak: -1 }, "soak must be a duration"],
-    [V2, { soak: 0, minRequests: 1 }, "needs a soak"],
-    [V2, { responseTimeout: 600_000 }, "response-timeout can be at most"],
+    [V2, { bake: "off" }, "bake"],
+    [v2With({ responseTimeout: 600_000 }), {}, "response-timeout can be at most"],
     [V2, { message: "x".repeat(2_000) }, "message"],
     [V2, { soakMs: 1 }, "soakMs"],
   ] as const)("wrong input %# changes nothing", async ([change, options, message]) => {

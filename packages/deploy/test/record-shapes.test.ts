@@ -154,7 +154,10 @@ test.each<[Name, string]>([
   ["head", "history revision supersedes current"],
   ["trial", "version headIndex steps"],
   ["rollout", "number kind runId author startedAt updatedAt status changes stages phase soakMs failure.reason"],
-  ["report", "startId count readyCount processes isHealthy isChanging isFetching canCompare detectionMs problems"],
+  [
+    "report",
+    "startId type count readyCount processes isHealthy isChanging isFetching canCompare strategy detectionMs problems",
+  ],
 ])("a %s counts as missing without any of: %s", (name, paths) => {
   expect(paths.split(" ").filter((path) => readWith(name, path, undefined).found !== undefined)).toEqual([]);
 });
@@ -218,7 +221,7 @@ test.each<[Name, string, number]>([
   ["rollout", "warnings", 1_000],
   ["rollout", "changes.settings", 1_000],
   ["report", "overrides", 50],
-  ["report", "problems", 7],
+  ["report", "problems", 8],
 ])("in a %s, the list %s is cut after %d items", (name, path, countMax) => {
   const parts = path.split(".");
   const tooMany = Array.from({ length: countMax + 1 }, () => valueAt(RECORDS[name].full, [...parts, "0"]));

@@ -36,6 +36,7 @@ export function instance(
 ): RunningInstance {
   const report: InstanceReport = {
     startId: name,
+    type: "web",
     count: 1,
     readyCount: 1,
     processes: [],

@@ -26,13 +26,19 @@ class Scenario {
   /** @param stages - such as `fetch 100%, switch 1`. */
   constructor(stages: string, actors: Record<string, Actor>, changed: Changed = {}) {
     const parsed = stages.split(", ").map((text) => ({ step: text.split(" ")[0], size: text.split(" ")[1] }));
-    const given = { soak: 10_000, stageTimeout: 60_000, hasVerification: false };
+    const given = { soak: 10_000, hasVerification: false };
     this.actors = actors;
     const { soakMs = given.soak, ...others } = changed;
     const instances = stages.includes("compare") ? [instance("a")] : [];
     const rules = rulesFor({ version: version(2), before: version(1) }, given, instances);
     this.state = startState(
-      { ...rules, stages: parsed as never, soakMs: { compare: soakMs, switch: soakMs }, ...others },
+      {
+        ...rules,
+        stageTimeoutMs: 60_000,
+        stages: parsed as never,
+        soakMs: { compare: soakMs, switch: soakMs },
+        ...others,
+      },
       0,
     );
   }
@@ -59,7 +65,7 @@ class Scenario {
   #instanceOf(name: string, { fields, report, trial }: Actor): RunningInstance {
     const asked = this.state.chosen.find(({ startId }) => startId === (report?.startId ?? name))?.step;
     const obeyed = asked && { id: "run2", beat: this.#nowMs, step: asked, ...trial };
-    return instance(name, fields, { type: fields?.type, trial: obeyed, traffic: traffic(), ...report });
+    return instance(name, fields, { type: fields?.type ?? "web", trial: obeyed, traffic: traffic(), ...report });
   }
 }
 

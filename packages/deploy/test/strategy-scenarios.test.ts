@@ -63,18 +63,13 @@ describe("recreate", () => {
   });
 
   test.for<Settings>([RECREATE, { ...SETTINGS, processes: { web: { command: "server", strategy: "recreate" } } }])(
-    "is not replaced by the strategy of one rollout, with %j",
+    "holds for a change of variables, with %j",
     async (settings) => {
       const site = await Site.running(1, settings);
-      const { plan } = await site.deploy({ variables: { A: "2" } }, { strategy: "canary" });
+      const { plan } = await site.deploy({ variables: { A: "2" } });
       expect([plan.strategies, site.machines[0]!.launcher.peakCount]).toEqual([{ web: "recreate" }, 1]);
     },
   );
-
-  test("cannot be asked for by one rollout alone", async () => {
-    const site = await Site.running(1);
-    await expect(site.deploy({ release: "v2" }, { strategy: "recreate" })).rejects.toThrow("into dister.yaml");
-  });
 });
 
 describe("a rollout with recreate that does not finish", () => {
@@ -225,11 +220,11 @@ describe("the bake of a release", () => {
 
   test.for([
     ["a release command", { releaseCommand: "migrate" }, {}],
-    ["a rolling change", {}, { strategy: "rolling" }],
-  ] as const)("only alerts when it goes on after %s", async ([, settings, options]) => {
+    ["a change of the strategy", {}, { settings: { ...SETTINGS, strategy: "rolling" } }],
+  ] as const)("only alerts when it goes on after %s", async ([, settings, change]) => {
     const site = await Site.running(1);
     await site.deploy({ release: "v2", settings: { ...SETTINGS, ...settings } });
-    const { plan } = await site.deploy({ variables: { A: "2" } }, options);
+    const { plan } = await site.deploy({ variables: { A: "2" }, ...change });
     expect([plan.bake, (await site.read()).head?.bake?.mode]).toEqual([
       { mode: "warn", continuesAgainst: "v1 (#1)" },
       "warn",

@@ -63,6 +63,7 @@ export function rollout(number: number, fields: Partial<Rollout> = {}): Rollout 
 export function report(fields: Partial<InstanceReport> = {}): InstanceReport {
   return {
     startId: "start",
+    type: "web",
     headIndex: HEAD_INDEX,
     count: 1,
     readyCount: 1,

@@ -3,6 +3,7 @@ import type { InstanceReport } from "@dister/deploy/internal";
 /** A valid report of an instance without processes, for tests that write reports in place of `dister run`. */
 export const IDLE_REPORT: InstanceReport = {
   startId: "start",
+  type: "web",
   count: 0,
   readyCount: 0,
   processes: [],

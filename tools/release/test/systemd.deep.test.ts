@@ -202,7 +202,7 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
 
   test("a sealed password is set and its key is rotated without a restart or a failed request", async () => {
     const pids = [await mainPid(vm1), await mainPid(vm2)];
-    const seal = `echo tiger-marker | ${ADMIN} env set shop --secret DB --soak 6s --stages 100%`;
+    const seal = `echo tiger-marker | ${ADMIN} env set shop --secret DB --soak 6s`;
     const copyKeys = async () => vm2.sh(`echo '${await vm1.sh("dister keypair export shop")}' | dister keypair import`);
     await vm1.sh(`${ADMIN} keypair create shop`);
     await expectNoFailure(vm2, async () => {
@@ -210,7 +210,7 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
       await copyKeys();
       await vm1.sh(`${seal}; ${ADMIN} keypair rotate shop`);
       await copyKeys();
-      await vm1.sh(`${ADMIN} env reseal shop --soak 6s --strategy rolling; ${ADMIN} keypair purge shop`);
+      await vm1.sh(`${ADMIN} env reseal shop --soak 0; ${ADMIN} keypair purge shop`);
       const token = await vm1.sh(`${ADMIN} token create purge --deploy shop --ttl 10m`);
       const purge = "sh -c 'DISTER_TOKEN=$(cat) dister keypair purge shop'";
       expect(await vm2.sh(`echo ${token} | ${purge}`)).toContain("removed the key");

@@ -60,10 +60,12 @@ describe("the plan of a deploy", () => {
   });
 
   test("has the stages and the soak of the rollout, where an option that is undefined changes nothing", async () => {
-    const shop = new WrittenShop(version(1, { settings: { ...SETTINGS, soak: 7_000 } }));
+    const shop = new WrittenShop(
+      version(1, { settings: { ...SETTINGS, soak: 7_000, strategy: "rolling", stages: ["100%"] } }),
+    );
     shop.list("vm1");
     const onPlan = vi.fn();
-    const plan = await planOf(shop, V2, { soak: undefined, strategy: "rolling" as const, stages: ["100%"], onPlan });
+    const plan = await planOf(shop, V2, { soak: undefined, onPlan });
     const stages = ["fetch", "switch"].map((step) => ({ step, instances: ["vm1"] }));
     expect(plan).toMatchObject({ soakMs: 7_000, stages, version: V2 });
     expect(onPlan).toHaveBeenCalledWith(plan);
@@ -178,7 +180,6 @@ describe("before it plans, a deploy", () => {
   test.each<[string, number, Partial<InstanceReport>, DeployOptions?, object?]>([
     ["an instance at rest", 0, {}],
     ["a healthy instance that is changing", 1, CHANGING],
-    ["the same with a longer stage timeout", 7, CHANGING, { stageTimeout: 7_000 }],
     ["the same without a soak", 0, CHANGING, { soak: 0 }],
     ["the same with force", 0, CHANGING, { force: true }],
     ["the same in a dry run", 0, CHANGING, { dryRun: true }],
@@ -196,6 +197,12 @@ describe("before it plans, a deploy", () => {
     shop.list("vm1");
     shop.list("vm2", fields, listing);
     expect(await waitOf(shop, options)).toEqual({ seconds, error: "planned" });
+  });
+
+  test("waits longer for a healthy instance that is changing, if the stored stage timeout is longer", async () => {
+    const shop = new WrittenShop(version(1, { settings: { ...SETTINGS, stageTimeout: 7_000 } }));
+    shop.list("vm1", CHANGING);
+    expect(await waitOf(shop)).toEqual({ seconds: 7, error: "planned" });
   });
 
   test("waits 25 s for another trial to end, even with force, and says so once", async () => {
@@ -260,20 +267,17 @@ describe("a version that is stored untried", () => {
     expect(shop.writes).toEqual([]);
   });
 
-  test.for([
-    [{}, 2],
-    [{ stageTimeout: 3_000 }, 3],
-  ] as const)(
-    "is awaited with %j for %d s, and an instance that has disappeared is named",
-    async ([given, seconds]) => {
+  test.for([2, 3])(
+    "is awaited for its stage timeout of %d s, and an instance that has disappeared is named",
+    async (seconds) => {
       const shop = withV1();
       shop.list("vm2");
       shop.onTick = () => shop.writes.length > 0 && shop.list("vm1", { running: "run 1" });
       shop.list("vm1");
       shop.beforeFirstWrite = () => shop.cluster.instances.delete("shop/vm2");
       const onFollowing = vi.fn();
-      const change = { settings: { ...SETTINGS, stageTimeout: 2_000 } };
-      const { following } = await shop.deploy(change, { ...given, force: true, onFollowing });
+      const change = { settings: { ...SETTINGS, stageTimeout: seconds * 1_000 } };
+      const { following } = await shop.deploy(change, { force: true, onFollowing });
       expect(following?.behind).toMatchObject([{ name: "vm2" }, stalled("vm1", seconds)]);
       expect(onFollowing).toHaveBeenCalled();
     },
@@ -337,9 +341,10 @@ describe("a rollout", () => {
       if (hasSwitched) end();
       shop.list("vm1", { running: hasSwitched ? runId : "run 1", trial: { id: runId, beat: 1, step: "fetch" } });
     };
-    const options = { soak: 0, stageTimeout: 9_000, signal: caller.signal, onProgress, onFollowing };
+    const options = { soak: 0, signal: caller.signal, onProgress, onFollowing };
     const behind = [{ name: "vm1", reason: expect.stringContaining(reason) }];
-    await expect(shop.deploy(V2, options)).rejects.toMatchObject({ following: { behind } });
+    const change = { ...V2, settings: { ...SETTINGS, stageTimeout: 9_000 } };
+    await expect(shop.deploy(change, options)).rejects.toMatchObject({ following: { behind } });
     expect(onFollowing.mock.calls.length).toBeGreaterThan(5);
   });
 

@@ -37,14 +37,14 @@ import {
   unchanged,
 } from "../rollout/writes.ts";
 import {
+  type ChangeSettings,
   pickSettings,
   processSettings,
-  type RolloutSettings,
   type Settings,
   settingsProblem,
   valueProblem,
 } from "../settings/settings.ts";
-import { ROLLOUT_SETTINGS } from "../settings/table.ts";
+import { CHANGE_SETTINGS } from "../settings/table.ts";
 import { checkCode, draft } from "./draft.ts";
 import { readSettled } from "./ready.ts";
 import { planJob, type ReleaseCommandOptions } from "./release-command.ts";
@@ -66,7 +66,7 @@ export interface Change extends VariableEdits {
 /** The settings among these options replace the stored ones for this rollout only. Durations are in milliseconds. */
 export interface DeployOptions
   extends OperationOptions,
-    RolloutSettings,
+    ChangeSettings,
     RolloutOptions,
     ReleaseCommandOptions,
     FollowOptions {
@@ -140,7 +140,7 @@ export class RolloutError extends DisterError {
 
 const CHANGE_FIELDS = ["service", "release", "commit", "commitSubject", "settings", "variables", "secret", "prune"];
 const OPTIONS = [
-  ...Object.keys(ROLLOUT_SETTINGS),
+  ...Object.keys(CHANGE_SETTINGS),
   "verify",
   "onProgress",
   "onFollowing",
@@ -211,7 +211,7 @@ interface Planned {
 async function makeVersion(client: DeployClient, request: Request, options: DeployOptions): Promise<DeployResult> {
   checkApplication(request.service);
   const context = new Context(client, request.service, options, OPTIONS);
-  const wrong = valueProblem(ROLLOUT_SETTINGS, options);
+  const wrong = valueProblem(CHANGE_SETTINGS, options);
   if (wrong !== undefined) throw refused(wrong.message);
   if (options.verify !== undefined) checkFunction("verify", options.verify);
   if (![undefined, "rerun", "skip"].includes(options.releaseCommand))
@@ -271,7 +271,7 @@ async function planChange(
   const job = isUnchanged ? NO_JOB : planJob(context, { application: stored, version }, options);
   const bake = isUnchanged
     ? undefined
-    : continuedBake(stored, version, { ...options, newId: `${version.runId}-target` });
+    : continuedBake(stored, version, { expect: options.expect, newId: `${version.runId}-target` });
   const plan = {
     service,
     before,
@@ -279,7 +279,7 @@ async function planChange(
     changes,
     stages: [],
     soakMs: 0,
-    strategies: strategiesOf(instances, { version, strategy: options.force ? undefined : options.strategy }),
+    strategies: strategiesOf(instances, version.settings),
     bake: bake && { mode: bake.policy.mode, continuesAgainst: versionText(bake.target!) },
     runsReleaseCommand: job.runs,
     warnings: [...warnings, ...planWarnings(stored, version, changes)],
@@ -294,13 +294,13 @@ function withRollout(planned: Planned, options: DeployOptions): Planned {
   const { instances, others } = stored;
   const { version, before } = plan;
   if (options.force && job.runs && activeInstances(instances).length > 0) {
-    const rules = forcedRules(version, options);
+    const rules = forcedRules(version);
     return { ...planned, rules, plan: { ...plan, stages: previewStages(rules, instances) } };
   }
   if (options.force || instances.length + others.length === 0) return planned;
   assertCanTry(stored, version);
   const given = {
-    ...pickSettings(ROLLOUT_SETTINGS, options),
+    ...pickSettings(CHANGE_SETTINGS, options),
     hasVerification: options.verify !== undefined,
     hasJob: job.runs,
     isHalted: stored.head?.haltedAt !== undefined,
@@ -397,7 +397,7 @@ async function store(
 function convergenceOf(context: Context, { stored, plan }: Pick<Planned, "stored" | "plan">, options: DeployOptions) {
   const { runId, settings } = plan.version;
   const goal = { runId, expected: stored.instances.map(({ name }) => name) };
-  return awaitConvergence(context, goal, { ...options, ...timeLimitsOf(settings, options) });
+  return awaitConvergence(context, goal, { ...options, ...timeLimitsOf(settings) });
 }
 
 /** Returns undefined if the application has changed since it was read. */

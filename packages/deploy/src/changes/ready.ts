@@ -10,9 +10,9 @@ import { TRIAL_TTL_MS } from "../rollout/driver.ts";
 import type { Context } from "../rollout/operation.ts";
 import { timeLimitsOf } from "../rollout/plan.ts";
 import { closeRollout, nextPosition, type Stored, storeHead, unchanged } from "../rollout/writes.ts";
-import type { RolloutSettings } from "../settings/settings.ts";
+import type { ChangeSettings } from "../settings/settings.ts";
 
-interface ReadyOptions extends RolloutSettings {
+interface ReadyOptions extends ChangeSettings {
   readonly dryRun?: boolean | undefined;
   readonly force?: boolean | undefined;
 }
@@ -48,7 +48,7 @@ async function readWhenReady(context: Context, options: ReadyOptions): Promise<S
     if (stored.trialIndex !== 0) {
       noteOtherRollout(context, { stored, first, waitedMs });
     } else {
-      const { stageTimeoutMs } = timeLimitsOf((stored.head?.current ?? NO_VERSION).settings, options);
+      const { stageTimeoutMs } = timeLimitsOf((stored.head?.current ?? NO_VERSION).settings);
       const isAwaited = (instance: RunningInstance): boolean =>
         instance.report?.headIndex === stored.headIndex
           ? waitedMs < stageTimeoutMs && options.soak !== 0 && isSettling(instance)

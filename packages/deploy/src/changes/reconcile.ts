@@ -72,7 +72,7 @@ export async function reconcile(
       ...more,
     ];
     if ((await context.write(unchanged(stored), operations)) === undefined) continue;
-    const limits = timeLimitsOf(version.settings, {});
+    const limits = timeLimitsOf(version.settings);
     return { version, following: await awaitConvergence(context, { runId: version.runId }, { ...options, ...limits }) };
   }
 }

@@ -114,7 +114,6 @@ describe("among several fetches of one name", () => {
     ["abcd100", [main(1, "abcd1"), main(2, "abcd2")]],
     ["main-00000001", [main(1, "abcd1"), main(2, "abcd1")]],
     ["main-00000001", [purged(main(1)), main(2)]],
-    ["--to 1", [version(1, { release: "main" }), main(2)]],
   ])("the way further back is %s (%#)", ([words, versions]) => {
     expect(furtherBack(wayOf(versions))?.command).toBe(`dister rollback shop ${words}`);
   });

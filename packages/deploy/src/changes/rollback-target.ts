@@ -131,7 +131,7 @@ function fitsHash(version: Version, hash: string): boolean {
 }
 
 function fetchName({ release, fetchId }: Version): string | undefined {
-  return fetchId && `${release}-${fetchId}`;
+  return release && fetchId && `${release}-${fetchId}`;
 }
 
 /** Returns the most familiar name that leads a rollback to the code of a version, and not to another fetch of its release. */

@@ -78,7 +78,7 @@ export async function rollback(
     if (operations.length === 0 || (await context.write(unchanged(stored), operations)) !== undefined) {
       options.onStored?.(plan);
       if (options.wait === false) return { plan };
-      const limits = timeLimitsOf((plan.version ?? plan.before).settings, {});
+      const limits = timeLimitsOf((plan.version ?? plan.before).settings);
       return { plan, following: await awaitConvergence(context, goalOf(plan, stored), { ...options, ...limits }) };
     }
     stored = await context.persist((call) => readWithLists(client, service, call));

@@ -49,7 +49,7 @@ export async function scale(
     const put = { op: "put", key, value: JSON.stringify(counts), message: options.message } as const;
     if ((await context.write([{ key, modifyIndex: application.scaleIndex }], [put])) === undefined) continue;
     const goal = { types: Object.keys(changes), expected: concerned.map(({ name }) => name) };
-    const limits = timeLimitsOf((application.head?.current ?? NO_VERSION).settings, {});
+    const limits = timeLimitsOf((application.head?.current ?? NO_VERSION).settings);
     return { counts, warnings, following: await awaitConvergence(context, goal, { ...options, ...limits }) };
   }
 }

@@ -116,7 +116,7 @@ async function awaitOutcome(
   { version }: Order,
   { signal, onWait }: LocalRollbackOptions,
 ): Promise<string> {
-  const { stageTimeoutMs, fetchTimeoutMs } = timeLimitsOf(version.settings, {});
+  const { stageTimeoutMs, fetchTimeoutMs } = timeLimitsOf(version.settings);
   const limitMs = stageTimeoutMs + fetchTimeoutMs;
   for (const startMs = systemClock.nowMs(); !signal?.aborted; await sleep(systemClock, POLL_MS, signal)) {
     const waitedMs = systemClock.nowMs() - startMs;

@@ -130,7 +130,6 @@ export class Reconciler {
     const { rolledBack } = this.#keeper.localState;
     const { version, steps } = trial;
     const spec = this.#specFor(version);
-    const strategy = spec.program.strategy === "recreate" ? "recreate" : (trial.strategy ?? spec.program.strategy);
     const otherProtocol = this.#fits(version)
       ? undefined
       : "it changes the protocol, which only a deploy with --force can do";
@@ -143,7 +142,7 @@ export class Reconciler {
     const isReleaseBaking = bake !== undefined && isSameSource(version, head!.current);
     const keepsBaseline = isReleaseBaking || head?.haltedAt !== undefined;
     return {
-      trial: { ...spec, program: { ...spec.program, strategy }, problem },
+      trial: { ...spec, problem },
       step,
       judging: judging && this.#reachable({ ...judging, keepsBaseline }),
     };

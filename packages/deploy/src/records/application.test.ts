@@ -8,6 +8,7 @@ import { NO_VERSION } from "./version.ts";
 
 const REPORT = {
   startId: "a",
+  type: "web",
   count: 1,
   readyCount: 1,
   processes: [{ number: 1, state: "serving", restarts: 0 }],
@@ -15,6 +16,7 @@ const REPORT = {
   isChanging: false,
   isFetching: false,
   canCompare: true,
+  strategy: "canary",
   detectionMs: 1,
   overrides: [],
   problems: [],

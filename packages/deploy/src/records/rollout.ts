@@ -13,7 +13,7 @@ import {
   time,
   when,
 } from "@dister/model/shape";
-import { ANOMALIES_MAX, OUTPUT, ROUTE, type Strategy, type TrialStep } from "@dister/supervisor/internal/reports";
+import { ANOMALIES_MAX, OUTPUT, ROUTE, type TrialStep } from "@dister/supervisor/internal/reports";
 import { LIMITS } from "@dister/types/internal";
 import { TYPED_ANOMALY, type TypedAnomaly } from "../judge/analysis.ts";
 import { SUMMARY, type Summary } from "../judge/summary.ts";
@@ -30,8 +30,6 @@ export interface Trial {
   readonly steps: Readonly<Record<string, TrialStep>>;
   /** True while any chosen instance may claim the release job. */
   readonly isReleasing?: true | undefined;
-  /** The strategy of this one rollout. It never replaces `recreate`. */
-  readonly strategy?: Strategy | undefined;
   /** What the proxies need to judge the version. Absent if no requests are judged. */
   readonly judging?: TrialPolicy | undefined;
 }
@@ -99,14 +97,12 @@ const STEPS = ["fetch", "start", "compare", "switch"] as const;
 const ITEMS_MAX = 1_000;
 const TEXTS = list(text, ITEMS_MAX);
 export const STEP = oneOf(...STEPS);
-export const STRATEGY = optional(oneOf("canary", "rolling", "recreate"));
 
 const TRIAL = object<Trial>({
   version: VERSION,
   headIndex: integer(),
   steps: when((steps) => Object.values(steps).every(STEP)),
   isReleasing: optional(oneOf(true)),
-  strategy: STRATEGY,
   judging: optional(
     object<TrialPolicy>({ ...POLICY_FIELDS, hasPreview: Boolean, anomalies: list(TYPED_ANOMALY, ANOMALIES_MAX) }),
   ),

@@ -5,7 +5,7 @@ import type { DeployState } from "../records/application.ts";
 import type { Bake } from "../records/bake.ts";
 import type { BakePolicy } from "../records/policy.ts";
 import { type Head, isSameContent, isSameRelease, isSameSource, type Version } from "../records/version.ts";
-import { type RolloutSettings, strategyOf } from "../settings/settings.ts";
+import { type ChangeSettings, strategyOf } from "../settings/settings.ts";
 
 /** The bake that is stored together with a head. */
 export interface NextBake {
@@ -17,30 +17,29 @@ export interface NextBake {
 
 /**
  * Returns how the running bake goes on with a new version, or undefined if it ends.
- * @param given - the settings of this one change, and the `runId` for a target that has never run.
+ * @param given - the routes that this one change expects, and the `runId` for a target that has never run.
  */
 export function continuedBake(
   { head, bake }: Pick<DeployState, "head" | "bake">,
   version: Version,
-  given: RolloutSettings & { readonly newId: string },
+  given: Pick<ChangeSettings, "expect"> & { readonly newId: string },
 ): NextBake | undefined {
   if (head?.bake === undefined || bake === undefined || !isSameSource(version, head.current)) return undefined;
   const target = nextTarget(head, version, given.newId);
-  const wanted =
-    given.bake ?? (version.settings.bake === head.current.settings.bake ? undefined : version.settings.bake);
+  const wanted = version.settings.bake === head.current.settings.bake ? undefined : version.settings.bake;
   if (target === undefined || head.bake.mode === "off" || wanted === "off") return undefined;
   // The old processes stop now. After a release command, or with another strategy, the old code must not start again.
   const keepsStrategy = Object.keys(version.settings.processes).every(
     (type) => strategyOf(version.settings, type) === strategyOf(head.current.settings, type),
   );
-  const isSafe = !head.bake.isFormerFinal && keepsStrategy && given.strategy !== "rolling";
+  const isSafe = !head.bake.isFormerFinal && keepsStrategy;
   const policy: BakePolicy = {
     ...head.bake,
     mode: isSafe && wanted !== "warn" ? head.bake.mode : "warn",
     isFormerFinal: undefined,
     formerId: target.runId,
     expect: [...new Set([...head.bake.expect, ...(given.expect ?? version.settings.expect ?? [])])],
-    notify: given.notify ?? version.settings.notify ?? head.bake.notify,
+    notify: version.settings.notify ?? head.bake.notify,
   };
   const analysis = { ...NO_ANALYSIS, count: bake.analysis.count };
   return { policy, target, progress: { ...bake, runId: version.runId, formerUntilMs: 0, analysis } };

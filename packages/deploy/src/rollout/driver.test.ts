@@ -30,8 +30,9 @@ const isSwitch = writing('":"switch"}');
 /** Prepares a rollout of `v2`, by default without a soak. Its client is a copy whose calls a test can watch or replace. */
 async function driving(site: Site, settings: RolloutSettings = {}, options: RolloutOptions = {}) {
   const stored = await site.read();
-  const given = { soak: 0, ...settings, hasVerification: options.verify !== undefined };
-  const change = { stored, version: VERSION, rules: rulesFor({ version: VERSION }, given, stored.instances) };
+  const tried = { ...VERSION, settings: { ...VERSION.settings, ...settings } };
+  const given = { soak: settings.soak ?? 0, hasVerification: options.verify !== undefined };
+  const change = { stored, version: VERSION, rules: rulesFor({ version: tried }, given, stored.instances) };
   const client = site.cluster.connect();
   const txn = vi.spyOn(client, "txn");
   const lease = vi.spyOn(client, "lease");

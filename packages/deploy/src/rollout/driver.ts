@@ -268,7 +268,6 @@ export class RolloutDriver {
       headIndex: this.#stored.headIndex,
       steps: Object.fromEntries(state.chosen.map((choice) => [choice.startId, choice.step])),
       isReleasing: state.stages[state.at]!.step === "release" ? true : undefined,
-      strategy: state.rules.strategy,
       judging: trialPolicy(state),
     };
     const haltedAt = haltingNames(state);

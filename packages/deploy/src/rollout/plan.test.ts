@@ -3,14 +3,14 @@ import type { TrialStep } from "@dister/supervisor/internal/reports";
 import { describe, expect, test } from "vitest";
 import { instance, version } from "../../test/rollout-samples.ts";
 import type { RunningInstance } from "../records/application.ts";
-import type { RolloutSettings, Settings } from "../settings/settings.ts";
+import type { ChangeSettings, Settings } from "../settings/settings.ts";
 import { activeInstances, chooseFor, isOutdated, previewStages, rulesFor, timeLimitsOf, totalSoakMs } from "./plan.ts";
 
 const OUTDATED = { problems: [{ type: "outdated", text: "cannot run v1" }] } as const;
 const BROKEN = { isHealthy: false };
 const names = (instances: readonly RunningInstance[]) => instances.map(({ name }) => name).join(" ");
 
-function rules(given: RolloutSettings, instances = [instance("a")], saved: Partial<Settings> = {}) {
+function rules(given: ChangeSettings, instances = [instance("a")], saved: Partial<Settings> = {}) {
   const settings = { ...version(2).settings, ...saved };
   return rulesFor(
     { version: version(2, { settings }), before: version(1), previous: version(1) },
@@ -20,18 +20,18 @@ function rules(given: RolloutSettings, instances = [instance("a")], saved: Parti
 }
 
 test.for([
-  [{}, {}, 120_000, 600_000],
-  [{ processes: { web: { command: "x", startTimeout: 1_000 } } }, {}, 120_000, 600_000],
-  [{ processes: { web: { command: "x" }, api: { command: "x", startTimeout: 90_000 } } }, {}, 180_000, 600_000],
-  [{ stageTimeout: 5_000, fetchTimeout: 7_000 }, {}, 5_000, 7_000],
-  [{ stageTimeout: 5_000 }, { stageTimeout: 9_000 }, 9_000, 600_000],
-] as const)("with the settings %j and the options %j, a stage gets %i ms and a fetch %i ms", (row) => {
-  const [saved, given, stageTimeoutMs, fetchTimeoutMs] = row;
-  expect(timeLimitsOf({ processes: {}, ...saved }, given)).toEqual({ stageTimeoutMs, fetchTimeoutMs });
+  [{}, 120_000, 600_000],
+  [{ processes: { web: { command: "x", startTimeout: 1_000 } } }, 120_000, 600_000],
+  [{ processes: { web: { command: "x" }, api: { command: "x", startTimeout: 90_000 } } }, 180_000, 600_000],
+  [{ stageTimeout: 5_000, fetchTimeout: 7_000 }, 5_000, 7_000],
+] as const)("with the settings %j, a stage gets %i ms and a fetch %i ms", (row) => {
+  const [saved, stageTimeoutMs, fetchTimeoutMs] = row;
+  expect(timeLimitsOf({ processes: {}, ...saved })).toEqual({ stageTimeoutMs, fetchTimeoutMs });
 });
 
 describe("the rules of a rollout", () => {
-  const stagesOf = (given: RolloutSettings) => rules(given).stages.map(({ step, size }) => `${step} ${size}`);
+  const stagesOf = (saved: Partial<Settings>) =>
+    rules({}, undefined, saved).stages.map(({ step, size }) => `${step} ${size}`);
 
   test("have the documented defaults", () => {
     expect(rules({})).toMatchObject({
@@ -51,10 +51,10 @@ describe("the rules of a rollout", () => {
     );
   });
 
-  test("take each setting from the options, and otherwise from the version", () => {
+  test("take the soak from the options, and the other settings from the version", () => {
     const policy = { failOn: ["429"], expect: ["/old"], notify: "page-me" };
     const saved = { ...policy, minRequests: 5, soak: 5_000, responseTimeout: 3_000, skewProtection: false };
-    expect(rules({ soak: 8_000, stageTimeout: 4_000, bake: "warn" }, undefined, saved)).toMatchObject({
+    expect(rules({ soak: 8_000 }, undefined, { ...saved, stageTimeout: 4_000, bake: "warn" })).toMatchObject({
       minRequests: 5,
       soakMs: { compare: 8_000 },
       policy: { ...policy, responseTimeoutMs: 3_000, hasCookies: false, mode: "warn" },
@@ -131,15 +131,14 @@ describe("the rules of a rollout", () => {
   });
 
   test("refuse a response timeout that outlasts the longest soak", () => {
-    expect(rules({ responseTimeout: 150_000 }).policy?.responseTimeoutMs).toBe(150_000);
-    expect(() => rules({ responseTimeout: 150_001 })).toThrow(`at most ${durationText(150_000)}`);
+    expect(rules({}, undefined, { responseTimeout: 150_000 }).policy?.responseTimeoutMs).toBe(150_000);
+    expect(() => rules({}, undefined, { responseTimeout: 150_001 })).toThrow(`at most ${durationText(150_000)}`);
   });
 
-  test("without canaries refuse a least number of requests as an option only", () => {
+  test("keep a least number of requests, with or without canaries", () => {
     const limit = { minRequests: 5 };
-    expect(() => rules({ strategy: "rolling" as const, ...limit })).toThrow("speaks HTTP");
-    expect(rules(limit)).toMatchObject(limit);
-    expect(rules({ strategy: "rolling" as const }, undefined, limit)).toMatchObject(limit);
+    expect(rules({}, undefined, limit)).toMatchObject(limit);
+    expect(rules({}, undefined, { ...limit, strategy: "rolling" })).toMatchObject(limit);
   });
 
   test.for([

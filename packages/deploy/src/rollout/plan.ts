@@ -1,7 +1,7 @@
 // Chooses the stages of a rollout, and the instances that take part in each.
 
 import { durationText, isSealed } from "@dister/model";
-import type { Strategy, TrialStep } from "@dister/supervisor/internal/reports";
+import type { TrialStep } from "@dister/supervisor/internal/reports";
 import { INCONCLUSIVE_MS } from "../judge/judge.ts";
 import type { Names } from "../judge/summary.ts";
 import type { RunningInstance } from "../records/application.ts";
@@ -9,16 +9,14 @@ import type { BakePolicy } from "../records/policy.ts";
 import { problemText } from "../records/report.ts";
 import { hasReached, type Stage } from "../records/rollout.ts";
 import { isSameContent, NO_VERSION, shortNames, type Version } from "../records/version.ts";
-import { processSettings, type RolloutSettings, type Settings } from "../settings/settings.ts";
+import { type ChangeSettings, processSettings, type RolloutSettings, type Settings } from "../settings/settings.ts";
 import { refused } from "./operation.ts";
-import { instanceStrategy, type StrategyChoice, strategiesOf } from "./strategies.ts";
+import { instanceStrategy, strategiesOf } from "./strategies.ts";
 
 /** How one rollout proceeds. Times are in milliseconds. */
 export interface RolloutRules extends TimeLimits {
   /** The version that is tried. */
   readonly version: Pick<Version, "runId" | "settings">;
-  /** The strategy that the user has given for this one rollout. */
-  readonly strategy?: Strategy | undefined;
   /** The process types that do not go back by themselves once the version has served, because it may have migrated their data. */
   readonly haltingTypes?: readonly string[] | undefined;
   readonly stages: readonly Stage[];
@@ -55,13 +53,13 @@ export const DEFAULT_RESPONSE_TIMEOUT_MS = 10_000;
 export const DEFAULT_FETCH_TIMEOUT_MS = 600_000;
 export const DEFAULT_START_TIMEOUT_MS = 60_000;
 
-export function timeLimitsOf(settings: Settings, given: RolloutSettings): TimeLimits {
+export function timeLimitsOf(settings: Settings): TimeLimits {
   const startsMs = Object.values(settings.processes).map(
     ({ startTimeout }) => startTimeout ?? DEFAULT_START_TIMEOUT_MS,
   );
   const defaultMs = Math.max(DEFAULTS.stageTimeoutMs, ...startsMs.map((ms) => 2 * ms));
   return {
-    stageTimeoutMs: given.stageTimeout ?? settings.stageTimeout ?? defaultMs,
+    stageTimeoutMs: settings.stageTimeout ?? defaultMs,
     fetchTimeoutMs: settings.fetchTimeout ?? DEFAULT_FETCH_TIMEOUT_MS,
   };
 }
@@ -74,7 +72,7 @@ export function timeLimitsOf(settings: Settings, given: RolloutSettings): TimeLi
  */
 export function rulesFor(
   change: { readonly version: Version; readonly before?: Version | undefined; readonly previous?: Version | undefined },
-  given: RolloutSettings & {
+  given: ChangeSettings & {
     readonly hasVerification: boolean;
     readonly hasJob?: boolean;
     readonly isHalted?: boolean;
@@ -84,29 +82,25 @@ export function rulesFor(
   const { version, before = NO_VERSION } = change;
   const settings = { ...version.settings, ...given };
   const { soak: soakMs = DEFAULTS.soakMs, stages: sizes = DEFAULTS.stages } = settings;
-  const choice = { version: { runId: version.runId, settings: version.settings }, strategy: given.strategy };
   const active = activeInstances(instances);
   // An instance without processes has no check, and reports only the defaults.
   const checking = active.filter(({ report }) => report!.count > 0);
   const neededMs = Math.max(0, ...checking.map(({ report }) => report!.detectionMs));
   assertTimes(settings, neededMs);
-  if (given.strategy === "recreate" && active.some((one) => instanceStrategy(one, { version }) !== "recreate"))
-    throw refused('recreate must also hold for rollbacks. Write "strategy: recreate" into dister.yaml, and deploy');
-  const strategies = strategiesOf(active, choice);
+  const strategies = strategiesOf(active, version.settings);
   const withHttp = servingTypes(active.filter(({ report }) => report!.traffic !== undefined));
   const uncompared = soakMs > 0 ? withHttp.filter((type) => strategies[type] !== "canary") : [];
-  const hasCanaries = soakMs > 0 && active.some((instance) => canRunCanary(instance, choice));
+  const hasCanaries = soakMs > 0 && active.some((instance) => canRunCanary(instance, version.settings));
   const isJudged = hasCanaries || uncompared.length > 0;
-  if (!isJudged && given.minRequests) throw refused("a limit on requests needs a soak, and a program that speaks HTTP");
   const stages = stagesOf(sizes, { hasJob: given.hasJob, hasCanaries });
-  const soaking = previewStages({ ...choice, stages }, instances).filter(
+  const soaking = previewStages({ version, stages }, instances).filter(
     ({ step, instances: added }) => step === "switch" && added!.length > 0,
   );
   // During a halt, even the current content is new for some instances.
   const canHalt = !settings.autoRollback && (given.isHalted || !isSameContent(before, version));
   return {
-    ...timeLimitsOf(version.settings, given),
-    ...choice,
+    ...timeLimitsOf(version.settings),
+    version: { runId: version.runId, settings: version.settings },
     stages,
     // The stages of the switch share one soak, so that a deploy takes as long with ten machines as with one.
     soakMs: { compare: soakMs, switch: soakMs && Math.max(neededMs, Math.ceil(soakMs / Math.max(1, soaking.length))) },
@@ -164,9 +158,9 @@ function policyOf(
 }
 
 /** Returns the rules for a version that is stored untried, once its release command has succeeded. */
-export function forcedRules(version: Version, given: RolloutSettings): RolloutRules {
+export function forcedRules(version: Version): RolloutRules {
   return {
-    ...timeLimitsOf(version.settings, given),
+    ...timeLimitsOf(version.settings),
     version: { runId: version.runId, settings: version.settings },
     stages: [{ step: "fetch", size: "1" }, RELEASE_STAGE],
     soakMs: { compare: 0, switch: 0 },
@@ -201,7 +195,7 @@ export function soakOf(soakMs: RolloutRules["soakMs"], step: Stage["step"]): num
 
 /** Returns the stages with the instances that each would add, if nothing changed meanwhile. */
 export function previewStages(
-  rules: Pick<RolloutRules, "stages" | "version" | "strategy">,
+  rules: Pick<RolloutRules, "stages" | "version">,
   instances: readonly RunningInstance[],
 ): Stage[] {
   const steps = new Map<string, TrialStep>();
@@ -252,7 +246,7 @@ export function isOutdated({ report }: RunningInstance): boolean {
  */
 export function chooseFor(
   { step, size }: Stage,
-  choice: StrategyChoice,
+  { version }: Pick<RolloutRules, "version">,
   instances: readonly RunningInstance[],
   stepOf: StepOf,
 ): RunningInstance[] {
@@ -261,7 +255,7 @@ export function chooseFor(
   const present = ({ report }: RunningInstance) => report && stepOf(report.startId);
   const active = new Set(activeInstances(instances));
   const isEligible = (one: RunningInstance): boolean => {
-    if (step === "start") return present(one) === "fetch" && canRunCanary(one, choice);
+    if (step === "start") return present(one) === "fetch" && canRunCanary(one, version.settings);
     // An instance stays in the rollout once it is chosen, because it already holds a part of the change.
     return step === "compare" ? present(one) === "start" : active.has(one) || present(one) !== undefined;
   };
@@ -282,11 +276,11 @@ export function isBroken({ report }: RunningInstance): boolean {
   return !report!.isHealthy && report!.count > 0;
 }
 
-function canRunCanary(instance: RunningInstance, choice: StrategyChoice): boolean {
+function canRunCanary(instance: RunningInstance, settings: Settings): boolean {
   const { type, report } = instance;
-  const process = processSettings(choice.version.settings, type);
+  const process = processSettings(settings, type);
   const hasProgram = process !== undefined || report!.overrides.includes("command");
-  return report!.isHealthy && report!.canCompare && hasProgram && instanceStrategy(instance, choice) === "canary";
+  return report!.isHealthy && report!.canCompare && hasProgram && instanceStrategy(instance, settings) === "canary";
 }
 
 /** Orders instances round-robin by machine, so that an early stage does not take all instances of one machine. */

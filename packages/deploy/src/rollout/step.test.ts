@@ -13,10 +13,8 @@ const VERSION = { ...NO_VERSION, runId: "new", settings: { processes: PROCESSES 
 
 /** Plays a rollout in which each instance does at once what it is asked, unless `change` alters its report. */
 function scenario(instances: RunningInstance[], settings: object = {}) {
-  let state = startState(
-    rulesFor({ version: VERSION }, { soak: 10_000, hasVerification: false, ...settings }, instances),
-    0,
-  );
+  const version = { ...VERSION, settings: { ...VERSION.settings, soak: 10_000, ...settings } };
+  let state = startState(rulesFor({ version }, { hasVerification: false }, instances), 0);
   let nowMs = 0;
   const play = (seconds: number, change = (_name: string): Partial<TrialReport> => ({}), gapMs = 250) => {
     for (const endMs = nowMs + 1_000 * seconds; nowMs < endMs && state.outcome === undefined; ) {

@@ -251,7 +251,7 @@ function instanceFailure(state: RolloutState): RolloutFailure | undefined {
     if (choice.report?.refusal !== undefined) return failure(choice.report.refusal);
     if (choice.harmedMs > OLD_VERSION_GRACE_MS)
       return failure(
-        "the old version became unhealthy beside the canary. If the change is not the cause, try --strategy rolling",
+        "the old version became unhealthy beside the canary. If the change is not the cause, skip the canaries with --soak 0",
       );
   }
   return undefined;

@@ -4,6 +4,7 @@ import { releasePart, shellQuoted } from "@dister/model";
 import type { Strategy } from "@dister/supervisor/internal/reports";
 import { text } from "./kinds.ts";
 import {
+  type CHANGE_SETTINGS,
   JOB_SETTINGS,
   PROCESS_SETTINGS,
   RELEASE_SETTINGS,
@@ -16,6 +17,7 @@ import {
 
 export type ReleaseSettings = ValuesOf<typeof RELEASE_SETTINGS>;
 export type RolloutSettings = ValuesOf<typeof ROLLOUT_SETTINGS>;
+export type ChangeSettings = ValuesOf<typeof CHANGE_SETTINGS>;
 
 /** The settings of one process type. */
 export interface ProcessSettings extends ValuesOf<typeof PROCESS_SETTINGS> {

@@ -1,6 +1,13 @@
 import { describe, expect, test } from "vitest";
 import { SHARED_SETTINGS } from "./settings.ts";
-import { PROCESS_SETTINGS, readSetting, type SettingTable, writtenName } from "./table.ts";
+import {
+  CHANGE_SETTINGS,
+  PROCESS_SETTINGS,
+  RELEASE_SETTINGS,
+  readSetting,
+  type SettingTable,
+  writtenName,
+} from "./table.ts";
 
 const ALL: SettingTable = { ...SHARED_SETTINGS, ...PROCESS_SETTINGS };
 const DAY_MS = 86_400_000;
@@ -82,11 +89,8 @@ test("only the strategy, the bake, and the protocol offer choices, and only flag
     "tcp",
     "none",
   ]);
-  expect(entries.filter(([, { argument }]) => !argument).map(([name]) => name)).toEqual([
-    "autoRollback",
-    "skewProtection",
-    "keepalive",
-  ]);
+  const options: SettingTable = { ...RELEASE_SETTINGS, ...PROCESS_SETTINGS, ...CHANGE_SETTINGS };
+  expect(Object.keys(options).filter((name) => !options[name]!.argument)).toEqual(["keepalive"]);
 });
 
 test("a name is written with a hyphen before each of its words", () => {

@@ -18,9 +18,9 @@ import {
 
 export interface Setting<Value = unknown> {
   readonly kind: Kind<Value>;
-  /** The name of the option's argument in the help. A flag has none. */
+  /** The name of the option's argument in the help. A flag has none, and a setting without an option needs none. */
   readonly argument?: string;
-  /** How an option takes several values: it is repeated, or the values are separated by commas. A file has a list for both. */
+  /** Present for a list. With `repeated`, an option is given once for each item. With `commas`, a file can also separate the items by commas. */
   readonly list?: "repeated" | "commas";
   /** The most items of a list. Default: 20. */
   readonly itemsMax?: number;
@@ -91,7 +91,6 @@ export const RELEASE_SETTINGS = {
 export const JOB_SETTINGS = {
   releaseCommand: {
     kind: COMMAND,
-    argument: "command",
     description: "Shell command that runs once on one machine before a new release starts, such as a migration",
   },
   releaseTimeout: time("Time limit of the release command (default: 1h)", 1_000),
@@ -207,7 +206,6 @@ export const ROLLOUT_SETTINGS = {
    */
   stages: {
     kind: text("a number of instances, or a percentage from 1% to 100%", /^([1-9]\d{0,5}|[1-9]\d?%|100%)$/),
-    argument: "sizes",
     list: "commas",
     description: "How many instances run the change after each stage (default: 1,50%,100%)",
   },
@@ -221,10 +219,7 @@ export const ROLLOUT_SETTINGS = {
    * @remarks Progress means that a further process gets ready. This is also the time limit of `--verify`.
    */
   stageTimeout: time("Fail a stage that makes no progress for this long (default: 2m, or twice start-timeout)", 1_000),
-  /**
-   * As an option, it chooses between `canary` and `rolling`, and never replaces `recreate`.
-   * @remarks Without a file, the stored strategy stays, and a new service gets `canary`.
-   */
+  /** @remarks Without a file, the stored strategy stays, and a new service gets `canary`. */
   strategy: STRATEGY,
   /**
    * Set it only if the old version can read what the new version has written.
@@ -233,7 +228,7 @@ export const ROLLOUT_SETTINGS = {
   autoRollback: { kind: FLAG, description: "With recreate: roll back even after the new version has served" },
   /**
    * False turns off the cookie, and the old processes that stay for open pages.
-   * @remarks If browsers were seen, the old processes also stay for 10 minutes. `--no-skew-protection` turns both off.
+   * @remarks If browsers were seen, the old processes also stay for 10 minutes. `false` turns both off.
    */
   skewProtection: {
     kind: FLAG,
@@ -247,7 +242,6 @@ export const ROLLOUT_SETTINGS = {
    */
   bake: {
     kind: choice("rollback", "warn", "off"),
-    argument: "mode",
     description:
       "What follows from harm after the promotion: rollback, warn, or off (default: rollback; see release-command)",
   },
@@ -258,12 +252,11 @@ export const ROLLOUT_SETTINGS = {
    */
   notify: {
     kind: COMMAND,
-    argument: "command",
     description: "Shell command to run after an automatic rollback or an alert",
   },
   /**
    * The routes that are not judged, such as `["POST /checkout"]`.
-   * @remarks A route such as `/products/*` is valid too. The option replaces the list of the file.
+   * @remarks A route such as `/products/*` is valid too. `--expect` replaces the list for one change.
    */
   expect: {
     kind: text(
@@ -280,19 +273,20 @@ export const ROLLOUT_SETTINGS = {
    */
   minRequests: {
     kind: integer(0, Number.MAX_SAFE_INTEGER),
-    argument: "count",
     description: "Fail if the new version gets fewer requests than this",
   },
   /** Further statuses that count as failures, such as `["429"]` or `["4xx"]`. */
   failOn: {
     kind: text("a status such as 429, or a class such as 4xx", /^[2-5](\d\d|xx)$/),
-    argument: "statuses",
     list: "commas",
     description: "Statuses below 500 that also count as failures, such as 429 or 4xx",
   },
   /** The time without a reply after which a request has failed, in milliseconds. */
   responseTimeout: time("Count a request as failed if it gets no reply for this long (default: 10s)", 100),
 } as const satisfies SettingTable;
+
+/** The settings that one change can replace for its own rollout, because they depend on what it changes. */
+export const CHANGE_SETTINGS = { soak: ROLLOUT_SETTINGS.soak, expect: ROLLOUT_SETTINGS.expect };
 
 /** Returns the name of a setting in a file and in an option: `stop-timeout` for `stopTimeout`. */
 export function writtenName(name: string): string {

@@ -1,5 +1,5 @@
 import type { Client } from "@dister/client";
-import { abortRollout } from "@dister/deploy/internal";
+import { abortRollout, type Settings } from "@dister/deploy/internal";
 import { sleep } from "@dister/types/internal";
 import { systemClock } from "@dister/types/internal/system";
 import type { Chance } from "../chance.ts";
@@ -29,8 +29,14 @@ const SERVICE_HARMS: Readonly<Record<Service, readonly Harm[]>> = {
   fixed: HARMS,
   released: ["broken-fetch", "broken-fetch", ...REQUEST_HARMS, ...HARMS],
 };
-/** Each stage adds one instance, so the bound for fixed ports is one. */
-const FIXED_STAGES = "1,2,3";
+const STAGE_TIMEOUT_MS = 30_000;
+/** The stored settings with which the changes of each service are tried. */
+export const ROLLOUTS: Readonly<Record<Service, Partial<Settings>>> = {
+  free: { stageTimeout: STAGE_TIMEOUT_MS, minRequests: MIN_REQUESTS },
+  // Each stage adds one instance, so the bound for fixed ports is one.
+  fixed: { stageTimeout: STAGE_TIMEOUT_MS, stages: ["1", "2", "3"], autoRollback: true },
+  released: { stageTimeout: STAGE_TIMEOUT_MS, minRequests: MIN_REQUESTS },
+};
 const POLL_MS = 150;
 const FAULTS = ["kill", "short pause", "long pause", "interrupt", "abort", "rollback", "second rollout"] as const;
 
@@ -186,9 +192,7 @@ export class Operator {
     const child = children.start(name, [
       ...[CLI, "--timeout=30s"],
       ...this.#commandFor(setting),
-      ...(isRequestHarm(harm) ? [`--min-requests=${MIN_REQUESTS}`] : []),
-      ...[`--soak=${harm ? HARMFUL_SOAK_MS : SOAK_MS}ms`, "--stage-timeout=30s", `--message=${name}`],
-      ...(service === "fixed" ? [`--stages=${FIXED_STAGES}`, "--auto-rollback"] : []),
+      ...[`--soak=${harm ? HARMFUL_SOAK_MS : SOAK_MS}ms`, `--message=${name}`],
     ]);
     void child.ended.then((code) =>
       this.finished.push({ service, name: setting?.NAME, harm, code, endMs: Date.now() }),

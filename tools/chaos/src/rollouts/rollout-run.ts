@@ -16,7 +16,7 @@ import { Children } from "./child.ts";
 import type { Evidence } from "./evidence.ts";
 import { Fleet, RELEASED_SETTINGS, SERVICES } from "./fleet.ts";
 import { Observer } from "./observer.ts";
-import { Operator } from "./operator.ts";
+import { Operator, ROLLOUTS } from "./operator.ts";
 import { restoreAndDecide } from "./restore-scenario.ts";
 import { Traffic } from "./traffic.ts";
 
@@ -56,7 +56,8 @@ export async function runRollouts(options: RolloutRunOptions): Promise<string[]>
   try {
     for (const service of SERVICES) {
       const code = service === "released" ? { release: "initial", settings: RELEASED_SETTINGS } : {};
-      await deploy(client, { service, variables: { NAME: `${service}-initial` }, ...code });
+      const settings = { processes: {}, ...code.settings, ...ROLLOUTS[service] };
+      await deploy(client, { service, variables: { NAME: `${service}-initial` }, ...code, settings });
     }
     const traffic = new Traffic(ending.signal);
     const [children, observer] = [new Children(options.directory, urls), new Observer(client, traffic)];

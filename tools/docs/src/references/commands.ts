@@ -52,7 +52,7 @@ function section(command: Command, deploy: Command): string {
 }
 
 function optionTables(command: Command, deploy: Command): string {
-  const startsRollout = command.options.some(({ long }) => long === "--stages");
+  const startsRollout = command.options.some(({ long }) => long === "--soak");
   if (startsRollout && command !== deploy) {
     return tableBeyond(OPTION_HEADER, optionRows(command), { heading: fullName(deploy), rows: optionRows(deploy) });
   }

@@ -54,7 +54,7 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     const { number } = await current();
     await open(url, "", secret);
     await see("No problems");
-    const ended = web.deploy("v2", { message: "Lower the price", soak: HOUR_MS, stages: ["100%"] });
+    const ended = web.deploy("v2", { message: "Lower the price", soak: HOUR_MS });
     await see("Stage 4 of 5 (compare): soaking");
     await follow("Services");
     await follow("web: Lower the price");
@@ -82,7 +82,7 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
   });
 
   test("is on the first page, with the release, the machines, the requests, and the bake", async () => {
-    await web.deploy("v2", { soak: 6_000, stages: ["100%"] });
+    await web.deploy("v2", { soak: 6_000 });
     await open(url, "", secret);
     const name = /web v2 \(#\d+\) 2 machines [1-9][\d,]* .*Deploy of v2 by ada@ci/;
     await page.getByLabel("Applications").getByRole("row", { name }).getByText("bake").waitFor();
@@ -179,7 +179,7 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
 });
 
 describe.runIf(hasBrowser)("a bake in the console", () => {
-  const QUICK = { soak: 6_000, stages: ["100%"] };
+  const QUICK = { soak: 6_000 };
 
   test("shows its routes beside the requests of each instance, and ends when the version is accepted", async () => {
     await open(url, "#/services/web", secret);
@@ -231,7 +231,7 @@ describe.runIf(hasBrowser)("a rollback in the console", () => {
 
   /** Starts a rollout that does not end by itself, and waits until the page shows it. */
   async function startLongDeploy() {
-    const ended = web.deploy("v3", { soak: HOUR_MS, strategy: "rolling" as const, stages: ["100%"] });
+    const ended = web.deploy("v3", { soak: HOUR_MS, strategy: "rolling" as const });
     await see(/soaking, \d+ s of 1 h/);
     return { ended };
   }

@@ -41,7 +41,7 @@ async function save(name) {
 
 async function saveRollouts() {
   await page.goto(`${shop.url(0)}/ui/#/services/web`);
-  const good = web.deploy("v2", { message: "Lower the price", soak: 10_000, stages: ["100%"] });
+  const good = web.deploy("v2", { message: "Lower the price", soak: 10_000 });
   await page.locator(".stages > li:nth-child(4)", { hasText: /soaking, [3-9] s/ }).waitFor();
   await save("rollout-running");
   await good;
@@ -60,7 +60,7 @@ async function saveRollouts() {
 async function saveRejection() {
   await page.goto(`${shop.url(0)}/ui/#/services/web`);
   web.customers.areBuying = false;
-  await web.deploy("v3", { message: "Add coupons", soak: 10_000, stages: ["100%"] });
+  await web.deploy("v3", { message: "Add coupons", soak: 10_000 });
   await page.getByText("still to come").waitFor();
   await save("bake");
   web.customers.areBuying = true;

@@ -91,14 +91,15 @@ export async function startWeb({ url, secret }, names) {
   const client = connect({ urls: url(0), token: secret, name: "ada@ci", timeoutMs: 60_000, onError: () => undefined });
   const settings = {
     cwd: join(EXAMPLES, "demo/releases/$RELEASE"),
+    stages: ["100%"],
     processes: { web: { command: [process.execPath, "shop.cjs"], check: "/up" } },
   };
-  /** Replaces the release and all variables. */
+  /** Replaces the release, the strategy, and all variables. */
   const deployRelease = async (name, given = {}) => {
     // A deploy that names the current release would restart it.
     const release = (await readApplication(client, "web")).head?.current.release === name ? undefined : name;
-    const { variables = { CURRENCY: "EUR", DB_PASSWORD: "hunter2" }, ...options } = given;
-    const change = { service: "web", release, settings, variables, prune: true };
+    const { variables = { CURRENCY: "EUR", DB_PASSWORD: "hunter2" }, strategy, ...options } = given;
+    const change = { service: "web", release, settings: { ...settings, strategy }, variables, prune: true };
     return statusOf(deploy(client, change, { author: "ada@ci", ...options }));
   };
   await deployRelease("v1");

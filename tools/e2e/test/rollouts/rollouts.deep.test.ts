@@ -75,7 +75,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     for (let change = 1; change <= CHANGES; change++) {
       const value = `GREETING=v${change}`;
       // A forced change is the harder case for callers: all instances change at once.
-      await expectExit(stage.rollout(value, change % 2 === 0 ? ["--force"] : ["--stages", "1", ...SHORT_SOAK]), 0);
+      await expectExit(stage.rollout(value, change % 2 === 0 ? ["--force"] : SHORT_SOAK), 0);
       for (const run of stage.runs)
         await eventually(() => expect(run.output.match(/has stopped$/gm)).toHaveLength(change));
       await stage.reaches(`first v${change}`, MACHINES);
@@ -192,7 +192,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     await stage.startCallers();
     expect(running().length, "npm, a shell, and the program").toBeGreaterThanOrEqual(2 * 3);
 
-    await expectExit(stage.rollout("GREETING=v1", ["--stages", "100%", ...SHORT_SOAK]), 0);
+    await expectExit(stage.rollout("GREETING=v1", SHORT_SOAK), 0);
     await stage.reaches("first v1", 2);
     for (const run of stage.runs) await run.prints(/has stopped/);
     expect(new Set(running())).toEqual(new Set([stoppedV1, killedV1]));
@@ -226,7 +226,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     const pipeline = await tokenWith(forPipeline);
     await stage.serving(1);
     await stage.startCallers();
-    await expectExit(stage.rollout("GREETING=v1", ["--stages", "100%", ...SHORT_SOAK], pipeline), 0);
+    await expectExit(stage.rollout("GREETING=v1", SHORT_SOAK, pipeline), 0);
     await expectCanaryFails(stage.rollout("FAULT=exit", LONG_SOAK, pipeline), "exited with code 3");
     const restart = stage.dister(["restart", "shop", ...LONG_SOAK], pipeline);
     await restart.prints(/soaking/);

@@ -13,6 +13,7 @@ import {
   reconcile,
   restart,
   rollback,
+  type Settings,
   scale,
   type Version,
 } from "@dister/deploy/internal";
@@ -112,19 +113,16 @@ export class Operator {
     const kind = random.chance(hasBakes ? 0.85 : 0.67) ? "release" : random.pick(["variable", "restart"] as const);
     const flaw = kind === "release" ? this.#chooseFlaw() : undefined;
     const variables = kind !== "release" || random.chance(0.4) ? this.#nextVariables() : undefined;
-    const change = { ...(kind === "release" && this.releases.next(flaw)), variables };
+    const next = kind === "release" ? this.releases.next(flaw) : undefined;
     const failsAtTheEnd = random.chance(hasBakes ? 0.05 : 0.25);
+    const rolloutSettings = this.#chooseRollout(flaw);
+    const change = { ...next, settings: next && { ...next.settings, ...rolloutSettings }, variables };
     const startMs = this.#world.nowMs;
     const isUndisturbed = application.undisturbed();
     let isGood = false;
     let hasSwitched = false;
     const options: DeployOptions = {
       ...partsOf(application),
-      stages: hasBakes && random.chance(0.7) ? ["100%"] : random.pick([["1", "100%"], ["100%"], undefined]),
-      // Without requests, a change passes with a warning.
-      ...(flaw === "requests"
-        ? { minRequests: TELLING_REQUESTS }
-        : { strategy: hasBakes || random.chance(0.7) ? undefined : "rolling" }),
       verify: failsAtTheEnd ? () => !hasSwitched : undefined,
       signal: random.chance(hasBakes ? 0.03 : 0.15) ? application.signal() : undefined,
       onPlan: ({ version, before }) => (isGood = isSound(version) && isSound(before)),
@@ -233,6 +231,16 @@ export class Operator {
     return this.#random.chance(0.25)
       ? { SECRET: sealedText({ keyId: "00000000", ciphertext: value }) }
       : { PASSWORD: value };
+  }
+
+  /** Returns the settings with which a release is tried. They stay for later changes of variables, and for restarts. */
+  #chooseRollout(flaw: Flaw): Partial<Settings> {
+    const random = this.#random;
+    const { hasBakes } = this.#surroundings;
+    const stages = hasBakes && random.chance(0.7) ? ["100%"] : random.pick([["1", "100%"], ["100%"], undefined]);
+    // Without requests, a change passes with a warning.
+    if (flaw === "requests") return { stages, minRequests: TELLING_REQUESTS };
+    return { stages, strategy: hasBakes || random.chance(0.7) ? undefined : "rolling" };
   }
 
   #chooseFlaw(): Flaw {

@@ -4,25 +4,23 @@ import { networkInterfaces } from "node:os";
 import type { Client } from "@dister/client";
 import type {
   Change,
+  ChangeSettings,
   DeployResult,
   Following,
   OperationOptions,
   Plan,
   RolloutProgress,
-  RolloutSettings,
   VerifiedStage,
 } from "@dister/deploy/internal";
 import {
   type Content,
   NO_VERSION,
   outcomeOf,
-  pickSettings,
   type Retry,
-  ROLLOUT_SETTINGS,
   versionText,
   withoutRepeats,
 } from "@dister/deploy/internal/browser";
-import { commandLine, shellQuoted, type Variables } from "@dister/model";
+import { commandLine, formatDuration, shellQuoted, type Variables } from "@dister/model";
 import { shellCommand, startTree } from "@dister/supervisor/internal/processes";
 import { isDisterError } from "@dister/types/internal";
 import { clientName } from "../../session/connection.ts";
@@ -33,7 +31,6 @@ import type { Io } from "../../terminal/io.ts";
 import { type Reply, warn } from "../../terminal/output.ts";
 import { plainLine, printable } from "../../terminal/table.ts";
 import { commitLines } from "../project/git-commit.ts";
-import { settingWords } from "../project/setting-options.ts";
 import { bakeStartLines, policyText } from "../text/bake-text.ts";
 import { changeLines, DRY_RUN, followedReply, shownVersion } from "../text/change-text.ts";
 import { outcomeText, planText, verdictText } from "../text/rollout-text.ts";
@@ -51,7 +48,7 @@ export interface DecisionFlags {
 }
 
 /** The options of all commands that make a version with a rollout. */
-export interface ChangeFlags extends DecisionFlags, RolloutSettings {
+export interface ChangeFlags extends DecisionFlags, ChangeSettings {
   readonly force?: boolean;
   readonly skipReleaseCommand?: boolean;
   readonly rerunReleaseCommand?: boolean;
@@ -124,12 +121,12 @@ export function repeatedCommand(
   [name, ...args]: readonly [string, ...string[]],
   flags: ChangeFlags & { readonly file?: string },
 ): string | undefined {
-  const { verify: verification, notify, file, message, wait } = flags;
-  if (verification !== undefined || notify !== undefined || file === "-") return undefined;
+  const { verify: verification, file, message, soak, wait } = flags;
+  if (verification !== undefined || file === "-") return undefined;
   const words = [
     ...(file === undefined ? [] : ["--file", file]),
     ...(message === undefined ? [] : ["--message", message]),
-    ...settingWords(ROLLOUT_SETTINGS, { ...flags, expect: undefined }),
+    ...(soak === undefined ? [] : ["--soak", formatDuration(soak)]),
     ...(wait ? ["--wait"] : []),
   ];
   return [commandLine(name, ...args), ...words.map(shellQuoted)].join(" ");
@@ -153,7 +150,8 @@ export async function runChange(
     (verifying = verify(flags.verify!, stage, { io, display, masked: planned!.version.variables }));
   const options = {
     ...watch.options,
-    ...pickSettings(ROLLOUT_SETTINGS, flags),
+    soak: flags.soak,
+    expect: flags.expect,
     force: flags.force,
     releaseCommand: flags.skipReleaseCommand
       ? ("skip" as const)

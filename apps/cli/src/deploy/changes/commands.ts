@@ -1,6 +1,6 @@
 // The commands that change an application, or show it.
 
-import { PROCESS_SETTINGS, PROCESS_TYPE, ROLLOUT_SETTINGS, readSetting } from "@dister/deploy/internal/browser";
+import { CHANGE_SETTINGS, PROCESS_SETTINGS, PROCESS_TYPE, readSetting } from "@dister/deploy/internal/browser";
 import { variableProblem, WEB } from "@dister/model";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { SHOW_VALUES } from "../../kv/hidden.ts";
@@ -218,10 +218,7 @@ export function changing(command: Command): Command {
     .option("--wait", "Stay until the bake has ended, and fail after an automatic rollback or an alert")
     .option(...SHOW_VALUES)
     .option("--verify <command>", "Shell command that must succeed during and after each soak", readNonEmpty);
-  return addSettings(command, ROLLOUT_SETTINGS).option(
-    "--no-skew-protection",
-    "Set no cookie, so a page of one version can call the other version",
-  );
+  return addSettings(command, CHANGE_SETTINGS);
 }
 
 /** @throws InvalidArgumentError if a name has two different values. */

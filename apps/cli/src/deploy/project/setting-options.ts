@@ -2,7 +2,7 @@
 
 import { readSetting, type Setting, type SettingTable, writtenName } from "@dister/deploy/internal/browser";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { accumulating, readDuration, readList } from "../../session/arguments.ts";
+import { accumulating, readDuration } from "../../session/arguments.ts";
 
 /** Adds an option for each setting. None has a default, so a command can tell which settings were given. */
 export function addSettings(command: Command, table: SettingTable): Command {
@@ -20,21 +20,10 @@ export function addSettings(command: Command, table: SettingTable): Command {
     const one = (text: string): unknown => readValue(setting, text);
     if (list === "repeated") option.argParser(accumulating((text, before: unknown[] = []) => [...before, one(text)]));
     else if (kind.choices) option.choices(kind.choices);
-    else option.argParser((text) => (list === "commas" ? readList(text).map(one) : one(text)));
+    else option.argParser(one);
     command.addOption(option);
   }
   return command;
-}
-
-/** Returns the words of a command line that gives these values to the options of {@link addSettings}. */
-export function settingWords(table: SettingTable, values: object): string[] {
-  return Object.entries(values).flatMap(([name, value]: [string, unknown]) => {
-    if (value === undefined || !Object.hasOwn(table, name)) return [];
-    const { argument, list, kind } = table[name]!;
-    if (argument === undefined) return `--${value ? "" : "no-"}${writtenName(name)}`;
-    const texts = [value].flat().map((item) => kind.toText(item));
-    return (list === "commas" ? [texts.join()] : texts).flatMap((text) => [`--${writtenName(name)}`, text]);
-  });
 }
 
 function readValue(setting: Setting, text: string): unknown {

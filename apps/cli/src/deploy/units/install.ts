@@ -254,7 +254,7 @@ async function awaitUnits(
     const limit = `systemd kills a unit ${durationText(STOP_LIMIT_MS)} after it was told to stop`;
     machine.report(`warning: ${limit}. To give ${type} more time, set TimeoutStopSec with systemctl edit`);
   }
-  const { stageTimeoutMs, fetchTimeoutMs } = timeLimitsOf(settings, {});
+  const { stageTimeoutMs, fetchTimeoutMs } = timeLimitsOf(settings);
   await using client = tokens.connect(secret);
   // The units have their keys by now, the lack of which may have failed the last attempt.
   if (await retryReleaseCommand(client, service)) machine.report("trying the release command again");

@@ -102,7 +102,7 @@ const LAYERS = {
     "api",
     "schemas",
   ],
-  "packages/model": ["collections", "text", "json", "scheduling", "keys", "access", "watches", "services"],
+  "packages/model": ["collections", "text", "json", "scheduling", "keys", "access", "watches", "services", "deploys"],
   "packages/wire": ["codec", "tls", "connection", "peers"],
   "packages/health": ["probes", "scheduler"],
   "packages/log": ["format", "file-system", "files", "checks", "recovery", "store", "dump"],
@@ -146,7 +146,7 @@ const LAYERS = {
     "client-node",
     "node",
   ],
-  "apps/daemon": ["process", "version\\.ts", "machine", "logging", "config", "offline", "node", "testing"],
+  "apps/daemon": ["process", "version\\.ts", "machine", "logging", "config", "offline", "deploys", "node", "testing"],
   "apps/cli": [
     "version\\.ts",
     "scripts",

@@ -1,14 +1,14 @@
 export { isLoopback } from "@dister/types/internal";
 export { isExpired, nodeOfToken, rulesOf, storedRequestId, tokenOfNode } from "./access/access.ts";
-export { applicationsOf, grantedNames, grantedPrefixes } from "./access/granted-prefixes.ts";
 export { localNodeKeyPath } from "./access/local-node-key.ts";
 export { fullestOwners, quotasByOwner } from "./access/quotas.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./access/request-id.ts";
+export { prefixesOf } from "./access/rules.ts";
 export { compareText } from "./collections/compare-text.ts";
 export { groupsOf } from "./collections/groups.ts";
 export { mapLazily } from "./collections/map-lazily.ts";
 export { SortedList } from "./collections/sorted-list.ts";
-export { type RepeatedKey, repeatedKey, repeatedKeyText } from "./json/repeated-key.ts";
+export { applicationsOf, grantedNames, grantedPrefixes, impliedRules } from "./deploys/application-rules.ts";
 export {
   deployKeys,
   instanceReportKey,
@@ -17,7 +17,9 @@ export {
   type ReportedProblem,
   serviceOfProcess,
   WEB,
-} from "./keys/deploy-keys.ts";
+} from "./deploys/deploy-keys.ts";
+export { RUN_VARIABLE, type RunInstance } from "./deploys/run-instance.ts";
+export { type RepeatedKey, repeatedKey, repeatedKeyText } from "./json/repeated-key.ts";
 export {
   COMMIT_VARIABLE,
   CURRENT_LINK,
@@ -82,7 +84,6 @@ export {
 } from "./services/machine.ts";
 export { lastInstancesWarning, machineServices } from "./services/machine-texts.ts";
 export { reportedNote, reportedOutput } from "./services/reported-output.ts";
-export { RUN_VARIABLE, type RunInstance } from "./services/run-instance.ts";
 export {
   addressKey,
   definitionOf,

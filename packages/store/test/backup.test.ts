@@ -257,7 +257,7 @@ test("the head and the end of a backup match the bytes in docs/formats/backup.md
     '{"group":"g","cluster":"00000000000000CC","node":"00000000000000A1","version":"0.1.0","timeMs":1790000000000,' +
     '"logid":10005,"keys":1,"services":0,"secrets":"none","index":1,"term":1,"membership":{"members":[]}}';
   const expected = [
-    "4449535445524 24b 00000005 000000d1",
+    "44495354 4552424b 00000006 000000d1",
     Buffer.from(text).toString("hex"),
     "030f0712",
     "00000005 6368756e6b",

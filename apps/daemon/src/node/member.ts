@@ -8,6 +8,8 @@ import { openStore, type Store } from "@dister/store";
 import { moveDatabaseAside } from "@dister/store/internal";
 import { type DisterError, type FileSystem, isDisterError } from "@dister/types/internal";
 import { systemClock as clock, systemRng as rng } from "@dister/types/internal/system";
+import { applicationRules } from "../deploys/application-rules.ts";
+import { reportMetrics } from "../deploys/report-metrics.ts";
 import { partLogger } from "../logging/part-logger.ts";
 import { type DamagedStart, isDamage } from "../offline/damaged-start.ts";
 import { LOCK_NAME } from "../offline/data-directories.ts";
@@ -52,7 +54,8 @@ export async function startMember(
   failed.catch(() => undefined);
   let schedule: BackupSchedule | undefined;
   const host = parts.host && { ...parts.host, backups: () => schedule };
-  const node = new MemberNode({ ...parts, host, log, state: store }, { ...options, onFatal: (error) => fail(error) });
+  const components = { ...parts, host, log, state: store, applicationRules, serviceMetrics: reportMetrics(store) };
+  const node = new MemberNode(components, { ...options, onFatal: (error) => fail(error) });
   handshakes.attach(node);
   closers.push(() => node.stop());
   const url = await node.start().catch(refuse);

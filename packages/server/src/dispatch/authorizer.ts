@@ -11,6 +11,7 @@ import {
   type StateReader,
   tokenIdOf,
 } from "@dister/types/internal";
+import type { ApplicationRules } from "./application-rules.ts";
 import { describeCaller, type LeaseOwners, Policy } from "./policy.ts";
 import { tokenOf } from "./token-secret.ts";
 
@@ -75,6 +76,7 @@ interface MemberAuthorizerParts {
   readonly hasOldRules: () => boolean;
   /** If true, every caller is refused while the state contains no tokens. */
   readonly requiresTokens?: boolean | undefined;
+  readonly applicationRules?: ApplicationRules | undefined;
 }
 
 /** The authorizer of a member. */
@@ -133,7 +135,7 @@ export class MemberAuthorizer implements Authorizer {
       if (access.tokens.size === 0) throw invalidToken("one for a cluster that has no tokens");
       throw invalidToken(tokenIdOf(secret) === undefined ? "a malformed token" : "an unknown or revoked token");
     }
-    const policy = new Policy(token, access);
+    const policy = new Policy(token, access, this.#parts.applicationRules);
     this.#policies.set(secret, policy);
     return policy;
   }

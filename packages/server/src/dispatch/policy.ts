@@ -1,7 +1,8 @@
-import { applicationsOf, grantedNames, grantedPrefixes, isOfAgent, nodeOfToken, rulesOf } from "@dister/model";
+import { isOfAgent, nodeOfToken, prefixesOf, rulesOf } from "@dister/model";
 import {
   type Access,
   ANONYMOUS,
+  APPLICATION_RIGHTS,
   type Authorization,
   type LeaseId,
   logIdIndex,
@@ -12,12 +13,12 @@ import {
   type StateReader,
   type Token,
 } from "@dister/types/internal";
-import { RunRights } from "./run-rights.ts";
+import type { ApplicationRules, ConfinedRights } from "./application-rules.ts";
 
 export type LeaseOwners = Pick<StateReader, "lease" | "leaseHoldings" | "appliedLogId" | "instance" | "machine">;
 
 /** Rights that the token of a node never gets from a role, because the node could then change other machines. */
-const NOT_FOR_NODES = /^(?:admin|operate|agent|run|deploy)\b/;
+const NOT_FOR_NODES = new Set<string>(["admin", "operate", "agent", ...APPLICATION_RIGHTS]);
 
 /** The rights of one caller, computed from one version of the tokens and roles. */
 export class Policy {
@@ -25,8 +26,8 @@ export class Policy {
   /** The rules of the token, including the rules of its roles. */
   readonly rules: readonly Rule[];
   readonly authorization: Authorization;
-  /** Present if the caller has a rule `run`. */
-  readonly run: RunRights | undefined;
+  /** If present, each command of the caller must pass through these rights. */
+  readonly confined: ConfinedRights | undefined;
   /** For each right, the name prefixes for which it is granted. */
   readonly #prefixes = new Map<Right, readonly string[]>();
   /** For each right, the whole names for which it is granted. */
@@ -38,24 +39,25 @@ export class Policy {
    * @param token - the caller's token, or undefined if it has sent none. While the cluster has no tokens, every caller has all
    * rights.
    */
-  constructor(token: Token | undefined, access: Access) {
+  constructor(token: Token | undefined, access: Access, applicationRules?: ApplicationRules) {
     this.token = token;
     this.#node = nodeOfToken(token);
     this.rules = access.tokens.size === 0 ? RIGHTS : rulesOf(token ?? { rules: [], roles: [ANONYMOUS] }, access);
     this.authorization = { token: token?.id ?? "", rulesIndex: access.rulesIndex };
     let prefixRules = this.rules;
     if (token !== undefined && this.#node !== undefined) {
-      prefixRules = rulesOf({ ...token, rules: [] }, access).filter((rule) => !NOT_FOR_NODES.test(rule));
+      prefixRules = rulesOf({ ...token, rules: [] }, access).filter(
+        (rule) => !NOT_FOR_NODES.has(rule.split(" ", 1)[0]!),
+      );
       this.rules = [...token.rules, ...prefixRules];
     }
+    const implied = applicationRules?.impliedRules(prefixRules) ?? [];
     for (const right of RIGHTS) {
-      this.#prefixes.set(right, grantedPrefixes(prefixRules, right));
-      this.#names.set(right, grantedNames(prefixRules, right));
+      this.#prefixes.set(right, prefixesOf([...prefixRules, ...implied], right));
+      this.#names.set(right, applicationRules?.grantedNames(prefixRules, right) ?? []);
     }
-    const applications = applicationsOf(prefixRules, "run");
-    if (applications.length === 0) return;
-    this.run = new RunRights({
-      applications,
+    this.confined = applicationRules?.confinedRights({
+      rules: prefixRules,
       owner: token?.name ?? ANONYMOUS,
       description: describeCaller(token),
       has: (right, name) => (name === undefined ? this.#hasAny(right) : this.#has(right, name)),
@@ -84,9 +86,9 @@ export class Policy {
     if (need.right !== "lease") {
       if (this.#has(need.right, need.name)) return true;
       if (!need.isPrefix && this.names(need.right).includes(need.name ?? "")) return true;
-      return this.run?.allows(need, leases) ?? false;
+      return this.confined?.allows(need, leases) ?? false;
     }
-    const canCreate = this.#hasAny("kv:write") || this.#hasAny("service:write") || this.run !== undefined;
+    const canCreate = this.#hasAny("kv:write") || this.#hasAny("service:write") || this.confined !== undefined;
     if (need.id === undefined) return canCreate;
     if (this.#has("admin")) return true;
     const lease = leases.lease(need.id);

@@ -2,7 +2,6 @@ import { stateOf } from "@dister/model";
 import { type InstanceState, LIMITS, type Service } from "@dister/types/internal";
 import { Counter, Gauge, type Registry } from "prom-client";
 import { gauge } from "./gauges.ts";
-import { ReportCounts, type ReportKeys } from "./report-counts.ts";
 
 /** Statistics of the checks that a member runs. */
 export interface CheckStats {
@@ -18,12 +17,21 @@ export interface CheckStats {
 
 const NO_CHECKS: CheckStats = { targets: 0, checks: 0, late: 0, worstMs: 0 };
 
+/** A metric of services that is defined by the program which starts the node. */
+export interface ServiceMetric {
+  readonly name: string;
+  readonly help: string;
+  readonly type: "gauge" | "counter";
+  readonly labelNames: readonly string[];
+  /** Returns the present value of each series. It is called at each scrape, with the services that have metrics. */
+  samples(services: readonly Service[]): Iterable<{ labels: Record<string, string>; value: number }>;
+}
+
 /** Source of the service metrics. */
 export interface ServiceMetricsSource {
   /** Services in the local state, sorted by name. */
   services(): readonly Service[];
-  /** The keys in the local state. Absent on a client node, which has no metrics of services. */
-  readonly keys?: ReportKeys;
+  readonly serviceMetrics?: readonly ServiceMetric[] | undefined;
   /** Returns statistics of the health checks that this node runs, or null if it runs none. */
   checks(): CheckStats | null;
   /**
@@ -73,37 +81,14 @@ export function serviceGauges(registry: Registry, source: ServiceMetricsSource):
       for (const { name: service, protectedMs } of shown()) this.set({ service }, protectedMs > 0 ? 1 : 0);
     },
   });
-  const reports = source.keys && new ReportCounts(source.keys);
-  new Gauge({
-    name: "dister_service_problems",
-    help: "Instances of dister run that report a problem, by its type. Only services with a report have these series.",
-    labelNames: ["service", "type"],
-    registers,
-    collect() {
-      this.reset();
-      for (const [service, { problems }] of reports?.of(shown()) ?? []) {
-        for (const [type, count] of problems) this.set({ service, type }, count);
-      }
-    },
-  });
-  for (const [field, help] of [
-    ["requests", "Requests that the instances of dister run have answered."],
-    [
-      "errors",
-      "Requests for which the caller of dister run has got a status of 500 or more, or a broken reply, or has given up after an unusually long wait.",
-    ],
-  ] as const) {
-    new Counter({
-      name: `dister_service_${field}_total`,
-      help,
-      labelNames: ["service"],
-      registers,
-      collect() {
-        this.reset();
-        for (const [service, { traffic }] of reports?.of(shown()) ?? [])
-          if (traffic) this.inc({ service }, traffic[field]);
-      },
-    });
+  for (const definition of source.serviceMetrics ?? []) {
+    const { name, help, type, labelNames } = definition;
+    const collect = (): void => {
+      metric.reset();
+      for (const { labels, value } of definition.samples(shown())) metric.inc(labels, value);
+    };
+    const options = { name, help, labelNames, registers, collect };
+    const metric = type === "gauge" ? new Gauge(options) : new Counter(options);
   }
   gauge(
     registry,

@@ -170,7 +170,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
 }
 
 function memberControl(
-  { identity, log, state, clock }: NodeComponents,
+  { identity, log, state, clock, applicationRules }: NodeComponents,
   { member, reads, recentAudit }: { member: MemberState; reads: Reads; recentAudit: RecentAudit },
   { api }: NodeOptions,
 ): AccessControl {
@@ -184,6 +184,7 @@ function memberControl(
       clock,
       readBarrier: async () => reads.ready("linearizable"),
       requiresTokens: api.requiresTokens,
+      applicationRules,
       hasOldRules: () => hasUnapplied() && (isStarting() || (member.freshness.isStale && unappliedRules.exist())),
     }),
     clock,
@@ -207,12 +208,12 @@ function memberWrites(
   return {
     write(command, { address, requestId, auth } = { address: "" }) {
       const propose = (policy?: Policy): Promise<CommandOutcome> => {
-        const confined = policy?.run?.confine(command, state) ?? command;
+        const confined = policy?.confined?.confine(command, state) ?? command;
         const final = withCheckingMember(confined, memberAt(address));
         return member.services.gateway.write(final, requestId, policy?.authorization);
       };
       const write = (policy?: Policy): Promise<CommandOutcome> => {
-        if (!policy?.run?.dependsOnState(command)) return propose(policy);
+        if (!policy?.confined?.dependsOnState(command)) return propose(policy);
         return Promise.resolve(reads.ready("linearizable")).then(() => propose(policy));
       };
       return auth === undefined ? Promise.resolve(undefined).then(write) : auth.write(write);

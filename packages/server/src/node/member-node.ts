@@ -293,7 +293,7 @@ export class MemberNode {
         accounts: this.accounts,
         host: parts.host,
         services: () => (this.#member.isRemoved ? [] : parts.state.services().flatMap((one) => listed(one) ?? [])),
-        keys: parts.state,
+        serviceMetrics: parts.serviceMetrics,
         checks: () => this.#member.current?.health.stats() ?? null,
         latenciesMs: (service) => this.#member.current?.health.latenciesOf(service) ?? new Map(),
       },

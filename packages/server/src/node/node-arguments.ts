@@ -79,6 +79,8 @@ const checkMemberComponents = accepts.fields<NodeComponents>({
   ...CLIENT_COMPONENTS,
   log: CONTRACT_CHECKS.log,
   state: accepts.methods("applied", "apply", "checkpoint", "services", "onChange"),
+  applicationRules: optional(accepts.methods("impliedRules", "grantedNames", "confinedRights")),
+  serviceMetrics: optional(accepts.arrayOf(accepts.methods("samples"))),
 });
 
 const SHARED_OPTIONS = {

@@ -13,7 +13,9 @@ import type {
 } from "@dister/types/internal";
 import type { HostNetwork } from "../cluster/discovery/host-network.ts";
 import type { Self } from "../cluster/identity/self.ts";
+import type { ApplicationRules } from "../dispatch/application-rules.ts";
 import type { HostStats } from "../metrics/host-stats.ts";
+import type { ServiceMetric } from "../metrics/service-gauges.ts";
 import type { HttpApi, HttpApiParts } from "../transport/http-api.ts";
 
 /** The parts of a node. The code that creates the node also creates and closes them. */
@@ -46,6 +48,16 @@ export interface NodeComponents {
    */
   readonly host?: HostStats | undefined;
   /**
+   * Defines the rules that name an application. Without it, they allow nothing.
+   * @internal
+   */
+  readonly applicationRules?: ApplicationRules | undefined;
+  /**
+   * Further metrics of services.
+   * @internal
+   */
+  readonly serviceMetrics?: readonly ServiceMetric[] | undefined;
+  /**
    * For simulations: replaces `setImmediate`.
    * @internal
    */
@@ -58,4 +70,4 @@ export interface NodeComponents {
 }
 
 /** The components of a client node. The caller closes them after the node has stopped. */
-export type ClientComponents = Omit<NodeComponents, "log" | "state">;
+export type ClientComponents = Omit<NodeComponents, "log" | "state" | "applicationRules" | "serviceMetrics">;

@@ -10,7 +10,7 @@ export const RIGHTS = Object.freeze([...PREFIX_RIGHTS, "checks", "observe", "ope
 /** What a rule allows; see docs/reference/access.md. */
 export type Right = (typeof RIGHTS)[number];
 
-/** The rights that name exactly one application. A server expands each into rights for the application's keys and services. */
+/** The rights that name exactly one application. The daemon expands each into rights for the application's keys and services. */
 export const APPLICATION_RIGHTS = Object.freeze(["run", "deploy"] as const);
 export type ApplicationRight = (typeof APPLICATION_RIGHTS)[number];
 

@@ -1,5 +1,6 @@
 // The metrics that a node registers, with their help texts.
 
+import { reportMetrics } from "../../../../apps/daemon/src/deploys/report-metrics.ts";
 import { ClientMetrics } from "../../../../packages/server/src/client-node/client-metrics.ts";
 import { histogramsOf, Metrics } from "../../../../packages/server/src/metrics/metrics.ts";
 import { code, prose, table } from "./markdown.ts";
@@ -46,5 +47,5 @@ function declaredMetrics(): Metric[] {
   const { registry } = new Metrics(unread, unread);
   new ClientMetrics(registry, unread);
   const histograms = Object.values(histogramsOf()).map(({ definition }) => ({ ...definition, type: "histogram" }));
-  return [...registry.getMetricsAsArray(), ...histograms];
+  return [...registry.getMetricsAsArray(), ...histograms, ...reportMetrics(unread)];
 }

@@ -3,6 +3,7 @@ import type { Store } from "@dister/store";
 import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, type MemoryLogStore, type MemoryNetwork, type MemoryPeer } from "@dister/testing";
 import { type ClusterId, type Member, type Membership, NO_LOGGER, type Scheduler } from "@dister/types/internal";
+import { applicationRules } from "../../../../apps/daemon/src/deploys/application-rules.ts";
 import { openReplica } from "../restores/replica.ts";
 import type { Random } from "../simulation/random.ts";
 import type { Simulation } from "../simulation/simulation.ts";
@@ -93,6 +94,7 @@ export class Server {
         transport: peer,
         rpc: peer,
         network: NO_NETWORK,
+        applicationRules,
         logger: NO_LOGGER,
         createApi: (parts) => (this.transport = new Transport(parts, host, address.ports.api)),
       },

@@ -31,7 +31,7 @@ export const BAKE_BUGS: readonly PlantedBug[] = [
     name: "judgment-without-guard",
     bug: "a machine's token can judge a bake that has ended",
     rule: "ended-bakes",
-    file: "server/src/dispatch/run-rights.ts",
+    file: "../apps/daemon/src/deploys/run-rights.ts",
     find: " && Number(to) > 0",
     replace: "",
   },

@@ -29,7 +29,7 @@ export interface Mutation {
   readonly workload?: WorkloadName;
 }
 
-/** A bug in a file below `packages`, with the rules that detect it. */
+/** A bug, with the rules that detect it. The path of its file is relative to `packages`. */
 export interface PlantedBug extends Pick<Mutation, "name" | "bug" | "file" | "find" | "replace"> {
   readonly rule: Rule | Rule[];
 }

@@ -1,9 +1,8 @@
 // The writes that the rule `run APP` allows: a machine's own instances, their reports, their turns, the judging of a bake,
 // and the progress of a release command.
-// They are checked in two steps. `allows` answers for the permissions of a request, which are only names. `confine` then examines
-// the command that the request writes, so it covers every API.
 
 import { commandLine, deployKeys, instanceReportKey, isAbsent, processOfService, shellQuoted } from "@dister/model";
+import type { ConfinedRights, RuleHolder } from "@dister/server/internal";
 import {
   ANONYMOUS,
   type Command,
@@ -27,19 +26,28 @@ import { isAllowedJobStep } from "./job-steps.ts";
 type State = Pick<StateReader, "lease" | "appliedLogId" | "instance">;
 type StateWithKeys = State & Pick<StateReader, "kv" | "kvPage">;
 
-interface Runner {
+interface Runner extends RuleHolder {
   /** The applications that the caller's rules name with `run`. */
   readonly applications: readonly string[];
-  /** The name of the caller's token. */
-  readonly owner: string;
-  /** Describes the caller in a denial. */
-  readonly description: string;
-  /** Whether another rule of the caller grants a right for a name, or for any name. Such writes are not confined. */
-  readonly has: (right: Right, name?: string) => boolean;
 }
 
-/** The rights of one caller with at least one rule `run`. */
-export class RunRights {
+/** The commands that `run` never allows. A caller can write one only if it also has one of the listed rights. */
+const OF_OTHER_RIGHTS: Partial<Record<Command["type"], readonly Right[]>> = {
+  tokenAdd: ["admin"],
+  tokenDelete: ["admin"],
+  roleSet: ["admin"],
+  roleDelete: ["admin"],
+  authoritySet: ["admin"],
+  ownerRemove: ["admin"],
+  machineJoin: ["agent"],
+  machineRename: ["agent"],
+  machineMode: ["agent", "operate"],
+  machineSet: ["agent", "operate", "service:write"],
+  machineDelete: ["agent", "operate", "service:write"],
+};
+
+/** The rights of one caller with at least one rule `run`. A write that another rule of the caller allows is not confined. */
+export class RunRights implements ConfinedRights {
   readonly #runner: Runner;
 
   constructor(runner: Runner) {
@@ -77,17 +85,36 @@ export class RunRights {
     }
   }
 
+  /** A command that is not listed is refused, so that a new command cannot widen the rule by accident. */
   #assertOther(command: Command): void {
     const { has } = this.#runner;
-    if (command.type === "serviceSet") for (const { name } of command.services) this.#assertWholeService(name);
-    if (command.type === "serviceDelete") for (const name of command.names) this.#assertWholeService(name);
-    if (command.type === "kvSet") for (const [key] of command.pairs) this.#assertPut(key, undefined);
-    if (command.type === "kvAdd") this.#assertPut(command.key, undefined);
-    if (command.type === "kvDelete" || command.type === "kvPurge")
-      for (const key of command.keys) this.#assertNoProgressKey(key);
-    // A session can last forever, and can leave its keys behind when it ends.
-    if (command.type === "leaseAdd" && !has("kv:write") && !has("service:write")) {
-      throw this.#denial("kv:write or service:write. The rule run allows leases, but no sessions of Consul");
+    switch (command.type) {
+      case "serviceSet":
+        for (const { name } of command.services) this.#assertWholeService(name);
+        return;
+      case "serviceDelete":
+        for (const name of command.names) this.#assertWholeService(name);
+        return;
+      case "kvSet":
+        for (const [key] of command.pairs) this.#assertPut(key, undefined);
+        return;
+      case "kvAdd":
+        this.#assertPut(command.key, undefined);
+        return;
+      case "kvDelete":
+      case "kvPurge":
+        for (const key of command.keys) this.#assertNoProgressKey(key);
+        return;
+      case "leaseEnd":
+        // The permissions of the request have already required the ownership of each lease.
+        return;
+      case "leaseAdd":
+        if (has("kv:write") || has("service:write")) return;
+        // A session can last forever, and can leave its keys behind when it ends.
+        throw this.#denial("kv:write or service:write. The rule run allows leases, but no sessions of Consul");
+      default:
+        if (OF_OTHER_RIGHTS[command.type]?.some((right) => has(right))) return;
+        throw this.#denial(`a right for the command ${command.type}, which the rule run does not allow`);
     }
   }
 

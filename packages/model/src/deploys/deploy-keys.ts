@@ -2,7 +2,7 @@
 // docs/internals/rollouts.md describes the records.
 
 import type { LeaseId } from "@dister/types/internal";
-import { RESERVED_PREFIX } from "./reserved-prefix.ts";
+import { RESERVED_PREFIX } from "../keys/reserved-prefix.ts";
 
 /** The process type that registers under the name of its application. */
 export const WEB = "web";

@@ -1,12 +1,11 @@
-import type { KvRecord, Service } from "@dister/types/internal";
+import type { KvRecord } from "@dister/types/internal";
 import { expect, test } from "vitest";
-import { serviceOf } from "../../test/service-of.ts";
-import { ReportCounts } from "./report-counts.ts";
+import { ReportCounts, type ReportingService } from "./report-counts.ts";
 
 const NONE = { crashLoop: 0, outdated: 0, drift: 0, unsaved: 0, failing: 0, notify: 0, rolledBack: 0, alert: 0 };
 
-function service(name: string, leases: readonly number[]): Service {
-  return serviceOf({ name, node: leases.map((lease) => ({ id: `vm${lease}`, lease, checks: [] })) });
+function service(name: string, leases: readonly number[]): ReportingService {
+  return { name, node: leases.map((lease) => ({ lease: String(lease) })) };
 }
 
 function setUp() {
@@ -21,7 +20,7 @@ function setUp() {
       const key = `@deploy/shop/reports/${name}`;
       records.set(key, { key, value, lease, createIndex: 1, modifyIndex: ++index, version: 1 });
     },
-    count: (...services: Service[]) =>
+    count: (...services: ReportingService[]) =>
       Object.fromEntries([...counts.of(services)].map(([name, { problems }]) => [name, Object.fromEntries(problems)])),
     traffic: (...leases: number[]) => counts.of([service("shop", leases)]).get("shop")?.traffic,
   };

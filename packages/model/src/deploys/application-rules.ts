@@ -2,8 +2,9 @@
 // instance, so they are missing here, and only a server can decide them.
 
 import type { ApplicationRight, Right, Rule } from "@dister/types/internal";
-import { deployKeys } from "../keys/deploy-keys.ts";
+import { argumentsOf, prefixesOf } from "../access/rules.ts";
 import { publicKeyKey } from "../keys/sealed-value.ts";
+import { deployKeys } from "./deploy-keys.ts";
 
 /** Returns the applications that rules name with the right `run`, or with the right `deploy`. */
 export function applicationsOf(rules: readonly Rule[], right: ApplicationRight): string[] {
@@ -12,13 +13,7 @@ export function applicationsOf(rules: readonly Rule[], right: ApplicationRight):
 
 /** Returns the prefixes for which rules grant a right. It leaves out a prefix if a shorter prefix already covers it. */
 export function grantedPrefixes(rules: readonly Rule[], right: Right): string[] {
-  const all = new Set([...argumentsOf(rules, right), ...applicationPrefixes(rules, right)]);
-  const shortest: string[] = [];
-  for (const prefix of [...all].sort()) {
-    const last = shortest.at(-1);
-    if (last === undefined || !prefix.startsWith(last)) shortest.push(prefix);
-  }
-  return shortest;
+  return prefixesOf([...rules, ...impliedRules(rules)], right);
 }
 
 /** Returns the whole names for which rules grant a right. It leaves out the names that {@link grantedPrefixes} covers. */
@@ -28,13 +23,16 @@ export function grantedNames(rules: readonly Rule[], right: Right): string[] {
   return [...names].filter((name) => !prefixes.some((prefix) => name.startsWith(prefix))).sort();
 }
 
-function applicationPrefixes(rules: readonly Rule[], right: Right): string[] {
-  if (right === "kv:read") return allApplications(rules).map((application) => deployKeys(application).all);
-  if (right === "service:read") return allApplications(rules).map((application) => `${application}:`);
-  if (right !== "kv:write") return [];
-  return applicationsOf(rules, "deploy")
+/** Returns the ordinary rules that follow from the rules `run` and `deploy`. */
+export function impliedRules(rules: readonly Rule[]): Rule[] {
+  const reads = allApplications(rules).flatMap((name): Rule[] => [
+    `kv:read ${deployKeys(name).all}`,
+    `service:read ${name}:`,
+  ]);
+  const writable = applicationsOf(rules, "deploy")
     .map(deployKeys)
     .flatMap(({ now, versions, rollouts }) => [now, versions, rollouts]);
+  return [...reads, ...writable.map((prefix): Rule => `kv:write ${prefix}`)];
 }
 
 function applicationNames(rules: readonly Rule[], right: Right): string[] {
@@ -44,9 +42,4 @@ function applicationNames(rules: readonly Rule[], right: Right): string[] {
 
 function allApplications(rules: readonly Rule[]): string[] {
   return [...applicationsOf(rules, "run"), ...applicationsOf(rules, "deploy")];
-}
-
-/** Returns the text after the space of each rule with this right; an empty text for a rule without a space. */
-function argumentsOf(rules: readonly Rule[], right: Right | ApplicationRight): string[] {
-  return rules.filter((rule) => rule.split(" ", 1)[0] === right).map((rule) => rule.slice(right.length + 1));
 }

@@ -5,10 +5,15 @@ import {
   REPORTED_PROBLEMS,
   type ReportedProblem,
 } from "@dister/model";
-import type { KvRecord, Service, StateReader } from "@dister/types/internal";
+import type { KvRecord, ServiceInstance, StateReader } from "@dister/types/internal";
 import { reportedFacts } from "./reported-facts.ts";
 
 export type ReportKeys = Pick<StateReader, "kv" | "kvHasMore">;
+
+export interface ReportingService {
+  readonly name: string;
+  readonly node: readonly Pick<ServiceInstance, "lease">[];
+}
 
 interface Totals {
   readonly requests: number;
@@ -47,7 +52,7 @@ export class ReportCounts {
   }
 
   /** Returns the counts by service. Services without a report are left out, and start from zero when they have one again. */
-  of(services: readonly Service[]): ReadonlyMap<string, ServiceCounts> {
+  of(services: readonly ReportingService[]): ReadonlyMap<string, ServiceCounts> {
     const last = this.#last;
     this.#last = new Map();
     for (const service of services) {
@@ -69,7 +74,7 @@ export class ReportCounts {
   }
 
   /** Returns the report of each instance that has one. A key counts only if it is attached to the lease of the instance. */
-  #reportsOf({ name, node }: Service): KvRecord[] {
+  #reportsOf({ name, node }: ReportingService): KvRecord[] {
     const { application } = processOfService(name);
     if (!this.#keys.kvHasMore({ prefix: deployKeys(application).reports, after: "" })) return [];
     return node.flatMap(({ lease }) => {

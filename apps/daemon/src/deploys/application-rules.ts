@@ -1,0 +1,13 @@
+import { applicationsOf, grantedNames, impliedRules } from "@dister/model";
+import type { ApplicationRules } from "@dister/server/internal";
+import { RunRights } from "./run-rights.ts";
+
+/** Defines the rules `run APP` and `deploy APP` for a member. @see docs/reference/access.md */
+export const applicationRules: ApplicationRules = {
+  impliedRules,
+  grantedNames,
+  confinedRights(caller) {
+    const applications = applicationsOf(caller.rules, "run");
+    return applications.length === 0 ? undefined : new RunRights({ ...caller, applications });
+  },
+};

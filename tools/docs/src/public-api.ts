@@ -93,8 +93,7 @@ function configOf({ directory, typesFile }: Entry, reportFolder: string): Extrac
       projectFolder: directory,
       mainEntryPointFilePath: typesFile,
       // The server exports internal parts of raft, such as `IdentityFile`, so its report must spell them out.
-      // The same holds for the three types of `model` in the records of deploys.
-      bundledPackages: directory.endsWith("deploy") ? ["@dister/model"] : ["@dister/raft"],
+      bundledPackages: ["@dister/raft"],
       compiler: { overrideTsconfig: {} },
       newlineKind: "lf",
       apiReport: {

@@ -15,8 +15,6 @@ const PUBLIC_PACKAGES = [
   "packages/health",
   "packages/client",
   "packages/server",
-  "packages/supervisor",
-  "packages/deploy",
   "packages/testing",
   "apps/daemon",
 ];

@@ -1,18 +1,10 @@
 import { join } from "node:path";
 import { defaultExclude, defineConfig } from "vitest/config";
+import { CONSOLE, DEEP, deepParts, E2E } from "./tools/ci/src/deep-parts.ts";
 
-const E2E = "**/*.e2e.test.ts";
-const DEEP = "**/*.deep.test.ts";
 /** These packages only compute. They get fewer workers than tests that wait, because each worker loads all code again. */
 const COMPUTING =
   "*/{types,model,testing,raft,log,store,balance,consul,dns,deploy,linearizability,simulator}/**/*.test.ts";
-/** An attack runs alone, because its test asserts that ordinary callers are still served in time. */
-const ATTACKS = "**/{hostile-*,attacks}.deep.test.ts";
-/** The end-to-end tests that take a sample of their cases. */
-const SAMPLED =
-  "**/{agent-outage,console,console-deploys,console-keys,fallback,files,hostile-reports,lock-overlap,many-watchers,marker,other-users,signals,user-mistakes,workloads}.e2e.test.ts";
-/** Quick tests share the modules that they load. The modules of the console read the browser when they load, so they cannot. */
-const CONSOLE = "apps/console/**/*.test.ts";
 
 const inRoot = (path: string) => join(import.meta.dirname, path);
 /** A time limit only ends a test that hangs. That of a poll is shorter, so that it reports the value that it has found. */
@@ -35,10 +27,9 @@ export default defineConfig({
       { test: { name: "unit", ...unit, ...group(2, 5), exclude: [E2E, DEEP, COMPUTING, CONSOLE] } },
       { test: { name: "unit:console", ...unit, ...group(2, 5), isolate: true, dir: inRoot("apps/console") } },
       { test: { name: "e2e", ...limit(600_000), ...group(3, 6), include: [E2E] } },
-      { test: { name: "deep:attacks", ...deep, ...group(4, 1), include: [ATTACKS] } },
-      { test: { name: "deep", ...deep, ...group(5, 3), include: [DEEP, SAMPLED], exclude: [ATTACKS] } },
-      { test: { name: "deep:unit", ...deep, ...group(6, 4), isolate: false, exclude: [E2E, DEEP, CONSOLE] } },
-      { test: { name: "deep:console", ...deep, ...group(6, 4), include: [CONSOLE] } },
+      ...deepParts(process.env["DEEP_PART"]).map(({ name, workers, ...files }, at) => ({
+        test: { name: `deep:${name}`, ...deep, ...group(4 + at, workers), ...files },
+      })),
     ],
     tags: [{ name: "slow", description: "A unit test that takes seconds, such as one that fills a limit." }],
     // In the directory of a package, only the tests of that package are found.

@@ -24,7 +24,7 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v6
-        with: { fetch-depth: 0, persist-credentials: false }
+        with: { persist-credentials: false }
       - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}
@@ -42,9 +42,8 @@ jobs:
       options: --privileged --init
     timeout-minutes: 45
     steps:
-      # The test of upgrades builds an earlier commit, so it needs the whole history.
       - uses: actions/checkout@v6
-        with: { fetch-depth: 0, persist-credentials: false }
+        with: { persist-credentials: false }
       - run: git config --system --add safe.directory '*'
       # For Consul and actionlint.
       - uses: mamba-org/setup-micromamba@v2

@@ -11,15 +11,33 @@ permissions:
   contents: read
 
 jobs:
+  parts:
+    runs-on: ubuntu-latest
+    container: node:24-bookworm
+    timeout-minutes: 5
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v6
+        with: { persist-credentials: false }
+      - id: list
+        run: node -p '"names=" + JSON.stringify(require("./tools/ci/src/deep-parts.ts").deepParts().map(({ name }) => name))' >> "$GITHUB_OUTPUT"
+
   deep:
+    needs: parts
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.names) }}
     runs-on: ubuntu-latest
     # .ci/run installs Debian's programs as root, and tests create network namespaces.
     container:
       image: node:24-bookworm
       options: --privileged --init
-    timeout-minutes: 180
+    # Half an hour for the part, and the rest for its installs.
+    timeout-minutes: 50
     steps:
       - uses: actions/checkout@v6
         with: { persist-credentials: false }
       - run: git config --system --add safe.directory '*'
-      - run: .ci/run deep
+      - run: .ci/run deep ${{ matrix.part }}

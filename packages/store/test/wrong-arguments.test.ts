@@ -120,7 +120,6 @@ const FUNCTIONS: Record<string, () => unknown[] | Promise<unknown[]>> = {
   ],
   inspectBackup: async () => [await backupOf(await FUNCTIONS["backupStream"]!())],
   moveDatabaseAside: () => [temporaryDirectory().file("state.db")],
-  olderStateError: () => ["the state", MEMBERSHIP],
   openStore: () => [
     {
       components: { logger: NO_LOGGER, scheduler: undefined },

@@ -117,7 +117,7 @@ function between(target: number, change: Change = same): Promise<number> {
 }
 
 const addressOf = (raft: number, repl = raft) => ({ host: "127.0.0.1", ports: { raft, repl, api: 0 } });
-const preface = (purpose: number, secret: boolean, versions = [3, 3]): Uint8Array =>
+const preface = (purpose: number, secret: boolean, versions = [4, 4]): Uint8Array =>
   encodeFrame(
     { kind: FRAME_KIND.preface },
     Uint8Array.from([...versions, purpose, Number(secret), ...systemRng.bytes(32)]),
@@ -173,7 +173,7 @@ describe("X5: an attacker that relays the handshake between two nodes", () => {
   test("cannot change the purpose of a handshake or its protocol version", async () => {
     // Changes one byte of the preface, the newest version or the purpose, and restores it on the way back.
     for (const [at, there, back] of [
-      [1, 4, 3],
+      [1, 5, 4],
       [2, 2, 1],
     ] as const) {
       const b = await victim(B, { secret: SECRET });
@@ -248,7 +248,7 @@ describe("X5: an attacker without the secret, the group, or the protocol version
     readonly versions?: number[];
   }
 
-  async function intrude(peers: TcpPeers, { secret = true, proof = false, versions = [3, 3] }: How): Promise<Bare> {
+  async function intrude(peers: TcpPeers, { secret = true, proof = false, versions = [4, 4] }: How): Promise<Bare> {
     const bare = new Bare(peers.ports().raft);
     bare.socket.write(preface(2, secret, versions));
     await bare.frame(0);

@@ -216,7 +216,7 @@ describe("a damaged identity file", () => {
     ["zeroed", (bytes: Uint8Array) => new Uint8Array(bytes.length)],
     ["not UTF-8", (bytes: Uint8Array) => bytes.with(20, 0xff)],
     ["null", text(() => "null")],
-    ["of another format", text((json) => json.replace('"format": 1', '"format": 0'))],
+    ["without a format", text((json) => json.replace('"format": 2,', ""))],
     ["without a node id", text((json) => json.replace('"nodeId"', '"nodeIt"'))],
     [
       "with a lower-case cluster id",
@@ -240,7 +240,7 @@ describe("a damaged identity file", () => {
       try {
         expect(open(fileSystem).current).toEqual(identity.current);
       } catch (error) {
-        const isFormat = at === Buffer.from(good.contents(PATH)).indexOf("1,");
+        const isFormat = at === Buffer.from(good.contents(PATH)).indexOf("2,");
         const isNewer = isFormat && isDisterError(error, "DISTER_ERR_NEWER");
         expect(isNewer || isDisterError(error, "DISTER_ERR_IDENTITY"), String(error)).toBe(true);
       }

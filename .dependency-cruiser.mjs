@@ -192,6 +192,20 @@ export default {
     ...directoryRules("packages/store", STORE_DIRECTORIES),
     ...Object.entries(LAYERS).flatMap(([root, names]) => directoryRules(root, layers(names))),
     {
+      name: "core-knows-no-deploys",
+      comment: "the daemon passes the rights and the metrics of deploys to a node",
+      severity: "error",
+      from: {
+        path: "^(packages/[^/]+|apps/daemon|apps/cli)/src/",
+        pathNot: [
+          ...directory(["deploy", "supervisor", "client"]),
+          "^(packages/model|apps/daemon)/src/deploys/",
+          "^apps/cli/src/deploy/",
+        ],
+      },
+      to: { path: "^packages/model/src/deploys/" },
+    },
+    {
       name: "features-know-no-transport",
       comment: "features get a call from the dispatcher, never a socket",
       severity: "error",

@@ -2,7 +2,7 @@
 
 import { startTestNode } from "@dister/daemon/testing";
 import { changesBetween, type RolloutFailure, readApplication } from "@dister/deploy/internal";
-import { deployKeys } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import { afterAll, expect, test } from "vitest";
 import { repeatedCommand } from "../src/deploy/changes/change.ts";
 import { retryLines } from "../src/deploy/text/failure-text.ts";

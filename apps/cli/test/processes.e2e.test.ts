@@ -3,7 +3,7 @@
 import { connect } from "@dister/client";
 import { startTestNode, type TestNode } from "@dister/daemon/testing";
 import type { InstanceReport } from "@dister/deploy/internal";
-import { instanceReportKey } from "@dister/model";
+import { instanceReportKey } from "@dister/model/deploys";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";

@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import type { Instance } from "@dister/client";
-import { commandLine, grantedPrefixes } from "@dister/model";
+import { commandLine } from "@dister/model";
+import { grantedPrefixes } from "@dister/model/deploys";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { hrefOf, parseAddress } from "../src/model/address.ts";

@@ -1,6 +1,6 @@
 // Attacks the rules `run APP` and `deploy APP` with the token of the machine vm2, and with the token of a pipeline.
 
-import { deployKeys } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import type { Rule } from "@dister/types/internal";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { accepted, everything, type Request, refusalsSeenBy, txn } from "./attacks.ts";

@@ -1,6 +1,6 @@
 // Attacks the records that decide which machine runs a command, with the stolen token of another machine.
 
-import { deployKeys, instanceReportKey } from "@dister/model";
+import { deployKeys, instanceReportKey } from "@dister/model/deploys";
 import { afterAll, describe, expect, test } from "vitest";
 import { accepted, type Request, refusalsSeenBy } from "./attacks.ts";
 import { type Caller, securedPair } from "./secured-pair.ts";

@@ -1,6 +1,6 @@
 // A version is judged after its promotion: the real instances, supervisors, and routers, with visitors on a manual clock.
 
-import { deployKeys } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import { describe, expect, test } from "vitest";
 import { accept, awaitBake, BAKE, bakeSummary, type DeployOptions, purge, type Settings } from "../src/internal.ts";
 import { SETTINGS, Site } from "./site.ts";

@@ -1,6 +1,6 @@
 // The release command: the real operations, instances, and supervisors on a manual clock.
 
-import { deployKeys } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import { describe, expect, test } from "vitest";
 import * as api from "../src/internal.ts";
 import { SETTINGS, Site } from "./site.ts";

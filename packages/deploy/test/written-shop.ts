@@ -1,7 +1,7 @@
 // Records of the application `shop` that a test writes by hand, for states that real machines reach slowly or only briefly.
 
 import type { KvRecord, ReadOptions, Transaction } from "@dister/client";
-import { serviceOfProcess } from "@dister/model";
+import { serviceOfProcess } from "@dister/model/deploys";
 import { parse } from "@dister/model/shape";
 import { expect } from "vitest";
 import type { Application, RunningInstance } from "../src/records/application.ts";

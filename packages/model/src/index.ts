@@ -8,17 +8,6 @@ export { compareText } from "./collections/compare-text.ts";
 export { groupsOf } from "./collections/groups.ts";
 export { mapLazily } from "./collections/map-lazily.ts";
 export { SortedList } from "./collections/sorted-list.ts";
-export { applicationsOf, grantedNames, grantedPrefixes, impliedRules } from "./deploys/application-rules.ts";
-export {
-  deployKeys,
-  instanceReportKey,
-  processOfService,
-  REPORTED_PROBLEMS,
-  type ReportedProblem,
-  serviceOfProcess,
-  WEB,
-} from "./deploys/deploy-keys.ts";
-export { RUN_VARIABLE, type RunInstance } from "./deploys/run-instance.ts";
 export { type RepeatedKey, repeatedKey, repeatedKeyText } from "./json/repeated-key.ts";
 export {
   COMMIT_VARIABLE,

@@ -207,7 +207,7 @@ describe("X5: an attacker without the secret, the group, or the protocol version
     ["another secret", async ({ peers }) => intrude(peers, { proof: true })],
     ["no secret", async ({ peers }) => intrude(peers, { secret: false })],
     ["an announced secret without a proof", async ({ peers }) => intrude(peers, {})],
-    ["another version", async ({ peers }) => intrude(peers, { versions: [4, 9] })],
+    ["another version", async ({ peers }) => intrude(peers, { versions: [5, 9] })],
   ];
   test.each(intruders)("with %s cannot send messages or calls, join, or read node info", async (_name, run) => {
     const v = await victim(B, { secret: SECRET });

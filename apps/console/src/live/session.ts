@@ -1,6 +1,6 @@
 import type { HealthReport } from "@dister/client";
 import { connectToApi } from "@dister/client/internal";
-import { grantedNames, grantedPrefixes } from "@dister/model";
+import { grantedNames, grantedPrefixes } from "@dister/model/deploys";
 import { ANONYMOUS, isDisterError, RIGHTS, type Right, type Rule } from "@dister/types/internal";
 import { signal } from "@preact/signals";
 import { missingRight } from "../model/rights.ts";

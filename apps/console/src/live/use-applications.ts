@@ -1,6 +1,6 @@
 import type { KvRecord, Service, Watched } from "@dister/client";
 import { applicationOf, deployStateOf, type Lists, listsOf } from "@dister/deploy/internal/browser";
-import { deployKeys, serviceOfProcess } from "@dister/model";
+import { deployKeys, serviceOfProcess } from "@dister/model/deploys";
 import { signal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { applicationNames, type WatchedApplication } from "../model/applications.ts";

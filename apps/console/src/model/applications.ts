@@ -12,7 +12,8 @@ import {
   type Totals,
   versionText,
 } from "@dister/deploy/internal/browser";
-import { countText, processOfService } from "@dister/model";
+import { countText } from "@dister/model";
+import { processOfService } from "@dister/model/deploys";
 import type { ShownService } from "./services.ts";
 
 export interface WatchedApplication extends Application, Lists {

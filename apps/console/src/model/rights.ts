@@ -1,4 +1,4 @@
-import { grantedNames, grantedPrefixes } from "@dister/model";
+import { grantedNames, grantedPrefixes } from "@dister/model/deploys";
 import type { Right, Rule } from "@dister/types/internal";
 
 /**

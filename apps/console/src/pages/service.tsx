@@ -1,5 +1,6 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
-import { countText, durationText, numberText, processOfService } from "@dister/model";
+import { countText, durationText, numberText } from "@dister/model";
+import { processOfService } from "@dister/model/deploys";
 import { isInUse } from "@dister/types/internal";
 import { useEffect, useRef } from "preact/hooks";
 import { register, removeService } from "../actions/services.ts";

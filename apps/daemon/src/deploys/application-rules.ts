@@ -1,4 +1,4 @@
-import { applicationsOf, grantedNames, impliedRules } from "@dister/model";
+import { applicationsOf, grantedNames, impliedRules } from "@dister/model/deploys";
 import type { ApplicationRules } from "@dister/server/internal";
 import { RunRights } from "./run-rights.ts";
 

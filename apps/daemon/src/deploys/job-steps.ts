@@ -1,6 +1,6 @@
 // The steps that the token of a machine can take with the job of a release command. Only the claimer writes a job that is running.
 
-import { deployKeys } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import { object, oneOf, optional, parse, text } from "@dister/model/shape";
 import { DisterError, type StateReader } from "@dister/types/internal";
 

@@ -4,7 +4,7 @@ import {
   processOfService,
   REPORTED_PROBLEMS,
   type ReportedProblem,
-} from "@dister/model";
+} from "@dister/model/deploys";
 import type { KvRecord, ServiceInstance, StateReader } from "@dister/types/internal";
 import { reportedFacts } from "./reported-facts.ts";
 

@@ -1,6 +1,6 @@
 // What a server reads of an instance's report. A compromised program can write anything there.
 
-import { REPORTED_PROBLEMS } from "@dister/model";
+import { REPORTED_PROBLEMS } from "@dister/model/deploys";
 import * as z from "zod";
 
 const COUNT_MAX = 2 ** 40;

@@ -1,7 +1,8 @@
 // The writes that the rule `run APP` allows: a machine's own instances, their reports, their turns, the judging of a bake,
 // and the progress of a release command.
 
-import { commandLine, deployKeys, instanceReportKey, isAbsent, processOfService, shellQuoted } from "@dister/model";
+import { commandLine, isAbsent, shellQuoted } from "@dister/model";
+import { deployKeys, instanceReportKey, processOfService } from "@dister/model/deploys";
 import type { ConfinedRights, RuleHolder } from "@dister/server/internal";
 import {
   ANONYMOUS,

@@ -1,4 +1,4 @@
-import type { RunInstance } from "@dister/model";
+import type { RunInstance } from "@dister/model/deploys";
 import type { Clock, Rng } from "@dister/types/internal";
 
 /** Everything that differs between Node.js, browsers, and the simulator. The rest of the client uses nothing else. */

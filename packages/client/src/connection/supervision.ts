@@ -1,6 +1,6 @@
 // Finds the `dister run` that has started a program. Only the platform of Node.js imports this file.
 
-import { RUN_VARIABLE, type RunInstance } from "@dister/model";
+import { RUN_VARIABLE, type RunInstance } from "@dister/model/deploys";
 
 /** Returns undefined unless this process runs under `dister run`. */
 export function findSupervision(): RunInstance | undefined {

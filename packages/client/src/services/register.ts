@@ -1,4 +1,4 @@
-import type { RunInstance } from "@dister/model";
+import type { RunInstance } from "@dister/model/deploys";
 import type { LogId, Propagation } from "@dister/types/internal";
 import type { CallOptions } from "../connection/caller.ts";
 import { type Core, closeCore } from "../connection/core.ts";

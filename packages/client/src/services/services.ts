@@ -1,4 +1,5 @@
-import { compareText, grantedNames, grantedPrefixes } from "@dister/model";
+import { compareText } from "@dister/model";
+import { grantedNames, grantedPrefixes } from "@dister/model/deploys";
 import {
   type InstanceMode,
   isDisterError,

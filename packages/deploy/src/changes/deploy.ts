@@ -1,7 +1,8 @@
 // Makes a new version: tries it with a rollout, and stores it if it passes.
 
 import type { Operation } from "@dister/client";
-import { commandLine, deployKeys, releasePart } from "@dister/model";
+import { commandLine, releasePart } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import type { Strategy } from "@dister/supervisor/internal/reports";
 import { checkFields, checkFunction, DisterError, isDisterError } from "@dister/types/internal";
 import type { Application } from "../records/application.ts";

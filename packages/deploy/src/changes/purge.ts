@@ -1,5 +1,5 @@
 import type { Operation } from "@dister/client";
-import { deployKeys } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import { DisterError } from "@dister/types/internal";
 import type { DeployClient } from "../records/application.ts";
 import { listKey, readWithLists } from "../records/history.ts";

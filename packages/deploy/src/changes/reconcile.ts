@@ -1,7 +1,7 @@
 // Ends drift between the machines and the cluster, as a person has decided.
 
 import type { Operation } from "@dister/client";
-import { deployKeys } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import type { Application, DeployClient } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import { driftedInstances, driftText, unconfirmed } from "../records/problems.ts";

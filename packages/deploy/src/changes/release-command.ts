@@ -1,7 +1,8 @@
 // Decides whether a change runs the release command, and tries the command of a first deploy again.
 
 import type { Operation } from "@dister/client";
-import { commandLine, deployKeys } from "@dister/model";
+import { commandLine } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import { DisterError } from "@dister/types/internal";
 import {
   type Application,

@@ -1,4 +1,4 @@
-import { deployKeys } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import { checkInteger, checkObject, DisterError } from "@dister/types/internal";
 import { type Application, type DeployClient, readApplication } from "../records/application.ts";
 import { assertAgreement, namesText } from "../records/problems.ts";

@@ -1,7 +1,8 @@
 // The instance that holds a lock judges the version that is baking for all instances. See docs/internals/judging.md.
 
 import type { KvRecord, Operation } from "@dister/client";
-import { deployKeys, retry } from "@dister/model";
+import { retry } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import { isDisterError, logIdIndex, sleep } from "@dister/types/internal";
 import type { TypedCounts } from "../judge/sums.ts";
 import type { DeployState } from "../records/application.ts";

@@ -1,5 +1,6 @@
 import type { Lock, ModeOptions } from "@dister/client";
-import { deployKeys, retry, serviceOfProcess } from "@dister/model";
+import { retry } from "@dister/model";
+import { deployKeys, serviceOfProcess } from "@dister/model/deploys";
 import type { ClusterParts } from "./reconciler.ts";
 
 export interface TurnOptions {

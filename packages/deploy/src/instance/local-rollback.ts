@@ -1,7 +1,8 @@
 // `dister rollback --local`: returns the instances of this machine to a saved version, without the cluster.
 
 import { randomUUID } from "node:crypto";
-import { durationText, WEB } from "@dister/model";
+import { durationText } from "@dister/model";
+import { WEB } from "@dister/model/deploys";
 import { DisterError, sleep } from "@dister/types/internal";
 import { systemClock } from "@dister/types/internal/system";
 import type { RollbackPlan, RollbackResult } from "../changes/rollback.ts";

@@ -1,6 +1,7 @@
 // Turns a version into what a supervisor runs for one process type on one machine. All defaults of the settings are here.
 
-import { COMMIT_VARIABLE, RELEASE_VARIABLE, releasePart, WEB } from "@dister/model";
+import { COMMIT_VARIABLE, RELEASE_VARIABLE, releasePart } from "@dister/model";
+import { WEB } from "@dister/model/deploys";
 import type { ProcessCheck, ProcessSpec, Program, Timing } from "@dister/supervisor";
 import { shellCommand } from "@dister/supervisor/internal/processes";
 import type { Version } from "../records/version.ts";

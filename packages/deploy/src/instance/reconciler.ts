@@ -1,7 +1,7 @@
 // Decides what one `dister run` should run, from its local state, the cluster's head, and the orders of `dister rollback --local`.
 
 import type { Client, KvRecord } from "@dister/client";
-import { deployKeys } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import type { DesiredState, Judging, ProcessSpec } from "@dister/supervisor";
 import type { Clock, Rng, Timer } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal";

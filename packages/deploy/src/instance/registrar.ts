@@ -1,7 +1,8 @@
 // Keeps one `dister run` registered as an instance of its service, at the present address of its machine.
 
 import type { CheckDefinition, RegisterOptions, Registration } from "@dister/client";
-import { retry, serviceOfProcess } from "@dister/model";
+import { retry } from "@dister/model";
+import { serviceOfProcess } from "@dister/model/deploys";
 import { LIMITS, type LogId, sleep } from "@dister/types/internal";
 import { PROCESSES_CHECK } from "../records/report.ts";
 import { watchListing } from "./listing.ts";

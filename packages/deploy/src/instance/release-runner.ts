@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Condition, Operation } from "@dister/client";
-import { deployKeys } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import type { Launcher, ProcessSpec, RunningTask } from "@dister/supervisor";
 import { sleep } from "@dister/types/internal";
 import type { DeployState } from "../records/application.ts";

@@ -1,6 +1,7 @@
 // Sends the report and the health of one `dister run` to the cluster, whenever they change.
 
-import { backoffMs, instanceReportKey, serviceOfProcess } from "@dister/model";
+import { backoffMs } from "@dister/model";
+import { instanceReportKey, serviceOfProcess } from "@dister/model/deploys";
 import { isDisterError, LIMITS, type LogId, sleep, type Timer } from "@dister/types/internal";
 import { type InstanceReport, PROCESSES_CHECK } from "../records/report.ts";
 import type { ClusterParts } from "./reconciler.ts";

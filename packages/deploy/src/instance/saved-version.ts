@@ -1,4 +1,4 @@
-import { WEB } from "@dister/model";
+import { WEB } from "@dister/model/deploys";
 import type { Version } from "../records/version.ts";
 import { findStateFiles, readState } from "./state-files.ts";
 import { runningVersion } from "./state-keeper.ts";

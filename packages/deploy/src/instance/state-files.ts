@@ -4,7 +4,7 @@ import { readdirSync } from "node:fs";
 import { mkdir, readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { unescape as decodePercents } from "node:querystring";
-import { processOfService, serviceOfProcess } from "@dister/model";
+import { processOfService, serviceOfProcess } from "@dister/model/deploys";
 import { integer, object, orNothing, parse } from "@dister/model/shape";
 import { writeDurably } from "@dister/supervisor/internal";
 import { DisterError, isDisterError } from "@dister/types/internal";

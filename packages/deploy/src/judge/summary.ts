@@ -1,6 +1,7 @@
 // What people are shown of the counts, and of the judge's findings.
 
-import { numberText, WEB } from "@dister/model";
+import { numberText } from "@dister/model";
+import { WEB } from "@dister/model/deploys";
 import { integer, list, object, text } from "@dister/model/shape";
 import {
   ALL_ROUTES,

@@ -1,7 +1,7 @@
 // The state of an application in the cluster, put together from its keys and its services.
 
 import type { Client, Instance, KvRecord, ReadOptions, Service } from "@dister/client";
-import { deployKeys, instanceReportKey, processOfService, serviceOfProcess, WEB } from "@dister/model";
+import { deployKeys, instanceReportKey, processOfService, serviceOfProcess, WEB } from "@dister/model/deploys";
 import { DisterError, SERVICE_NAME } from "@dister/types/internal";
 import { type Bake, headAfterAutoRollback, parseBake, parseVerdict, type Verdict } from "./bake.ts";
 import { parseReleaseJob, type ReleaseJob } from "./release-job.ts";

@@ -1,7 +1,7 @@
 // The lists of versions and rollouts of an application.
 
 import type { KvRecord, Operation, ReadOptions } from "@dister/client";
-import { deployKeys } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import {
   type Application,
   type DeployClient,

@@ -1,6 +1,7 @@
 // What an operator must know about an application, for `dister status`, `dister ps`, and the console.
 
-import { commandLine, type ReportedProblem, serviceOfProcess, shellQuoted } from "@dister/model";
+import { commandLine, shellQuoted } from "@dister/model";
+import { type ReportedProblem, serviceOfProcess } from "@dister/model/deploys";
 import { DisterError } from "@dister/types/internal";
 import type { Application, DeployState, RunningInstance } from "./application.ts";
 import { awaitsJob, releaseJobOf } from "./application.ts";

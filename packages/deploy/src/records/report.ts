@@ -1,6 +1,6 @@
 // What an instance of `dister run` says about itself. The report is a key that ends with the instance's lease.
 
-import { REPORTED_PROBLEMS, type ReportedProblem } from "@dister/model";
+import { REPORTED_PROBLEMS, type ReportedProblem } from "@dister/model/deploys";
 import { boolean, integer, list, matching, object, oneOf, optional, orNothing, parse, text } from "@dister/model/shape";
 import {
   FETCH_OUTPUT,

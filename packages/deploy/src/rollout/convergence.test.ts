@@ -1,5 +1,5 @@
 import type { Client } from "@dister/client";
-import { instanceReportKey } from "@dister/model";
+import { instanceReportKey } from "@dister/model/deploys";
 import type { ProcessReport } from "@dister/supervisor/internal/reports";
 import { DisterError } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";

@@ -1,7 +1,7 @@
 // Runs a rollout against the cluster: it looks, calls `step`, and writes what has changed.
 
 import type { Condition, Lease, Operation } from "@dister/client";
-import { deployKeys } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import { DisterError, HOST_NAME, isDisterError, logIdIndex, writtenAddress } from "@dister/types/internal";
 import { anomaliesOf, NO_ANALYSIS } from "../judge/analysis.ts";
 import { type RunningInstance, readApplication, releaseJobOf } from "../records/application.ts";

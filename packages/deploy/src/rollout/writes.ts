@@ -1,7 +1,7 @@
 // The operations with which a transaction stores a version, or ends a rollout.
 
 import type { Condition, Operation } from "@dister/client";
-import { deployKeys } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import { type Application, isHaltUnstored } from "../records/application.ts";
 import { type Lists, listKey, makeRoom, nextNumber } from "../records/history.ts";
 import { type Rollout, withHalt } from "../records/rollout.ts";

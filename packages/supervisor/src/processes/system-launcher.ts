@@ -2,7 +2,8 @@
 
 import { realpathSync, statSync } from "node:fs";
 import { type ProbeResult, tcpProbe, webProbe } from "@dister/health";
-import { COMMIT_VARIABLE, durationText, isSealed, RELEASE_VARIABLE, RUN_VARIABLE } from "@dister/model";
+import { COMMIT_VARIABLE, durationText, isSealed, RELEASE_VARIABLE } from "@dister/model";
+import { RUN_VARIABLE } from "@dister/model/deploys";
 import { sleep, writtenAddress } from "@dister/types/internal";
 import { pathProblem, systemClock } from "@dister/types/internal/system";
 import { isResourceExhaustion } from "../core/blame.ts";

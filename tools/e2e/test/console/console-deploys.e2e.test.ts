@@ -1,7 +1,7 @@
 // Deploys in the console, with a real `dister run` under load.
 import { connect } from "@dister/client";
 import { abortRollout, changesBetween, deploy, purge, readWithLists } from "@dister/deploy/internal";
-import { deployKeys, instanceReportKey } from "@dister/model";
+import { deployKeys, instanceReportKey } from "@dister/model/deploys";
 import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { DISTER, start } from "../programs.ts";
 import { IDLE_REPORT } from "../reports.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "@dister/client";
 import { deploy } from "@dister/deploy/internal";
-import { instanceReportKey } from "@dister/model";
+import { instanceReportKey } from "@dister/model/deploys";
 import type { WebSocket } from "playwright-core";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { DISTER, start } from "../programs.ts";

@@ -16,7 +16,7 @@ import {
   type Verdict,
   type Version,
 } from "@dister/deploy/internal";
-import { deployKeys, instanceReportKey } from "@dister/model";
+import { deployKeys, instanceReportKey } from "@dister/model/deploys";
 import { reservePort, sampleOf } from "@dister/testing/internal";
 import { afterAll, expect, test } from "vitest";
 import { run } from "../../../../apps/cli/src/index.ts";

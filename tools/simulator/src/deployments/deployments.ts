@@ -1,6 +1,6 @@
 import type { InstanceReport, Version } from "@dister/deploy/internal";
 import { planLocalRollback } from "@dister/deploy/internal/instance";
-import { deployKeys, instanceReportKey, serviceOfProcess } from "@dister/model";
+import { deployKeys, instanceReportKey, serviceOfProcess } from "@dister/model/deploys";
 import { drawHexId, isDisterError } from "@dister/types/internal";
 import { Application } from "../applications/application.ts";
 import type { Machine } from "../applications/faults.ts";

@@ -1,5 +1,5 @@
 import type { Counts, Head, Trial, Version } from "@dister/deploy/internal";
-import { deployKeys } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import type { World } from "../applications/world.ts";
 import { JobRules } from "./job-rules.ts";
 import { type Behavior, behaviorOf, SERVICE } from "./process.ts";

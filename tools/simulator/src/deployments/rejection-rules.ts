@@ -8,7 +8,8 @@ import {
   type Verdict,
   type Version,
 } from "@dister/deploy/internal";
-import { deployKeys, isSealed } from "@dister/model";
+import { isSealed } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import type { Rule } from "../applications/rules.ts";
 import type { World } from "../applications/world.ts";
 import { SERVICE } from "./process.ts";

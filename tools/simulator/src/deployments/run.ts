@@ -6,7 +6,7 @@ import {
   StateKeeper,
   SupervisedInstance,
 } from "@dister/deploy/internal/instance";
-import { deployKeys } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import type { Counting, FetchFailure, Launch, ProcessSpec, SavedTable, Task, Traffic } from "@dister/supervisor";
 import { invariantChecker } from "@dister/supervisor/internal/testing";
 import { sleep } from "@dister/types/internal";

@@ -1,6 +1,6 @@
 import type { Condition, Operation } from "@dister/client";
 import type { Bake, Verdict } from "@dister/deploy/internal";
-import { deployKeys } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import { isDisterError } from "@dister/types/internal";
 import type { Application } from "../applications/application.ts";
 import type { World } from "../applications/world.ts";

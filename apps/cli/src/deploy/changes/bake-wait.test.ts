@@ -1,6 +1,6 @@
 import type { Client } from "@dister/client";
 import { NO_VERSION, type Plan } from "@dister/deploy/internal";
-import { deployKeys } from "@dister/model";
+import { deployKeys } from "@dister/model/deploys";
 import { expect, test } from "vitest";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { replyAfterBake } from "./bake-wait.ts";

@@ -2,7 +2,8 @@
 
 import type { Client } from "@dister/client";
 import { namesText, type RunningInstance, readWithLists, versionText } from "@dister/deploy/internal/browser";
-import { commandLine, countText, deployKeys, publicKeyKey, serviceOfProcess } from "@dister/model";
+import { commandLine, countText, publicKeyKey } from "@dister/model";
+import { deployKeys, serviceOfProcess } from "@dister/model/deploys";
 import { DisterError } from "@dister/types/internal";
 import { deletePrefix } from "../../kv/delete-prefix.ts";
 import { isRoot } from "../../machine/system.ts";

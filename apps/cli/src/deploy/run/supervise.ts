@@ -17,7 +17,8 @@ import {
   SupervisedInstance,
   statePath,
 } from "@dister/deploy/internal/instance";
-import { durationText, RUN_VARIABLE, type RunInstance, releasePart, serviceOfProcess } from "@dister/model";
+import { durationText, releasePart } from "@dister/model";
+import { RUN_VARIABLE, type RunInstance, serviceOfProcess } from "@dister/model/deploys";
 import { keyDirectories, openVariables } from "@dister/secrets";
 import { type Launcher, type LauncherOptions, lossySink, SystemLauncher } from "@dister/supervisor";
 import { codeOfSignal, StartError } from "@dister/supervisor/internal/processes";

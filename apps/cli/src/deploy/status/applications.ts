@@ -10,7 +10,8 @@ import {
   problemsOf,
   readApplication,
 } from "@dister/deploy/internal/browser";
-import { commandLine, processOfService } from "@dister/model";
+import { commandLine } from "@dister/model";
+import { processOfService } from "@dister/model/deploys";
 import { isDisterError } from "@dister/types/internal";
 import { refused } from "../../terminal/failure.ts";
 

@@ -11,7 +11,8 @@ import {
   type Settings,
   settingChanges,
 } from "@dister/deploy/internal/browser";
-import { commandLine, WEB } from "@dister/model";
+import { commandLine } from "@dister/model";
+import { WEB } from "@dister/model/deploys";
 import { setupError } from "../../machine/machine.ts";
 import { printable } from "../../terminal/table.ts";
 

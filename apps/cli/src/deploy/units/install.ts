@@ -10,7 +10,8 @@ import {
   timeLimitsOf,
   type Version,
 } from "@dister/deploy/internal";
-import { commandLine, durationText, isLoopback, serviceOfProcess } from "@dister/model";
+import { commandLine, durationText, isLoopback } from "@dister/model";
+import { serviceOfProcess } from "@dister/model/deploys";
 import { keyFiles, SYSTEM_KEY_DIRECTORY } from "@dister/secrets";
 import { isDisterError } from "@dister/types/internal";
 import type { Account } from "../../machine/as-user.ts";

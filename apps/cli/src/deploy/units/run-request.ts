@@ -9,7 +9,7 @@ import {
   RELEASE_SETTINGS,
   releaseContradiction,
 } from "@dister/deploy/internal/browser";
-import { WEB } from "@dister/model";
+import { WEB } from "@dister/model/deploys";
 import { InvalidArgumentError } from "commander";
 
 /** The word in `--listen` that stands for the address of this machine in the cluster. */

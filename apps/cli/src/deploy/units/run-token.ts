@@ -1,7 +1,7 @@
 // Decides which token the unit of `dister run --install` gets. It never gets a token with the right `admin`.
 
 import type { Client } from "@dister/client";
-import { deployKeys, grantedPrefixes } from "@dister/model";
+import { deployKeys, grantedPrefixes } from "@dister/model/deploys";
 import { isDisterError, LIMITS, type Right, type Rule } from "@dister/types/internal";
 import { EXIT } from "../../terminal/exit-code.ts";
 import { CommandError } from "../../terminal/failure.ts";

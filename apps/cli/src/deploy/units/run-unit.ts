@@ -1,7 +1,7 @@
 // The systemd unit that `dister run --install` writes for one process type of a service.
 
 import { PROCESS_TYPE } from "@dister/deploy/internal/browser";
-import { serviceOfProcess, WEB } from "@dister/model";
+import { serviceOfProcess, WEB } from "@dister/model/deploys";
 import { setupError } from "../../machine/machine.ts";
 import { commandLine, quoted, shellLine } from "../../machine/unit.ts";
 import { CLEAN_UP_UNIT, DRAIN_AT_SHUTDOWN } from "../scripts/index.ts";

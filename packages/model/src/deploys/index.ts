@@ -1,0 +1,13 @@
+// What the two ends of deploys share: the daemon, which enforces their rules, and the callers. The core never imports this entry.
+
+export { applicationsOf, grantedNames, grantedPrefixes, impliedRules } from "./application-rules.ts";
+export {
+  deployKeys,
+  instanceReportKey,
+  processOfService,
+  REPORTED_PROBLEMS,
+  type ReportedProblem,
+  serviceOfProcess,
+  WEB,
+} from "./deploy-keys.ts";
+export { RUN_VARIABLE, type RunInstance } from "./run-instance.ts";

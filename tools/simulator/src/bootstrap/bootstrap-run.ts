@@ -31,7 +31,7 @@ export interface BootstrapSettings {
 }
 
 export function bootstrapSettingsOf(seed: number): BootstrapSettings {
-  const random = Random.of(seed, "bootstrap setting");
+  const random = Random.of(seed, "founding setting");
   const nodes = 1 + random.below(6);
   const numbers = Array.from({ length: nodes }, (_, at) => at + 1);
   const minNode = random.pick([1, 2, 2, 3, 3, 5]);
@@ -65,13 +65,13 @@ export class BootstrapRun {
 
   constructor(seed: number, settings: BootstrapSettings) {
     this.#settings = settings;
-    this.#random = Random.of(seed, "bootstrap storm");
+    this.#random = Random.of(seed, "founding storm");
     const behavior = settings.hasFaults ? { delayMsMax: 40, dropRate: 0.05 } : { delayMsMax: 3 };
-    this.#network = new MemoryNetwork({ clock: this.#clock, rng: Random.of(seed, "bootstrap network") }, behavior);
+    this.#network = new MemoryNetwork({ clock: this.#clock, rng: Random.of(seed, "founding network") }, behavior);
     const environment = {
       clock: this.#clock,
       network: this.#network,
-      random: Random.of(seed, "bootstrap ids"),
+      random: Random.of(seed, "founding ids"),
       onHello: (from: BootstrapNode, to: string) => {
         const peer = this.nodes.find(({ process }) => process?.self.id === to);
         if (from.process !== null) peer?.process?.observe(from.process);

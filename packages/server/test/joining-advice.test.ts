@@ -73,7 +73,7 @@ it("a client node in Peers counts as an answer", async () => {
 it("a server that a peer refuses joins once it has the same Group", async () => {
   await withData();
   const stranger = await cluster.start(4, { peers, group: "other" });
-  await says(stranger, "give both nodes the same Group");
+  await says(stranger, "give both nodes the same release of dister and the same Group");
   await expectData(await reset(stranger, { peers }));
 });
 

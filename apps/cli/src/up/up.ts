@@ -63,7 +63,7 @@ export async function up(options: UpOptions, io: Io, daemon?: string): Promise<E
       const result = await runDaemon(node, { script, env: io.env, output, signal });
       if (signal.aborted) return;
       if (!isReady) {
-        const message = `${node.name} ended before the cluster was ready: ${result}`;
+        const message = `${node.name} ended before the cluster was ready: ${result}. Its output is above, and the data of the cluster is in ${options.data}`;
         throw new DisterError("DISTER_ERR_STOPPED", {}, { message });
       }
       output.write(`${node.name} ended: ${result}; restarting\n`);

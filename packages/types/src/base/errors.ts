@@ -131,7 +131,7 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_DAMAGED: fault(500, "{path} is damaged: {reason}"),
   DISTER_ERR_OLDER: rejected(
     500,
-    "{what} is that of an older release of dister: it has version {got}, and this release reads only version {supported}. To keep your keys, run `dister kv export` with the older release, and `dister kv import` in a new cluster",
+    "{what} is that of an older release of dister: it has version {got}, and this release reads only version {supported}. Start a new cluster with empty data directories. To keep your keys, export them with the older release (`dister kv export`, or `dister snapshot keys` for a backup), and run `dister kv import` in the new cluster",
   ),
   DISTER_ERR_NEWER: rejected(
     500,

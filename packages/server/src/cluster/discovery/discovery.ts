@@ -109,7 +109,7 @@ export class Discovery {
     for (const address of this.#names.addresses()) {
       const reason = this.#hellos.refusalAt(address);
       if (reason === null) continue;
-      return `the handshake with ${addressKey(address)} fails (${reason}): give both nodes the same Group, Secret, and Tls, and check that the port is Ports.raft of the other node. Or remove that address from Peers`;
+      return `the handshake with ${addressKey(address)} fails (${reason}): give both nodes the same release of dister and the same Group, Secret, and Tls. Check that the port is Ports.raft of the other node. Or remove that address from Peers`;
     }
     return null;
   }

@@ -1,7 +1,7 @@
 // The port and the watchdog of `dister run` under a real systemd. vm1 is the only server, and runs nginx, the callers, and the
 // shop. vm2 runs the shop for the tests with two machines. Each test continues from the one before.
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually, until } from "@dister/testing/internal";
@@ -307,12 +307,13 @@ function onTwoMachines(): void {
   });
 
   test("at boot, the port refuses until the service can start", async () => {
-    const wait = "ExecStart=/bin/sh -c 'touch /run/waiting; until test -e /run/online; do sleep 0.1; done'";
+    const wait = "ExecStart=/bin/sh -c 'touch /srv/waiting; until test -e /run/online; do sleep 0.1; done'";
     const slow = `[Unit]\nBefore=network-online.target\n[Service]\nType=oneshot\n${wait}\n[Install]\nWantedBy=network-online.target`;
     vm2.write("/etc/systemd/system/slow-network.service", slow);
     await vm2.sh("systemctl enable slow-network");
     const rebooted = vm2.reboot();
-    await eventually(() => vm2.sh("test -e /run/waiting"));
+    // Look from outside. A shutdown sends SIGSTOP to a command in the machine, whose nsenter then stops too, and blocks the reboot.
+    await until(() => existsSync(join(vm2.root, "srv/waiting")));
     const hasRefused = await refuses(3001, vm2.address);
     await vm2.sh("systemctl disable slow-network; touch /run/online");
     await rebooted;

@@ -61,12 +61,12 @@ test.skipIf(!canBootMachines())("nodes, units, and versions keep working during 
   }
   expect(await first.sh("dister upgrade finish")).toBe(`the state version is ${NEXT_VERSION}`);
   await first.sh("systemctl restart dister-shop");
-  expect(await page()).toBe("v2 red");
+  expect(await eventually(page)).toBe("v2 red");
   await first.sh("cd /; dister rollback shop; dister env set shop COLOR=blue");
   expect(await page()).toBe("v1 blue");
 
   await first.sh("cd; dister deploy shop v3");
   await first.reboot();
-  expect(await page()).toBe("v3 blue");
+  expect(await eventually(page)).toBe("v3 blue");
   await eventually(() => first.sh("dister status"));
 });

@@ -93,7 +93,7 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     expect(await web.deploy("v3")).toBe("failed");
     await open(url, "", secret);
     await follow("web: Deploy of v3");
-    await see("Rolled back in stage 4 of 7");
+    await see("Rolled back in stage 4 of 5");
     await Promise.all([stage(3, "passed"), stage(4, "failed"), stage(5, "not reached")]);
     await see(/POST \/checkout: Cannot read/);
     await see("dister deploy web v3 --expect 'POST /checkout'");

@@ -269,7 +269,8 @@ export const ROLLOUT_SETTINGS = {
   },
   /**
    * The rollout waits up to two minutes beyond its soak for this many requests.
-   * @remarks The requests of an extended soak count too. The default is 0.
+   * @remarks The requests of an extended soak count too. It has no effect in a rollout that judges no requests, as with `--soak 0`.
+   * The default is 0.
    */
   minRequests: {
     kind: integer(0, Number.MAX_SAFE_INTEGER),

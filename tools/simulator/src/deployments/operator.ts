@@ -251,16 +251,20 @@ export class Operator {
     return random.chance(0.3) ? random.pick(["requests", "requests", "fetch"] as const) : undefined;
   }
 
-  #checkStored({ status, plan: { version, before }, rollout }: DeployResult, flaw: Flaw, startMs: number): void {
+  #checkStored({ status, plan, rollout }: DeployResult, flaw: Flaw, startMs: number): void {
     if (status !== "done" || flaw === undefined || flaw === "checkout") return;
+    const { version, before, stages, strategies } = plan;
     const { worksMs = 0 } = behaviorOfVersion(version);
     // If only an instance without processes takes part, nothing can show a flaw.
     const hasRun = this.#ledger.started.has(version.runId);
     // Failures of the old version can hide those of a canary.
     const isOldSound = isSound(before) && !rollout?.traffic?.old.errors;
+    // Requests are judged only over HTTP, and with the strategy canary only if an instance is healthy enough to run a canary.
+    const hasCanaries = stages.some(({ step }) => step === "compare");
+    const isJudged = this.releases.protocol === "http" && (hasCanaries || strategies["web"] !== "canary");
     const isShown =
       worksMs <= EARLY_MS && !(worksMs > 0 && this.#surroundings.hasCorrelatedFailure(version.runId, startMs));
-    if (hasRun && { defect: isShown, fetch: true, requests: isOldSound }[flaw])
+    if (hasRun && { defect: isShown, fetch: true, requests: isJudged && isOldSound }[flaw])
       this.#world.fail("broken-rollouts", `a rollout has stored ${JSON.stringify(version)}`);
   }
 

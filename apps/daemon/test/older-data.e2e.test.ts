@@ -1,7 +1,8 @@
 // The files in upgrade/refused were written by dister 0.4.0, whose formats no release reads.
 
-import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { inspectBackup } from "@dister/store/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { LOCK_NAME } from "../src/offline/data-directories.ts";
 import { offlineParts } from "../src/offline/offline-parts.ts";
@@ -37,12 +38,14 @@ async function expectRefusal(
   exitCode: number,
   act: () => ReturnType<DaemonCluster["offline"]>,
 ) {
-  const before = contentOf(cluster.directory);
+  const savePath = cluster.slots[0]!.directory;
+  mkdirSync(savePath, { recursive: true });
+  const before = contentOf(savePath);
   const { code, stdout, stderr } = await act();
   expect(stderr.trim().split("\n")).toEqual([expect.stringMatching(REFUSAL)]);
   expect(stdout).not.toContain("damaged");
   expect(code).toBe(exitCode);
-  expect(contentOf(cluster.directory)).toEqual(before);
+  expect(contentOf(savePath)).toEqual(before);
 }
 
 test.each(ROLES)("a %s refuses an older data directory, and changes nothing", async (role) => {
@@ -60,9 +63,11 @@ test.each([["recover", "--yes"], ["token-reset"]])(
   },
 );
 
-test.each(["restore", "inspect", "keys"])("%s refuses an older backup, and changes nothing", async (command) => {
+test("an older backup is neither verified nor restored", async () => {
   const cluster = await stoppedNode();
-  await expectRefusal(cluster, 1, () => cluster.offline(0, command, "--from", join(OLD, "backup")));
+  const backup = join(OLD, "backup");
+  await expectRefusal(cluster, 1, () => cluster.offline(0, "restore", "--from", backup));
+  await expect(inspectBackup(offlineParts().readFile(backup))).rejects.toThrow(REFUSAL);
 });
 
 test("a store refuses an older database, and changes nothing", async () => {

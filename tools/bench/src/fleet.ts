@@ -45,7 +45,7 @@ function onEvent(event: WatchEvent): void {
 function delivered({ name, id }: InstanceName): Promise<number> {
   return new Promise((resolve, reject) => {
     ending.set(id, { missing: subscriberCounts.get(name)!, resolve });
-    setTimeout(() => reject(new Error(`followers have missed the end of ${id}`)), ttlMs + DELIVERY_MS_MAX).unref();
+    setTimeout(() => reject(new Error(`subscribers have missed the end of ${id}`)), ttlMs + DELIVERY_MS_MAX).unref();
   });
 }
 

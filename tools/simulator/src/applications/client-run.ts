@@ -151,7 +151,7 @@ class ClientRun {
     for (const { application } of this.#machines) application.checkIdle();
     for (const { transport, member } of cluster.servers) {
       // A client follows a service for some minutes after its last use.
-      const isFollowing = (name: string): boolean => this.#hasServices && /^(watch|follower)\./.test(name);
+      const isFollowing = (name: string): boolean => this.#hasServices && /^(watch|subscriber)\./.test(name);
       const open = transport!.operations.filter((name) => !isFollowing(name));
       if (open.length > 0) world.fail("canceled-calls", `${member.name} has calls of idle clients: ${open.join(", ")}`);
     }

@@ -189,7 +189,7 @@ describe.skipIf(!canBootMachines())("a service with two process types under syst
 
   test("a dister.yaml that the program has planted is not deployed by root, and its verify does not run", async () => {
     for (const [extra, options, refusal] of [
-      [`verify: ${MARK}`, "--file dister.yaml", "verify was replaced by the option"],
+      [`verify: ${MARK}`, "--file dister.yaml", 'there is no setting "verify"'],
       ["", "", "/srv/shop belongs to another user"],
     ]) {
       vm1.write("/opt/planted.yaml", `${FILE}\n${extra}`);

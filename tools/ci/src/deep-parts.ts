@@ -1,4 +1,4 @@
-// The deep tier runs in parts of at most half an hour each, on two cores. CONTRIBUTING.md has their times.
+// The parts of the deep tier, which CONTRIBUTING.md describes. Split a part that takes more than half an hour on two cores.
 
 interface DeepPart {
   readonly name: string;
@@ -22,7 +22,8 @@ const DEEP_PARTS: readonly DeepPart[] = [
   { name: "attacks", workers: 1, include: ["**/{hostile-*,attacks}.deep.test.ts"] },
   { name: "simulator", workers: 3, include: [`tools/simulator/${DEEP}`] },
   { name: "chaos", workers: 3, include: [`tools/chaos/${DEEP}`] },
-  { name: "programs", workers: 3, include: [`tools/e2e/test/{programs,rollouts}/${DEEP}`] },
+  { name: "rollouts", workers: 3, include: ["tools/e2e/**/{canaries,rollouts,skew,versions}.deep.test.ts"] },
+  { name: "programs", workers: 3, include: [`tools/e2e/test/programs/${DEEP}`] },
   {
     name: "packages",
     workers: 3,

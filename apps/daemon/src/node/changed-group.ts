@@ -1,5 +1,6 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import type { Identity } from "@dister/server";
 import { IdentityFile } from "@dister/server/internal/any-role";
 import type { FileSystem } from "@dister/types/internal";
 
@@ -8,9 +9,11 @@ import type { FileSystem } from "@dister/types/internal";
  * a wrong `Group`. The node keeps its id. Its log is deleted, because the log's files name the group; without a cluster, they
  * contain no entry.
  */
-export function followChangedGroup(fileSystem: FileSystem, directory: string, group: string): void {
-  if (!fileSystem.exists(join(directory, "identity.json"))) return;
-  const { followed: _clusterOfOldGroup, ...old } = IdentityFile.read(fileSystem, directory);
+export function followChangedGroup(
+  stored: Identity,
+  { fileSystem, directory, group }: { fileSystem: FileSystem; directory: string; group: string },
+): void {
+  const { followed: _clusterOfOldGroup, ...old } = stored;
   if (old.group === group || old.clusterId !== "" || old.accepted !== null) return;
   // A log that this identity has not made may be that of a member whose identity file was lost.
   if (old.logMade) rmSync(join(directory, "log"), { recursive: true, force: true });

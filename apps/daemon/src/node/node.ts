@@ -164,7 +164,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   const Peers = [...new Set([...config.Peers, ...(renewal?.servers.peers ?? [])])];
   const { Role: role, Ports: ports } = config;
   const ip = advertisedIp(config);
-  followChangedGroup(fileSystem, directory, config.Group);
+  if (stored !== undefined) followChangedGroup(stored, { fileSystem, directory, group: config.Group });
   const identity = IdentityFile.open({ fileSystem, rng, directory, group: config.Group });
   const { nodeId, clusterId } = identity.current;
   warnInsecureConfig(config, logger);

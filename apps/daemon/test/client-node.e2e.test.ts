@@ -83,6 +83,27 @@ describe("a client node of three servers", () => {
   });
 });
 
+it("without a server, answers a local read from its copy, also after a write of another key", async () => {
+  cluster = await DaemonCluster.start(1);
+  const client = await cluster.add({ Role: "client" });
+  await put(client, { a: "1" });
+  await localRead(client, "a", "1");
+  expect(await put(client, { b: "2" })).toMatchObject({ status: 200 });
+  await cluster.kill(0, "SIGTERM");
+  await until(async () => (await get(client, "/health")).status === 503);
+
+  const local = "/kv?k=a&consistency=local";
+  expect(await get(client, local)).toMatchObject({ status: 200, data: "1", stale: true });
+  const stricter = await Promise.all(
+    [`${local}&maxStale=0`, `${local}&minIndex=1`, "/kv?k=a"].map((path) => get(client, path)),
+  );
+  expect(stricter.map(({ code }) => code)).toEqual([
+    "DISTER_ERR_STALE",
+    "DISTER_ERR_NO_SERVER",
+    "DISTER_ERR_NO_SERVER",
+  ]);
+});
+
 it("keeps no large event in memory for a watch that has received it, and neither does a server", async () => {
   const count = 20;
   const value = "x".repeat(1024 * 1024);

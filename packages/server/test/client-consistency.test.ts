@@ -130,7 +130,7 @@ describe("local reads through a client node during writes", () => {
   });
 });
 
-it("a stale service that differs from a forwarded reply is refused, but still balanced", {
+it("without a server, a service that is older than a forwarded reply is still served and balanced", {
   tags: "slow",
 }, async () => {
   const [server] = await cluster.bootstrap(1);
@@ -164,7 +164,7 @@ it("a stale service that differs from a forwarded reply is refused, but still ba
   expect(await statuses("&consistency=linearizable")).toEqual([200, 200]);
   await server!.stop();
   await until(() => client.node.notReady !== undefined);
-  expect(await statuses()).toEqual([503, 200]);
+  expect(await statuses()).toEqual([200, 200]);
   expect((await request(client, "GET", "/balance?name=changed")).body).toMatchObject({ result: 1, stale: true });
 });
 

@@ -6,12 +6,10 @@ import {
   LIMITS,
   type LogId,
   type Service,
-  type WatchEvent,
 } from "@dister/types/internal";
 import type { ServiceListener, ServiceReads } from "../features/services/service-reads.ts";
 import type { Answer } from "../gateway/reads.ts";
 import { HEARTBEAT_SILENT_MS_MAX } from "../peers/client-messages.ts";
-import { AnswerHistory } from "./answer-history.ts";
 import type { CachedWatch, Copy } from "./cached-watch.ts";
 import type { ServicesCopy } from "./copies.ts";
 import type { WatchCache } from "./watch-cache.ts";
@@ -26,23 +24,14 @@ type Subject = "keys" | "services";
  * Answers the local reads of a client node from its cache.
  *
  * A watch answers a read only if its copy includes everything that this node has already returned or written. Readers therefore
- * never go back in time, and they see their own writes. Without a server, that holds for each key and each service by itself
- * (see {@link AnswerHistory}): two stale answers about different records can show different moments. Load balancing then uses any copy.
+ * never go back in time, and they see their own writes. Without a server, the copy is returned as it is, and marked as stale.
+ * Such an answer promises no order.
  */
 export class ClientReads implements ServiceReads {
-  history = new AnswerHistory();
   readonly #cache: WatchCache;
   readonly #tally: { hit(): void; miss(): void };
-  /** The highest log id of any read or write that this client node has answered, separately for keys and for services. */
+  /** The highest log id of any read, write, or watch that this client node has answered, separately for keys and for services. */
   #returned: Record<Subject, LogId> = { keys: 0, services: 0 };
-  /**
-   * While the cache is not known to be current, a cached key is returned only if it includes all changes up to this log id.
-   * Answers that are marked as stale do not raise this minimum. Otherwise, reading one recently updated key would make all keys
-   * that were cached earlier unreadable.
-   */
-  #staleKeysMin: LogId = 0;
-  /** The log id of the newest event that a caller's watch has shown. */
-  #watchedLogId: LogId = 0;
 
   constructor(parts: { cache: WatchCache; tally: { hit(): void; miss(): void } }) {
     this.#cache = parts.cache;
@@ -52,9 +41,6 @@ export class ClientReads implements ServiceReads {
   /** Forgets all log ids and empties the cache. Called when the node changes to another cluster. */
   reset(): void {
     this.#returned = { keys: 0, services: 0 };
-    this.#staleKeysMin = 0;
-    this.#watchedLogId = 0;
-    this.history = new AnswerHistory();
     this.#cache.reset();
   }
 
@@ -63,7 +49,7 @@ export class ClientReads implements ServiceReads {
    * than an earlier one.
    */
   get minLogId(): LogId {
-    return Math.max(this.#returned.keys, this.#returned.services, this.#watchedLogId);
+    return Math.max(this.#returned.keys, this.#returned.services);
   }
 
   /**
@@ -72,15 +58,6 @@ export class ClientReads implements ServiceReads {
    */
   answered(logId: LogId, subjects: readonly Subject[] = ["keys", "services"]): void {
     for (const subject of subjects) this.#returned[subject] = Math.max(this.#returned[subject], logId);
-    if (subjects.includes("keys")) this.#staleKeysMin = Math.max(this.#staleKeysMin, logId);
-  }
-
-  /** Records the changes that a caller's watch shows. Later reads of the changed keys and services include them. */
-  watched(events: readonly WatchEvent[]): void {
-    for (const event of events) {
-      this.history.watched(event);
-      this.#watchedLogId = Math.max(this.#watchedLogId, event.logid);
-    }
   }
 
   /**
@@ -90,31 +67,17 @@ export class ClientReads implements ServiceReads {
   async kv(key: string, { auth }: AuthenticatedCall): Promise<Answer<KvRecord | undefined>> {
     const watch = this.#cache.key(auth.caller.secret, key);
     const answer = await this.#read(watch, "keys", ({ record }) => record);
-    if (!this.history.acceptKey(key, answer.value, answer.logId)) throw NOT_CACHED;
     return { ...answer, metadata: { cached: true, ageMs: watch!.ageMs, logid: answer.logId, ...answer.metadata } };
   }
 
-  async services(_consistency: Consistency, { auth }: AuthenticatedCall): Promise<Answer<readonly Service[]>> {
-    const answer = await this.#readServices(this.#cache.services(auth.caller.secret), (copy) => copy.services());
-    if (!this.history.acceptList(answer.value, answer.logId)) throw NOT_CACHED;
-    return answer;
+  services(_consistency: Consistency, { auth }: AuthenticatedCall): Promise<Answer<readonly Service[]>> {
+    return this.#readServices(this.#cache.services(auth.caller.secret), (copy) => copy.services());
   }
 
-  async service(
-    name: string,
-    _consistency: Consistency,
-    { auth }: AuthenticatedCall,
-  ): Promise<Answer<Service | undefined>> {
-    const answer = await this.#readService(name, auth.caller.secret);
-    if (!this.history.acceptService(name, answer.value, answer.logId)) throw NOT_CACHED;
-    return answer;
-  }
-
-  async serviceToBalance(name: string, { auth }: AuthenticatedCall): Promise<Answer<Service | undefined>> {
-    const answer = await this.#readService(name, auth.caller.secret);
-    const isSuperseded = !this.history.acceptService(name, answer.value, answer.logId);
-    if (isSuperseded && !answer.metadata?.stale) throw NOT_CACHED;
-    return answer;
+  service(name: string, _consistency: Consistency, { auth }: AuthenticatedCall): Promise<Answer<Service | undefined>> {
+    // The name `*` cannot be cached, because a watch takes it to mean all services.
+    const watch = name === "*" ? undefined : this.#cache.services(auth.caller.secret, name);
+    return this.#readServices(watch, (copy) => copy.service(name));
   }
 
   /** Resolves when the copy of a permanent watch (see `WatchCache.keep`) can be read. */
@@ -124,12 +87,6 @@ export class ClientReads implements ServiceReads {
 
   onServiceChanged(listener: ServiceListener): void {
     this.#cache.onServiceChanged(listener);
-  }
-
-  #readService(name: string, secret: string | undefined): Promise<Answer<Service | undefined>> {
-    // The name `*` cannot be cached, because a watch takes it to mean all services.
-    const watch = name === "*" ? undefined : this.#cache.services(secret, name);
-    return this.#readServices(watch, (copy) => copy.service(name));
   }
 
   /** A stale answer comes from the copy of DNS if that is newer. The caller's own watch has proved its right to the data. */
@@ -150,9 +107,8 @@ export class ClientReads implements ServiceReads {
     subject: Subject,
     read: (copy: C) => T,
   ): Promise<Answer<T>> {
-    // The bounds are fixed before the wait. Answers that this node gives during the wait are concurrent with this read.
+    // The bound is fixed before the wait. Answers that this node gives during the wait are concurrent with this read.
     const needed = this.#returned[subject];
-    const staleKeysMin = this.#staleKeysMin;
     const isHit = watch?.includes(needed) === true;
     if (isHit) this.#tally.hit();
     else {
@@ -163,11 +119,10 @@ export class ClientReads implements ServiceReads {
     if (watch?.logId === undefined) throw watch?.denial ?? NOT_CACHED;
     const { logId, ageMs } = watch;
     const isStale = !isHit && !watch.includes(needed);
-    if (ageMs > LIMITS.cacheStaleMsMax || (subject === "keys" && logId < staleKeysMin)) throw NOT_CACHED;
+    if (ageMs > LIMITS.cacheStaleMsMax) throw NOT_CACHED;
     // Record `changedLogId`, not `logId`. Otherwise every read would force the other watches to catch up, even if it showed no
     // change.
-    if (isStale) this.#returned[subject] = Math.max(this.#returned[subject], watch.changedLogId);
-    else this.answered(watch.changedLogId, [subject]);
+    this.answered(watch.changedLogId, [subject]);
     return { value: read(watch.copy), logId, ...(isStale && { metadata: { stale: true, ageMs, logid: logId } }) };
   }
 }

@@ -20,7 +20,7 @@ interface Poll {
 
 interface ForwardedWatchesParts {
   readonly forwarder: Pick<Forwarder, "read">;
-  readonly reads: Pick<ClientReads, "watched">;
+  readonly reads: Pick<ClientReads, "answered">;
   readonly clock: Pick<Clock, "nowMs">;
 }
 
@@ -74,7 +74,8 @@ export class ForwardedWatches {
         const changes = replyData(
           await forwarder.read("watch.changes", position, { secret, wait: { ms, signal: ended } }),
         );
-        if (!changes.compacted) reads.watched(changes.events);
+        const last = changes.compacted ? undefined : changes.events.at(-1);
+        if (last !== undefined) reads.answered(last.logid, ["service" in parameters ? "services" : "keys"]);
         return changes;
       },
       () => this.#polls.get(name)?.request === request && this.#polls.delete(name),

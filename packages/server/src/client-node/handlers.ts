@@ -111,21 +111,14 @@ function forwarding({ reads, forwarder, clock }: ClientParts) {
     const body = bodyBytes(sent, operationNamed(operation).body?.limits ?? SMALL_BODY);
     const request = { operation, route, query, body, secret: caller.secret, requestId: call.requestId };
     const endMs = clock.nowMs() + call.waitMs;
-    const send = async (wait: { ms: number; signal: AbortSignal } | undefined): Promise<Reply> => {
-      const reply = await forwarder.send({ ...request, wait });
-      const name = wholeServiceOf(call);
-      if (name !== undefined && reply.status === 200)
-        reads.history.forwardedService(name, reply.body.data, reply.logId ?? 0);
-      return reply;
-    };
     const poll = async (signal: AbortSignal): Promise<Reply> => {
-      const reply = await send({ ms: Math.max(1, endMs - clock.nowMs()), signal });
+      const reply = await forwarder.send({ ...request, wait: { ms: Math.max(1, endMs - clock.nowMs()), signal } });
       return { ...reply, body: { ...reply.body, data: share(reply.body.data) } };
     };
     const wait = call.waitMs > 0 ? { ms: call.waitMs, signal: call.signal } : undefined;
     const reply = await (wait !== undefined && ROUTES[operation].effect === "read"
       ? polls.read(JSON.stringify([operation, query, caller.secret]), call.signal, poll)
-      : send(wait));
+      : forwarder.send({ ...request, wait }));
     const { result: _result, message: _message, data, ...metadata } = reply.body;
     if (data instanceof Shared) {
       data.addReply();
@@ -136,11 +129,4 @@ function forwarding({ reads, forwarder, clock }: ClientParts) {
     call.metadata = metadata;
     return replyData(reply);
   };
-}
-
-/** Returns the name of the service that a call reads without a filter; undefined for any other call. */
-function wholeServiceOf({ request: { operation, query } }: Call): string | undefined {
-  if (operation !== "service.get") return undefined;
-  const { name, passing, tag } = query as Partial<Record<string, string>>;
-  return (passing ?? tag) === undefined ? name : undefined;
 }

@@ -330,20 +330,24 @@ describe("the cache of a client node", () => {
     expect([await bench.value("a"), await bench.value("b"), await bench.value("a")]).toEqual(["1", "2", "1"]);
   });
 
-  it("without a server, it returns no key that can lack a write of the node", async () => {
+  it("without a server, a key that lacks a write of the node is returned as stale", async () => {
     const bench = await Bench.start();
+    bench.put("a", "1");
     await bench.value("a");
-    bench.reads.answered(bench.put("a", "1"));
+    bench.reads.answered(bench.put("a", "2"));
     await bench.cutOff();
-    await expect(bench.value("a")).rejects.toBe(NOT_CACHED);
+    expect(await bench.reads.kv("a", callOf("one"))).toMatchObject({
+      value: { value: "1" },
+      metadata: { stale: true },
+    });
   });
 });
 
-describe("a client node whose server was lost after it delivered a change to only one of two copies", () => {
+describe("a client node whose server has delivered a change to only one of two copies", () => {
   const READS = {
-    key: (bench: Bench, secret: string) => bench.value("a", secret),
-    service: (bench: Bench, secret: string) => bench.service("a", secret).then(({ value }) => value),
-    list: (bench: Bench, secret: string) => bench.reads.services("local", callOf(secret)).then(({ value }) => value),
+    key: (bench: Bench, secret: string) => bench.reads.kv("a", callOf(secret)),
+    service: (bench: Bench, secret: string) => bench.service("a", secret),
+    list: (bench: Bench, secret: string) => bench.reads.services("local", callOf(secret)),
   };
   const PAIRS = [
     ["key", "key"],
@@ -354,7 +358,7 @@ describe("a client node whose server was lost after it delivered a change to onl
   ] as const;
 
   it.each(["service", "list"] as const)(
-    "serves the %s from the copy of DNS if that is the newer one",
+    "without a server, serves the %s from the copy of DNS if that is the newer one",
     async (older) => {
       const bench = await Bench.start();
       await bench.reads.ready(bench.cache.keep("dns", () => undefined));
@@ -363,58 +367,46 @@ describe("a client node whose server was lost after it delivered a change to onl
       [...bench.waiting].find(({ operation }) => operation === "watch.changes")!.answer();
       await bench.pass(1);
       await bench.cutOff();
-      expect([await READS[older](bench, "two")].flat()).toMatchObject([{ name: "a" }]);
+      expect([(await READS[older](bench, "two")).value].flat()).toMatchObject([{ name: "a" }]);
       await expect(READS[older](bench, "stranger")).rejects.toBe(NOT_CACHED);
     },
   );
 
-  it.each(["key", "service", "list"] as const)(
-    "refuses a %s that lacks a change that a watch has shown",
-    async (older) => {
+  describe.each(["key", "service", "list"] as const)("and whose %s lacks a change that a watch has shown", (older) => {
+    async function afterWatchedChange(): Promise<Bench> {
       const bench = await Bench.start();
       await READS[older](bench, "one");
-      await bench.service("unchanged");
       const logId = older === "key" ? bench.put("a", "1") : bench.register("a", "active");
       const watches = new ForwardedWatches(bench).of({ secret: "two", signal: new AbortController().signal });
-      await watches.changes(
-        { target: { type: older === "key" ? "key" : "service", name: "a" }, previous: false },
-        1,
-        0,
-      );
-      await bench.cutOff();
-      await expect(READS[older](bench, "one")).rejects.toBe(NOT_CACHED);
+      const target = { type: older === "key" ? "key" : "service", name: "a" } as const;
+      await watches.changes({ target, previous: false }, 1, 0);
       expect(bench.reads.minLogId).toBe(logId);
-      expect(await bench.service("unchanged")).toMatchObject({ metadata: { stale: true } });
-    },
-  );
+      return bench;
+    }
 
-  it("balances over the older copy, but only while no server is reachable", async () => {
-    const bench = await Bench.start();
-    const balance = () => bench.reads.serviceToBalance("a", callOf("one"));
-    bench.register("a", "active");
-    await balance();
-    bench.register("a", "draining");
-    const watches = new ForwardedWatches(bench).of({ secret: "two", signal: new AbortController().signal });
-    await watches.changes({ target: serviceTarget("a"), previous: false }, 2, 0);
-    await expect(balance()).rejects.toBe(NOT_CACHED);
-    await bench.cutOff();
-    expect(await balance()).toMatchObject({ value: { name: "a" }, logId: 2, metadata: { stale: true } });
-    await expect(bench.service("a")).rejects.toBe(NOT_CACHED);
+    it("fetches the change before it answers", async () => {
+      const bench = await afterWatchedChange();
+      const { logId, metadata } = await READS[older](bench, "one");
+      expect([logId, metadata?.stale]).toEqual([bench.logId, undefined]);
+    });
+
+    it("without a server, serves the copy as stale", async () => {
+      const bench = await afterWatchedChange();
+      await bench.cutOff();
+      expect(await READS[older](bench, "one")).toMatchObject({ logId: 1, metadata: { stale: true } });
+    });
   });
 
-  it.each(PAIRS)("serves the newer %s, and from then on refuses the older %s", async (newer, older) => {
+  it.each(PAIRS)("without a server, serves the newer %s, and to another token the older %s", async (newer, older) => {
     const bench = await Bench.start();
     await READS[newer](bench, "one");
     await READS[older](bench, "two");
-    await bench.service("unchanged");
     if (newer === "key") bench.put("a", "1");
     else bench.register("a", "active");
     [...bench.waiting].find(({ operation }) => operation === "watch.changes")!.answer();
     await bench.pass(1);
     await bench.cutOff();
-    const before = await READS[older](bench, "two");
-    expect(await READS[newer](bench, "one")).not.toEqual(before);
-    await expect(READS[older](bench, "two")).rejects.toBe(NOT_CACHED);
-    expect(await bench.service("unchanged")).toMatchObject({ metadata: { stale: true } });
+    expect(await READS[newer](bench, "one")).toMatchObject({ logId: 2, metadata: { stale: true } });
+    expect(await READS[older](bench, "two")).toMatchObject({ logId: 1, metadata: { stale: true } });
   });
 });

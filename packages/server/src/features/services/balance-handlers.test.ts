@@ -18,8 +18,7 @@ class Bench {
   constructor() {
     const reads: ServiceReads = {
       services: () => expect.fail("unexpected read"),
-      service: () => expect.fail("unexpected read"),
-      serviceToBalance: async () => ({ value: this.service, logId: 1 }),
+      service: async () => ({ value: this.service, logId: 1 }),
       onServiceChanged: () => undefined,
     };
     const parts = { reads, network: { interfaces: () => [] }, rng: new SeededRng(1), clock: new ManualClock() };

@@ -34,7 +34,7 @@ export function balanceHandlers({ reads, network, rng, clock }: BalanceParts): H
     call: Call,
     use: (balancer: ServiceBalancer<ServiceInstance>) => T,
   ): Promise<T> => {
-    const answer = await reads.serviceToBalance(name, call);
+    const answer = await reads.service(name, "local", call);
     call.accept(answer);
     const service = foundService(name, answer);
     markProtection(call, [service]);

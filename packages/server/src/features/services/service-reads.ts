@@ -20,26 +20,19 @@ export interface ServiceReads {
   /** Returns all services, sorted by name. */
   services(consistency: Consistency, call: Call, maxStale?: number): Promise<Answer<readonly Service[]>>;
   service(name: string, consistency: Consistency, call: Call, maxStale?: number): Promise<Answer<Service | undefined>>;
-  /**
-   * Reads a service locally, for load balancing. During an outage, the state may be older than one that this node has returned
-   * before, because a caller can use an old instance, and cannot use a refusal.
-   */
-  serviceToBalance(name: string, call: Call): Promise<Answer<Service | undefined>>;
   onServiceChanged(listener: ServiceListener): void;
 }
 
 export function memberServiceReads(state: StateReader, reads: Reads): ServiceReads {
-  const service: ServiceReads["service"] = async (name, consistency, _call, maxStale) => {
-    await reads.ready(consistency, maxStale);
-    return reads.answer(state.service(name), consistency);
-  };
   return {
     async services(consistency, _call, maxStale) {
       await reads.ready(consistency, maxStale);
       return reads.answer(state.services(), consistency);
     },
-    service,
-    serviceToBalance: (name, call) => service(name, "local", call),
+    async service(name, consistency, _call, maxStale) {
+      await reads.ready(consistency, maxStale);
+      return reads.answer(state.service(name), consistency);
+    },
     onServiceChanged(listener) {
       state.onChange((event) => {
         if (event.type === "service") listener(event.name, event.service && (state.service(event.name) ?? null), event);

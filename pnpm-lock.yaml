@@ -1089,6 +1089,9 @@ importers:
       '@dister/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@dister/consul':
+        specifier: workspace:*
+        version: link:../../packages/consul
       '@dister/deploy':
         specifier: workspace:*
         version: link:../../packages/deploy

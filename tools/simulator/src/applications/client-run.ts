@@ -1,4 +1,5 @@
 import { Deployments, FOCUSES, type Focus } from "../deployments/deployments.ts";
+import { HealthRun } from "../health/health-run.ts";
 import { MACHINE_RUN_MS, MachineRun } from "../machines/machine-run.ts";
 import { Simulation } from "../simulation/simulation.ts";
 import { Trace } from "../simulation/trace.ts";
@@ -26,7 +27,7 @@ const RUN_MS_MAX = 720_000;
 const CHECK_MS = 100;
 const MACHINES = 3;
 
-/** The last four run only alone. `bakes` and `release-commands` are kinds of `deployments`, and the other two have their own faults. */
+/** The last five run only alone. `bakes` and `release-commands` are kinds of `deployments`, and the other three have their own faults. */
 export const WORKLOADS = [
   "calls",
   "watches",
@@ -39,6 +40,7 @@ export const WORKLOADS = [
   "release-commands",
   "deploy-progress",
   "machines",
+  "health",
 ] as const;
 export type WorkloadName = (typeof WORKLOADS)[number];
 
@@ -65,19 +67,18 @@ export async function runClients(seed: number, options: ClientRunOptions = {}): 
   const world = new World(simulation, cluster, options.without);
   const { trace } = simulation;
   const onUnhandled = (error: unknown): void => world.fail("background-errors", `unhandled: ${textOf(error)}`);
-  const hasAgents = options.workload === "machines";
   let isOver = false;
   process.on("unhandledRejection", onUnhandled).on("uncaughtException", onUnhandled);
   try {
     await cluster.create();
     simulation.after(0, "start", () => {
-      const run = hasAgents ? new MachineRun(world) : new ClientRun(world, options.workload);
+      const run = runOf(world, options.workload);
       run.run(options.faults).then(
         () => (isOver = true),
         (error: unknown) => simulation.fail(error as Error),
       );
     });
-    await simulation.run(hasAgents ? MACHINE_RUN_MS : RUN_MS_MAX, () => isOver);
+    await simulation.run(options.workload === "machines" ? MACHINE_RUN_MS : RUN_MS_MAX, () => isOver);
     if (!isOver) throw new Error("the run does not end");
     return { violation: null, counts: world.counts, trace };
   } catch (error) {
@@ -94,6 +95,11 @@ export async function runClients(seed: number, options: ClientRunOptions = {}): 
     await new Promise(setImmediate);
     process.off("unhandledRejection", onUnhandled).off("uncaughtException", onUnhandled);
   }
+}
+
+function runOf(world: World, workload: WorkloadName | undefined): Pick<ClientRun, "run"> {
+  if (workload === "health") return new HealthRun(world);
+  return workload === "machines" ? new MachineRun(world) : new ClientRun(world, workload);
 }
 
 /** Faults, recovery, an idle time, and the close of all clients. */
@@ -118,7 +124,7 @@ class ClientRun {
       registrations: new Registrations(world),
       configs: new Configs(world),
       deployments: new Deployments(world, () => this.#machines, focus),
-    } satisfies Record<Exclude<WorkloadName, Focus | "machines">, Workload>);
+    } satisfies Record<Exclude<WorkloadName, Focus | "machines" | "health">, Workload>);
     const [first] = random.pick(workloads);
     const isChosen = (name: string): boolean =>
       only === undefined ? name === first || random.chance(0.2) : name === (focus === undefined ? only : "deployments");

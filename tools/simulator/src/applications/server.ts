@@ -1,4 +1,4 @@
-import { IdentityFile, MemberNode, Self } from "@dister/server";
+import { IdentityFile, MemberNode, type NodeOptions, Self } from "@dister/server";
 import type { Store } from "@dister/store";
 import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, type MemoryLogStore, type MemoryNetwork, type MemoryPeer } from "@dister/testing";
@@ -48,6 +48,8 @@ export class Server {
   running: { readonly node: MemberNode; readonly host: Host; readonly peer: MemoryPeer } | undefined;
   transport: Transport | undefined;
   hasPower = true;
+  /** How it runs health checks from its next start. */
+  checks: NonNullable<NodeOptions["checks"]> = {};
   readonly #parts: ServerParts;
   readonly #log: MemoryLogStore;
   readonly #fileSystem = new MemoryFileSystem();
@@ -102,6 +104,7 @@ export class Server {
         minNode: 1,
         peers: [],
         raft: RAFT,
+        checks: this.checks,
         api: { host: address.host, port: 0, hosts: [], origins: [] },
         onFatal: fail,
       },

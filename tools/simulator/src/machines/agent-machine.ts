@@ -1,15 +1,26 @@
 import { type Client, connect } from "@dister/client";
+import { instancesOfDirectory } from "@dister/consul";
 import { DnsServer } from "@dister/dns";
 import { ClientNode, IdentityFile, Self } from "@dister/server";
 import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, type MemoryPeer } from "@dister/testing";
-import { DEFAULT_PORTS, NO_LOGGER, type PeerRpc, ROLE } from "@dister/types/internal";
+import { type Check, DEFAULT_PORTS, NO_LOGGER, type PeerRpc, ROLE } from "@dister/types/internal";
 import { Route } from "../applications/connection.ts";
 import { Host } from "../applications/host.ts";
 import { SimulatedPlatform } from "../applications/platform.ts";
 import { DIRECTORY, GROUP, schedulerOf } from "../applications/server.ts";
 import { Transport } from "../applications/transport.ts";
 import { textOf, type World } from "../applications/world.ts";
+
+/** What a simulated check can find. */
+export const RESULTS = {
+  passed: { ok: true, answered: true, latencyMs: 1, output: "connected" },
+  refused: { ok: false, answered: true, failure: "refused", latencyMs: 1, output: "refused" },
+  unreachable: { ok: false, answered: false, failure: "unreachable", latencyMs: 1, output: "no route" },
+  notRun: { ok: false, answered: false, failure: "notRun", latencyMs: 0, output: "no such script" },
+} as const;
+
+export type ProbeResult = (typeof RESULTS)[keyof typeof RESULTS];
 
 interface Running {
   readonly node: ClientNode;
@@ -30,6 +41,10 @@ export class AgentMachine {
   readonly leaseMs: number;
   /** The ports at which a program answers its checks. */
   readonly listening = new Set<number>();
+  /** The service files, by their names. */
+  readonly files = new Map<string, unknown>();
+  /** Returns the result of a check that the agent runs. */
+  probe = ({ port }: Check): ProbeResult => RESULTS[this.listening.has(Number(port)) ? "passed" : "refused"];
   readonly hasPower = true;
   address: string;
   running: Running | undefined;
@@ -92,8 +107,12 @@ export class AgentMachine {
       {
         peers: cluster.servers.map(({ member }) => ({ host: member.address.host, raftPort: DEFAULT_PORTS.raft })),
         api: { host: "127.0.0.1", port: 0, hosts: [], origins: [] },
-        agent: { leaseMs: this.leaseMs, place: { directory: "1", boot: this.#boot } },
-        checks: { probe: async ({ port }) => this.#probe(Number(port)) },
+        agent: {
+          leaseMs: this.leaseMs,
+          place: { directory: "1", boot: this.#boot },
+          directory: { isSet: false, read: async () => (own) => instancesOfDirectory(this.files, own) },
+        },
+        checks: { probe: async (check) => this.probe(check) },
         cacheBytes: 1_000_000,
       },
     );
@@ -150,11 +169,6 @@ export class AgentMachine {
       // TCP loses nothing without closing the connection.
       network.reset(nodeId, server);
     }
-  }
-
-  #probe(port: number) {
-    const ok = this.listening.has(port);
-    return { ok, answered: ok, latencyMs: 1, output: ok ? "connected" : "refused" };
   }
 
   #newProcess(name: string): Host {

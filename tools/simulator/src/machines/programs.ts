@@ -72,7 +72,7 @@ async function resolve({ running }: AgentMachine, service: string): Promise<stri
 }
 
 /** Undefined for an error that says nothing about the service, because the caller cannot reach its agent. */
-function noInstance(error: unknown): [] | undefined {
+export function noInstance(error: unknown): [] | undefined {
   const isAnswer =
     isDisterError(error, "DISTER_ERR_NO_HEALTHY_NODE") || isDisterError(error, "DISTER_ERR_SERVICE_NOT_FOUND");
   return isAnswer && !error.message.includes("not known yet") ? [] : ignore(error);

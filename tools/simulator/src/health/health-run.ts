@@ -1,0 +1,190 @@
+import type { Balancer, Client } from "@dister/client";
+import { ConsulApi } from "@dister/consul";
+import { NO_LOGGER } from "@dister/types/internal";
+import type { Server } from "../applications/server.ts";
+import type { World } from "../applications/world.ts";
+import { AgentMachine } from "../machines/agent-machine.ts";
+import type { Random } from "../simulation/random.ts";
+import { ask, disagreements } from "./agreement.ts";
+import { crash, remove, start, TTL_MS } from "./programs.ts";
+import { DISK_SCRIPT, type Instance, SERVICE, Site, WAYS } from "./site.ts";
+
+const EVENTS = 6;
+/** The time that the checks get after an event: for an election, a lease or a silent observer, two failed checks, and damping. */
+const SETTLE_MS = 20_000;
+/** A time limit can end between two questions, so a caller that finds a disagreement asks once more after this time. */
+const AGAIN_MS = 200;
+
+/**
+ * The workload `health`. One service runs on three machines with real client nodes, and a fourth machine calls it. A run is a series
+ * of ordinary events, whose effects add up. After each event, the checks get their time, and then all answers must be true.
+ */
+export class HealthRun {
+  readonly #world: World;
+  readonly #random: Random;
+  readonly #site: Site;
+  readonly #machines: readonly AgentMachine[];
+  readonly #callerMachine: AgentMachine;
+  readonly #client: Client;
+  /** The kinds of instances in this run. */
+  readonly #kinds: readonly Pick<Instance, "way" | "check">[];
+  #balancer: Balancer | undefined;
+  #lastPort = 8_000;
+
+  constructor(world: World) {
+    const random = world.simulation.random("health");
+    const machine = (n: number) =>
+      new AgentMachine(world, { name: `vm${n}`, address: `192.0.2.${n}`, leaseMs: TTL_MS });
+    this.#world = world;
+    this.#random = random;
+    this.#site = new Site(world.cluster, random.pick([1, 3]));
+    this.#machines = [1, 2, 3].map(machine);
+    this.#callerMachine = machine(4);
+    this.#client = this.#callerMachine.startProgram("caller").client;
+    this.#kinds = Array.from({ length: random.pick([1, 1, 3]) }, () => {
+      const way = random.chance(0.2) ? "operator" : random.pick(WAYS);
+      // Only the library has a lease, which notices the death of a program without a check.
+      return { way, check: random.pick(["tcp", "script", way === "library" ? "none" : "ttl"] as const) };
+    });
+  }
+
+  async run(): Promise<void> {
+    for (const server of this.#world.cluster.servers) await this.#startServer(server);
+    for (const machine of this.#machines) {
+      machine.probe = (check) => this.#site.probe(machine, check);
+      machine.files.set("disk.json", { check: { name: "disk", args: [DISK_SCRIPT], interval: "2s" } });
+      await this.#boot(machine);
+    }
+    await this.#callerMachine.startAgent();
+    this.#balancer = await this.#client.balancer(SERVICE);
+    await this.#add(this.#random.chance(0.7) ? this.#machines : this.#some(this.#machines));
+    await this.#verify("the start");
+    for (let count = 0; count < EVENTS; count++) {
+      const [name, event] = this.#random.pick(Object.entries(this.#events()));
+      this.#world.count(name);
+      this.#world.log(`event: ${name}`);
+      await event();
+      await this.#verify(name);
+    }
+  }
+
+  #events(): Record<string, () => unknown> {
+    const site = this.#site;
+    const { servers } = this.#world.cluster;
+    const present = this.#machines.filter((machine) => !site.isAway(machine));
+    const instances = present.flatMap((machine) => site.on(machine));
+    return {
+      "scaling out": () => this.#add(this.#some(present)),
+      "scaling in": () => this.#remove(this.#some(instances)),
+      "replacing all instances": async () => {
+        await this.#add(present);
+        await (this.#random.chance(0.5) ? this.#remove(instances) : instances.forEach(crash));
+      },
+      "crashes of programs": () => this.#some(instances).forEach(crash),
+      "removals of a program with its script": () => {
+        for (const instance of this.#some(instances)) {
+          crash(instance);
+          instance.isUninstalled = true;
+        }
+      },
+      "losses of machines": () => {
+        for (const machine of this.#some(present)) {
+          site.on(machine).forEach(crash);
+          site.machinesOff.add(machine);
+          machine.powerOff();
+        }
+      },
+      "cuts of machines": () => this.#cut(this.#some(present)),
+      "full disks": () => this.#addSome(site.fullDisks, present),
+      "losses of scripts": () => this.#addSome(site.withoutScripts, [...servers, ...present]),
+      "losses of an observer's network": () => this.#addSome(site.blind, servers),
+      "losses of a server": () => {
+        if (servers.filter(({ running }) => running).length === 3) this.#random.pick(servers).kill();
+      },
+      repairs: () => this.#repair(),
+    };
+  }
+
+  async #verify(event: string): Promise<void> {
+    const world = this.#world;
+    const site = this.#site;
+    await world.simulation.sleep(SETTLE_MS, "the checks have had their time");
+    for (const instance of site.instances) {
+      const seen = site.see(instance);
+      if (seen !== "nothing") instance.lastSeen = seen;
+    }
+    if ((await this.#disagreement()) === undefined) return;
+    await world.simulation.sleep(AGAIN_MS, "the caller asks again");
+    const found = await this.#disagreement();
+    if (found !== undefined) world.fail("live-instances", `after ${event}, ${found}`);
+  }
+
+  async #disagreement(): Promise<string | undefined> {
+    const answers = await ask(this.#callerMachine, this.#client, this.#balancer!);
+    const hasLastResorts = answers.passingInConsul.length === 0 && answers.chosen.DNS.length > 0;
+    this.#world.count(hasLastResorts ? "answers with last resorts" : "answers");
+    const [first] = disagreements(this.#site, this.#machines, answers);
+    return first;
+  }
+
+  async #add(machines: readonly AgentMachine[]): Promise<void> {
+    for (const machine of machines) {
+      const kind = this.#random.pick(this.#kinds);
+      const instance: Instance = {
+        ...kind,
+        machine,
+        port: ++this.#lastPort,
+        program: undefined,
+        isUninstalled: false,
+        lastSeen: "nothing",
+      };
+      this.#world.count(`registrations by ${kind.way}`);
+      this.#site.instances.add(instance);
+      await start(instance, this.#client);
+    }
+  }
+
+  async #remove(instances: readonly Instance[]): Promise<void> {
+    for (const instance of instances) {
+      await remove(instance, this.#client);
+      this.#site.instances.delete(instance);
+    }
+  }
+
+  async #cut(machines: readonly AgentMachine[]): Promise<void> {
+    const { machinesCut } = this.#site;
+    for (const machine of machines) machinesCut.add(machine);
+    await Promise.all([...machines.map((one) => one.cut(SETTLE_MS + 2_000)), this.#verify("the start of a cut")]);
+    machinesCut.clear();
+  }
+
+  async #repair(): Promise<void> {
+    const { fullDisks, withoutScripts, blind, machinesOff, instances } = this.#site;
+    for (const server of this.#world.cluster.servers) if (!server.running) await this.#startServer(server);
+    for (const machine of machinesOff) await this.#boot(machine);
+    for (const faults of [fullDisks, withoutScripts, blind, machinesOff]) faults.clear();
+    for (const instance of instances) if (instance.program === undefined) await start(instance, this.#client);
+  }
+
+  async #startServer(server: Server): Promise<void> {
+    server.checks = { observers: this.#site.observerCount, probe: async (check) => this.#site.probe(server, check) };
+    await server.start();
+    const { node, host } = server.running!;
+    const consul = new ConsulApi({ backend: node.backend, clock: host.clock, rng: this.#random, logger: NO_LOGGER });
+    node.agents.adapter = async () => consul;
+  }
+
+  async #boot(machine: AgentMachine): Promise<void> {
+    await machine.startAgent();
+    machine.running!.node.agent.start(true);
+  }
+
+  #addSome<T>(set: Set<T>, all: readonly T[]): void {
+    for (const one of this.#some(all)) set.add(one);
+  }
+
+  #some<T>(all: readonly T[]): T[] {
+    const share = this.#random.pick([0.3, 0.6, 1]);
+    return all.filter(() => this.#random.chance(share));
+  }
+}

@@ -1,0 +1,90 @@
+// What is really the case in a run of the workload `health`. Nothing here reads what the cluster has stored.
+
+import type { Check } from "@dister/types/internal";
+import type { Cluster } from "../applications/cluster.ts";
+import type { Server } from "../applications/server.ts";
+import { type AgentMachine, type ProbeResult, type Program, RESULTS } from "../machines/agent-machine.ts";
+
+export const SERVICE = "shop";
+export const DISK_SCRIPT = "/check-disk";
+
+/** Who registers an instance. An operator does so from another machine, so the servers check that instance. */
+export const WAYS = ["library", "API", "Consul API", "service file", "operator"] as const;
+
+export interface Instance {
+  /** No other instance of the run has this port. */
+  readonly port: number;
+  readonly machine: AgentMachine;
+  readonly way: (typeof WAYS)[number];
+  readonly check: "tcp" | "script" | "ttl" | "none";
+  /** Undefined while the instance is dead. */
+  program: Program | undefined;
+  /** Whether its program was removed together with its script. */
+  isUninstalled: boolean;
+  /** What a check has last found out. A check that gets no answer finds out nothing. */
+  lastSeen: "nothing" | "working" | "failing";
+}
+
+export class Site {
+  readonly instances = new Set<Instance>();
+  readonly machinesOff = new Set<AgentMachine>();
+  readonly machinesCut = new Set<AgentMachine>();
+  readonly fullDisks = new Set<AgentMachine>();
+  /** The servers that reach no instance. */
+  readonly blind = new Set<Server>();
+  readonly withoutScripts = new Set<Server | AgentMachine>();
+  readonly observerCount: number;
+  readonly #cluster: Cluster;
+
+  constructor(cluster: Cluster, observerCount: number) {
+    this.#cluster = cluster;
+    this.observerCount = observerCount;
+  }
+
+  isAway(machine: AgentMachine): boolean {
+    return this.machinesOff.has(machine) || this.machinesCut.has(machine);
+  }
+
+  on(machine: AgentMachine): Instance[] {
+    return [...this.instances].filter((one) => one.machine === machine);
+  }
+
+  /** Runs a check for a node. */
+  probe(observer: Server | AgentMachine, { port, script }: Check): ProbeResult {
+    if (script?.includes(DISK_SCRIPT))
+      return RESULTS[this.fullDisks.has(observer as AgentMachine) ? "refused" : "passed"];
+    const instance = [...this.instances].find((one) => one.port === Number(port));
+    return RESULTS[instance === undefined ? "refused" : this.#result(observer, instance)];
+  }
+
+  /** What the cluster can find out about an instance now. */
+  see(instance: Instance): Instance["lastSeen"] {
+    const { machine, way, check, program } = instance;
+    if (this.isAway(machine)) return "nothing";
+    const isProbed = check === "tcp" || check === "script";
+    // The lease of a dead program can end before its check has failed.
+    if (program === undefined && (way === "library" || !isProbed)) return "nothing";
+    if (!isProbed) return "working";
+    const results = this.#observersOf(instance).map((observer) => this.#result(observer, instance));
+    const answerCount = results.filter((one) => one === "passed" || one === "refused").length;
+    if (answerCount === 0 || answerCount < results.filter((one) => one === "unreachable").length) return "nothing";
+    return program === undefined ? "failing" : "working";
+  }
+
+  /** Whether a check of its machine takes an instance out of use. */
+  isOnFullDisk({ machine, way }: Instance): boolean {
+    return way !== "operator" && this.fullDisks.has(machine);
+  }
+
+  #observersOf({ way, machine }: Instance): (Server | AgentMachine)[] {
+    if (way !== "operator") return [machine];
+    const { leader, servers } = this.#cluster;
+    return this.observerCount === 1 ? [leader!] : servers.filter(({ running }) => running !== undefined);
+  }
+
+  #result(observer: Server | AgentMachine, { machine, check, program, isUninstalled }: Instance): keyof typeof RESULTS {
+    if (check === "script" && (isUninstalled || this.withoutScripts.has(observer))) return "notRun";
+    if (observer !== machine && (this.isAway(machine) || this.blind.has(observer as Server))) return "unreachable";
+    return program === undefined ? "refused" : "passed";
+  }
+}

@@ -2,10 +2,9 @@ import {
   CATALOG_META,
   type CatalogNodes,
   isAdvertised,
-  isAvailable,
-  isHealthy,
   isLastResort,
   SortedList,
+  usability,
   weightsOf,
 } from "@dister/model";
 import { type InstanceChange, instanceAddress, type Service, type ServiceInstance } from "@dister/types/internal";
@@ -81,11 +80,7 @@ export function canBeAnswer(instance: ServiceInstance): boolean {
   return isAdvertised(instance) || (isLastResort(instance) && instance.local === undefined);
 }
 
-/**
- * The instances of a service that DNS answers with: the healthy instances on healthy nodes. Instances that mass-failure
- * protection keeps in use are included only if the service sets `protect`, because an answer cannot be marked as protected. If no
- * instance is healthy, the answer contains the silent instances that serve as a last resort.
- */
+/** The instances of a service that DNS answers with: the healthy instances or, if there is none, the last resorts. */
 export class Endpoints {
   readonly #nodes: CatalogNodes;
   readonly #counted = new Map<
@@ -96,7 +91,6 @@ export class Endpoints {
   #all = new Tiers();
   /** The cached endpoints for each tag, oldest first. */
   readonly #byTag = new Map<string, Tiers>();
-  #hasRetained = false;
 
   constructor(nodes: CatalogNodes) {
     this.#nodes = nodes;
@@ -115,12 +109,10 @@ export class Endpoints {
    * @param changes - the changes since the last call; undefined if they are unknown.
    */
   update(service: Service, changes: readonly InstanceChange[] | undefined): void {
-    const hasRetained = service.protect !== undefined;
-    if (changes !== undefined && hasRetained === this.#hasRetained) {
+    if (changes !== undefined) {
       for (const { id, instance } of changes) this.#replace(id, instance);
       return;
     }
-    this.#hasRetained = hasRetained;
     this.#heaviest = new SortedList(heaviestFirst);
     this.#all = new Tiers();
     this.#byTag.clear();
@@ -176,11 +168,12 @@ export class Endpoints {
     if (!canBeAnswer(instance)) return undefined;
     const address = instanceAddress(instance);
     const host = hostOf(address.host ?? "");
+    const use = usability(instance);
+    if (host === undefined || use === "none") return undefined;
     const nodeChecks = this.#nodes.nodeOf(instance).checks?.instance;
-    const isIncluded = this.#hasRetained ? isAvailable(instance) : isHealthy(instance);
-    const failing = [...(isIncluded ? [] : [instance]), ...(nodeChecks?.status === 0 ? [nodeChecks] : [])];
-    if (host === undefined || !failing.every(isLastResort)) return undefined;
-    const hasWarning = [instance, nodeChecks].some((one) => one?.warning || one?.meta?.[CATALOG_META.warning]);
+    const hasWarning = [instance, nodeChecks].some(
+      (one) => one?.health === "warning" || one?.meta?.[CATALOG_META.warning],
+    );
     const weight = weightsOf(instance)[hasWarning ? "warning" : "passing"];
     const tags = instance.tags?.map((tag) => tag.toLowerCase()) ?? [];
     return {
@@ -190,7 +183,7 @@ export class Endpoints {
       port: Number(address.port),
       weight,
       tags,
-      isLastResort: failing.length > 0,
+      isLastResort: use === "lastResort",
     };
   }
 }

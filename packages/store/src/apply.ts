@@ -21,6 +21,7 @@ import type { StateDigests } from "./digest.ts";
 import { endUnusedLeases } from "./leases/lease-changes.ts";
 import { assertConfined } from "./machines/confinement.ts";
 import { outcomeError } from "./requests/table.ts";
+import { updateMachineChecks } from "./services/machine-changes.ts";
 import type { State } from "./state.ts";
 import { assertStateVersion } from "./state-version.ts";
 
@@ -105,8 +106,10 @@ function applyCommand(state: State, stamped: StampedCommand, events: ChangeEvent
     isAccepted = true;
     assertConfined(state, stamped);
     const context = { state, events, wallMs, caller };
+    const eventCount = events.length;
     const result = definition.apply(command, context);
     endUnusedLeases(context);
+    if (state.serviceLogId === logId) updateMachineChecks(context, events.slice(eventCount));
     outcome = typeof result === "number" ? { logId, changed: result } : { logId, ...result };
   } catch (error) {
     if (!(error instanceof Rejection)) throw error;

@@ -1,12 +1,12 @@
 import type { Client, InstanceChecks, ServiceChecks } from "@dister/client";
 import { toApi } from "@dister/client";
+import { NODE_CHECKS_SERVICE } from "@dister/model";
 import type { NodeId } from "@dister/types/internal";
-import { withMetadata } from "../session/with-metadata.ts";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
 import { tableReply } from "../terminal/table-reply.ts";
 import { sinceText } from "../terminal/units.ts";
-import { protectedText, stateText, titleText } from "./instance-table.ts";
+import { stateText, titleText } from "./instance-table.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "Id" },
@@ -24,20 +24,23 @@ const COLUMNS: readonly Column[] = [
  * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`.
  */
 export async function checksTable(client: Client, name: string): Promise<Reply> {
-  const { value: checks, metadata } = await withMetadata((onMetadata) => client.services.checks(name, { onMetadata }));
+  const checks = await client.services.checks(name);
   const instances = checks.instances.flatMap(perCheck);
   const names = instances.some(({ observers }) => observers.length > 0) ? await memberNames(client) : new Map();
   return tableReply({
     data: apiFormat(checks),
-    heading: headingOf(checks),
+    heading: titleText(checks.name, checks.type),
     columns: COLUMNS,
     rows: instances.flatMap((instance) => rowsOf(instance, names)),
-    below: [...checks.instances.flatMap(awayLine), ...checks.instances.flatMap(writersLine)],
-    metadata,
+    below: [...checks.instances.flatMap(machineLine), ...checks.instances.flatMap(writersLine)],
   });
 }
 
-function awayLine({ id, away }: InstanceChecks): string[] {
+function machineLine({ id, away, machineChecks }: InstanceChecks): string[] {
+  if (machineChecks)
+    return [
+      `${id} is critical because a check of its machine does not pass: see dister service checks ${NODE_CHECKS_SERVICE}`,
+    ];
   return away ? [`${id} is critical because the node on its machine does not answer: see dister node ls`] : [];
 }
 
@@ -79,9 +82,4 @@ function perCheck(instance: InstanceChecks): InstanceChecks[] {
     id: `${instance.id} ${titleText(id, type)}`,
     observers,
   }));
-}
-
-function headingOf({ name, type, protected: isProtected, instances }: ServiceChecks): string {
-  const retained = instances.filter((instance) => instance.retained).map(({ id }) => id);
-  return isProtected ? `${titleText(name, type)}; ${protectedText(retained)}` : titleText(name, type);
 }

@@ -5,7 +5,7 @@ import { instanceAddress, isInUse, writtenAddress } from "@dister/types/internal
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
 import { tableReply } from "../terminal/table-reply.ts";
-import { sinceText, timeText } from "../terminal/units.ts";
+import { sinceText } from "../terminal/units.ts";
 import { serviceNamed } from "./services.ts";
 
 const COLUMNS: readonly Column[] = [
@@ -36,19 +36,10 @@ export async function instanceTable(client: Client, name: string): Promise<Reply
  * Formats the state of an instance. It adds `(in use)` if the instance gets requests although it is not passing, or
  * `(last resort)` if it gets requests only when no other instance is available.
  */
-export function stateText(
-  instance: Pick<Instance | InstanceChecks, "state" | "status" | "retained"> & Pick<Instance, "lastResort">,
-): string {
+export function stateText(instance: Pick<Instance | InstanceChecks, "state" | "status" | "lastResort">): string {
   const { state, lastResort } = instance;
   if (lastResort) return `${state} (last resort)`;
   return isInUse(instance) && state !== "passing" ? `${state} (in use)` : state;
-}
-
-/** Describes the mass-failure protection of a service, and lists the critical instances that the protection keeps in use. */
-export function protectedText(retained: readonly string[], since?: string): string {
-  const start = since === undefined ? "" : ` since ${timeText(since)}`;
-  const instances = retained.length === 0 ? "" : `; critical but in use: ${retained.join(", ")}`;
-  return `mass-failure protection active${start}${instances}`;
 }
 
 /** The name of a service, with its type if it has one. */
@@ -57,14 +48,13 @@ export function titleText(name: string, type: string | undefined): string {
 }
 
 /** A service in one line. */
-function serviceText({ name, type, instances, protection }: Service): string {
+function serviceText({ name, type, instances }: Service): string {
   const usable = instances.filter((one) => isInUse(one) && one.weight > 0);
   // Balancing counts an address once.
   const eligible = new Set(usable.map((one) => addressKey(one) || one)).size;
   const duplicates = usable.length - eligible;
   const more = duplicates === 0 ? "" : `; ${duplicates} more at the same address, which only a filter can select`;
-  const summary = `${titleText(name, type)}: ${eligible} of ${instances.length} eligible${more}`;
-  return protection === undefined ? summary : `${summary}; ${protectedText(protection.retained, protection.since)}`;
+  return `${titleText(name, type)}: ${eligible} of ${instances.length} eligible${more}`;
 }
 
 function rowOf(instance: Instance): string[] {

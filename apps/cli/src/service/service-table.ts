@@ -4,7 +4,6 @@ import { withMetadata } from "../session/with-metadata.ts";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
 import { tableReply } from "../terminal/table-reply.ts";
-import { timeText } from "../terminal/units.ts";
 import { byName } from "./services.ts";
 
 const COLUMNS: readonly Column[] = [
@@ -18,7 +17,6 @@ const COLUMNS: readonly Column[] = [
   { title: "Draining", align: "right" },
   { title: "Maintenance", align: "right" },
   { title: "Absent", align: "right" },
-  { title: "Protected" },
 ];
 
 const COUNTED: readonly InstanceState[] = [
@@ -31,10 +29,7 @@ const COUNTED: readonly InstanceState[] = [
   "absent",
 ];
 
-/**
- * Lists the services, with the number of instances in each state. For a service under mass-failure protection, it also shows when
- * the protection began.
- */
+/** Lists the services, with the number of instances in each state. */
 export async function serviceTable(client: Client, prefix: string): Promise<Reply> {
   const { value: services, metadata } = await withMetadata((onMetadata) =>
     client.services.list({ prefix, onMetadata }),
@@ -48,8 +43,7 @@ export async function serviceTable(client: Client, prefix: string): Promise<Repl
   });
 }
 
-function rowOf({ name, type, instances, protection }: Service): string[] {
+function rowOf({ name, type, instances }: Service): string[] {
   const counts = COUNTED.map((state) => String(instances.filter((instance) => instance.state === state).length));
-  const since = protection === undefined ? "-" : `since ${timeText(protection.since)}`;
-  return [name, type ?? "-", String(instances.length), ...counts, since];
+  return [name, type ?? "-", String(instances.length), ...counts];
 }

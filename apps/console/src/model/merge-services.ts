@@ -20,8 +20,8 @@ export function mergeServices(listed: readonly Service[], watches: WatchedServic
       return all || watches.has(name) ? { ...service, instances: watched.get(name) ?? [] } : service;
     })
     .filter(
-      ({ instances, protect, slowStartMs, forgetMs }) =>
-        instances.length > 0 || (protect ?? slowStartMs ?? forgetMs) !== undefined,
+      ({ instances, lastResort, slowStartMs, forgetMs }) =>
+        instances.length > 0 || (lastResort ?? slowStartMs ?? forgetMs) !== undefined,
     );
 }
 

@@ -41,6 +41,6 @@ export function problemHref({ type, service }: NodeProblem): string {
 }
 
 function watchedProblems({ name, instances }: ShownService): NodeProblem[] {
-  const health = instances.map((one) => ({ state: stateOf(one), isUsable: isUsable(one), retained: one.retained }));
+  const health = instances.map((one) => ({ state: stateOf(one), isUsable: isUsable(one), lastResort: one.lastResort }));
   return serviceProblems(name, health).map((one) => ({ ...one, severity: NODE_PROBLEMS[one.type] }));
 }

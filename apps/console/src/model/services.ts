@@ -47,14 +47,6 @@ export function isUsable(instance: ShownInstance): boolean {
   return instance.isStarting || (isInUse(instance) && instance.weight !== 0);
 }
 
-/**
- * Returns true if critical instances of a service still get requests. That happens when most instances fail at once, because the
- * network is then the likely cause.
- */
-export function isProtected({ instances }: Service): boolean {
-  return instances.some(({ retained }) => retained);
-}
-
 export function addressOf(instance: Instance): string {
   const { host, port } = instanceAddress({ host: instance.host, url: instance.url, port: instance.port?.toString() });
   const address = host === null ? "" : writtenAddress(host, port);

@@ -60,7 +60,7 @@ export function InstanceCard({ service, instance, results, status, events }: Ins
         <Facts
           of={{
             Address: visible(instance.url ?? addressOf(instance)),
-            "In use": isInUse(instance) ? "yes" : "no",
+            "In use": isInUse(instance) ? "yes" : instance.lastResort ? "as a last resort" : "no",
             "Last change": changes.length === 0 && since && <Ago time={since} />,
             Checks: instance.checks?.length === 0 && "none",
             Weight: instance.weight,

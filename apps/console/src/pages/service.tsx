@@ -12,7 +12,7 @@ import { useRead } from "../live/use-read.ts";
 import type { WatchedApplication } from "../model/applications.ts";
 import { errorsText, requestsText, visible } from "../model/format.ts";
 import { latestRollout } from "../model/rollouts.ts";
-import { addressOf, filterInstances, isDown, isProtected, STATES, stateOf } from "../model/services.ts";
+import { addressOf, filterInstances, isDown, STATES, stateOf } from "../model/services.ts";
 import type { Status } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Detail } from "../parts/detail.tsx";
@@ -105,10 +105,6 @@ function Instances({ service, application, status }: InstancesProps) {
   lastId.current = selected?.id;
   return (
     <>
-      <Notice
-        level="warning"
-        text={isProtected(service) && "Protected: many instances failed together, so critical ones remain in use."}
-      />
       <Notice level="warning" text={checks.error && `Check results cannot be refreshed: ${checks.error.message}`} />
       {isRegistry && <InstanceFilters instances={instances} />}
       <div class="card">
@@ -224,12 +220,12 @@ function failingOutput(results: InstanceChecks | undefined): string {
   return worst?.state === "passing" ? "" : (worst?.output ?? "");
 }
 
-function summaryOf({ instances, slowStartMs, forgetMs, protect }: Service): string {
+function summaryOf({ instances, slowStartMs, forgetMs, lastResort }: Service): string {
   const parts = [
     `${numberText(instances.filter(isInUse).length)} of ${countText(instances.length, "instance")} in use`,
     slowStartMs && `slow start ${durationText(slowStartMs)}`,
     forgetMs && `critical instances are removed after ${durationText(forgetMs)}`,
-    protect === "off" && "no protection",
+    lastResort === false && "no last resort",
   ];
   return parts.filter(Boolean).join(" · ");
 }

@@ -5,7 +5,7 @@ import { route } from "../live/route.ts";
 import { denied } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
 import { hrefOf } from "../model/address.ts";
-import { filterServices, isDown, isProtected, stateCounts, tagsOf } from "../model/services.ts";
+import { filterServices, isDown, stateCounts, tagsOf } from "../model/services.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { InstanceFilters } from "../parts/filters.tsx";
 import { Badge, Tags } from "../parts/labels.tsx";
@@ -52,7 +52,6 @@ function Counts(service: Service) {
   return (
     <>
       {isDown(service) && <Badge state="down" />}
-      {isProtected(service) && <Badge state="warning" text="protected" />}
       {stateCounts(service.instances).map(({ state, count }) => (
         <Badge key={state} state={state} text={`${numberText(count)} ${state}`} />
       ))}

@@ -199,9 +199,9 @@ async function fillState(
  */
 function uncheckedCommands(services: readonly Service[], requestId: string): Uint8Array[] {
   const changes = services.flatMap(({ name: service, node }) =>
-    node.flatMap(({ id, definedIndex, checked, checkStates }) =>
+    node.flatMap(({ id, definedIndex, health, checkStates }) =>
       checkStates
-        .filter(({ status }) => checked || status !== "unknown")
+        .filter(({ status }) => health !== "unknown" || status !== "unknown")
         .map(({ id: check }): StatusChange => ({ service, id, check, definedIndex, status: "unknown" })),
     ),
   );

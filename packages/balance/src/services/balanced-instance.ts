@@ -1,9 +1,7 @@
 import type { BalancingState } from "@dister/types/internal";
 
-type Timing = { readonly [Field in "interval" | "rise" | "timeout"]?: string | number | undefined };
-
 /** The fields of an instance that balancing needs. A node reads them from its state, and a client from the events of a watch. */
-export interface BalancedInstance extends BalancingState, Timing {
+export interface BalancedInstance extends BalancingState {
   readonly id: string;
   readonly host?: string | undefined;
   readonly port?: string | number | undefined;
@@ -15,5 +13,5 @@ export interface BalancedInstance extends BalancingState, Timing {
   readonly priority: string | number;
   readonly tags?: readonly string[] | undefined;
   readonly meta?: Readonly<Record<string, string>> | undefined;
-  readonly checks?: readonly Timing[] | undefined;
+  readonly start?: "critical" | "passing" | undefined;
 }

@@ -1,25 +1,17 @@
-import { isAvailable } from "@dister/model";
-import { type Clock, STATUS } from "@dister/types/internal";
+import { isHealthy } from "@dister/model";
+import type { Clock } from "@dister/types/internal";
 import type { BalancedInstance } from "./balanced-instance.ts";
-
-/** Maximum delay until a stable status is published. */
-const PUBLISHED_WITHIN_MS = 5_000;
 
 /**
  * Tracks when each instance of a service came back into use, so that slow start can raise its weight gradually from then on. The
  * timestamps in the Raft log are not sufficient, because the clocks of the leader and this process can differ and change.
  *
- * Not every change to `passing` is a recovery. An instance was never out of use if it was used before its first check, or if
- * mass-failure protection kept it in use while it was critical. An instance that passes shortly after the protection has ended
- * does not count either: the protection ends when half of the instances have recovered, and the other instances are only waiting
- * for their next check.
+ * The first result of an instance that was already in use is no recovery.
  */
 export class RecoveryTimes {
   readonly #clock: Pick<Clock, "nowMs" | "wallMs">;
   readonly #instances = new Map<string, BalancedInstance>();
   readonly #backSinceMs = new Map<string, number>();
-  /** For each critical instance that mass-failure protection had kept in use: the time at which that protection ended. */
-  readonly #protectedUntilMs = new Map<string, number>();
 
   constructor(clock: Pick<Clock, "nowMs" | "wallMs">) {
     this.#clock = clock;
@@ -43,10 +35,8 @@ export class RecoveryTimes {
   set(id: string, instance: BalancedInstance | null): void {
     const old = this.#instances.get(id);
     const backMs = instance && isPassing(instance) ? this.#backMs(instance, old) : undefined;
-    const untilMs = instance && old && !isPassing(instance) ? this.#protectedMs(instance, old) : undefined;
     put(this.#instances, id, instance ?? undefined);
     put(this.#backSinceMs, id, backMs);
-    put(this.#protectedUntilMs, id, untilMs);
   }
 
   #backMs(instance: BalancedInstance, old: BalancedInstance | undefined): number | undefined {
@@ -55,13 +45,7 @@ export class RecoveryTimes {
     // Without an earlier state, the wall clock of the leader is the best estimate, limited to the past.
     if (old === undefined) return nowMs - Math.max(0, this.#clock.wallMs() - sinceMs);
     if (isPassing(old)) return old.sinceMs === sinceMs ? this.#backSinceMs.get(id) : nowMs;
-    const usedMs = isAvailable(old) ? nowMs : this.#protectedUntilMs.get(id);
-    return usedMs !== undefined && nowMs - usedMs <= detectedWithinMs(instance) ? undefined : nowMs;
-  }
-
-  #protectedMs({ id, mode, retained, definedIndex }: BalancedInstance, old: BalancedInstance): number | undefined {
-    if (mode !== "active" || retained || definedIndex !== old.definedIndex) return undefined;
-    return old.retained ? this.#clock.nowMs() : this.#protectedUntilMs.get(id);
+    return isHealthy(old) ? undefined : nowMs;
   }
 }
 
@@ -70,15 +54,6 @@ function put<Value>(byId: Map<string, Value>, id: string, value: Value | undefin
   else byId.set(id, value);
 }
 
-/** Maximum time until the recovery of an instance is published: its checks with maximum jitter, and the publishing delay. */
-function detectedWithinMs(instance: BalancedInstance): number {
-  const checksMs = (instance.checks ?? [instance]).map(
-    ({ interval = instance.interval, rise = instance.rise, timeout = instance.timeout }) =>
-      1.5 * Number(interval) * Number(rise) + Number(timeout),
-  );
-  return Math.max(0, ...checksMs) + PUBLISHED_WITHIN_MS;
-}
-
-function isPassing({ checked, status }: BalancedInstance): boolean {
-  return checked && status === STATUS.alive;
+function isPassing({ health, machineChecks }: BalancedInstance): boolean {
+  return (health === "passing" || health === "warning") && machineChecks === undefined;
 }

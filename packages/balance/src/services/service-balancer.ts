@@ -1,4 +1,4 @@
-import { addressKey, isAvailable, isHealthy, isLastResort, SortedList, stateOf } from "@dister/model";
+import { addressKey, isHealthy, isLastResort, SortedList, stateOf } from "@dister/model";
 import { type BalancePolicy, DisterError, type InstanceChange } from "@dister/types/internal";
 import { type Balancer, type BalancerComponents, createBalancer } from "../balancer.ts";
 import { type Candidate, exclusionOf } from "../candidate.ts";
@@ -14,8 +14,6 @@ export interface Selection {
   readonly meta?: Readonly<Record<string, string>> | undefined;
   /** For policy `first`: tags in order of preference. It excludes no instance. */
   readonly prefer?: readonly string[] | undefined;
-  /** For policy `first`: protected instances stay eligible beside passing instances, as with the other policies. */
-  readonly keepsProtected?: boolean | undefined;
 }
 
 /** What one process has observed of the instances, by id. */
@@ -46,9 +44,9 @@ interface BalancedService {
 }
 
 /** Returns a key that is equal for selections that can share a balancer. */
-export function selectionKey({ policy, tags, meta, prefer, keepsProtected }: Selection): string {
-  if ((tags ?? meta ?? prefer ?? keepsProtected) === undefined) return policy;
-  return `${policy} ${JSON.stringify([tags, meta, prefer, keepsProtected])}`;
+export function selectionKey({ policy, tags, meta, prefer }: Selection): string {
+  if ((tags ?? meta ?? prefer) === undefined) return policy;
+  return `${policy} ${JSON.stringify([tags, meta, prefer])}`;
 }
 
 /**
@@ -56,9 +54,7 @@ export function selectionKey({ policy, tags, meta, prefer, keepsProtected }: Sel
  * - An address counts once. Of the instances there that pass the filters, only the most preferred or else the last registered is
  *   eligible. The others describe a process that is gone, or another role of the same process.
  * - A local instance is eligible only for a caller on its machine.
- * - A *protected* instance is critical, but mass-failure protection keeps it in use, to save the survivors from the whole load.
- *   The policy `first` gives one instance the whole load anyway, so it uses protected instances only while no instance passes.
- * - If no instance is eligible, it chooses among the silent instances that serve as a last resort.
+ * - If no instance is eligible, it chooses among the last resorts.
  */
 export class ServiceBalancer<T extends BalancedInstance> {
   readonly service: BalancedService;
@@ -71,21 +67,15 @@ export class ServiceBalancer<T extends BalancedInstance> {
   readonly #byAddress = new Map<string, SortedList<T>>();
   /** The number of local instances by the address of their machine. */
   readonly #localCounts = new Map<string, number>();
-  readonly #prefersPassing: boolean;
-  /** With `#prefersPassing`: the ids of the passing instances that this caller can use. Otherwise empty. */
-  readonly #passing = new Set<string>();
   readonly #isCallerAt: ServiceBalancerComponents["isCallerAt"];
-  /**
-   * A second balancer, used only if no instance is eligible. It chooses among the last-resort instances, which have stopped
-   * reporting but may still work. It is updated only when it is needed.
-   */
+  /** A second balancer, which chooses among the last resorts. It is updated only while no instance is eligible. */
   readonly #ofLastResorts: Balancer<Choice<T>>;
   #areLastResortsStale = true;
 
   constructor(
     components: ServiceBalancerComponents,
     service: BalancedService,
-    { policy, tags, meta, prefer, keepsProtected }: Selection,
+    { policy, tags, meta, prefer }: Selection,
   ) {
     const slowStart = service.slowStartMs > 0 ? { durationMs: service.slowStartMs } : undefined;
     const idOf = ({ instance }: Choice<T>): string => instance.id;
@@ -93,7 +83,6 @@ export class ServiceBalancer<T extends BalancedInstance> {
     this.#balancer = createBalancer(components, { policy, idOf, tagOrder: prefer, slowStart });
     this.#ofLastResorts = createBalancer(components, { policy, idOf, tagOrder: prefer });
     this.#isCallerAt = components.isCallerAt;
-    this.#prefersPassing = policy === "first" && !keepsProtected;
     this.#tags = new Set(tags);
     this.#prefer = prefer ?? [];
     this.#meta = Object.entries(meta ?? {});
@@ -125,8 +114,6 @@ export class ServiceBalancer<T extends BalancedInstance> {
     this.#byAddress.clear();
     this.#localCounts.clear();
     this.#choices.clear();
-    this.#passing.clear();
-    for (const instance of instances) this.#trackPassing(instance.id, instance);
     for (const instance of instances) this.#add(instance);
     this.#balancer.update(instances.map((instance) => this.#evaluate(instance, measures)));
   }
@@ -138,8 +125,6 @@ export class ServiceBalancer<T extends BalancedInstance> {
   change({ id, instance, previous }: InstanceChange<T>, measures: Measures): void {
     const newest = () => [previous, instance].flatMap((one) => (one && this.#atAddress(one)?.first) ?? []);
     const before = newest();
-    const usedProtected = this.#usesProtected;
-    this.#trackPassing(id, instance);
     this.#areLastResortsStale = true;
     if (previous !== null) this.#remove(previous);
     if (instance === null) {
@@ -150,9 +135,6 @@ export class ServiceBalancer<T extends BalancedInstance> {
     for (const one of instance === null ? others : [instance, ...others]) {
       this.#balancer.set(one.id, this.#evaluate(one, measures));
     }
-    if (this.#usesProtected === usedProtected) return;
-    const all = [...this.#choices.values()].map((choice) => choice.instance);
-    this.update(all, measures);
   }
 
   /** @throws DisterError `DISTER_ERR_NO_HEALTHY_NODE` with the cause. */
@@ -192,10 +174,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
     return this.#ofLastResorts.size > 0 ? this.#ofLastResorts : this.#balancer;
   }
 
-  /**
-   * Returns all candidates, and marks as eligible the last-resort instances, which have stopped reporting but may still work.
-   * Returns an empty list if there is no such instance.
-   */
+  /** Returns all candidates, with the last resorts marked as eligible. Returns an empty list if there is no last resort. */
   #withLastResorts(): Choice<T>[] {
     const choices = [...this.#choices.values()];
     const isEligible = ({ instance }: Choice<T>): boolean =>
@@ -205,22 +184,8 @@ export class ServiceBalancer<T extends BalancedInstance> {
       : [];
   }
 
-  get #usesProtected(): boolean {
-    return this.#passing.size === 0;
-  }
-
-  #trackPassing(id: string, instance: T | null): void {
-    this.#passing.delete(id);
-    if (!this.#prefersPassing || instance === null || !isHealthy(instance)) return;
-    if (this.#canBeChosen(instance) && this.#matches(instance) && this.#isReachable(instance)) this.#passing.add(id);
-  }
-
-  #isInUse(instance: T): boolean {
-    return this.#usesProtected ? isAvailable(instance) : isHealthy(instance);
-  }
-
   #canBeChosen(instance: T): boolean {
-    return this.#isInUse(instance) && Number(instance.priority) > 0;
+    return isHealthy(instance) && Number(instance.priority) > 0;
   }
 
   #isReachable({ local }: T): boolean {
@@ -243,7 +208,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
 
   #exclusion(instance: T): string | undefined {
     if (!this.#matches(instance)) return "filtered out";
-    if (!this.#isInUse(instance)) return stateOf(instance);
+    if (!isHealthy(instance)) return stateOf(instance);
     if (!this.#isReachable(instance)) return "loopback only";
     const isDuplicate = this.#canBeChosen(instance) && (this.#atAddress(instance)?.first ?? instance) !== instance;
     return isDuplicate ? "duplicate" : undefined;

@@ -32,8 +32,7 @@ export interface CallOptions {
 export interface MetadataOptions extends CallOptions {
   /**
    * Receives the metadata of the reply, before the call resolves. If the value does not come from a connected member, the
-   * metadata contains `cached` or `stale`, with `ageMs` and `logid`. It contains `protected` if mass-failure protection keeps
-   * instances in use.
+   * metadata contains `cached` or `stale`, with `ageMs` and `logid`.
    */
   readonly onMetadata?: (metadata: ReplyMetadata) => void;
 }

@@ -50,8 +50,7 @@ export interface Balancer extends Disposable {
    */
   use<Result>(work: (instance: Instance) => Result | PromiseLike<Result>, key?: string): Promise<Result>;
   /**
-   * Returns an eligible instance. `retained` is set if the instance is critical but kept in use by mass-failure protection, and
-   * `lastResort` if it has fallen silent and there is no other instance.
+   * Returns an eligible instance. `lastResort` is set if the instance is unreachable or silent, and there is no other instance.
    * @param key - required for policy `hash`.
    * @throws DisterError `DISTER_ERR_NO_HEALTHY_NODE` with the cause; `DISTER_ERR_SERVICE_NOT_FOUND` without any instance.
    */

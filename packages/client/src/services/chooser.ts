@@ -60,7 +60,7 @@ export class Chooser {
     if (balancer.count === 0) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: this.#table.name });
     const chosen = balancer.pick(key);
     if (balancer.size === 0 && !this.#usesLastResort) {
-      const details = { name: this.#table.name, reason: "using instances that stopped reporting, as a last resort" };
+      const details = { name: this.#table.name, reason: "using unreachable or silent instances as a last resort" };
       this.#core.tasks.report(new DisterError("DISTER_ERR_NO_HEALTHY_NODE", details));
     }
     this.#usesLastResort = balancer.size === 0;

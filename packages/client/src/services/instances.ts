@@ -11,15 +11,13 @@ export const FIELDS = {
   ttl: "ttlMs",
   forget: "forgetMs",
   slowstart: "slowStartMs",
-  window: "windowMs",
-  limit: "limitMs",
 } as const;
 
 /** The library's name for each value of `type` and `policy` that is named differently in the HTTP API. */
 const VALUES = { web: "http", priority: "weighted" } as const;
 
 /** Fields that contain services, instances, checks, or settings. Others, such as `meta`, are never converted. */
-const NESTED = ["node", "instances", "checks", "protect", "chosen", "settings", "instance", "previous"] as const;
+const NESTED = ["node", "instances", "checks", "chosen", "settings", "instance", "previous"] as const;
 
 type Renamed<Name, Names> = Name extends keyof Names ? Names[Name] : Name;
 

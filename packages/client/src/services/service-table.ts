@@ -1,5 +1,5 @@
 import { RecoveryTimes, type Selection, selectionKey } from "@dister/balance/internal";
-import { isAvailable } from "@dister/model";
+import { isHealthy } from "@dister/model";
 import { DisterError, LIMITS, type LogId, sleep, type WatchEvent } from "@dister/types/internal";
 import type { Core } from "../connection/core.ts";
 import { checkedName, invalid } from "../connection/settings.ts";
@@ -162,7 +162,7 @@ export class ServiceTable {
    * because their requests have failed.
    */
   list(selection: Selection): FollowedInstance[] {
-    const ordered = { ...selection, policy: "first", keepsProtected: selection.policy !== "first" } as const;
+    const ordered = { ...selection, policy: "first" } as const;
     return this.#chooser(ordered, `list ${selectionKey(ordered)}`).list();
   }
 
@@ -278,7 +278,7 @@ export class ServiceTable {
 
   #isInUse(id: string): boolean {
     const instance = this.#instances.get(id);
-    return instance !== undefined && isAvailable(instance);
+    return instance !== undefined && isHealthy(instance);
   }
 
   #unknownError(): DisterError {

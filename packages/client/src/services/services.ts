@@ -102,7 +102,7 @@ export interface ServicesClient {
   register(services: ServiceDefinition | readonly ServiceDefinition[], options?: WriteOptions): Promise<WriteResult>;
   /**
    * Like {@link register}, but only for the given instances: the other instances of the services remain, and so do
-   * `protect`, `slowStartMs`, and `forgetMs` unless they are set. Here an instance without `host` and `url` requires an `id`.
+   * `lastResort`, `slowStartMs`, and `forgetMs` unless they are set. Here an instance without `host` and `url` requires an `id`.
    */
   registerInstances(
     services: ServiceDefinition | readonly ServiceDefinition[],
@@ -110,7 +110,7 @@ export interface ServicesClient {
   ): Promise<WriteResult>;
   /**
    * Removes instances atomically; missing instances are ignored. A service is removed with its last instance, unless it has
-   * settings of its own, such as `protect`.
+   * settings of its own, such as `lastResort`.
    */
   removeInstances(instances: InstanceName | readonly InstanceName[], options?: WriteOptions): Promise<WriteResult>;
   /**

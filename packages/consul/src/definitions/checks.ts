@@ -1,4 +1,4 @@
-import { CATALOG_META, reportedNote } from "@dister/model";
+import { CATALOG_META, passesOwnChecks, reportedNote } from "@dister/model";
 import type { InstanceConfig, Service, ServiceInstance, ServiceNode } from "@dister/types/internal";
 import { defaultCheckId, serviceIdOf, serviceNameOf, unescapedId } from "../base/ids.ts";
 
@@ -38,15 +38,17 @@ export const FAILED_SERF_CHECK: CheckState = Object.freeze({
   output: "Agent not live or unreachable",
 });
 
+const FAILED_NODE_CHECK = { ...FAILED_SERF_CHECK, name: "Node checks", output: "A check of the machine does not pass" };
+
 /** The id of the maintenance check of a node, and the prefix of the id of the maintenance check of a service. */
 export const MAINTENANCE_ID = Object.freeze({ node: "_node_maintenance", service: "_service_maintenance:" });
 
 const TYPES: Readonly<Record<string, string>> = { web: "http", custom: "script" };
 
 /** Returns the health of an instance as a Consul status. It ignores whether the instance is draining or in maintenance. */
-export function statusOf({ status, warning }: ServiceInstance): CheckStatus {
-  if (status === 0) return "critical";
-  return warning ? "warning" : "passing";
+export function statusOf(instance: ServiceInstance): CheckStatus {
+  if (!passesOwnChecks(instance)) return "critical";
+  return instance.health === "warning" ? "warning" : "passing";
 }
 
 /** Ids of the checks that dister runs, in the order of their definitions. */
@@ -89,11 +91,12 @@ export function checksOfEntry(entry: Entry): CheckState[] {
     };
   });
   checks.push(...fixedChecksOf(instance));
-  // Normally, the checks of the node show that an agent is away or a machine is drained. An instance from dister's own API is
-  // listed under a node without such checks, so it gets them itself.
+  // Normally, the checks of the node show that an agent is away, or that a machine fails or is drained. An instance from dister's
+  // own API is listed under a node without such checks, so it gets them itself.
   const id = serviceIdOf(instance);
   const hasNode = instance.meta?.[CATALOG_META.node] !== undefined;
   if (instance.away && !hasNode) checks.push({ ...FAILED_SERF_CHECK, id: `${SERF_CHECK.id}:${id}` });
+  if (instance.machineChecks && !hasNode) checks.push({ ...FAILED_NODE_CHECK, id: `_node_checks:${id}` });
   const isDrained = instance.mode !== "active" && !(instance.machineDrained && hasNode);
   const isOff = isDrained || (statusOf(instance) === "critical" && checks.length === 0 && !instance.away);
   return isOff ? [...checks, maintenanceCheck(id, instance.meta?.[CATALOG_META.reason])] : checks;

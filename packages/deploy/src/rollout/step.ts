@@ -286,7 +286,7 @@ function stallFailure(state: RolloutState, waiting: readonly Choice[], instances
   if (choice === undefined || state.stalledMs <= limitMs) return undefined;
   const instance = instanceOf(choice, instances);
   const isUnreachable = instance?.state === "critical" && instance.report!.isHealthy;
-  const cause = isUnreachable ? ": the cluster cannot reach its port" : "";
+  const cause = isUnreachable ? ": the cluster cannot reach its port, or a check of its machine fails" : "";
   const failure = failureAt(
     state,
     choice,

@@ -28,7 +28,7 @@ import { type CheckSchedulerOptions, schedulerOptions } from "./scheduler-option
  * Requirements:
  * 1. It settles soon after `signal` is aborted; until then it counts as running.
  * 2. A failing target is a result with `ok: false`. A rejection also counts as a failure, but is logged as an error.
- * 3. A check that could not run is a result with the failure `notRun`. The target then keeps its state.
+ * 3. A check that could not run is a result with the failure `notRun`. It counts as a failure without an answer.
  */
 export type Prober<T extends CheckTarget = CheckTarget> = (target: T, signal: AbortSignal) => Promise<ProbeResult>;
 
@@ -48,8 +48,8 @@ export interface CheckSchedulerComponents<T extends CheckTarget> {
    */
   readonly onChange?: (decision: StatusDecision) => void;
   /**
-   * Called after the first check of a target, and whenever the `state` of its `report` changes, even back to the
-   * current status. Must not throw.
+   * Called after the first check of a target, and whenever the `state` or the `cause` of its `report` changes, even back
+   * to the current status. Must not throw.
    */
   readonly onState?: (key: string) => void;
   /** Called for each check that starts late, because the machine is too slow or too few checks may run at once. Must not throw. */
@@ -75,6 +75,8 @@ interface Check<T> {
   /** Number of completed checks, and the result of the last one. */
   checks: number;
   last: CheckResult | undefined;
+  /** The cause of the last failure. */
+  cause: CheckReport["cause"];
   /** The last change that was passed to `onChange`. */
   reported: { readonly status: Status; readonly atMs: number } | undefined;
 }
@@ -159,7 +161,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     return {
       state: stateOf(check),
       output: last?.output,
-      answered: last?.answered ?? false,
+      cause: causeOf(check),
       latencyMs: latency.ms,
       checks,
     };
@@ -222,6 +224,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
       latency: new LatencyAverage(),
       checks: 0,
       last: undefined,
+      cause: undefined,
       reported: undefined,
     };
     this.#checks.set(target.key, check);
@@ -349,12 +352,14 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     check.last = result;
     // Record only the latency of clean successes. An overloaded target rejects requests quickly, and must not look fast.
     if (ok && !warning && latencyMs !== undefined) check.latency.observe(latencyMs);
-    const before = stateOf(check);
+    const before = { state: stateOf(check), cause: causeOf(check) };
     if (ok) check.warning = warning;
-    const changed = result.failure === "notRun" ? undefined : check.riseFall.observe(ok);
+    else check.cause = result.answered ? "answered" : result.failure === "notRun" ? "notRun" : "noAnswer";
+    const changed = check.riseFall.observe(ok);
     if (changed !== undefined) logger.debug("check status changed", { key, status: changed, output });
     try {
-      if (stateOf(check) !== before || check.checks === 1) this.#components.onState?.(key);
+      const isNew = stateOf(check) !== before.state || causeOf(check) !== before.cause;
+      if (isNew || check.checks === 1) this.#components.onState?.(key);
       this.#reportChange(check, output);
     } catch (error) {
       logger.error("listener for check results failed", { key, error });
@@ -380,6 +385,10 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     check.reported = { status, atMs: nowMs };
     return false;
   }
+}
+
+function causeOf(check: Check<unknown>): CheckReport["cause"] {
+  return stateOf(check) === "dead" ? check.cause : undefined;
 }
 
 function stateOf({ riseFall: { found }, warning }: Check<unknown>): CheckReport["state"] {

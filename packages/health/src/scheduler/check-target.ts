@@ -36,8 +36,11 @@ export interface CheckReport {
   readonly state: "unknown" | "alive" | "warning" | "dead";
   /** Output of the last check; undefined before the first. */
   readonly output: string | undefined;
-  /** Whether the target answered the last check, even with a refusal; false before the first. */
-  readonly answered: boolean;
+  /**
+   * While the state is `dead`, the cause of the last failure: the target has `answered` with an error or a refusal, there was
+   * `noAnswer`, or the check was `notRun`.
+   */
+  readonly cause: "answered" | "noAnswer" | "notRun" | undefined;
   /** Moving average of the successful checks, in milliseconds; undefined before the first success. */
   readonly latencyMs: number | undefined;
   /** Number of completed checks. */

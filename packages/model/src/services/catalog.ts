@@ -146,7 +146,7 @@ export class CatalogNodes {
   servers(): Service {
     const node = this.#members.filter(({ role }) => role === ROLE.server).map(serverInstance);
     const indexes = { definedIndex: 1, modifyIndex: 1, nextPosition: node.length };
-    return { name: SERVERS_SERVICE, node, ...indexes, protectedMs: 0, protectedSinceMs: 0 };
+    return { name: SERVERS_SERVICE, node, ...indexes };
   }
 
   #add(node: CatalogNode): void {
@@ -167,15 +167,12 @@ function serverInstance({ name, address }: Member, position: number): ServiceIns
     timeout: "0",
     rise: "0",
     fall: "0",
-    status: 1,
-    checked: false,
+    health: "passing",
     mode: "active",
-    retained: false,
     position,
     definedIndex: 1,
     statusChangedAtMs: 0,
     sinceMs: 0,
-    failedAtMs: 0,
   };
 }
 

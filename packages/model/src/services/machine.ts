@@ -8,10 +8,11 @@ import {
   type Member,
   nodeTokenName,
   type PublicMachine,
+  type ServiceInstance,
   type ServiceNode,
 } from "@dister/types/internal";
 import { CATALOG_META } from "./catalog.ts";
-import { AWAY_FORGET_MS } from "./service.ts";
+import { AWAY_FORGET_MS, passesOwnChecks } from "./service.ts";
 
 /** Whether a machine has an agent whose lease has ended. */
 export function isAway(machine: PublicMachine | undefined): boolean {
@@ -25,6 +26,18 @@ export function isAway(machine: PublicMachine | undefined): boolean {
  */
 export function isMachineForgotten({ awaySinceMs, mode }: Machine, nowMs: number): boolean {
   return awaySinceMs !== undefined && mode === "active" && nowMs - awaySinceMs >= AWAY_FORGET_MS;
+}
+
+/**
+ * Returns what the checks of a machine mean for the instances on that machine; undefined if they take none out of use. They do not
+ * count while the agent is away, because the instances are then silent themselves, or their own leases vouch for them.
+ * @param checks - the instance that holds the checks of the machine.
+ */
+export function machineChecksResult(checks: ServiceInstance | null | undefined): ServiceInstance["machineChecks"] {
+  if (!checks || checks.away || passesOwnChecks(checks)) return undefined;
+  const awaitsResults =
+    checks.checkStates.length > 0 && checks.checkStates.every(({ status }) => status !== "critical");
+  return checks.health === "critical" && !awaitsResults ? "critical" : "unknown";
 }
 
 /** Whether an instance belongs to the agent of a machine. */

@@ -56,13 +56,12 @@ export interface Installable {
   readonly expired?: true | undefined;
 }
 
-interface Checked extends Installable, Pick<ServiceInstance, "mode" | "checked" | "status" | "warning"> {
-  readonly checks?: readonly unknown[] | undefined;
-}
+/** The fields that decide whether callers get an instance. */
+export interface Usable extends Pick<ServiceInstance, "mode" | "health" | "machineChecks" | "start"> {}
 
 /**
  * Whether an instance is still stored although its lease has ended. That happens if it was registered with `installed`, or is
- * kept as a last resort or for its mode. Such an instance has status 0 and is not checked.
+ * kept as a last resort or for its mode. Such an instance does not pass, and is not checked.
  */
 export function isAbsent({ installed, expired, lease }: Installable): boolean {
   return (installed ?? expired) !== undefined && lease === undefined;
@@ -86,37 +85,44 @@ export function isAdvertised(instance: ServiceInstance): boolean {
   return instance.local === undefined && !isAbsent(instance);
 }
 
-export function stateOf(instance: Checked): InstanceState {
-  const { mode, checked, status, checks, warning } = instance;
+/**
+ * Decides whether callers get an instance, for balancing, DNS, the library, and the list of problems. A caller gets a `lastResort`
+ * only if no `healthy` instance is available to that caller.
+ */
+export function usability(instance: Usable): "healthy" | "lastResort" | "none" {
+  const { mode, machineChecks } = instance;
+  if (mode !== "active" || machineChecks === "critical") return "none";
+  if (passesOwnChecks(instance)) return machineChecks === undefined ? "healthy" : "lastResort";
+  return isInDoubt(instance) ? "lastResort" : "none";
+}
+
+export function isHealthy(instance: Usable): boolean {
+  return usability(instance) === "healthy";
+}
+
+export function isLastResort(instance: Usable): boolean {
+  return usability(instance) === "lastResort";
+}
+
+/** Whether an instance passes, whatever its mode and its machine. Before its first result, `start` decides. */
+export function passesOwnChecks({ health, start }: Pick<Usable, "health" | "start">): boolean {
+  return health === "unknown" ? start === "passing" : health === "passing" || health === "warning";
+}
+
+/** Whether an instance has stopped passing, although nobody has seen it fail. */
+export function isInDoubt({ health }: Pick<Usable, "health">): boolean {
+  return health === "unreachable" || health === "silent";
+}
+
+/** The health of an instance as the status of a check. */
+export function ownStatus({ health }: Pick<Usable, "health">): CheckStatus {
+  return health === "unreachable" || health === "silent" ? "critical" : health;
+}
+
+export function stateOf(instance: Usable & Installable): InstanceState {
   if (isAbsent(instance)) return "absent";
-  if (mode !== "active") return mode;
-  if (!checked && checks?.length !== 0) return "unknown";
-  if (warning) return "warning";
-  return status === 1 ? "passing" : "critical";
-}
-
-/** Whether an instance is active and passes its checks. Everything that reports health uses this. */
-export function isHealthy({ mode, status }: Pick<ServiceInstance, "mode" | "status">): boolean {
-  return mode === "active" && status === 1;
-}
-
-/**
- * Whether an instance can be chosen: it is healthy, or mass-failure protection keeps it in use. Use it only for balancing, not to
- * report health.
- */
-export function isAvailable(instance: Pick<ServiceInstance, "mode" | "status" | "retained">): boolean {
-  return isHealthy(instance) || (instance.mode === "active" && instance.retained);
-}
-
-/**
- * Whether an instance is a last resort, which callers get only if no other instance is available. Such an instance has stopped
- * reporting, but nobody has seen it fail.
- */
-export function isLastResort({
-  mode,
-  lastResortUntilMs,
-}: Pick<ServiceInstance, "mode" | "lastResortUntilMs">): boolean {
-  return mode === "active" && lastResortUntilMs !== undefined;
+  if (instance.mode !== "active") return instance.mode;
+  return instance.machineChecks === undefined ? ownStatus(instance) : "critical";
 }
 
 /**
@@ -164,54 +170,10 @@ export function worstStatus(checks: readonly { readonly status: CheckStatus }[])
  */
 export function isDependencyMet({ check }: LeaseDependency, instance: ServiceInstance | undefined): boolean {
   if (instance === undefined || isAbsent(instance)) return false;
-  if (check === undefined) return instance.status === 1;
+  if (check === undefined) return passesOwnChecks(instance);
   // If the agent is away, the results of its checks are lost, so `unknown` counts as failing too.
   const failing = instance.away ? ["critical", "unknown"] : ["critical"];
   return instance.checkStates.some(({ id, status }) => id === check && !failing.includes(status));
-}
-
-/**
- * The settings of mass-failure protection, with their defaults filled in. This protection keeps critical instances in use when so
- * many fail at once that the network is the likely cause.
- */
-export interface Protection {
-  /**
-   * Mass-failure protection starts when more than this percentage of the instances in use become critical within `windowMs`; 1 to
-   * 99.
-   */
-  readonly percent: number;
-  readonly windowMs: number;
-  /**
-   * Milliseconds after which mass-failure protection stops keeping critical instances in use, provided that some instance passes
-   * its checks. See {@link isProtectionOver}.
-   */
-  readonly limitMs: number;
-}
-
-/** Mass-failure protection applies only to services with at least this many instances. */
-export const PROTECTED_INSTANCES_MIN = 3;
-
-export function protectionOf({ protect }: Pick<ServiceConfig, "protect">): Protection | null {
-  if (protect === "off") return null;
-  const { percent = "50", window = "60000", limit = "300000" } = protect ?? {};
-  return { percent: Number(percent), windowMs: Number(window), limitMs: Number(limit) };
-}
-
-/**
- * Whether mass-failure protection should stop keeping a service's critical instances in use. It stops once `limitMs` has passed,
- * and some active instance has been passing for `windowMs`, or for `limitMs` if that is shorter. That instance proves that the
- * network works. An instance that has only just recovered is not enough: the others may not have been checked again yet, and it
- * would receive all of their traffic.
- * @param nowMs - log time.
- */
-export function isProtectionOver(service: Service, settings: Protection, nowMs: number): boolean {
-  const { windowMs, limitMs } = settings;
-  if (nowMs - service.protectedMs <= limitMs) return false;
-  const steadyMs = Math.min(windowMs, limitMs);
-  return service.node.some(
-    ({ mode, checked, status, statusChangedAtMs }) =>
-      mode === "active" && checked && status === 1 && nowMs - statusChangedAtMs >= steadyMs,
-  );
 }
 
 /**
@@ -224,12 +186,13 @@ export function isForgotten(
   { forget: ofService }: Pick<Service, "forget">,
   nowMs: number,
 ): boolean {
-  const { checked, status, mode, statusChangedAtMs, away, machineDrained, forget: own } = instance;
+  const { checkStates, mode, statusChangedAtMs, away, machineDrained, forget: own } = instance;
   // A drained machine is expected back, with its instances.
   if (away && machineDrained) return false;
   // If only the agent is away, the program may be healthy and will not register again, so keep the instance longer.
   const forget = away ? AWAY_FORGET_MS : (own ?? ofService);
-  if (forget === undefined || !checked || status === 1 || mode === "maintenance") return false;
+  const hasFailed = ownStatus(instance) === "critical" && !isAbsent(instance) && (away || checkStates.length > 0);
+  if (forget === undefined || !hasFailed || mode === "maintenance") return false;
   const keepsDrain = operatorModeOf(instance) === "draining";
   return nowMs - statusChangedAtMs >= Math.max(Number(forget), keepsDrain ? MODE_KEPT_MS : 0);
 }
@@ -246,7 +209,7 @@ export function hasDeadline(instance: ServiceInstance, service: Pick<Service, "f
 /** An instance as it was registered. */
 export function definitionOf(instance: ServiceInstance): InstanceConfig {
   const state: readonly string[] = INSTANCE_STATE_FIELDS;
-  const fields = Object.entries({ ...instance, status: 0 });
+  const fields = Object.entries(instance);
   return Object.fromEntries(
     fields.filter(([name, value]) => value !== undefined && !state.includes(name)),
   ) as InstanceConfig;
@@ -255,10 +218,10 @@ export function definitionOf(instance: ServiceInstance): InstanceConfig {
 export function viewInstance(instance: ServiceInstance): InstanceView {
   const {
     definedIndex: _index,
-    checked: _checked,
+    health: _health,
+    machineChecks: _machineChecks,
     statusChangedAtMs: _changed,
     sinceMs,
-    failedAtMs: _fell,
     mode: _mode,
     operatorMode,
     machineDrained: _machineDrained,
@@ -266,8 +229,6 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     lastResortUntilMs: _untilMs,
     expired: _expired,
     modeKeptUntilMs: _modeKeptUntilMs,
-    retained,
-    warning: _warning,
     checkStates: _checkStates,
     position: _position,
     owner: _owner,
@@ -280,7 +241,7 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
   return Object.assign(
     withNumbers(node),
     checks && { checks: checks.map((check) => withNumbers({ ...check })) },
-    { status: isHealthy(instance) ? 1 : 0, state: stateOf(instance), ...(retained && { retained }) } as const,
+    { status: isHealthy(instance) ? 1 : 0, state: stateOf(instance) } as const,
     {
       ...(sinceMs !== 0 && { since: new Date(sinceMs).toISOString() }),
       ...(installed !== undefined && { installed: true as const }),
@@ -292,13 +253,7 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
 
 export function viewService(service: Service): ServiceView {
   const { node, ...record } = service;
-  const { protectedMs, protectedSinceMs } = record;
-  const retained = node.filter((instance) => instance.retained).map(({ id }) => id);
-  return Object.assign(
-    viewSettings(record),
-    protectedMs === 0 ? {} : { protection: { since: new Date(protectedSinceMs).toISOString(), retained } },
-    { node: node.map(viewInstance) },
-  );
+  return Object.assign(viewSettings(record), { node: node.map(viewInstance) });
 }
 
 export function viewSettings(record: ServiceRecord): SettingsView {
@@ -308,15 +263,9 @@ export function viewSettings(record: ServiceRecord): SettingsView {
     nextPosition: _position,
     owner: _owner,
     author: _author,
-    protectedMs: _protected,
-    protectedSinceMs: _protectedSince,
-    protect,
     ...config
   } = record;
-  return Object.assign(
-    withNumbers(config),
-    protect === undefined ? {} : { protect: protect === "off" ? protect : withNumbers({ ...protect }) },
-  );
+  return withNumbers(config);
 }
 
 /** Converts the fields that are stored as text to numbers, in place. */

@@ -71,16 +71,6 @@ export function serviceGauges(registry: Registry, source: ServiceMetricsSource):
       }
     },
   });
-  new Gauge({
-    name: "dister_service_protected",
-    help: "1 while critical instances of a service stay in use during a mass failure.",
-    labelNames: ["service"],
-    registers,
-    collect() {
-      this.reset();
-      for (const { name: service, protectedMs } of shown()) this.set({ service }, protectedMs > 0 ? 1 : 0);
-    },
-  });
   for (const definition of source.serviceMetrics ?? []) {
     const { name, help, type, labelNames } = definition;
     const collect = (): void => {

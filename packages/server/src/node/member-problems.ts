@@ -40,7 +40,9 @@ export function memberProblemCollector(
     stateBytesMax: options.gateway?.stateBytesMax ?? Number.POSITIVE_INFINITY,
     owners: fullestOwners(state),
     // A stale state is left out, because it would raise alerts for services that have recovered.
-    services: member.isRemoved || member.freshness.isStale ? [] : state.services(),
+    ...(member.isRemoved || member.freshness.isStale
+      ? { services: [], machines: [] }
+      : { services: state.services(), machines: state.machines() }),
   });
   return new ProblemCollector({ self, peers, host, own, facts, ofClients: () => api().clients.problems });
 }

@@ -38,8 +38,8 @@ export const ObserverReportSchema = z.object({
   warning: z.boolean().optional(),
   /** The output of the last run of the check. */
   output: z.string(),
-  /** Whether the instance answered that run, even with a refusal. */
-  answered: z.boolean(),
+  /** With the status 0: whether the instance answered, gave no answer, or the check could not run. */
+  cause: z.enum(["answered", "noAnswer", "notRun"]).optional(),
   /** The smoothed latency of the successful runs, in milliseconds; null before the first. */
   latencyMs: z.number().nullable(),
   /** Number of completed checks. */

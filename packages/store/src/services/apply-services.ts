@@ -1,4 +1,4 @@
-import { isAbsent, isExpiredForGood, isForgotten, isLastResort, isLastResortOver } from "@dister/model";
+import { isAbsent, isExpiredForGood, isForgotten, isInDoubt, isLastResortOver } from "@dister/model";
 import {
   hasSettings,
   type InstanceName,
@@ -10,11 +10,11 @@ import {
 import { Rejection } from "../core/command.ts";
 import { clearCheckTimer } from "./check-deadlines.ts";
 import { stringifyDefinition } from "./definition.ts";
-import { asAbsent, withMode } from "./instance-changes.ts";
+import { afterEvent } from "./health.ts";
+import { asAbsent, withMode, withResult } from "./instance-changes.ts";
 import { withKeptMode } from "./kept-modes.ts";
-import { evaluateProtection } from "./protection.ts";
-import { type Context, causeOf, ServiceEdit } from "./service-edit.ts";
-import { afterResult, afterSilence, onItsMachine, withoutLastResort } from "./silence.ts";
+import { onItsMachine } from "./on-its-machine.ts";
+import { type Context, ServiceEdit } from "./service-edit.ts";
 
 // The exported functions return the number of changed services, instances, or checks.
 
@@ -59,42 +59,41 @@ export function deleteInstances(
  * keeps its mode, or becomes a last resort.
  */
 function afterLease(context: Context, service: ServiceRecord, old: ServiceInstance, isExpiry: boolean) {
-  const absent = onItsMachine(context, service, asAbsent(old, causeOf(context)));
   // An instance that has drained itself was about to stop anyway, so the expiry of its lease does not make it a last resort.
   const isSilence = isExpiry && old.operatorMode === undefined;
-  const next = isSilence ? afterSilence(context, service, old, absent) : withoutLastResort(absent);
-  const kept = withKeptMode(context, next);
+  const ended = afterEvent(context, service, old, isSilence ? "silence" : "timeUp");
+  const next = onItsMachine(context, service, asAbsent(context, ended));
+  const kept = withKeptMode(context, service, next);
   return kept.expired && (kept.lastResortUntilMs ?? kept.modeKeptUntilMs) === undefined ? undefined : kept;
 }
 
 export function setModes(context: Context, changes: readonly ModeChange[]): number {
   const missing = changes.find((change) => change.lease === undefined && !context.state.services.instance(change));
   if (missing) throw new Rejection("DISTER_ERR_INSTANCE_NOT_FOUND", { name: missing.service, id: missing.id });
-  const cause = causeOf(context);
   return changeInstances(context, changes, (instance, service, change) => {
     // A drain can arrive after the process's lease has expired, and then ends its use as a last resort. An expired instance keeps
     // its `lastResortUntilMs`, because that is when it is removed.
     const isLateDrain =
-      change.lease !== undefined && change.mode !== "active" && isAbsent(instance) && isLastResort(instance);
-    if (isLateDrain) return instance.expired ? { ...instance, mode: "draining" } : withoutLastResort(instance);
-    const changed = withMode(instance, change, cause);
-    const next = change.lease === undefined ? withKeptMode(context, changed) : changed;
+      change.lease !== undefined &&
+      change.mode !== "active" &&
+      isAbsent(instance) &&
+      instance.mode === "active" &&
+      isInDoubt(instance);
+    if (isLateDrain)
+      return instance.expired ? { ...instance, mode: "draining" } : afterEvent(context, service, instance, "timeUp");
+    const changed = withMode(instance, change, context);
+    const next = change.lease === undefined ? withKeptMode(context, service, changed) : changed;
     return next === instance ? next : onItsMachine(context, service, next);
   });
 }
 
 export function setStatuses(context: Context, changes: readonly StatusChange[]): number {
-  const { services } = context.state;
-  const cause = causeOf(context);
   for (const change of changes) clearCheckTimer(context, change);
   const changed = changeInstances(context, changes, (old, service, change) =>
-    afterResult(context, service, old, change),
+    withResult(context, service, old, change),
   );
   // This command has advanced the log time, which can also end time limits in services that it does not mention.
   if (changes.length === 0) forgetInstances(context);
-  for (const name of services.protectedNames()) {
-    if (evaluateProtection(services.get(name)!, cause, []).protectedMs === 0) new ServiceEdit(context, name).finish();
-  }
   return changed;
 }
 
@@ -131,5 +130,5 @@ function forgetInstances(context: Context): void {
     one.expired ? isExpiredForGood(one, logTimeMs) : isForgotten(one, service, logTimeMs),
   );
   deleteInstances(context, forgotten);
-  changeInstances(context, services.find(isOver), withoutLastResort);
+  changeInstances(context, services.find(isOver), (old, service) => afterEvent(context, service, old, "timeUp"));
 }

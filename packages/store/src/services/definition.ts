@@ -7,14 +7,12 @@ import {
   type ServiceType,
 } from "@dister/types/internal";
 import { InvalidValue } from "../codec/bytes.ts";
-import { type Codec, convert, refine, text, wrongType } from "../codec/codec.ts";
-import { type Fields, nullable, optional, struct } from "../codec/composite.ts";
+import { type Codec, flag, refine, text } from "../codec/codec.ts";
+import { type Fields, optional } from "../codec/composite.ts";
 import { NAME } from "../core/fields.ts";
 
-type ProtectSettings = Exclude<ServiceSettings["protect"], "off" | undefined>;
-
 const STATE_FIELDS: ReadonlySet<string> = new Set(INSTANCE_STATE_FIELDS);
-const OTHER_THAN_TEXT: ReadonlySet<string> = new Set(["status", "tags", "meta", "checks", "draining"]);
+const OTHER_THAN_TEXT: ReadonlySet<string> = new Set(["tags", "meta", "checks", "draining"]);
 
 const NUMBER_TEXT = optional(text(1, 15));
 
@@ -24,15 +22,7 @@ export const SETTINGS: Fields<ServiceSettings> = {
     if (name.includes("/")) throw new InvalidValue(name, "a name without a slash");
   }),
   type: optional(NAME as Codec<ServiceType>),
-  protect: optional(
-    convert(nullable(struct<ProtectSettings>({ percent: NUMBER_TEXT, window: NUMBER_TEXT, limit: NUMBER_TEXT })), {
-      pack(protect: ProtectSettings | "off") {
-        if (protect === null) throw wrongType(protect, "an object or off");
-        return protect === "off" ? null : protect;
-      },
-      unpack: (protect) => protect ?? "off",
-    }),
-  ),
+  lastResort: optional(flag),
   slowstart: NUMBER_TEXT,
   forget: NUMBER_TEXT,
 };
@@ -44,7 +34,7 @@ export const SETTINGS: Fields<ServiceSettings> = {
 export function stringifyDefinition(instance: ServiceInstance): string {
   const definition: Record<string, unknown> = Object.create(null);
   for (const field of Object.keys(instance) as (keyof ServiceInstance)[]) {
-    if (!STATE_FIELDS.has(field)) definition[field] = field === "status" ? 0 : instance[field];
+    if (!STATE_FIELDS.has(field)) definition[field] = instance[field];
   }
   return JSON.stringify(definition);
 }
@@ -75,7 +65,7 @@ export function definitionJson(instance: InstanceConfig): string {
 }
 
 function isDefinition(read: unknown): read is InstanceConfig {
-  if (!isRecord(read) || (read["status"] !== 0 && read["status"] !== 1)) return false;
+  if (!isRecord(read)) return false;
   const { id, tags, meta, checks = [], draining = true } = read;
   if (draining !== true) return false;
   // A definition must not use the field names that are reserved for the state of an instance.

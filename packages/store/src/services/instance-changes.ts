@@ -1,11 +1,13 @@
 import {
   isAbsent,
+  isInDoubt,
   isRedacted,
   nodeIdentity,
   operatorModeOf,
+  ownStatus,
+  passesOwnChecks,
   SECRET_NODE_FIELDS,
   secretAudience,
-  worstStatus,
 } from "@dister/model";
 import {
   type Check,
@@ -17,21 +19,12 @@ import {
   REDACTED,
   type ServiceInstance,
   type ServiceSettings,
-  type Status,
   type StatusChange,
   type Writers,
 } from "@dister/types/internal";
 import { Rejection } from "../core/command.ts";
-
-/** The log entry that causes a change: its index, its times, and its caller. */
-export interface Cause {
-  readonly index: number;
-  /** Log time. */
-  readonly timeMs: number;
-  readonly wallMs: number;
-  /** Name of the token of the command. */
-  readonly caller: string | undefined;
-}
+import { afterChecks, afterEvent, initialHealth, withInitialHealth, withNewDeadline } from "./health.ts";
+import type { Context } from "./service-edit.ts";
 
 /** What the registration of an instance depends on, besides its definition. */
 export interface InstanceContext {
@@ -43,79 +36,96 @@ export interface InstanceContext {
 }
 
 /**
- * Returns an instance as it is after a registration. If it replaces an instance with the same id, the old status and the results
- * of checks with the same ids are kept until the new checks have results.
+ * Returns an instance as it is after a registration. If it replaces an instance with the same id, the old health and the results
+ * of checks with the same ids are kept until the new checks have results. A last resort remains one only at the same address.
  */
 export function registered(
+  context: Context,
   { draining, ...config }: InstanceConfig,
-  context: InstanceContext,
-  cause: Cause,
+  { settings, position, old, oldType }: InstanceContext,
 ): ServiceInstance {
-  const { settings, position, old, oldType } = context;
   const checkStates = checksOf(settings, config).map(
     ({ id }) => old?.checkStates.find((check) => check.id === id) ?? unknownCheck(id),
   );
-  const isAway = old?.away === true && old.agent === config.agent;
   const wasAbsent = old !== undefined && isAbsent(old);
   const isSame =
     old !== undefined && !wasAbsent && nodeIdentity(settings, config) === nodeIdentity({ type: oldType }, old);
-  const keepsStatus = old?.checked && (checkStates.length > 0 || isAway);
   const isDrained = draining === true || (old?.operatorMode !== undefined && old.lease === config.lease);
-  const instance: ServiceInstance = {
+  const fresh: ServiceInstance = {
     ...config,
-    ...(keepsStatus ? checkedStatus(old) : unchecked(config)),
+    ...initialHealth(config),
     checkStates: isSame ? checkStates : checkStates.map(withoutDeadline),
     position,
-    definedIndex: isSame ? old.definedIndex : cause.index,
+    definedIndex: isSame ? old.definedIndex : context.state.applied.index,
     ...modes(inheritedMode(old), isDrained),
-    ...(isAway && { away: true }),
-    ...writersAfter(old?.expired ? undefined : old, cause),
+    ...(old?.away && old.agent === config.agent && { away: true }),
+    ...writersAfter(old?.expired ? undefined : old, context),
   };
-  if (isAbsent(config)) return asAbsent(instance, wasAbsent ? { ...cause, wallMs: old.sinceMs } : cause);
+  const instance = old !== undefined && keepsHealth(old, fresh) ? withHealthOf(context, settings, old, fresh) : fresh;
+  if (!isAbsent(config)) return afterChecks(context, settings, instance);
+  const absent = asAbsent(
+    context,
+    instance.health === "silent" ? instance : afterEvent(context, settings, instance, "timeUp"),
+  );
+  return wasAbsent ? { ...absent, sinceMs: old.sinceMs } : absent;
+}
+
+function keepsHealth(old: ServiceInstance, fresh: ServiceInstance): boolean {
+  if (isAbsent(old)) return isInDoubt(old) && isSameAddress(old, fresh) && !passesOwnChecks(fresh);
+  return fresh.away ?? (old.checkStates.length > 0 && fresh.checkStates.length > 0);
+}
+
+function withHealthOf(
+  context: Context,
+  settings: ServiceSettings,
+  old: ServiceInstance,
+  fresh: ServiceInstance,
+): ServiceInstance {
+  const { health, sinceMs, lastResortUntilMs } = old;
   // If a critical instance registers again, restart its `forget` period, so that it has time to pass its checks.
-  const restartsForget = keepsStatus && old.status === 0 && (config.forget ?? settings.forget) !== undefined;
-  return withDerivedStatus(restartsForget ? { ...instance, statusChangedAtMs: cause.timeMs } : instance, cause);
+  const restartsForget = ownStatus(old) === "critical" && (fresh.forget ?? settings.forget) !== undefined;
+  const statusChangedAtMs = restartsForget ? context.state.logTimeMs : old.statusChangedAtMs;
+  const next = { ...fresh, health, sinceMs, statusChangedAtMs, ...(lastResortUntilMs && { lastResortUntilMs }) };
+  if (isInDoubt(old) && !isSameAddress(old, fresh)) return afterEvent(context, settings, next, "timeUp");
+  return isAbsent(old) ? withNewDeadline(context, next) : next;
+}
+
+function isSameAddress(a: ServiceInstance, b: ServiceInstance): boolean {
+  return a.host === b.host && a.port === b.port && a.url === b.url;
 }
 
 /**
- * Returns the instance in the state `absent` (listed, but not running): without its lease, without check results, and without a
- * drain that its own program has set. A mode that an operator has set remains.
+ * Returns a silent or critical instance in the state `absent` (listed, but not running): without its lease, without check results,
+ * and without a drain that its own program has set. A mode that an operator has set remains.
  */
-export function asAbsent(old: ServiceInstance, { index, wallMs }: Cause): ServiceInstance {
-  const {
-    lease: _lease,
-    warning: _warning,
-    operatorMode: _mode,
-    machineDrained: _drained,
-    away: _away,
-    ...instance
-  } = old;
-  return {
+export function asAbsent(context: Context, old: ServiceInstance): ServiceInstance {
+  const { lease: _lease, operatorMode: _mode, machineDrained: _drained, away: _away, ...instance } = old;
+  return withNewDeadline(context, {
     ...instance,
-    ...unchecked(instance),
-    status: 0,
-    sinceMs: wallMs,
+    statusChangedAtMs: 0,
+    sinceMs: context.wallMs,
     mode: operatorModeOf(old),
     ...(old.installed === undefined && { expired: true }),
-    definedIndex: index,
+    definedIndex: context.state.applied.index,
     checkStates: old.checkStates.map(({ id }) => unknownCheck(id)),
-  };
+  });
 }
 
 /** Returns a service instance updated with a new result of one of its health checks, or the same object if nothing changes. */
-export function withResult(old: ServiceInstance, change: StatusChange, cause: Cause): ServiceInstance {
+export function withResult(
+  context: Context,
+  settings: ServiceSettings,
+  old: ServiceInstance,
+  change: StatusChange,
+): ServiceInstance {
   if (isAbsent(old)) return old;
   const check = old.checkStates.find(({ id }) => id === change.check);
   if (check === undefined || old.definedIndex !== change.definedIndex) return old;
-  const next = withDerivedStatus(withCheck(old, check, checkAfter(check, change, cause)), cause);
-  if (
-    change.status === "unknown" &&
-    next.checked &&
-    !next.away &&
-    next.checkStates.every(({ status }) => status === "unknown")
-  )
-    return asUnchecked(next);
-  return change.reachable && next.failedAtMs > 0 ? { ...next, failedAtMs: 0, retained: false } : next;
+  const next = withCheck(old, check, checkAfter(check, change, context));
+  if (change.reachable) return afterEvent(context, settings, next, "fail");
+  const hasLostAllResults =
+    next.health !== "unknown" && !next.away && next.checkStates.every(({ status }) => status === "unknown");
+  return hasLostAllResults ? withInitialHealth(next) : afterChecks(context, settings, next);
 }
 
 /**
@@ -123,24 +133,26 @@ export function withResult(old: ServiceInstance, change: StatusChange, cause: Ca
  * away or returned. The results of the checks that the agent runs are reset to unknown.
  */
 export function withAway(
+  context: Context,
+  settings: ServiceSettings,
   old: ServiceInstance,
   isAway: boolean,
-  settings: ServiceSettings,
-  cause: Cause,
 ): ServiceInstance {
   const checks = checksOf(settings, old);
   const checkStates = old.checkStates.map((check, at) => (checks[at]!.type === "ttl" ? check : unknownCheck(check.id)));
-  if (isAway) return withDerivedStatus({ ...old, checkStates, away: true }, cause);
+  if (isAway) return afterChecks(context, settings, { ...old, checkStates, away: true });
   // The agent is back. Restart the `forget` period, so that the checks have the full time to pass again.
-  const { away: _away, ...next } = { ...old, checkStates, statusChangedAtMs: cause.timeMs };
+  const { away: _away, ...next } = { ...old, checkStates, statusChangedAtMs: context.state.logTimeMs };
   const hasNeverHadResult = checkStates.every(({ status }, at) => checks[at]!.type === "ttl" && status === "unknown");
-  return hasNeverHadResult ? asUnchecked(next) : withDerivedStatus(next, cause);
+  const initial = withInitialHealth(next);
+  // A last resort must not drop out of use because its agent has returned.
+  const startsAnew = hasNeverHadResult && (passesOwnChecks(initial) || !isInDoubt(next));
+  return startsAnew ? initial : afterChecks(context, settings, next);
 }
 
 /** Returns an instance as it is after its machine was drained, or made active again; the same object if nothing changes. */
 export function withMachineDrain(old: ServiceInstance, isDrained: boolean): ServiceInstance {
-  if (isDrained)
-    return old.mode === "active" ? { ...old, mode: "draining", machineDrained: true, retained: false } : old;
+  if (isDrained) return old.mode === "active" ? { ...old, mode: "draining", machineDrained: true } : old;
   if (!old.machineDrained) return old;
   const { machineDrained: _drained, ...instance } = old;
   return { ...instance, mode: "active" };
@@ -153,15 +165,11 @@ function inheritedMode(old: ServiceInstance | undefined): InstanceMode {
   return operatorModeOf(old);
 }
 
-function asUnchecked({ warning: _warning, ...instance }: ServiceInstance): ServiceInstance {
-  return { ...instance, ...unchecked(instance) };
-}
-
 /**
  * Returns an instance as it is after a change of its mode; the same object if nothing changes. The change clears the mark that
  * the instance is drained because of its machine.
  */
-export function withMode(old: ServiceInstance, { mode, lease }: ModeChange, { caller }: Cause): ServiceInstance {
+export function withMode(old: ServiceInstance, { mode, lease }: ModeChange, { caller }: Context): ServiceInstance {
   if (lease !== undefined && old.lease !== String(lease)) return old;
   const { author: _author, operatorMode, ...rest } = withMachineDrain(old, false);
   const next =
@@ -170,62 +178,27 @@ export function withMode(old: ServiceInstance, { mode, lease }: ModeChange, { ca
   return { ...rest, ...next, ...(caller && { author: caller }) };
 }
 
-/**
- * Returns the mode fields of an instance, from the mode that an operator has set and whether the lease holder has drained it. An
- * instance that is not active loses `retained`, because protection keeps only active instances in use.
- */
+/** Returns the mode fields of an instance, from the mode that an operator has set and whether the lease holder has drained it. */
 function modes(operatorMode: InstanceMode, isDrained: boolean) {
   const mode = operatorMode === "active" && isDrained ? "draining" : operatorMode;
-  return { mode, ...(isDrained && { operatorMode }), ...(mode !== "active" && { retained: false }) } as const;
+  return { mode, ...(isDrained && { operatorMode }) } as const;
 }
 
 /** The owner and the author of a service or an instance after its registration. */
-export function writersAfter(old: Writers | undefined, { caller }: Cause): Writers {
+export function writersAfter(old: Writers | undefined, { caller }: Context): Writers {
   const owner = old?.owner ?? caller;
   return { ...(owner && { owner }), ...(caller && { author: caller }) };
 }
 
-function checkAfter(old: CheckState, { status, output = "" }: StatusChange, cause: Cause): CheckState {
+function checkAfter(old: CheckState, { status, output = "" }: StatusChange, { state, wallMs }: Context): CheckState {
   if (status === "unknown") return old.status === status ? old : unknownCheck(old.id);
   if (status === old.status) return output === old.output ? old : { ...old, output };
-  return { id: old.id, status, statusChangedAtMs: cause.timeMs, sinceMs: cause.wallMs, output };
+  return { id: old.id, status, statusChangedAtMs: state.logTimeMs, sinceMs: wallMs, output };
 }
 
 function withCheck(instance: ServiceInstance, old: CheckState, next: CheckState): ServiceInstance {
   if (next === old) return instance;
   return { ...instance, checkStates: instance.checkStates.map((check) => (check.id === old.id ? next : check)) };
-}
-
-/**
- * Sets the status of an instance to the worst status of its checks. If the worst status is unknown, the instance keeps its
- * current status.
- */
-function withDerivedStatus(instance: ServiceInstance, cause: Cause): ServiceInstance {
-  const worst = instance.away ? "critical" : worstStatus(instance.checkStates);
-  if (worst === "unknown") return instance;
-  const next = withStatus(instance, worst === "critical" ? 0 : 1, cause);
-  const { warning = false, ...rest } = next;
-  if (warning === (worst === "warning")) return next;
-  return warning ? rest : { ...rest, warning: true };
-}
-
-function withStatus(old: ServiceInstance, status: Status, { timeMs, wallMs }: Cause): ServiceInstance {
-  if (old.checked && old.status === status) return old;
-  // A failure of a draining instance, or of one in maintenance, does not count towards protection later.
-  const becameCritical = old.status === 1 && old.mode === "active";
-  const failedAtMs = status === 1 ? 0 : becameCritical ? timeMs : old.failedAtMs;
-  const retained = failedAtMs > 0 && old.retained;
-  return { ...old, status, checked: true, statusChangedAtMs: timeMs, sinceMs: wallMs, failedAtMs, retained };
-}
-
-function checkedStatus(instance: ServiceInstance) {
-  const { status, checked, statusChangedAtMs, sinceMs, failedAtMs, retained, warning } = instance;
-  return { status, checked, statusChangedAtMs, sinceMs, failedAtMs, retained, ...(warning && { warning }) };
-}
-
-function unchecked({ start, checks }: InstanceConfig) {
-  const status: Status = start === "passing" || (start === undefined && checks?.length === 0) ? 1 : 0;
-  return { status, checked: false, statusChangedAtMs: 0, sinceMs: 0, failedAtMs: 0, retained: false };
 }
 
 function unknownCheck(id: string): CheckState {

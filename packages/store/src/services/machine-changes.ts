@@ -1,10 +1,11 @@
 // Functions that change the record of a machine, and update the machine's instances to match.
 
-import { isMachineForgotten } from "@dister/model";
-import type { InstanceName, LeaseId, Machine } from "@dister/types/internal";
+import { isMachineForgotten, machineChecksResult, NODE_CHECKS_SERVICE } from "@dister/model";
+import type { ChangeEvent, InstanceChange, InstanceName, LeaseId, Machine } from "@dister/types/internal";
 import { changeInstances, deleteInstances } from "./apply-services.ts";
+import { withNewDeadline } from "./health.ts";
+import { machineChecksOf, onItsMachine } from "./on-its-machine.ts";
 import type { Context } from "./service-edit.ts";
-import { afterSilence, onItsMachine } from "./silence.ts";
 
 /** Stores a machine and emits its event. Its instances do not change. @param given - null removes it. */
 export function putMachine({ state, events }: Context, name: string, given: Omit<Machine, "modifyIndex"> | null): void {
@@ -35,10 +36,20 @@ export function endAgentLeases(context: Context, leases: readonly LeaseId[]): vo
  */
 export function updatePresence(context: Context, agents: readonly string[]): void {
   const names = agents.flatMap((agent) => context.state.services.ofAgent(agent));
-  changeInstances(context, names, (old, settings) => {
-    const next = onItsMachine(context, settings, old);
-    return next.lastResortUntilMs === undefined ? next : afterSilence(context, settings, next, next);
-  });
+  changeInstances(context, names, (old, settings) => withNewDeadline(context, onItsMachine(context, settings, old)));
+}
+
+/** If the checks of a machine say something new, passes that on to its instances. @param events - those of the current command. */
+export function updateMachineChecks(context: Context, events: readonly ChangeEvent[]): void {
+  const isNews = ({ instance, previous }: InstanceChange): boolean =>
+    machineChecksResult(instance) !== machineChecksResult(previous) ||
+    instance?.agent !== (previous ?? instance)?.agent;
+  if (!events.some((one) => one.type === "service" && one.name === NODE_CHECKS_SERVICE && one.instances.some(isNews)))
+    return;
+  const outdated = context.state.services.find(
+    (one, service) => one.machineChecks !== machineChecksOf(context, service, one),
+  );
+  changeInstances(context, outdated, (old, settings) => onItsMachine(context, settings, old));
 }
 
 /**

@@ -1,4 +1,4 @@
-import { isAbsent } from "@dister/model";
+import { isAbsent, isInDoubt } from "@dister/model";
 import {
   type InstanceSetCommand,
   LIMITS,
@@ -8,11 +8,11 @@ import {
 } from "@dister/types/internal";
 import { Rejection } from "../core/command.ts";
 import { Demand } from "../core/ledger.ts";
+import { afterEvent } from "./health.ts";
 import { registered, withSecrets, writersAfter } from "./instance-changes.ts";
-import { type Context, causeOf, ServiceEdit } from "./service-edit.ts";
-import { countInstance, countService } from "./services.ts";
-import { afterRegistration, onItsMachine } from "./silence.ts";
-import type { StoredService } from "./stored-service.ts";
+import { onItsMachine } from "./on-its-machine.ts";
+import { type Context, ServiceEdit } from "./service-edit.ts";
+import { countInstance, countService, type StoredService } from "./services.ts";
 
 /** Registers or replaces complete services. If a name occurs twice, the last definition wins. @returns the number of services. */
 export function setServices(context: Context, services: readonly ServiceConfig[]): number {
@@ -96,7 +96,6 @@ class Registration {
       throw invalid(`service ${name}, type`, String(type), `${this.#settings.type}, as registered`);
     }
     const settings = { ...this.#settings, ...given };
-    const cause = causeOf(this.#context);
     for (const config of node) {
       const replaced = this.#replaced(config.id);
       const old = replaced?.instance ?? this.#old?.instances.get(config.id);
@@ -106,7 +105,7 @@ class Registration {
       const definition = withSecrets(config, context);
       // This equals the length of the definition as it is stored in the instance's row.
       const bytes = Buffer.byteLength(JSON.stringify({ ...definition, draining: undefined }));
-      const instance = afterRegistration(this.#context, settings, context.old, registered(definition, context, cause));
+      const instance = registered(this.#context, definition, context);
       this.#instances.set(config.id, { instance: onItsMachine(this.#context, settings, instance), bytes });
       this.#bytes += bytes - (replaced?.bytes ?? 0);
       if (replaced === undefined) this.#count++;
@@ -127,7 +126,7 @@ class Registration {
   count(demand: Demand): void {
     const { services } = this.#context.state;
     const old = this.#old;
-    countService(demand, writersAfter(old?.record, causeOf(this.#context)), 1);
+    countService(demand, writersAfter(old?.record, this.#context), 1);
     for (const stored of this.#instances.values()) countInstance(demand, stored, 1);
     if (old === undefined) return;
     countService(demand, old.record, -1);
@@ -139,23 +138,31 @@ class Registration {
   }
 
   store(): void {
-    const cause = causeOf(this.#context);
+    const { index } = this.#context.state.applied;
     const old = this.#old?.record;
     const edit = new ServiceEdit(this.#context, this.#settings.name);
     const service = this.#context.state.services.setRecord({
       ...this.#settings,
-      definedIndex: cause.index,
-      modifyIndex: cause.index,
+      definedIndex: index,
+      modifyIndex: index,
       nextPosition: this.#nextPosition,
-      protectedMs: old?.protectedMs ?? 0,
-      protectedSinceMs: old?.protectedSinceMs ?? 0,
-      ...writersAfter(old, cause),
+      ...writersAfter(old, this.#context),
     });
     if (this.#base === undefined) {
       for (const id of service.instances.keys()) if (!this.#instances.has(id)) edit.deleteInstance(id);
     }
     for (const { instance, bytes } of this.#instances.values()) edit.setInstance(instance, bytes);
+    if (this.#settings.lastResort !== old?.lastResort) this.#applyLastResortSetting(service, edit);
     edit.finish();
+  }
+
+  /** The setting also applies to the instances that the command does not name. */
+  #applyLastResortSetting({ record, instances }: StoredService, edit: ServiceEdit): void {
+    for (const old of instances.values()) {
+      const ends = record.lastResort === false && isInDoubt(old);
+      const next = onItsMachine(this.#context, record, ends ? afterEvent(this.#context, record, old, "timeUp") : old);
+      if (next !== old) edit.setInstance(next);
+    }
   }
 
   /** Returns the instance that a new definition with this id replaces: one from earlier in this command, or else the stored one. */
@@ -187,8 +194,8 @@ class Registration {
   }
 }
 
-function settingsOf({ name, type, protect, slowstart, forget }: ServiceSettings): ServiceSettings {
-  const entries = Object.entries({ type, protect, slowstart, forget });
+function settingsOf({ name, type, lastResort, slowstart, forget }: ServiceSettings): ServiceSettings {
+  const entries = Object.entries({ type, lastResort, slowstart, forget });
   return { name, ...Object.fromEntries(entries.filter(([, value]) => value !== undefined)) };
 }
 

@@ -1,8 +1,5 @@
-import { protectionOf } from "@dister/model";
 import type { InstanceChange, ServiceInstance, ServiceRecord } from "@dister/types/internal";
 import type { ApplyContext } from "../core/command.ts";
-import type { Cause } from "./instance-changes.ts";
-import { evaluateProtection } from "./protection.ts";
 import type { ServicesState } from "./services.ts";
 
 export type Context = ApplyContext<ServicesState>;
@@ -42,19 +39,11 @@ export class ServiceEdit {
     this.#context.state.services.deleteInstance({ service: this.#name, id });
   }
 
-  /**
-   * Completes the changes to a service. It decides again whether critical instances stay in use after a mass failure, updates the
-   * service's record, and emits one event for all changes.
-   */
+  /** Updates the service's record, and emits one event for all changes. */
   finish(fields: Partial<ServiceRecord> = {}): void {
     const { services, applied } = this.#context.state;
     const service = services.get(this.#name)!;
-    const isSameWindow =
-      this.#previous && protectionOf(this.#previous)?.windowMs === protectionOf(service.record)?.windowMs;
-    const touched = isSameWindow ? [...this.#changes.values()].flatMap(({ instance }) => instance ?? []) : undefined;
-    const { changed, ...protection } = evaluateProtection(service, causeOf(this.#context), touched);
-    for (const instance of changed) this.setInstance(instance);
-    services.setRecord({ ...service.record, ...fields, ...protection, modifyIndex: applied.index });
+    services.setRecord({ ...service.record, ...fields, modifyIndex: applied.index });
     this.#emit(service.record);
   }
 
@@ -81,10 +70,6 @@ export class ServiceEdit {
     const event = { type: "service", logId, name: this.#name, service, previous, instances, wallMs } as const;
     events.push(this.#isExpiry ? { ...event, isExpiry: true } : event);
   }
-}
-
-export function causeOf({ state, wallMs, caller }: Context): Cause {
-  return { index: state.applied.index, timeMs: state.logTimeMs, wallMs, caller };
 }
 
 /**

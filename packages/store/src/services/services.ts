@@ -1,4 +1,4 @@
-import { compareText, instanceKey } from "@dister/model";
+import { compareText, instanceKey, ServiceState } from "@dister/model";
 import {
   type InstanceName,
   type LeaseId,
@@ -13,7 +13,6 @@ import type { LedgerState, Tally } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 import { SortedMap } from "../core/sorted-map.ts";
 import type { Machines } from "./machines.ts";
-import { StoredService } from "./stored-service.ts";
 
 /** An instance takes about this many bytes of memory for each byte of its JSON definition. */
 const DEFINITION_FACTOR = 4;
@@ -55,6 +54,11 @@ export interface ServicesState extends LeaseIds, LedgerState {
   readonly machines: Machines;
 }
 
+export class StoredService extends ServiceState {
+  /** The total size of the JSON definitions of this service's instances, in bytes. */
+  bytes = 0;
+}
+
 export interface StoredInstance {
   readonly service: string;
   readonly instance: ServiceInstance;
@@ -70,7 +74,6 @@ export class Services {
   readonly #records = new SortedMap<ServiceRecord>();
   readonly #instances = new RowMap<string, StoredInstance>();
   readonly #byName = new Map<string, StoredService>();
-  readonly #protected = new Set<string>();
   readonly #ofLease: Attachments;
   readonly #ofAgent = new Attachments<string>();
   readonly #ledger: Tally;
@@ -106,14 +109,6 @@ export class Services {
     return this.#records.values().map(({ name }) => this.get(name)!);
   }
 
-  /**
-   * Returns the sorted names of the services under mass-failure protection, which keeps critical instances in use when most fail
-   * at once.
-   */
-  protectedNames(): string[] {
-    return [...this.#protected].sort(compareText);
-  }
-
   /** The instances that depend on a lease, in no defined order. */
   ofLease(lease: LeaseId): InstanceName[] {
     return this.#ofLease.of(lease).map((key) => nameOf(this.#instances.get(key)!));
@@ -140,7 +135,7 @@ export class Services {
   }
 
   setRecord(record: ServiceRecord): StoredService {
-    const { name, protectedMs } = record;
+    const { name } = record;
     const old = this.#records.get(name);
     countService(this.#ledger, record, 1);
     if (old !== undefined) countService(this.#ledger, old, -1);
@@ -148,15 +143,13 @@ export class Services {
     service.record = record;
     this.#byName.set(name, service);
     this.#records.set(record);
-    if (protectedMs > 0) this.#protected.add(name);
-    else this.#protected.delete(name);
     return service;
   }
 
   /** Removes a service that has no instances. */
   deleteRecord(name: string): void {
     countService(this.#ledger, this.#records.get(name)!, -1);
-    for (const byName of [this.#byName, this.#records, this.#protected]) byName.delete(name);
+    for (const byName of [this.#byName, this.#records]) byName.delete(name);
   }
 
   /** Adds or replaces an instance. Its service must already exist. */

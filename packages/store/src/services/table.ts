@@ -2,16 +2,18 @@ import { instanceKey } from "@dister/model";
 import {
   CHECK_STATUSES,
   type CheckState,
+  HEALTH_STATES,
   INSTANCE_MODES,
   type INSTANCE_STATE_FIELDS,
   type InstanceName,
   LIMITS,
+  MACHINE_CHECK_RESULTS,
   type ServiceInstance,
   type ServiceRecord,
   type Writers,
 } from "@dister/types/internal";
 import { BytesError } from "../codec/bytes.ts";
-import { type Codec, choice, constant, flag, text, uint } from "../codec/codec.ts";
+import { type Codec, choice, constant, text, uint } from "../codec/codec.ts";
 import { type Fields, list, optional, struct } from "../codec/composite.ts";
 import { assertLeaseRestored, INSTANCE_ID, INSTANCE_NAME, NAME } from "../core/fields.ts";
 import { mapRows } from "../core/row-map.ts";
@@ -19,7 +21,7 @@ import { defineTable, ROW_BYTES_MAX, type Table } from "../core/table.ts";
 import { parseDefinition, SETTINGS, stringifyDefinition } from "./definition.ts";
 import type { ServicesState } from "./services.ts";
 
-type InstanceStatus = Pick<ServiceInstance, "status" | (typeof INSTANCE_STATE_FIELDS)[number]>;
+type InstanceStatus = Pick<ServiceInstance, (typeof INSTANCE_STATE_FIELDS)[number]>;
 
 export interface InstanceRow extends InstanceName {
   /** The definition as JSON text, so that a backup can replace the secrets in it. */
@@ -45,13 +47,10 @@ const INSTANCE_STATUS = struct<InstanceStatus>({
   position: uint(),
   definedIndex: uint(),
   mode: choice(INSTANCE_MODES),
-  status: choice([0, 1]),
-  warning: optional(constant(true)),
-  checked: flag,
-  retained: flag,
+  health: choice(HEALTH_STATES),
+  machineChecks: optional(choice(MACHINE_CHECK_RESULTS)),
   statusChangedAtMs: uint(),
   sinceMs: uint(),
-  failedAtMs: uint(),
   checkStates: list(CHECK_STATE, LIMITS.instanceChecksMax + 1),
   ...WRITERS,
   operatorMode: optional(choice(INSTANCE_MODES)),
@@ -70,8 +69,6 @@ export const SERVICE_TABLE: Table<ServicesState, ServiceRecord> = defineTable({
     definedIndex: uint(),
     modifyIndex: uint(),
     nextPosition: uint(),
-    protectedMs: uint(),
-    protectedSinceMs: uint(),
     ...WRITERS,
   }),
   keyOf: ({ name }) => name,

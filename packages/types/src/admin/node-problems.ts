@@ -28,11 +28,9 @@ export const NODE_PROBLEMS = Object.freeze({
   // Table: Problems of a service
 
   /**
-   * A service has no instance that load balancing can choose. The console leaves it out while an instance of `dister run` starts.
+   * A service has no instance in use, or only last resorts. The console leaves it out while an instance of `dister run` starts.
    */
   serviceDown: "critical",
-  /** Mass-failure protection keeps critical instances in use. */
-  serviceProtected: "critical",
   /** A service works, but has a critical instance or a warning. */
   serviceDegraded: "info",
 
@@ -58,11 +56,15 @@ export const NODE_PROBLEMS = Object.freeze({
   backup: "warning",
   /** A node's certificate expires within 14 days. */
   certificate: "warning",
+  /** The agent of a client node has lost its lease, and its machine is not drained. */
+  machineAway: "warning",
+  /** A check of a machine does not pass, so the instances on that machine are out of use. */
+  machineCheck: "warning",
   /** The servers refuse the agent of a node. */
   agent: "warning",
   /** A service file is not in effect. */
   serviceFile: "warning",
-  /** A node cannot run a health check that is assigned to it. The check keeps its result. */
+  /** A node cannot run a health check that is assigned to it. */
   check: "warning",
 } as const satisfies Record<string, (typeof SEVERITIES)[number]>);
 

@@ -15,7 +15,6 @@ export const EnvelopeSchema = z
     ageMs: count.optional().describe("With `cached` or `stale`: milliseconds since the data was last confirmed."),
     logid: logid.optional(),
     encoding: z.literal("base64").optional().describe("The value is bytes in base64."),
-    protected: z.literal(true).optional().describe("Critical instances remain in use during a mass failure."),
   })
   .meta({ id: "Reply" });
 

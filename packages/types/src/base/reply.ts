@@ -17,8 +17,6 @@ export interface ReplyMetadata {
   readonly logid?: number;
   /** For keys: the value is bytes in base64. */
   readonly encoding?: "base64";
-  /** For services: mass-failure protection keeps critical instances of at least one service in use. */
-  readonly protected?: true;
 }
 
 /** Who has acknowledged a change: the members that have applied it, and the client nodes and callers that watch it. */

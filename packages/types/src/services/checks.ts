@@ -37,15 +37,14 @@ export interface InstanceChecks extends Writers {
   readonly status: Status;
   /** Time of the last status change by checks, ISO 8601; absent before the first result. */
   readonly since?: string;
-  /**
-   * True if the instance is critical but stays in use, because so many instances of its service have failed at once that the
-   * network is the likely cause.
-   */
-  readonly retained: boolean;
+  /** Present if the instance does not pass, but callers get it while no other instance is available. */
+  readonly lastResort?: true;
+  /** Present if the instance is critical because a check of its machine has failed, or has no result. */
+  readonly machineChecks?: "critical" | "unknown";
   /** Present if the instance is critical because the agent on its machine has stopped renewing its lease. */
   readonly away?: true;
   /**
-   * The results from each node that checks this instance and has reported. A majority of all nodes assigned to check the instance
+   * The results from each node that checks this instance and has reported. A majority of the nodes that can run the check
    * decides its status.
    */
   readonly observers: readonly ObserverChecks[];
@@ -56,10 +55,5 @@ export interface InstanceChecks extends Writers {
 export interface ServiceChecks {
   readonly name: string;
   readonly type?: ServiceType | undefined;
-  /**
-   * True while critical instances of the service stay in use, because so many have failed at once that the network is the likely
-   * cause. See docs/guides/health-checks.md.
-   */
-  readonly protected: boolean;
   readonly instances: readonly InstanceChecks[];
 }

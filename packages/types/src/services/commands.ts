@@ -34,7 +34,7 @@ export interface InstanceName {
 
 /**
  * Removes instances atomically; missing instances are ignored. A service is removed with its last instance, unless it has
- * settings of its own, such as `protect`.
+ * settings of its own, such as `forget`.
  */
 export interface InstanceDeleteCommand {
   readonly type: "instanceDelete";
@@ -71,13 +71,13 @@ export interface StatusChange extends InstanceName {
   readonly output?: string;
   /**
    * With `critical`: the instance responded, even if only by refusing the connection. This rules out a failure of the
-   * network or the observer, so mass-failure protection does not retain the instance.
+   * network or the observer, so the instance is no last resort.
    */
   readonly reachable?: true;
 }
 
 /**
- * Changes the status of checks in order, and reevaluates every protected service, including those without a change.
+ * Changes the status of checks in order.
  *
  * With an empty list it also cleans up: it removes instances that have been critical for longer than their `forget` and machines
  * that have been away for too long, and stops using silent instances as a last resort once their time is over.

@@ -299,23 +299,13 @@ export const InstanceFieldsSchema = z
       .describe("Status before the first check result; default: critical, and passing without checks."),
     status: z
       .union([z.literal(0), z.literal(1), z.literal("0"), z.literal("1")], { error: "0 or 1" })
-      .transform((value) => Number(value) as 0 | 1)
-      .default(0)
+      .optional()
       .describe("1: active and not critical. Set by checks and modes, ignored in a registration."),
     state: z
       .unknown()
       .transform(() => undefined)
       .optional()
       .meta({ type: "string", description: "State in replies; ignored in a registration." }),
-    retained: z
-      .unknown()
-      .transform(() => undefined)
-      .optional()
-      .meta({
-        type: "boolean",
-        description:
-          "The instance is critical, but stays in use because of mass-failure protection; ignored in a registration.",
-      }),
     lastResort: z
       .unknown()
       .transform(() => undefined)
@@ -323,7 +313,7 @@ export const InstanceFieldsSchema = z
       .meta({
         type: "boolean",
         description:
-          "The instance has stopped reporting, and is used only if no other instance is available; ignored in a registration.",
+          "The instance does not pass, and is used only if no other instance is available; ignored in a registration.",
       }),
     since: z
       .unknown()
@@ -331,7 +321,7 @@ export const InstanceFieldsSchema = z
       .optional()
       .meta({ type: "string", description: "Time of the last status change; ignored in a registration." }),
   })
-  .transform(({ state: _state, retained: _retained, lastResort: _lastResort, since: _since, ...node }) =>
+  .transform(({ status: _status, state: _state, lastResort: _lastResort, since: _since, ...node }) =>
     withAddress(node),
   );
 

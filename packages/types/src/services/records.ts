@@ -21,6 +21,27 @@ export type CheckStatus = (typeof CHECK_STATUSES)[number];
  */
 export type InstanceState = CheckStatus | "draining" | "maintenance" | "absent";
 
+/**
+ * What the cluster knows about an instance. docs/guides/health-checks.md shows the transitions.
+ * - `unknown`: its checks have no result yet.
+ * - `passing`, `warning`: its checks succeed.
+ * - `unreachable`: it was in use when a check got no answer, or could no longer run. It is a last resort.
+ * - `silent`: it was in use when its lease, its agent, or its reports ended. It is a last resort for a limited time.
+ * - `critical`: it has failed, or is no last resort for another reason.
+ */
+export const HEALTH_STATES = Object.freeze([
+  "unknown",
+  "passing",
+  "warning",
+  "unreachable",
+  "silent",
+  "critical",
+] as const);
+export type Health = (typeof HEALTH_STATES)[number];
+
+/** What the checks of a machine say if they do not pass: one has failed, or has no result. */
+export const MACHINE_CHECK_RESULTS = Object.freeze(["critical", "unknown"] as const);
+
 /** The replicated result of one check. */
 export interface CheckState {
   /** The id of the check, as `checksOf` assigns it. The default check given by the service's type has the id "1". */
@@ -55,24 +76,21 @@ export interface Writers {
   readonly author?: string;
 }
 
-/** An instance in the state machine: its definition and its state. */
+/**
+ * An instance in the state machine: its definition and its state. Three independent fields decide whether callers get it: its
+ * `health`, its `mode`, and `machineChecks`. The other fields record their causes and times.
+ */
 export interface ServiceInstance extends Readonly<Omit<InstanceConfig, "draining">>, Writers {
   /** One state for each check, in the order of their definitions. */
   readonly checkStates: readonly CheckState[];
-  /**
-   * 0 if a check is critical, otherwise 1. It keeps its value while the worst check status is `unknown`, and starts as configured
-   * in `start`.
-   */
-  readonly status: Status;
-  /** With status 1: a check has a warning. Setting or clearing it is not a status change. */
-  readonly warning?: true;
+  readonly health: Health;
+  /** Present while the checks of the instance's machine do not pass. */
+  readonly machineChecks?: (typeof MACHINE_CHECK_RESULTS)[number];
   /**
    * The index of the log entry that last defined what the instance's checks test. Check results for another definition are
    * ignored.
    */
   readonly definedIndex: number;
-  /** False until the first check result. */
-  readonly checked: boolean;
   /**
    * Log time of the last status change by checks; 0 for none. If the service has `forget`, registering a critical instance
    * again counts as a change.
@@ -83,8 +101,6 @@ export interface ServiceInstance extends Readonly<Omit<InstanceConfig, "draining
    * instance, it is the time at which the instance became absent.
    */
   readonly sinceMs: number;
-  /** Log time at which the instance became critical while in use; 0 if it has not, or has recovered. */
-  readonly failedAtMs: number;
   /**
    * The current mode of the instance. It is the mode that an operator has set; otherwise it is `draining` while the process that
    * holds the instance's lease drains the instance, or while the instance's machine is drained.
@@ -96,10 +112,7 @@ export interface ServiceInstance extends Readonly<Omit<InstanceConfig, "draining
   readonly machineDrained?: true;
   /** Present while the instance is critical because the agent on its machine has stopped renewing its lease. */
   readonly away?: true;
-  /**
-   * Present if the instance is out of use only because it has stopped reporting, and nobody has seen it fail. Until this log
-   * time, callers still get the instance when no other instance is available.
-   */
+  /** Present exactly while the instance is `silent`: the log time at which it becomes `critical`. */
   readonly lastResortUntilMs?: number;
   /**
    * Present if the instance's lease has ended, and the instance is kept only for callers that find no other instance, or for its
@@ -111,11 +124,6 @@ export interface ServiceInstance extends Readonly<Omit<InstanceConfig, "draining
    * registers with the same id gets that mode.
    */
   readonly modeKeptUntilMs?: number;
-  /**
-   * True if the instance is critical but stays in use, because so many instances of its service have failed at once that the
-   * network is the likely cause.
-   */
-  readonly retained: boolean;
   /** The sort key of the instance within its service. There may be gaps. */
   readonly position: number;
 }
@@ -131,10 +139,6 @@ export interface ServiceRecord extends ServiceSettings, Writers {
   readonly modifyIndex: number;
   /** Position of the next new instance. */
   readonly nextPosition: number;
-  /** Log time at which mass-failure protection started; 0 if it is not active. */
-  readonly protectedMs: number;
-  /** When mass-failure protection started, by the wall clock, in milliseconds since 1970; 0 if it is not active. */
-  readonly protectedSinceMs: number;
 }
 
 /** A service with its instances, sorted by position. */
@@ -152,13 +156,13 @@ export interface InstanceChange<Instance = ServiceInstance> {
 /** The state of an instance that the choice of instances depends on. */
 export type BalancingState = Pick<
   ServiceInstance,
-  "position" | "definedIndex" | "mode" | "status" | "checked" | "retained" | "sinceMs" | "lastResortUntilMs"
+  "position" | "definedIndex" | "mode" | "health" | "machineChecks" | "sinceMs"
 >;
 
 /** The numeric fields of a service's definition. They are stored as text, but API replies show them as numbers. */
 export const NUMBER_FIELDS = Object.freeze([
   ...(["port", "priority", "interval", "timeout", "rise", "fall", "jitter", "ttl", "lease"] as const),
-  ...(["redirects", "slowstart", "forget", "percent", "window", "limit"] as const),
+  ...(["redirects", "slowstart", "forget"] as const),
 ]);
 
 /** Converts the type of a stored definition to its form in API replies, in which the numeric fields are numbers instead of text. */
@@ -176,35 +180,21 @@ export interface InstanceView extends WithNumbers<Omit<InstanceConfig, "checks" 
   /** 1: active and not critical. */
   readonly status: Status;
   readonly state: InstanceState;
-  /**
-   * Present if the instance is critical but can still be chosen, because so many instances of its service have failed at once
-   * that the network is the likely cause.
-   */
-  readonly retained?: true;
-  /** Present if the instance has stopped reporting, but may still work. Callers get it only if no other instance is available. */
+  /** Present if the instance does not pass, but may still work. Callers get it only if no other instance is available. */
   readonly lastResort?: true;
   /** Time of the last status change by checks, or at which it became absent. ISO 8601 in UTC; missing before the first result. */
   readonly since?: string;
 }
 
 /** The settings of a service in replies. */
-export interface SettingsView extends WithNumbers<Omit<ServiceSettings, "protect">> {
-  readonly protect?: "off" | WithNumbers<Exclude<ServiceConfig["protect"], "off" | undefined>> | undefined;
-}
+export interface SettingsView extends WithNumbers<ServiceSettings> {}
 
 /** A service as API replies show it. The field `node` lists its instances. */
 export interface ServiceView extends SettingsView {
-  /** Present while critical instances stay in use, because so many have failed at once that the network is the likely cause. */
-  readonly protection?: {
-    /** ISO 8601 in UTC. */
-    readonly since: string;
-    /** The ids of the instances that are critical, but that mass-failure protection keeps in use. */
-    readonly retained: readonly string[];
-  };
   readonly node: readonly InstanceView[];
 }
 
-/** Whether an instance in a reply can be chosen. */
-export function isInUse({ status, retained }: { readonly status: Status; readonly retained?: boolean }): boolean {
-  return status === 1 || retained === true;
+/** Whether an instance in a reply gets requests, and not only as a last resort. */
+export function isInUse({ status }: { readonly status: Status }): boolean {
+  return status === 1;
 }

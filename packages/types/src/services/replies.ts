@@ -3,7 +3,13 @@ import { count, listOf, WrittenSchema } from "../schema/reply.ts";
 import type { BalanceExplanation } from "./balance.ts";
 import type { ServiceChecks } from "./checks.ts";
 import { CheckFieldsSchema, InstanceFieldsSchema, ServiceTypeSchema } from "./instance-schema.ts";
-import { type InstanceView, NUMBER_FIELDS, type ServiceView, type SettingsView } from "./records.ts";
+import {
+  type InstanceView,
+  MACHINE_CHECK_RESULTS,
+  NUMBER_FIELDS,
+  type ServiceView,
+  type SettingsView,
+} from "./records.ts";
 import { ServiceConfigSchema } from "./service-schema.ts";
 
 const checkState = z.enum(["passing", "warning", "critical", "unknown"]);
@@ -41,10 +47,7 @@ export const InstanceViewSchema = z
     installed: flag.describe("The instance stays listed when its lease ends."),
     status: z.literal([0, 1]).describe("1: active and not critical."),
     state: instanceState,
-    retained: flag.describe("The instance is critical, but stays in use because of mass-failure protection."),
-    lastResort: flag.describe(
-      "The instance has stopped reporting, and is used only if no other instance is available.",
-    ),
+    lastResort: flag.describe("The instance does not pass, and is used only if no other instance is available."),
     since: z
       .string()
       .optional()
@@ -57,23 +60,13 @@ export const InstanceViewSchema = z
     description: "An instance in a reply: its definition, with numbers as numbers, and its state.",
   }) as z.ZodType as z.ZodType<InstanceView>;
 
-const ProtectViewSchema = z.object({ percent: count, window: count, limit: count }).partial().meta({ id: "Protect" });
-const { node: _node, protection: _protection, ...settingsFields } = ServiceConfigSchema.in.shape;
-const settings = z.object({
-  ...withNumbers(settingsFields),
-  protect: z.union([z.literal("off"), ProtectViewSchema]).optional(),
-});
+const { node: _node, ...settingsFields } = ServiceConfigSchema.in.shape;
+const settings = z.object(withNumbers(settingsFields));
 
 export const SettingsViewSchema = settings.meta({ id: "ServiceSettings" }) as z.ZodType as z.ZodType<SettingsView>;
 
 export const ServiceViewSchema = settings
-  .extend({
-    protection: z
-      .object({ since: z.string(), retained: listOf(z.string()) })
-      .optional()
-      .describe("Present during mass-failure protection, with the ids of the critical instances that stay in use."),
-    node: listOf(InstanceViewSchema),
-  })
+  .extend({ node: listOf(InstanceViewSchema) })
   .meta({ id: "Service" }) as z.ZodType as z.ZodType<ServiceView>;
 
 /**
@@ -117,19 +110,22 @@ const observers = listOf(
 export const ServiceChecksSchema: z.ZodType<ServiceChecks> = z.object({
   name,
   type: ServiceTypeSchema.optional(),
-  protected: z.boolean(),
   instances: listOf(
     z.object({
       id: name,
       state: instanceState,
       since: z.string().exactOptional().describe("Time of the last status change by checks."),
       status: z.literal([0, 1]),
-      retained: z.boolean().describe("The instance is critical, but in use, because the service is `protected`."),
+      lastResort: z.literal(true).exactOptional().describe("Callers get the instance if no instance passes."),
+      machineChecks: z
+        .enum(MACHINE_CHECK_RESULTS)
+        .exactOptional()
+        .describe("A check of its machine has failed, or has no result."),
       away: z.literal(true).exactOptional().describe("The instance is critical because its agent does not answer."),
       owner: name.exactOptional().describe("The token that first registered the instance."),
       author: name.exactOptional().describe("The token that last registered it or changed its mode."),
       observers: observers.describe(
-        "The members that check the instance and have reported. The majority of all observers decides.",
+        "The members that check the instance and have reported. The majority of those that can run the check decides.",
       ),
       checks: listOf(z.object({ id: name, type: ServiceTypeSchema, state: checkState, observers }))
         .exactOptional()

@@ -55,24 +55,6 @@ function validateWebCheck(check: Check, reject: (field: string, expected: string
   }
 }
 
-/** Mass-failure protection of a service, see docs/guides/health-checks.md. */
-const ProtectSchema = z.union(
-  [
-    z.literal("off"),
-    z
-      .strictObject({
-        percent: numeric("percent", 1, 99).optional(),
-        window: numeric("milliseconds", 1_000, 86_400_000).optional(),
-        limit: numeric("milliseconds", 1_000, 2_592_000_000).optional(),
-      })
-      .meta({
-        id: "ProtectDefinition",
-        description: "The settings of mass-failure protection, which `protect` of `ServiceDefinition` explains.",
-      }),
-  ],
-  { error: "off, or an object with percent, window, and limit" },
-);
-
 /** A registered service: `{name, type, node: [{…}]}`, where `node` lists its instances. Every instance has an id. */
 export const ServiceConfigSchema = z
   .strictObject({
@@ -84,34 +66,25 @@ export const ServiceConfigSchema = z
       .describe(
         `Type of the check of the instances without \`checks\`; required if there are any. One of ${CHECK_TYPE_NAMES.join(", ")}.`,
       ),
-    protect: ProtectSchema.optional().describe(
-      "Mass-failure protection: off, or its settings. It starts if more than `percent` (50) fail within `window` ms (60000) and " +
-        "ends after at most `limit` ms (300000) if some are passing.",
-    ),
+    lastResort: z
+      .boolean({ error: "true or false" })
+      .optional()
+      .describe("Whether callers get an unreachable or silent instance while no instance passes; default: true."),
     slowstart: numeric("milliseconds", 0, 3_600_000)
       .optional()
       .describe("Milliseconds in which the weight of a recovered instance grows to its full value; default: at once."),
     forget: forgetTime.describe("Milliseconds after which a critical instance is removed; default: never."),
-    protection: z
-      .unknown()
-      .transform(() => undefined)
-      .optional()
-      .meta({
-        type: "object",
-        additionalProperties: true,
-        description: "Active protection in replies; ignored in a registration.",
-      }),
     node: z
       .array(ServiceNodeSchema)
       .max(LIMITS.serviceNodesMax)
-      .describe("The instances. The list can be empty only with `protect`, `slowstart`, or `forget`."),
+      .describe("The instances. The list can be empty only with `lastResort`, `slowstart`, or `forget`."),
   })
   .superRefine((service, context) => {
     if (service.type === undefined && service.node.some(({ checks }) => checks === undefined)) {
       context.addIssue({ code: "custom", path: ["type"], message: "a type, unless all instances have checks" });
     }
     if (service.node.length === 0 && !hasSettings(service)) {
-      context.addIssue({ code: "custom", path: ["node"], message: "an instance, or a setting such as protect" });
+      context.addIssue({ code: "custom", path: ["node"], message: "an instance, or a setting such as lastResort" });
     }
     const ids = new Set<string>();
     service.node.forEach((node, position) => {
@@ -125,7 +98,7 @@ export const ServiceConfigSchema = z
       ids.add(node.id);
     });
   })
-  .transform(({ protection: _protection, node, ...service }) => {
+  .transform(({ node, ...service }) => {
     const ids = instanceIds(node);
     return { ...service, node: node.map((one, position) => ({ ...one, id: ids[position]! })) };
   })

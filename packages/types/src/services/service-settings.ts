@@ -1,8 +1,8 @@
 /** Whether a service has settings, which keep it registered without instances. */
 export function hasSettings({
-  protect,
+  lastResort,
   slowstart,
   forget,
-}: Partial<Record<"protect" | "slowstart" | "forget", unknown>>): boolean {
-  return (protect ?? slowstart ?? forget) !== undefined;
+}: Partial<Record<"lastResort" | "slowstart" | "forget", unknown>>): boolean {
+  return (lastResort ?? slowstart ?? forget) !== undefined;
 }

@@ -5,7 +5,7 @@ import { KeyRecordSchema } from "../keys/replies.ts";
 import { LockViewSchema } from "../leases/replies.ts";
 import { operation } from "../schema/operation.ts";
 import { count, listOf, logid, next } from "../schema/reply.ts";
-import { INSTANCE_MODES } from "../services/records.ts";
+import { HEALTH_STATES, INSTANCE_MODES, MACHINE_CHECK_RESULTS } from "../services/records.ts";
 import { InstanceViewSchema, SettingsViewSchema } from "../services/replies.ts";
 import type { WatchEvent, WatchQuery } from "./events.ts";
 import { WatchQuerySchema } from "./schemas.ts";
@@ -22,11 +22,9 @@ const balancing = z.object({
   position: count,
   definedIndex: count,
   mode: z.enum(INSTANCE_MODES),
-  status: z.literal([0, 1]),
-  checked: z.boolean(),
-  retained: z.boolean(),
+  health: z.enum(HEALTH_STATES),
+  machineChecks: z.enum(MACHINE_CHECK_RESULTS).exactOptional(),
   sinceMs: count,
-  lastResortUntilMs: count.exactOptional(),
 });
 const EventSchema: z.ZodType<WatchEvent> = z
   .discriminatedUnion("type", [

@@ -15,8 +15,6 @@ import { call } from "./call.ts";
 const NAMES = ["web", "db"];
 const IDS = ["1", "2", "3", "4", "5"];
 const CHECKS = { priority: "100", interval: "2000", timeout: "2000", rise: "1", fall: "2" };
-/** Short, so that protection starts and ends during the faults. */
-const PROTECTION = { window: "2000", limit: "3000" };
 
 /**
  * Registers services, reports results of their checks, and sets modes of instances. Records no history: the invariants
@@ -56,8 +54,8 @@ export class ServiceClient {
   }
 
   #command(services: readonly Service[]): Command {
-    if (services.some(({ protectedMs }) => protectedMs > 0))
-      this.#cluster.simulation.coverage.reached("service protected");
+    if (services.some(({ node }) => node.some(({ health }) => health === "unreachable")))
+      this.#cluster.simulation.coverage.reached("instance unreachable");
     const name = this.#random.pick(NAMES);
     if (this.#random.chance(0.35)) return this.#leaseCommand();
     const kind = this.#random.next();
@@ -113,9 +111,9 @@ export class ServiceClient {
   #service(name: string, ids: readonly string[]): ServiceConfig {
     const node = ids.map((id): InstanceConfig => {
       const pass = this.#random.chance(0.1) ? { pass: REDACTED } : {};
-      return { id, host: this.#random.chance(0.9) ? "h" : "g", port: id, ...pass, ...CHECKS, status: 0 };
+      return { id, host: this.#random.chance(0.9) ? "h" : "g", port: id, ...pass, ...CHECKS };
     });
-    return { name, type: "tcp", protect: PROTECTION, node };
+    return { name, type: "tcp", node };
   }
 
   #someIds(): string[] {

@@ -1,5 +1,6 @@
 import type { InstanceReport, Version } from "@dister/deploy/internal";
 import { planLocalRollback } from "@dister/deploy/internal/instance";
+import { isHealthy } from "@dister/model";
 import { deployKeys, instanceReportKey, serviceOfProcess } from "@dister/model/deploys";
 import { drawHexId, isDisterError } from "@dister/types/internal";
 import { Application } from "../applications/application.ts";
@@ -207,7 +208,7 @@ export class Deployments implements Workload {
     // An automatic rollback or an alert is a problem until the operator has dismissed it.
     const hasProblems = (problems?.length ?? 0) > (rejections.isAcceptable ? 1 : 0);
     const isSettled = startId === application.name && running === runId && !trial && !isChanging && !hasProblems;
-    if (instance?.mode === "active" && instance.status === 1 && isSettled) return undefined;
+    if (instance !== undefined && isHealthy(instance) && isSettled) return undefined;
     return ["stored-version", `the cluster lists ${application.name} as ${JSON.stringify(instance)}, with ${text}`];
   }
 

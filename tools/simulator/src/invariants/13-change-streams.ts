@@ -56,22 +56,10 @@ function textOf(event: ChangeEvent): string {
 function serviceText({ logId, name, service, instances }: ServiceChange): string {
   const changed = instances.map(({ id, instance }) => {
     if (instance === null) return `${id} removed`;
-    const { host, status, checked, mode, retained, definedIndex, statusChangedAtMs, failedAtMs, position } = instance;
+    const { host, health, mode, definedIndex, statusChangedAtMs, lastResortUntilMs, position } = instance;
     const checks = instance.checkStates.map((check) => check.status);
-    return [
-      id,
-      host,
-      status,
-      checked,
-      mode,
-      retained,
-      definedIndex,
-      statusChangedAtMs,
-      failedAtMs,
-      position,
-      checks,
-    ].join(" ");
+    return [id, host, health, mode, definedIndex, statusChangedAtMs, lastResortUntilMs, position, checks].join(" ");
   });
-  const record = service === null ? ["removed"] : [service.definedIndex, service.modifyIndex, service.protectedMs];
+  const record = service === null ? ["removed"] : [service.definedIndex, service.modifyIndex];
   return `${logId} service ${name} ${[...record, ...changed].join(", ")}`;
 }

@@ -7,8 +7,8 @@ const TTL_MS = 3_000;
 const REPORT_MS = 500;
 
 /**
- * A story of the workload `machines`: a primary and one of its two standbys fall silent together, which starts mass-failure
- * protection. Callers with the policy `first` must get the other standby.
+ * A story of the workload `machines`: a primary and one of its two standbys fall silent together.
+ * Callers with the policy `first` must get the other standby.
  */
 export async function failOver(world: World, machine: AgentMachine): Promise<void> {
   const { host, client } = machine.startProgram(SERVICE);

@@ -56,7 +56,7 @@ export const COVERAGE_GOALS = [
 
 /** Additional goals of runs with services. */
 export const SERVICE_GOALS = [
-  "service protected",
+  "instance unreachable",
   "service command rejected by the state machine",
   "lock with waiting claims",
 ] as const;

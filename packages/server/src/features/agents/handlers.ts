@@ -1,7 +1,7 @@
 // The operations on machines. The list joins three sources: the members, the table of machines, and the tokens of nodes.
 
 import { isIP } from "node:net";
-import { compareText, isAvailable, isAway, machineKeyOf, machineKeys, memberMachine, nodeOfToken } from "@dister/model";
+import { compareText, isAway, isHealthy, machineKeyOf, machineKeys, memberMachine, nodeOfToken } from "@dister/model";
 import {
   DisterError,
   type Machine,
@@ -156,7 +156,7 @@ async function resolvedMachine(member: Member, { network }: MachineParts) {
 async function instancesByKey(state: StateReader, call: Call): Promise<Map<string, Placed[]>> {
   const byKey = new Map<string, Placed[]>();
   for (const { name: service, node } of state.services()) {
-    const inUseCount = node.filter(isAvailable).length;
+    const inUseCount = node.filter(isHealthy).length;
     for (const instance of node) {
       const key = machineKeyOf(instance);
       if (!byKey.has(key)) byKey.set(key, []);
@@ -172,7 +172,7 @@ function servicesOf(placed: readonly Placed[]): MachineView["services"] {
   const services = Array.from(
     Map.groupBy(shown, ({ service }) => service),
     ([name, here]) => {
-      const inUse = here.filter(({ instance }) => isAvailable(instance)).length;
+      const inUse = here.filter(({ instance }) => isHealthy(instance)).length;
       return { name, instances: here.length, inUse, inUseElsewhere: here[0]!.inUseCount - inUse };
     },
   );

@@ -136,10 +136,10 @@ export class Checker {
     const target = this.#targets.get(key);
     const report = this.#scheduler.report(key);
     if (target === undefined || report === undefined || report.checks === 0) return undefined;
-    const { state, output = "", answered, latencyMs = null, checks } = report;
+    const { state, output = "", cause, latencyMs = null, checks } = report;
     const status = state === "unknown" ? null : state === "dead" ? 0 : 1;
     const warning = state === "warning" && { warning: true };
-    return { key, definedIndex: target.definedIndex, status, ...warning, output, answered, latencyMs, checks };
+    return { key, definedIndex: target.definedIndex, status, ...warning, output, cause, latencyMs, checks };
   }
 
   /** Number of started and late checks, and the largest delay in milliseconds. */

@@ -10,12 +10,10 @@ interface ReportParts extends LeaderCaller {
 
 export function healthHandlers(parts: ReportParts): Handlers<"check"> {
   return {
-    "check.list": async ({ query: { name } }, call) => {
+    "check.list": async ({ query: { name } }) => {
       // Catch up first. The results come from the leader, so the rules that are checked before the reply must be just as new.
       await parts.reads.ready("linearizable");
-      const results = await atAnyLeader(parts, "health.checks", { name });
-      if (results.protected) call.metadata = { protected: true };
-      return results;
+      return atAnyLeader(parts, "health.checks", { name });
     },
     "check.report": async ({ body }, call) => {
       call.logId = await sendReports(parts, body);

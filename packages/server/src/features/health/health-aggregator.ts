@@ -1,26 +1,11 @@
 import type { PeerProgress } from "@dister/raft/internal";
-import {
-  type Clock,
-  type Logger,
-  type NodeId,
-  type Scheduler,
-  type ServiceChange,
-  STATUS,
-  type StateReader,
-  type Timer,
-} from "@dister/types/internal";
+import type { Clock, Logger, NodeId, Scheduler, ServiceChange, StateReader, Timer } from "@dister/types/internal";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 import type { Checker } from "./checker.ts";
 import { type Instances, instanceKeyOf, type KnownCheck } from "./instances.ts";
-import {
-  hasAnswered,
-  majorityStatus,
-  type NamedReport,
-  type ObserverReport,
-  ObserverReports,
-} from "./observer-reports.ts";
-import { ProtectionWatch } from "./protection-watch.ts";
+import { majorityDecision, type NamedReport, type ObserverReport, ObserverReports } from "./observer-reports.ts";
 import { type Decision, StatusPublisher } from "./status-publisher.ts";
+import { TimeLimits } from "./time-limits.ts";
 
 /** Maximum time between two reports of an observer, in milliseconds. */
 export const VOTES_EVERY_MS = 2_000;
@@ -55,8 +40,10 @@ export class HealthAggregator {
   readonly #parts: HealthAggregatorParts;
   readonly #reports = new ObserverReports();
   readonly #publisher: StatusPublisher;
-  readonly #protection: ProtectionWatch;
+  readonly #timeLimits: TimeLimits;
   readonly #reportedMs = new Map<NodeId, number>();
+  /** The members that the leader has not heard from for `SILENT_MS`. They do not vote. */
+  #down: ReadonlySet<NodeId> = new Set();
   #timer: Timer;
 
   constructor(parts: HealthAggregatorParts, { dampingMs }: { dampingMs: number }) {
@@ -64,14 +51,7 @@ export class HealthAggregator {
     const { gateway, clock, scheduler, logger, instances, state, waitsForLogTime } = parts;
     const decide = (known: KnownCheck) => this.decisionOf(known);
     this.#publisher = new StatusPublisher({ gateway, clock, scheduler, logger, instances, decide }, dampingMs);
-    this.#protection = new ProtectionWatch({
-      state,
-      gateway,
-      clock,
-      logger,
-      waitsForLogTime,
-      recheck: (key) => this.schedule(key),
-    });
+    this.#timeLimits = new TimeLimits({ state, gateway, clock, logger, waitsForLogTime });
     this.#timer = clock.setTimer(VOTES_EVERY_MS, () => this.#decideDue());
   }
 
@@ -82,7 +62,7 @@ export class HealthAggregator {
 
   serviceChanged(change: ServiceChange): void {
     const { name, service } = change;
-    this.#protection.serviceChanged(name, service && (this.#parts.state.service(name) ?? null), change);
+    this.#timeLimits.serviceChanged(name, service && (this.#parts.state.service(name) ?? null), change);
   }
 
   /** Call this when the definition or the observers of a check have changed. */
@@ -126,7 +106,7 @@ export class HealthAggregator {
   stop(): void {
     this.#timer.cancel();
     this.#publisher.stop();
-    this.#protection.stop();
+    this.#timeLimits.stop();
   }
 
   #votesOf(known: KnownCheck, observers: readonly NodeId[]): NamedReport[] {
@@ -140,36 +120,11 @@ export class HealthAggregator {
   decisionOf(known: KnownCheck): Decision | null {
     if (known.type === "ttl" || known.instance.away) return null;
     const observers = this.#parts.observersOf(known);
-    const votes = this.#votesOf(known, observers);
-    const status = majorityStatus(votes, observers.length);
-    if (status === null) return this.#uncheckedOf(observers);
-    const notPassing = votes.filter(([, vote]) => vote.warning || vote.status === STATUS.dead);
-    const warning = status === STATUS.alive && 2 * notPassing.length > observers.length;
-    const agreeing = votes.filter(([, vote]) => vote.status === status && (vote.warning ?? false) === warning);
-    const output = agreeing[0]?.[1].output ?? "";
-    const reachable = status === STATUS.dead && hasAnswered(agreeing, observers.length);
-    const state = warning ? "warning" : status === STATUS.alive ? "passing" : "critical";
-    const count = observers.length === 1 ? "" : ` (${state} for ${agreeing.length} of ${observers.length})`;
-    return { status: state, output: output + count, reachable };
-  }
-
-  /**
-   * Decides the status of a check whose observers have no majority for any result. If the check has a single observer that is
-   * down or removed, the check is critical, because the instance runs on that observer's machine. Otherwise, returns null
-   * (undecided).
-   */
-  #uncheckedOf([observer, ...others]: readonly NodeId[]): Decision | null {
-    if (others.length > 0) return null;
-    if (observer === undefined) {
-      return { status: "critical", output: "the checking member was removed" };
-    }
-    if (observer === this.#parts.self || !this.#silentPeers().has(observer)) return null;
-    return { status: "critical", output: `the checking member is down: ${observer}` };
-  }
-
-  #silentPeers(): ReadonlySet<NodeId> {
-    const silent = this.#parts.peers().filter(({ silentMs }) => silentMs > SILENT_MS);
-    return new Set(silent.map(({ id }) => id));
+    if (observers.length === 0) return { status: "critical", output: "the checking member was removed" };
+    const up = observers.filter((observer) => !this.#down.has(observer));
+    if (up.length === 0) return { status: "critical", output: `the checking member is down: ${observers.join(", ")}` };
+    const reports = this.#votesOf(known, up).map(([, report]) => report);
+    return majorityDecision(reports, up.length);
   }
 
   #decideDue(): void {
@@ -180,16 +135,18 @@ export class HealthAggregator {
       this.#reportedMs.delete(observer);
       this.#reports.forget(observer);
     }
-    this.#decideSilent();
+    this.#updateDown();
   }
 
-  #decideSilent(): void {
-    const { instances, observersOf } = this.#parts;
-    const silent = this.#silentPeers();
-    if (silent.size === 0) return;
+  /** Finds the members that are down, and decides again about the checks of each member that has gone or returned. */
+  #updateDown(): void {
+    const { instances, observersOf, peers } = this.#parts;
+    const before = this.#down;
+    this.#down = new Set(peers().flatMap(({ id, silentMs }) => (silentMs > SILENT_MS ? id : [])));
+    const changed = [...before, ...this.#down].filter((id) => before.has(id) !== this.#down.has(id));
+    if (changed.length === 0) return;
     for (const known of instances.checks()) {
-      const [observer, ...others] = observersOf(known);
-      if (others.length === 0 && observer !== undefined && silent.has(observer)) this.schedule(known.key);
+      if (observersOf(known).some((observer) => changed.includes(observer))) this.schedule(known.key);
     }
   }
 }

@@ -191,31 +191,32 @@ export class HealthMonitor {
    * On the leader, returns the latest check results for each instance of a service.
    * @throws DisterError `DISTER_ERR_NOT_LEADER`.
    */
-  checksOf({ name, type, node, protectedMs }: Service): ServiceChecks {
+  checksOf({ name, type, node }: Service): ServiceChecks {
     const aggregator = this.#leader();
     const checks = node.map((instance): InstanceChecks => {
       const known = this.#instances.get(instanceKey({ service: name, id: instance.id }));
-      const { id, state, status, since } = viewInstance(instance);
+      const { id, state, status, since, lastResort } = viewInstance(instance);
       const results =
         known?.checks.map((check) =>
           check.type === "ttl" ? this.#reportedResults(check) : resultsOf(check, aggregator, this.#parts.state),
         ) ?? [];
       const details =
         instance.checks === undefined ? { observers: results[0]?.observers ?? [] } : { observers: [], checks: results };
-      const { retained, away, owner, author } = instance;
+      const { machineChecks, away, owner, author } = instance;
       const writers = { ...(owner && { owner }), ...(author && { author }) };
       return {
         id,
         state,
         status,
         ...(since === undefined ? {} : { since }),
-        retained,
+        ...(lastResort && { lastResort }),
+        ...(machineChecks && { machineChecks }),
         ...(away && { away }),
         ...writers,
         ...details,
       };
     });
-    return { name, type, protected: protectedMs > 0, instances: checks };
+    return { name, type, instances: checks };
   }
 
   /** The checks that cannot run on this member. */

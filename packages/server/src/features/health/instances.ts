@@ -1,4 +1,4 @@
-import { instanceKey, isAbsent } from "@dister/model";
+import { instanceKey, isAbsent, ownStatus, passesOwnChecks } from "@dister/model";
 import {
   type Check,
   type CheckState,
@@ -103,7 +103,7 @@ export class Instances {
       service: service.name,
       checks: knownChecks(key, service, instance),
       instance,
-      changedMs: instance.checked && !isOther ? decidedMs : Number.NEGATIVE_INFINITY,
+      changedMs: instance.health !== "unknown" && !isOther ? decidedMs : Number.NEGATIVE_INFINITY,
     });
   }
 
@@ -134,6 +134,7 @@ export function knownChecks(key: string, service: ServiceSettings, instance: Ser
  * still after a change of leader. A first result that equals the initial status counts as no change.
  */
 function isSameChoice(before: ServiceInstance, after: ServiceInstance): boolean {
-  if (before.status !== after.status || before.warning !== after.warning) return false;
-  return before.checked ? after.checked && before.statusChangedAtMs === after.statusChangedAtMs : true;
+  if (before.health === "unknown")
+    return passesOwnChecks(before) === passesOwnChecks(after) && after.health !== "warning";
+  return ownStatus(before) === ownStatus(after) && before.statusChangedAtMs === after.statusChangedAtMs;
 }

@@ -1,6 +1,7 @@
-import { type NodeId, STATUS, type Status } from "@dister/types/internal";
+import { type NodeId, STATUS } from "@dister/types/internal";
 import type { ObserverReport } from "../../peers/member-messages.ts";
 import type { KnownCheck } from "./instances.ts";
+import type { Decision } from "./status-publisher.ts";
 
 export type { ObserverReport };
 
@@ -44,22 +45,31 @@ export class ObserverReports {
 export type NamedReport = readonly [observer: NodeId, vote: ObserverReport];
 
 /**
- * Returns the status that more than half of the observers report, or null if there is none. Silent observers count toward the
- * total.
+ * Decides the status of a check, or returns null while that depends on observers that have no result yet. An observer that cannot
+ * run the check does not vote. The check is critical if it fails for most voters, or if nobody votes.
+ * @param observerCount - the observers that are up, whether or not they have reported; at least 1.
  */
-export function majorityStatus(votes: readonly NamedReport[], observerCount: number): Status | null {
-  for (const status of [STATUS.dead, STATUS.alive]) {
-    if (2 * votes.filter(([, vote]) => vote.status === status).length > observerCount) return status;
+export function majorityDecision(reports: readonly ObserverReport[], observerCount: number): Decision | null {
+  const votes = reports.filter(({ cause }) => cause !== "notRun");
+  const voterCount = observerCount - (reports.length - votes.length);
+  if (voterCount === 0) return { status: "critical", output: reports[0]!.output };
+  const decision = (status: Decision["status"], agreeing: readonly ObserverReport[]): Decision => {
+    const count = observerCount === 1 ? "" : ` (${status} for ${agreeing.length} of ${voterCount})`;
+    return { status, output: (agreeing[0]?.output ?? "") + count };
+  };
+  const failures = votes.filter(({ status }) => status === STATUS.dead);
+  if (2 * failures.length > voterCount) {
+    const answers = failures.filter(({ cause }) => cause === "answered");
+    return { ...decision("critical", failures), reachable: 2 * answers.length >= voterCount };
   }
-  return null;
-}
-
-/**
- * Whether a failing instance has answered most of its observers, so that the network is not the cause.
- * @param failures - the reports of the observers for which the check fails.
- */
-export function hasAnswered(failures: readonly NamedReport[], observerCount: number): boolean {
-  return 2 * failures.filter(([, { answered }]) => answered).length > observerCount;
+  const successes = votes.filter(({ status }) => status === STATUS.alive);
+  if (2 * successes.length < voterCount) return null;
+  const warnings = successes.filter(({ warning }) => warning);
+  if (2 * (warnings.length + failures.length) > voterCount) return decision("warning", warnings);
+  return decision(
+    "passing",
+    successes.filter(({ warning }) => !warning),
+  );
 }
 
 /** Average latency of all observers in milliseconds; undefined without measurements. */

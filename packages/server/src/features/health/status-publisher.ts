@@ -1,4 +1,4 @@
-import { worstStatus } from "@dister/model";
+import { isInDoubt, ownStatus, worstStatus } from "@dister/model";
 import {
   CHECK_STATUSES,
   type CheckStatus,
@@ -6,7 +6,6 @@ import {
   LIMITS,
   type Logger,
   type Scheduler,
-  type ServiceInstance,
   type StatusChange,
   type Timer,
 } from "@dister/types/internal";
@@ -27,10 +26,7 @@ export const WRITE_INSTANCES = 250;
 export interface Decision {
   readonly status: Exclude<CheckStatus, "unknown">;
   readonly output: string;
-  /**
-   * True if the check is critical although the instance is reachable. Mass-failure protection does not keep such an instance in
-   * use.
-   */
+  /** True if the check is critical although the instance is reachable. Such an instance is no last resort. */
   readonly reachable?: boolean;
 }
 
@@ -130,7 +126,7 @@ export class StatusPublisher {
       return [];
     }
     const status = worstStatus(results);
-    if (status !== "unknown" && status !== publishedStatus(known.instance)) {
+    if (status !== "unknown" && status !== ownStatus(known.instance)) {
       // The damping window starts when this node applies a change, whichever leader made it. A failed write does not start it.
       if (clock.nowMs() - known.changedMs < this.#dampingMs) return [];
       this.#pending.set(key, results[0]!);
@@ -153,7 +149,7 @@ export class StatusPublisher {
     if (written === undefined) return;
     const { check, status, output } = written;
     const isRedefined = check.instance.definedIndex !== instance.definedIndex;
-    if (!isRedefined && status !== publishedStatus(instance)) return;
+    if (!isRedefined && status !== ownStatus(instance)) return;
     this.#pending.delete(key);
     if (!isRedefined) logChange(this.#parts.logger, { ...check, instance }, output);
   }
@@ -164,24 +160,14 @@ export function logChange(logger: Logger, { service, instance, definition }: Kno
   logger.info("instance changed", {
     service,
     instance: instance.id,
-    status: instance.status,
-    ...(instance.warning && { warning: true }),
+    health: instance.health,
     output: instance.checks === undefined ? output : `check ${definition.id}: ${output}`,
   });
 }
 
-/**
- * True if a result must be written: its status is new, or an instance that failed as unreachable is reachable again, so that
- * protection must stop retaining it.
- */
+/** True if a result must be written: its status is new, or a last resort has been seen to fail. */
 function isChange({ check, status, reachable = false }: Result): boolean {
-  return status !== check.published.status || (reachable && check.instance.failedAtMs > 0);
-}
-
-function publishedStatus({ checked, status, warning }: ServiceInstance): CheckStatus {
-  if (!checked) return "unknown";
-  if (warning) return "warning";
-  return status === 1 ? "passing" : "critical";
+  return status !== check.published.status || (reachable && isInDoubt(check.instance));
 }
 
 export function statusChange(

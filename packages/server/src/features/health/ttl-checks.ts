@@ -162,10 +162,8 @@ export class TtlChecks {
     await this.#writes.write(change);
     if (countdown.pending === change) countdown.pending = undefined;
     this.#logged.delete(known.key);
-    const { status, warning, checked } = known.instance;
     const after = this.#parts.instances.check(known.key);
-    const isSame =
-      after?.instance.status === status && after.instance.warning === warning && after.instance.checked === checked;
-    if (after !== undefined && !isSame) logChange(this.#parts.logger, after, change.output ?? "");
+    if (after !== undefined && after.instance.health !== known.instance.health)
+      logChange(this.#parts.logger, after, change.output ?? "");
   }
 }

@@ -1,5 +1,17 @@
 // The problems that a member can find for the whole cluster. Each problem says what the operator should do.
-import { bytesText, isAvailable, listed, serviceProblems, stateOf } from "@dister/model";
+import {
+  bytesText,
+  commandLine,
+  isAway,
+  isHealthy,
+  isLastResort,
+  listed,
+  machineChecksResult,
+  NODE_CHECKS_SERVICE,
+  nodeNameOf,
+  serviceProblems,
+  stateOf,
+} from "@dister/model";
 import type { CoreStatus } from "@dister/raft/internal";
 import {
   type Finding,
@@ -7,8 +19,10 @@ import {
   type Member,
   type NodeId,
   type OwnerUsage,
+  type PublicMachine,
   QUOTA_WARNING_PART,
   type Service,
+  type ServiceInstance,
   writtenAddress,
 } from "@dister/types/internal";
 import type { OtherCluster } from "../../cluster/discovery/other-clusters.ts";
@@ -29,6 +43,7 @@ export interface ClusterFacts {
   readonly stateBytesMax: number;
   readonly owners: readonly OwnerUsage[];
   readonly services: readonly Service[];
+  readonly machines: readonly PublicMachine[];
 }
 
 export function clusterProblems(facts: ClusterFacts): Finding[] {
@@ -37,6 +52,8 @@ export function clusterProblems(facts: ClusterFacts): Finding[] {
     ...others.map(otherClusterProblem),
     ...members.flatMap((member) => replicationProblems(member, facts)),
     ...sameNameProblems(members.filter(({ id }) => isUp(id))),
+    ...awayProblems(facts),
+    ...(services.find(({ name }) => name === NODE_CHECKS_SERVICE)?.node.flatMap(machineCheckProblems) ?? []),
     ...stateProblems(facts),
     ...owners.flatMap(quotaProblems),
     ...services.flatMap(storedServiceProblems),
@@ -64,6 +81,31 @@ function replicationProblems({ id, name: node }: Member, { isUp, raft }: Cluster
   return [{ type: "lag", node, title: `The member is ${lag} log entries behind the leader`, advice }];
 }
 
+/** A member that is away has the problem `memberDown`, and a drained machine is expected to be away. */
+function awayProblems({ machines, members }: ClusterFacts): Finding[] {
+  const memberNames = new Set(members.map(({ name }) => name.toLowerCase()));
+  return machines
+    .filter((machine) => isAway(machine) && machine.mode === "active" && !memberNames.has(machine.name.toLowerCase()))
+    .map(({ name, address }) => ({
+      type: "machineAway",
+      node: name,
+      title: `The machine at ${address} is away`,
+      advice: `Start its node, or run \`dister status\` there. If it is gone for good, run \`${commandLine("node rm", name)}\`.`,
+    }));
+}
+
+/** @param checks - the instance that holds the checks of one machine. */
+function machineCheckProblems(checks: ServiceInstance): Finding[] {
+  const result = machineChecksResult(checks);
+  const failed = checks.checkStates.find(({ status }) => status === "critical");
+  // A check that waits for its first result is no problem.
+  if (result === undefined || (result === "unknown" && failed === undefined)) return [];
+  const effect = result === "critical" ? "out of use" : "at most a last resort";
+  const title = `${failed ? `The check ${failed.id}` : "A check"} of the machine fails, so its instances are ${effect}`;
+  const advice = `Run \`dister service checks ${NODE_CHECKS_SERVICE}\` to see why.`;
+  return [{ type: "machineCheck", node: nodeNameOf(checks), title, advice }];
+}
+
 function stateProblems({ stateBytes, stateBytesMax }: ClusterFacts): Finding[] {
   if (stateBytes <= stateBytesMax) return [];
   const title = `The state is full: it uses ${bytesText(stateBytes)}, and State.bytesMax allows ${bytesText(stateBytesMax)}`;
@@ -82,8 +124,8 @@ function quotaProblems(usage: OwnerUsage): Finding[] {
 function storedServiceProblems(stored: Service): Finding[] {
   const instances = listed(stored)?.node.map((instance) => ({
     state: stateOf(instance),
-    isUsable: isAvailable(instance) && Number(instance.priority) > 0,
-    retained: instance.retained,
+    isUsable: isHealthy(instance) && Number(instance.priority) > 0,
+    lastResort: isLastResort(instance),
   }));
   return instances === undefined ? [] : serviceProblems(stored.name, instances);
 }

@@ -38,7 +38,10 @@ export function boundedReport(reported: readonly Pick<NodeProblem, "type" | "tit
 
 /** Removes duplicates, sorts by severity, and cuts the list to the number of services that the metrics show. */
 export function problemList(problems: readonly NodeProblem[]): NodeProblem[] {
-  const distinct = [...new Map(problems.map((one) => [`${one.title} ${one.advice}`, one])).values()];
+  // If the servers refuse an agent, that is why its machine is away.
+  const refused = new Set(problems.filter(({ type }) => type === "agent").map(({ node }) => node));
+  const causes = problems.filter(({ type, node }) => type !== "machineAway" || !refused.has(node));
+  const distinct = [...new Map(causes.map((one) => [`${one.title} ${one.advice}`, one])).values()];
   const sorted = SEVERITIES.flatMap((severity) => distinct.filter((one) => one.severity === severity));
   return sorted.slice(0, LIMITS.metricServicesMax);
 }

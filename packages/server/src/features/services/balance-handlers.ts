@@ -1,6 +1,6 @@
 import type { Explanation } from "@dister/balance";
 import type { Choice, ServiceBalancer } from "@dister/balance/internal";
-import { viewInstance } from "@dister/model";
+import { isLastResort, viewInstance } from "@dister/model";
 import {
   type BalanceExplanation,
   type Caller,
@@ -13,7 +13,7 @@ import {
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { ServiceBalancers } from "./service-balancers.ts";
-import { foundService, markProtection, type ServiceReads } from "./service-reads.ts";
+import { foundService, type ServiceReads } from "./service-reads.ts";
 
 export interface BalanceParts {
   readonly reads: ServiceReads;
@@ -37,7 +37,6 @@ export function balanceHandlers({ reads, network, rng, clock }: BalanceParts): H
     const answer = await reads.service(name, "local", call);
     call.accept(answer);
     const service = foundService(name, answer);
-    markProtection(call, [service]);
     const selection = { policy, tags, meta, prefer };
     // All callers share one balancer, except those whose machine has a local instance.
     const shared = balancers.of(service, selection);
@@ -73,9 +72,8 @@ function shown({
     policy,
     chosen: chosen.map(({ instance }) => viewInstance(instance)),
     candidates: candidates.map(({ candidate, weight, effectiveWeight, excluded, chosen, summary }) => {
-      const { id, retained, status } = candidate.instance;
+      const { id } = candidate.instance;
       const { host, port } = instanceAddress(candidate.instance);
-      const reason = retained ? "critical, but its service is protected" : "silent, but the last resort";
       return {
         id,
         host,
@@ -84,7 +82,7 @@ function shown({
         effectiveWeight,
         chosen,
         excluded,
-        summary: status === 0 && excluded === null ? `${summary}; ${reason}` : summary,
+        summary: isLastResort(candidate.instance) && excluded === null ? `${summary}; a last resort` : summary,
       };
     }),
     totalWeight,

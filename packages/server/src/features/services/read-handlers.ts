@@ -10,7 +10,7 @@ import type { Call, Handlers } from "../../dispatch/call.ts";
 import { type Lazy, LazyFields } from "../../dispatch/json-chunks.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import { prometheusTargets } from "./prometheus-targets.ts";
-import { foundService, markProtection, type ServiceReads } from "./service-reads.ts";
+import { foundService, type ServiceReads } from "./service-reads.ts";
 
 /** Services with up to this many instances are converted at once, in less than 0.1 ms. */
 const FEW_INSTANCES = 50;
@@ -45,7 +45,6 @@ export function serviceReadHandlers(
       const { name = "" } = query;
       const answer = await readOne(name, query, call);
       const service = foundService(name, answer);
-      markProtection(call, [service]);
       return call.cached([name, query.passing, query.tag], [answer.stored], () => lazyView(filtered(service, query)));
     },
     "service.list": async ({ query }, call) => {
@@ -54,12 +53,10 @@ export function serviceReadHandlers(
         (await readAll(query, call)).filter(({ name }) => name > after),
         limit,
       );
-      markProtection(call, items);
       return { items: mapLazily(items, lazyView), next };
     },
     "service.all": async ({ query }, call) => {
       const services = await readAll(query, call);
-      markProtection(call, services);
       return new LazyFields(mapLazily(services, (service) => [service.name, lazyView(service)]));
     },
     "service.targets": async ({ query }, call) => {
@@ -92,6 +89,5 @@ function firstPage(services: readonly Service[], limit: number): { items: readon
 /** Returns the API view of a service. A long list of instances is converted lazily, while it is encoded. */
 function lazyView(service: Service): Lazy<ServiceView> {
   if (service.node.length <= FEW_INSTANCES) return viewService(service);
-  const retained = service.node.filter((instance) => instance.retained);
-  return { ...viewService({ ...service, node: retained }), node: mapLazily(service.node, viewInstance) };
+  return { ...viewService({ ...service, node: [] }), node: mapLazily(service.node, viewInstance) };
 }

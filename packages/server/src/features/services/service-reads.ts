@@ -46,11 +46,3 @@ export function foundService(name: string, { value }: Answer<Service | undefined
   if (value === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
   return value;
 }
-
-/**
- * Sets `protected` in the reply if one of the services is under mass-failure protection: most of its instances have failed at
- * once, so they stay in use although they are critical.
- */
-export function markProtection(call: Call, services: readonly Service[]): void {
-  if (services.some(({ protectedMs }) => protectedMs > 0)) call.metadata = { ...call.metadata, protected: true };
-}

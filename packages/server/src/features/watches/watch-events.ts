@@ -143,17 +143,8 @@ function circumstances({ wallMs }: ServiceChange, instance: ServiceInstance | nu
 function shown(instance: ServiceInstance | null, query: WatchQuery) {
   if (instance === null || (instance.expired && !showsLastResorts(query))) return { instance: null };
   if (query.target.type !== "service") return { instance: viewInstance(instance) };
-  const { position, definedIndex, mode, status, checked, retained, sinceMs, lastResortUntilMs } = instance;
-  const balancing = {
-    position,
-    definedIndex,
-    mode,
-    status,
-    checked,
-    retained,
-    sinceMs,
-    ...(lastResortUntilMs && { lastResortUntilMs }),
-  };
+  const { position, definedIndex, mode, health, machineChecks, sinceMs } = instance;
+  const balancing = { position, definedIndex, mode, health, sinceMs, ...(machineChecks && { machineChecks }) };
   const view = viewInstance(instance);
   return instance.expired ? { instance: null, lastResort: view, balancing } : { instance: view, balancing };
 }

@@ -6,8 +6,6 @@ import {
   isForgotten,
   isLastResortOver,
   isMachineForgotten,
-  isProtectionOver,
-  protectionOf,
 } from "@dister/model";
 import type {
   Clock,
@@ -24,16 +22,11 @@ const CHECK_MS = 1_000;
 /** Delay of the first round, in milliseconds. It is shorter than later ones, because the leader's term can be short. */
 const FIRST_CHECK_MS = 100;
 
-interface WatchParts {
+interface TimeLimitsParts {
   readonly state: Pick<StateReader, "services" | "machines">;
   readonly gateway: Pick<LeaderGateway, "writeAsLeader" | "logClock">;
   readonly clock: Clock;
   readonly logger: Logger;
-  /**
-   * Evaluates the checks of an instance again. When most of a service fails at once, its unreachable instances are kept in use.
-   * This is called periodically for each of them, because it may have become reachable again.
-   */
-  readonly recheck: (key: string) => void;
   /**
    * True if the replicated state contains a deadline of a `ttl` check. The leader must then write the time to the log at
    * intervals, because the state has no other clock.
@@ -43,40 +36,26 @@ interface WatchParts {
 
 /**
  * Runs on the leader, and triggers the time limits of services, because the state machine has no clock. When a limit is due, it
- * writes an empty command that carries the time. The state machine then stops keeping failed instances in use (under mass-failure
- * protection, or as a last resort), and removes instances and machines that have been gone for too long. While a limit is
- * pending, this class writes the time at intervals. It also logs the start and end of each protection.
+ * writes an empty command that carries the time. The state machine then stops using silent instances as a last resort, and
+ * removes instances and machines that have been gone for too long. While a limit is pending, this class writes the time at intervals.
  */
-export class ProtectionWatch {
-  readonly #parts: WatchParts;
-  readonly #protected = new Map<string, Service>();
+export class TimeLimits {
+  readonly #parts: TimeLimitsParts;
   /** The instances that have a deadline, by the name of their service and their id. Each round looks only at these instances. */
   readonly #withDeadline = new Map<string, { service: Service; instances: Map<string, ServiceInstance> }>();
   #timer: Timer;
   #stopped = false;
 
-  constructor(parts: WatchParts) {
+  constructor(parts: TimeLimitsParts) {
     this.#parts = parts;
     for (const service of parts.state.services()) this.serviceChanged(service.name, service);
     this.#timer = parts.clock.setTimer(FIRST_CHECK_MS, () => void this.#check());
   }
 
-  /** Updates the deadlines and the protection of a service. @param change - without it, all instances of the service are read. */
+  /** Updates the deadlines of a service. @param change - without it, all instances of the service are read. */
   serviceChanged(name: string, service: Service | null, change?: ServiceChange): void {
-    const { logger } = this.#parts;
     if (service === null) this.#withDeadline.delete(name);
     else this.#updateDeadlines(service, change);
-    const was = this.#protected.get(name);
-    if (service === null || service.protectedMs === 0) {
-      this.#protected.delete(name);
-      if (was !== undefined) logger.info("service protection ended", { service: name, ...counts(service) });
-      return;
-    }
-    this.#protected.set(name, service);
-    if (was === undefined) {
-      const reason = "too many instances became critical at once and remain in use: see the health checks guide";
-      logger.warn("service protected", { service: name, ...counts(service), reason });
-    }
   }
 
   stop(): void {
@@ -99,10 +78,7 @@ export class ProtectionWatch {
   }
 
   async #check(): Promise<void> {
-    const { state, gateway, logger, recheck } = this.#parts;
-    for (const { name, node } of this.#protected.values()) {
-      for (const { id, retained } of node) if (retained) recheck(instanceKey({ service: name, id }));
-    }
+    const { state, gateway, logger } = this.#parts;
     const nowMs = gateway.logClock.nowMs();
     const waiting = [...this.#withDeadline.values()].flatMap(({ service, instances }) =>
       [...instances.values()].map((instance) => ({ service, instance })),
@@ -117,27 +93,16 @@ export class ProtectionWatch {
       });
     }
     const away = state.machines().filter(isAway);
-    const isWaiting = this.#protected.size + waiting.length + away.length > 0 || this.#parts.waitsForLogTime();
+    const isWaiting = waiting.length + away.length > 0 || this.#parts.waitsForLogTime();
     const isDue =
       forgotten.length > 0 ||
       away.some((machine) => isMachineForgotten(machine, nowMs)) ||
-      waiting.some(({ instance }) => isLastResortOver(instance, nowMs) || isExpiredForGood(instance, nowMs)) ||
-      [...this.#protected.values()].some((service) => isOver(service, nowMs));
+      waiting.some(({ instance }) => isLastResortOver(instance, nowMs) || isExpiredForGood(instance, nowMs));
     if (isDue || (isWaiting && gateway.logClock.untilLoggingMs() <= 0)) {
       await gateway.writeAsLeader({ type: "serviceStatus", changes: [] }).catch((error: unknown) => {
-        if (!this.#stopped) logger.warn("cannot end protections or remove instances, retrying", { error });
+        if (!this.#stopped) logger.warn("cannot end last resorts or remove instances, retrying", { error });
       });
     }
     if (!this.#stopped) this.#timer = this.#parts.clock.setTimer(CHECK_MS, () => void this.#check());
   }
-}
-
-function isOver(service: Service, nowMs: number): boolean {
-  const settings = protectionOf(service);
-  return settings !== null && isProtectionOver(service, settings, nowMs);
-}
-
-function counts(service: Service | null): { instances: number; kept: number } {
-  const instances = service?.node ?? [];
-  return { instances: instances.length, kept: instances.filter(({ retained }) => retained).length };
 }

@@ -3,7 +3,7 @@ import { type Command, type Service, STATUS, type Status } from "@dister/types/i
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
 import { serviceOf } from "../../../test/service-of.ts";
-import { ProtectionWatch } from "./protection-watch.ts";
+import { TimeLimits } from "./time-limits.ts";
 
 const LIMIT_MS = 10_000;
 
@@ -15,8 +15,8 @@ class Bench {
   fails = 0;
   readonly rechecked: string[] = [];
 
-  watch(): ProtectionWatch {
-    const watch = new ProtectionWatch({
+  watch(): TimeLimits {
+    const watch = new TimeLimits({
       state: { machines: () => [], services: () => this.services },
       gateway: {
         writeAsLeader: async (command) => {
@@ -57,7 +57,7 @@ afterEach(() => stop());
 
 const END: Command = { type: "serviceStatus", changes: [] };
 
-describe("ProtectionWatch", () => {
+describe("TimeLimits", () => {
   it("the start and the end of a protection are logged once each", () => {
     const bench = new Bench();
     const watch = bench.watch();

@@ -1,0 +1,49 @@
+// An instance carries what its machine means for it, so that a caller needs to follow only the service.
+
+import { isAbsent, machineChecksResult, NODE_CHECKS_SERVICE, nodeInstanceId, nodeNameOf } from "@dister/model";
+import type { ServiceInstance, ServiceSettings } from "@dister/types/internal";
+import { withAway, withMachineDrain } from "./instance-changes.ts";
+import type { Context } from "./service-edit.ts";
+
+/**
+ * If an instance has its own lease with at most this TTL, the lease proves that its process is running, even while its agent is
+ * away.
+ */
+const VOUCHING_LEASE_MS_MAX = 60_000;
+
+/**
+ * Returns an instance updated to match its machine: whether the machine is drained, whether its agent is away, and what its checks
+ * say. Returns the same object if nothing changes.
+ */
+export function onItsMachine(context: Context, settings: ServiceSettings, old: ServiceInstance): ServiceInstance {
+  const drained = withMachineDrain(old, context.state.machines.drains(old));
+  const isAway = lacksAgent(context, drained);
+  const instance = isAway === (drained.away ?? false) ? drained : withAway(context, settings, drained, isAway);
+  const machineChecks = machineChecksOf(context, settings, instance);
+  if (machineChecks === instance.machineChecks) return instance;
+  const { machineChecks: _old, ...rest } = instance;
+  return { ...rest, ...(machineChecks && { machineChecks }) };
+}
+
+/** The machine of an instance is that of its agent, or else its node in Consul's catalog. */
+export function machineChecksOf(
+  { state }: Context,
+  service: ServiceSettings,
+  instance: ServiceInstance,
+): ServiceInstance["machineChecks"] {
+  const all = state.services.get(NODE_CHECKS_SERVICE)?.instances;
+  if (all === undefined || service.name === NODE_CHECKS_SERVICE) return undefined;
+  const name = state.machines.ofAgent(instance.agent ?? "")?.name ?? nodeNameOf(instance);
+  const checks = all.get(nodeInstanceId(name));
+  // Checks from the agent of another machine are ignored, so that one machine cannot make another look unhealthy.
+  const isOwn = checks?.agent === undefined || checks.agent === state.machines.get(name)?.agent;
+  const result = isOwn ? machineChecksResult(checks) : undefined;
+  return result === "unknown" && service.lastResort === false ? "critical" : result;
+}
+
+function lacksAgent(context: Context, instance: ServiceInstance): boolean {
+  const { machines, leases } = context.state;
+  if (instance.agent === undefined || isAbsent(instance)) return false;
+  const ownTtlMs = leases.get(Number(instance.lease))?.ttlMs || Number.POSITIVE_INFINITY;
+  return ownTtlMs > VOUCHING_LEASE_MS_MAX && machines.ofAgent(instance.agent)?.lease === undefined;
+}

@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { DEPLOYMENT_RULES, MACHINE_RULES, RULES } from "../src/applications/rules.ts";
+import { DEPLOYMENT_RULES, HEALTH_RULES, MACHINE_RULES, RULES } from "../src/applications/rules.ts";
 import { CLIENT_MUTATIONS } from "../src/mutations/client-mutations.ts";
 import { DEPLOYMENT_MUTATIONS } from "../src/mutations/deployment-mutations.ts";
+import { HEALTH_MUTATIONS } from "../src/mutations/health-mutations.ts";
 import { MACHINE_MUTATIONS } from "../src/mutations/machine-mutations.ts";
 
 const README = new URL("../../../packages/client/README.md", import.meta.url);
@@ -24,6 +25,7 @@ test("each rule has a planted bug", () => {
 test.each([
   ["deployments", DEPLOYMENT_MUTATIONS, DEPLOYMENT_RULES],
   ["machines", MACHINE_MUTATIONS, MACHINE_RULES],
+  ["health", HEALTH_MUTATIONS, HEALTH_RULES],
 ])("each rule of %s has a planted bug", (_, mutations, rules) => {
   expect(new Set(mutations.flatMap(({ detectedBy }) => detectedBy))).toEqual(new Set(rules));
 });

@@ -4,7 +4,7 @@ import { Coverage, SERVICE_GOALS } from "../src/simulation/coverage.ts";
 
 const SEEDS = 120;
 
-test("120 runs with services violate no invariant, and protect services", async () => {
+test("120 runs with services violate no invariant, and have unreachable instances", async () => {
   const total = new Coverage();
   const violations: string[] = [];
   for (let seed = 1; seed <= SEEDS; seed++) {

@@ -3,6 +3,7 @@ import { COMMAND_MUTATIONS } from "./command-mutations.ts";
 import { CORE_MUTATIONS } from "./core-mutations.ts";
 import { DEPLOYMENT_MUTATIONS } from "./deployment-mutations.ts";
 import { GROUP_MUTATIONS } from "./group-mutations.ts";
+import { HEALTH_MUTATIONS } from "./health-mutations.ts";
 import { LIFECYCLE_MUTATIONS } from "./lifecycle-mutations.ts";
 import { LOG_MUTATIONS } from "./log-mutations.ts";
 import { MACHINE_MUTATIONS } from "./machine-mutations.ts";
@@ -27,4 +28,5 @@ export const MUTATIONS: readonly Mutation[] = [
   ...CLIENT_MUTATIONS,
   ...DEPLOYMENT_MUTATIONS,
   ...MACHINE_MUTATIONS,
+  ...HEALTH_MUTATIONS,
 ];

@@ -13,7 +13,7 @@ beforeAll(async () => {
   ({ url } = node);
   client = connect({ urls: url });
   await client.kv.set({ "app/db/url": "1", "app/port": "2", "odd:$(a b)": "3", "odd:\n": "4" });
-  await client.services.register({ name: "web", protect: "off", instances: [] });
+  await client.services.register({ name: "web", lastResort: false, instances: [] });
   await client.lock("nightly", { value: "me" });
   return async () => {
     await client.close();
@@ -52,7 +52,7 @@ describe("service add", () => {
     expect(await dister("service", "register", "web", "[::1]:2")).toMatchObject({ code: 0 });
     const checks = [{ type: "http", url: "http://127.0.0.1:1/health" }];
     expect(await client.services.get("web")).toMatchObject({
-      protect: "off",
+      lastResort: false,
       instances: [
         { id: "a", port: 1, checks, intervalMs: 5_000, weight: 7, tags: ["v2", "blue"], meta: { zone: "1" } },
         { host: "::1", port: 2, checks: [{ type: "tcp" }] },

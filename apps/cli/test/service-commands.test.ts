@@ -42,12 +42,11 @@ const instance = (id: string, state: string, more: object = {}) => ({
 const WEB = {
   name: "web",
   type: "web",
-  protection: { since: SINCE, retained: ["c", "d"] },
   node: [
     instance("a", "passing", { tags: ["blue", "canary"] }),
     instance("b", "draining", { host: "::1" }),
-    instance("c", "critical", { retained: true, url: "https://c.example/up", host: undefined, port: undefined }),
-    instance("d", "critical", { retained: true }),
+    instance("c", "critical", { lastResort: true, url: "https://c.example/up", host: undefined, port: undefined }),
+    instance("d", "warning", { status: 1 }),
     instance("e\u001b[2J", "unknown", { since: undefined, host: undefined, port: undefined }),
     instance("f", "maintenance"),
   ],
@@ -59,9 +58,9 @@ describe("service ls", () => {
     api.on("GET /service", { db: DB, web: WEB });
     expect(await dister("service", "ls")).toBe(0);
     expect(lines()).toEqual([
-      "Service  Type   Instances  Passing  Warning  Critical  Unknown  Draining  Maintenance  Absent  Protected",
-      "db       pgsql          2        1        0         1        0         0            0       0  -",
-      "web      http           6        1        0         2        1         1            1       0  since 2026-11-22T10:00:00Z",
+      "Service  Type   Instances  Passing  Warning  Critical  Unknown  Draining  Maintenance  Absent",
+      "db       pgsql          2        1        0         1        0         0            0       0",
+      "web      http           6        1        1         1        1         1            1       0",
       "",
     ]);
   });
@@ -93,20 +92,19 @@ describe("service get", () => {
     expect(lines()[0]).toContain(`: 0 of ${node.length} eligible`);
   });
 
-  test("--table has a row per instance and marks critical ones that are in use", async () => {
+  test("--table has a row per instance and marks last resorts and other instances in use that do not pass", async () => {
     api.on("GET /service?name=web", WEB);
     expect(await dister("service", "get", "web", "--table")).toBe(0);
-    const protection = "mass-failure protection active since 2026-11-22T10:00:00Z";
     expect(lines()).toEqual([
-      `web (http): 2 of 6 eligible; 1 more at the same address, which only a filter can select; ${protection}; critical but in use: c, d`,
+      "web (http): 1 of 6 eligible; 1 more at the same address, which only a filter can select",
       "",
-      "Id          Address        State              Weight  Tags          Since",
-      "a           10.0.0.5:80    passing               100  blue, canary  2026-11-22T10:00:00Z",
-      "b           [::1]:80       draining              100  -             2026-11-22T10:00:00Z",
-      "c           c.example:443  critical (in use)     100  -             2026-11-22T10:00:00Z",
-      "d           10.0.0.5:80    critical (in use)     100  -             2026-11-22T10:00:00Z",
-      "e\\u001b[2J  -              unknown               100  -             -",
-      "f           10.0.0.5:80    maintenance           100  -             2026-11-22T10:00:00Z",
+      "Id          Address        State                   Weight  Tags          Since",
+      "a           10.0.0.5:80    passing                    100  blue, canary  2026-11-22T10:00:00Z",
+      "b           [::1]:80       draining                   100  -             2026-11-22T10:00:00Z",
+      "c           c.example:443  critical (last resort)     100  -             2026-11-22T10:00:00Z",
+      "d           10.0.0.5:80    warning (in use)           100  -             2026-11-22T10:00:00Z",
+      "e\\u001b[2J  -              unknown                    100  -             -",
+      "f           10.0.0.5:80    maintenance                100  -             2026-11-22T10:00:00Z",
       "",
     ]);
   });
@@ -125,7 +123,6 @@ describe("stale data", () => {
   test.each([
     [["service", "ls"], "GET /service", { db: DB }],
     [["service", "get", "db", "--table"], "GET /service", DB],
-    [["service", "checks", "db"], "GET /service/checks", { name: "db", type: "web", protected: false, instances: [] }],
     [["balance", "db", "--explain"], "GET /balance", { policy: "first", chosen: [{}], candidates: [], draws: [] }],
   ])("is reported below the table of %j, and next to the data with --json", async (argv, call, data) => {
     api.answers.set(call, { body: { result: 1, message: "ok", data, ...metadata } });
@@ -143,13 +140,12 @@ describe("stale data", () => {
   });
 
   test.each([[[]], [["--count", "2"]]])("is reported on standard error by balance with %j", async (flags) => {
-    const fields = { ...metadata, protected: true };
-    api.answers.set("GET /balance", { body: { result: 1, message: "ok", data: DB.node, ...fields } });
+    api.answers.set("GET /balance", { body: { result: 1, message: "ok", data: DB.node, ...metadata } });
     expect(await dister("balance", "db", ...flags)).toBe(0);
     expect([JSON.parse(io.out), io.err]).toEqual([DB.node, STALE]);
     io.out = "";
     expect(await dister("balance", "db", ...flags, "--json")).toBe(0);
-    expect(document()).toEqual({ result: 1, message: "ok", data: DB.node, ...fields });
+    expect(document()).toEqual({ result: 1, message: "ok", data: DB.node, ...metadata });
   });
 });
 
@@ -165,20 +161,18 @@ describe("service checks", () => {
   const CHECKS = {
     name: "web",
     type: "tcp",
-    protected: false,
     instances: [
       {
         id: "a",
         state: "passing",
         status: 1,
         since: SINCE,
-        retained: false,
         observers: [
           observer("00000000000000AA"),
           observer("00000000000000BB", { state: "critical", output: "connect\u0007 ECONNREFUSED", latencyMs: null }),
         ],
       },
-      { id: "b", state: "unknown", status: 0, retained: false, observers: [] },
+      { id: "b", state: "unknown", status: 0, observers: [] },
     ],
   };
   const TABLE = [
@@ -197,19 +191,22 @@ describe("service checks", () => {
     expect(document()).toEqual({ result: 1, message: "ok", data: CHECKS });
   });
 
-  test("lists critical instances in use, and works if the members cannot be listed", async () => {
-    const retained = {
-      id: "a",
-      state: "critical",
-      status: 1,
-      retained: true,
-      observers: [observer("00000000000000AA")],
-    };
-    api.on("GET /service/checks?name=web", { ...CHECKS, protected: true, instances: [retained] });
+  test("marks a last resort, and works if the members cannot be listed", async () => {
+    const one = { id: "a", state: "critical", status: 0, lastResort: true, observers: [observer("00000000000000AA")] };
+    api.on("GET /service/checks?name=web", { ...CHECKS, instances: [one] });
     api.fail("GET /node", 500, "DISTER_ERR_INTERNAL", "internal error");
     expect(await dister("service", "checks", "web")).toBe(0);
-    expect(io.out).toContain("web (tcp); mass-failure protection active; critical but in use: a\n");
-    expect(io.out).toContain("critical (in use)  -      00000000000000AA");
+    expect(io.out).toContain("critical (last resort)  -      00000000000000AA");
+  });
+
+  test.each([
+    [{ machineChecks: "critical" }, "a check of its machine does not pass: see dister service checks consul.checks"],
+    [{ away: true }, "the node on its machine does not answer: see dister node ls"],
+  ])("says why an instance with %j is critical", async (fields, reason) => {
+    const one = { id: "a", state: "critical", status: 0, observers: [], ...fields };
+    api.on("GET /service/checks?name=web", { ...CHECKS, instances: [one] });
+    expect(await dister("service", "checks", "web")).toBe(0);
+    expect(lines()).toContain(`a is critical because ${reason}`);
   });
 });
 

@@ -73,11 +73,11 @@ test("the problems are those of the node, and a watched service has its present 
   ] as const;
   const status: Partial<Status> = { nodeProblems };
   const problems = findProblems(undefined, status as Status, [
-    { name: "web", instances: [{ ...instance("1", "critical"), status: 0, retained: true }] },
+    { name: "web", instances: [{ ...instance("1", "critical"), status: 0, lastResort: true }] },
   ]);
   expect(problems.map(({ title }) => title)).toEqual([
     "db is down",
-    "web keeps using critical instances, because many failed at once",
+    "web has no passing instance, so callers get a last resort",
     "b lags",
   ]);
 });

@@ -134,7 +134,7 @@ describe.each(TRANSPORTS)("at a %s", (transport) => {
       ["POST /service/instance", instance("shop", "vm1", { lease })],
       [`POST /service/instance?ifLease=${vm1Lease}`, [...own, ...instance("shop:mailer", "vm1", { lease })]],
       ["POST /service/instance", instance("shop", "vm2", { installed: true })],
-      ...[{ protect: "off" }, { forget: 60_000 }, { slowstart: 9 }, { type: "tcp" }].map(
+      ...[{ lastResort: false }, { forget: 60_000 }, { slowstart: 9 }, { type: "tcp" }].map(
         (settings): Request => ["POST /service/instance", [{ ...own[0], ...settings }]],
       ),
       ["POST /service", own],

@@ -140,7 +140,7 @@ function recordReads(name: string): Set<string> {
 }
 
 describe.each([
-  ["with slow start", "web", { slowstart: 3_600_000, protect: "off" }, 400],
+  ["with slow start", "web", { slowstart: 3_600_000, lastResort: false }, 400],
   ["without failures", "db", {}, 1],
 ])("in a large service %s", (_kind, name, settings, failures) => {
   beforeAll(async () => {

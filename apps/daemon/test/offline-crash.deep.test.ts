@@ -35,7 +35,6 @@ const NODE: InstanceConfig = {
   timeout: "2000",
   rise: "1",
   fall: "2",
-  status: 1,
 };
 
 let directory: string;
@@ -90,7 +89,7 @@ async function backup(): Promise<string> {
       payload: encodeMembership(membershipOf([], STATE_VERSION)),
     },
   ]);
-  expect(store.service("s")?.node[0]?.status).toBe(1);
+  expect(store.service("s")?.node[0]?.health).toBe("passing");
   const source = await store.snapshot();
   const facts = {
     group: "g",

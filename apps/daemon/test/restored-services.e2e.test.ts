@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { NodeFileSystem, openLog } from "@dister/log";
-import { isAvailable, stateOf } from "@dister/model";
+import { stateOf, usability } from "@dister/model";
 import { encodeCommand, openStore } from "@dister/store";
 import { backupStream, STATE_VERSION } from "@dister/store/internal";
 import {
@@ -107,7 +107,7 @@ const found = (name: string, ids: readonly string[], status: 0 | 1): Command => 
   })),
 });
 
-it("restored instances are unchecked and not retained, and keep start and mode", async () => {
+it("restored instances are unchecked and no last resort, and keep start and mode", async () => {
   const at = { host: "h", port: 1 };
   const starts = { ...at, start: "passing" };
   const node = [
@@ -133,14 +133,13 @@ it("restored instances are unchecked and not retained, and keep start and mode",
     },
   ]);
   const [restored] = services;
-  expect(restored!.protectedMs).toBe(0);
-  expect(restored!.node.map((one) => [one.id, stateOf(one), isAvailable(one), one.retained])).toEqual([
-    ["was-passing", "unknown", false, false],
-    ["was-critical", "unknown", false, false],
-    ["starts-passing-was-critical", "unknown", true, false],
-    ["starts-passing-was-never-checked", "unknown", true, false],
-    ["is-draining", "draining", false, false],
-    ["is-in-maintenance", "maintenance", false, false],
+  expect(restored!.node.map((one) => [one.id, stateOf(one), usability(one)])).toEqual([
+    ["was-passing", "unknown", "none"],
+    ["was-critical", "unknown", "none"],
+    ["starts-passing-was-critical", "unknown", "healthy"],
+    ["starts-passing-was-never-checked", "unknown", "healthy"],
+    ["is-draining", "draining", "none"],
+    ["is-in-maintenance", "maintenance", "none"],
   ]);
 });
 
@@ -154,8 +153,7 @@ it("restored instances of a service that requires several commands are unchecked
     found("large", ids.slice(0, 9_000), 0),
   ]);
   expect(commands).toBe(2);
-  expect(services[0]!.protectedMs).toBe(0);
-  expect(services[0]!.node.filter((one) => one.checked || one.retained || one.failedAtMs > 0)).toEqual([]);
+  expect(services[0]!.node.filter((one) => one.health !== "unknown")).toEqual([]);
 });
 
 it("a restore of unchecked instances adds no status commands", async () => {

@@ -2,9 +2,6 @@ import { describe, expect, test } from "vitest";
 import type { Balancer, BalancerOptions } from "../src/index.ts";
 import { FakeService } from "./fake-service.ts";
 
-/** An instance that is critical, but that mass-failure protection keeps in use. */
-const PROTECTED = { status: 0, retained: true } as const;
-
 /** The ids of all instances that a balancer returns, each once. */
 function picked(balancer: Balancer): string {
   return [...new Set(Array.from({ length: 200 }, (_, at) => balancer.pick(`key ${at}`).id))].sort().join("");
@@ -19,8 +16,9 @@ async function opened(ids: string, options: BalancerOptions = {}) {
 
 describe.each(["weighted", "round-robin", "hash", "first"] as const)("a balancer with policy %s", (policy) => {
   test.each([
-    ["critical", { status: 0 }, "1 critical"],
-    ["unchecked", { status: 0, checked: false }, "1 not checked yet"],
+    ["critical", { health: "critical" }, "1 critical"],
+    ["unchecked", { health: "unknown" }, "1 not checked yet"],
+    ["on a failing machine", { machineChecks: "critical" }, "1 critical"],
     ["draining", { mode: "draining" }, "1 draining"],
     ["in maintenance", { mode: "maintenance" }, "1 in maintenance"],
     ["of weight 0", { priority: 0 }, "1 with weight 0"],
@@ -35,12 +33,17 @@ describe.each(["weighted", "round-robin", "hash", "first"] as const)("a balancer
     await expect(client.fetch("http://orders/")).rejects.toThrow(cause);
   });
 
-  test("uses and lists protected instances beside a passing instance, unless the policy is first", async () => {
-    const { service, balancer } = await opened("abc", { policy });
-    for (const id of "ab") await service.set(id, PROTECTED);
-    const expected = policy === "first" ? "c" : "abc";
-    expect([picked(balancer), balancer.instances.map(({ id }) => id).join("")]).toEqual([expected, expected]);
-  });
+  test.each([{ health: "unreachable" }, { health: "silent" }, { machineChecks: "unknown" }] as const)(
+    "uses and lists instances with %j only while no instance passes",
+    async (fields) => {
+      const { service, balancer } = await opened("abc", { policy });
+      const listed = () => balancer.instances.map(({ id }) => id).join("");
+      for (const id of "ab") await service.set(id, fields);
+      expect([picked(balancer), listed()]).toEqual(["c", "c"]);
+      await service.set("c", { health: "critical" });
+      expect([picked(balancer), listed()]).toEqual([policy === "first" ? "a" : "ab", "ab"]);
+    },
+  );
 
   test("uses only instances with all tags and meta values", async () => {
     const { service, balancer } = await opened("a", { policy, tags: ["v2", "eu"], meta: { zone: "1" } });
@@ -161,7 +164,7 @@ describe("the table of a service", () => {
 
 test("last resorts are used only if there is no other instance, which is reported once", async () => {
   const { service, balancer } = await opened("abc");
-  const silent = { status: 0, lastResortUntilMs: 1 } as const;
+  const silent = { health: "silent" } as const;
   await service.set("a", silent);
   await service.set("c", { ...silent, mode: "draining" });
   expect(picked(balancer)).toBe("b");
@@ -170,7 +173,7 @@ test("last resorts are used only if there is no other instance, which is reporte
   expect(service.errors.map(({ message }) => message)).toEqual([expect.stringContaining("as a last resort")]);
   await service.set("a");
   expect(picked(balancer)).toBe("a");
-  for (const id of "ab") await service.set(id, { status: 0 });
+  for (const id of "ab") await service.set(id, { health: "critical" });
   expect(() => balancer.pick()).toThrow("2 critical");
 });
 
@@ -201,7 +204,7 @@ describe("ejection", () => {
     const { service, balancer } = await opened("abcd");
     for (const id of "abc") fail(balancer, id);
     expect(picked(balancer)).toBe("ad");
-    for (const id of "abd") await service.set(id, { status: 0 });
+    for (const id of "abd") await service.set(id, { health: "critical" });
     expect(picked(balancer)).toBe("c");
   });
 
@@ -222,7 +225,7 @@ describe("the list of a balancer", () => {
     const lists: string[] = [];
     balancer.onChange((instances) => lists.push(ids(instances)));
     for (let at = 0; at < 5; at++) balancer.report({ id: "a" }, false);
-    await service.set("c", { status: 0 });
+    await service.set("c", { health: "critical" });
     await service.compacted(() => service.set("a"));
     expect([ids(balancer.instances), lists]).toEqual(["ab", []]);
     await service.set("c", { tags: ["eu"] });

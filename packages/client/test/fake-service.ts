@@ -40,11 +40,12 @@ export class FakeService {
   /** Adds or replaces an instance, by default a passing one. */
   set(id: string, { host = `${id}.invalid`, port = 80, priority = 100, tags, meta, ...given }: Fields = {}) {
     if (!this.#positions.has(id)) this.#positions.set(id, this.#positions.size);
-    const passing = { mode: "active", status: 1, checked: true, retained: false, sinceMs: 1, definedIndex: 1 } as const;
+    const passing = { mode: "active", health: "passing", sinceMs: 1, definedIndex: 1 } as const;
     const balancing: BalancingState = { ...passing, position: this.#positions.get(id)!, ...given };
     const timing = { interval: 2_000, timeout: 2_000, rise: 1, fall: 2 };
-    const state = balancing.status === 1 ? "passing" : "critical";
-    const instance = { id, host, port, priority, tags, meta, ...timing, status: balancing.status, state } as const;
+    const status = balancing.health === "passing" ? 1 : 0;
+    const state = status === 1 ? "passing" : "critical";
+    const instance = { id, host, port, priority, tags, meta, ...timing, status, state } as const;
     return this.publish({ type: "instance", name: this.name, id, instance, balancing, logid: 0 });
   }
 

@@ -31,7 +31,7 @@ describe("instances of services", () => {
     const shown = {
       name: "db",
       type: "pgsql",
-      protection: { since: "2026-11-22T10:00:00.000Z", retained: ["a"] },
+      lastResort: false,
       node: [{ id: "a", host: "h", port: 1, user: "u", pass: "******", status: 1, state: "critical" }],
     };
     const { node, client } = await scenario({ data: shown }, { data: write });
@@ -77,7 +77,7 @@ describe("instances of services", () => {
   });
 
   test("checks requests the check results by service name", async () => {
-    const checks = { name: "web", type: "tcp", protected: false, instances: [] };
+    const checks = { name: "web", type: "tcp", instances: [] };
     const { node, client } = await scenario({ data: checks });
     expect(await client.services.checks("web")).toEqual(checks);
     expect(node.requests[0]!.url).toBe("/service/checks?name=web");
@@ -117,12 +117,12 @@ describe("the names of the library", () => {
     meta,
     checks: [{ type: "http", timeoutMs: 90 }],
   };
-  const sent = { name: "web", type: "web", slowstart: 9, protect: { window: 1, limit: 2 }, node: [sentInstance] };
+  const sent = { name: "web", type: "web", slowstart: 9, lastResort: false, node: [sentInstance] };
   const service = {
     name: "web",
     type: "http",
     slowStartMs: 9,
-    protect: { windowMs: 1, limitMs: 2 },
+    lastResort: false,
     instances: [instance],
   };
 
@@ -155,11 +155,11 @@ describe("the names of the library", () => {
 
 describe("metadata of replies", () => {
   test("onMetadata is called before the value is returned", async () => {
-    const raw = '{"result":1,"message":"ok","data":{},"stale":true,"ageMs":1200,"logid":5,"protected":true}';
+    const raw = '{"result":1,"message":"ok","data":{},"stale":true,"ageMs":1200,"logid":5}';
     const { client } = await scenario({ raw, status: 200 }, { raw, status: 200 }, { data: {} });
     const received: object[] = [];
     const onMetadata = (metadata: object): void => void received.push(metadata);
-    const stale = { stale: true, ageMs: 1_200, logid: 5, protected: true };
+    const stale = { stale: true, ageMs: 1_200, logid: 5 };
     await client.services.list({ onMetadata }).then(() => expect(received).toEqual([stale]));
     await client.explainBalance("web", { onMetadata });
     await client.services.checks("web", { onMetadata });

@@ -1,4 +1,4 @@
-import { isDependencyMet } from "@dister/model";
+import { isDependencyMet, isLastResort } from "@dister/model";
 import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";
 import { servicesOfFile } from "../src/index.ts";
@@ -124,7 +124,7 @@ test("DeregisterCriticalServiceAfter removes only its own instance", async () =>
   expect(Object.keys(await agent.json("GET agent/services"))).toEqual(["b"]);
 });
 
-test("mass-failure protection changes no status, allows no session, and delays no removal", async () => {
+test("a last resort is critical, allows no session, and is removed on time", async () => {
   const agent = await Agent.open();
   const Check = { TTL: "5s", Status: "passing", DeregisterCriticalServiceAfter: "1m" };
   for (const ID of ["a", "b", "c"]) await agent.json(REGISTER, { Name: "web", ID, Check });
@@ -134,7 +134,7 @@ test("mass-failure protection changes no status, allows no session, and delays n
   });
   agent.clock.advance(5_000);
   await agent.write({ type: "serviceStatus", changes });
-  expect(agent.store.service("web")!.node.map(({ retained }) => retained)).toEqual([true, true, true]);
+  expect(agent.store.service("web")!.node.map(isLastResort)).toEqual([true, true, true]);
 
   expect(await agent.json("GET health/service/web?passing")).toEqual([]);
   for (const path of ["health/checks/web", "health/state/critical", "agent/checks"]) {
@@ -217,6 +217,25 @@ test("an instance of dister's own API has its host as its node, whatever its met
       Checks: [{}, { Type: "http" }],
     },
   ]);
+});
+
+test("`?passing` omits an instance of the library while a check of its machine fails", async () => {
+  const agent = await Agent.open();
+  await agent.join("B1", "127.0.0.2");
+  const node = [{ host: "127.0.0.2", port: 80, checks: [], agent: agent.store.machine("B1")!.agent }];
+  await agent.write({ type: "serviceSet", services: [ServiceConfigSchema.parse({ name: "web", node })] });
+  for (const [start, count] of [
+    ["critical", 0],
+    ["passing", 1],
+  ] as const) {
+    const checks = { ...node[0], id: "b1", start, meta: { "consul.node": "B1" } };
+    await agent.write({
+      type: "serviceSet",
+      services: [ServiceConfigSchema.parse({ name: "consul.checks", node: [checks] })],
+    });
+    expect(await agent.json("GET health/service/web?passing")).toHaveLength(count);
+    expect(await agent.json("GET health/service/web")).toHaveLength(1);
+  }
 });
 
 test("a service file is translated, with a list of what is not", () => {

@@ -28,7 +28,7 @@ function service(name: string, instances: Partial<ServiceInstance>[]): Service {
       position,
       port: "80",
       priority: "100",
-      status: 1,
+      health: "passing",
       mode: "active",
       ...one,
     }),
@@ -40,11 +40,11 @@ const SERVICES = [
   service("web", [
     { host: "127.0.0.2", tags: ["V1.2"] },
     { host: "127.0.0.2", port: "81", priority: "25" },
-    { host: "::1", warning: true, meta: { "consul.warning-weight": "1" } },
-    { host: "127.0.0.3", status: 0 },
+    { host: "::1", health: "warning", meta: { "consul.warning-weight": "1" } },
+    { host: "127.0.0.3", health: "critical" },
     { host: "127.0.0.4", mode: "draining" },
     { host: "127.0.0.5", priority: "0" },
-    { host: "127.0.0.6", meta: { "consul.node": "off" } },
+    { host: "127.0.0.6", machineChecks: "critical", meta: { "consul.node": "off" } },
     { host: "x".repeat(64) },
   ]),
   service("WEB", [{ host: "127.0.0.66" }]),
@@ -55,22 +55,25 @@ const SERVICES = [
     ([name, target]) => service(name, [{ host: `${target}.service.consul` }]),
   ),
   ...Array.from({ length: 12 }, (_, n) => service(`c${n}`, [{ host: `c${n + 1}.service.consul` }])),
-  service("down", [{ host: "127.0.0.3", status: 0 }]),
-  service("retained", [{ host: "127.0.0.3", status: 0, retained: true }]),
-  { ...service("protected", [{ host: "127.0.0.7", status: 0, retained: true }]), protect: {} },
+  service("down", [{ host: "127.0.0.3", health: "critical" }]),
+  service("unreachable", [{ host: "127.0.0.7", health: "unreachable" }]),
+  service("undecided", [
+    { host: "127.0.0.7", machineChecks: "unknown" },
+    { host: "127.0.0.3", machineChecks: "critical" },
+  ]),
   service("secret", [{ host: "127.0.0.8" }]),
   service(
     "many",
     Array.from({ length: 40 }, (_, n) => ({ host: `127.0.1.${n}` })),
   ),
-  service(NODE_CHECKS_SERVICE, [{ host: "127.0.0.6", status: 0, meta: { "consul.node": "off" } }]),
+  service(NODE_CHECKS_SERVICE, [{ host: "127.0.0.6", health: "critical", meta: { "consul.node": "off" } }]),
   service("silent", [
     { host: "127.0.2.1", tags: ["a"] },
-    { host: "127.0.2.2", tags: ["a", "b"], status: 0, lastResortUntilMs: 1 },
-    { host: "127.0.2.3", tags: ["b"], status: 0 },
-    { host: "127.0.2.4", tags: ["b"], status: 0, lastResortUntilMs: 1, mode: "draining" },
+    { host: "127.0.2.2", tags: ["a", "b"], health: "silent" },
+    { host: "127.0.2.3", tags: ["b"], health: "critical" },
+    { host: "127.0.2.4", tags: ["b"], health: "silent", mode: "draining" },
   ]),
-  service("expired", [{ host: "127.0.2.5", status: 0, lastResortUntilMs: 1, expired: true }]),
+  service("expired", [{ host: "127.0.2.5", health: "silent", expired: true }]),
 ];
 const MACHINES = [
   { name: "off", address: "127.0.0.6", aliases: [], mode: "active", meta: { rack: "r".repeat(300) }, modifyIndex: 1 },
@@ -141,8 +144,8 @@ test.each<[string, string, unknown[]]>([
   ["ANY v1.2.web.service.consul", "NOERROR", ["127.0.0.2"]],
   ["A _db.eu._tcp.consul", "NOERROR", ["db.invalid"]],
   ["SRV _db.eu._tcp.consul", "NOERROR", [{ target: "db.invalid" }]],
-  ["A retained.service.consul", "NXDOMAIN", []],
-  ["A protected.service.consul", "NOERROR", ["127.0.0.7"]],
+  ["A undecided.service.consul", "NOERROR", ["127.0.0.7"]],
+  ["A unreachable.service.consul", "NOERROR", ["127.0.0.7"]],
   ["A n1.node.consul", "NOERROR", ["127.0.0.1"]],
   ["A consul.service.consul", "NOERROR", ["127.0.0.1"]],
   ["SRV consul.service.consul", "NOERROR", [{ port: DEFAULT_PORTS.raft }]],
@@ -387,12 +390,12 @@ test("after any changes of single instances, the answers are those of a new serv
   const anyInstance = fc.record({
     host: fc.constantFrom("127.0.0.2", "127.0.0.3", "127.0.0.4", "::1", "db.invalid"),
     priority: fc.constantFrom("0", "1", "50"),
-    status: fc.constantFrom(0 as const, 1 as const, 1 as const),
+    health: fc.constantFrom("critical", "unreachable", "passing", "passing"),
     tags: fc.subarray(["a", "b"]),
   });
   const anyChange = fc.tuple(fc.constantFrom(..."uvwxyz".split("")), fc.option(anyInstance, { freq: 3 }));
   const property = fc.asyncProperty(fc.array(anyChange, { minLength: 20, maxLength: 20 }), async (changes) => {
-    let web: Service = { ...service("web", [{ host: "127.0.0.9", status: 0 }]), nextPosition: 1 };
+    let web: Service = { ...service("web", [{ host: "127.0.0.9", health: "critical" }]), nextPosition: 1 };
     const listeners: ((event: ChangeEvent) => void)[] = [];
     const state = { services: () => [web], service: (name: string) => (name === "web" ? web : undefined) };
     const onChange = (listener: (event: ChangeEvent) => void) => {

@@ -1,4 +1,4 @@
-// Every probe says whether its target answered, because mass-failure protection keeps only silent instances in use.
+// Every probe says whether its target answered, because an instance that has answered with an error is no last resort.
 import { ManualClock } from "@dister/testing";
 import { CHECK_TYPE_NAMES } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";

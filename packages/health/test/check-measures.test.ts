@@ -13,7 +13,7 @@ describe("a target without a status", () => {
     expect(scheduler.report("a")).toEqual({
       state: "unknown",
       output: undefined,
-      answered: false,
+      cause: undefined,
       latencyMs: undefined,
       checks: 0,
     });
@@ -191,4 +191,35 @@ test.each([
   ["lateFrom", { lateFrom: 0 }],
 ])("X13 an invalid option is refused with its name: %s", (name, options) => {
   expect(() => scenario(options)).toThrow(`${name}: got`);
+});
+
+describe("the cause of a failure", () => {
+  const noAnswer = { ...down, answered: false };
+  const notRun = { ...noAnswer, failure: "notRun" } as const;
+
+  test.each([
+    ["answered", down],
+    ["noAnswer", noAnswer],
+    ["notRun", notRun],
+  ])("is %s after `fall` such results, and until `rise` successes", async (cause, failure) => {
+    const results = [failure, failure, up, up];
+    const { scheduler, advance } = scenario({ answer: () => results.shift() ?? up });
+    scheduler.update([targetOf("a", { status: alive, rise: 2, fall: 2 })]);
+    const causes: unknown[] = [];
+    for (const ms of [0, 1_000, 1_000, 1_000]) {
+      await advance(ms);
+      causes.push(scheduler.report("a")!.cause);
+    }
+    expect(causes).toEqual([undefined, cause, cause, undefined]);
+  });
+
+  test("is announced when it changes, although the target stays dead", async () => {
+    const results = [noAnswer, noAnswer, notRun, down];
+    const causes: unknown[] = [];
+    const onState = (): void => void causes.push(scheduler.report("a")!.cause);
+    const { scheduler, advance } = scenario({ answer: () => results.shift() ?? down, onState });
+    scheduler.update([targetOf("a", { status: dead })]);
+    for (const ms of [0, 1_000, 1_000, 1_000, 1_000]) await advance(ms);
+    expect(causes).toEqual(["noAnswer", "notRun", "answered"]);
+  });
 });

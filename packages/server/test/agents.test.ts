@@ -1,3 +1,4 @@
+import { passesOwnChecks } from "@dister/model";
 import { until } from "@dister/testing/internal";
 import { ROLE, type ServiceInstance } from "@dister/types/internal";
 import { afterEach, expect, it } from "vitest";
@@ -23,7 +24,7 @@ async function startAgent(number: number, options: AgentOptions & { name?: strin
 const instances = (): readonly ServiceInstance[] => [...cluster.nodes.values()][0]!.state.service("web")?.node ?? [];
 const statuses = (): string =>
   instances()
-    .map(({ status }) => status)
+    .map((one) => Number(passesOwnChecks(one)))
     .join();
 const register = (node: { url: string }, definitions: object[], headers = {}) => {
   const list = definitions.map((one, at) => ({ id: `i${at}`, host: "127.0.0.1", port: 1, ...one }));
@@ -66,7 +67,7 @@ it("an agent receives any number of checks, and stops those that were removed", 
     agent,
     Array.from({ length: 250 }, () => ({ port, checks: [{ type: "tcp", interval: 1_000 }] })),
   );
-  await until(() => instances().length === 250 && instances().every(({ status }) => status === 1));
+  await until(() => instances().length === 250 && instances().every(passesOwnChecks));
   expect(cluster.leader!.node.agents.own.stats().targets).toBe(0);
   await request(agent, "DELETE", "/service", ["web"]);
   await until(() => agent.node.agent.stats().targets === 0);
@@ -181,7 +182,7 @@ it("a client node can neither read the checks of another agent, nor report on th
     definedIndex: instances()[0]!.definedIndex,
     status: 0,
     output: "forged",
-    answered: false,
+    cause: "noAnswer",
     latencyMs: null,
     checks: 1,
   };

@@ -87,7 +87,6 @@ class Bench extends OneService {
       definedIndex: 1,
       status,
       output: "",
-      answered: false,
       latencyMs: null,
       checks: 1,
     };
@@ -237,7 +236,7 @@ describe("published results", () => {
   /** Every check fails without running anything. */
   const script = { id: "a", script: "/bin/true", interval: 10_000 };
   const scripts = (more: object = {}) =>
-    serviceOf({ name: "job", type: "custom", node: [{ ...script, ...more }] }, { checked: true, status: 1 });
+    serviceOf({ name: "job", type: "custom", node: [{ ...script, ...more }] }, { health: "passing" });
   const three = ["A", "B", "C"].map((id) => member(id));
   const DEAD = {
     type: "serviceStatus",
@@ -275,7 +274,7 @@ describe("published results", () => {
     const bench = new Bench(scripts({ fall: 2 }), three, { observers: 1, dampingMs: 0 });
     // The previous leader published it; this one applies it after its election.
     const node = bench.service.node.map((one) =>
-      withState(one, { status: 0, statusChangedAtMs: bench.clock.wallMs() }),
+      withState(one, { health: "critical", statusChangedAtMs: bench.clock.wallMs() }),
     );
     bench.put({ ...bench.service, node });
     await bench.pass(60_000);
@@ -283,12 +282,12 @@ describe("published results", () => {
   });
 
   it("the fall count starts from the published status, even if that changes after the election", async () => {
-    const failed = serviceOf(
-      { name: "job", type: "custom", node: [{ ...script, fall: 3 }] },
-      { checked: true, status: 0 },
-    );
+    const failed = serviceOf({ name: "job", type: "custom", node: [{ ...script, fall: 3 }] }, { health: "critical" });
     const bench = new Bench(failed, three, { observers: 1, dampingMs: 0 });
-    bench.put({ ...failed, node: failed.node.map((one) => withState(one, { status: 1, statusChangedAtMs: 1 })) });
+    bench.put({
+      ...failed,
+      node: failed.node.map((one) => withState(one, { health: "passing", statusChangedAtMs: 1 })),
+    });
     while (bench.written.length === 0) await bench.pass(50);
     expect(bench.monitor.checksOf(bench.service).instances[0]!.observers[0]!.checks).toBe(3);
   });

@@ -24,7 +24,7 @@ await ready(client);
 const check = { url: `${base}/up?key=${SECRET}`, headers: `x-key: ${SECRET}`, expect: "302", interval: 100 };
 const node = [check, { id: "listed", host: "127.0.0.1", checks: [{ type: "web", ...check, expect: "200" }] }];
 await request(server, "POST", "/service", [{ name: "web", type: "web", node }]);
-await until(() => server.state.service("web")?.node.every(({ checked }) => checked) === true);
+await until(() => server.state.service("web")?.node.every(({ health }) => health !== "unknown") === true);
 
 test("a probe sends its query, and follows no redirect", () => {
   expect(new Set(received)).toEqual(new Set([`/up?key=${SECRET}`]));

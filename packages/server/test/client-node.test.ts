@@ -101,7 +101,7 @@ describe("a client node", () => {
     await request(client, "POST", "/service", [{ name: "workers", type: "ttl", node: [node] }]);
     const report = (name: string) => request(client, "POST", "/service/report", [{ name, host: "worker-1" }]);
     expect((await report("workers")).body).toMatchObject({ result: 1, data: { taken: 1 } });
-    await until(() => servers.every(({ state }) => state.service("workers")?.node[0]?.status === STATUS.alive));
+    await until(() => servers.every(({ state }) => state.service("workers")?.node[0]?.health === "passing"));
     expect((await report("unknown")).body).toMatchObject({ result: 0, code: "DISTER_ERR_SERVICE_NOT_FOUND" });
   });
 

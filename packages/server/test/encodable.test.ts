@@ -38,7 +38,7 @@ const checks = [
   { type: "grpc", service: "s" },
 ];
 const instance = { id: "i", host: "h", port: 1, tags: ["t"], meta: { m: "v" }, lease: 1, priority: 1, forget: 60_000 };
-const settings = { protect: { percent: 50, window: 1_000, limit: 1_000 }, slowstart: 1, forget: 60_000 };
+const settings = { lastResort: false, slowstart: 1, forget: 60_000 };
 const registrations = [
   { body: [{ name: "s", ...settings, node: [{ ...instance, ...timing, checks }] }] },
   { body: [{ name: "s", type: "ttl", node: [{ host: "h", ttl: 1_000, member: "A".repeat(16) }] }] },

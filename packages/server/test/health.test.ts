@@ -1,3 +1,4 @@
+import { passesOwnChecks } from "@dister/model";
 import { until } from "@dister/testing/internal";
 import type {
   BalanceExplanation,
@@ -49,7 +50,7 @@ async function checks(node: Api, name: string): Promise<ServiceChecks> {
 const stateOf = (node: TestNode, name: string): string =>
   node.state
     .service(name)
-    ?.node.map(({ checked, status }) => (checked ? status : "?"))
+    ?.node.map((one) => (one.health === "unknown" ? "?" : Number(passesOwnChecks(one))))
     .join() ?? "none";
 const everywhere = (name: string, wanted: string): Promise<unknown> =>
   until(() => [...cluster.nodes.values()].every((node) => stateOf(node, name) === wanted), `${wanted} of ${name}`);
@@ -62,7 +63,7 @@ function statusesOf({ state }: TestNode, name: string): string[] {
       seen.push(
         state
           .service(name)
-          ?.node.map(({ status }) => status)
+          ?.node.map((one) => Number(passesOwnChecks(one)))
           .join() ?? "none",
       );
   });
@@ -113,7 +114,7 @@ describe("three observers", () => {
       const before = await own();
       // On a slow machine, the leader can change unexpectedly.
       await until(async () => cluster.leader !== leader || (await own()) > before + 3, "further checks");
-      expect(leader.state.service("scripts")).toMatchObject({ modifyIndex, node: [{ status: 1 }] });
+      expect(leader.state.service("scripts")).toMatchObject({ modifyIndex, node: [{ health: "passing" }] });
     }
   });
 
@@ -128,7 +129,7 @@ describe("three observers", () => {
     await everywhere("scripts", "0");
     await until(() => lines.messages.includes("instance changed"), "a line");
     const changed = lines.all.find(([, message]) => message === "instance changed")!;
-    expect(changed[2]).toMatchObject({ service: "scripts", instance: "a", status: 0 });
+    expect(changed[2]).toMatchObject({ service: "scripts", instance: "a", health: "critical" });
     expect(changed[2]["output"]).toMatch(/\(critical for 2 of 3\)$/);
   });
 
@@ -215,7 +216,7 @@ describe("damping", () => {
   });
 });
 
-describe("mass-failure protection", () => {
+describe("the last resort", () => {
   const ids = async (node: Api): Promise<string[]> => {
     const { body } = await request<InstanceView[]>(node, "GET", "/balance?name=web&count=100");
     return (body.data ?? []).map(({ port }) => String(port)).sort();
@@ -226,7 +227,7 @@ describe("mass-failure protection", () => {
     for (const backend of backends) backend.hangs = hangs;
   };
 
-  it("keeps all instances in use if three of four fail at once, marks replies, and ends after their recovery", {
+  it("is marked in replies, and is used on every node only while no instance passes", {
     tags: "slow",
   }, async () => {
     const nodes = await cluster.bootstrap(3, () => ({ dampingMs: 0 }));
@@ -236,90 +237,34 @@ describe("mass-failure protection", () => {
     const ports = backends.map(({ port }) => String(port)).sort();
     await register(nodes[0]!, { name: "web", type: "web", node: backends.map(({ port }) => entry(port)) });
     await everywhere("web", "1,1,1,1");
-    expect(await shown(nodes[1]!, "web")).not.toHaveProperty("protected");
 
     cutOff(backends.slice(1), true);
-    await everywhere("web", "1,0,0,0");
+    for (const node of [...nodes, client]) await expect.poll(() => ids(node)).toEqual([String(backends[0]!.port)]);
+
+    cutOff(backends, true);
+    const marked = backends.map(() => ({ state: "critical", status: 0, lastResort: true }));
     for (const node of [...nodes, client]) {
-      await until(async () => (await shown(node, "web")).protected === true, "a reply marked as protected");
-      const { data } = await shown(node, "web");
-      expect(data.protection!.retained.toSorted()).toEqual(
-        backends
-          .slice(1)
-          .map(({ port }) => `p${port}`)
-          .toSorted(),
-      );
-      expect(data.node.map(({ state, status, retained }) => [state, status, retained])).toEqual([
-        ["passing", 1, undefined],
-        ["critical", 0, true],
-        ["critical", 0, true],
-        ["critical", 0, true],
-      ]);
-      expect((await request<ServiceView>(node, "GET", "/service?name=web&passing=1")).body.data.node).toHaveLength(1);
-      expect(await ids(node)).toEqual(ports);
-      for (const path of ["/balance?name=web", "/balance?name=web&explain=1", "/service", "/service/checks?name=web"]) {
-        expect((await request(node, "GET", path)).body).toMatchObject({ protected: true });
-      }
+      await expect.poll(() => ids(node)).toEqual(ports);
+      expect((await shown(node, "web")).data.node).toMatchObject(marked);
+      expect((await checks(node, "web")).instances).toMatchObject(marked);
+      expect((await request<ServiceView>(node, "GET", "/service?name=web&passing=1")).body.data.node).toEqual([]);
       const { body } = await request<BalanceExplanation>(node, "GET", "/balance?name=web&explain=1");
-      const used = body.data.candidates.filter(({ summary }) =>
-        summary.endsWith("; critical, but its service is protected"),
-      );
-      expect(used).toHaveLength(3);
+      expect(body.data.candidates.filter(({ summary }) => summary.endsWith("; a last resort"))).toHaveLength(4);
     }
-    expect(lines.messages.filter((message) => message === "service protected")).toHaveLength(1);
 
-    cutOff(backends.slice(1), false);
-    await everywhere("web", "1,1,1,1");
-    for (const node of [...nodes, client]) {
-      await until(async () => (await shown(node, "web")).protected === undefined, "a reply without protection");
-      expect(await ids(node)).toEqual(ports);
-    }
-    expect(lines.messages.filter((message) => message === "service protection ended")).toHaveLength(1);
-  });
-
-  it("prevents a slow start of recovered instances that stayed in use, on every node", async () => {
-    const nodes = await cluster.bootstrap(3, () => ({ dampingMs: 0 }));
-    const client = await cluster.startClient(9, { peers: [2] });
-    await until(() => client.node.notReady === undefined);
-    const backends = await Backend.some(3);
-    const settings = { type: "web", slowstart: 3_600_000, protect: { percent: 1 } };
-    await register(nodes[0]!, { name: "web", ...settings, node: backends.map(({ port }) => entry(port)) });
-    await everywhere("web", "1,1,1");
-    cutOff(backends.slice(1), true);
-    for (const node of [...nodes, client]) {
-      await until(async () => (await shown(node, "web")).data.protection?.retained.length === 2);
-    }
-    cutOff(backends.slice(1), false);
-    await everywhere("web", "1,1,1");
-    for (const node of [...nodes, client]) {
-      await until(async () => (await shown(node, "web")).protected === undefined);
-      const { body } = await request<BalanceExplanation>(
-        node,
-        "GET",
-        "/balance?name=web&explain=1&policy=first&count=1",
-      );
-      expect(body.data.candidates.map(({ summary }) => summary.includes("slow start"))).toEqual([true, false, false]);
-    }
-  });
-
-  it("ends after its limit if one instance is passing, which is then the only one in use", {
-    tags: "slow",
-  }, async () => {
-    const [node] = await cluster.bootstrap(1, () => ({ dampingMs: 0 }));
-    const backends = await Backend.some(3);
-    const web = { name: "web", type: "web", protect: { limit: 1_000 }, node: backends.map(({ port }) => entry(port)) };
-    await register(node!, web);
-    await everywhere("web", "1,1,1");
-    cutOff(backends.slice(1), true);
-    await until(async () => (await shown(node!, "web")).protected === true);
-    await until(async () => (await shown(node!, "web")).protected === undefined);
-    expect(await ids(node!)).toEqual([String(backends[0]!.port)]);
+    cutOff(backends.slice(3), false);
+    for (const node of [...nodes, client]) await expect.poll(() => ids(node)).toEqual([String(backends[3]!.port)]);
   });
 
   it("can be disabled for a service, which then fails without healthy instances", async () => {
     const [node] = await cluster.bootstrap(1, () => ({ dampingMs: 0 }));
     const backends = await Backend.some(3);
-    await register(node!, { name: "web", type: "web", protect: "off", node: backends.map(({ port }) => entry(port)) });
+    await register(node!, {
+      name: "web",
+      type: "web",
+      lastResort: false,
+      node: backends.map(({ port }) => entry(port)),
+    });
     await everywhere("web", "1,1,1");
     cutOff(backends, true);
     await everywhere("web", "0,0,0");
@@ -334,22 +279,17 @@ describe("mass-failure protection", () => {
     const backends = await Backend.some(4);
     await register(node!, { name: "web", type: "web", node: backends.map(({ port }) => entry(port)) });
     await everywhere("web", "1,1,1,1");
-    const shownProtected: unknown[] = [];
-    node!.state.onChange((event) => {
-      if (event.type === "service" && event.service!.protectedMs > 0) shownProtected.push(event.service);
-    });
-    await Promise.all(backends.slice(1).map((backend) => backend.close()));
-    await everywhere("web", "1,0,0,0");
-    expect(await ids(node!)).toEqual([String(backends[0]!.port)]);
-    expect(shownProtected).toEqual([]);
+    await Promise.all(backends.map((backend) => backend.close()));
+    await everywhere("web", "0,0,0,0");
+    expect(await ids(node!)).toEqual([]);
 
-    await Promise.all(backends.slice(1).map((backend) => backend.open()));
+    await Promise.all(backends.map((backend) => backend.open()));
     await everywhere("web", "1,1,1,1");
-    cutOff(backends.slice(1), true);
-    await until(async () => (await shown(node!, "web")).protected === true, "a protection");
+    cutOff(backends, true);
+    await everywhere("web", "0,0,0,0");
+    expect(await ids(node!)).toHaveLength(4);
     await Promise.all(backends.slice(1).map((backend) => backend.close()));
-    await until(async () => (await shown(node!, "web")).protected === undefined, "its end");
-    expect(await ids(node!)).toEqual([String(backends[0]!.port)]);
+    await expect.poll(() => ids(node!)).toEqual([String(backends[0]!.port)]);
   });
 });
 

@@ -96,7 +96,7 @@ describe("the curl examples of docs/reference/http-api.md", () => {
       { name: "site", type: "web", node: [site] },
     ];
     await request(node, "POST", "/service", services);
-    await until(() => node.state.service("db")!.node.every(({ status }) => status === 1));
+    await until(() => node.state.service("db")!.node.every(({ health }) => health === "passing"));
     await request(node, "POST", "/service/mode", [{ name: "db", id: "db-1", mode: "draining" }]);
   });
   beforeEach(async () => {

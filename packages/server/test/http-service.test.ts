@@ -330,7 +330,7 @@ describe("health checks and /balance", () => {
     nodes.map(({ state }) =>
       state
         .service(name)
-        ?.node.map(({ status }) => status)
+        ?.node.map(({ health }) => Number(health === "passing"))
         .join(),
     );
   const everywhere = (name: string, wanted: string): Promise<unknown> =>
@@ -369,7 +369,9 @@ describe("health checks and /balance", () => {
     const backend = await Backend.open();
     await register([{ name: "quiet", type: "tcp", node: [entry(backend.port), entry(1)] }]);
     await everywhere("quiet", "1,0");
-    await until(() => nodes.every(({ state }) => state.service("quiet")!.node.every(({ checked }) => checked)));
+    await until(() =>
+      nodes.every(({ state }) => state.service("quiet")!.node.every(({ health }) => health !== "unknown")),
+    );
     // Four rounds of checks within one term, because a new leader appends an entry.
     for (let term = -1; term !== leader.node.status!.term; ) {
       const before = leader.node.status!;
@@ -405,7 +407,7 @@ describe("health checks and /balance", () => {
     expect(replaced.status).toBe(200);
     const found = follower.state.service("kept")!.node;
     expect(found.map(({ port }) => port)).toEqual([String(second.port), String(first.port)]);
-    expect(found[1]!.status).toBe(1);
+    expect(found[1]!.health).toBe("passing");
   });
 
   it("ignore results for an older definition", async () => {
@@ -423,7 +425,7 @@ describe("health checks and /balance", () => {
     };
     const late = await write([{ ...change, definedIndex: old }]);
     expect(late.changed).toBe(0);
-    expect(follower.state.service("old")!.node[0]!.status).toBe(0);
+    expect(follower.state.service("old")!.node[0]!.health).not.toBe("passing");
     const now = await write([{ ...change, definedIndex: current }]);
     expect(now.changed).toBe(1);
   });

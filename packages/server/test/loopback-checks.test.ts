@@ -10,7 +10,8 @@ afterEach(async () => {
   await Backend.closeAll();
 });
 
-const statusOf = (node: TestNode): number | undefined => node.state.service("web")?.node[0]?.status;
+const statusOf = (node: TestNode): number | undefined =>
+  node.state.service("web")?.node.map(({ health }) => Number(health === "passing"))[0];
 const register = (node: { url: string }, more: object = {}) => {
   const instance = { id: "a", interval: 100, timeout: 500, fall: 1, ...more };
   return request(node, "POST", "/service", [{ name: "web", type: "tcp", node: [instance] }]);

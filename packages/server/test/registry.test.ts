@@ -157,9 +157,9 @@ describe("validation errors name the service, instance, and field", () => {
       "invalid service web, instance new, pass: got ******, expected the actual value: ****** requires a stored value for the same id, address, and user",
     ],
     [
-      "a protection of 100 percent",
-      () => register(follower, { name: "web", type: "tcp", protect: { percent: 100 }, node: [unreachable] }),
-      'invalid 0.protect.percent (service "web"): got 100, expected percent from 1 to 99',
+      "a setting that is no boolean",
+      () => register(follower, { name: "web", type: "tcp", lastResort: "off", node: [unreachable] }),
+      'invalid 0.lastResort (service "web"): got "off", expected true or false',
     ],
   ])("%s", async (_what, call, message) => {
     const { status, body } = await call();
@@ -246,7 +246,7 @@ describe("modes", () => {
     });
     expect((await shown("web")).node[0]).toMatchObject({ state: "maintenance", status: 0 });
     await backends[0]!.close();
-    await until(() => nodes.every(({ state }) => state.service("web")!.node[0]!.status === 0));
+    await until(() => nodes.every(({ state }) => state.service("web")!.node[0]!.health === "critical"));
     expect((await shown("web")).node[0]!.state).toBe("maintenance");
     const picks = await request<{ id: string }[]>(follower, "GET", "/balance?name=web&count=10");
     expect(picks.body.data.map(({ id }) => id)).toEqual(["i1"]);
@@ -308,13 +308,11 @@ describe("GET /service/checks", () => {
       const observer = { node: cluster.leader!.id, checks: expect.any(Number) };
       expect(body.data).toMatchObject({
         name: "web",
-        protected: false,
         instances: [
           {
             id: "a",
             state: "passing",
             status: 1,
-            retained: false,
             observers: [{ ...observer, state: "passing", latencyMs: expect.any(Number) }],
           },
           {

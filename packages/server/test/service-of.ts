@@ -1,3 +1,4 @@
+import { ownStatus } from "@dister/model";
 import {
   checksOf,
   type Service,
@@ -28,21 +29,18 @@ export function serviceOf(
         output: "",
         ...times,
       })),
-      checked: false,
-      failedAtMs: 0,
+      health: "unknown" as const,
       mode: "active" as const,
-      retained: false,
     };
     return withState({ ...instance, ...initial }, state);
   });
-  return { ...config, node, definedIndex, modifyIndex, nextPosition: node.length, protectedMs: 0, protectedSinceMs: 0 };
+  return { ...config, node, definedIndex, modifyIndex, nextPosition: node.length };
 }
 
 /** Changes an instance, and gives all its checks its status. */
 export function withState(instance: ServiceInstance, state: Partial<ServiceInstance>): ServiceInstance {
   const next = { ...instance, ...state };
-  const found = next.warning ? "warning" : next.status === 1 ? "passing" : "critical";
-  const status = next.checked ? found : "unknown";
+  const status = ownStatus(next);
   return { ...next, checkStates: next.checkStates.map((check) => ({ ...check, status })) };
 }
 

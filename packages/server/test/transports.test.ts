@@ -33,7 +33,7 @@ await asRoot("POST", "/kv", { "app/color": "blue" });
 await asRoot("POST", "/service", [web]);
 await asRoot("POST", "/service/report", [{ name: "web", id: "a" }]);
 await asRoot("POST", "/lock", { name: "held", lease });
-await until(() => member.state.service("web")?.node[0]?.checked === true);
+await until(() => (member.state.service("web")?.node[0]?.health ?? "unknown") !== "unknown");
 
 interface Sample<Name extends OperationName> {
   readonly query?: OperationQuery<Name>;

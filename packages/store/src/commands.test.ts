@@ -46,9 +46,9 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   ],
   [
     "serviceSet",
-    // {"id":"h:1","host":"h","status":0}
-    `${HEAD} 03  01  01 01 73 03 746370  01 22 7b226964223a22683a31222c22686f7374223a2268222c22737461747573223a307d`,
-    { type: "serviceSet", services: [definition({ node: [{ id: "h:1", host: "h", status: 0 }] })] },
+    // {"id":"h:1","host":"h"}
+    `${HEAD} 03  01  01 01 73 03 746370  01 17 7b226964223a22683a31222c22686f7374223a2268227d`,
+    { type: "serviceSet", services: [definition({ node: [{ id: "h:1", host: "h" }] })] },
   ],
   ["serviceDelete", `${HEAD} 04  01  03 776562`, { type: "serviceDelete", names: ["web"] }],
   [
@@ -66,9 +66,9 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   ],
   [
     "instanceSet",
-    // {"status":0,"id":"a"}
-    `${HEAD} 06  01  01  03 01 73 03 746370 00  01 15 7b22737461747573223a302c226964223a2261227d  07`,
-    { type: "instanceSet", ifLease: 7, services: [definition({ protect: "off", node: [{ status: 0, id: "a" }] })] },
+    // {"id":"a"}
+    `${HEAD} 06  01  01  03 01 73 03 746370 00  01 0a 7b226964223a2261227d  07`,
+    { type: "instanceSet", ifLease: 7, services: [definition({ lastResort: false, node: [{ id: "a" }] })] },
   ],
   [
     "instanceDelete",
@@ -233,31 +233,30 @@ describe("decodeCommand", () => {
     const shapes = [
       "[]",
       "null",
-      `{"id":"a","host":"h"}`,
-      `{"id":"a","host":1,"status":0}`,
-      `{"id":"a","status":2}`,
-      `{"id":"a","status":0,"draining":"true"}`,
-      `{"host":"h","status":0}`,
-      `{"id":"","status":0}`,
-      `{"id":1,"status":0}`,
-      `{"id":"\\ud800","status":0}`,
-      `{"id":"${"a".repeat(301)}","status":0}`,
-      `{"id":"a","status":0,"tags":"t"}`,
-      `{"id":"a","status":0,"tags":[1]}`,
-      `{"id":"a","status":0,"meta":["m"]}`,
-      `{"id":"a","status":0,"meta":{"m":1}}`,
+      `{"id":"a","host":1}`,
+      `{"id":"a","status":0}`,
+      `{"id":"a","draining":"true"}`,
+      `{"host":"h"}`,
+      `{"id":""}`,
+      `{"id":1}`,
+      `{"id":"\\ud800"}`,
+      `{"id":"${"a".repeat(301)}"}`,
+      `{"id":"a","tags":"t"}`,
+      `{"id":"a","tags":[1]}`,
+      `{"id":"a","meta":["m"]}`,
+      `{"id":"a","meta":{"m":1}}`,
       // The row of the instance could not be encoded.
-      `{"id":"a","status":0,"checks":[{"id":""}]}`,
-      `{"id":"a","status":0,"checks":[${new Array(LIMITS.instanceChecksMax + 1).fill("{}").join()}]}`,
+      `{"id":"a","checks":[{"id":""}]}`,
+      `{"id":"a","checks":[${new Array(LIMITS.instanceChecksMax + 1).fill("{}").join()}]}`,
       // The state of an instance is not part of its definition.
-      ...INSTANCE_STATE_FIELDS.map((field) => `{"id":"a","status":0,"${field}":"1"}`),
+      ...INSTANCE_STATE_FIELDS.map((field) => `{"id":"a","${field}":"1"}`),
     ];
     for (const json of shapes) {
       expect(refused(withInstance(json)), json).toThrow(refusal("invalid fields of an instance"));
       expect(refused(withInstance(json, "06")), json).toThrow(refusal("invalid fields of an instance"));
     }
-    expect(() => decodeCommand(bytesOf(withInstance(`{"id":"${"a".repeat(300)}","status":0}`)))).not.toThrow();
-    expect(refused(withInstance(`{"id":"a","status":0 }`))).toThrow(refusal("canonical form"));
+    expect(() => decodeCommand(bytesOf(withInstance(`{"id":"${"a".repeat(300)}"}`)))).not.toThrow();
+    expect(refused(withInstance(`{"id":"a" }`))).toThrow(refusal("canonical form"));
   });
 });
 
@@ -292,7 +291,7 @@ describe("encodeCommand", () => {
       type: "serviceStatus",
       changes: [{ ...web, check: "1", definedIndex: 1, status: "fine" as "passing" }],
     }).toThrow(invalid("status: got fine"));
-    const twins = definition({ node: [1, 2].map(() => ({ id: "a", status: 0 })) });
+    const twins = definition({ node: [1, 2].map(() => ({ id: "a" })) });
     encode({ type: "instanceSet", services: [twins] }).toThrow(invalid("a duplicate id"));
     for (const name of ["", "\uD800", "a/b"]) {
       encode({ type: "serviceSet", services: [definition({ name, node: [] })] }).toThrow(invalid("services[0].name"));
@@ -331,16 +330,10 @@ const texts = fc.dictionary(fc.constantFrom("host", "port", "__proto__", "pass",
   noNullPrototype: true,
 });
 const more = fc.record({ tags: fc.array(fc.string()), meta: texts }, { requiredKeys: [], noNullPrototype: true });
-const node = fc
-  .tuple(texts, more, id, fc.constantFrom(0, 1))
-  .map(([fields, also, its, status]) => ({ ...fields, ...also, id: its, status }));
+const node = fc.tuple(texts, more, id).map(([fields, also, its]) => ({ ...fields, ...also, id: its }));
 const number = fc.nat().map(String);
-const protect = fc.record(
-  { percent: number, window: number, limit: number },
-  { requiredKeys: [], noNullPrototype: true },
-);
 const settings = fc.record(
-  { protect: fc.oneof(fc.constant("off"), protect), slowstart: number, forget: number },
+  { lastResort: fc.boolean(), slowstart: number, forget: number },
   { requiredKeys: [], noNullPrototype: true },
 );
 const service = fc

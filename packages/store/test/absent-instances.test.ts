@@ -14,7 +14,6 @@ function machine(store: Store, make: EntryMaker) {
   let lease = 0;
   return {
     run,
-    register,
     start: async (more: Partial<InstanceConfig> = {}) => {
       const former = lease || undefined;
       lease = (await run({ type: "leaseAdd", lease: { ttlMs: 0 } })).logId;
@@ -37,18 +36,24 @@ check("an absent instance ignores results, is not forgotten, and meets no depend
   await report(1);
   make.timeMs += 3_600_000;
   await run({ type: "serviceStatus", changes: [] });
-  expect([state(), store.instance(name)!.status]).toEqual(["absent", 0]);
+  expect([state(), store.instance(name)!.health]).toEqual(["absent", "critical"]);
   expect(isDependencyMet({ ...name, check: "1" }, store.instance(name))).toBe(false);
 });
 
-check("a process that has lost its lease registers again, and its checks start from unknown", async (store, make) => {
-  const { start, stop, report, state } = machine(store, make);
-  await start();
-  await report(1);
-  await stop();
-  expect((await start()).error).toBeUndefined();
-  expect(state()).toBe("unknown");
-});
+check(
+  "a process that has lost its lease registers again, and is a last resort until its results",
+  async (store, make) => {
+    const { start, stop, report, state } = machine(store, make);
+    await start();
+    await report(1);
+    await stop();
+    expect((await start()).error).toBeUndefined();
+    expect(store.instance(name)).toMatchObject({ health: "silent", checkStates: [{ status: "unknown" }] });
+    expect(state()).toBe("critical");
+    await report(1);
+    expect(state()).toBe("passing");
+  },
+);
 
 check("the drain of a lease ends with the lease, and the mode of an operator outlasts it", async (store, make) => {
   const { start, stop, state, run } = machine(store, make);
@@ -61,14 +66,4 @@ check("the drain of a lease ends with the lease, and the mode of an operator out
   expect(state()).toBe("absent");
   await start();
   expect(state()).toBe("maintenance");
-});
-
-check("an absent instance does not make a service large enough for protection", async (store, make) => {
-  const { start, stop, report, register } = machine(store, make);
-  await start();
-  await register([someNode(2), someNode(3)]);
-  for (const status of [1, 0] as const) for (const id of ["1", "2", "3"]) await report(status, id);
-  expect(store.service("web")!.protectedMs).toBeGreaterThan(0);
-  await stop();
-  expect(store.service("web")).toMatchObject({ protectedMs: 0, node: Array(3).fill({ retained: false }) });
 });

@@ -19,7 +19,6 @@ const instance = (id: string, secrets: object): InstanceConfig => ({
   timeout: "2000",
   rise: "1",
   fall: "2",
-  status: 0,
 });
 const SERVICES: readonly ServiceConfig[] = [
   { name: "cache", type: "redis", node: [instance("a", { pass: "first" }), instance("b", {})] },
@@ -142,9 +141,7 @@ describe("the secrets of checks in a backup", () => {
 });
 
 test("encrypted secrets match the vector of docs/formats/backup.md", async () => {
-  const definition = '{"id":"a","pass":"hunter2","status":0}';
+  const definition = '{"id":"a","pass":"hunter2"}';
   const encrypt = await secretsEncryption("s3cret", Buffer.from(SALT, "hex"));
-  expect(encrypt(definition, "db")).toBe(
-    '{"id":"a","pass":"******","status":0,"secrets":"6myRt3JjIclGOZedWaerRQc9znAXYJhmaZ8W"}',
-  );
+  expect(encrypt(definition, "db")).toBe('{"id":"a","pass":"******","secrets":"6myRt3JjIclGOZdyumSM7CxnC55wqT8DVgMm"}');
 });

@@ -28,7 +28,6 @@ const NODE: InstanceConfig = {
   timeout: "2000",
   rise: "1",
   fall: "2",
-  status: 0,
 };
 
 /** A store with keys, two services, a membership, and retained requests. */

@@ -96,7 +96,7 @@ export function someService(name: string, ports: readonly number[]): ServiceConf
   return { name, type: "tcp", node: ports.map((port) => someNode(port)) };
 }
 
-export function someNode(port: number, status: 0 | 1 = 0): InstanceConfig {
+export function someNode(port: number): InstanceConfig {
   return {
     id: String(port),
     host: "127.0.0.1",
@@ -106,7 +106,6 @@ export function someNode(port: number, status: 0 | 1 = 0): InstanceConfig {
     timeout: "2000",
     rise: "1",
     fall: "2",
-    status,
   };
 }
 

@@ -17,7 +17,7 @@ export function crashEntry(index: number): LogEntry {
 
 function commandAt(index: number): Command {
   if (index % 50 === 1) {
-    const node = { id: "a", host: "h", port: String(index), status: 0 as const, priority: "1", interval: "2000" };
+    const node = { id: "a", host: "h", port: String(index), priority: "1", interval: "2000" };
     return { type: "serviceSet", services: [{ name: "s", type: "tcp", node: [{ ...node, ...TIMES }] }] };
   }
   // Blocks of keys are divided, and values move between their block and a row of their own.

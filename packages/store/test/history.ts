@@ -45,7 +45,6 @@ const instance = fc
       timeout: fc.constant("2000"),
       rise: fc.constant("1"),
       fall: fc.constant("2"),
-      status: fc.constantFrom(0 as const, 1 as const),
       host: fc.oneof({ weight: 5, arbitrary: fc.constant("h") }, fc.constant("g")),
       priority: fc.constantFrom("1", "2"),
       start: fc.constantFrom("passing", "critical"),
@@ -58,20 +57,18 @@ const instance = fc
       local: fc.constant("10.0.0.1"),
       meta: fc.constantFrom<Record<string, string>>({ a: "x" }, { b: "c" }),
     },
-    { requiredKeys: ["id", "status", "host", "interval", "timeout", "rise", "fall"], noNullPrototype: true },
+    { requiredKeys: ["id", "host", "interval", "timeout", "rise", "fall"], noNullPrototype: true },
   )
   .map(({ draining, ...fields }) => (draining && fields.lease ? { ...fields, draining } : fields))
   .map(({ pass, ...fields }) => (pass === undefined || fields.checks ? fields : { ...fields, pass }) as InstanceConfig);
 const instances = fc.uniqueArray(instance, { maxLength: 6, selector: (one) => one.id });
-const protect = fc.constantFrom(
-  ...["off" as const, {}, { percent: "29" }, { percent: "1", limit: "1000" }, { window: "1000", limit: "30000" }],
-);
+const lastResort = fc.constantFrom(true, true, false);
 const varied = fc
   .record(
     {
       name,
       type: fc.oneof({ weight: 5, arbitrary: fc.constant("tcp" as const) }, fc.constant("redis" as const)),
-      protect,
+      lastResort,
       slowstart: fc.constantFrom("0", "1000"),
       forget: fc.constant("60000"),
       node: instances,
@@ -82,17 +79,26 @@ const varied = fc
     ({ type, ...fields }) =>
       (fields.node.every(({ checks }) => checks) ? fields : { type, ...fields }) as ServiceConfig,
   );
-/** Large enough for protection, with only few differences between registrations. */
-const forget = fc.constantFrom({}, { forget: "60000" });
-const usual = fc.record({ ids: fc.subarray(IDS, { minLength: 3 }), protect, forget }).map(
-  ({ ids, protect: settings, forget: forgets }): ServiceConfig => ({
-    name: "web",
-    type: "tcp",
-    protect: settings,
-    ...forgets,
-    node: ids.map((id) => ({ id, host: "h", ...CHECKS, priority: "1", status: 0 })),
-  }),
-);
+/** Several instances, with only few differences between registrations. */
+const usual = fc
+  .record({
+    ids: fc.subarray(IDS, { minLength: 3 }),
+    settings: fc.record({ lastResort, forget: fc.constant("60000") }, { requiredKeys: [] }),
+    fields: fc.constantFrom<Partial<InstanceConfig>>(
+      {},
+      { lease: "1" },
+      { lease: "1", installed: "true" },
+      { checks: [{ type: "ttl", ttl: "5000" }] },
+    ),
+  })
+  .map(
+    ({ ids, settings, fields }): ServiceConfig => ({
+      name: "web",
+      type: "tcp",
+      ...settings,
+      node: ids.map((id) => ({ id, host: "h", ...CHECKS, priority: "1", ...fields })),
+    }),
+  );
 const service = fc.oneof(varied, { weight: 3, arbitrary: usual });
 
 /** A check result for the current definition or for another one. */
@@ -246,7 +252,7 @@ export const step = fc.record({
       .tuple(fc.constantFrom("s", "r1"), fc.nat(6), fc.nat(6))
       .map(([session, number, openFrom]) => `${session}~${number}~${openFrom}`),
   ),
-  // Time that is constant, advances, exceeds windows, limits, and the retention of requests, or goes back.
+  // Time that is constant, advances, exceeds time limits and the retention of requests, or goes back.
   timeMs: fc.oneof(
     { weight: 3, arbitrary: fc.constantFrom(0, 1, 1_000, 5_000) },
     fc.constantFrom(30_000, 60_001, 300_001, LIMITS.requestIdRetentionMs, LIMITS.requestIdRetentionMs + 1, -5_000),

@@ -36,10 +36,7 @@ function report(store: Store, check: string, status: CheckStatus, output = ""): 
 }
 
 describe("checks", () => {
-  const stateOf = (store: Store): CheckStatus => {
-    const { checked, status, warning } = first(store);
-    return checked ? (warning && "warning") || (status === 1 ? "passing" : "critical") : "unknown";
-  };
+  const stateOf = (store: Store) => first(store).health;
 
   test("an instance has the worst status of its checks, and keeps its status while that is unknown", async () => {
     const store = await open();
@@ -171,13 +168,12 @@ test("every registration that the schema accepts is stored, and is equal after a
     fc.record({ id, meta, forget: number, ...target }, { requiredKeys: ["url"] }),
     fc.record({ id, tags: fc.array(text), checks: fc.array(check, { maxLength: 9 }) }, { requiredKeys: ["checks"] }),
   );
-  const protect = fc.oneof(fc.constant("off"), fc.record({ window: number, limit: number }, { requiredKeys: [] }));
   const service = fc.record(
     {
       name: fc.constantFrom("__proto__", "a.b:c", "x".repeat(128)),
       type: fc.constant("web"),
       node: fc.array(instance, { maxLength: 2 }),
-      protect,
+      lastResort: fc.boolean(),
       slowstart: number,
       forget: number,
     },
@@ -229,7 +225,7 @@ describe("a large service", () => {
     expect(outcome!.error?.message).toContain("11000 keys and instances");
   });
 
-  test.for([400, 600])("with %i failed instances reads few of them for the next failure", async (failed) => {
+  test("with many failed instances reads few of them for the next failure", async () => {
     const store = await open();
     await run(store, { type: "serviceSet", services: [someService("web", PORTS)] });
     const reportAll = (ports: readonly number[], status: CheckStatus) => {
@@ -237,7 +233,7 @@ describe("a large service", () => {
       return run(store, { type: "serviceStatus", changes });
     };
     await reportAll(PORTS, "passing");
-    await reportAll(PORTS.slice(0, failed), "critical");
+    await reportAll(PORTS.slice(0, 600), "critical");
     const read = new Set<string>();
     for (const instance of store.service("web")!.node) {
       const { id, mode } = instance;
@@ -245,6 +241,6 @@ describe("a large service", () => {
     }
     await reportAll([1_000], "critical");
     expect(read.size).toBeLessThan(50);
-    expect(store.instance({ service: "web", id: "1000" })!.retained).toBe(failed > 500);
+    expect(store.instance({ service: "web", id: "1000" })!.health).toBe("unreachable");
   });
 });

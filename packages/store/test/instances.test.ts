@@ -1,3 +1,4 @@
+import { isHealthy } from "@dister/model";
 import {
   type CommandOutcome,
   type InstanceConfig,
@@ -12,9 +13,7 @@ import { check, type EntryMaker, result, someNode, someService } from "./check.t
 
 const web = (...node: InstanceConfig[]): ServiceConfig => ({ name: "web", type: "tcp", node });
 const found = (store: Store) =>
-  Object.fromEntries(
-    store.service("web")!.node.map(({ id, status, checked, definedIndex }) => [id, [status, checked, definedIndex]]),
-  );
+  Object.fromEntries(store.service("web")!.node.map(({ id, health, definedIndex }) => [id, [health, definedIndex]]));
 const idsOf = (store: Store) => store.service("web")?.node.map(({ id }) => id);
 
 function alive(make: EntryMaker, definedIndex: number, ...ids: string[]) {
@@ -46,16 +45,16 @@ describe("identity", () => {
       }),
     ]);
     // The targets of 3 and 5 are different, so earlier results no longer count.
-    const same = [1, true, 1];
-    const changed = [1, true, 3];
-    expect(found(store), "instances").toEqual({ 1: same, 2: same, 3: changed, renamed: [0, false, 3], 5: changed });
+    const same = ["passing", 1];
+    const changed = ["passing", 3];
+    expect(found(store), "instances").toEqual({ 1: same, 2: same, 3: changed, renamed: ["unknown", 3], 5: changed });
     expect(idsOf(store), "order").toEqual(["2", "1", "3", "renamed", "5"]);
     const status = (definedIndex: number) =>
       make.command({ type: "serviceStatus", changes: [{ service: "web", id: "3", definedIndex, ...result(0) }] });
     await store.apply([status(1)]);
     expect(found(store)["3"], "a result for the previous definition").toEqual(changed);
     await store.apply([status(3)]);
-    expect(found(store)["3"], "a result for the new definition").toEqual([0, true, 3]);
+    expect(found(store)["3"], "a result for the new definition").toEqual(["unreachable", 3]);
   });
 
   check("an instance keeps its status when the type of its service changes", async (store, make) => {
@@ -64,7 +63,7 @@ describe("identity", () => {
       alive(make, 1, "1"),
       make.command({ type: "serviceSet", services: [{ ...someService("web", [1]), type: "redis" }] }),
     ]);
-    expect(found(store), "instances").toEqual({ 1: [1, true, 3] });
+    expect(found(store), "instances").toEqual({ 1: ["passing", 3] });
   });
 
   check("an instance with start=passing is passing until its first check result", async (store, make) => {
@@ -75,13 +74,22 @@ describe("identity", () => {
         changes: [{ service: "web", id: "1", definedIndex: 1, ...result(to) }],
       });
     await store.apply([make.command({ type: "serviceSet", services: [web(starts, someNode(2))] })]);
-    expect(found(store), "before").toEqual({ 1: [1, false, 1], 2: [0, false, 1] });
+    const used = () =>
+      store
+        .service("web")!
+        .node.filter(isHealthy)
+        .map(({ id }) => id);
+    expect(found(store), "before").toEqual({ 1: ["unknown", 1], 2: ["unknown", 1] });
+    expect(used(), "before").toEqual(["1"]);
     await store.apply([status(0)]);
-    expect(found(store), "after a check").toEqual({ 1: [0, true, 1], 2: [0, false, 1] });
+    expect(found(store), "after a check").toEqual({ 1: ["unreachable", 1], 2: ["unknown", 1] });
+    expect(used(), "after a check").toEqual([]);
     await store.apply([status(null)]);
-    expect(found(store), "unchecked again").toEqual({ 1: [1, false, 1], 2: [0, false, 1] });
+    expect(found(store), "unchecked again").toEqual({ 1: ["unknown", 1], 2: ["unknown", 1] });
+    expect(used(), "unchecked again").toEqual(["1"]);
     await store.apply([make.command({ type: "serviceSet", services: [web(someNode(1), someNode(2))] })]);
-    expect(found(store), "changed to start as critical").toEqual({ 1: [0, false, 1], 2: [0, false, 1] });
+    expect(found(store), "changed to start as critical").toEqual({ 1: ["unknown", 1], 2: ["unknown", 1] });
+    expect(used(), "changed to start as critical").toEqual([]);
   });
 
   check("statusChangedAtMs is the time of the last status change by checks", async (store, make) => {
@@ -108,7 +116,7 @@ describe("identity", () => {
 
 describe("members", () => {
   check("registering one instance does not change the others", async (store, make) => {
-    const settings = { protect: { percent: "60" }, slowstart: "1000" };
+    const settings = { lastResort: true, slowstart: "1000" };
     await store.apply([
       make.command({ type: "serviceSet", services: [{ ...someService("web", [1, 2, 3]), ...settings }] }),
       alive(make, 1, "1", "2", "3"),
@@ -117,11 +125,11 @@ describe("members", () => {
       make.command({ type: "instanceSet", services: [web({ ...someNode(2), host: "another" }, someNode(4))] }),
     ]);
     expect(outcome!.changed, "changed").toEqual(2);
-    const kept = [1, true, 1];
-    expect(found(store), "instances").toEqual({ 1: kept, 2: [1, true, 3], 3: kept, 4: [0, false, 3] });
+    const kept = ["passing", 1];
+    expect(found(store), "instances").toEqual({ 1: kept, 2: ["passing", 3], 3: kept, 4: ["unknown", 3] });
     expect(idsOf(store), "order").toEqual(["1", "2", "3", "4"]);
-    const { definedIndex, modifyIndex, protect, slowstart } = store.service("web")!;
-    expect([definedIndex, modifyIndex, { protect, slowstart }], "service").toEqual([3, 3, settings]);
+    const { definedIndex, modifyIndex, lastResort, slowstart } = store.service("web")!;
+    expect([definedIndex, modifyIndex, { lastResort, slowstart }], "service").toEqual([3, 3, settings]);
     // Later results count for the other instances, but not for the previous definition.
     await store.apply([
       make.command({
@@ -129,9 +137,14 @@ describe("members", () => {
         changes: [1, 2].map((id) => ({ service: "web", id: `${id}`, definedIndex: 1, ...result(0) })),
       }),
     ]);
-    expect(found(store), "later results").toEqual({ 1: [0, true, 1], 2: [1, true, 3], 3: kept, 4: [0, false, 3] });
-    await store.apply([make.command({ type: "instanceSet", services: [{ ...web(someNode(3)), protect: "off" }] })]);
-    expect(store.service("web")!.protect, "a setting registered with an instance").toEqual("off");
+    expect(found(store), "later results").toEqual({
+      1: ["unreachable", 1],
+      2: ["passing", 3],
+      3: kept,
+      4: ["unknown", 3],
+    });
+    await store.apply([make.command({ type: "instanceSet", services: [{ ...web(someNode(3)), lastResort: false }] })]);
+    expect(store.service("web")!.lastResort, "a setting registered with an instance").toEqual(false);
     expect(found(store)["3"], "an unchanged instance").toEqual(kept);
   });
 
@@ -201,7 +214,7 @@ describe("members", () => {
       [1, 0],
       ["2", "3"],
     ]);
-    expect(found(store), "remaining instances").toEqual({ 2: [1, true, 1], 3: [0, false, 1] });
+    expect(found(store), "remaining instances").toEqual({ 2: ["passing", 1], 3: ["unknown", 1] });
     const last = await store.apply([gone("2", "3"), gone("2")]);
     expect([last.map((one) => one!.changed), store.services()], "last").toEqual([[2, 0], []]);
     expect(received, "received").toEqual([
@@ -215,7 +228,7 @@ describe("members", () => {
       ],
     ]);
     await store.apply([make.command({ type: "serviceSet", services: [someService("web", [2])] })]);
-    expect(found(store), "registered again").toEqual({ 2: [0, false, 7] });
+    expect(found(store), "registered again").toEqual({ 2: ["unknown", 7] });
   });
 });
 
@@ -231,12 +244,12 @@ describe("secrets", () => {
   check("X11: a redacted secret in a registration keeps the stored one", async (store, make) => {
     await store.apply([make.command({ type: "serviceSet", services: [web(full)] }), alive(make, 1, "1")]);
     await store.apply([make.command({ type: "serviceSet", services: [web(starred)] })]);
-    expect([passes(store), found(store)], "complete service").toEqual([["p", "a: b"], { 1: [1, true, 1] }]);
+    expect([passes(store), found(store)], "complete service").toEqual([["p", "a: b"], { 1: ["passing", 1] }]);
     const settings = { priority: "7", database: "other", tags: ["t"] };
     await store.apply([make.command({ type: "instanceSet", services: [web({ ...starred, ...settings })] })]);
     expect(passes(store), "with different settings").toEqual(["p", "a: b"]);
     await store.apply([make.command({ type: "serviceSet", services: [web({ ...starred, pass: "new" })] })]);
-    expect([passes(store), found(store)], "one of two secrets").toEqual([["new", "a: b"], { 1: [1, true, 5] }]);
+    expect([passes(store), found(store)], "one of two secrets").toEqual([["new", "a: b"], { 1: ["passing", 5] }]);
   });
 
   for (const field of ["host", "port", "url", "user", "script", "member"] as const) {
@@ -311,7 +324,7 @@ describe("modes", () => {
     expect(modesOf(store), "registered again").toEqual(["maintenance", "draining", "active"]);
     await store.apply([mode(make, "active", "1", "2")]);
     expect(modesOf(store), "back in use").toEqual(["active", "active", "active"]);
-    expect(found(store), "check results").toEqual({ 2: [1, true, 6], 1: [1, true, 7], 3: [1, true, 6] });
+    expect(found(store), "check results").toEqual({ 2: ["passing", 6], 1: ["passing", 7], 3: ["passing", 6] });
   });
 
   check("setting the mode of a missing instance fails, and the complete command is rejected", async (store, make) => {

@@ -1,67 +1,10 @@
-import { isAvailable, isLastResort, listed } from "@dister/model";
+import { listed } from "@dister/model";
 import { sampleOf } from "@dister/testing/internal";
-import type { Command, InstanceConfig, MachineJoinCommand, StatusChange } from "@dister/types/internal";
 import { expect } from "vitest";
-import { type Store, stateHash } from "../src/index.ts";
-import { check, type EntryMaker, someNode } from "./check.ts";
+import { stateHash } from "../src/index.ts";
+import { check } from "./check.ts";
 import { transfer } from "./harness.ts";
-
-const NAME = { service: "web", id: "1" };
-const HOUR_MS = 3_600_000;
-const HERE = "127.0.1.1";
-const THERE = "127.0.1.2";
-const PROBE = { id: "probe", type: "tcp" } as const;
-const TTL = { id: "ttl", type: "ttl", ttl: "5000" } as const;
-const JOIN: MachineJoinCommand = {
-  type: "machineJoin",
-  name: "web1",
-  agent: "A",
-  address: HERE,
-  aliases: [HERE],
-  place: { directory: "1", boot: "1" },
-  isMember: false,
-  isCopy: false,
-  leaseMs: 15_000,
-  keepsAddress: false,
-};
-
-function stepsOf(store: Store, make: EntryMaker) {
-  const apply = async (command: Command) => (await store.apply([make.command(command)]))[0]!;
-  const expire = (lease: number) => apply({ type: "leaseEnd", leases: [lease], isExpiry: true });
-  return {
-    apply,
-    expire,
-    /** Returns the message of the rejection. */
-    join: async (fields: Partial<MachineJoinCommand> = {}) => (await apply({ ...JOIN, ...fields })).error?.message,
-    loseAgent: () => expire(store.machine("web1")!.lease!),
-    newLease: async (ttlMs = 15_000) => String((await apply({ type: "leaseAdd", lease: { ttlMs } })).logId),
-    register: (fields: Partial<InstanceConfig> = {}, name = "web") => {
-      const node = [{ ...someNode(1), host: HERE, agent: "A", checks: [], ...fields }];
-      return apply({ type: "instanceSet", services: [{ name, node }] });
-    },
-    report: (id: string, status: StatusChange["status"], more: Partial<StatusChange> = {}) => {
-      const { definedIndex } = store.instance(NAME)!;
-      return apply({ type: "serviceStatus", changes: [{ ...NAME, check: id, definedIndex, status, ...more }] });
-    },
-    setMode: (mode: "active" | "draining") => apply({ type: "machineMode", name: "WEB1", mode }),
-    pass: (ms: number) => {
-      make.timeMs += ms;
-      return apply({ type: "serviceStatus", changes: [] });
-    },
-    /** What callers do with an instance. */
-    use: (id = NAME.id) => {
-      const instance = store.instance({ ...NAME, id });
-      if (instance === undefined) return "gone";
-      return isAvailable(instance) ? "used" : isLastResort(instance) ? "last resort" : "unused";
-    },
-  };
-}
-
-async function joined(store: Store, make: EntryMaker) {
-  const steps = stepsOf(store, make);
-  await steps.join();
-  return steps;
-}
+import { HERE, HOUR_MS, joined, NAME, PROBE, THERE, TTL } from "./machine-steps.ts";
 
 /** All orders of the steps of several lists in which each list keeps its own order. */
 function interleavings<T>(lists: readonly (readonly T[])[]): T[][] {
@@ -123,7 +66,7 @@ check("an instance that was seen to fail, has drained itself, or has left is no 
   await loseAgent();
   await join();
   expect(use()).toBe("last resort");
-  await report("probe", "critical");
+  await report("probe", "critical", { reachable: true });
   await loseAgent();
   expect(use()).toBe("unused");
 
@@ -173,20 +116,10 @@ for (const [agent, limitMs] of [
   );
 }
 
-check("a service with `protect: off` has no last resort", async (store, make) => {
-  const { apply, loseAgent, register, use } = await joined(store, make);
-  await apply({ type: "serviceSet", services: [{ name: "web", protect: "off", node: [] }] });
-  await register();
-  await loseAgent();
-  expect(use()).toBe("unused");
-});
-
 check("only a short lease of its own keeps an instance in use while its agent is away", async (store, make) => {
   const { join, loseAgent, newLease, register, use } = await joined(store, make);
   await register();
   await register({ id: "short", lease: await newLease() });
-  // With this instance, too few fail to start a protection.
-  await register({ id: "other", agent: undefined });
   await register({ id: "long", lease: await newLease(HOUR_MS) });
   await loseAgent();
   await register({ tags: ["new"] });
@@ -306,7 +239,7 @@ check(
     expect(store.machines()).toMatchObject([{ name: "Shop 1", agent: "B", lease, mode: "draining" }]);
     expect(store.service("web")!.node).toMatchObject([
       { id: "api@Shop%201", agent: "B", meta: { "consul.node": "Shop 1" }, mode: "draining" },
-      { id: "1", agent: "B", status: 1, mode: "draining" },
+      { id: "1", agent: "B", health: "passing", mode: "draining" },
     ]);
     expect(store.service("consul.checks")!.node).toMatchObject([{ id: "shop%201" }]);
     expect(store.instancesOfAgent("A")).toEqual([]);

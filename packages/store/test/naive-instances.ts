@@ -9,41 +9,84 @@ import {
   type ServiceConfig,
   type ServiceInstance,
 } from "@dister/types/internal";
-import { NO_RESULT, targetsOf, unchecked } from "./naive-records.ts";
+import {
+  becomes,
+  derived,
+  isDoubtful,
+  isFailing,
+  type Moment,
+  passes,
+  SILENT_MS,
+  unchecked,
+  unheard,
+} from "./naive-health.ts";
+import { NO_RESULT, targetsOf } from "./naive-records.ts";
 
-/** The entry that is being applied. */
-export interface Moment {
-  readonly index: number;
-  readonly nowMs: number;
-  readonly wallMs: number;
-}
+const THREE_DAYS_MS = 72 * 3_600_000;
 
 /** Whether an instance is absent. */
 export function isMissing(instance: InstanceConfig | ServiceInstance): boolean {
-  return "installed" in instance && !("lease" in instance);
+  return ("installed" in instance || "expired" in instance) && !("lease" in instance);
 }
 
-/** An installed instance after the end of its lease. */
-export function missing(at: Moment, old: ServiceInstance): ServiceInstance {
-  const { lease: _lease, warning: _warning, ...rest } = inModes(old, old.operatorMode ?? old.mode);
+/** What remains of an instance after the end of its lease: nothing, or an absent instance. */
+export function afterLease(at: Moment, old: ServiceInstance, isExpiry: boolean): ServiceInstance[] {
+  const hasLeft = !isExpiry || "operatorMode" in old;
+  const next = missing(at, hasLeft ? becomes(at, old, "critical") : unheard(at, old, "silent"));
+  if (old.installed) return [next];
+  return next.health === "silent" || next.mode !== "active" ? [keepingMode(at, { ...next, expired: true })] : [];
+}
+
+function missing(at: Moment, old: ServiceInstance): ServiceInstance {
+  const { lease: _lease, ...rest } = inModes(old, old.operatorMode ?? old.mode);
   const checkStates = old.checkStates.map(({ id }) => ({ id, ...NO_RESULT }));
-  return { ...rest, ...unchecked(old), checkStates, status: 0, sinceMs: at.wallMs, definedIndex: at.index };
+  const health =
+    old.health === "silent" ? { lastResortUntilMs: at.nowMs + SILENT_MS } : { health: "critical" as const };
+  return { ...rest, ...health, checkStates, statusChangedAtMs: 0, sinceMs: at.wallMs, definedIndex: at.index };
+}
+
+/** An expired instance keeps the mode of an operator for three days, and is then no last resort. */
+function keepingMode(at: Moment, old: ServiceInstance): ServiceInstance {
+  const { modeKeptUntilMs = at.nowMs + THREE_DAYS_MS, ...rest } = old;
+  return old.expired && old.mode !== "active" ? { ...becomes(at, rest, "critical"), modeKeptUntilMs } : rest;
+}
+
+/** Whether time alone removes an instance. */
+export function isOverdue({ nowMs }: Moment, { forget }: Service, one: ServiceInstance): boolean {
+  if (one.expired) return [one.lastResortUntilMs, one.modeKeptUntilMs].every((untilMs = 0) => untilMs <= nowMs);
+  // No history is as long as the three days for which a drain keeps an instance.
+  if (forget === undefined || isMissing(one) || (one.operatorMode ?? one.mode) !== "active") return false;
+  return isFailing(one) && one.checkStates.length > 0 && one.statusChangedAtMs + Number(forget) <= nowMs;
 }
 
 /** An instance after its registration, with the known state of its id. */
 export function registered(...parts: Parameters<typeof withDefinition>): ServiceInstance {
-  const [at, service, , given] = parts;
+  const [at, service, { forget }, given] = parts;
   const old = service?.node.find(({ id }) => id === given.id);
-  const next = withDefinition(...parts);
-  const wasMissing = old !== undefined && isMissing(old);
-  if (isMissing(given)) return { ...missing(at, next), ...(wasMissing && { sinceMs: old.sinceMs }) };
-  return wasMissing ? { ...next, definedIndex: at.index } : next;
+  let next = withDefinition(...parts);
+  if (old === undefined) return isMissing(given) ? missing(at, next) : next;
+  const { health, sinceMs, lastResortUntilMs } = old;
+  const hasMoved = old.host !== given.host;
+  if (isMissing(old)) {
+    next = { ...next, definedIndex: at.index };
+    // It remains a last resort while it waits for its results.
+    if (health === "silent" && !hasMoved && !passes(next)) {
+      next = { ...next, health, sinceMs, statusChangedAtMs: at.nowMs, lastResortUntilMs: at.nowMs + SILENT_MS };
+    }
+    return isMissing(given) ? { ...missing(at, next), sinceMs } : next;
+  }
+  if ([old, next].every(({ checkStates }) => checkStates.length > 0)) {
+    const statusChangedAtMs = forget !== undefined && isFailing(old) ? at.nowMs : old.statusChangedAtMs;
+    next = { ...next, health, sinceMs, statusChangedAtMs, ...(lastResortUntilMs && { lastResortUntilMs }) };
+    if (hasMoved && isDoubtful(old)) next = becomes(at, next, "critical");
+  }
+  return isMissing(given) ? missing(at, next) : derived(at, next);
 }
 
 function withDefinition(
   at: Moment,
   service: Service | undefined,
-  { name, type, forget }: ServiceConfig,
+  { name, type }: ServiceConfig,
   given: InstanceConfig,
   position: number,
 ): ServiceInstance {
@@ -62,20 +105,14 @@ function withDefinition(
   const checkStates = targetsOf(type, given).map(
     ({ id }) => old?.checkStates.find((one) => one.id === id) ?? { id, ...NO_RESULT },
   );
-  const defined = { ...config, checkStates, position };
-  if (old === undefined)
-    return inModes({ ...defined, ...unchecked(config), mode: "active", definedIndex: index }, "active", draining);
-  const { mode, status, checked, sinceMs, failedAtMs, retained, warning } = old;
-  const statusChangedAtMs = forget !== undefined && status === 0 ? at.nowMs : old.statusChangedAtMs;
-  const found =
-    checked && given.checks?.length !== 0
-      ? { status, checked, statusChangedAtMs, sinceMs, failedAtMs, retained, ...(warning && { warning }) }
-      : unchecked(config);
+  const defined = { ...config, ...unchecked(config), checkStates, position, mode: "active" as const };
+  if (old === undefined) return inModes({ ...defined, definedIndex: index }, "active", draining);
+  const mode = old.expired && !old.modeKeptUntilMs ? "active" : old.mode;
   const isSame = old.host === config.host && JSON.stringify(oldTargets) === JSON.stringify(targetsOf(type, config));
   const redefined = { definedIndex: index, checkStates: checkStates.map(({ endsAtMs: _old, ...state }) => state) };
-  const next = { ...defined, ...found, mode, ...(isSame ? { definedIndex: old.definedIndex } : redefined) };
+  const next = { ...defined, ...(isSame ? { definedIndex: old.definedIndex } : redefined) };
   const isDrained = draining || ("operatorMode" in old && old.lease === given.lease);
-  return derived(at, inModes(next, old.operatorMode ?? mode, isDrained));
+  return inModes(next, old.operatorMode ?? mode, isDrained);
 }
 
 export function assertInstances(services: ReadonlyMap<string, Service>, changes: readonly ModeChange[]): void {
@@ -91,10 +128,14 @@ export function assertLeases(leases: ReadonlyMap<number, unknown>, node: readonl
   }
 }
 
-export function afterModeChange(old: ServiceInstance, { mode, lease }: ModeChange): ServiceInstance {
+export function afterModeChange(at: Moment, old: ServiceInstance, { mode, lease }: ModeChange): ServiceInstance {
   let next = old;
-  if (lease === undefined) next = inModes(old, mode, "operatorMode" in old);
+  if (lease === undefined) next = keepingMode(at, inModes(old, mode, "operatorMode" in old));
   else if (lease === Number(old.lease)) next = inModes(old, old.operatorMode ?? old.mode, mode !== "active");
+  else if (mode !== "active" && isMissing(old) && old.health === "silent" && old.mode === "active") {
+    // A drain that arrives after the end of the lease.
+    next = old.expired ? { ...old, mode: "draining" } : becomes(at, old, "critical");
+  }
   return isDeepStrictEqual(next, old) ? old : next;
 }
 
@@ -103,29 +144,6 @@ function inModes(old: ServiceInstance, operatorMode: InstanceMode, isDrained = f
   const { operatorMode: _old, ...rest } = old;
   if (!isDrained) return { ...rest, mode: operatorMode };
   return { ...rest, operatorMode, mode: operatorMode === "maintenance" ? operatorMode : "draining" };
-}
-
-/** An instance with the status that follows from those of its checks. */
-export function derived(at: Moment, old: ServiceInstance): ServiceInstance {
-  const has = (wanted: string) => old.checkStates.some(({ status }) => status === wanted);
-  if (!has("critical") && (has("unknown") || old.checkStates.length === 0)) return old;
-  const status = has("critical") ? 0 : 1;
-  const { warning: _warning, ...rest } = old;
-  const next: ServiceInstance = status === 1 && has("warning") ? { ...rest, warning: true } : rest;
-  if (old.checked && old.status === status) return next;
-  // Failures of instances that are not active do not count.
-  const hasFallen = old.status === 1 && old.mode === "active";
-  const failedAtMs = status === 1 ? 0 : hasFallen ? at.nowMs : old.failedAtMs;
-  const retained = status === 0 && old.retained;
-  return {
-    ...next,
-    status,
-    checked: true,
-    statusChangedAtMs: at.nowMs,
-    sinceMs: at.wallMs,
-    failedAtMs,
-    retained,
-  };
 }
 
 export function refusal(field: string, got: string, allowed: string): DisterError {

@@ -9,7 +9,6 @@ import type {
   ServiceInstance,
   ServiceRecord,
   StateReader,
-  Status,
 } from "@dister/types/internal";
 
 // The parts of the naive state that need no state.
@@ -33,11 +32,6 @@ export function targetsOf(type: ServiceConfig["type"], { checks, host, pass }: I
     audience: `${one.type} ${one.host ?? host}`,
     pass: one.pass,
   }));
-}
-
-export function unchecked({ start, checks }: InstanceConfig) {
-  const status: Status = start === "passing" || (!start && checks?.length === 0) ? 1 : 0;
-  return { status, checked: false, statusChangedAtMs: 0, sinceMs: 0, failedAtMs: 0, retained: false };
 }
 
 export function compareBytes(a: string, b: string): number {

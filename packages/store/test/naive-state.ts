@@ -29,20 +29,19 @@ import {
   type TxnOperation,
 } from "@dister/types/internal";
 import { decodeCommand } from "../src/index.ts";
+import { becomes, derived, isDoubtful, type Moment, unchecked } from "./naive-health.ts";
 import {
+  afterLease,
   afterModeChange,
   assertInstances,
   assertLeases,
-  derived,
   isMissing,
-  type Moment,
-  missing,
+  isOverdue,
   refusal,
   registered,
 } from "./naive-instances.ts";
 import { confirmedError, purge } from "./naive-outcomes.ts";
-import { reviewed } from "./naive-protection.ts";
-import { compareBytes, find, givenAttributes, holds, isUsed, NO_RESULT, recordOf, unchecked } from "./naive-records.ts";
+import { compareBytes, find, givenAttributes, holds, isUsed, NO_RESULT, recordOf } from "./naive-records.ts";
 
 /**
  * The state in plain maps, a literal implementation of the documented rules for comparison with the store. Supports
@@ -300,14 +299,12 @@ export class NaiveState {
       }
       for (const { name } of this.locks()) this.#unlock(name, id, isExpiry);
     }
-    for (const { name: service, node } of this.services()) {
-      const leased = node.filter(({ lease }) => ended.includes(Number(lease)));
-      const kept = leased.filter(({ installed }) => installed);
-      const next = node.flatMap((one) =>
-        kept.includes(one) ? missing(this.#moment(), one) : leased.includes(one) ? [] : one,
+    for (const service of this.services()) {
+      const hasEnded = ({ lease }: ServiceInstance) => ended.includes(Number(lease));
+      const node = service.node.flatMap((one) =>
+        hasEnded(one) ? afterLease(this.#moment(service), one, isExpiry) : one,
       );
-      if (kept.length > 0) this.#define({ ...this.#services.get(service)!, node: next });
-      else this.#instanceDelete(leased.map(({ id }) => ({ service, id })));
+      if (service.node.some(hasEnded)) this.#shrink({ ...service, node });
     }
     this.#publishServices(isExpiry);
     for (const id of ended) this.events.push({ type: "lease", logId: this.#appliedLogId, id, lease: null });
@@ -343,7 +340,7 @@ export class NaiveState {
         const last = new Map(command.services.map((service) => [service.name, service]));
         for (const given of last.values()) {
           const node = given.node.map((instance, position) =>
-            registered(this.#moment(), this.#services.get(given.name), given, instance, position),
+            registered(this.#moment(given), this.#services.get(given.name), given, instance, position),
           );
           this.#define({ ...given, node, nextPosition: node.length });
         }
@@ -405,7 +402,13 @@ export class NaiveState {
       node.splice(
         at < 0 ? node.length : at,
         1,
-        registered(this.#moment(), this.#services.get(given.name), { ...old, ...given }, instance, position),
+        registered(
+          this.#moment({ ...old, ...given }),
+          this.#services.get(given.name),
+          { ...old, ...given },
+          instance,
+          position,
+        ),
       );
     }
     this.#define({ ...old, ...given, node, nextPosition }, all.findLast(({ name }) => name === given.name) === given);
@@ -418,10 +421,16 @@ export class NaiveState {
       const node = old?.node.filter(({ id }) => !instances.some((gone) => gone.service === name && gone.id === id));
       if (old === undefined || node === undefined || node.length === old.node.length) continue;
       changed += old.node.length - node.length;
-      if (node.length > 0 || old.protect || old.slowstart || old.forget) this.#define({ ...old, node });
-      else this.#delete(name);
+      this.#shrink({ ...old, node });
     }
     return changed;
+  }
+
+  /** A service ends with its last instance, unless it has settings. */
+  #shrink(service: Service): void {
+    if (service.node.length > 0 || "lastResort" in service || service.slowstart || service.forget)
+      this.#define(service);
+    else this.#delete(service.name);
   }
 
   #serviceStatus(changes: readonly StatusChange[]): number {
@@ -429,7 +438,7 @@ export class NaiveState {
       const instance = this.#services.get(change.service)?.node.find(({ id }) => id === change.id);
       if (instance?.definedIndex === change.definedIndex) this.#setDeadline(change);
     }
-    const changed = this.#change(changes, (old, { check, definedIndex, status, output = "", reachable }) => {
+    const changed = this.#change(changes, (at, old, { check, definedIndex, status, output = "", reachable }) => {
       if (isMissing(old) || old.definedIndex !== definedIndex || !old.checkStates.some(({ id }) => id === check))
         return old;
       const checkStates = old.checkStates.map((one) => {
@@ -438,33 +447,31 @@ export class NaiveState {
         const since = one.status === status ? {} : { statusChangedAtMs: this.#nowMs, sinceMs: this.#wallMs };
         return { ...one, status, output, ...since };
       });
-      let next = derived(this.#moment(), { ...old, checkStates });
-      const { warning: _warning, ...rest } = next;
-      if (checkStates.every((one) => one.status === "unknown")) next = { ...rest, ...unchecked(old) };
-      if (reachable && next.failedAtMs > 0) next = { ...next, failedAtMs: 0, retained: false };
+      let next = reachable ? becomes(at, { ...old, checkStates }, "critical") : derived(at, { ...old, checkStates });
+      if (checkStates.every((one) => one.status === "unknown"))
+        next = { ...becomes(at, next, "unknown"), ...unchecked(old) };
       return isDeepStrictEqual(next, old) ? old : next;
     });
-    for (const service of changes.length > 0 ? [] : this.services()) {
-      const { name, forget } = service;
-      if (forget === undefined) continue;
-      const isGone = ({ mode, checked, status, statusChangedAtMs }: ServiceInstance) =>
-        mode !== "maintenance" && checked && status === 0 && statusChangedAtMs + Number(forget) <= this.#nowMs;
-      this.#instanceDelete(service.node.filter(isGone).map(({ id }) => ({ service: name, id })));
-    }
-    // Protection can end by time alone.
-    for (const service of this.services()) {
-      if (service.protectedMs > 0 && reviewed(service, this.#nowMs, this.#wallMs).protectedMs === 0) this.#put(service);
-    }
-    return changed;
+    if (changes.length > 0) return changed;
+    const all = () =>
+      this.services().flatMap((of) => of.node.map((one) => ({ service: of.name, id: one.id, of, one })));
+    this.#instanceDelete(all().filter(({ of, one }) => isOverdue(this.#moment(of), of, one)));
+    this.#publishServices();
+    const over = all().filter(({ one }) => one.health === "silent" && one.lastResortUntilMs! <= this.#nowMs);
+    this.#change(over, (at, old) => becomes(at, old, "critical"));
+    return 0;
   }
 
-  /** Changes instances sequentially, then evaluates their services. */
-  #change<C extends InstanceName>(changes: readonly C[], next: (old: ServiceInstance, change: C) => ServiceInstance) {
+  /** Changes instances sequentially. */
+  #change<C extends InstanceName>(
+    changes: readonly C[],
+    next: (at: Moment, old: ServiceInstance, change: C) => ServiceInstance,
+  ) {
     const names = new Set<string>();
     let changed = 0;
     for (const change of changes) {
       const service = this.#services.get(change.service);
-      const node = service?.node.map((old) => (old.id === change.id ? next(old, change) : old));
+      const node = service?.node.map((old) => (old.id === change.id ? next(this.#moment(service), old, change) : old));
       if (service === undefined || node === undefined || node.every((one, at) => one === service.node[at])) continue;
       this.#services.set(service.name, { ...service, node });
       names.add(service.name);
@@ -474,8 +481,13 @@ export class NaiveState {
     return changed;
   }
 
-  #moment(): Moment {
-    return { index: this.#applied.index, nowMs: this.#nowMs, wallMs: this.#wallMs };
+  #moment({ lastResort }: Pick<Service, "lastResort">): Moment {
+    return {
+      index: this.#applied.index,
+      nowMs: this.#nowMs,
+      wallMs: this.#wallMs,
+      hasLastResort: lastResort !== false,
+    };
   }
 
   #addVersion(previous: KvRecord): void {
@@ -485,14 +497,17 @@ export class NaiveState {
       purge(previous.key, this.#versions, this.#sessions);
   }
 
-  #define(given: Omit<Service, `${"defined" | "modify"}Index` | `protected${string}`>, isLast = true): void {
-    const { protectedMs = 0, protectedSinceMs = 0 } = this.#services.get(given.name) ?? {};
-    this.#put({ ...given, protectedMs, protectedSinceMs, definedIndex: this.#applied.index }, isLast);
+  /** @param isLast - whether the settings are those with which the command ends. */
+  #define(given: Omit<Service, `${"defined" | "modify"}Index`>, isLast = true): void {
+    const at = this.#moment(given);
+    const node = given.node.map((one) =>
+      isLast && !at.hasLastResort && isDoubtful(one) ? becomes(at, one, "critical") : one,
+    );
+    this.#put({ ...given, node, definedIndex: this.#applied.index });
   }
 
-  #put(service: Omit<Service, "modifyIndex">, isLast = true): void {
-    const changed = { ...service, modifyIndex: this.#applied.index };
-    this.#services.set(service.name, isLast ? reviewed(changed, this.#nowMs, this.#wallMs) : changed);
+  #put(service: Omit<Service, "modifyIndex">): void {
+    this.#services.set(service.name, { ...service, modifyIndex: this.#applied.index });
     this.#changed.add(service.name);
   }
 }

@@ -340,7 +340,7 @@ test("ownerRemove removes every kind of record of its owner in bounded steps, an
     for (let at = 0; at < 1_500; at++)
       await run(store, owner, txn([lock(`${owner}/${at}`, NEW_LEASE)], 1_000), { id: `r${at}` });
     const ports = Array.from({ length: 2_500 }, (_, at) => at + 1);
-    await run(store, owner, { type: "serviceSet", services: [{ ...someService(owner, ports), protect: "off" }] });
+    await run(store, owner, { type: "serviceSet", services: [{ ...someService(owner, ports), lastResort: false }] });
     for (const value of ["1", "2"]) await run(store, owner, set(owner, value));
   }
   const before = store.usage("bank");

@@ -1,4 +1,5 @@
 import { statSync } from "node:fs";
+import { isLastResort } from "@dister/model";
 import { type Command, LIMITS, type ServiceConfig } from "@dister/types/internal";
 import { beforeEach, expect, test } from "vitest";
 import { encodeCommand, stateHash } from "../src/index.ts";
@@ -19,7 +20,7 @@ const ids = Array.from({ length: COUNT }, (_, at) => `10.0.${at >> 8}.${at & 255
 const config: ServiceConfig = {
   name: "web",
   type: "tcp",
-  node: ids.map((id, at) => ({ id, host: "h", port: "80", meta: { about: textOf(at, 560) }, ...CHECKS, status: 0 })),
+  node: ids.map((id, at) => ({ id, host: "h", port: "80", meta: { about: textOf(at, 560) }, ...CHECKS })),
 };
 const DEFINITION_BYTES = JSON.stringify(config).length;
 
@@ -99,8 +100,7 @@ test("10,000 instances with their states are unchanged after a restart and a sna
     commandEntry(5, status(0, ids.slice(1)), { timeMs: 1_790_000_100_000 }),
   ]);
   const before = store.service("web")!;
-  expect(before.protectedMs).toBe(1_790_000_100_000);
-  expect(before.node.filter(({ retained }) => retained)).toHaveLength(COUNT - 20);
+  expect(before.node.filter(isLastResort)).toHaveLength(COUNT - 20);
   const hash = await stateHash(store);
   await store.close();
   store = await open(path);
@@ -115,7 +115,7 @@ test("10,000 instances with their states are unchanged after a restart and a sna
   const next = commandEntry(6, status(1, ids.slice(0, 9_000)), { timeMs: 1_790_000_200_000 });
   for (const one of [store, restored]) await one.apply([next]);
   expect(restored.services()).toEqual(store.services());
-  expect(restored.service("web")!.protectedMs).toBe(0);
+  expect(restored.service("web")!.node.filter(isLastResort)).toHaveLength(COUNT - 9_000);
   expect(await stateHash(restored)).toBe(await stateHash(store));
 });
 

@@ -2,23 +2,21 @@ import { describe, expect } from "vitest";
 import { check, result, someNode, someService } from "./check.ts";
 
 describe("services", () => {
-  check("a registered service starts as dead, regardless of the status in the registration", async (store, make) => {
-    const given = { name: "web", type: "tcp" as const, node: [someNode(1, 1)] };
+  check("a registered instance starts as unknown", async (store, make) => {
+    const given = { name: "web", type: "tcp" as const, node: [someNode(1)] };
     const [outcome] = await store.apply([make.command({ type: "serviceSet", services: [given] })]);
     expect(outcome!.changed, "changed").toEqual(1);
     const found = {
       definedIndex: 1,
-      checked: false,
+      health: "unknown",
       statusChangedAtMs: 0,
       sinceMs: 0,
-      failedAtMs: 0,
       mode: "active" as const,
-      retained: false,
       position: 0,
       checkStates: [{ id: "1", status: "unknown", statusChangedAtMs: 0, sinceMs: 0, output: "" }],
     };
-    const indexes = { definedIndex: 1, modifyIndex: 1, nextPosition: 1, protectedMs: 0, protectedSinceMs: 0 };
-    const node = [{ ...someNode(1, 0), ...found }];
+    const indexes = { definedIndex: 1, modifyIndex: 1, nextPosition: 1 };
+    const node = [{ ...someNode(1), ...found }];
     expect(store.service("web"), "service").toEqual({ name: "web", type: "tcp", node, ...indexes });
   });
 
@@ -38,7 +36,7 @@ describe("services", () => {
               name: "web",
               type: "tcp",
               node: [
-                someNode(3, 1),
+                someNode(3),
                 { ...someNode(1), user: "another" },
                 someNode(2),
                 { ...someNode(4), priority: "0", interval: "9000", timeout: "8000", rise: "7", fall: "6" },
@@ -49,9 +47,9 @@ describe("services", () => {
       ]);
       const service = store.service("web")!;
       expect(
-        service.node.map((node) => node.status),
+        service.node.map((node) => node.health),
         "statuses",
-      ).toEqual([0, 1, 1, 1]);
+      ).toEqual(["unknown", "passing", "passing", "passing"]);
       expect([service.definedIndex, service.modifyIndex], "indexes").toEqual([3, 3]);
     },
   );
@@ -72,9 +70,9 @@ describe("services", () => {
     ).toEqual([1, 2, 0, 0, 2]);
     const service = store.service("web")!;
     expect(
-      service.node.map((node) => node.status),
+      service.node.map((node) => node.health),
       "statuses",
-    ).toEqual([1, 0]);
+    ).toEqual(["passing", "unreachable"]);
     expect([service.definedIndex, service.modifyIndex], "indexes").toEqual([1, 5]);
   });
 

@@ -51,11 +51,7 @@ const refused: [what: string, rows: Buffer[], reason: string][] = [
   ["an invalid definition", [service, instance({ definition: "{}" })], "invalid fields"],
   ["an instance with a different id", [service, instance({ id: "b" })], "different id"],
   ["a check without a state", [service, instance({}, { checkStates: [] })], "number of checks"],
-  [
-    "an instance of an unknown lease",
-    [service, instance({ definition: '{"id":"a","lease":"5","status":0}' })],
-    "unknown lease",
-  ],
+  ["an instance of an unknown lease", [service, instance({ definition: '{"id":"a","lease":"5"}' })], "unknown lease"],
   ["a duplicate session", [request("a"), request("a")], "duplicate"],
   ["details that are not JSON", [raw(REQUEST_TABLE, "00 01 61 01 01 01  00 01 05 00 01 45 00 01 7b")], "a JSON object"],
   ["an outcome without a number", [raw(REQUEST_TABLE, "00 01 61 01 01 01")], "incomplete"],

@@ -51,7 +51,7 @@ export function session(id: string, outcome: CommandOutcome = { logId: 5, change
 
 export function serviceRow(change: Partial<ServiceRecord> = {}): ServiceRecord {
   const indexes = { definedIndex: 1, modifyIndex: 1, nextPosition: 1 };
-  return { name: "s", type: "tcp", ...indexes, protectedMs: 0, protectedSinceMs: 0, ...change };
+  return { name: "s", type: "tcp", ...indexes, ...change };
 }
 
 /** An instance of {@link serviceRow}. */
@@ -60,15 +60,12 @@ export function instanceRow(change: Partial<InstanceRow> = {}, state: Partial<In
   return {
     service: "s",
     id: "a",
-    definition: '{"id":"a","status":0}',
+    definition: '{"id":"a"}',
     state: {
       position: 0,
       definedIndex: 1,
       mode: "active",
-      status: 0,
-      checked: false,
-      retained: false,
-      failedAtMs: 0,
+      health: "unknown",
       ...times,
       checkStates: [{ id: "1", status: "unknown", output: "", ...times }],
       ...state,

@@ -140,7 +140,7 @@ describe("changes", () => {
   const short = (event: ChangeEvent) => {
     if (event.type === "kv") return [event.logId, event.key, event.record?.value ?? null];
     return event.type === "service"
-      ? [event.logId, event.name, event.service && event.instances.map(({ instance }) => instance?.status)]
+      ? [event.logId, event.name, event.service && event.instances.map(({ instance }) => instance?.health)]
       : event;
   };
 
@@ -165,8 +165,8 @@ describe("changes", () => {
       [id[0], "b", "2"],
       [id[0], "a", "1"],
       [id[1], "a", null],
-      [id[3], "s", [0, 0]],
-      [id[4], "s", [1, 1]],
+      [id[3], "s", ["unknown", "unknown"]],
+      [id[4], "s", ["passing", "passing"]],
       [id[5], "s", null],
     ]);
     expect(events[0], "a complete event").toEqual({

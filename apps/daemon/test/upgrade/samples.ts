@@ -14,7 +14,7 @@ const token = (name: string, more: Partial<Token> = {}): Token => {
 
 const instance = (id: string, more: Partial<InstanceConfig> = {}): InstanceConfig => {
   const check = { interval: "2000", timeout: "2000", rise: "1", fall: "2" };
-  return { id, host: "127.0.0.1", port: "1", priority: "100", ...check, status: 0, ...more };
+  return { id, host: "127.0.0.1", port: "1", priority: "100", ...check, ...more };
 };
 
 /**
@@ -29,7 +29,7 @@ export const SAMPLES: {
   serviceSet: [
     {
       services: [
-        { name: "web", type: "tcp", protect: { percent: "50" }, node: [instance("a"), instance("b"), instance("c")] },
+        { name: "web", type: "tcp", lastResort: false, node: [instance("a"), instance("b"), instance("c")] },
         { name: "gone", node: [] },
       ],
     },

@@ -5,20 +5,20 @@ import type { BalancedInstance } from "./balanced-instance.ts";
 import { ServiceBalancer } from "./service-balancer.ts";
 
 const STATES = {
-  passing: { status: 1 },
-  protected: { retained: true },
-  "last resort": { lastResortUntilMs: 1 },
+  passing: { health: "passing" },
+  "on a failing machine": { health: "passing", machineChecks: "critical" },
+  "last resort": { health: "unreachable" },
   critical: {},
-  draining: { status: 1, mode: "draining" },
-  "without weight": { status: 1, priority: 0 },
-  "filtered out": { status: 1, tags: [] },
-  "local to another machine": { status: 1, local: "192.0.2.1" },
+  draining: { health: "passing", mode: "draining" },
+  "without weight": { health: "passing", priority: 0 },
+  "filtered out": { health: "passing", tags: [] },
+  "local to another machine": { health: "passing", local: "192.0.2.1" },
 } as const satisfies Record<string, Partial<BalancedInstance>>;
 type State = keyof typeof STATES;
 
 function instanceOf(position: number, state: State): BalancedInstance {
   const definition = { id: String(position), host: "db.invalid", port: position, priority: 1, tags: ["db"] };
-  const critical = { mode: "active", status: 0, checked: true, retained: false, sinceMs: 0 } as const;
+  const critical = { mode: "active", health: "critical", sinceMs: 0 } as const;
   return { ...definition, ...critical, position, definedIndex: 1, ...STATES[state] };
 }
 
@@ -29,7 +29,7 @@ function firstOf(instances: readonly BalancedInstance[]): ServiceBalancer<Balanc
   return balancer;
 }
 
-test("after any changes, the policy first chooses a passing instance, else a protected one, else a last resort", () => {
+test("after any changes, the policy first chooses a passing instance, else a last resort", () => {
   const change = fc.tuple(fc.nat(2), fc.constantFrom(...(Object.keys(STATES) as State[])));
   fc.assert(
     fc.property(fc.array(change, { minLength: 20 }), (changes) => {
@@ -41,7 +41,7 @@ test("after any changes, the policy first chooses a passing instance, else a pro
         balancer.change({ id: instance.id, instance, previous: instances[at]! }, {});
         states[at] = state;
         instances[at] = instance;
-        const best = (["passing", "protected", "last resort"] as const).find((one) => states.includes(one));
+        const best = (["passing", "last resort"] as const).find((one) => states.includes(one));
         for (const one of [balancer, firstOf(instances)]) {
           expect(one.canPick ? one.pick().position : undefined).toBe(best && states.indexOf(best));
         }
@@ -50,9 +50,9 @@ test("after any changes, the policy first chooses a passing instance, else a pro
   );
 });
 
-test("neither a preferred tag nor the same address puts a protected instance before a passing instance", () => {
+test("neither a preferred tag nor the same address puts a last resort before a passing instance", () => {
   const passing = instanceOf(1, "passing");
-  const balancer = firstOf([{ ...instanceOf(0, "protected"), tags: ["db", "eu"], port: passing.port }, passing]);
+  const balancer = firstOf([{ ...instanceOf(0, "last resort"), tags: ["db", "eu"], port: passing.port }, passing]);
   expect(balancer.pick()).toBe(passing);
   balancer.change({ id: passing.id, instance: null, previous: passing }, {});
   expect(balancer.pick().position).toBe(0);

@@ -7,13 +7,12 @@ const COUNT = 2_000;
 
 function serviceAt(name: string, host: string, definedIndex = 1): Service {
   const config = ServiceConfigSchema.parse({ name, type: "tcp", node: [{ id: "i", host, port: 1 }] });
-  const times = { statusChangedAtMs: 0, sinceMs: 0, failedAtMs: 0 };
+  const times = { statusChangedAtMs: 0, sinceMs: 0 };
   const state = {
     ...times,
     definedIndex,
-    checked: false,
+    health: "unknown",
     mode: "active",
-    retained: false,
     position: 0,
     checkStates: [],
   } as const;
@@ -24,8 +23,6 @@ function serviceAt(name: string, host: string, definedIndex = 1): Service {
     definedIndex,
     modifyIndex: definedIndex,
     nextPosition: 1,
-    protectedMs: 0,
-    protectedSinceMs: 0,
   };
 }
 

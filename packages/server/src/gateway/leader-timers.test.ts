@@ -35,7 +35,7 @@ const TIMERS: Record<string, (bench: LeaderBench) => Promise<() => boolean>> = {
   },
   "a ttl check without any report": async (bench) => {
     await bench.register(workers(["a"], {}, TIMER_MS));
-    return () => bench.state.service("mailer")!.node[0]!.status === 0;
+    return () => bench.state.service("mailer")!.node[0]!.health === "silent";
   },
   "a ttl check after an unchanged report": async (bench) => {
     await bench.register(workers(["a"], {}, TIMER_MS));
@@ -43,26 +43,22 @@ const TIMERS: Record<string, (bench: LeaderBench) => Promise<() => boolean>> = {
     await bench.elect();
     await bench.pass(TIMER_MS / 2);
     await bench.report({ name: "mailer", id: "a" });
-    return () => bench.state.service("mailer")!.node[0]!.status === 0;
+    return () => bench.state.service("mailer")!.node[0]!.health === "silent";
   },
   "the removal of a critical instance": async (bench) => {
     await bench.register(workers(["a"], { forget: TIMER_MS }));
     await bench.report({ name: "mailer", id: "a", status: 0 });
     return () => bench.state.service("mailer")!.node.length === 0;
   },
-  "the limit of a protection": async (bench) => {
-    await bench.register(workers(["a", "b", "c"], { protect: { limit: TIMER_MS } }));
-    await bench.report({ name: "mailer", id: "a" });
+  "the time limit of a silent instance": async (bench) => {
+    await bench.register(workers(["a"], {}));
     const { definedIndex } = bench.state.service("mailer")!;
-    const changes = ["b", "c"].map((id) => ({
-      service: "mailer",
-      id,
-      check: "1",
-      definedIndex,
-      status: "critical" as const,
-    }));
-    await bench.write({ type: "serviceStatus", changes });
-    return () => bench.state.service("mailer")!.protectedMs === 0;
+    await bench.write({
+      type: "serviceStatus",
+      changes: [{ service: "mailer", id: "a", check: "1", definedIndex, status: "critical" }],
+    });
+    await bench.pass(120_000 - TIMER_MS);
+    return () => bench.state.service("mailer")!.node[0]!.health === "critical";
   },
 };
 

@@ -22,10 +22,7 @@ async function exported(
 }
 
 function web(ids: readonly string[], name = "web"): Service {
-  return serviceOf(
-    { name, type: "tcp", node: ids.map((id) => ({ id, host: "h", port: 1 })) },
-    { checked: true, status: 1 },
-  );
+  return serviceOf({ name, type: "tcp", node: ids.map((id) => ({ id, host: "h", port: 1 })) }, { health: "passing" });
 }
 const exportedValue = (text: string, series: string): string | undefined =>
   text
@@ -37,19 +34,17 @@ describe("service metrics", () => {
   it("count the instances of each service in every state, including empty states", async () => {
     const service = web(["a", "b", "c", "d", "e", "f"]);
     const node = service.node.map((one, at) => {
-      if (at === 1) return { ...one, status: 0 as const };
-      if (at === 2) return { ...one, checked: false };
+      if (at === 1) return { ...one, health: "critical" as const };
+      if (at === 2) return { ...one, health: "unknown" as const };
       if (at === 3) return { ...one, mode: "draining" as const };
       return one;
     });
-    const text = await exported([{ ...service, node, protectedMs: 5 }, web(["a"], "db")]);
+    const text = await exported([{ ...service, node }, web(["a"], "db")]);
     const count = (name: string, state: string) =>
       exportedValue(text, `dister_service_instances{service="${name}",state="${state}"}`);
     const states = ["passing", "critical", "unknown", "draining", "maintenance"];
     expect(states.map((state) => count("web", state))).toEqual(["3", "1", "1", "1", "0"]);
     expect(states.map((state) => count("db", state))).toEqual(["1", "0", "0", "0", "0"]);
-    expect(exportedValue(text, 'dister_service_protected{service="web"}')).toBe("1");
-    expect(exportedValue(text, 'dister_service_protected{service="db"}')).toBe("0");
   });
 
   it("count absent instances", async () => {
@@ -71,7 +66,7 @@ describe("service metrics", () => {
   it("are limited to a number of services and count the omitted ones", async () => {
     const services = Array.from({ length: LIMITS.metricServicesMax + 7 }, (_, n) => web(["a"], `s${n}`));
     const text = await exported(services);
-    expect(text.match(/^dister_service_protected\{/gm)).toHaveLength(LIMITS.metricServicesMax);
+    expect(text.match(/^dister_service_instances\{.*"passing"/gm)).toHaveLength(LIMITS.metricServicesMax);
     expect(exportedValue(text, "dister_services_left_out")).toBe("7");
     expect(exportedValue(await exported([web(["a"])]), "dister_services_left_out")).toBe("0");
   });

@@ -82,8 +82,9 @@ function withHealthOf(
   fresh: ServiceInstance,
 ): ServiceInstance {
   const { health, sinceMs, lastResortUntilMs } = old;
-  // If a critical instance registers again, restart its `forget` period, so that it has time to pass its checks.
-  const restartsForget = ownStatus(old) === "critical" && (fresh.forget ?? settings.forget) !== undefined;
+  // If an absent or critical instance registers again, restart its `forget` period, so that it has time to pass its checks.
+  const restartsForget =
+    isAbsent(old) || (ownStatus(old) === "critical" && (fresh.forget ?? settings.forget) !== undefined);
   const statusChangedAtMs = restartsForget ? context.state.logTimeMs : old.statusChangedAtMs;
   const next = { ...fresh, health, sinceMs, statusChangedAtMs, ...(lastResortUntilMs && { lastResortUntilMs }) };
   if (isInDoubt(old) && !isSameAddress(old, fresh)) return afterEvent(context, settings, next, "timeUp");
@@ -140,9 +141,9 @@ export function withAway(
 ): ServiceInstance {
   const checks = checksOf(settings, old);
   const checkStates = old.checkStates.map((check, at) => (checks[at]!.type === "ttl" ? check : unknownCheck(check.id)));
-  if (isAway) return afterChecks(context, settings, { ...old, checkStates, away: true });
-  // The agent is back. Restart the `forget` period, so that the checks have the full time to pass again.
+  // The time until removal starts again: the agent gets its full time to return, and then the checks get theirs to pass.
   const { away: _away, ...next } = { ...old, checkStates, statusChangedAtMs: context.state.logTimeMs };
+  if (isAway) return afterChecks(context, settings, { ...next, away: true });
   const hasNeverHadResult = checkStates.every(({ status }, at) => checks[at]!.type === "ttl" && status === "unknown");
   const initial = withInitialHealth(next);
   // A last resort must not drop out of use because its agent has returned.

@@ -165,13 +165,13 @@ it.each([
   ["Checks.custom", "custom", { custom: ["/bin/echo"] }, {}],
   ["Checks.targets", "tcp", { targets: ["127.0.0.1"] }, { targets: ["127.0.0.2"] }],
 ])(
-  "check: a check keeps its result at a new leader until %s allows it there",
+  "check: an instance is a last resort until %s allows its check at a new leader",
   async (_setting, type, Checks, wrong) => {
     const first = await start("a", { Checks });
     const second = await start("b", { Checks: wrong, Peers: peersOf(first) });
     const lead = () => expect.poll(() => dister(first, "leader", "transfer", "b")).toMatch(/^exit 0/);
     const target = { host: "127.0.0.1", port: first.ports.api, ...(type === "custom" && { script: "/bin/echo 1" }) };
-    await register(first, { name: "web", type, protect: "off", node: [{ ...target, interval: 100, fall: 1 }] });
+    await register(first, { name: "web", type, node: [{ ...target, interval: 100, fall: 1 }] });
     await expectMended(first);
     const resultAtSecond = async () => {
       const { data } = JSON.parse(await (await fetch(`${first.url}/service/checks?name=web`)).text());
@@ -181,7 +181,8 @@ it.each([
 
     await lead();
     await expectProblem(first, "b: 1 check cannot run, the first in the service web");
-    await expect.poll(resultAtSecond).toBe("unknown");
+    await expect.poll(resultAtSecond).toBe("critical");
+    await expectProblem(first, "web has no passing instance, so callers get a last resort");
     expect(await dister(first, "balance", "web")).toMatch(/^exit 0/);
 
     await second.stop();
@@ -192,6 +193,37 @@ it.each([
   },
 );
 
+it("machineAway: the problem ends when the node starts again, or with `node rm`", async () => {
+  const server = await start("a");
+  const startClient = () => start("c", { Role: "client", Peers: peersOf(server), Agent: { leaseMs: 4_000 } });
+  const first = await startClient();
+  await register(first, { name: "web", node: [{ host: "127.0.0.1", port: 1, checks: [] }] });
+  await first.stop();
+  await expectProblem(server, "c: The machine at .* is away");
+  const second = await startClient();
+  await expectMended(server);
+
+  await second.stop();
+  expect(await expectProblem(server, "c: The machine")).toContain("`dister node rm c`");
+  expect(await dister(server, "node", "rm", "c", "--yes")).toMatch(/^exit 0/);
+  await expectMended(server);
+});
+
+it("machineCheck: `service checks` shows the cause, and the instances return when the check passes", async () => {
+  const node = await start("a");
+  const put = async (path: string, body = {}) => {
+    const reply = await fetch(`${node.url}/v1/agent/${path}`, { method: "PUT", body: JSON.stringify(body) });
+    expect([reply.status, await reply.text()]).toEqual([200, ""]);
+  };
+  await put("service/register", { Name: "web", Port: 1 });
+  await put("check/register", { Name: "disk", TTL: "1h" });
+  await put("check/fail/disk?note=full");
+  expect(await follow(node, await expectProblem(node, "a: The check disk of the machine fails"))).toContain("full");
+  expect(await dister(node, "balance", "web")).toContain("no eligible instance");
+  await put("check/pass/disk");
+  await expectMended(node);
+});
+
 it("serviceDown: `service checks` shows the cause, and `service rm` removes a service without instances", async () => {
   const node = await start("a");
   const web = (port: number) => ({ name: "web", type: "tcp", node: [{ host: "127.0.0.1", port, interval: 100 }] });
@@ -201,7 +233,7 @@ it("serviceDown: `service checks` shows the cause, and `service rm` removes a se
   await register(node, web(node.ports.api));
   await expectMended(node);
 
-  await register(node, { name: "web", type: "tcp", protect: "off", node: [] });
+  await register(node, { name: "web", type: "tcp", lastResort: false, node: [] });
   await follow(node, await expectProblem(node, "web is down. Register"));
   await expectMended(node);
 });

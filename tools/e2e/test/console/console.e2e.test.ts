@@ -347,7 +347,11 @@ describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
       client.services.report({ name, id: "one", check: "alive", status, output });
     for (const name of names) {
       const spare = name === "zulu" ? [] : [{ ...instance("two"), checks: [] }];
-      await client.services.register({ name, protect: "off", instances: [{ ...instance("one"), checks }, ...spare] });
+      await client.services.register({
+        name,
+        lastResort: false,
+        instances: [{ ...instance("one"), checks }, ...spare],
+      });
       await report(name, 0);
     }
     await open(cluster.url(0), "#/");

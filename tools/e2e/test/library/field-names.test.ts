@@ -32,8 +32,6 @@ const WRONG_FIELDS: Record<(typeof FIELDS)[keyof typeof FIELDS], [parent: string
   ttlMs: ["0.instances.0", service({ type: "ttl" })],
   forgetMs: ["0", service({ forgetMs: -1 })],
   slowStartMs: ["0", service({ slowStartMs: -1 })],
-  windowMs: ["0.protect", service({ protect: { windowMs: -1 } })],
-  limitMs: ["0.protect", service({ protect: { limitMs: -1 } })],
 };
 
 test.each(Object.values(FIELDS))("an error names the field %s of a service", async (name) => {

@@ -125,10 +125,10 @@ test.each(sampleOf([1, 2, 3]))(
         else for (const id of IDS) expect(Math.abs(got.split(id).length - expected.split(id).length)).toBeLessThan(3);
       }
       const { candidates } = balancers.of(service, { policy: "priority" }).explain();
-      for (const { summary, candidate } of candidates)
-        summaries.add(candidate.instance.retained ? "retained" : summary);
+      for (const { summary, candidate, excluded } of candidates)
+        summaries.add(excluded === null && candidate.instance.health === "unreachable" ? "last resort" : summary);
     }
-    for (const rule of ["slow start", "retained", "duplicate", "draining", "critical", "weight 0"]) {
+    for (const rule of ["slow start", "last resort", "duplicate", "draining", "critical", "weight 0"]) {
       expect([...summaries].join()).toContain(rule);
     }
   },

@@ -1,6 +1,6 @@
 import { TurnScheduler } from "@dister/model";
 import { ManualClock } from "@dister/testing";
-import type { Command, NodeId, Service, Status, StatusChange } from "@dister/types/internal";
+import type { Command, Health, NodeId, Service, Status, StatusChange } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
 import { changeOf, serviceOf, withState } from "../../../test/service-of.ts";
@@ -25,7 +25,7 @@ class Bench {
 
   constructor(ids: readonly string[] = ["1", "2"]) {
     const node = ids.map((id) => ({ id, host: "h", port: 1 }));
-    this.service = serviceOf({ name: "web", type: "tcp", node }, { checked: true, status: 1 });
+    this.service = serviceOf({ name: "web", type: "tcp", node }, { health: "passing" });
     this.instances.load([this.service]);
     this.aggregator = this.lead();
   }
@@ -56,7 +56,7 @@ class Bench {
   }
 
   vote(id: string, status: Status | null, output = "refused"): ObserverReport {
-    return { key: `web/${id}`, definedIndex: 1, status, output, answered: false, latencyMs: null, checks: 1 };
+    return { key: `web/${id}`, definedIndex: 1, status, output, latencyMs: null, checks: 1 };
   }
 
   checkHere(id: string, status: Status): void {
@@ -75,7 +75,7 @@ class Bench {
       const change = command.changes.find(({ id }) => id === one.id);
       return change === undefined
         ? one
-        : withState(one, { status: change.status === "critical" ? 0 : 1, statusChangedAtMs: this.clock.wallMs() });
+        : withState(one, { health: change.status, statusChangedAtMs: this.clock.wallMs() });
     });
     const change = changeOf(this.service, { ...this.service, node });
     this.service = { ...this.service, node };
@@ -106,7 +106,7 @@ describe("HealthAggregator with three observers", () => {
     expect(bench.lines.all).toContainEqual([
       "info",
       "instance changed",
-      { service: "web", instance: "1", status: 0, output: "refused (critical for 2 of 3)" },
+      { service: "web", instance: "1", health: "critical", output: "refused (critical for 2 of 3)" },
     ]);
   });
 
@@ -198,6 +198,23 @@ describe("HealthAggregator with three observers", () => {
     expect(bench.writes).toEqual([]);
   });
 
+  it("observers that are down do not vote, and vote again when they return", async () => {
+    const bench = new Bench(["1"]);
+    bench.checkHere("1", 0);
+    bench.aggregator.record("B", [bench.vote("1", 1)]);
+    bench.silentMs.set("C", 6_001);
+    await bench.pass(2_200);
+    expect(bench.writes).toEqual([]);
+    bench.silentMs.set("B", 6_001);
+    await bench.pass(2_000);
+    expect(bench.writes).toEqual([dead("1")]);
+    await bench.pass(6_000);
+    bench.aggregator.record("B", [bench.vote("1", 1)]);
+    bench.silentMs.delete("B");
+    await bench.pass(2_200);
+    expect(bench.service.node[0]!.health).toBe("passing");
+  });
+
   it("a stopped aggregator writes nothing", async () => {
     const bench = new Bench();
     bench.checkHere("1", 0);
@@ -229,7 +246,7 @@ describe("HealthAggregator with another member that checks loopback addresses", 
     bench.silentMs.delete("B");
     bench.aggregator.record("B", [bench.vote("1", 1)]);
     await bench.pass(6_000);
-    expect(bench.service.node[0]!.status).toBe(1);
+    expect(bench.service.node[0]!.health).toBe("passing");
   });
 
   it("instances are critical after the removal of the checking member", async () => {
@@ -253,28 +270,30 @@ describe("HealthAggregator with a critical instance", () => {
     async (_what, answers, written) => {
       const bench = new Bench();
       for (const [at, answered] of answers.entries()) {
-        bench.aggregator.record(bench.observers[at]!, [{ ...bench.vote("1", 0), answered }]);
+        bench.aggregator.record(bench.observers[at]!, [
+          { ...bench.vote("1", 0), cause: answered ? "answered" : "noAnswer" },
+        ]);
       }
       await bench.pass(200);
       expect(bench.writes).toEqual([written]);
     },
   );
 
-  it("a critical instance that becomes reachable is published once", async () => {
+  it("an unreachable instance that starts to refuse is published once", async () => {
     const bench = new Bench(["1"]);
     bench.observers = ["B"];
-    const put = (failedAtMs: number): void => {
+    const put = (health: Health): void => {
       bench.service = {
         ...bench.service,
-        node: bench.service.node.map((one) => withState(one, { status: 0, failedAtMs })),
+        node: bench.service.node.map((one) => withState(one, { health })),
       };
       bench.instances.load([bench.service]);
     };
-    put(7);
-    bench.aggregator.record("B", [{ ...bench.vote("1", 0), answered: true }]);
+    put("unreachable");
+    bench.aggregator.record("B", [{ ...bench.vote("1", 0), cause: "answered" }]);
     await bench.pass(100);
     expect(bench.writes[0]).toEqual(reachable("1"));
-    put(0);
+    put("critical");
     const { length } = bench.writes;
     await bench.pass(10_000);
     expect(bench.writes).toHaveLength(length);

@@ -19,7 +19,7 @@ import { HealthMonitor, type HealthOptions } from "./health-monitor.ts";
 /** A service with one instance that counts as passing, on a loopback port without a listener. */
 function passingService(): Service {
   const node = [{ id: "a", host: "127.0.0.1", port: 1, interval: 100, timeout: 100, fall: 1 }];
-  return serviceOf({ name: "gone", type: "tcp", node }, { status: STATUS.alive, checked: true, definedIndex: 5 });
+  return serviceOf({ name: "gone", type: "tcp", node }, { health: "passing", definedIndex: 5 });
 }
 
 let stop = (): void => {};
@@ -33,7 +33,7 @@ class Bench extends OneService {
   apply(): void {
     this.put({
       ...this.service,
-      node: this.service.node.map((one) => withState(one, { status: STATUS.dead, statusChangedAtMs: 1 })),
+      node: this.service.node.map((one) => withState(one, { health: "critical", statusChangedAtMs: 1 })),
     });
   }
 
@@ -88,7 +88,7 @@ describe("HealthMonitor", () => {
       bench.apply();
       return done;
     });
-    await eventually(() => expect(bench.service.node[0]!.status).toBe(STATUS.dead));
+    await eventually(() => expect(bench.service.node[0]!.health).toBe("critical"));
     await new Promise((resolve) => setTimeout(resolve, 250));
     expect(bench.written).toEqual([REFUSED]);
   });
@@ -121,7 +121,12 @@ describe("HealthMonitor", () => {
 
   const withScript = (status: 0 | 1): Bench => {
     const node = [{ id: "a", script: "/usr/bin/printf 1", interval: 100, fall: 1, rise: 1 }];
-    return new Bench(serviceOf({ name: "gone", type: "custom", node }, { status, checked: true, definedIndex: 5 }));
+    return new Bench(
+      serviceOf(
+        { name: "gone", type: "custom", node },
+        { health: status === 1 ? "passing" : "critical", definedIndex: 5 },
+      ),
+    );
   };
 
   it("the script of a service runs if the configuration of the node allows it (X10)", async () => {

@@ -1,5 +1,5 @@
 import { ManualClock, SeededRng } from "@dister/testing";
-import type { Service, ServiceInstance } from "@dister/types/internal";
+import { HEALTH_STATES, type Service, type ServiceInstance } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { changeOf, serviceOf } from "../../../test/service-of.ts";
 import { Instances, type KnownCheck } from "./instances.ts";
@@ -11,7 +11,10 @@ function web(ports: readonly number[], definedIndex: number, name = "web"): Serv
 }
 
 function withResult(service: Service, id: string, result: Partial<ServiceInstance>): Service {
-  return { ...service, node: service.node.map((one) => (one.id === id ? { ...one, checked: true, ...result } : one)) };
+  return {
+    ...service,
+    node: service.node.map((one) => (one.id === id ? { ...one, health: "critical", ...result } : one)),
+  };
 }
 
 const sorted = (instances: Instances): KnownCheck[] => [...instances.checks()].sort((a, b) => (a.key < b.key ? -1 : 1));
@@ -24,7 +27,7 @@ describe("Instances", () => {
     ];
     const first = web([1, 2, 3], 5);
     expect(update(null, first)).toEqual(["web/1", "web/2", "web/3"]);
-    const second = withResult(first, "2", { status: 1, statusChangedAtMs: 9 });
+    const second = withResult(first, "2", { health: "passing", statusChangedAtMs: 9 });
     expect(update(first, second)).toEqual(["web/2"]);
     expect(instances.get("web/2")!.instance).toBe(second.node[1]);
     const third = web([3, 4], 6);
@@ -53,11 +56,8 @@ describe("Instances", () => {
         } else if (kind === 2) services.delete(name);
         else {
           const { id } = old.node[below(old.node.length)]!;
-          const status = below(2) === 0 ? (0 as const) : (1 as const);
-          services.set(
-            name,
-            withResult(old, id, { status, statusChangedAtMs: clock.wallMs(), retained: rng.next() < 0.1 }),
-          );
+          const health = HEALTH_STATES[below(HEALTH_STATES.length)]!;
+          services.set(name, withResult(old, id, { health, statusChangedAtMs: clock.wallMs() }));
         }
         followed.update(changeOf(old ?? null, services.get(name) ?? null));
         if (below(20) === 0) followed.load([...services.values()]);
@@ -71,7 +71,7 @@ describe("Instances", () => {
 
 describe("KnownInstance.changedMs", () => {
   const since = (clock: ManualClock, agoMs: number) => ({
-    status: 1 as const,
+    health: "passing" as const,
     statusChangedAtMs: clock.wallMs() - agoMs,
     sinceMs: clock.wallMs() - agoMs,
   });
@@ -97,9 +97,9 @@ describe("KnownInstance.changedMs", () => {
     const clock = new ManualClock();
     const instances = new Instances(clock);
     const service = web([1], 5);
-    instances.update(changeOf(null, withResult(service, "1", { status: 1, statusChangedAtMs: 7 })));
+    instances.update(changeOf(null, withResult(service, "1", { health: "passing", statusChangedAtMs: 7 })));
     clock.advance(500);
-    instances.update(changeOf(null, withResult(service, "1", { status: 0, statusChangedAtMs: 7 })));
+    instances.update(changeOf(null, withResult(service, "1", { health: "critical", statusChangedAtMs: 7 })));
     expect(instances.get("web/1")!.changedMs).toBe(500);
   });
 

@@ -2,7 +2,7 @@ import type { Status } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import type { KnownInstance } from "./instances.ts";
-import { majorityStatus, meanLatencyMs, type ObserverReport, ObserverReports } from "./observer-reports.ts";
+import { majorityDecision, meanLatencyMs, type ObserverReport, ObserverReports } from "./observer-reports.ts";
 
 function known(definedIndex = 5): KnownInstance {
   const node = [{ id: "a", host: "h", port: 1 }];
@@ -10,15 +10,20 @@ function known(definedIndex = 5): KnownInstance {
   return { key: "web/a", service: "web", checks: [], instance: instance!, changedMs: 0 };
 }
 function vote(status: Status | null, more: Partial<ObserverReport> = {}): ObserverReport {
-  return { key: "web/a", definedIndex: 5, status, output: "", answered: false, latencyMs: null, checks: 1, ...more };
+  return { key: "web/a", definedIndex: 5, status, output: "", latencyMs: null, checks: 1, ...more };
 }
 function reportsOf(...votes: (Status | null)[]): ObserverReports {
   const reports = new ObserverReports();
   for (const [at, status] of votes.entries()) reports.record("ABCDE"[at]!, vote(status));
   return reports;
 }
-const majority = (reports: ObserverReports, instance: KnownInstance, observers: readonly string[]): Status | null =>
-  majorityStatus(reports.of(instance, observers), observers.length);
+function majority(reports: ObserverReports, instance: KnownInstance, observers: readonly string[]): number | null {
+  const decision = majorityDecision(
+    reports.of(instance, observers).map(([, report]) => report),
+    observers.length,
+  );
+  return decision && Number(decision.status !== "critical");
+}
 const of = (count: number): string[] => ["A", "B", "C", "D", "E"].slice(0, count);
 
 describe("ObserverReports", () => {
@@ -28,13 +33,12 @@ describe("ObserverReports", () => {
     ["two of three, the third is silent", [1, 1], 3, 1],
     ["one of three, the others are silent: its own network may be broken", [0], 3, null],
     ["one of three, the others undecided", [0, null, null], 3, null],
-    ["half of four", [0, 0, 1, 1], 4, null],
-    ["half of two", [0, 1], 2, null],
+    ["half of four", [0, 0, 1, 1], 4, 1],
+    ["half of two", [0, 1], 2, 1],
     ["half of four, the others are silent", [0, 0], 4, null],
     ["three of five, the others are silent", [0, 0, 0], 5, 0],
     ["no reports", [], 3, null],
-    ["no observers", [0, 0], 0, null],
-  ])("the status needs a majority of all observers, including silent ones: %s", (_what, votes, count, wanted) => {
+  ])("a failure needs a majority of the observers that are up, and a tie passes: %s", (_what, votes, count, wanted) => {
     expect(majority(reportsOf(...votes), known(), of(count))).toBe(wanted);
   });
 
@@ -70,6 +74,39 @@ describe("ObserverReports", () => {
     expect(reports.of(known(), of(3)).map(([id]) => id)).toEqual(["A", "B"]);
     reports.keep(known().key, []);
     expect(reports.of(known(), of(3))).toEqual([]);
+  });
+});
+
+describe("majorityDecision", () => {
+  const REPORTS = {
+    passing: vote(1),
+    warning: vote(1, { warning: true }),
+    undecided: vote(null),
+    answered: vote(0, { cause: "answered" }),
+    noAnswer: vote(0, { cause: "noAnswer" }),
+    notRun: vote(0, { cause: "notRun" }),
+  };
+
+  it.each<[(keyof typeof REPORTS)[], string | undefined]>([
+    [["notRun"], "critical"],
+    [["notRun", "notRun", "notRun"], "critical"],
+    [["notRun", "notRun", "undecided"], undefined],
+    [["notRun", "notRun", "passing"], "passing"],
+    [["notRun", "notRun", "warning"], "warning"],
+    [["notRun", "notRun", "noAnswer"], "critical"],
+    [["notRun", "notRun", "answered"], "seen to fail"],
+    [["notRun", "answered", "undecided"], undefined],
+    [["notRun", "answered", "passing"], "passing"],
+    [["notRun", "answered", "noAnswer"], "seen to fail"],
+    [["passing", "answered", "noAnswer"], "critical"],
+    [["notRun", "warning", "undecided"], undefined],
+    [["notRun", "warning", "passing"], "passing"],
+  ])("the reports %j decide: %s", (names, expected) => {
+    const decision = majorityDecision(
+      names.map((name) => REPORTS[name]),
+      names.length,
+    );
+    expect(decision?.reachable ? "seen to fail" : decision?.status).toBe(expected);
   });
 });
 

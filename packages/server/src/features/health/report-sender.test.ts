@@ -42,7 +42,7 @@ class Bench {
   }
 
   find(key: string, status: 0 | 1): void {
-    this.votes.set(key, { key, definedIndex: 1, status, output: "", answered: false, latencyMs: null, checks: 1 });
+    this.votes.set(key, { key, definedIndex: 1, status, output: "", latencyMs: null, checks: 1 });
   }
 
   pass(ms: number): Promise<void> {

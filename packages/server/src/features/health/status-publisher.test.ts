@@ -68,8 +68,8 @@ class Bench {
   }
 
   status(id: string): Status | null {
-    const { checked, status } = this.service.node.find((one) => one.id === id)!;
-    return checked ? status : null;
+    const { health } = this.service.node.find((one) => one.id === id)!;
+    return health === "unknown" ? null : health === "passing" ? 1 : 0;
   }
 
   /** Advances the clock in small steps and runs pending writes. */
@@ -93,10 +93,11 @@ class Bench {
       const change = byId.get(one.id);
       if (change === undefined || change.definedIndex !== one.definedIndex) return one;
       const status = change.status === "critical" ? 0 : 1;
-      if (one.checked && one.status === status) return one;
+      if (one.health === change.status) return one;
       // An unknown instance counts as critical.
-      if (one.status !== status) this.published.push({ atMs: this.clock.nowMs(), id: one.id, status });
-      return withState(one, { checked: true, status, statusChangedAtMs, sinceMs: statusChangedAtMs });
+      if (Number(one.health === "passing") !== status)
+        this.published.push({ atMs: this.clock.nowMs(), id: one.id, status });
+      return withState(one, { health: change.status, statusChangedAtMs, sinceMs: statusChangedAtMs });
     });
     for (const key of this.put({ ...this.service, node })) this.publisher.schedule(key);
   }
@@ -110,7 +111,7 @@ class Bench {
 
 describe("StatusPublisher", () => {
   it("only changes of the published status are written", async () => {
-    const bench = new Bench(["a", "b", "c"], { checked: true, status: 1 });
+    const bench = new Bench(["a", "b", "c"], { health: "passing" });
     bench.find("a", 0);
     bench.find("b", 1);
     bench.find("c", null);
@@ -193,7 +194,7 @@ describe("StatusPublisher", () => {
   });
 
   it("a change with an unknown outcome starts a damping window if it was applied", async () => {
-    const bench = new Bench(["a"], { checked: true, status: 1 });
+    const bench = new Bench(["a"], { health: "passing" });
     bench.outcome = () => "unknown";
     bench.find("a", 0);
     await bench.pass(200);
@@ -305,12 +306,12 @@ describe("log lines of StatusPublisher", () => {
     bench.find("a", 0);
     await bench.pass(1_000);
     expect(changes(bench)).toEqual([
-      ["info", "instance changed", { service: "web", instance: "a", status: 0, output: "output 0" }],
+      ["info", "instance changed", { service: "web", instance: "a", health: "critical", output: "output 0" }],
     ]);
   });
 
   it("a change that was never published is not logged", async () => {
-    const bench = new Bench(["a"], { checked: true, status: 1 });
+    const bench = new Bench(["a"], { health: "passing" });
     bench.outcome = () => "refused";
     bench.find("a", 0);
     await bench.pass(500);

@@ -1,8 +1,8 @@
 import { ManualClock } from "@dister/testing";
-import { type Command, type Service, STATUS, type Status } from "@dister/types/internal";
+import type { Command, Health, Service } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
-import { serviceOf } from "../../../test/service-of.ts";
+import { serviceOf, withState } from "../../../test/service-of.ts";
 import { TimeLimits } from "./time-limits.ts";
 
 const LIMIT_MS = 10_000;
@@ -13,7 +13,6 @@ class Bench {
   readonly written: Command[] = [];
   services: Service[] = [];
   fails = 0;
-  readonly rechecked: string[] = [];
 
   watch(): TimeLimits {
     const watch = new TimeLimits({
@@ -29,22 +28,17 @@ class Bench {
       clock: this.clock,
       logger: this.lines.logger,
       waitsForLogTime: () => false,
-      recheck: (key) => void this.rechecked.push(key),
     });
     stop = () => watch.stop();
     return watch;
   }
 
-  /** Four instances, three of which are retained during a protection. */
-  service(protectedMs: number, passing: Status = STATUS.alive): Service {
+  /** Four instances. The first is passing, and the others have the given health. */
+  service(health: Health): Service {
     const node = [1, 2, 3, 4].map((port) => ({ id: String(port), host: "h", port }));
-    const made = serviceOf({ name: "web", type: "tcp", protect: { limit: LIMIT_MS }, node }, { checked: true });
-    const instances = made.node.map((one, at) => ({
-      ...one,
-      status: at === 0 ? passing : STATUS.dead,
-      retained: at > 0 && protectedMs > 0,
-    }));
-    return { ...made, protectedMs, node: instances };
+    const made = serviceOf({ name: "web", type: "tcp", node }, { health: "passing" });
+    const limit = health === "silent" && { lastResortUntilMs: this.clock.nowMs() + 1_001 + LIMIT_MS };
+    return { ...made, node: made.node.map((one, at) => (at === 0 ? one : withState(one, { health, ...limit }))) };
   }
 
   pass(ms: number): Promise<void> {
@@ -58,30 +52,9 @@ afterEach(() => stop());
 const END: Command = { type: "serviceStatus", changes: [] };
 
 describe("TimeLimits", () => {
-  it("the start and the end of a protection are logged once each", () => {
+  it("the last resort of a silent instance ends after its time limit, with retries", async () => {
     const bench = new Bench();
-    const watch = bench.watch();
-    watch.serviceChanged("web", bench.service(0));
-    expect(bench.lines.all).toEqual([]);
-    const since = bench.clock.nowMs() + 1_000;
-    for (let nth = 0; nth < 3; nth++) watch.serviceChanged("web", bench.service(since));
-    for (let nth = 0; nth < 3; nth++) watch.serviceChanged("web", bench.service(0));
-    expect(bench.lines.all).toMatchObject([
-      ["warn", "service protected", { service: "web", instances: 4, kept: 3 }],
-      ["info", "service protection ended", { service: "web", instances: 4, kept: 0 }],
-    ]);
-  });
-
-  it("the removal of a protected service logs the end of its protection", () => {
-    const bench = new Bench();
-    bench.services = [bench.service(bench.clock.nowMs() + 1_000)];
-    bench.watch().serviceChanged("web", null);
-    expect(bench.lines.messages).toEqual(["service protected", "service protection ended"]);
-  });
-
-  it("a protection ends after its time limit if an instance is passing, with retries", async () => {
-    const bench = new Bench();
-    bench.services = [bench.service(bench.clock.nowMs() + 1_000)];
+    bench.services = [bench.service("silent")];
     bench.fails = 2;
     const watch = bench.watch();
     await bench.pass(LIMIT_MS);
@@ -89,41 +62,24 @@ describe("TimeLimits", () => {
     await bench.pass(3_000);
     expect(bench.written).toEqual([END, END, END]);
     expect(
-      bench.lines.messages.filter((line) => line === "cannot end protections or remove instances, retrying"),
+      bench.lines.messages.filter((line) => line === "cannot end last resorts or remove instances, retrying"),
     ).toHaveLength(2);
-    watch.serviceChanged("web", bench.service(0));
+    watch.serviceChanged("web", bench.service("critical"));
     await bench.pass(10_000);
     expect(bench.written).toHaveLength(3);
   });
 
-  it("a protection does not end while no instance is passing", async () => {
+  it("an unreachable instance has no time limit", async () => {
     const bench = new Bench();
-    bench.services = [bench.service(bench.clock.nowMs() + 1_000, STATUS.dead)];
+    bench.services = [bench.service("unreachable")];
     bench.watch();
     await bench.pass(10 * LIMIT_MS);
     expect(bench.written).toEqual([]);
   });
 
-  it("an instance in maintenance does not count as passing", async () => {
-    const bench = new Bench();
-    const service = bench.service(bench.clock.nowMs() + 1_000);
-    bench.services = [{ ...service, node: service.node.map((one) => ({ ...one, mode: "maintenance" as const })) }];
-    bench.watch();
-    await bench.pass(2 * LIMIT_MS);
-    expect(bench.written).toEqual([]);
-  });
-
-  it("each retained instance is rechecked periodically", async () => {
-    const bench = new Bench();
-    bench.services = [bench.service(bench.clock.nowMs() + 1_000)];
-    bench.watch();
-    await bench.pass(1_000);
-    expect(bench.rechecked).toEqual(["web/2", "web/3", "web/4"]);
-  });
-
   it("instances that are critical for too long are removed, with retries", async () => {
     const bench = new Bench();
-    const service = { ...bench.service(0), forget: "60000" };
+    const service = { ...bench.service("critical"), forget: "60000" };
     const sinceMs = bench.clock.nowMs() + 1_000;
     bench.services = [{ ...service, node: service.node.map((one) => ({ ...one, statusChangedAtMs: sinceMs })) }];
     bench.fails = 1;
@@ -143,7 +99,7 @@ describe("TimeLimits", () => {
 
   it("an instance that waits for its removal does not make the periodic check read the other instances", async () => {
     const bench = new Bench();
-    const passing = bench.service(0);
+    const passing = bench.service("critical");
     const watch = bench.watch();
     const unreadable: Service = {
       ...passing,
@@ -179,7 +135,7 @@ describe("TimeLimits", () => {
 
   it("a stopped watch writes nothing", async () => {
     const bench = new Bench();
-    bench.services = [bench.service(bench.clock.nowMs() + 1_000)];
+    bench.services = [bench.service("silent")];
     bench.watch().stop();
     await bench.pass(2 * LIMIT_MS);
     expect([bench.written, bench.clock.pending]).toEqual([[], 0]);

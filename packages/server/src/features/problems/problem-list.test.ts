@@ -1,4 +1,4 @@
-import { byResource, type Member, ROLE } from "@dister/types/internal";
+import { byResource, type Member, type PublicMachine, ROLE } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import type { HostStats } from "../../metrics/host-stats.ts";
@@ -19,6 +19,7 @@ const HEALTHY: ClusterFacts = {
   stateBytesMax: 1,
   owners: [],
   services: [],
+  machines: [],
 };
 
 const typesOf = (problems: Iterable<{ type: string }>): string => Array.from(problems, ({ type }) => type).join();
@@ -27,12 +28,24 @@ const using = (used: number) => ({
 });
 const web = (state: Parameters<typeof serviceOf>[1], priority = 1) => ({
   services: [
-    serviceOf(
-      { name: "web", type: "tcp", node: [{ host: "h", port: 1, priority }] },
-      { checked: true, status: 1, ...state },
-    ),
+    serviceOf({ name: "web", type: "tcp", node: [{ host: "h", port: 1, priority }] }, { health: "passing", ...state }),
   ],
 });
+
+const MACHINE = {
+  name: "web1",
+  address: "10.0.0.5",
+  aliases: [],
+  meta: {},
+  mode: "active",
+  modifyIndex: 1,
+  agent: "A",
+} as const;
+const away = (fields: Partial<PublicMachine> = {}) => ({ machines: [{ ...MACHINE, awaySinceMs: 1, ...fields }] });
+const diskCheck = (state: Parameters<typeof serviceOf>[1]) => {
+  const node = [{ host: "h", port: 1, meta: { "consul.node": "web1" }, checks: [{ id: "disk", type: "tcp" }] }];
+  return { services: [serviceOf({ name: "consul.checks", node }, state)] };
+};
 
 test.each<[string, Partial<ClusterFacts>, string]>([
   ["a member that lags", { raft: { ...RAFT, lastIndex: 1_002 } }, "lag"],
@@ -40,11 +53,19 @@ test.each<[string, Partial<ClusterFacts>, string]>([
   ["a quota at 70 percent", using(7), ""],
   ["a quota at 80 percent", using(8), "quota"],
   ["a passing instance", web({}), ""],
-  ["an instance with a warning", web({ warning: true }), "serviceDegraded"],
-  ["only a critical instance", web({ status: 0 }), "serviceDown"],
+  ["an instance with a warning", web({ health: "warning" }), "serviceDegraded"],
+  ["only a critical instance", web({ health: "critical" }), "serviceDown"],
   ["only a draining instance", web({ mode: "draining" }), "serviceDown"],
   ["only an instance without weight", web({}, 0), "serviceDown"],
-  ["a retained instance", web({ status: 0, retained: true }), "serviceProtected"],
+  ["only a last resort", web({ health: "unreachable" }), "serviceDown"],
+  ["only an instance on a failing machine", web({ machineChecks: "critical" }), "serviceDown"],
+  ["a machine that is present", { machines: [{ ...MACHINE, lease: 1 }] }, ""],
+  ["a machine that is away", away(), "machineAway"],
+  ["a drained machine that is away", away({ mode: "draining" }), ""],
+  ["a member that is away", { ...away({ name: "B" }), isUp: () => false }, "memberDown"],
+  ["a machine's check that passes", diskCheck({ health: "passing" }), ""],
+  ["a machine's check without a result", diskCheck({}), ""],
+  ["a machine's check whose agent is away", diskCheck({ health: "critical", away: true }), ""],
 ])("the list has the right problem for %s", (_what, facts, type) => {
   expect(typesOf(clusterProblems({ ...HEALTHY, ...facts }))).toBe(type);
 });
@@ -80,4 +101,26 @@ test("a client node can report only a few short warnings, and only about itself"
   expect(problemList(problemsOf(report, "c"))).toEqual([
     { type: "check", severity: "warning", node: "c", title: "c: x", advice: "y".repeat(400) },
   ]);
+});
+
+test.each([
+  ["critical", "out of use"],
+  ["unreachable", "at most a last resort"],
+] as const)("a machine's check that is %s is one problem, which names the machine and the check", (health, effect) => {
+  expect(clusterProblems({ ...HEALTHY, ...diskCheck({ health }) })).toMatchObject([
+    {
+      type: "machineCheck",
+      node: "web1",
+      title: `The check disk of the machine fails, so its instances are ${effect}`,
+    },
+  ]);
+});
+
+test.each([
+  ["web1", "agent"],
+  ["web2", "machineAway,agent"],
+])("if web1 is away and the agent of %s is refused, the problems are: %s", (node, types) => {
+  const ofCluster = problemsOf(clusterProblems({ ...HEALTHY, ...away() }), "a");
+  const refusal = problemsOf([{ type: "agent", title: "refused", advice: "" }], node);
+  expect(typesOf(problemList([...ofCluster, ...refusal]))).toBe(types);
 });

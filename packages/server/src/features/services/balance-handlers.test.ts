@@ -1,5 +1,5 @@
 import { ManualClock, SeededRng } from "@dister/testing";
-import { type Caller, type Service, type ServiceInstance, STATUS } from "@dister/types/internal";
+import type { Caller, Service, ServiceInstance } from "@dister/types/internal";
 import { BalanceQuerySchema } from "@dister/types/internal/schemas";
 import { expect, it } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
@@ -8,7 +8,7 @@ import { balanceHandlers } from "./balance-handlers.ts";
 import type { ServiceReads } from "./service-reads.ts";
 
 const node = ["a", "b", "c"].map((id, at) => ({ id, host: "h", port: at + 1 }));
-const alive = { status: STATUS.alive, checked: true } as const;
+const alive = { health: "passing" } as const;
 
 /** The handlers with a controllable service. */
 class Bench {
@@ -39,25 +39,26 @@ class Bench {
   }
 }
 
-it("GET /balance explanations mark critical instances that a protection keeps in use, except those with weight 0", async () => {
+it("GET /balance explanations mark last resorts, except those with weight 0", async () => {
   const bench = new Bench();
-  bench.change("a", { status: STATUS.dead, retained: true });
-  bench.change("b", { status: STATUS.dead, retained: true, priority: "0" });
+  bench.change("a", { health: "unreachable" });
+  bench.change("b", { health: "unreachable", priority: "0" });
+  bench.change("c", { health: "critical" });
   const { candidates } = (await bench.get("policy=round-robin&explain=1")).data as {
     candidates: { summary: string }[];
   };
   expect(candidates.map(({ summary }) => summary)).toEqual([
-    "eligible with weight 100; chosen; critical, but its service is protected",
+    "eligible with weight 100; chosen; a last resort",
     "excluded: weight 0",
-    "eligible with weight 100",
+    "excluded: critical",
   ]);
 });
 
-it("GET /balance with the policy first chooses a protected instance only while no instance passes", async () => {
+it("GET /balance with the policy first chooses a last resort only while no instance passes", async () => {
   const bench = new Bench();
-  for (const id of ["a", "b"]) bench.change(id, { status: STATUS.dead, retained: true });
+  for (const id of ["a", "b"]) bench.change(id, { health: "unreachable" });
   expect((await bench.get("policy=first&count=1")).data).toMatchObject([{ id: "c" }]);
-  bench.change("c", { status: STATUS.dead, retained: true });
+  bench.change("c", { health: "unreachable" });
   expect((await bench.get("policy=first&count=1")).data).toMatchObject([{ id: "a" }]);
 });
 

@@ -7,7 +7,7 @@ import { prometheusTargets, type TargetGroup } from "./prometheus-targets.ts";
 const groupsOf = (services: readonly Service[]): TargetGroup[] => [...prometheusTargets(services)];
 
 function service(name: string, type: string, node: readonly object[]): Service {
-  return serviceOf({ name, type, node }, { checked: true });
+  return serviceOf({ name, type, node }, { health: "critical" });
 }
 
 const addresses = (services: readonly Service[]): string[] => groupsOf(services).flatMap(({ targets }) => targets);
@@ -22,12 +22,12 @@ describe("Prometheus targets", () => {
     const alive = {
       ...web,
       node: [
-        { ...web.node[0]!, status: 1 as const },
-        { ...web.node[1]!, retained: true },
+        { ...web.node[0]!, health: "passing" as const },
+        { ...web.node[1]!, health: "unreachable" as const },
       ],
     };
     const db = service("db", "pgsql", [{ host: "db", port: 5432, user: "u" }]);
-    const drained = { ...db, node: [{ ...db.node[0]!, status: 1 as const, mode: "draining" as const }] };
+    const drained = { ...db, node: [{ ...db.node[0]!, health: "passing" as const, mode: "draining" as const }] };
     expect(groupsOf([alive, drained])).toEqual([
       {
         targets: ["10.0.0.1:80"],
@@ -47,7 +47,7 @@ describe("Prometheus targets", () => {
           __meta_dister_type: "tcp",
           __meta_dister_id: "two",
           __meta_dister_state: "critical",
-          // Although a protection retains it.
+          // Although it is a last resort.
           __meta_dister_status: "0",
           __meta_dister_priority: "7",
           __meta_dister_tags: ",x,y,",
@@ -125,7 +125,7 @@ describe("Prometheus targets", () => {
     const url = "http://10.0.0.5:8080/up?key=k";
     const instance = { id: "site-1", url, tags: ["eu", "v2"], meta: { rack: "r1" } };
     const site = service("site", "web", [instance]);
-    const targets = groupsOf([{ ...site, node: [{ ...site.node[0]!, status: 1 }] }]);
+    const targets = groupsOf([{ ...site, node: [{ ...site.node[0]!, health: "passing" }] }]);
     expect(docs).toContain(`# ${JSON.stringify(targets)}\n`);
     const labels = Object.keys(targets[0]!.labels).map((label) => label.replace(/_meta_rack$/, "_meta_<name>"));
     const [, section = ""] = docs.split("#### For Prometheus\n");

@@ -8,7 +8,7 @@ import { ServiceBalancers } from "./service-balancers.ts";
 /** A service with passing instances on these ports. */
 function service(ports: readonly number[], modifyIndex = 1): Service {
   const node = ports.map((port) => ({ host: "h", port }));
-  return serviceOf({ name: "s", type: "tcp", node }, { status: STATUS.alive, checked: true, modifyIndex });
+  return serviceOf({ name: "s", type: "tcp", node }, { health: "passing", modifyIndex });
 }
 
 it("round-robin continues after a change of the service and restarts after its deletion", () => {
@@ -22,7 +22,7 @@ it("round-robin continues after a change of the service and restarts after its d
 
 describe("slow start", () => {
   const node = [1, 2].map((port) => ({ host: "h", port }));
-  const alive = { status: STATUS.alive, checked: true } as const;
+  const alive = { health: "passing" } as const;
   const old = serviceOf({ name: "s", type: "tcp", node, slowstart: 10_000 }, { ...alive, statusChangedAtMs: 1 });
 
   /** Balancers of a node and a service whose first instance changes. */
@@ -72,7 +72,7 @@ describe("slow start", () => {
     "has the configured duration if the clock of the leader differs by %i ms",
     (skewMs) => {
       const bench = new Bench();
-      bench.update({ status: STATUS.dead, statusChangedAtMs: bench.clock.wallMs() + skewMs });
+      bench.update({ health: "critical", statusChangedAtMs: bench.clock.wallMs() + skewMs });
       bench.clock.advance(20_000);
       bench.update({ ...alive, statusChangedAtMs: bench.clock.wallMs() + skewMs });
       expect(bench.ramp()).toEqual([10, 55, 100]);
@@ -94,7 +94,7 @@ describe("slow start", () => {
 
   it("continues after a registration in another order", () => {
     const bench = new Bench();
-    bench.update({ status: STATUS.dead });
+    bench.update({ health: "critical" });
     bench.update({ ...alive, statusChangedAtMs: bench.clock.wallMs() + 3_600_000 });
     bench.clock.advance(5_000);
     bench.reverse();
@@ -106,7 +106,7 @@ describe("slow start", () => {
     const statusChangedAtMs = bench.clock.wallMs();
     bench.update({ statusChangedAtMs });
     expect(bench.ramp()).toEqual([10, 55, 100]);
-    bench.update({ status: STATUS.dead, statusChangedAtMs });
+    bench.update({ health: "critical", statusChangedAtMs });
     bench.update({ ...alive, statusChangedAtMs });
     expect(bench.ramp()).toEqual([10, 55, 100]);
   });
@@ -119,60 +119,24 @@ describe("slow start", () => {
     expect(bench.ramp()).toEqual([10, 55, 100]);
   });
 
-  it("does not apply to instances that stayed in use: protected, or used before their first check", () => {
-    for (const before of [
-      { status: STATUS.dead, retained: true },
-      { checked: false, sinceMs: 0 },
-    ]) {
-      const bench = new Bench();
-      bench.update(before);
-      bench.clock.advance(60_000);
-      bench.update({ ...alive, retained: false, statusChangedAtMs: bench.clock.wallMs() });
-      expect(bench.weights()).toEqual([100, 100]);
-    }
-  });
-
-  it("does not apply to instances that recover shortly after the end of a protection", () => {
+  it("does not apply to an instance that was used before its first check", () => {
     const bench = new Bench();
-    bench.update({ status: STATUS.dead, retained: true, interval: "10000", rise: "2", timeout: "1000" });
+    bench.update({ health: "unknown", start: "passing", sinceMs: 0 });
     bench.clock.advance(60_000);
-    bench.update({ retained: false });
-    bench.clock.advance(20_000);
-    bench.reverse();
-    bench.reverse();
     bench.update({ ...alive, statusChangedAtMs: bench.clock.wallMs() });
     expect(bench.weights()).toEqual([100, 100]);
   });
 
-  it("applies to instances that were out of use after a protection: for long, by an operator, or by replacement", () => {
-    for (const [between, forMs] of [
-      [{ retained: false }, 30_000],
-      [{ retained: false, mode: "draining" }, 0],
-      [{ retained: false, checked: false, statusChangedAtMs: 0, definedIndex: 9, port: "9" }, 0],
-    ] as const) {
-      const bench = new Bench();
-      bench.update({ status: STATUS.dead, retained: true });
-      bench.update(between);
-      bench.clock.advance(forMs);
-      bench.update({ ...alive, mode: "active", statusChangedAtMs: bench.clock.wallMs() });
-      expect(bench.ramp()).toEqual([10, 55, 100]);
-    }
-  });
-
-  it("applies to instances that fail again after a protection", () => {
+  it.each(["unreachable", "silent"] as const)("applies to an instance that was %s", (health) => {
     const bench = new Bench();
-    bench.update({ status: STATUS.dead, retained: true });
-    bench.update({ retained: false });
+    bench.update({ health });
     bench.update({ ...alive, statusChangedAtMs: bench.clock.wallMs() });
-    expect(bench.weights()).toEqual([100, 100]);
-    bench.update({ status: STATUS.dead });
-    bench.update({ ...alive, statusChangedAtMs: bench.clock.wallMs() + 1 });
     expect(bench.ramp()).toEqual([10, 55, 100]);
   });
 
   it("applies to instances that were unknown and not in use", () => {
     const bench = new Bench();
-    bench.update({ status: STATUS.dead, checked: false, statusChangedAtMs: 0 });
+    bench.update({ health: "unknown", statusChangedAtMs: 0 });
     bench.update({ ...alive, statusChangedAtMs: bench.clock.wallMs() });
     expect(bench.ramp()).toEqual([10, 55, 100]);
   });
@@ -181,7 +145,7 @@ describe("slow start", () => {
 it("policy first prefers instances by the requested tag order", () => {
   const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
   const node = ["x", "y"].map((tag, at) => ({ host: "h", port: at + 1, tags: [tag] }));
-  const of = serviceOf({ name: "s", type: "tcp", node }, { status: STATUS.alive, checked: true });
+  const of = serviceOf({ name: "s", type: "tcp", node }, { health: "passing" });
   const first = (prefer: string[]) => balancers.of(of, { policy: "first", prefer }).pick().id;
   expect([first(["y", "x"]), first(["x"]), first(["y"]), first(["none"])]).toEqual(["h:2", "h:1", "h:2", "h:1"]);
 });
@@ -294,7 +258,7 @@ describe("a balancer that follows changes", () => {
 });
 
 describe("instances at one address", () => {
-  const alive = { checked: true, status: 1 } as const;
+  const alive = { health: "passing" } as const;
   const candidatesOf = (service: Service, tags?: string[]) =>
     new ServiceBalancers(new SeededRng(1), new ManualClock()).of(service, { policy: "first", tags }).explain()
       .candidates;
@@ -313,7 +277,10 @@ describe("instances at one address", () => {
     const node = ["a", "b", "c", "d"].map((id) => ({ id, host: "h", port: 1, priority: id === "a" ? 0 : 1 }));
     const service = serviceOf({ name: "s", type: "tcp", node }, alive);
     const [a, b, c, d] = service.node as [ServiceInstance, ServiceInstance, ServiceInstance, ServiceInstance];
-    const changed = { ...service, node: [a, { ...b, status: 0 as const }, { ...c, mode: "draining" as const }, d] };
+    const changed = {
+      ...service,
+      node: [a, { ...b, health: "critical" as const }, { ...c, mode: "draining" as const }, d],
+    };
     expect(candidatesOf(changed).map(({ excluded }) => excluded)).toEqual(["weight 0", "critical", "draining", null]);
   });
 

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { Backend } from "../../../../packages/server/test/backend.ts";
 import { MemoryCluster, request } from "../../../../packages/server/test/memory-cluster.ts";
 
-it("a balancer keeps using the unreachable instances of a protected service", { tags: "slow" }, async () => {
+it("a balancer uses unreachable instances only while no instance passes", { tags: "slow" }, async () => {
   const cluster = new MemoryCluster();
   onTestFinished(async () => {
     await cluster.close();
@@ -20,5 +20,9 @@ it("a balancer keeps using the unreachable instances of a protected service", { 
   for (const backend of backends.slice(1)) backend.hangs = true;
   await expect.poll(states).toEqual(["critical", "critical", "critical", "passing"]);
   using balancer = await caller.balancer("web", { policy: "round-robin" });
-  expect(backends.map(() => balancer.pick()).filter(({ retained }) => retained)).toHaveLength(3);
+  const picks = () => [...new Set(backends.map(() => balancer.pick()))];
+  expect(picks()).toMatchObject([{ state: "passing" }]);
+
+  backends[0]!.hangs = true;
+  await expect.poll(picks).toMatchObject(backends.map(() => ({ lastResort: true })));
 });

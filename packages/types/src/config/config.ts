@@ -41,7 +41,7 @@ const CleanupSchema = z.strictObject({
     .min(1)
     .max(LIMITS.membersMax)
     .default(3)
-    .describe("Minimum number of voters that remain after an automatic removal."),
+    .describe("Minimum number of voters that remain when the leader demotes or removes a server that is gone."),
 });
 
 /** An absolute path starts with a slash, or on Windows with a drive. */

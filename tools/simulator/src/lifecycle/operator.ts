@@ -8,8 +8,13 @@ import type { LifecycleInvariants } from "./lifecycle-invariants.ts";
 const ROLES: readonly RoleName[] = ["server", "server", "server", "server", "client", "monitor"];
 const SERVERS_MIN = 3;
 const SERVERS_MAX = 5;
+/** The pause after a server was stopped without `node rm`. It covers an election, and the minute after which a voter is gone. */
+const ABANDON_PAUSE_MS = 70_000;
 
-/** Changes one machine after the other, as docs/guides/members.md says. Between two changes, it waits only for `/health/ready`. */
+/**
+ * Changes one machine after the other, as docs/guides/members.md says. Between two changes, it waits only for `/health/ready`, or
+ * for a fixed time if no machine was started.
+ */
 export class Operator {
   /** What the operator has done, for the report of a violation. */
   readonly steps: string[] = [];
@@ -53,6 +58,7 @@ export class Operator {
     const role = random.pick(ROLES);
     const machines = fleet.withRole(role);
     if (machines.length === 0 || (machines.length < SERVERS_MAX && random.chance(0.1))) return this.#add(role);
+    if (role === "server" && random.chance(0.1)) return this.#addAndThenStop(random.pick([1, 2, 3, 3]));
     // Preferring the oldest machine lets many runs replace every initial member.
     const machine = random.chance(0.6) ? machines[0]! : random.pick(machines);
     if ((role !== "server" || machines.length > SERVERS_MIN) && random.chance(0.25)) return this.#remove(machine);
@@ -104,7 +110,26 @@ export class Operator {
     await this.#boot(await fleet.install(added));
   }
 
+  /** Replaces the oldest servers as a cloud's instance refresh does: all new servers start before an old one stops. */
+  async #addAndThenStop(count: number): Promise<void> {
+    const oldest = this.#fleet.withRole("server").slice(0, count);
+    for (let added = 0; added < count; added++) await this.#add("server");
+    for (const server of oldest) await this.#abandon(server);
+  }
+
+  /** Stops a server, and forgets `node rm`. */
+  async #abandon(server: GroupMachine): Promise<void> {
+    const fleet = this.#fleet;
+    this.steps.push(`stop ${describe(server)} without node rm`);
+    fleet.names.delete(server);
+    this.#invariants.expectListed(server);
+    await fleet.stop(server);
+    await fleet.wait(ABANDON_PAUSE_MS);
+    if (this.#random.chance(0.2)) this.#returning.push(server);
+  }
+
   async #remove(machine: GroupMachine): Promise<void> {
+    if (machine.config.role === "server" && this.#random.chance(0.5)) return this.#abandon(machine);
     const fleet = this.#fleet;
     const name = fleet.names.get(machine)!;
     this.steps.push(`remove ${describe(machine)}`);

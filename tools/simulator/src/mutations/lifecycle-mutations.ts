@@ -8,6 +8,15 @@ const NO_MAJORITY = ["writes-go-on", "members-are-the-machines"];
 export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   {
     ...OF_LIFECYCLES,
+    name: "gone-voter-keeps-its-vote",
+    bug: "a server that is gone keeps its vote until a newcomer takes it",
+    file: `${SERVER}/cluster/membership/membership-update.ts`,
+    find: "withoutGoneVoter(status, facts) ??",
+    replace: "",
+    detectedBy: NO_MAJORITY,
+  },
+  {
+    ...OF_LIFECYCLES,
     name: "only-namesakes-are-replaced",
     bug: "a newcomer with another name gets a vote of its own, beside that of the server that is gone",
     file: `${SERVER}/cluster/membership/replacement.ts`,

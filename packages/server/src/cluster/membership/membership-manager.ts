@@ -47,8 +47,8 @@ const RECONCILE_MS = 100;
 const STEADY_RECONCILE_MS = 250;
 
 /**
- * Manages the membership: adds nodes as learners, promotes servers that have caught up to voters, and removes members. The leader
- * makes every change through the log.
+ * Manages the membership: adds nodes as learners, promotes servers that have caught up to voters, demotes voters that are gone, and
+ * removes members. The leader makes every change through the log.
  *
  * A timer runs on every member. On the leader, it makes at most one automatic change per round. On other members, it checks
  * whether this node was removed. Changes run one at a time, and each is computed from the membership at its turn.
@@ -282,7 +282,7 @@ export class MembershipManager {
       const peer = this.#transport.isUp(id) ? this.#directory.get(id) : undefined;
       return peer && { info: accepted(peer.info) };
     };
-    const liveness = await this.#newcomers.liveness(status);
+    const liveness = await this.#newcomers.liveness(status, this.#cleanup.minVoters);
     const self = accepted(this.#self.info());
     const known = { self, connectedPeer, answers: this.#answering(status) };
     if (this.#roles.reconcile(status, known)) return;

@@ -39,6 +39,18 @@ class Scenario {
     this.membership = membershipOf(members);
   }
 
+  /** Lets a member be disconnected, and silent for a minute. */
+  lose(n: number): void {
+    this.away.add(idOf(n));
+    this.peers.set(idOf(n), { silentMs: 60_000 });
+  }
+
+  /** Makes all changes that are due. */
+  settle(): Membership {
+    for (let update = this.next(); update !== null; update = update.next ?? this.next()) this.membership = update.to;
+    return this.membership;
+  }
+
   next(): MembershipUpdate | null {
     const [self] = this.membership.members;
     const progress = this.membership.members.slice(1).map(({ id }): Progress => {
@@ -135,7 +147,7 @@ describe("promotion of learners", () => {
     }
     expect(voters(scenario.next()?.next?.to)).toEqual([1, 2, 3, 4, 5, 6, 7, 8].filter((n) => n !== replaced));
     scenario.peers.set(idOf(5), { silentMs: 59_999 });
-    expect(scenario.next()).toBeNull();
+    expect(voters(scenario.settle())).toEqual([1, 2, 3, 4, 5]);
   });
 
   it("a voter that only the leader cannot reach delays a learner for a minute, and keeps its vote", () => {
@@ -187,6 +199,48 @@ describe("promotion of learners", () => {
   });
 });
 
+describe("a voter that is gone", () => {
+  const scenario = (count: number, gone: readonly number[]): Scenario => {
+    const made = new Scenario(...Array.from({ length: count }, (_, at) => member(at + 1)));
+    for (const n of gone) made.lose(n);
+    return made;
+  };
+
+  it.each([
+    { count: 3, gone: [3], minVoters: 1, left: [1, 2, 3] },
+    { count: 4, gone: [2], minVoters: 3, left: [1, 3, 4] },
+    { count: 5, gone: [4, 5], minVoters: 3, left: [1, 2, 3] },
+    { count: 5, gone: [4, 5], minVoters: 4, left: [1, 2, 3, 5] },
+    { count: 5, gone: [5], minVoters: 5, left: [1, 2, 3, 4, 5] },
+    { count: 6, gone: [5, 6], minVoters: 5, left: [1, 2, 3, 4, 6] },
+  ])("of $count voters without $gone, $left vote if minVoters is $minVoters", ({ count, gone, minVoters, left }) => {
+    const made = scenario(count, gone);
+    made.cleanup = { deadAfterMs: 0, minVoters };
+    expect([voters(made.settle()), made.membership.members.length]).toEqual([left, count]);
+  });
+
+  it.each<[string, (made: Scenario) => unknown]>([
+    ["it has been silent for less than a minute", (made) => made.peers.set(idOf(5), { silentMs: 59_999 })],
+    ["another member is connected to it", (made) => made.connectedToOthers.add(idOf(5))],
+    ["it answers the leader's call", (made) => made.away.clear()],
+    ["the other voters would have no majority", (made) => made.away.add(idOf(3)).add(idOf(4))],
+  ])("keeps its vote while %s", (_name, change) => {
+    const made = scenario(5, [5]);
+    change(made);
+    expect(made.next()).toBeNull();
+  });
+
+  it("votes again when it returns, and does not remove another server with the name of their machine", () => {
+    const address = { ...member(4).address, ports: { raft: 4, repl: 5, api: 6 } };
+    const made = new Scenario(member(1), member(2), member(3), member(4), member(5, { name: "n4", address }));
+    for (const n of [4, 5]) made.lose(n);
+    expect(voters(made.settle())).toEqual([1, 2, 3]);
+    made.away.delete(idOf(4));
+    made.peers.delete(idOf(4));
+    expect([voters(made.settle()), made.membership.members.length]).toEqual([[1, 2, 3, 4], 5]);
+  });
+});
+
 describe("updates of member information", () => {
   it("the address of a member is updated only if it has changed", () => {
     const scenario = new Scenario(member(1), member(2));
@@ -232,7 +286,8 @@ describe("removal of dead members", () => {
   it("dead members stay unless the cleanup is enabled", () => {
     const off = scenario(5, [5]);
     off.cleanup = NO_CLEANUP;
-    expect(off.next()).toBeNull();
+    off.membership = off.next()!.to;
+    expect([off.membership.members.length, off.next()]).toEqual([5, null]);
   });
 
   it("dead members are removed one at a time while enough voters remain", () => {

@@ -15,14 +15,14 @@ import {
   withMembers,
 } from "@dister/types/internal";
 import { type NameRecords, renameObstacle } from "./renaming.ts";
-import { decideAdmission, isNamesake, type Liveness } from "./replacement.ts";
+import { decideAdmission, demotableVoters, isNamesake, type Liveness } from "./replacement.ts";
 import { roleChanges } from "./role-change.ts";
 
 /** When the leader removes dead members automatically. Off by default. */
 export interface CleanupPolicy {
   /** Time without messages after which a member counts as dead, in milliseconds; 0: never. */
   readonly deadAfterMs: number;
-  /** Minimum number of remaining voters. */
+  /** Minimum number of voters that remain after a removal, and after a voter that is gone has become a learner. */
   readonly minVoters: number;
 }
 
@@ -63,6 +63,7 @@ export function nextMembershipUpdate(status: RaftView, facts: MembershipFacts): 
     admitted(status, facts) ??
     moved(status, facts) ??
     cleanedUp(status, facts) ??
+    withoutGoneVoter(status, facts) ??
     renamed(status, facts)
   );
 }
@@ -92,12 +93,24 @@ function superseded(
   const others = membership.members.filter(({ id }) => id !== member.id);
   const update = isNamesake(member, newcomer)
     ? { message: "removing a member that came back without its data", fields, to: withMembers(membership, others) }
-    : {
-        message: "taking the vote of a server that is gone",
-        fields,
-        to: withMember(membership, { ...member, voter: false }),
-      };
+    : { ...demoted(membership, member), fields };
   return member.voter ? { ...update, next: promoted(update.to, newcomer) } : update;
+}
+
+/** Makes a learner of a voter that is gone, so that servers which stop one after the other do not add up to a lost majority. */
+function withoutGoneVoter(
+  { membership }: RaftView,
+  { liveness, cleanup, answers }: MembershipFacts,
+): MembershipUpdate | null {
+  const silent = demotableVoters(membership, cleanup.minVoters, liveness.silentMs);
+  const gone = silent.find(({ id }) => !liveness.isLive(id) && !liveness.isConnectedToOthers(id));
+  if (gone === undefined) return null;
+  const update = demoted(membership, gone);
+  return quorumOf(voterIds(update.to), answers).isMajority ? update : null;
+}
+
+function demoted(membership: Membership, voter: Member): MembershipUpdate {
+  return replaced(membership, { ...voter, voter: false }, "taking the vote of a server that is gone");
 }
 
 function promoted(membership: Membership, learner: Member): MembershipUpdate {

@@ -13,7 +13,7 @@ import { memberOf } from "../bootstrap/formation.ts";
 import { addressKey, addressOf, helloAddressOf } from "../discovery/peer-address.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import type { Self } from "../identity/self.ts";
-import { isNamesake, isSameAddress, type Liveness, replaceableMembers } from "./replacement.ts";
+import { demotableVoters, isNamesake, isSameAddress, type Liveness, replaceableMembers } from "./replacement.ts";
 
 /** Time limit for the hello that verifies an address, in milliseconds. It is shorter than that of the request to join. */
 const HELLO_MS = 2_000;
@@ -25,7 +25,7 @@ interface NewcomerParts {
   readonly logger: Logger;
 }
 
-/** On the leader, checks the nodes that ask to join, and gathers the facts by which a newcomer may replace a member. */
+/** On the leader, checks the nodes that ask to join, and gathers the facts that show whether a member is gone. */
 export class Newcomers {
   readonly #parts: NewcomerParts;
 
@@ -71,20 +71,23 @@ export class Newcomers {
   }
 
   /**
-   * While a newcomer can replace a member, this calls every member. A connection proves nothing, because it stays open for seconds
-   * after a machine has lost its power. The replies also show whether only the leader has lost a member.
+   * While a member may be replaced or lose its vote, this calls every member. A connection proves nothing, because it stays open for
+   * seconds after a machine has lost its power. The replies also show whether only the leader has lost a member.
    */
-  async liveness(status: CoreStatus): Promise<Liveness> {
+  async liveness(status: CoreStatus, minVoters: number): Promise<Liveness> {
     const { self, directory, peers } = this.#parts;
     const { membership, progress } = status;
-    const isNeeded = learnersCaughtUp(status).some((one) => replaceableMembers(one, membership).length > 0);
+    const silentMs: Liveness["silentMs"] = (id) => progress.find((peer) => peer.id === id)?.silentMs ?? 0;
+    const isNeeded =
+      demotableVoters(membership, minVoters, silentMs).length > 0 ||
+      learnersCaughtUp(status).some((one) => replaceableMembers(one, membership).length > 0);
     const asked = isNeeded ? membership.members.filter(({ id }) => id !== self.id && directory.isUp(id)) : [];
     const views = await Promise.all(asked.map(({ id }) => peers.call(id, "members.view", null).catch(() => undefined)));
     const answered = asked.filter((_member, at) => views[at] !== undefined);
     return {
       isLive: (id) => id === self.id || answered.some((member) => member.id === id),
       connectedHost: (id) => directory.connectedHost(id),
-      silentMs: (id) => progress.find((peer) => peer.id === id)?.silentMs ?? 0,
+      silentMs,
       isConnectedToOthers: (id) => views.some((view) => view?.connected.includes(id)),
     };
   }

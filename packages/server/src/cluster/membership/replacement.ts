@@ -1,9 +1,11 @@
-// The one rule for when a newcomer gets a vote, and whose (docs/guides/members.md). A node is known by its id, so a machine that has
-// lost its data returns as a newcomer. Its former id would count toward the majority forever if it kept its vote.
+// The rules for when a voter loses its vote, and when a newcomer gets one (docs/guides/members.md). A node is known by its id, so a
+// machine that has lost its data returns as a newcomer. Its former id would count toward the majority forever if it kept its vote.
 import { type Member, type Membership, type NodeId, type PeerAddress, ROLE } from "@dister/types/internal";
 
 /** How long a member must be silent before it counts as gone, in milliseconds. */
 const SILENT_MS = 60_000;
+/** Two voters tolerate no failure, so nothing is gained if one of three loses its vote. */
+const VOTERS_MIN = 3;
 
 /** What the leader knows about the members. */
 export interface Liveness {
@@ -14,6 +16,12 @@ export interface Liveness {
   /** Milliseconds since a member last answered the leader. */
   readonly silentMs: (id: NodeId) => number;
   readonly isConnectedToOthers: (id: NodeId) => boolean;
+}
+
+/** Returns the voters that have not answered the leader for a minute, or none if the cluster cannot spare a vote. */
+export function demotableVoters({ members }: Membership, minVoters: number, silentMs: Liveness["silentMs"]): Member[] {
+  const voters = members.filter(({ voter }) => voter);
+  return voters.length > Math.max(VOTERS_MIN, minVoters) ? voters.filter(({ id }) => silentMs(id) >= SILENT_MS) : [];
 }
 
 /** What the leader does for a newcomer: a member without a vote that has caught up. */
@@ -53,9 +61,13 @@ export function decideAdmission(newcomer: Member, membership: Membership, livene
   return member === undefined ? { do: "add" } : { do: "replace", member };
 }
 
-/** True for two members with the same name and the same role. */
+/**
+ * True for two members with the same name and the same role. Nodes at different ports of one machine are no namesakes, because
+ * each has the name of that machine by default.
+ */
 export function isNamesake(a: Member, b: Member): boolean {
-  return a.id !== b.id && a.name === b.name && a.role === b.role;
+  const areSideBySide = a.address.host === b.address.host && !isSameAddress(a.address, b.address);
+  return a.id !== b.id && a.name === b.name && a.role === b.role && !areSideBySide;
 }
 
 export function isSameAddress(a: PeerAddress, b: PeerAddress): boolean {

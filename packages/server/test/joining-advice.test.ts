@@ -1,5 +1,6 @@
 // Each test causes a message about bootstrapping or joining, does what the message says, and sees the node serve the data.
 import { until } from "@dister/testing/internal";
+import type { MemberStatus } from "@dister/types/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { IdentityFile } from "../src/index.ts";
 import { MemoryCluster, ready, request, type TestClient, type TestNode } from "./memory-cluster.ts";
@@ -44,6 +45,10 @@ async function rebuild(old: TestNode): Promise<TestNode> {
 
 async function nodeRm(at: TestNode, { id }: TestNode): Promise<void> {
   await until(async () => [200, 400].includes((await request(at, "DELETE", "/node", [id])).status));
+}
+
+async function problemsAt(server: TestNode) {
+  return (await request<MemberStatus>(server, "GET", "/cluster/status")).body.data.nodeProblems;
 }
 
 it("a server without any setting is told the line that makes a cluster of one", async () => {
@@ -144,8 +149,18 @@ it("a client node keeps its cache beside a cluster with other data, and moves th
   await cached();
   for (const server of servers) await server.stop();
   cluster.wipe(1);
-  await cluster.start(1, { minNode: 1 });
+  const other = await cluster.start(1, { minNode: 1 });
+  const problems = () => problemsAt(other);
   await says(client, "run `dister node reset`");
+  const { name } = client.node.operations.view.node;
+  await expect.poll(problems).toMatchObject([
+    {
+      type: "agent",
+      node: name,
+      title: expect.stringContaining(name),
+      advice: expect.stringMatching(/`dister node reset`.*instead\.$/),
+    },
+  ]);
   expect(await cached()).toMatchObject({ data: "blue", stale: true });
 
   await client.stop();
@@ -154,6 +169,19 @@ it("a client node keeps its cache beside a cluster with other data, and moves th
   await restarted.stop();
   cluster.wipe(9);
   await ready(await cluster.startClient(9, { peers }));
+  await expect.poll(problems).toEqual([]);
+});
+
+it("a new client node that finds two clusters is a problem in both, until one of them stops", {
+  tags: "slow",
+}, async () => {
+  const servers = [await cluster.start(1, { minNode: 1 }), await cluster.start(2, { minNode: 1 })] as const;
+  for (const server of servers) await ready(server);
+  const client = await cluster.startClient(9, { peers: [1, 2] });
+  for (const server of servers) await expect.poll(() => problemsAt(server)).toMatchObject([{ type: "agent" }]);
+  await servers[1].stop();
+  await ready(client);
+  await expect.poll(() => problemsAt(servers[0])).toEqual([]);
 });
 
 it("a client node finds its cluster after a restart, although the server in its Peers is gone", async () => {

@@ -13,6 +13,7 @@ import {
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { KnownPeer, PeerDirectory } from "../cluster/discovery/peer-directory.ts";
 import { isSameLineage } from "../cluster/identity/lineage.ts";
+import { boundedReport } from "../features/problems/problem-list.ts";
 import { classifyError } from "../gateway/retry.ts";
 import type { PeerCall, PeerReply, PeerRequest } from "../peers/peer-calls.ts";
 import type { Peers } from "../peers/peers.ts";
@@ -26,7 +27,7 @@ const LEADERLESS_MS = 10_000;
  * Tracks the servers to which a client node is connected, ranks them, and calls them.
  *
  * The node follows one cluster at a time. `#cluster` is empty until exactly one cluster is found. From then on, it changes only to
- * a cluster of the same lineage, in {@link refresh}. Servers of other clusters are never used.
+ * a cluster of the same lineage, in {@link refresh}. Servers of other clusters are never used. They only hear why the node cannot follow them.
  */
 export class Servers {
   readonly #directory: Pick<PeerDirectory, "formed">;
@@ -41,6 +42,7 @@ export class Servers {
   #cluster: ClusterId;
   /** Since when the followed cluster has had no leader; null while it has one. */
   #leaderlessSinceMs: number | null = null;
+  #isReporting = false;
   #stopped = false;
 
   /**
@@ -123,19 +125,25 @@ export class Servers {
     this.#replaced();
   }
 
+  /**
+   * Tells the servers that were found why this node follows none of them. They have no record of its machine, so their list of
+   * problems would not miss it. Call this periodically.
+   */
+  async reportObstacle(): Promise<void> {
+    const obstacle = this.#obstacle;
+    if (obstacle === undefined || this.#isReporting) return;
+    const title = `The node follows no cluster (${obstacle.reason})`;
+    const request = { waits: true, problems: boundedReport([{ type: "agent", title, advice: `${obstacle.remedy}.` }]) };
+    this.#isReporting = true;
+    await Promise.allSettled(this.#found().map(({ info }) => this.call(info.id, "client.heartbeat", request)));
+    this.#isReporting = false;
+  }
+
   /** Reason why no server is available, as text for operators. */
   get unavailableReason(): string {
-    const clusters = this.#clusters;
-    if (this.#cluster === "" && clusters.size > 1) {
-      return `found ${clusters.size} clusters of this group, keep one of them`;
-    }
-    if (clusters.size > 0 && ![...clusters].some((cluster) => isSameLineage(cluster, this.#cluster))) {
-      return (
-        `the servers found belong to cluster ${[...clusters].join(", ")}, which does not have the data of this node's cluster, ${this.#cluster}. ` +
-        "Start or restore that cluster. To move this node to the other cluster instead, stop it, run `dister node reset`, and start it again. An invited node needs `dister leave --force` and a new invitation instead"
-      );
-    }
-    if (clusters.size === 0) return this.#discovery.refusal ?? "no server of the group is reachable";
+    const obstacle = this.#obstacle;
+    if (obstacle !== undefined) return `${obstacle.reason}. ${obstacle.remedy}`;
+    if (this.#clusters.size === 0) return this.#discovery.refusal ?? "no server of the group is reachable";
     if (this.connected.length === 0) return "the restored or recovered cluster has no leader yet, or there are several";
     const ports = new Set(this.connected.map(({ ports }) => ports.repl));
     return `no server answers: the servers have no leader, or port ${[...ports].join(", ")} is blocked`;
@@ -174,6 +182,20 @@ export class Servers {
 
   unavailable(cause?: unknown): DisterError {
     return new DisterError("DISTER_ERR_NO_SERVER", { reason: this.unavailableReason }, { cause });
+  }
+
+  /** Undefined unless the node has found servers, and can follow none of them until an operator acts. */
+  get #obstacle(): { reason: string; remedy: string } | undefined {
+    const { cluster: own } = this;
+    const clusters = [...this.#clusters];
+    if (clusters.length === 0) return undefined;
+    if (own === "") return { reason: `found ${clusters.length} clusters of this group`, remedy: "Keep one of them" };
+    if (clusters.some((cluster) => isSameLineage(cluster, own))) return undefined;
+    return {
+      reason: `the servers found belong to cluster ${clusters.join(", ")}, which does not have the data of this node's cluster, ${own}`,
+      remedy:
+        "Start or restore that cluster. To move this node to the other cluster instead, stop it, run `dister node reset`, and start it again. An invited node needs `dister leave --force` and a new invitation instead",
+    };
   }
 
   #found(): KnownPeer[] {

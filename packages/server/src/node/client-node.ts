@@ -282,6 +282,7 @@ export class ClientNode {
     void this.discovery.refresh().finally(() => {
       if (this.#stopping) return;
       this.#servers.refresh(this.#heartbeat.leader !== null);
+      void this.#servers.reportObstacle();
       this.#saving ??= this.#saveCluster();
       const isSettled = this.#servers.connected.length > 0 && this.directory.all().length === known;
       const restMs = isSettled ? REFRESH_MS : SEARCH_MS;

@@ -42,7 +42,7 @@ export const NODE_PROBLEMS = Object.freeze({
   role: "warning",
   /** A node cannot be renamed to its `Name`. */
   name: "warning",
-  /** The machine of an agent has lost the address in `Ip`. */
+  /** The machine of an agent has lost the address in `Ip`, or other machines get a loopback address for a member. */
   address: "warning",
   /** A node without `Peers` scans only a /24 of its larger network. A client node reports it only while it has no server. */
   scan: "warning",
@@ -60,7 +60,7 @@ export const NODE_PROBLEMS = Object.freeze({
   machineAway: "warning",
   /** A check of a machine does not pass, so the instances on that machine are out of use. */
   machineCheck: "warning",
-  /** The servers refuse the agent of a node. */
+  /** The servers refuse the agent of a node, or a client node reaches them and cannot follow their cluster. */
   agent: "warning",
   /** A service file is not in effect. */
   serviceFile: "warning",

@@ -66,6 +66,12 @@ const ROWS: readonly Row[] = [
   ],
   ["Set Listen to an address such as 0.0.0.0", { Peers: ["peer.invalid"] }, { Listen: "0.0.0.0", Secret }],
   ["Set Listen to an IPv6 address", { Peers: ["[::1]:1"], Secret }, { Listen: "::" }],
+  ["only for listening. Set Ip", { Ip: "0.0.0.0" }, { Ip: HERE }],
+  [
+    "in Agent.directory. Set Ip",
+    { Agent: { directory: file("services") }, Dns: { host: "0.0.0.0", port: free.port } },
+    { Ip: HERE },
+  ],
   ["Set Secret or Tls", { Listen: "0.0.0.0" }, { Secret }],
   ["Set Tls and create tokens", { Api: { host: "0.0.0.0" } }, { Tls }],
   ["Remove one of them", { Secret, SecretFile: file("secret") }, { Secret: "" }],

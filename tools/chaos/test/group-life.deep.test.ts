@@ -35,6 +35,10 @@ it.for<[string, Scenario]>([
   ["a server with only IPv6 addresses is warned, and is reached with another Listen", "onlyIpv6"],
   ["a server with too many networks to scan joins through Peers", "tooManyNetworks"],
   ["a client node that has lost its Ip is a problem until Ip is corrected", "movedClientNode"],
+  ["a single server without Ip has the address of its machine, also after a restore and a move", "loneServer"],
+  ["a server that has listened on loopback gets the address of its machine with another Listen", "openedServer"],
+  ["servers that reach each other over loopback have the address of their machine", "serversOfOneMachine"],
+  ["a single server on a machine with several addresses is a problem until Ip is one of them", "severalAddresses"],
 ])("%s", async ([, scenario], test) => {
   const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", LIFE, scenario]);
   test.skip(stdout === "", "this machine allows no network namespaces");

@@ -16,6 +16,7 @@ import {
   scanWithoutMinNode,
 } from "./changing-servers.ts";
 import { Machines } from "./group-machines.ts";
+import { loneServer, openedServer, serversOfOneMachine, severalAddresses } from "./loopback-addresses.ts";
 
 /** The original system scans by default, and its sample configuration has this `MinNode`. */
 const SCAN = { Scan: true, MinNode: 2 };
@@ -164,6 +165,10 @@ const SCENARIOS = {
   onlyIpv6,
   tooManyNetworks,
   movedClientNode,
+  loneServer,
+  openedServer,
+  serversOfOneMachine,
+  severalAddresses,
   replaceInPlace: replaceAll({ newName: false, newAddress: false }),
   replaceWithNewNames: replaceAll({ newName: true, newAddress: false }),
   replaceAtNewAddresses: replaceAll({ newName: false, newAddress: true }),

@@ -42,8 +42,8 @@ export class Machines {
     return positions.map((at) => this.address(at));
   }
 
-  /** Writes the configuration `n<at>.json`, and starts `disterd` with it. */
-  start(at: number, config: object): void {
+  /** Writes the configuration `n<at>.json`, and starts `disterd` with it. `on` is for a further node on the machine of another. */
+  start(at: number, config: object, { on = at } = {}): void {
     const common = {
       Group: "shop",
       Name: `n${at}`,
@@ -53,7 +53,7 @@ export class Machines {
     };
     writeFileSync(join(this.#directory, `n${at}.json`), JSON.stringify({ ...common, ...config }), { mode: 0o600 });
     const log = openSync(join(this.#directory, `n${at}.log`), "a");
-    const [command, ...args] = [...this.network.commandBefore(at), process.execPath, DISTERD, "--cfg", `n${at}.json`];
+    const [command, ...args] = [...this.network.commandBefore(on), process.execPath, DISTERD, "--cfg", `n${at}.json`];
     this.#nodes.set(at, spawn(command!, args, { cwd: this.#directory, stdio: ["ignore", log, log] }));
     closeSync(log);
   }

@@ -5,7 +5,7 @@ import { DisterError, ROLE } from "@dister/types/internal";
 import { CONFIG_DEFAULTS, type Config, ConfigSchema, firstProblem } from "@dister/types/internal/schemas";
 import { assertPrivatePath } from "@dister/types/internal/system";
 import { type ParseError, parse, printParseErrorCode } from "jsonc-parser";
-import { assertApiSecured, assertReachable, assertSecured } from "./listen-rules.ts";
+import { assertApiSecured, assertReachable, assertSecured, assertUsableIp } from "./listen-rules.ts";
 import { nearest } from "./nearest.ts";
 import { SECRET_KEYS } from "./secrets.ts";
 
@@ -283,6 +283,7 @@ export function assertPossible(config: Config): void {
   assertReachable(config);
   assertSecured(config);
   assertApiSecured(config);
+  assertUsableIp(config);
   if (config.Role === ROLE.client && config.Backups.directory !== "") {
     const got = `${config.Backups.directory} with Role client`;
     throw new DisterError(

@@ -1,7 +1,15 @@
 import { type LogFields, type Logger, NO_LOGGER } from "@dister/types/internal";
 import { CONFIG_DEFAULTS, ConfigSchema } from "@dister/types/internal/schemas";
 import { expect, it } from "vitest";
-import { advertisedIp, assertApiSecured, assertReachable, dialsUnencrypted, warnIfNoIpv4 } from "./listen-rules.ts";
+import {
+  advertisedIp,
+  assertApiSecured,
+  assertReachable,
+  assertUsableIp,
+  dialsUnencrypted,
+  reachableAddresses,
+  warnIfNoIpv4,
+} from "./listen-rules.ts";
 
 it("a Listen address that peers cannot reach is rejected, with a suggestion of the same IP version", () => {
   const refusal = (peer: string) => () => assertReachable({ ...CONFIG_DEFAULTS, Peers: ["localhost", peer] });
@@ -48,8 +56,34 @@ it.each<[object, string]>([
   [{ Listen: "127.0.0.2" }, "127.0.0.2"],
   [{ Listen: "127.0.0.2", Ip: "127.0.0.3" }, "127.0.0.3"],
   [{ Listen: "::" }, ""],
+  [{ Listen: "::0" }, ""],
   [{ Listen: "127.0.0.2", Role: "client" }, ""],
   [{}, ""],
 ])("a node with %j gives its peers the address %j", (config, ip) => {
   expect(advertisedIp(ConfigSchema.parse(config))).toBe(ip);
+});
+
+it.each<[string, string[], string[]]>([
+  ["127.0.0.1", ["10.0.0.1"], []],
+  ["0.0.0.0", ["10.0.0.1", "172.17.0.1"], ["10.0.0.1", "172.17.0.1"]],
+  ["10.0.0.1", ["10.0.0.1", "172.17.0.1"], ["10.0.0.1"]],
+  ["server.invalid", ["10.0.0.1"], ["10.0.0.1"]],
+  ["0.0.0.0", ["fd00::1"], []],
+  ["::", ["fd00::1", "10.0.0.1"], ["10.0.0.1"]],
+  ["::", ["fe80::1", "fd00::1"], ["fd00::1"]],
+])("a node that listens on %s at a machine with %j is reached at %j", (Listen, addresses, reached) => {
+  const interfaces = () =>
+    ["127.0.0.1", ...addresses].map((address, at) => ({ address, prefixLength: 24, internal: at === 0 }));
+  expect(reachableAddresses({ ...CONFIG_DEFAULTS, Listen }, { interfaces })).toEqual(reached);
+});
+
+it.each<object>([
+  { Ip: "0.0.0.0" },
+  { Ip: "::", Role: "client" },
+  { Agent: { directory: "services" }, Dns: { host: "0.0.0.0", port: 8600 } },
+  { Agent: { directory: "services" }, Consul: { host: "0.0.0.0", port: 8500 } },
+  { Agent: { directory: "services" }, Api: { host: "0.0.0.0" } },
+])("a node with %j needs the address of its machine in Ip", (config) => {
+  expect(() => assertUsableIp(ConfigSchema.parse(config))).toThrow("Set Ip to the address");
+  expect(() => assertUsableIp(ConfigSchema.parse({ ...config, Ip: "10.0.0.1" }))).not.toThrow();
 });

@@ -2,7 +2,7 @@ import { isIP, isIPv4, isIPv6 } from "node:net";
 import { isLoopback } from "@dister/model";
 import type { HostNetwork } from "@dister/server";
 import { parsePeerAddress } from "@dister/server/internal/any-role";
-import { DisterError, isDisterError, type Logger, ROLE } from "@dister/types/internal";
+import { DisterError, isDisterError, isOwnMachine, type Logger, ROLE } from "@dister/types/internal";
 import { CONFIG_DEFAULTS, type Config } from "@dister/types/internal/schemas";
 import { requiresCredentials } from "./secrets.ts";
 
@@ -92,8 +92,39 @@ function refuse(got: string, allowed: string, message: string): DisterError {
  * differ from the address on which it listens.
  */
 export function advertisedIp({ Ip, Listen, Role }: Config): string {
-  const isChosen = isIP(Listen) !== 0 && !["0.0.0.0", "::", CONFIG_DEFAULTS.Listen].includes(Listen);
+  const isChosen = isIP(Listen) !== 0 && !isWildcard(Listen) && Listen !== CONFIG_DEFAULTS.Listen;
   return Ip || (isChosen && Role !== ROLE.client ? Listen : "");
+}
+
+/** Returns the addresses of this machine at which others can reach the peer ports: those of IPv4, or else those of IPv6. */
+export function reachableAddresses({ Listen }: Config, network: Pick<HostNetwork, "interfaces">): string[] {
+  if (!isWildcard(Listen) && isOwnMachine(Listen)) return [];
+  if (!isWildcard(Listen) && isIP(Listen) !== 0) return [Listen];
+  const external = network.interfaces().filter(({ address, internal }) => !internal && !address.startsWith("fe80:"));
+  const all = external.map(({ address }) => address);
+  return isIPv4(Listen) || all.some(isIPv4) ? all.filter(isIPv4) : all;
+}
+
+/** @throws DisterError `DISTER_ERR_CONFIG` if other machines would get an address that means their own machine. */
+export function assertUsableIp(config: Config): void {
+  const { Ip, Listen, Role, Agent, Dns } = config;
+  const refuseIp = (reason: string): DisterError => {
+    const allowed = "the address at which other machines reach this one";
+    const message = `${reason}. Set Ip to ${allowed}`;
+    return new DisterError("DISTER_ERR_CONFIG", { key: "Ip", got: JSON.stringify(Ip), allowed }, { message });
+  };
+  if (isWildcard(Ip)) throw refuseIp(`Ip is ${Ip}, which is an address only for listening`);
+  if (Ip !== "" || Role === ROLE.client || Agent.directory === "" || !isLoopback(Listen)) return;
+  const [key] = Dns.port === 0 || isLoopback(Dns.host) ? exposedApis(config) : ["Dns"];
+  if (key === undefined) return;
+  throw refuseIp(
+    `${key}.host is open to other machines, but they would get ${Listen} for the services in Agent.directory`,
+  );
+}
+
+/** True for `0.0.0.0` and `::`, in any notation. */
+function isWildcard(host: string): boolean {
+  return /^[0.:]+$/.test(host);
 }
 
 /**

@@ -25,7 +25,13 @@ import {
 import { TcpPeers } from "@dister/wire";
 import { checkOptions } from "../config/check-options.ts";
 import { assertPossible } from "../config/config.ts";
-import { advertisedIp, dialsUnencrypted, explainLostAddress, warnIfNoIpv4 } from "../config/listen-rules.ts";
+import {
+  advertisedIp,
+  dialsUnencrypted,
+  explainLostAddress,
+  reachableAddresses,
+  warnIfNoIpv4,
+} from "../config/listen-rules.ts";
 import { peerCredentials, secretList, withSecretFiles } from "../config/secrets.ts";
 import { warnInsecureConfig, warnOpenPaths } from "../config/security-warnings.ts";
 import { readServiceFiles } from "../config/service-files.ts";
@@ -189,6 +195,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   const host = {
     ...hostStats(directory, () => peers.connections()),
     blockedPorts: () => peers.blockedPorts(),
+    addresses: () => reachableAddresses(config, machineNetwork),
     certificateEndMs: () => tls?.current.validToMs,
   };
   const scheduler = new TurnScheduler(clock);

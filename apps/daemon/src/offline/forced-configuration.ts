@@ -1,5 +1,6 @@
 import { hostname } from "node:os";
 import type { DiskLog } from "@dister/log";
+import { machineNetwork } from "@dister/server/internal/any-role";
 import {
   ENTRY_KIND,
   type EntryKind,
@@ -16,7 +17,7 @@ import {
   withMembers,
 } from "@dister/types/internal";
 import type { Config } from "@dister/types/internal/schemas";
-import { advertisedIp } from "../config/listen-rules.ts";
+import { advertisedIp, reachableAddresses } from "../config/listen-rules.ts";
 
 /** Entries that make a node the only member of a new cluster, without an election. */
 export interface ForcedConfiguration {
@@ -38,7 +39,9 @@ export function onlyVoter(
   config: Config,
   before: { membership: Membership; host?: string | undefined },
 ): Membership {
-  const address = { host: advertisedIp(config) || before.host || "127.0.0.1", ports: config.Ports };
+  const reachable = reachableAddresses(config, machineNetwork);
+  const only = reachable.length === 1 ? reachable[0] : undefined;
+  const address = { host: advertisedIp(config) || only || before.host || "127.0.0.1", ports: config.Ports };
   const name = config.Name || hostname();
   const member: Member = { id, name, role: ROLE.server, voter: true, address };
   return withMembers(before.membership, [member]);

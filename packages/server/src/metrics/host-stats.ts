@@ -22,8 +22,16 @@ export interface HostStats {
     | undefined;
   /** The repl ports that this node cannot reach, although their nodes answer on the raft port. */
   readonly blockedPorts?: () => readonly { readonly host: string; readonly port: number }[];
+  /** The addresses at which other machines can reach the peer ports. Empty if those listen only on loopback. */
+  readonly addresses?: () => readonly string[];
   /** When the certificate of the node expires, in milliseconds since 1970; undefined without one. */
   readonly certificateEndMs?: () => number | undefined;
+}
+
+/** Returns the address at which other machines can reach the node; undefined if it has none, or several. */
+export function onlyAddress(host: Pick<HostStats, "addresses"> | undefined): string | undefined {
+  const addresses = host?.addresses?.() ?? [];
+  return addresses.length === 1 ? addresses[0] : undefined;
 }
 
 /** Returns when the certificate of the node expires, in ISO 8601; null without a certificate. */

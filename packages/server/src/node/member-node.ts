@@ -155,7 +155,7 @@ export class MemberNode {
     });
     this.#duplicates = new DuplicateIdentityCheck({ self, directory, peers }, (error) => options.onFatal(error));
     this.#formation = new Formation(
-      { identity, self, directory, discovery, peers, clock, rng, logger },
+      { identity, self, directory, discovery, peers, host: components.host, clock, rng, logger },
       { minNode: options.minNode, isInvited: options.isInvited, formed: () => this.#enterCluster() },
     );
     this.#slowness = new SlownessMonitor({ clock, logger, onDelay: (ms) => metrics.eventLoopDelayed(ms / 1_000) });
@@ -394,6 +394,7 @@ export class MemberNode {
         duplicates: this.#duplicates,
         state,
         gateway,
+        host: this.components.host,
         clock,
         logger,
       },

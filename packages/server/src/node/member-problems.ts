@@ -1,7 +1,13 @@
 import { fullestOwners } from "@dister/model";
 import type { Finding, Member } from "@dister/types/internal";
 import type { ClusterFacts } from "../features/problems/cluster-problems.ts";
-import { hostProblems, memberProblems, nameProblems, scanProblems } from "../features/problems/node-problems.ts";
+import {
+  hostProblems,
+  loopbackProblems,
+  memberProblems,
+  nameProblems,
+  scanProblems,
+} from "../features/problems/node-problems.ts";
 import { ProblemCollector } from "../features/problems/problem-collector.ts";
 import type { ClusterParts, MemberApi } from "./member-api.ts";
 import type { NodeComponents } from "./node-components.ts";
@@ -24,6 +30,10 @@ export function memberProblemCollector(
     const silentPeers = options.isInvited ? [] : discovery.silentPeers;
     return [
       ...memberProblems({ self, members: members(), silentPeers, isLogDamaged: member.status?.damaged ?? false }),
+      ...loopbackProblems(
+        members().find(({ id }) => id === self.id),
+        host,
+      ),
       ...nameProblems(self.info().name, member.current?.membership.keptName),
       ...scanProblems(discovery.partlyScanned),
       ...hostProblems(host, clock.wallMs()),

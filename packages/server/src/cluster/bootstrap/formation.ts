@@ -15,6 +15,7 @@ import {
   ROLE,
   type Timer,
 } from "@dister/types/internal";
+import { type HostStats, onlyAddress } from "../../metrics/host-stats.ts";
 import type { InitialMemberState } from "../../peers/member-messages.ts";
 import { type Peers, replies } from "../../peers/peers.ts";
 import type { Discovery } from "../discovery/discovery.ts";
@@ -50,6 +51,7 @@ export class Formation {
   readonly #directory: PeerDirectory;
   readonly #discovery: Discovery;
   readonly #peers: Peers;
+  readonly #host: HostStats | undefined;
   readonly #clock: Clock;
   readonly #rng: Rng;
   readonly #logger: Logger;
@@ -73,6 +75,7 @@ export class Formation {
       directory: PeerDirectory;
       discovery: Discovery;
       peers: Peers;
+      host?: HostStats | undefined;
       clock: Clock;
       rng: Rng;
       logger: Logger;
@@ -84,6 +87,7 @@ export class Formation {
     this.#directory = parts.directory;
     this.#discovery = parts.discovery;
     this.#peers = parts.peers;
+    this.#host = parts.host;
     this.#clock = parts.clock;
     this.#rng = parts.rng;
     this.#logger = parts.logger;
@@ -235,11 +239,11 @@ export class Formation {
     await this.#completeBootstrap(proposal);
   }
 
-  /** Returns the configured `Ip` or, without one, the address at which a peer sees this node. */
+  /** Returns the configured `Ip` or, without one, the address at which a peer sees this node, or else that of the machine. */
   async #ownAddress(others: readonly NodeId[]): Promise<string> {
     const configured = this.#self.info().ip;
     if (configured !== "") return configured;
-    if (others.length === 0) return "127.0.0.1";
+    if (others.length === 0) return onlyAddress(this.#host) ?? "127.0.0.1";
     const seen = await this.#peers.call(others[0]!, "peers", null);
     const own = seen.find((info) => info.id === this.#self.id);
     if (own === undefined)

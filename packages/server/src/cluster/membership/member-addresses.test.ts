@@ -34,6 +34,7 @@ let hellos: string[];
 /** Host of this node as seen by each peer. */
 let seenBy: Map<string, string>;
 let ownIp: string;
+let machineAddresses: string[];
 
 beforeEach(() => {
   clock = new ManualClock();
@@ -41,6 +42,7 @@ beforeEach(() => {
   hellos = [];
   seenBy = new Map();
   ownIp = "";
+  machineAddresses = [];
   const set = new Map<string, PeerAddress>();
   const transport = {
     setPeer: (id: string, address: PeerAddress) => void set.set(id, address),
@@ -64,7 +66,14 @@ beforeEach(() => {
     others: { take: () => false },
     clock,
   });
-  addresses = new MemberAddresses({ self, directory, peers: peersOver(rpc), clock, logger: NO_LOGGER });
+  addresses = new MemberAddresses({
+    self,
+    directory,
+    peers: peersOver(rpc),
+    host: { addresses: () => machineAddresses },
+    clock,
+    logger: NO_LOGGER,
+  });
 });
 
 /** The correction after the check has ended. */
@@ -162,5 +171,37 @@ describe("MemberAddresses of the leader itself", () => {
     seenBy.set(B, "10.0.0.1").set(C, "127.0.0.1");
     clock.advance(61_000);
     expect(await settled(member)).toBeNull();
+  });
+});
+
+describe("the only address of the leader's machine", () => {
+  beforeEach(() => {
+    machineAddresses = ["10.0.0.1"];
+  });
+
+  it("is that of a single member, unless the machine gets a second one", async () => {
+    for (const host of ["127.0.0.1", "10.0.0.7"])
+      expect(await settled(memberAt(SELF, host))).toMatchObject({ host: "10.0.0.1" });
+    machineAddresses.unshift("172.17.0.1");
+    for (const host of ["127.0.0.1", "10.0.0.1"]) expect(await settled(memberAt(SELF, host))).toBeNull();
+  });
+
+  it.each([SELF, B])("replaces loopback for good, although member %s is reached there", async (id) => {
+    answering.set("127.0.0.1", B);
+    observeAt(B, "127.0.0.1");
+    seenBy.set(B, "127.0.0.1");
+    const other = memberAt(C, "10.0.0.3");
+    expect(await settled(memberAt(id, "127.0.0.1"), other)).toMatchObject({ host: "10.0.0.1" });
+    expect(await settled(memberAt(id, "10.0.0.1"), other)).toBeNull();
+  });
+
+  it("replaces neither the address of a NAT nor that of another machine", async () => {
+    answering.set("10.0.0.2", B);
+    observeAt(B, "10.0.0.2");
+    seenBy.set(B, "192.0.2.1");
+    const [own, other] = [memberAt(SELF, "192.0.2.1"), memberAt(B, "127.0.0.1")];
+    expect(await settled(own, other)).toBeNull();
+    expect(addresses.correction(other, { members: [own, other] })).toBeNull();
+    expect(await settled(other, own)).toMatchObject({ host: "10.0.0.2" });
   });
 });

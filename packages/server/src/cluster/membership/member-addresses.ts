@@ -1,4 +1,14 @@
-import type { Clock, Logger, Member, Membership, NodeId, PeerAddress, Ports } from "@dister/types/internal";
+import {
+  type Clock,
+  isOwnMachine,
+  type Logger,
+  type Member,
+  type Membership,
+  type NodeId,
+  type PeerAddress,
+  type Ports,
+} from "@dister/types/internal";
+import { type HostStats, onlyAddress } from "../../metrics/host-stats.ts";
 import { type Peers, replies } from "../../peers/peers.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import type { Self } from "../identity/self.ts";
@@ -21,21 +31,33 @@ interface Check {
  * Lets the leader find member addresses in the log that are wrong. An address that the member has configured is right, unless
  * another live member has it. Any other address counts as wrong only if the member is connected at another address and does not answer at the address in the log.
  * The log therefore never alternates between two working addresses, whichever node leads.
+ *
+ * Other machines get these addresses too, as those of instances. So the only address of the leader's machine takes the place of
+ * loopback, and is also that of a single member, which nobody observes.
  */
 export class MemberAddresses {
   readonly #self: Self;
   readonly #directory: PeerDirectory;
   readonly #peers: Peers;
+  readonly #host: Pick<HostStats, "addresses"> | undefined;
   readonly #clock: Clock;
   readonly #logger: Logger;
   /** The members for which a copied address has been logged. */
   readonly #logged = new Set<NodeId>();
   readonly #checks = new Map<NodeId, Check>();
 
-  constructor(parts: { self: Self; directory: PeerDirectory; peers: Peers; clock: Clock; logger: Logger }) {
+  constructor(parts: {
+    self: Self;
+    directory: PeerDirectory;
+    peers: Peers;
+    host?: Pick<HostStats, "addresses"> | undefined;
+    clock: Clock;
+    logger: Logger;
+  }) {
     this.#self = parts.self;
     this.#directory = parts.directory;
     this.#peers = parts.peers;
+    this.#host = parts.host;
     this.#clock = parts.clock;
     this.#logger = parts.logger;
   }
@@ -45,7 +67,7 @@ export class MemberAddresses {
    * is not yet known to be wrong.
    */
   correction(member: Member, { members }: Membership): PeerAddress | null {
-    const address = this.#newAddress(member);
+    const address = this.#newAddress(member, members.length === 1);
     const owner = address && members.find((other) => other.id !== member.id && this.#isAt(other, address));
     if (!owner) return address;
     const fields = { node: member.id, host: address.host, owner: owner.id };
@@ -61,16 +83,16 @@ export class MemberAddresses {
     return isLive && isSameAddress(member.address, address) && this.#newAddress(member) === null;
   }
 
-  #newAddress(member: Member): PeerAddress | null {
+  #newAddress(member: Member, isAlone = false): PeerAddress | null {
     const seen = member.id === this.#self.id ? this.#own() : this.#other(member.id);
     if (seen === null) return null;
     const { named, host, ports } = seen;
     if (named !== "") return correct(member, { host: named, ports });
+    const check = host === member.address.host ? undefined : this.#check(member, host);
+    const observed = check?.isRight === false && check.better !== "" ? check.better : member.address.host;
+    const isUnobserved = isAlone || (isOwnMachine(observed) && (member.id === this.#self.id || isOwnMachine(host)));
     // The ports need no check, because the node itself reports them.
-    if (host === member.address.host) return correct(member, { host, ports });
-    const check = this.#check(member, host);
-    const isWrong = check.isRight === false && check.better !== "";
-    return correct(member, { host: isWrong ? check.better : member.address.host, ports });
+    return correct(member, { host: isUnobserved ? (onlyAddress(this.#host) ?? observed) : observed, ports });
   }
 
   #other(id: NodeId): { named: string; host: string; ports: Ports } | null {

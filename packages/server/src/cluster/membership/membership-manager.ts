@@ -19,6 +19,7 @@ import {
   untilTick,
   voterIds,
 } from "@dister/types/internal";
+import type { HostStats } from "../../metrics/host-stats.ts";
 import type { MembersView } from "../../peers/member-messages.ts";
 import type { Peers } from "../../peers/peers.ts";
 import { memberOf } from "../bootstrap/formation.ts";
@@ -88,6 +89,7 @@ export class MembershipManager {
       duplicates: DuplicateIdentityCheck;
       state: NameRecords & Pick<StateMachine, "membership">;
       gateway: { write(command: Command): Promise<unknown> };
+      host?: HostStats | undefined;
       clock: Clock;
       logger: Logger;
     },

@@ -1,6 +1,6 @@
 // The problems that only a node itself can find. Each problem says what the operator should do.
 import { bytesText, UNITS_MS } from "@dister/model";
-import { type Finding, type Member, type NodeInfo, ROLE } from "@dister/types/internal";
+import { type Finding, isOwnMachine, type Member, type NodeInfo, ROLE } from "@dister/types/internal";
 import type { KeptName } from "../../cluster/membership/renaming.ts";
 import type { DiskUsage, HostStats } from "../../metrics/host-stats.ts";
 
@@ -39,6 +39,14 @@ export function* memberProblems({ self, members, silentPeers, isLogDamaged }: Me
   if (isLogDamaged) {
     yield { type: "damagedLog", title: "The log is damaged", advice: "The leader repairs it. Check the disk." };
   }
+}
+
+/** @param own - this node in the membership. */
+export function loopbackProblems(own: Member | undefined, host: HostStats | undefined): Finding[] {
+  const addresses = host?.addresses?.() ?? [];
+  if (own === undefined || !isOwnMachine(own.address.host) || addresses.length === 0) return [];
+  const title = `Other machines get ${own.address.host} as the address of this member and of its instances`;
+  return [{ type: "address", title, advice: `Set Ip to ${addresses.join(" or ")}, and restart the node.` }];
 }
 
 /** Finds the problems that a node of any role can have with its machine. */

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { until } from "@dister/testing/internal";
-import type { InstanceView } from "@dister/types/internal";
+import type { InstanceView, ServiceChecks } from "@dister/types/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
 
@@ -91,4 +91,32 @@ test("an agent registers its service files again after a restore", async () => {
   expect(await cluster.offline(0, "restore", "--from", backup)).toMatchObject({ code: 0 });
   cluster.run(0);
   await until(isRegistered);
+});
+
+test("only the script of a service file gets the environment and shows its output, whose changes are no writes", async () => {
+  const cluster = await DaemonCluster.start(1, ["--ChecksDampingMs=0"], { QUEUE: "mail", DISTER_LOG_LEVEL: "info" });
+  onTestFinished(() => cluster.close());
+  const directory = join(cluster.directory, "services");
+  mkdirSync(directory);
+  const args = ["/bin/sh", "-c", 'echo "$QUEUE$DISTER_LOG_LEVEL is full, says $$"; [ -z "$QUEUE" ] || exit 2'];
+  const checks = [{ type: "custom", script: JSON.stringify(args), result: "exit-code", interval: 200, fall: 1 }];
+  writeFileSync(join(directory, "web.json"), JSON.stringify({ name: "web", node: [{ id: "a", checks }] }));
+  await cluster.add({ Role: "client", Agent: { directory }, Checks: { custom: ["/bin/sh"] } });
+  const read = (path: string) => api(cluster.url(0), "GET", path);
+  const outputOf = async (name: string) =>
+    ((await read(`/service/checks?name=${name}`)).data as ServiceChecks | null)?.instances[0]?.checks?.[0]?.observers[0]
+      ?.output;
+
+  const first = await until(() => outputOf("web"));
+  expect(first).toMatch(/^ended with exit code 2: mail is full, says \d+$/);
+  await until(async () => JSON.stringify(await read("/service?name=web")).includes('"state":"critical"'));
+  const before = await read("/service?name=web");
+  const lastIndex = async () => /"lastIndex":\d+/.exec(JSON.stringify(await read("/cluster/status")))![0];
+  const indexBefore = await lastIndex();
+  await until(async () => (await outputOf("web")) !== first);
+  expect(await lastIndex()).toBe(indexBefore);
+
+  const { agent } = (before.data as { node: InstanceView[] }).node[0]!;
+  await api(cluster.url(0), "POST", "/service", [{ name: "other", node: [{ id: "a", agent, checks }] }]);
+  expect(await until(() => outputOf("other"))).toBe("ended with exit code 0");
 });

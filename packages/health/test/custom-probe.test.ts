@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { isRunning, until } from "@dister/testing/internal";
 import { afterAll, describe, expect, test } from "vitest";
 import { customProbe } from "../src/index.ts";
+import { OUTPUT_CHARS_MAX } from "../src/internal.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "dister-custom-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -52,6 +53,35 @@ test.each([
   const path = script(text);
   const result = await customProbe({ script: path, allowed: [path], result: "exit-code", timeoutMs: 20_000 });
   expect([result.ok, result.warning]).toEqual([ok, warning]);
+});
+
+describe("a trusted script", () => {
+  const runTrusted = (text: string, result?: "exit-code") =>
+    customProbe({ script: script(text), allowed: "any", isTrusted: true, result, timeoutMs: 20_000 });
+
+  test.each([
+    ["echo full; exit 2", "exit-code", false, "ended with exit code 2: full"],
+    ["printf 'a\\nb\\033c' >&2", "exit-code", true, "ended with exit code 0: a b c"],
+    ["exit 2", "exit-code", false, "ended with exit code 2"],
+    ["echo full >&2", undefined, false, "did not print 1, ended with exit code 0: full"],
+  ] as const)("`%s` shows what it prints", async (text, result, ok, output) => {
+    expect(await runTrusted(text, result)).toMatchObject({ ok, output });
+  });
+
+  test("can print any amount, of which the start is shown", async () => {
+    const { ok, output } = await runTrusted("seq 200000; seq 200000 >&2", "exit-code");
+    expect([ok, output.length]).toEqual([true, OUTPUT_CHARS_MAX]);
+  });
+
+  test("passes although a process outside of its group keeps its pipes open", async () => {
+    const holder = 'require("child_process").spawn("sleep", ["60"], { detached: true, stdio: "inherit" })';
+    const { ok, output } = await runTrusted(
+      `"${process.execPath}" -p 'c = ${holder}; c.unref(); String(c.pid)'`,
+      "exit-code",
+    );
+    expect(ok).toBe(true);
+    process.kill(Number(output.split(": ")[1]));
+  });
 });
 
 /** Waits until all processes listed in a file have ended. */

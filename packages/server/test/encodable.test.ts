@@ -131,7 +131,7 @@ async function commandOf(name: OperationName, { query = {}, body }: Input): Prom
   }
   return new Promise((write) => {
     const capture = (command: Command) => new Promise(() => write(command));
-    const auth = { caller: { secret: "" }, confirm: () => ({ rules: [] }) };
+    const auth = { caller: { secret: "" }, confirm: () => ({ allows: () => true, rules: [] }) };
     const call = { write: capture, writeAndReply: capture, waitMs: 0, auth };
     void (HANDLERS[name] as (input: object, call: object) => unknown)(input, call);
   });

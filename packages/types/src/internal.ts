@@ -267,7 +267,7 @@ export {
   type WithNumbers,
   type Writers,
 } from "./services/records.ts";
-export { registrationNeeds } from "./services/registration-needs.ts";
+export { registrationNeeds, withoutLoopback } from "./services/registration-needs.ts";
 export type { ServiceReport } from "./services/schemas.ts";
 export type { DirectoryContent, FileInstance } from "./services/service-directory.ts";
 export type { InstanceConfig, ServiceConfig } from "./services/service-schema.ts";

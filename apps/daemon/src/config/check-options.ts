@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 // program before it can report that they are too old.
 import tls, { type SecureContext } from "node:tls";
 import type { NodeOptions } from "@dister/server";
-import { DisterError, LIMITS } from "@dister/types/internal";
+import { DisterError, isLoopback, LIMITS } from "@dister/types/internal";
 import type { Config } from "@dister/types/internal/schemas";
 
 /**
@@ -17,7 +17,18 @@ export function checkOptions(
 ): NonNullable<NodeOptions["checks"]> {
   // Checks get at most a quarter of the file descriptors. The others are for peers, clients, and files.
   const openMax = Math.min(LIMITS.checksOpenMax, Math.ceil(openFilesMax / 4));
-  return { ...checks, secureContext: ca === "" ? null : trust(ca), openMax };
+  return { ...checks, secureContext: ca === "" ? null : trust(ca), openMax, loopbackNames: loopbackNames() };
+}
+
+/** Reads the names of loopback addresses from the hosts file. DNS is not asked, because others can choose its answers. */
+function loopbackNames(): string[] {
+  try {
+    const lines = readFileSync("/etc/hosts", "utf8").toLowerCase().split("\n");
+    const entries = lines.map((line) => line.split("#", 1)[0]!.trim().split(/\s+/));
+    return entries.flatMap(([address, ...names]) => (isLoopback(address!) ? names : []));
+  } catch {
+    return [];
+  }
 }
 
 /** Trusts the certificates of a file in addition to those of Node.js. Slow: takes a large part of a second. */

@@ -11,6 +11,7 @@ import {
   registrationNeeds,
   type ServiceConfig,
   type ServiceInstance,
+  withoutLoopback,
 } from "@dister/types/internal";
 import type { ServiceReport } from "@dister/types/internal/schemas";
 import { serviceIdOf } from "../base/ids.ts";
@@ -78,7 +79,8 @@ export class Registrar {
         if (known === undefined) drafts.push(other);
       }
     }
-    const all = drafts.map((draft) => draft.validated());
+    const validated = drafts.map((draft) => draft.validated());
+    const all = access.allows({ right: "checks" }) ? validated : validated.map(withoutLoopback);
     const reports = drafts.flatMap((draft) => this.#firstReports(draft));
     const services = all.filter((service) => !this.#isStored(service));
     await access.require([...registrationNeeds(all), ...writeNeeds(moved), ...(node?.needs ?? [])]);

@@ -79,12 +79,15 @@ test("allowTargets refuses link-local addresses even in a listed network", () =>
   expect(allowTargets(["0.0.0.0/0"])("127.0.0.1", "127.0.0.1")).toBe(true);
 });
 
-test("a name leads a check to this machine only if it is localhost, is listed, or has the address of Debian's host name", () => {
+test("a name leads a check to this machine only if it is localhost, is listed, or is a name of this machine", () => {
   const allow = allowChecks([]);
-  for (const address of ["127.0.0.1", "0.0.0.0", "::1", "::ffff:127.0.0.1"]) {
+  for (const address of ["127.0.0.1", "127.0.1.1", "0.0.0.0", "::1", "::ffff:127.0.0.1"]) {
+    expect(allowChecks([], ["own.invalid"])(address, "OWN.invalid")).toBe(true);
+    expect(allowChecks([], ["own.invalid"])(address, "web.invalid")).toBe(false);
+    expect(allowChecks(["192.0.2.0/24"], ["own.invalid"])(address, "own.invalid")).toBe(false);
     expect([address, allow(address, "web.invalid"), allow(address, "localhost")]).toEqual([address, false, true]);
   }
-  expect([allow("192.0.2.1", "web.invalid"), allow("127.0.1.1", "web.invalid")]).toEqual([true, true]);
+  expect(allow("192.0.2.1", "web.invalid")).toBe(true);
   expect(allowChecks(["WEB.invalid"])("127.0.0.1", "web.invalid")).toBe(true);
   expect(allowChecks(["127.0.0.0/8"])("127.0.0.1", "web.invalid")).toBe(false);
 });

@@ -66,21 +66,18 @@ export function allowTargets(targets: readonly string[]): AllowAddress {
   return (address, host) => allowAddress(address) && (names.has(host.toLowerCase()) || isIn(networks, address));
 }
 
-/** The address to which Debian resolves the machine's own name. It does not reach programs that listen only on 127.0.0.1. */
-const DEBIAN_HOST = "127.0.1.1";
-
 /**
  * Returns the filter that decides which addresses a node's health checks may connect to: {@link allowTargets}, or
  * {@link allowAddress} if there are no targets. It also refuses a host name that resolves to this machine, unless the name is one
  * of the targets. Such a name would bypass access control: a check of this machine needs a special right, but registration
  * demands that right only if the check's host is visibly a loopback address.
+ * @param loopbackNames - further names that may resolve to this machine, for checks that were registered with that right.
  */
-export function allowChecks(targets: readonly string[]): AllowAddress {
+export function allowChecks(targets: readonly string[], loopbackNames: readonly string[] = []): AllowAddress {
   const allow = targets.length === 0 ? allowAddress : allowTargets(targets);
-  const listed = new Set(targets.map((target) => target.toLowerCase()));
+  const listed = new Set([...targets, ...loopbackNames].map((target) => target.toLowerCase()));
   return (address, host) =>
-    allow(address, host) &&
-    (!isOwnMachine(address) || isOwnMachine(host) || address === DEBIAN_HOST || listed.has(host.toLowerCase()));
+    allow(address, host) && (!isOwnMachine(address) || isOwnMachine(host) || listed.has(host.toLowerCase()));
 }
 
 /**

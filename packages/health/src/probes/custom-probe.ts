@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { isAbsolute } from "node:path";
 import {
   type Finish,
+  OUTPUT_CHARS_MAX,
   type ProbeComponents,
   type ProbeOptions,
   type ProbeResult,
@@ -24,6 +25,12 @@ export interface CustomProbeOptions extends ProbeOptions {
    * ignored.
    */
   readonly result?: "exit-code" | undefined;
+  /**
+   * True if the machine's administrator has written the whole command. The script then inherits the environment, except
+   * `DISTER_*`, and the start of what it prints is added to the output of the probe.
+   * @internal
+   */
+  readonly isTrusted?: boolean;
 }
 
 /** Limit of the output of a script, which is expected to print one character. */
@@ -32,7 +39,7 @@ export const SCRIPT_OUTPUT_CHARS_MAX = 1_024;
 /** The exit codes of a shell for a command that is not executable, or not found. */
 const COMMAND_NOT_RUN = [126, 127];
 
-/** The complete environment of a script: nothing is inherited from this process. */
+/** The complete environment of a script that is not trusted: nothing is inherited from this process. */
 const ENVIRONMENT = Object.freeze({ PATH: "/usr/local/bin:/usr/bin:/bin", LANG: "C.UTF-8" });
 
 /**
@@ -47,13 +54,15 @@ export function customProbe(options: CustomProbeOptions, components: ProbeCompon
       finish("notRun", refused ?? "");
       return () => {};
     }
+    const { isTrusted, result } = options;
+    const shown = isTrusted ? "pipe" : "ignore";
     const child: ChildProcess = spawn(argv[0]!, argv.slice(1), {
       cwd: "/",
-      env: ENVIRONMENT,
+      env: isTrusted ? inheritedEnvironment() : ENVIRONMENT,
       shell: false,
       detached: true,
       windowsHide: true,
-      stdio: ["ignore", options.result === undefined ? "pipe" : "ignore", "ignore"],
+      stdio: ["ignore", result === undefined ? "pipe" : shown, shown],
     });
     let exited = false;
     child.on("exit", () => {
@@ -62,12 +71,12 @@ export function customProbe(options: CustomProbeOptions, components: ProbeCompon
       killGroup(child);
     });
     child.on("error", (error) => finish("notRun", reasonOf({ code: (error as { code?: unknown }).code })));
-    if (options.result === undefined) readOutput(child, finish);
-    else child.on("close", (code, signal) => finish(verdictOf(code), endOf(code, signal)));
+    const end = isTrusted ? withPrinted(child, finish) : finish;
+    if (result === undefined) readOutput(child, end);
+    else child.on("close", (code, signal) => end(verdictOf(code), endOf(code, signal)));
     return () => {
       if (!exited) killGroup(child);
-      // Close the pipe, because a process that has left the group may hold its other end and keep printing.
-      child.stdout?.destroy();
+      closePipes(child);
     };
   });
 }
@@ -88,6 +97,29 @@ function notAllowedReason(executable: string | undefined, allowed: CustomChecks)
   if (executable === undefined) return "script: empty";
   const listed = allowed === "any" || (isAbsolute(executable) && allowed.includes(executable));
   return listed ? undefined : "the executable is not in Checks.custom of the checking node";
+}
+
+function inheritedEnvironment(): NodeJS.ProcessEnv {
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^DISTER_/i.test(name)));
+}
+
+/** Returns a `finish` that adds the start of the script's standard output and standard error to the reason. */
+function withPrinted(child: ChildProcess, finish: Finish): Finish {
+  let printed = "";
+  for (const pipe of [child.stdout, child.stderr]) {
+    pipe?.on("data", (chunk: Buffer) => {
+      if (printed.length < OUTPUT_CHARS_MAX) printed += chunk.toString();
+    });
+  }
+  // The pipes are read for one whole turn of the event loop after the exit. They may never end by themselves.
+  child.on("exit", () => setImmediate(() => setImmediate(closePipes, child)));
+  return (verdict, reason) => finish(verdict, printed.trim() === "" ? reason : `${reason}: ${printed.trim()}`);
+}
+
+/** Closes the pipes of a script. A process that has left its group, such as a shared SSH connection, may hold their other ends. */
+function closePipes(child: ChildProcess): void {
+  child.stdout?.destroy();
+  child.stderr?.destroy();
 }
 
 function readOutput(child: ChildProcess, finish: Finish): void {

@@ -15,6 +15,8 @@ export type ProbedType = Exclude<ServiceType, "ttl">;
 export interface ProbeSettings extends ProbeComponents, Pick<ProbeOptions, "allow" | "secureContext"> {
   /** Executables that `custom` checks may run; default: none. */
   readonly custom?: CustomChecks;
+  /** True for a script from a service file of this machine. */
+  readonly isTrusted?: boolean;
 }
 
 /**
@@ -23,7 +25,7 @@ export interface ProbeSettings extends ProbeComponents, Pick<ProbeOptions, "allo
  * @throws DisterError `DISTER_ERR_INVALID` with the name of a required field that the instance does not have.
  */
 export function probeFor(type: ProbedType, node: Omit<Check, "id" | "type">, settings: ProbeSettings = {}): Probe {
-  const { allow, secureContext, custom = "off", ...components } = settings;
+  const { allow, secureContext, custom = "off", isTrusted = false, ...components } = settings;
   const timeoutMs = Number(node.timeout);
   const required = (field: TextField): string => requiredField(type, field, node[field]);
   const common = { timeoutMs, allow, secureContext, verify: node.verify };
@@ -49,7 +51,7 @@ export function probeFor(type: ProbedType, node: Omit<Check, "id" | "type">, set
       return run({ ...address(), service: node.service }, grpcProbe, components);
     case "custom":
       return run(
-        { script: required("script"), allowed: custom, result: node.result, timeoutMs },
+        { script: required("script"), allowed: isTrusted ? "any" : custom, isTrusted, result: node.result, timeoutMs },
         customProbe,
         components,
       );

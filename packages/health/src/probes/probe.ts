@@ -1,5 +1,5 @@
 import type { SecureContext } from "node:tls";
-import { type Clock, DisterError } from "@dister/types/internal";
+import { type Clock, DisterError, LIMITS } from "@dister/types/internal";
 import { systemClock } from "@dister/types/internal/system";
 import type { AllowAddress, NameLookup } from "./address-guard.ts";
 import { CannotRun } from "./cannot-run.ts";
@@ -29,7 +29,7 @@ export interface ProbeResult {
   /** Milliseconds from the call to the result, with fractions. */
   readonly latencyMs: number;
   /**
-   * Reason in one line of at most 120 characters: `status 503`, `connect ECONNREFUSED`,
+   * Reason in one line of at most 320 characters: `status 503`, `connect ECONNREFUSED`,
    * `timed out after 200 ms`. It contains no data from the target except a status code, and not the address.
    * It is written for people; programs read `answered`, `failure`, and `status`.
    */
@@ -65,7 +65,7 @@ export interface ProbeComponents {
 }
 
 /** Maximum length of `output`. */
-export const OUTPUT_CHARS_MAX = 120;
+export const OUTPUT_CHARS_MAX = LIMITS.checkOutputCharsMax;
 
 const TIMER_MS_MAX = 2_147_483_647;
 

@@ -19,6 +19,7 @@ interface OwnInstancesParts {
   readonly agent: Pick<Agent, "join">;
   readonly self: Pick<Self, "info">;
   readonly network: Pick<HostNetwork, "interfaces">;
+  readonly loopbackNames: readonly string[];
 }
 
 /**
@@ -28,7 +29,7 @@ interface OwnInstancesParts {
  * @throws DisterError `DISTER_ERR_INVALID`, and as {@link Agent.join} while no server answers.
  */
 export async function withOwnAgent(
-  { agent, self, network }: OwnInstancesParts,
+  { agent, self, network, loopbackNames }: OwnInstancesParts,
   call: Call,
   sent: unknown,
 ): Promise<unknown> {
@@ -46,7 +47,8 @@ export async function withOwnAgent(
     if ((instance.agent ?? instance.member) !== undefined) return false;
     const host = instance.local ?? instanceAddress(instance).host;
     return (
-      (host !== null && (addresses.has(host) || isOwnMachine(host))) || checkedLoopback(service, instance) !== undefined
+      (host !== null && (addresses.has(host) || isOwnMachine(host))) ||
+      checkedLoopback(service, instance, loopbackNames) !== undefined
     );
   };
   if (!services.some((service) => service.node.some((instance) => isOwn(service, instance)))) return sent;

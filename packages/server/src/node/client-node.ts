@@ -165,6 +165,7 @@ export class ClientNode {
     const { handlers, forward } = clientHandlers(parts);
     this.catalog = (secret) =>
       new ClientCatalog({ cache, reads, servers, logger }, options.isUnencrypted ? undefined : secret);
+    const own = { agent, self, network, loopbackNames: options.checks?.loopbackNames ?? [] };
     this.#dispatcher = new Dispatcher({
       control,
       cluster: () => servers.cluster,
@@ -173,7 +174,7 @@ export class ClientNode {
       clock,
       logger,
       handlers,
-      forward: async (call, sent) => forward(call, await withOwnAgent({ agent, self, network }, call, sent)),
+      forward: async (call, sent) => forward(call, await withOwnAgent(own, call, sent)),
     });
     const httpParts = { dispatcher: this.#dispatcher, accounts, scheduler, clock, logger };
     this.#api = components.createApi?.(httpParts) ?? new HttpApi(httpParts, options.api);

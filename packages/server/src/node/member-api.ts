@@ -80,7 +80,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const { member, peers, metrics, accounts } = cluster;
 
   const reads = new Reads({ state, member });
-  const writes = memberWrites(self.id, { member, state, reads });
+  const writes = memberWrites(self.id, { member, state, reads }, options.checks?.loopbackNames);
   const recentAudit = new RecentAudit();
   const control = memberControl(components, { member, reads, recentAudit }, options);
 
@@ -107,7 +107,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...watchHandlers((call, signal) => watches.of(call, signal), subscribers),
     ...subscriberHandlers({ subscribers, propagation, reads }),
     ...leaseHandlers({ state, reads, claims, member, peers, clock }),
-    ...serviceHandlers({ reads: memberServiceReads(state, reads), watches, propagation, network, rng, clock }),
+    ...serviceHandlers({ state, reads: memberServiceReads(state, reads), watches, propagation, network, rng, clock }),
     ...healthHandlers({ peers, reads, clock }),
     ...machineHandlers({ self: self.id, state, members, reads, transport, network, propagation }),
     ...tokenHandlers({ members, state, reads, writes, recentAudit, rng, clock, requiresTokens }),
@@ -199,6 +199,7 @@ function memberControl(
 function memberWrites(
   self: NodeId,
   { member, state, reads }: Pick<NodeComponents, "state"> & { member: ClusterParts["member"]; reads: Reads },
+  loopbackNames: readonly string[] = [],
 ): Writes {
   /** Returns the member that runs on the machine of a caller. */
   const memberAt = (address: string): NodeId | undefined =>
@@ -209,7 +210,8 @@ function memberWrites(
     write(command, { address, requestId, auth } = { address: "" }) {
       const propose = (policy?: Policy): Promise<CommandOutcome> => {
         const confined = policy?.confined?.confine(command, state) ?? command;
-        const final = withCheckingMember(confined, memberAt(address));
+        const checking = memberAt(address);
+        const final = withCheckingMember(confined, checking, checking === self ? loopbackNames : []);
         return member.services.gateway.write(final, requestId, policy?.authorization);
       };
       const write = (policy?: Policy): Promise<CommandOutcome> => {

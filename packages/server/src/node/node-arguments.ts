@@ -118,6 +118,7 @@ const SHARED_OPTIONS = {
         Array.isArray(value) ? strings(field, value) : checkOneOf(field, value, ["off", "any"]),
       ),
       targets: optional(strings),
+      loopbackNames: optional(strings),
       secureContext: (field, value) => optional(checkObject)(field, value ?? undefined),
       openMax: optional(accepts.integer(1)),
       jitter: optional(accepts.number(0, 1)),

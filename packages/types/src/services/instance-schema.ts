@@ -172,6 +172,12 @@ export const TARGET_FIELDS = {
     .literal("off")
     .optional()
     .describe("off: a check with TLS accepts every certificate, so that anyone on the way can read its secrets."),
+  loopback: z
+    .literal("off")
+    .optional()
+    .describe(
+      "off: a host name cannot lead the check to a loopback address. Set for a caller without the right `checks`.",
+    ),
   url: webUrl
     .optional()
     .describe(

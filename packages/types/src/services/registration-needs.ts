@@ -5,6 +5,8 @@ import { isOwnMachine } from "./own-machine.ts";
 import type { InstanceConfig, ServiceConfig } from "./service-schema.ts";
 import { isSafeMethod } from "./web-check.ts";
 
+const IP_ADDRESS = /^\d+(?:\.\d+){3}$|:/;
+
 /** Returns the permissions needed to register services. All APIs share this rule. */
 export function registrationNeeds(services: readonly ServiceConfig[]): Permission[] {
   return services.flatMap((service): Permission[] => [
@@ -12,6 +14,20 @@ export function registrationNeeds(services: readonly ServiceConfig[]): Permissio
     ...service.node.flatMap(({ lease }) => leaseNeeds(lease === undefined ? undefined : Number(lease))),
     ...(service.node.every((instance) => checksOnlyItself(service, instance)) ? [] : [{ right: "checks" } as const]),
   ]);
+}
+
+/**
+ * Marks the checks of host names in the registration of a caller without the right `checks`. Only the node that runs a check can
+ * tell whether its name means loopback. All APIs share this rule.
+ */
+export function withoutLoopback(service: ServiceConfig): ServiceConfig {
+  const marked = <T>(target: T, type = "ttl"): T => (type === "ttl" ? target : { ...target, loopback: "off" });
+  const node = service.node.map((instance) => {
+    if (IP_ADDRESS.test(instanceAddress(instance).host ?? "")) return instance;
+    if (instance.checks === undefined) return marked(instance, service.type);
+    return { ...instance, checks: instance.checks.map((check) => marked(check, check.type)) };
+  });
+  return { ...service, node };
 }
 
 /**
@@ -24,6 +40,10 @@ function checksOnlyItself(service: ServiceConfig, instance: InstanceConfig): boo
     if (type === "ttl" || type === "custom") return type === "ttl";
     if (type === "web" && !isSafeMethod(method)) return false;
     const checked = instanceAddress(type === "web" ? { url } : { host, port });
-    return own.host === checked.host && own.port === checked.port && !isOwnMachine(checked.host ?? "");
+    return (
+      own.host?.toLowerCase() === checked.host?.toLowerCase() &&
+      own.port === checked.port &&
+      !isOwnMachine(checked.host ?? "")
+    );
   });
 }

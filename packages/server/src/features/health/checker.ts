@@ -22,6 +22,11 @@ export interface CheckerOptions {
   readonly custom: CustomChecks;
   /** Allowed networks, addresses and names for checks; empty: all. */
   readonly targets: readonly string[];
+  /**
+   * The names that the machine's hosts file maps to loopback, in lower case. Checks treat them like `localhost`.
+   * @internal
+   */
+  readonly loopbackNames?: readonly string[];
   /** Trusted certificates; null: those of Node.js. */
   readonly secureContext: SecureContext | null;
   /** Maximum number of pending checks on this node: each holds a file descriptor. */
@@ -53,6 +58,7 @@ interface AssignedTarget extends CheckTarget {
 /** Runs the checks that are assigned to this node and keeps their results. */
 export class Checker {
   readonly #settings: ProbeSettings;
+  readonly #allowWithoutLoopback: ProbeSettings["allow"];
   readonly #scheduler: CheckScheduler<AssignedTarget>;
   readonly #isOwnScript: IsOwnScript | undefined;
   readonly #targets = new Map<string, AssignedTarget>();
@@ -70,14 +76,15 @@ export class Checker {
       onState: (key: string) => void;
       isOwnScript?: IsOwnScript;
     },
-    { custom, targets, secureContext, openMax, jitter, probe }: CheckerOptions,
+    { custom, targets, loopbackNames, secureContext, openMax, jitter, probe }: CheckerOptions,
   ) {
     const { clock, rng, logger, onState } = parts;
     this.#isOwnScript = parts.isOwnScript;
+    this.#allowWithoutLoopback = allowChecks(targets);
     this.#settings = {
       custom,
       lookup: sharedLookup(),
-      allow: allowChecks(targets),
+      allow: allowChecks(targets, loopbackNames),
       secureContext: secureContext ?? undefined,
     };
     const prober = async (target: AssignedTarget, signal: AbortSignal): Promise<ProbeResult> => {
@@ -115,7 +122,7 @@ export class Checker {
           type: "check",
           title: `${countText(checks.length, "check")} cannot run, the first in the service ${service} (${reason})`,
           advice:
-            "The instances keep their last result. Correct the check, or the cause on that node: Checks.custom allows a script, and Checks.targets an address, after a restart.",
+            "That node does not vote on them, and an instance that nobody checks is critical. Correct the check, or the cause on that node. A script must be in Checks.custom, and an address in Checks.targets unless that list is empty; both need a restart. A name that means loopback must be in /etc/hosts when the node starts, and be registered with the right checks.",
         };
       },
     );
@@ -158,7 +165,8 @@ export class Checker {
       return { ok: false, answered: false, failure: "notRun", latencyMs: 0, output: "this type needs a newer release" };
     }
     const isOwn = type === "custom" && (await this.#isOwnScript?.(known));
-    return probeFor(type, definition, isOwn ? { ...this.#settings, custom: "any" } : this.#settings)(signal);
+    const allow = definition.loopback === "off" ? this.#allowWithoutLoopback : this.#settings.allow;
+    return probeFor(type, definition, { ...this.#settings, allow, isTrusted: isOwn === true })(signal);
   }
 }
 

@@ -15,13 +15,18 @@ import {
  * the address means a different machine on every other member. A `member` that such an instance already names is kept. Instances
  * with another address, or with an agent, get no `member`.
  * @param member - the member on the machine that received the command; undefined for none.
+ * @param loopbackNames - the other names that mean loopback on that machine.
  * @throws DisterError `DISTER_ERR_INVALID` for a loopback address without a member.
  */
-export function withCheckingMember(command: Command, member: NodeId | undefined): Command {
+export function withCheckingMember(
+  command: Command,
+  member: NodeId | undefined,
+  loopbackNames: readonly string[],
+): Command {
   if (command.type !== "serviceSet" && command.type !== "instanceSet") return command;
   const services = command.services.map((service) => {
     const node = service.node.map(({ member: given, ...instance }): InstanceConfig => {
-      const host = checkedLoopback(service, instance);
+      const host = checkedLoopback(service, instance, loopbackNames);
       if (host === undefined || instance.agent !== undefined) return instance;
       const checking = given ?? member;
       if (checking === undefined) throw invalidAddress(`service ${service.name}, instance ${instance.id}`, host);
@@ -33,10 +38,14 @@ export function withCheckingMember(command: Command, member: NodeId | undefined)
 }
 
 /** The first loopback address at which an instance is checked. */
-export function checkedLoopback(service: ServiceSettings, instance: InstanceConfig): string | undefined {
+export function checkedLoopback(
+  service: ServiceSettings,
+  instance: InstanceConfig,
+  loopbackNames: readonly string[],
+): string | undefined {
   return checksOf(service, instance)
     .map(checkedHost)
-    .find((one) => one !== undefined && isOwnMachine(one));
+    .find((one) => one !== undefined && (isOwnMachine(one) || loopbackNames.includes(one.toLowerCase())));
 }
 
 /** Returns the host that a check contacts. For a script, this is the host of its instance; for a `ttl` check, undefined. */

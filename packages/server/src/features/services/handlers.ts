@@ -1,4 +1,4 @@
-import type { OperationReply } from "@dister/types/internal";
+import { type OperationReply, type ServiceConfig, type StateReader, withoutLoopback } from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import type { ModeChanges, PropagationTracker } from "../watches/propagation.ts";
@@ -6,17 +6,21 @@ import { type BalanceParts, balanceHandlers } from "./balance-handlers.ts";
 import { serviceReadHandlers } from "./read-handlers.ts";
 
 interface ServiceParts extends BalanceParts {
+  readonly state: StateReader;
   readonly watches: Pick<MemberWatches, "beforeRead">;
   readonly propagation: Pick<PropagationTracker, "waitUntilAcknowledged">;
 }
 
 export function serviceHandlers(parts: ServiceParts): Handlers<"service" | "instance" | "balance"> {
+  const permitted = (services: readonly ServiceConfig[], { auth }: Call) =>
+    auth.confirm().allows({ right: "checks" }, parts.state) ? services : services.map(withoutLoopback);
   return {
     ...serviceReadHandlers(parts.reads, parts.watches),
     ...balanceHandlers(parts),
-    "service.set": ({ body }, call) => call.writeAndReply({ type: "serviceSet", services: body }),
+    "service.set": ({ body }, call) => call.writeAndReply({ type: "serviceSet", services: permitted(body, call) }),
     "service.delete": ({ body }, call) => call.writeAndReply({ type: "serviceDelete", names: body }),
-    "instance.set": ({ query, body }, call) => call.writeAndReply({ type: "instanceSet", services: body, ...query }),
+    "instance.set": ({ query, body }, call) =>
+      call.writeAndReply({ type: "instanceSet", services: permitted(body, call), ...query }),
     "instance.delete": ({ body }, call) =>
       call.writeAndReply({ type: "instanceDelete", instances: body.map(({ name, id }) => ({ service: name, id })) }),
     "instance.setMode": async ({ query, body }, call) => {

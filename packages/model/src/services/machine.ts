@@ -29,8 +29,8 @@ export function isMachineForgotten({ awaySinceMs, mode }: Machine, nowMs: number
 }
 
 /**
- * Returns what the checks of a machine mean for the instances on that machine; undefined if they take none out of use. They do not
- * count while the agent is away, because the instances are then silent themselves, or their own leases vouch for them.
+ * Returns what the checks of a machine mean for the instances on that machine; undefined if they take none out of use. They say
+ * nothing while the agent is away, because the instances are then silent themselves, or their own leases vouch for them.
  * @param checks - the instance that holds the checks of the machine.
  */
 export function machineChecksResult(checks: ServiceInstance | null | undefined): ServiceInstance["machineChecks"] {

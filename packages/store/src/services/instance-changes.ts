@@ -59,6 +59,7 @@ export function registered(
     definedIndex: isSame ? old.definedIndex : context.state.applied.index,
     ...modes(inheritedMode(old), isDrained),
     ...(old?.away && old.agent === config.agent && { away: true }),
+    ...(old?.machineChecks && { machineChecks: old.machineChecks }),
     ...writersAfter(old?.expired ? undefined : old, context),
   };
   const instance = old !== undefined && keepsHealth(old, fresh) ? withHealthOf(context, settings, old, fresh) : fresh;

@@ -43,6 +43,7 @@ export function updatePresence(context: Context, agents: readonly string[]): voi
 export function updateMachineChecks(context: Context, events: readonly ChangeEvent[]): void {
   const isNews = ({ instance, previous }: InstanceChange): boolean =>
     machineChecksResult(instance) !== machineChecksResult(previous) ||
+    instance?.away !== previous?.away ||
     instance?.agent !== (previous ?? instance)?.agent;
   if (!events.some((one) => one.type === "service" && one.name === NODE_CHECKS_SERVICE && one.instances.some(isNews)))
     return;

@@ -37,7 +37,9 @@ export function machineChecksOf(
   const checks = all.get(nodeInstanceId(name));
   // Checks from the agent of another machine are ignored, so that one machine cannot make another look unhealthy.
   const isOwn = checks?.agent === undefined || checks.agent === state.machines.get(name)?.agent;
-  const result = isOwn ? machineChecksResult(checks) : undefined;
+  if (!isOwn) return undefined;
+  // The loss of an agent must not bring the instances of a failing machine back into use.
+  const result = checks?.away ? instance.machineChecks : machineChecksResult(checks);
   return result === "unknown" && service.lastResort === false ? "critical" : result;
 }
 

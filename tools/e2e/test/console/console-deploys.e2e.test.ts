@@ -9,6 +9,8 @@ import { startCluster, startWeb } from "./console-stage.mjs";
 import { act, button, expectAccessible, follow, hasBrowser, open, page, see, WAIT } from "./console-tab.ts";
 
 const HOUR_MS = 3_600_000;
+/** If few buyers are drawn for the old version, the visitors of the whole site prove the harm before those of the route. */
+const VERDICT = /^(POST \/checkout|the site(?=.*most often POST \/checkout)) failed for \d+ of \d+ visitors with v3/;
 let url: string;
 let secret: string;
 let client: ReturnType<typeof connect>;
@@ -101,7 +103,12 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     const { new: fresh, old } = (await latest())!.traffic!;
     expect(await figures("New")).toEqual([fresh.requests, fresh.errors]);
     expect(await figures("Old")).toEqual([old.requests, 0]);
-    await page.locator(".history li", { hasText: /rolled back.*Deploy of v3.*POST \/checkout failed for/ }).waitFor();
+    const { reason } = (await latest())!.failure!;
+    expect(reason).toMatch(VERDICT);
+    await page
+      .locator(".history li", { hasText: /rolled back.*Deploy of v3/ })
+      .getByText(reason)
+      .waitFor();
     expect(await page.content()).not.toContain("hunter2");
     expect((await current()).release).toBe("v1");
     await expectAccessible();
@@ -208,7 +215,7 @@ describe.runIf(hasBrowser)("a bake in the console", () => {
     await open(url, "#/services/web", secret);
     await route(/POST \/checkout still to come/);
     web.customers.areBuying = true;
-    await see(/^POST \/checkout failed for \d+ of \d+ visitors with v3/);
+    await see(VERDICT);
     await see(/POST \/checkout: Cannot read/);
     await see("dister deploy web v3 --expect 'POST /checkout'");
     await historyShows(/^rolled backv3/);

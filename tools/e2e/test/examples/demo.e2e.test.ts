@@ -11,9 +11,12 @@ test("the demo has no failed request during its good release, and its visitors u
   expect(good).toMatch(/^done: .*^Customers: 0 of \d+ requests failed.*9.90 EUR.*7.90 EUR/ms);
   expect(bad).toContain("POST /checkout: Cannot read");
   expect(bad).toContain("dister deploy shop v3 --expect 'POST /checkout'");
-  const counted = Number(
-    /^failed: POST \/checkout failed for (\d+) of \1 visitors with v3, and for 0 of/m.exec(bad!)?.[1],
-  );
+  // If few buyers are drawn for the old version, the visitors of the whole site prove the harm before those of the route.
+  const verdict =
+    /^failed: POST \/checkout failed for (\d+) of \1 visitors with v3, and for 0 of/m.exec(bad!) ??
+    /^failed: the site failed for (\d+) of \d+ visitors with v3, and for 0 of .*most often POST \/checkout/m.exec(bad!);
+  expect(verdict, bad).not.toBeNull();
+  const counted = Number(verdict![1]);
   const suffered = Number(/^Customers: (\d+) of/m.exec(bad!)?.[1]);
   expect(suffered).toBeGreaterThanOrEqual(counted);
   expect(suffered).toBeLessThan(30);

@@ -19,7 +19,8 @@ const SAMPLED =
 /** A file belongs to the first part that includes it. `nodes` includes all remaining deep files, so no file is left out. */
 const DEEP_PARTS: readonly DeepPart[] = [
   // An attack runs alone, because its test asserts that ordinary callers are still served in time.
-  { name: "attacks", workers: 1, include: ["**/{hostile-*,attacks}.deep.test.ts"] },
+  { name: "attacks", workers: 1, include: ["**/hostile-*.deep.test.ts"] },
+  { name: "proxy", workers: 1, include: ["**/attacks.deep.test.ts"] },
   { name: "simulator", workers: 3, include: [`tools/simulator/${DEEP}`] },
   { name: "chaos", workers: 3, include: [`tools/chaos/${DEEP}`] },
   { name: "rollouts", workers: 3, include: ["tools/e2e/**/{canaries,rollouts,skew,versions}.deep.test.ts"] },

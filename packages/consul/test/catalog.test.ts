@@ -175,7 +175,7 @@ test("an external node has its services, its metadata, and the registered status
     Service: { Service: "db", Weights: { Passing: 0, Warning: 0 } },
     Check,
   });
-  expect(agent.store.service("db")!.node).toMatchObject([{ status: 0, priority: "1" }]);
+  expect(agent.store.service("db")!.node).toMatchObject([{ health: "critical", priority: "1" }]);
   await agent.json("PUT catalog/register", { ...node, Check: { ...Check, Status: "passing" } });
   expect(await agent.json("GET health/service/db?passing&node-meta=zone:a:1")).toMatchObject([
     { Node: { Address: "db.invalid" } },

@@ -15,7 +15,7 @@ const ADDRESSES: Readonly<Record<string, readonly string[]>> = {
 function open(hosts: Readonly<Record<string, number>>, addressesMax = 0) {
   const services = Object.entries({ web: hosts, inner: { "one.invalid": 1 } }).map(([name, weights]) => {
     const node = Object.entries(weights).map(([host, weight], position) => {
-      return { id: host, host, port: "80", priority: String(weight), position, status: 1, mode: "active" };
+      return { id: host, host, port: "80", priority: String(weight), position, health: "passing", mode: "active" };
     });
     return { name, modifyIndex: 1, node } as unknown as Service;
   });

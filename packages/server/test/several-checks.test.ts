@@ -71,5 +71,5 @@ test("an instance stays critical without a new time when one check recovers and 
   const { statusChangedAtMs } = instance();
   await pass(DAMPING_MS);
   expect(await find({ a: "passing", b: "critical" })).toBe("passing,critical");
-  expect(instance()).toMatchObject({ status: 0, statusChangedAtMs });
+  expect(instance()).toMatchObject({ health: "unreachable", statusChangedAtMs });
 });

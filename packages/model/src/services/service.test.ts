@@ -141,7 +141,7 @@ describe("the identity of an instance", () => {
   const [instance] = FULL.node as [ServiceInstance];
 
   it("the identity of an instance does not depend on names, check settings, state, or the order of fields", () => {
-    const others = { id: "x", tags: ["x"], meta: {}, status: 1 as const, start: "critical" as const, priority: "1" };
+    const others = { id: "x", tags: ["x"], meta: {}, start: "critical" as const, priority: "1" };
     const checks = { interval: "1", timeout: "1", rise: "1", fall: "1", jitter: "1" };
     const found = stored(FULL).node[0]!;
     for (const same of [{ ...instance, ...others, ...checks }, found]) {

@@ -22,7 +22,6 @@ describe("the definition of a service", () => {
           timeout: "2000",
           rise: "3",
           fall: "2",
-          status: 0,
         },
       ],
     });

@@ -74,7 +74,7 @@ test("an operator bootstraps, extends, repairs, and restores a cluster with the 
   cluster.run(restored);
   await operator.settled(restored, [restored]);
   expect(await operator.data(restored, "kv", "get", "when")).toBe("before the backup");
-  const clusterAt = async (node: number) => (await operator.data<{ cluster: string }>(node, "status")).cluster;
+  const clusterAt = (node: number) => until(async () => (await operator.status(node)).cluster);
   expect(await clusterAt(restored)).not.toBe(await clusterAt(leader));
 
   const ends = await Promise.all(cluster.running.map((node) => cluster.kill(node, "SIGTERM")));

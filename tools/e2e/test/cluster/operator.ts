@@ -39,7 +39,10 @@ export class Operator {
   /** The members and the id of the leader, as a node sees them. No members while the node has no answer. */
   async status(node: number): Promise<{ members: NodeView[]; raft?: { leader: string | null }; cluster?: string }> {
     const { output, code } = await this.type(node, "--json", "status");
-    return code === 0 ? JSON.parse(output).data : { members: [] };
+    const data = code === 0 || code === 13 ? JSON.parse(output).data : undefined;
+    // A restored cluster misses the machines of its backup.
+    const isWell = code === 0 || data?.nodeProblems.every(({ type }: { type: string }) => type === "machineAway");
+    return isWell ? data : { members: [] };
   }
 
   /** The members as the API of a node lists them. None while the node has no answer. */

@@ -136,16 +136,13 @@ describe("HealthMonitor", () => {
     expect(bench.written[0]).toEqual({ ...DEAD, changes: [{ ...DEAD.changes[0], status: "passing" }] });
   });
 
-  it.each([
-    ["off", STATUS.alive],
-    [["/bin/printf"], STATUS.dead],
-  ] as const)(
-    "with the scripts %j, another script does not run, and keeps the status %i (X10)",
-    async (custom, status) => {
-      const bench = withScript(status);
+  it.each([["off"], [["/bin/printf"]]] as const)(
+    "with the scripts %j, another script does not run, and counts as a failure without an answer (X10)",
+    async (custom) => {
+      const bench = withScript(STATUS.alive);
       const monitor = bench.monitor(async () => done, { custom });
-      await eventually(() => expect(monitor.problems).toMatchObject([{ type: "check" }]));
-      expect(bench.written).toEqual([]);
+      await eventually(() => expect(bench.written[0]).toEqual(DEAD));
+      expect(monitor.problems).toMatchObject([{ type: "check" }]);
     },
   );
 });

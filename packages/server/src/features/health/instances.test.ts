@@ -13,7 +13,7 @@ function web(ports: readonly number[], definedIndex: number, name = "web"): Serv
 function withResult(service: Service, id: string, result: Partial<ServiceInstance>): Service {
   return {
     ...service,
-    node: service.node.map((one) => (one.id === id ? { ...one, health: "critical", ...result } : one)),
+    node: service.node.map((one) => (one.id === id ? { ...one, ...result } : one)),
   };
 }
 

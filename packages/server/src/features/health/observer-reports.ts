@@ -66,10 +66,8 @@ export function majorityDecision(reports: readonly ObserverReport[], observerCou
   if (2 * successes.length < voterCount) return null;
   const warnings = successes.filter(({ warning }) => warning);
   if (2 * (warnings.length + failures.length) > voterCount) return decision("warning", warnings);
-  return decision(
-    "passing",
-    successes.filter(({ warning }) => !warning),
-  );
+  const passes = successes.filter(({ warning }) => !warning);
+  return passes.length === 0 ? null : decision("passing", passes);
 }
 
 /** Average latency of all observers in milliseconds; undefined without measurements. */

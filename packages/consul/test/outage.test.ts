@@ -215,3 +215,10 @@ test("the rules of an invitation allow exactly their services in an outage", () 
   expect(["web", "web-admin"].map((name) => hasRight(rights, "service:write", name))).toEqual([true, false]);
   expect(hasRight(rights, "checks")).toBe(true);
 });
+
+test("a service without checks that is registered during a cut has no critical check", async () => {
+  const { agent } = await start();
+  agent.link = "refusing";
+  expect((await agent.call(REGISTER, { Name: "shop" }, ROOT)).status).toBe(200);
+  expect(JSON.parse((await agent.call("GET agent/checks", {}, ROOT)).text)).toEqual({});
+});

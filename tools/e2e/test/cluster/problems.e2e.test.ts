@@ -205,14 +205,18 @@ it("machineAway: the problem ends when the node starts again, or with `node rm`"
 
   await second.stop();
   expect(await expectProblem(server, "c: The machine")).toContain("`dister node rm c`");
-  expect(await dister(server, "node", "rm", "c", "--yes")).toMatch(/^exit 0/);
+  expect(await dister(server, "node", "rm", "c")).toMatch(/^exit 0/);
   await expectMended(server);
 });
 
 it("machineCheck: `service checks` shows the cause, and the instances return when the check passes", async () => {
-  const node = await start("a");
+  const { port } = await reservePort();
+  const node = await start("a", { Consul: { port } });
   const put = async (path: string, body = {}) => {
-    const reply = await fetch(`${node.url}/v1/agent/${path}`, { method: "PUT", body: JSON.stringify(body) });
+    const reply = await fetch(`http://127.0.0.1:${port}/v1/agent/${path}`, {
+      method: "PUT",
+      body: JSON.stringify(body),
+    });
     expect([reply.status, await reply.text()]).toEqual([200, ""]);
   };
   await put("service/register", { Name: "web", Port: 1 });

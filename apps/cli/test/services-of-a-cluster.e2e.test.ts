@@ -58,7 +58,7 @@ const counts = async (): Promise<string> => (await dister(["service", "ls"])).ou
 describe("service commands on a running cluster", () => {
   test("an added instance becomes passing after its checks succeed", async () => {
     expect(await dister(["service", "add", file], 1)).toMatchObject({ code: 0, out: "ok\n" });
-    await eventually(async () => expect(await counts()).toBe("web tcp 3 3 0 0 0 0 0 0 -"));
+    await eventually(async () => expect(await counts()).toBe("web tcp 3 3 0 0 0 0 0 0"));
     const { out } = await dister(["service", "checks", "web"], 2);
     expect(out).toMatch(/^a +passing +\S+Z +node\d +passing +\d+\.\d\d ms +\d+ +connected$/m);
   });
@@ -77,19 +77,19 @@ describe("service commands on a running cluster", () => {
       const { out: picked } = await dister(["balance", "web", "--explain", "--count", "3"], node);
       expect(picked).toMatch(/^b +127\.0\.0\.1:\d+ +100 +0 +excluded: draining$/m);
     }
-    expect(await counts()).toBe("web tcp 3 2 0 0 0 1 0 0 -");
+    expect(await counts()).toBe("web tcp 3 2 0 0 0 1 0 0");
   });
 
   test("an instance keeps its mode when it is registered again, until drain --off", async () => {
     const shown = join(directory, "shown.json");
     writeFileSync(shown, (await dister(["service", "get", "web"])).out);
     expect(await dister(["service", "add", shown])).toMatchObject({ code: 0 });
-    expect(await counts()).toBe("web tcp 3 2 0 0 0 1 0 0 -");
+    expect(await counts()).toBe("web tcp 3 2 0 0 0 1 0 0");
     expect(await dister(["service", "drain", "web", "b", "--maintenance", "--wait", "0"])).toMatchObject({ code: 0 });
-    expect(await counts()).toBe("web tcp 3 2 0 0 0 0 1 0 -");
+    expect(await counts()).toBe("web tcp 3 2 0 0 0 0 1 0");
     const back = await dister(["service", "drain", "web", "b", "--off", "--wait", "20s"]);
     expect(back).toMatchObject({ code: 0, out: expect.stringContaining("b of web is back in service") });
-    expect(await counts()).toBe("web tcp 3 3 0 0 0 0 0 0 -");
+    expect(await counts()).toBe("web tcp 3 3 0 0 0 0 0 0");
   });
 
   test("drain lists a suspended node as pending", async () => {

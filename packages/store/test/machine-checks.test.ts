@@ -43,6 +43,13 @@ test("the instances on a machine follow the results of its check", async () => {
   expectUse("used");
 });
 
+test("a new check of a machine that cannot run leaves its instances as last resorts", async () => {
+  const { report, pass, expectUse } = await scenario();
+  await report("probe", "critical", CHECKS);
+  await pass(HOUR_MS);
+  expectUse("last resort");
+});
+
 test("a failing check of a machine covers later instances and last resorts, and does not count towards `forget`", async () => {
   const { register, report, fail, pass, use } = await scenario({ start: "passing" });
   await register({ checks: [PROBE], start: "passing" });

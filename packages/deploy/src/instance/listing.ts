@@ -25,7 +25,12 @@ export async function watchListing(
     // the same.
     if (state === "critical") {
       const { instances } = await client.services.checks(service, { signal });
-      const failed = instances.find((one) => one.id === id)?.checks?.findLast((check) => check.state === "critical");
+      const own = instances.find((one) => one.id === id);
+      if (own?.machineChecks) {
+        listener.onLine(`the cluster lists ${id} as critical: a check of its machine does not pass`);
+        continue;
+      }
+      const failed = own?.checks?.findLast((check) => check.state === "critical");
       const observer = failed?.observers.find((one) => one.state === "critical");
       const output = reportedNote(observer?.output ?? "");
       if (failed === undefined || output === START_NOTES.starting) continue;

@@ -1,6 +1,6 @@
 // The health of an instance. After a registration, it changes only by the table below, which docs/guides/health-checks.md shows.
 
-import { isInDoubt, passesOwnChecks, usability, worstStatus } from "@dister/model";
+import { isInDoubt, NODE_CHECKS_SERVICE, passesOwnChecks, usability, worstStatus } from "@dister/model";
 import {
   checksOf,
   type Health,
@@ -54,12 +54,14 @@ export function withInitialHealth({ lastResortUntilMs: _untilMs, ...instance }: 
 /** Returns an instance as it is after an event; the same object if its health stays. */
 export function afterEvent(
   context: Context,
-  { lastResort = true }: ServiceSettings,
+  { name, lastResort = true }: ServiceSettings,
   old: ServiceInstance,
   event: HealthEvent,
 ): ServiceInstance {
+  // A machine is in use before its checks have results, so a new check that cannot run causes no outage.
+  const isNewMachineCheck = name === NODE_CHECKS_SERVICE && old.health === "unknown";
   // A drain or a failing machine only suspends a last resort.
-  const wasUsed = usability(old) !== "none" || isInDoubt(old);
+  const wasUsed = usability(old) !== "none" || isInDoubt(old) || isNewMachineCheck;
   const health = TRANSITIONS[event][wasUsed && lastResort ? "used" : "unused"];
   if (health === old.health) return old;
   const { lastResortUntilMs: _untilMs, ...next } = { ...old, health };

@@ -56,7 +56,7 @@ export const NODE_PROBLEMS = Object.freeze({
   backup: "warning",
   /** A node's certificate expires within 14 days. */
   certificate: "warning",
-  /** The agent of a client node has lost its lease, and its machine is not drained. */
+  /** The agent of a machine has lost its lease, and the machine is neither a member nor drained. After a restore, it may be a former server. */
   machineAway: "warning",
   /** A check of a machine does not pass, so the instances on that machine are out of use. */
   machineCheck: "warning",

@@ -59,19 +59,19 @@ test.each(["client", "monitor"] as const)(
     const node = [{ id: "api", agent, start: "passing", checks: [check] }];
     expect((await call("POST", "/service/instance", [{ name: "web", node }])).status).toBe(200);
     await until(async () => JSON.stringify((await call("GET", "/cluster/status")).data).includes("1 check cannot run"));
-    await untilStates("a@web1 passing", "api unknown", "b@web1 passing");
+    await untilStates("a@web1 passing", "api critical", "b@web1 passing");
     expect(existsSync(proof)).toBe(false);
 
     write("a.json", { service: { name: "web", id: "a", port: "eighty" } });
     write("b.json", { service: { name: "web", id: "c" } });
     daemon().process.kill("SIGHUP");
     await untilLogged(/"file":"a.json","reason":"invalid service.port/);
-    await untilStates("a@web1 passing", "api unknown", "c@web1 passing");
+    await untilStates("a@web1 passing", "api critical", "c@web1 passing");
 
     await cluster.kill(slot);
     rmSync(join(directory, "a.json"));
     cluster.run(slot);
-    await untilStates("api unknown", "c@web1 passing");
+    await untilStates("api critical", "c@web1 passing");
   },
 );
 

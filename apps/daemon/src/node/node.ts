@@ -208,7 +208,10 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
     const { ports } = self.info();
     renewal?.start(renewedNode(node, async () => tls?.reload()));
     closers.push(() => renewal?.stop());
-    const daemon = daemonOf(node instanceof ClientNode ? node.agent : node.agents.own, adapters);
+    const agent = node instanceof ClientNode ? node.agent : node.agents.own;
+    // This is the first step of a stop, because the health of a program can depend on the ports of its node.
+    closers.push(() => agent.reportLastChecks());
+    const daemon = daemonOf(agent, adapters);
     return { url, ports, id: nodeId, node, failed, reload: () => daemon.reload(), stop: () => closeAll(closers) };
   };
   if (role === ROLE.client) {

@@ -29,6 +29,8 @@ const WAIT_MS_MAX = 30_000;
 const BACKOFF: Backoff = { firstMs: 100, maxMs: 400 };
 /** Time for which a registration waits for a server, in milliseconds. */
 const JOIN_HOLD_MS = 4_000;
+/** The longest time by which the last checks delay the stop of a node, in milliseconds. */
+const LAST_CHECKS_MS = 500;
 /**
  * An agent whose name stays taken for this many lease periods is a clone of a running agent. The lease of a stopped agent would
  * have ended within two periods.
@@ -151,6 +153,22 @@ export class Agent {
   /** Reads the service files again. */
   reload(): void {
     this.#directory?.reload();
+  }
+
+  /**
+   * Runs the checks a last time before the node stops, and reports their failures. In the shutdown of a machine, a program that has
+   * already ended is then out of use at once. The lease stays, because the node may only be restarting.
+   */
+  async reportLastChecks(): Promise<void> {
+    const { link, clock } = this.#parts;
+    const over = new AbortController();
+    const reported = this.#checker.runOnceMore(over.signal, async (vote) => {
+      // The sender would repeat the earlier result.
+      this.#sender?.stop();
+      await link.call("agent.votes", { ...(await this.credentials()), votes: [vote] });
+    });
+    await Promise.race([reported, sleep(clock, LAST_CHECKS_MS, over.signal)]);
+    over.abort();
   }
 
   stop(): void {

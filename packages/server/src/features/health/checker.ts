@@ -60,6 +60,7 @@ export class Checker {
   readonly #settings: ProbeSettings;
   readonly #allowWithoutLoopback: ProbeSettings["allow"];
   readonly #scheduler: CheckScheduler<AssignedTarget>;
+  readonly #openMax: number;
   readonly #isOwnScript: IsOwnScript | undefined;
   readonly #targets = new Map<string, AssignedTarget>();
   /** For each check that could not run the last time, the reason. */
@@ -79,6 +80,7 @@ export class Checker {
     { custom, targets, loopbackNames, secureContext, openMax, jitter, probe }: CheckerOptions,
   ) {
     const { clock, rng, logger, onState } = parts;
+    this.#openMax = openMax;
     this.#isOwnScript = parts.isOwnScript;
     this.#allowWithoutLoopback = allowChecks(targets);
     this.#settings = {
@@ -147,6 +149,21 @@ export class Checker {
     const status = state === "unknown" ? null : state === "dead" ? 0 : 1;
     const warning = state === "warning" && { warning: true };
     return { key, definedIndex: target.definedIndex, status, ...warning, output, cause, latencyMs, checks };
+  }
+
+  /**
+   * Runs each check once more, unless it is a script or one failure cannot decide it. Calls `report` for each instance
+   * that refuses or answers with an error.
+   */
+  async runOnceMore(signal: AbortSignal, report: (vote: ObserverReport) => Promise<unknown>): Promise<void> {
+    const decisive = [...this.#targets.values()].filter(({ fall, isProcess }) => fall === 1 && !isProcess);
+    const runs = decisive.slice(0, this.#openMax).map(async (target) => {
+      const vote = this.vote(target.key);
+      if (vote === undefined) return;
+      const { ok, answered, output } = await this.#check(target, AbortSignal.any([signal]));
+      if (!ok && answered) await report({ ...vote, status: 0, warning: false, cause: "answered", output });
+    });
+    await Promise.allSettled(runs);
   }
 
   /** Number of started and late checks, and the largest delay in milliseconds. */

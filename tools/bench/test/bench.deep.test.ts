@@ -70,3 +70,11 @@ test.skipIf(consul === undefined || ["wrk", "dnsperf"].some((name) => spawnSync(
     expect(stdout.match(/ \d+ +\d+ +\d+\.\d\d$/gm)).toHaveLength(4);
   },
 );
+
+test.skipIf(consul === undefined || spawnSync("unshare", ["--net", "ip", "link"]).status !== 0)(
+  "after each failure, dister and Consul come to return only the survivor",
+  async () => {
+    const stdout = await bench("failures", ["--runs=1"]);
+    expect(stdout.match(/ \d+\.\d \(/g), stdout).toHaveLength(4 * 5);
+  },
+);

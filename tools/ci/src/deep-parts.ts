@@ -22,6 +22,7 @@ const DEEP_PARTS: readonly DeepPart[] = [
   { name: "attacks", workers: 1, include: ["**/hostile-*.deep.test.ts"] },
   { name: "proxy", workers: 1, include: ["**/attacks.deep.test.ts"] },
   { name: "simulator", workers: 3, include: [`tools/simulator/${DEEP}`] },
+  { name: "outages", workers: 1, include: ["tools/chaos/test/outages.deep.test.ts"] },
   { name: "chaos", workers: 3, include: [`tools/chaos/${DEEP}`] },
   { name: "rollouts", workers: 3, include: ["tools/e2e/**/{canaries,rollouts,skew,versions}.deep.test.ts"] },
   { name: "programs", workers: 3, include: [`tools/e2e/test/programs/${DEEP}`] },

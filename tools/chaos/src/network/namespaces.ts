@@ -20,6 +20,8 @@ const CREATED_MS = 5_000;
 export class NamespaceNetwork implements PeerNetwork {
   readonly isProxy = false;
   readonly canFilter: boolean;
+  /** The address of the run itself. */
+  readonly bridgeAddress = `${SUBNET}.254`;
   readonly #links: Links;
   /** Idle processes that keep the namespaces open. */
   readonly #keepers: readonly ChildProcess[];

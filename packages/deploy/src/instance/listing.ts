@@ -1,4 +1,4 @@
-import type { Client } from "@dister/client";
+import type { Client, InstanceChecks } from "@dister/client";
 import { reportedNote } from "@dister/model";
 import { PROCESSES_CHECK, START_NOTES } from "../records/report.ts";
 
@@ -25,20 +25,20 @@ export async function watchListing(
     // the same.
     if (state === "critical") {
       const { instances } = await client.services.checks(service, { signal });
-      const own = instances.find((one) => one.id === id);
-      if (own?.machineChecks) {
-        listener.onLine(`the cluster lists ${id} as critical: a check of its machine does not pass`);
-        continue;
-      }
-      const failed = own?.checks?.findLast((check) => check.state === "critical");
-      const observer = failed?.observers.find((one) => one.state === "critical");
-      const output = reportedNote(observer?.output ?? "");
-      if (failed === undefined || output === START_NOTES.starting) continue;
-      const cause =
-        failed.id === PROCESSES_CHECK ? output : `it cannot reach the proxy (${output}). Is a firewall in the way?`;
-      listener.onLine(`the cluster lists ${id} as critical: ${cause}`);
+      const cause = causeOf(instances.find((one) => one.id === id));
+      if (cause !== undefined) listener.onLine(`the cluster lists ${id} as critical: ${cause}`);
     } else if (state !== undefined && state !== "unknown" && state !== "absent") {
       listener.onLine(`the cluster lists ${id} as ${state}`);
     }
   }
+}
+
+/** Says why an instance is critical; undefined if that is unknown, or if its processes are only starting. */
+function causeOf(instance: InstanceChecks | undefined): string | undefined {
+  if (instance?.machineChecks) return "a check of its machine does not pass";
+  const failed = instance?.checks?.findLast((check) => check.state === "critical");
+  const observer = failed?.observers.find((one) => one.state === "critical");
+  const output = reportedNote(observer?.output ?? "");
+  if (failed === undefined || output === START_NOTES.starting) return undefined;
+  return failed.id === PROCESSES_CHECK ? output : `it cannot reach the proxy (${output}). Is a firewall in the way?`;
 }

@@ -86,19 +86,22 @@ test("a failing check stays with a machine that is renamed", async () => {
 });
 
 test.each([
-  ["passing", "last resort"],
-  ["failing", "unused"],
-])("a %s check does not count while its agent is away, and then needs a new result", async (was, ofFile) => {
-  const { report, fail, loseAgent, join, pass, use, expectUse } = await scenario({ start: "passing" });
-  if (was === "failing") await fail();
-  await loseAgent();
-  expect([use("file"), use("library")]).toEqual([ofFile, "used"]);
-  await pass(HOUR_MS);
-  await join();
-  expectUse("last resort");
-  await report("probe", "passing", CHECKS);
-  expectUse("used");
-});
+  ["passing", "last resort", "used"],
+  ["failing", "unused", "unused"],
+])(
+  "a %s check keeps its effect while its agent is away, and then needs a new result",
+  async (was, ofFile, ofLibrary) => {
+    const { report, fail, loseAgent, join, pass, use, expectUse } = await scenario({ start: "passing" });
+    if (was === "failing") await fail();
+    await loseAgent();
+    expect([use("file"), use("library")]).toEqual([ofFile, ofLibrary]);
+    await pass(HOUR_MS);
+    await join();
+    expectUse("last resort");
+    await report("probe", "passing", CHECKS);
+    expectUse("used");
+  },
+);
 
 test("a check from the agent of another machine does not count", async () => {
   const { join, fail, expectUse } = await scenario({ agent: "C" });

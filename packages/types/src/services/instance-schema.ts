@@ -313,7 +313,7 @@ export const InstanceFieldsSchema = z
       .optional()
       .meta({ type: "string", description: "State in replies; ignored in a registration." }),
     lastResort: z
-      .unknown()
+      .literal(true, { error: "no value here: set lastResort on the service" })
       .transform(() => undefined)
       .optional()
       .meta({

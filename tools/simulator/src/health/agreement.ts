@@ -32,7 +32,7 @@ export async function ask(machine: AgentMachine, client: Client, balancer: Balan
   const entries: { Service: { Port: number } }[] = JSON.parse(
     await callConsul(machine, "GET", `health/service/${SERVICE}?passing`),
   );
-  const { nodeProblems: problems = [] } = await client.status();
+  const { nodeProblems: problems } = await client.status();
   return { chosen, passingInConsul: entries.map(({ Service }) => Service.Port), problems };
 }
 
@@ -43,7 +43,7 @@ export function* disagreements(site: Site, machines: readonly AgentMachine[], an
     const wrong = passing.length > 0 ? difference(site, ports, passing, passing) : wrongLastResort(site, ports);
     if (wrong !== undefined) yield `${way} ${wrong}`;
   }
-  const lists = Object.values(answers.chosen).map((ports) => ports.toSorted().join());
+  const lists = Object.values(answers.chosen).map((ports) => ports.toSorted((a, b) => a - b).join());
   if (new Set(lists).size > 1) yield `callers get different instances: ${JSON.stringify(answers.chosen)}`;
   const wrong = difference(site, answers.passingInConsul, passing, passing);
   if (wrong !== undefined) yield `the Consul API ${wrong}`;
@@ -54,13 +54,13 @@ export function* disagreements(site: Site, machines: readonly AgentMachine[], an
   );
   const down = answers.problems.filter(({ type }) => type === "serviceDown").map(({ service }) => service);
   if (down.join() !== (isRegistered && passing.length === 0 ? SERVICE : ""))
-    yield `${passing.length} instances pass, and the services that are called down are [${down}]`;
+    yield `${passing.length} instances pass, and the services that are called down are [${down.join()}]`;
   for (const machine of machines) {
     const found = answers.problems
       .filter(({ node, type }) => node === machine.name && type !== "check")
       .map(({ type }) => type);
     const expected = site.isAway(machine) ? "machineAway" : site.fullDisks.has(machine) ? "machineCheck" : "";
-    if (found.join() !== expected) yield `${machine.name} has the problems [${found}] instead of [${expected}]`;
+    if (found.join() !== expected) yield `${machine.name} has the problems [${found.join()}] instead of [${expected}]`;
   }
 }
 

@@ -8,6 +8,7 @@ import {
   type Service,
   type ServiceConfig,
   type ServiceInstance,
+  type StatusChange,
 } from "@dister/types/internal";
 import {
   becomes,
@@ -126,6 +127,25 @@ export function assertLeases(leases: ReadonlyMap<number, unknown>, node: readonl
   for (const { lease: id } of node) {
     if (id !== undefined && !leases.has(Number(id))) throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id });
   }
+}
+
+export function afterResult(
+  at: Moment,
+  old: ServiceInstance,
+  { check, definedIndex, status, output = "", reachable }: StatusChange,
+): ServiceInstance {
+  if (isMissing(old) || old.definedIndex !== definedIndex || !old.checkStates.some(({ id }) => id === check))
+    return old;
+  const checkStates = old.checkStates.map((one) => {
+    if (one.id !== check) return one;
+    if (status === "unknown") return { id: check, ...NO_RESULT };
+    const since = one.status === status ? {} : { statusChangedAtMs: at.nowMs, sinceMs: at.wallMs };
+    return { ...one, status, output, ...since };
+  });
+  let next = reachable ? becomes(at, { ...old, checkStates }, "critical") : derived(at, { ...old, checkStates });
+  if (checkStates.every((one) => one.status === "unknown"))
+    next = { ...becomes(at, next, "unknown"), ...unchecked(old) };
+  return isDeepStrictEqual(next, old) ? old : next;
 }
 
 export function afterModeChange(at: Moment, old: ServiceInstance, { mode, lease }: ModeChange): ServiceInstance {

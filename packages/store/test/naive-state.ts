@@ -29,10 +29,11 @@ import {
   type TxnOperation,
 } from "@dister/types/internal";
 import { decodeCommand } from "../src/index.ts";
-import { becomes, derived, isDoubtful, type Moment, unchecked } from "./naive-health.ts";
+import { becomes, isDoubtful, type Moment } from "./naive-health.ts";
 import {
   afterLease,
   afterModeChange,
+  afterResult,
   assertInstances,
   assertLeases,
   isMissing,
@@ -41,7 +42,7 @@ import {
   registered,
 } from "./naive-instances.ts";
 import { confirmedError, purge } from "./naive-outcomes.ts";
-import { compareBytes, find, givenAttributes, holds, isUsed, NO_RESULT, recordOf } from "./naive-records.ts";
+import { compareBytes, find, givenAttributes, holds, isUsed, recordOf } from "./naive-records.ts";
 
 /**
  * The state in plain maps, a literal implementation of the documented rules for comparison with the store. Supports
@@ -438,20 +439,7 @@ export class NaiveState {
       const instance = this.#services.get(change.service)?.node.find(({ id }) => id === change.id);
       if (instance?.definedIndex === change.definedIndex) this.#setDeadline(change);
     }
-    const changed = this.#change(changes, (at, old, { check, definedIndex, status, output = "", reachable }) => {
-      if (isMissing(old) || old.definedIndex !== definedIndex || !old.checkStates.some(({ id }) => id === check))
-        return old;
-      const checkStates = old.checkStates.map((one) => {
-        if (one.id !== check) return one;
-        if (status === "unknown") return { id: check, ...NO_RESULT };
-        const since = one.status === status ? {} : { statusChangedAtMs: this.#nowMs, sinceMs: this.#wallMs };
-        return { ...one, status, output, ...since };
-      });
-      let next = reachable ? becomes(at, { ...old, checkStates }, "critical") : derived(at, { ...old, checkStates });
-      if (checkStates.every((one) => one.status === "unknown"))
-        next = { ...becomes(at, next, "unknown"), ...unchecked(old) };
-      return isDeepStrictEqual(next, old) ? old : next;
-    });
+    const changed = this.#change(changes, afterResult);
     if (changes.length > 0) return changed;
     const all = () =>
       this.services().flatMap((of) => of.node.map((one) => ({ service: of.name, id: one.id, of, one })));

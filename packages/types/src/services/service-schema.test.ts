@@ -181,3 +181,10 @@ describe("a registration with very many errors is refused for the first one", ()
     expect(() => parseServices(ServicesSchema, [{ name: "s", type: "tcp", node: instances }])).toThrow(message);
   });
 });
+
+it("the setting lastResort is refused on an instance, where only the mark of a reply is ignored", () => {
+  const parse = (lastResort: boolean) =>
+    ServiceConfigSchema.safeParse({ name: "db", node: [{ host: "db.invalid", checks: [], lastResort }] });
+  expect(parse(false).error?.message).toContain("set lastResort on the service");
+  expect(parse(true).data!.node[0]).not.toHaveProperty("lastResort");
+});

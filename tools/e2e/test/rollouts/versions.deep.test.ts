@@ -105,7 +105,7 @@ describe.skipIf(!isInstalled("nginx")).concurrent("under load through nginx", ()
 
     await load.stop();
     const jobs = ordersOf(load).map(({ job }) => job);
-    await expect.poll(() => site.lines("done").length).toBeGreaterThanOrEqual(jobs.length);
+    await context.expect.poll(() => site.lines("done").length).toBeGreaterThanOrEqual(jobs.length);
     const done = site.lines("done").map((line) => line.split(" ")[0]!);
     expect(done.toSorted()).toEqual(jobs.toSorted());
     expect(load.failures).toEqual([]);

@@ -61,7 +61,7 @@ test("X10 by default, script checks do not run, but other checks do", async () =
   await becomes("redis", 1);
   await until(async () => ((await checked("custom"))?.checks ?? 0) >= 3);
   expect(await checked("custom")).toMatchObject({
-    state: "unknown",
+    state: "critical",
     output: "custom checks are off on the checking node",
   });
   expect(existsSync(evidence)).toBe(false);

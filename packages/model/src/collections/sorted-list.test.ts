@@ -18,7 +18,6 @@ test("a sorted list equals a sorted set after any changes, and its frozen blocks
     if (step % 333 > 0) continue;
     const sorted = [...values].sort((a, b) => a - b);
     expect([list.first, list.values(), [...list]]).toEqual([sorted[0], sorted, sorted]);
-    expect(list.countAfter((one) => one < value)).toBe(sorted.filter((one) => one >= value).length);
     frozen.push([list.frozen(), sorted]);
   }
   for (const [blocks, expected] of frozen) expect(blocks.flat()).toEqual(expected);

@@ -33,15 +33,6 @@ export class SortedList<Value> {
     if (block.length === 0 && this.#blocks.length > 1) this.#blocks.splice(at, 1);
   }
 
-  /**
-   * Counts the values from the first one for which `isBefore` is false.
-   * @param isBefore - must be true for all values up to some point, and false for all after it.
-   */
-  countAfter(isBefore: (value: Value) => boolean): number {
-    const { at, position } = this.#search(isBefore);
-    return this.#blocks.slice(at).reduce((count, block) => count + block.length, -position);
-  }
-
   /** Returns the values in blocks that later changes do not affect. Nothing is copied until a block changes. */
   frozen(): readonly (readonly Value[])[] {
     this.#shared = new Set(this.#blocks);
@@ -63,15 +54,12 @@ export class SortedList<Value> {
   }
 
   #find(value: Value): { at: number; position: number; isPresent: boolean } {
-    const { at, position } = this.#search((other) => this.#compare(other, value) < 0);
-    const found = this.#blocks[at]![position];
-    return { at, position, isPresent: found !== undefined && this.#compare(found, value) === 0 };
-  }
-
-  #search(isBefore: (value: Value) => boolean): { at: number; position: number } {
+    const isBefore = (other: Value): boolean => this.#compare(other, value) < 0;
     const at = lowerBound(this.#blocks.length - 1, (one) => isBefore(this.#blocks[one]!.at(-1)!));
     const block = this.#blocks[at]!;
-    return { at, position: lowerBound(block.length, (one) => isBefore(block[one]!)) };
+    const position = lowerBound(block.length, (one) => isBefore(block[one]!));
+    const found = block[position];
+    return { at, position, isPresent: found !== undefined && this.#compare(found, value) === 0 };
   }
 }
 

@@ -1,4 +1,5 @@
-// The health of an instance. After a registration, it changes only by the table below, which docs/guides/health-checks.md shows.
+// The health of an instance. It starts anew when the instance has no results, as after a restore. Otherwise it changes only by the
+// table below, which docs/guides/health-checks.md shows.
 
 import { isInDoubt, NODE_CHECKS_SERVICE, passesOwnChecks, usability, worstStatus } from "@dister/model";
 import {

@@ -43,8 +43,9 @@ export function* memberProblems({ self, members, silentPeers, isLogDamaged }: Me
 
 /** @param own - this node in the membership. */
 export function loopbackProblems(own: Member | undefined, host: HostStats | undefined): Finding[] {
+  if (own === undefined || !isOwnMachine(own.address.host)) return [];
   const addresses = host?.addresses?.() ?? [];
-  if (own === undefined || !isOwnMachine(own.address.host) || addresses.length === 0) return [];
+  if (addresses.length === 0) return [];
   const title = `Other machines get ${own.address.host} as the address of this member and of its instances`;
   return [{ type: "address", title, advice: `Set Ip to ${addresses.join(" or ")}, and restart the node.` }];
 }

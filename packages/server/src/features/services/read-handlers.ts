@@ -1,4 +1,4 @@
-import { isHealthy, listed, mapLazily, viewInstance, viewService } from "@dister/model";
+import { isHealthy, listed, mapLazily, viewInstance, viewService, viewSettings } from "@dister/model";
 import {
   LIMITS,
   type OperationInput,
@@ -89,5 +89,6 @@ function firstPage(services: readonly Service[], limit: number): { items: readon
 /** Returns the API view of a service. A long list of instances is converted lazily, while it is encoded. */
 function lazyView(service: Service): Lazy<ServiceView> {
   if (service.node.length <= FEW_INSTANCES) return viewService(service);
-  return { ...viewService({ ...service, node: [] }), node: mapLazily(service.node, viewInstance) };
+  const { node, ...record } = service;
+  return { ...viewSettings(record), node: mapLazily(node, viewInstance) };
 }

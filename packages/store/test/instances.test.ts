@@ -148,6 +148,17 @@ describe("members", () => {
     expect(found(store)["3"], "an unchanged instance").toEqual(kept);
   });
 
+  check("settings alone cannot create a second spelling of a lower-case service", async (store, make) => {
+    await store.apply([make.command({ type: "instanceSet", services: [someService("web", [1])] })]);
+    for (const type of ["instanceSet", "serviceSet"] as const) {
+      const [result] = await store.apply([
+        make.command({ type, services: [{ name: "WEB", lastResort: false, node: [] }] }),
+      ]);
+      expect(JSON.stringify(result), type).toContain("web, as registered");
+      expect(store.service("WEB"), type).toEqual(undefined);
+    }
+  });
+
   check("registering an instance creates a missing service and fails for a different type", async (store, make) => {
     const both = [someService("web", [1]), someService("web", [2])];
     const [outcome] = await store.apply([make.command({ type: "instanceSet", services: both })]);

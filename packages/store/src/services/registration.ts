@@ -87,14 +87,15 @@ class Registration {
 
   /**
    * Adds settings and instances to the registration.
-   * @throws Rejection if the type of the service would change, if a redacted secret has no stored value, or if the instances are
-   * too many or too large.
+   * @throws Rejection if the type of the service would change, if a redacted secret has no stored value, if the instances are
+   * too many or too large, or if settings alone misspell the name of a service.
    */
   add({ node, ...given }: ServiceConfig): void {
     const { name, type = this.#settings.type } = given;
     if (type !== this.#settings.type && this.#usesType()) {
       throw invalid(`service ${name}, type`, String(type), `${this.#settings.type}, as registered`);
     }
+    if (node.length === 0) this.#assertSpelling(name);
     const settings = { ...this.#settings, ...given };
     for (const config of node) {
       const replaced = this.#replaced(config.id);
@@ -154,6 +155,13 @@ class Registration {
     for (const { instance, bytes } of this.#instances.values()) edit.setInstance(instance, bytes);
     if (this.#settings.lastResort !== old?.lastResort) this.#applyLastResortSetting(service, edit);
     edit.finish();
+  }
+
+  /** The Consul API stores a name in lower case, and shows it as it was given. Settings for that spelling would have no effect. */
+  #assertSpelling(name: string): void {
+    const lower = name.toLowerCase();
+    if (this.#old === undefined && this.#context.state.services.get(lower) !== undefined)
+      throw invalid("the name of a service without instances", name, `${lower}, as registered`);
   }
 
   /** The setting also applies to the instances that the command does not name. */

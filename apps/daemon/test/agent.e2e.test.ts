@@ -138,13 +138,16 @@ test("requests and waiting queries at an agent outlast each server, and its toke
 test("a node that stops reports the programs that have ended, and leaves all other instances as they are", async () => {
   const { cluster, addAgent } = await start(1);
   const { slot } = await addAgent(0, { leaseMs: 3_600_000 });
-  const [ended, hanging] = [0, 1].map(() => createServer((_, response) => response.end()).listen(0, "127.0.0.1"));
-  await Promise.all([once(ended!, "listening"), once(hanging!, "listening")]);
+  const [ended, hanging, flaky] = [0, 1, 2].map(() =>
+    createServer((_, response) => response.end()).listen(0, "127.0.0.1"),
+  );
+  await Promise.all([ended, hanging, flaky].map((server) => once(server!, "listening")));
   onTestFinished(() => void hanging!.close());
+  onTestFinished(() => void flaky!.close());
   const urlOf = (server: typeof ended) => `http://127.0.0.1:${(server!.address() as AddressInfo).port}/`;
   const node = [
-    { id: "ended", url: urlOf(ended), fall: 1 },
-    { id: "tolerant", url: urlOf(ended), fall: 2 },
+    { id: "ended", url: urlOf(ended), fall: 2 },
+    { id: "flaky", url: urlOf(flaky), fall: 2 },
     { id: "hanging", url: urlOf(hanging), fall: 1 },
     { id: "dependent", url: `${cluster.url(slot)}/health`, fall: 1 },
   ].map((instance) => ({ ...instance, interval: 3_600_000, timeout: 60_000 }));
@@ -157,6 +160,7 @@ test("a node that stops reports the programs that have ended, and leaves all oth
 
   ended!.close();
   hanging!.removeAllListeners("request");
+  flaky!.prependOnceListener("request", (_, response) => response.writeHead(500));
   expect(await cluster.slots[slot]!.daemon!.signal("SIGTERM")).toMatchObject({ code: 0 });
   await expect.poll(states).toEqual(["critical", "passing", "passing", "passing"]);
 });

@@ -162,7 +162,7 @@ export class Agent {
   async reportLastChecks(): Promise<void> {
     const { link, clock } = this.#parts;
     const over = new AbortController();
-    const reported = this.#checker.runOnceMore(over.signal, async (vote) => {
+    const reported = this.#checker.runLastChecks(over.signal, async (vote) => {
       // The sender would repeat the earlier result.
       this.#sender?.stop();
       await link.call("agent.votes", { ...(await this.credentials()), votes: [vote] });

@@ -152,16 +152,20 @@ export class Checker {
   }
 
   /**
-   * Runs each check once more, unless it is a script or one failure cannot decide it. Calls `report` for each instance
-   * that refuses or answers with an error.
+   * Runs each check that is not a script up to `fall` times, without waiting for its interval. Calls `report` for each instance
+   * that refuses or answers with an error every time.
    */
-  async runOnceMore(signal: AbortSignal, report: (vote: ObserverReport) => Promise<unknown>): Promise<void> {
-    const decisive = [...this.#targets.values()].filter(({ fall, isProcess }) => fall === 1 && !isProcess);
-    const runs = decisive.slice(0, this.#openMax).map(async (target) => {
+  async runLastChecks(signal: AbortSignal, report: (vote: ObserverReport) => Promise<unknown>): Promise<void> {
+    const probed = [...this.#targets.values()].filter(({ isProcess }) => !isProcess);
+    const runs = probed.slice(0, this.#openMax).map(async (target) => {
       const vote = this.vote(target.key);
       if (vote === undefined) return;
-      const { ok, answered, output } = await this.#check(target, AbortSignal.any([signal]));
-      if (!ok && answered) await report({ ...vote, status: 0, warning: false, cause: "answered", output });
+      const fall = Number(target.known.definition.fall);
+      for (let count = 1; count <= fall && !signal.aborted; count++) {
+        const { ok, answered, output } = await this.#check(target, AbortSignal.any([signal]));
+        if (ok || !answered) return;
+        if (count === fall) await report({ ...vote, status: 0, warning: false, cause: "answered", output });
+      }
     });
     await Promise.allSettled(runs);
   }

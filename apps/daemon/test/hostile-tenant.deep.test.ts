@@ -37,7 +37,9 @@ describe("a second team is not disturbed by an attack on", () => {
     const failures = cluster.takeFailures();
     const pauseMs = await cluster.takePauseMs();
     expect.soft(failures).toEqual([]);
-    expect.soft(await cluster.term()).toBe(term);
+    const termBefore = term;
+    term = await cluster.term();
+    expect.soft(term).toBe(termBefore);
     expect.soft(pauseMs).toBeLessThan(PAUSE_MS_MAX);
     if (outcome !== undefined) throw outcome;
   }

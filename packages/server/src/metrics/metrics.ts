@@ -1,6 +1,6 @@
 import { createHistogram } from "node:perf_hooks";
 import type { ChangeReason, CoreStatus, SnapshotTransfer } from "@dister/raft/internal";
-import type { Scheduler } from "@dister/types/internal";
+import type { Scheduler, Service } from "@dister/types/internal";
 import { Counter, Gauge, Registry } from "prom-client";
 import {
   accountMetrics,
@@ -59,6 +59,8 @@ export class Metrics {
   readonly #delay = createHistogram();
   #term = 0;
   #text: Promise<string> | undefined;
+  /** The services of the running scrape. Its metrics share the list, because a tenant can have tens of thousands. */
+  #services: readonly Service[] | undefined;
 
   constructor(source: MetricsSource & ServiceMetricsSource, scheduler: Scheduler) {
     this.#scheduler = scheduler;
@@ -69,9 +71,10 @@ export class Metrics {
     ownerGauges(this.registry, source);
     hostGauges(this.registry, source);
     accountMetrics(this.registry, source);
-    serviceGauges(this.registry, source);
+    const shared = { ...source, services: () => (this.#services ??= source.services()) };
+    serviceGauges(this.registry, shared);
     checkMetrics(this.registry, source);
-    latencyGauges(this.registry, source);
+    latencyGauges(this.registry, shared);
     const delay = this.#delay;
     new Gauge({
       name: "dister_event_loop_delay_p99_seconds",
@@ -91,6 +94,7 @@ export class Metrics {
   text(): Promise<string> {
     this.#text ??= this.#collect().finally(() => {
       this.#text = undefined;
+      this.#services = undefined;
     });
     return this.#text;
   }

@@ -16,6 +16,7 @@ import type { CoreStatus } from "@dister/raft/internal";
 import {
   type Finding,
   fullness,
+  LIMITS,
   type Member,
   type NodeId,
   type OwnerUsage,
@@ -56,7 +57,7 @@ export function clusterProblems(facts: ClusterFacts): Finding[] {
     ...(services.find(({ name }) => name === NODE_CHECKS_SERVICE)?.node.flatMap(machineCheckProblems) ?? []),
     ...stateProblems(facts),
     ...owners.flatMap(quotaProblems),
-    ...services.flatMap(storedServiceProblems),
+    ...worstServiceProblems(services),
   ];
 }
 
@@ -119,6 +120,18 @@ function quotaProblems(usage: OwnerUsage): Finding[] {
   const title = `The quota of ${usage.owner ?? "records without an owner"} is ${Math.floor(100 * part)} % full`;
   const advice = "Writes beyond it are refused. Run `dister owner ls` to see what fills it, and delete some of that.";
   return [{ type: "quota", title, advice }];
+}
+
+/** Returns no more problems than the list can show. The leader builds them for each scrape of any member, in one step. */
+function worstServiceProblems(services: readonly Service[]): Finding[] {
+  const down: Finding[] = [];
+  const degraded: Finding[] = [];
+  for (const service of services) {
+    for (const problem of storedServiceProblems(service))
+      (problem.type === "serviceDown" ? down : degraded).push(problem);
+    if (down.length === LIMITS.metricServicesMax) break;
+  }
+  return [...down, ...degraded].slice(0, LIMITS.metricServicesMax);
 }
 
 function storedServiceProblems(stored: Service): Finding[] {

@@ -1,4 +1,4 @@
-import { byResource, type Member, type PublicMachine, ROLE } from "@dister/types/internal";
+import { byResource, LIMITS, type Member, type PublicMachine, ROLE } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import type { HostStats } from "../../metrics/host-stats.ts";
@@ -123,4 +123,10 @@ test.each([
   const ofCluster = problemsOf(clusterProblems({ ...HEALTHY, ...away() }), "a");
   const refusal = problemsOf([{ type: "agent", title: "refused", advice: "" }], node);
   expect(typesOf(problemList([...ofCluster, ...refusal]))).toBe(types);
+});
+
+test("of very many services, only as many get a problem as the list shows, and those that are down come first", () => {
+  const degraded = Array(LIMITS.metricServicesMax).fill(web({ health: "warning" }).services[0]);
+  const problems = clusterProblems({ ...HEALTHY, services: [...degraded, ...web({ health: "critical" }).services] });
+  expect([problems.length, problems[0]!.type]).toEqual([LIMITS.metricServicesMax, "serviceDown"]);
 });

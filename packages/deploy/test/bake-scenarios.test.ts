@@ -159,7 +159,7 @@ describe("a good version", () => {
     expect(await accept(site.client, "shop", site.parts)).toMatchObject({ wasBaking: true });
     await site.pass(1);
     expect([site.runs, (await site.read()).bake]).toEqual(["v2 v2 | v2 v2", undefined]);
-    await expect(accept(site.client, "shop", site.parts)).rejects.toMatchObject({ code: "DISTER_ERR_CONFLICT" });
+    await expect(accept(site.client, "shop", site.parts)).rejects.toMatchObject({ code: "DISTER_ERR_NOTHING_TO_DO" });
   });
 
   test.for<Variant>([{ force: true }, { settings: { strategy: "rolling" } }])(

@@ -19,7 +19,7 @@ test.for(["deploy", "rollback", "scale", "purge"] as const)(
     const shop = new WrittenShop(version(1), version(2));
     shop.listDrifted("vm1");
     const operation = shop.finish<unknown>(OPERATIONS[name](shop, shop.parts));
-    await expect(operation).rejects.toMatchObject(refusal("CONFLICT", "dister reconcile shop"));
+    await expect(operation).rejects.toMatchObject(refusal("DRIFTED", "dister reconcile shop"));
     expect(shop.writes).toEqual([]);
   },
 );

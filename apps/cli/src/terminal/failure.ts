@@ -28,8 +28,8 @@ export class CommandError extends DisterError {
 }
 
 /** Returns the error for a command that refuses to act, and has changed nothing. */
-export function refused(message: string): CommandError {
-  return new CommandError("DISTER_ERR_INVALID", printable(message), EXIT.failed);
+export function refused(message: string, code: ErrorCode = "DISTER_ERR_INVALID"): CommandError {
+  return new CommandError(code, printable(message), EXIT.failed);
 }
 
 /** Returns the error for a wrong argument or wrong input. */
@@ -164,6 +164,9 @@ function exitCodeFor(error: DisterError): ExitCode {
       return EXIT.notFound;
     case "DISTER_ERR_CONFLICT":
     case "DISTER_ERR_LOCK_HELD":
+    case "DISTER_ERR_DRIFTED":
+    case "DISTER_ERR_RELEASE_COMMAND_UNKNOWN":
+    case "DISTER_ERR_NOTHING_TO_DO":
       return EXIT.conflict;
     case "DISTER_ERR_TOKEN":
     case "DISTER_ERR_DENIED":

@@ -5,7 +5,7 @@ import { type Application, type DeployClient, readApplication } from "../records
 import { readWithLists } from "../records/history.ts";
 import { assertAgreement, bakeProblems } from "../records/problems.ts";
 import type { Version } from "../records/version.ts";
-import { Context, type OperationOptions } from "../rollout/operation.ts";
+import { Context, type OperationOptions, refused } from "../rollout/operation.ts";
 import { closeRollout, nextPosition, storeHead, unchanged } from "../rollout/writes.ts";
 
 export interface WaitOptions extends OperationOptions {
@@ -24,7 +24,7 @@ const POLL_MS = 1_000;
  * Ends the bake of the current version, which stops the processes of the version before it at once. It also dismisses the
  * alerts, or the automatic rollback, that the last bake has left. After a rollout has halted, it lets all instances switch.
  * @returns the current version, and whether it was baking.
- * @throws DisterError `DISTER_ERR_CONFLICT` if there is nothing to accept, if `runId` is not current, or while a machine has drifted;
+ * @throws DisterError `DISTER_ERR_NOTHING_TO_DO`; `DISTER_ERR_CONFLICT` if `runId` is not current; `DISTER_ERR_DRIFTED`;
  * `DISTER_ERR_LOCK_HELD` during a rollout; and the errors of the client.
  */
 export async function accept(
@@ -45,7 +45,7 @@ export async function accept(
       throw new DisterError("DISTER_ERR_CONFLICT", { reason: `${service} has got another version in the meantime` });
     const hasProblem = bakeProblems(stored).length > 0;
     if (head === undefined || (bake === undefined && !hasProblem))
-      throw new DisterError("DISTER_ERR_CONFLICT", { reason: `no version of ${service} is baking` });
+      throw refused(`no version of ${service} is baking`, "DISTER_ERR_NOTHING_TO_DO");
     const result = { version: head.current, wasBaking: bake !== undefined };
     const next = { ...head, ...nextPosition(stored, context.newId()), haltedAt: undefined };
     const operations = [...closeRollout(stored, "", context.stamp.at), ...storeHead(stored, next)];

@@ -159,11 +159,9 @@ const JOB_POLL_MS = 1_000;
  * Changes the release, the settings, or the variables of an application. The new version is tried on more and more instances, and
  * is stored once all have stayed healthy. An outage of up to two minutes only pauses it.
  * @throws RolloutError if the version was rolled back, after the instances have returned.
- * @throws DisterError `DISTER_ERR_INVALID` for wrong input, or if there are instances but none can try the version;
- * `DISTER_ERR_SERVICE_NOT_FOUND` for a release of an unknown application without settings; `DISTER_ERR_LOCK_HELD` while another
- * rollout runs; `DISTER_ERR_CONFLICT` while a machine has drifted, or the outcome of a release command is unknown;
- * `DISTER_ERR_UNKNOWN_OUTCOME` if the version may or
- * may not be stored; and the errors of the client.
+ * @throws DisterError with a code of the section "Deploys" in docs/reference/errors.md, if the change is refused;
+ * `DISTER_ERR_SERVICE_NOT_FOUND` for a release of an unknown application without settings; `DISTER_ERR_UNKNOWN_OUTCOME` if the
+ * version may or may not be stored; and the errors of the client.
  */
 export async function deploy(client: DeployClient, change: Change, options: DeployOptions = {}): Promise<DeployResult> {
   checkFields("change", change, CHANGE_FIELDS);
@@ -316,7 +314,7 @@ function withRollout(planned: Planned, options: DeployOptions): Planned {
   return { ...planned, rules, plan: { ...plan, stages, soakMs: totalSoakMs(rules, stages), bake, canHalt } };
 }
 
-/** @throws DisterError `DISTER_ERR_INVALID` if a rollout would pass although it has not shown that the site still works. */
+/** @throws DisterError if a rollout would pass although it has not shown that the site still works. */
 function assertCanTry({ service, instances, others }: Stored, { settings }: Version): void {
   const active = activeInstances(instances);
   const untried = servingTypes(instances).find((type) => !active.some((instance) => instance.type === type));
@@ -328,15 +326,15 @@ function assertCanTry({ service, instances, others }: Stored, { settings }: Vers
     ];
     const subject = active.length === 0 ? service : `the process type ${untried}`;
     const list = namesText(states.map((name) => ({ name })));
-    throw refused(`no instance of ${subject} can try the change: ${list}. To store it untried, add --force`);
+    const message = `no instance of ${subject} can try the change: ${list}. To store it untried, add --force`;
+    throw refused(message, "DISTER_ERR_INSTANCE_ABSENT");
   }
   const followers = active.filter(({ report }) => !report!.overrides.includes("command"));
   const dropped = servingTypes(followers).find((type) => processSettings(settings, type) === undefined);
   if (dropped !== undefined) {
     const scale = `${commandLine("scale", service)} ${dropped}=0`;
-    throw refused(
-      `the new settings lack the process type ${dropped}, so its port would close. If you want that, first run "${scale}"`,
-    );
+    const message = `the new settings lack the process type ${dropped}, so its port would close. If you want that, first run "${scale}"`;
+    throw refused(message, "DISTER_ERR_STILL_RUNNING");
   }
 }
 

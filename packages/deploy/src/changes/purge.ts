@@ -18,7 +18,7 @@ export interface PurgeOptions extends OperationOptions {
  * Erases the variables of all versions before the current one. Each machine erases its saved copies when it sees that. The
  * releases and settings stay, so a rollback to a release still works. Backups are not changed.
  * @returns the versions that have lost their variables, without them.
- * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_LOCK_HELD` during a rollout; `DISTER_ERR_CONFLICT` while a
+ * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_LOCK_HELD` during a rollout; `DISTER_ERR_DRIFTED` while a
  * machine has drifted; and the errors of the client.
  */
 export async function purge(client: DeployClient, service: string, options: PurgeOptions = {}): Promise<Version[]> {

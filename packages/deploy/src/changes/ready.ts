@@ -25,7 +25,7 @@ const POLL_MS = 200;
 
 /**
  * Reads the application for a change. A halt that has taken effect is stored first, because the next rollout needs its key.
- * @throws DisterError `DISTER_ERR_LOCK_HELD` while another rollout runs, and `DISTER_ERR_CONFLICT` while a machine has drifted.
+ * @throws DisterError `DISTER_ERR_LOCK_HELD` while another rollout runs, and `DISTER_ERR_DRIFTED` while a machine has drifted.
  */
 export async function readSettled(context: Context, options: ReadyOptions): Promise<Stored> {
   for (;;) {

@@ -130,7 +130,7 @@ test("a decision waits for the chosen version as long as its settings say, and s
 test("a decision is refused if all agree, or if the named machine offers no version", async () => {
   const shop = new WrittenShop(version(1));
   shop.list("vm1");
-  await expect(decide(shop, "cluster")).rejects.toMatchObject(refusal("INVALID", "nothing to decide"));
+  await expect(decide(shop, "cluster")).rejects.toMatchObject(refusal("NOTHING_TO_DO", "nothing to decide"));
   shop.put("now/head", head(version(1)), { createIndex: 1 });
   await expect(decide(shop, { machine: "vm1" })).rejects.toMatchObject(refusal("INVALID", "No machine has offered"));
   shop.listDrifted("vm2/mailer");

@@ -46,7 +46,8 @@ export function differencesOf(application: Application): Differences {
 /**
  * Makes one version current for all machines, after a restore, a replaced cluster, or a local rollback. Look at
  * {@link differencesOf} first: a compromised machine can offer any version.
- * @throws DisterError `DISTER_ERR_INVALID` if no machine has drifted, or the named machine has not; and the errors of the client.
+ * @throws DisterError `DISTER_ERR_NOTHING_TO_DO` if no machine has drifted; `DISTER_ERR_INVALID` if the named machine has not;
+ * and the errors of the client.
  */
 export async function reconcile(
   client: DeployClient,
@@ -58,7 +59,10 @@ export async function reconcile(
   for (;;) {
     const stored = await readWithLists(client, service, { signal: options.signal });
     if (driftText(stored) === undefined)
-      throw refused(`the machines and the cluster agree about ${service}, so there is nothing to decide`);
+      throw refused(
+        `the machines and the cluster agree about ${service}, so there is nothing to decide`,
+        "DISTER_ERR_NOTHING_TO_DO",
+      );
     const { head, more } =
       decision === "cluster" ? clustersHead(context, stored) : machinesHead(context, stored, decision.machine);
     const overruled = driftedInstances(stored).map(({ report }) => report!.kept!.head);

@@ -28,7 +28,7 @@ export interface ReleaseCommandOptions {
 /**
  * Returns what a new version needs. A release needs its command once, so a later change of that release needs it only if the
  * command has not succeeded yet.
- * @throws DisterError `DISTER_ERR_CONFLICT` if a person must first decide about an unknown outcome.
+ * @throws DisterError `DISTER_ERR_RELEASE_COMMAND_UNKNOWN` if a person must first decide about an unknown outcome.
  */
 export function planJob(
   context: Context,
@@ -42,7 +42,7 @@ export function planJob(
   if (last?.status === "unknown" && choice === undefined) {
     const reason = jobText(last);
     const message = `${reason}, so nothing was changed. ${UNKNOWN_JOB_ADVICE}`;
-    throw new DisterError("DISTER_ERR_CONFLICT", { reason }, { message });
+    throw new DisterError("DISTER_ERR_RELEASE_COMMAND_UNKNOWN", { reason }, { message });
   }
   const { job: key } = deployKeys(service);
   const compare = [{ key, modifyIndex: jobIndex }];
@@ -53,7 +53,7 @@ export function planJob(
 /**
  * Lets a machine try the release command again, if the current version waits for one that has failed. The token of a machine can
  * call it. Returns false if there is nothing to try.
- * @throws DisterError `DISTER_ERR_CONFLICT` if the outcome of the last attempt is unknown; and the errors of the client.
+ * @throws DisterError `DISTER_ERR_RELEASE_COMMAND_UNKNOWN` if the outcome of the last attempt is unknown; and the errors of the client.
  */
 export async function retryReleaseCommand(
   client: DeployClient,
@@ -71,7 +71,7 @@ export async function retryReleaseCommand(
       const reason = last === undefined ? "the cluster was restored from old data" : jobText(last);
       const command = commandLine("deploy", service, head!.current.release!);
       const message = `${reason}. Look at the database, and then run "${command}" with --rerun-release-command or --skip-release-command`;
-      throw new DisterError("DISTER_ERR_CONFLICT", { reason }, { message });
+      throw new DisterError("DISTER_ERR_RELEASE_COMMAND_UNKNOWN", { reason }, { message });
     }
     const compare = [
       { key: keys.job, modifyIndex: jobIndex },

@@ -41,7 +41,7 @@ const HASH = /^[0-9a-f]{4,64}$/;
 /**
  * Returns the earlier version as it is to run again, or undefined if the current version is to stay.
  * @param newId - the `runId` for a combination of release and variables that has never run.
- * @throws DisterError `DISTER_ERR_INVALID` if there is no such version.
+ * @throws DisterError `DISTER_ERR_NO_ROLLBACK_TARGET` if there is no such version.
  */
 export function restoredVersion(way: RollbackSource, { release, to }: Destination, newId: string): Version | undefined {
   const { service, head } = way;
@@ -63,11 +63,11 @@ export function restoredVersion(way: RollbackSource, { release, to }: Destinatio
   // A version that has halted is never what a user wants to stay at.
   if ((way.hasLaterAttempt && head.haltedAt === undefined) || head.isRolledBack) return undefined;
   if (previous === undefined)
-    throw refused(`${versionText(current)} is the first version of ${service}, so there is none to return to`);
+    throw noTarget(`${versionText(current)} is the first version of ${service}, so there is none to return to`);
   if (!previous.isPurged) return previous;
   const combined = withTodaysVariables(previous);
   if (!isSameContent(combined, current)) return combined;
-  throw refused(
+  throw noTarget(
     `the last change of ${service} was one of variables, and a purge has erased their earlier values; ${listText(way)}`,
   );
 }
@@ -95,14 +95,14 @@ export function furtherBack(way: RollbackSource): { version: Version; command: s
 function numberedVersion(way: RollbackSource, to: number): Version {
   const { service, versions } = way;
   const found = versions.find(({ number }) => number === to);
-  if (found === undefined) throw refused(`${service} has no version #${to} to return to; ${listText(way)}`);
+  if (found === undefined) throw noTarget(`${service} has no version #${to} to return to; ${listText(way)}`);
   if (!found.isPurged) return found;
   const name = exactName(way, found) ?? found.release;
   const advice =
     name === undefined
       ? 'Set the variables again with "dister env set"'
       : `To restore its release with today's variables, run "${commandLine("rollback", service, name)}"`;
-  throw refused(`a purge has erased the variables of #${to}. ${advice}`);
+  throw noTarget(`a purge has erased the variables of #${to}. ${advice}`);
 }
 
 function namedVersion(way: RollbackSource, name: string): Version {
@@ -110,7 +110,7 @@ function namedVersion(way: RollbackSource, name: string): Version {
   if (found === "ambiguous") throw refused(`several commits of ${way.service} start with ${name}. Give more digits`);
   if (found !== undefined) return found;
   const hint = /^v?\d+$/.test(name) ? `. For the version with that number, write --to ${name.replace("v", "")}` : "";
-  throw refused(`no kept version of ${way.service} has the release ${name}; ${listText(way)}${hint}`);
+  throw noTarget(`no kept version of ${way.service} has the release ${name}; ${listText(way)}${hint}`);
 }
 
 /** Returns the version that {@link Destination.release} means. A name takes precedence over a hash. */
@@ -141,6 +141,10 @@ function exactName(way: RollbackSource, version: Version): string | undefined {
     const found = name === undefined ? undefined : lookUp(way, name);
     return typeof found === "object" && isSameRelease(found, version);
   });
+}
+
+function noTarget(message: string): Error {
+  return refused(message, "DISTER_ERR_NO_ROLLBACK_TARGET");
 }
 
 function listText({ service, versions, isLocal }: RollbackSource): string {

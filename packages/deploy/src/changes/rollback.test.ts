@@ -65,7 +65,7 @@ describe("a rollback", () => {
       const shop = twoVersions();
       shop.startRollout(3);
       shop.listDrifted("vm1");
-      await expect(shop.rollback(way)).rejects.toMatchObject(refusal("CONFLICT"));
+      await expect(shop.rollback(way)).rejects.toMatchObject(refusal("DRIFTED"));
       shop.cluster.instances.clear();
       expect((await shop.rollback(way)).plan).toMatchObject({ aborts: { number: 3 }, version: { restores: 1 } });
     },
@@ -157,9 +157,9 @@ describe("an abort", () => {
 
   test("is refused if there is no rollout, or it ends just before the abort arrives", async () => {
     const shop = twoVersions();
-    await expect(abort(shop)).rejects.toMatchObject(refusal("CONFLICT", "no rollout of shop"));
+    await expect(abort(shop)).rejects.toMatchObject(refusal("NOTHING_TO_DO", "no rollout of shop"));
     shop.startRollout(3);
     shop.beforeFirstWrite = () => shop.putRollout(rollout(3, { status: "done" }));
-    await expect(abort(shop)).rejects.toMatchObject(refusal("CONFLICT"));
+    await expect(abort(shop)).rejects.toMatchObject(refusal("NOTHING_TO_DO"));
   });
 });

@@ -9,7 +9,7 @@ import { type Rollout, withHalt } from "../records/rollout.ts";
 import { type Changes, changesBetween, codeOf, NO_VERSION, type Version } from "../records/version.ts";
 import { continuedBake } from "../rollout/continued-bake.ts";
 import { awaitConvergence, type Following, type FollowOptions, type Goal } from "../rollout/convergence.ts";
-import { Context, type OperationOptions } from "../rollout/operation.ts";
+import { Context, type OperationOptions, refused } from "../rollout/operation.ts";
 import { timeLimitsOf } from "../rollout/plan.ts";
 import {
   closeRollout,
@@ -56,7 +56,7 @@ export interface RollbackResult {
 /**
  * Returns an application to an earlier version. Without a destination, it undoes the last change that changed something; during a
  * rollout, it only aborts that rollout. It is safe to repeat: if the last change is already rolled back, it changes nothing.
- * @throws DisterError `DISTER_ERR_INVALID` if there is no such version; `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_CONFLICT` while
+ * @throws DisterError `DISTER_ERR_NO_ROLLBACK_TARGET`; `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_DRIFTED` while
  * a machine has drifted; `DISTER_ERR_UNKNOWN_OUTCOME`, after which the call can be repeated; and the errors of the
  * client.
  */
@@ -144,7 +144,7 @@ function planRollback(context: Context, stored: Stored, destination: Destination
 /**
  * Ends the running rollout of an application, from any program. The instances then return to the stored version, unless the
  * result has `isHalted`.
- * @throws DisterError `DISTER_ERR_CONFLICT` if no rollout is running.
+ * @throws DisterError `DISTER_ERR_NOTHING_TO_DO` if no rollout is running.
  */
 export async function abortRollout(
   client: DeployClient,
@@ -155,8 +155,7 @@ export async function abortRollout(
   for (;;) {
     const stored = await readWithLists(client, service, { signal: options.signal });
     const latest = stored.rollouts.at(-1);
-    if (!latest?.isOpen)
-      throw new DisterError("DISTER_ERR_CONFLICT", { reason: `no rollout of ${service} is running` });
+    if (!latest?.isOpen) throw refused(`no rollout of ${service} is running`, "DISTER_ERR_NOTHING_TO_DO");
     const { author, at } = context.stamp;
     const reason = `aborted by ${author}`;
     const isApplied =

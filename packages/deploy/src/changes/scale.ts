@@ -21,7 +21,7 @@ export interface ScaleResult {
  * Sets how many processes of some types run on each machine, without replacing a process. A count outlasts deploys and rollbacks.
  * @param changes - the counts by process type, from 0 to 256. `undefined` returns a type to the count in its settings.
  * @throws DisterError `DISTER_ERR_INVALID` for an unknown type, or several processes of a type with the strategy `recreate`;
- * `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_CONFLICT` while a machine has drifted; and the errors of the client.
+ * `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_DRIFTED` while a machine has drifted; and the errors of the client.
  */
 export async function scale(
   client: DeployClient,

@@ -48,7 +48,7 @@ export function checkEdits({ variables = {}, secret = [] }: VariableEdits): void
 /**
  * Returns the variables after the edits, and what the user should know about them.
  * @param versions - the stored versions, the current one first.
- * @throws DisterError `DISTER_ERR_INVALID` if the service has no key pair, or a new secret also occurs in a plain value.
+ * @throws DisterError `DISTER_ERR_NO_KEYPAIR`; `DISTER_ERR_INVALID` if a new secret also occurs in a plain value.
  */
 export async function editedVariables(
   { client, service }: { readonly client: DeployClient; readonly service: string },
@@ -65,7 +65,10 @@ export async function editedVariables(
   if (secrets.size > 0) {
     const [publicKey] = (await publishedKeys(client, service)).publicKeys;
     if (publicKey === undefined)
-      throw refused(`${service} has no key pair. Run "dister keypair create ${service}" on a machine of the service`);
+      throw refused(
+        `${service} has no key pair. Run "dister keypair create ${service}" on a machine of the service`,
+        "DISTER_ERR_NO_KEYPAIR",
+      );
     for (const [name, value] of secrets) next.set(name, await seal({ service, name, value }, publicKey));
   }
   const variables = sortedVariables(next);

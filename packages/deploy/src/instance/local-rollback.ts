@@ -33,7 +33,7 @@ const POLL_MS = 100;
 /**
  * Decides where a machine goes back to, by the same rules as a rollback in the cluster.
  * @param stamp - the id of the order, and who gives it.
- * @throws DisterError `DISTER_ERR_INVALID` if the machine has saved no such version.
+ * @throws DisterError `DISTER_ERR_NO_ROLLBACK_TARGET` if the machine has saved no such version.
  */
 export function planLocalRollback(
   service: string,
@@ -42,7 +42,8 @@ export function planLocalRollback(
   { id, ...stamp }: Pick<Version, "author" | "at" | "message"> & { readonly id: string },
 ): { plan: RollbackPlan; order: Order } {
   const head = halt ?? accepted;
-  if (head === undefined) throw refused(`this machine has saved no version of ${service}`);
+  if (head === undefined)
+    throw refused(`this machine has saved no version of ${service}`, "DISTER_ERR_NO_ROLLBACK_TARGET");
   const saved = [...worked.map(({ version }) => version), ...(head.previous ? [head.previous] : []), head.current];
   const versions = saved.filter((version) => version.number > NO_VERSION.number).sort((a, b) => a.number - b.number);
   const way = { service, head, versions, hasLaterAttempt: attempt !== undefined, isLocal: true };
@@ -63,7 +64,7 @@ export function planLocalRollback(
 /**
  * Returns all process types of an application on this machine to a saved version, and waits until they run it. The machine then
  * has drifted from the cluster, until `reconcile` decides. Call it as the user of the service, and never as root in its place.
- * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND` if the directories have no state of the application; `DISTER_ERR_INVALID` if
+ * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND` if the directories have no state of the application; `DISTER_ERR_NO_ROLLBACK_TARGET` if
  * there is no such version; `DISTER_ERR_DISK`.
  */
 export async function rollbackLocally(service: string, options: LocalRollbackOptions): Promise<RollbackResult> {

@@ -26,7 +26,7 @@ test.each<[string, Partial<Application>, string | undefined]>([
 
 test("drift is a conflict with its reason and advice", () => {
   const expected = {
-    ...refusal("CONFLICT", "dister reconcile shop"),
+    ...refusal("DRIFTED", "dister reconcile shop"),
     details: { reason: containing("the cluster's version on vm1") },
   };
   expect(() => assertAgreement(application({ instances: [DRIFTED] }))).toThrow(expect.objectContaining(expected));

@@ -49,12 +49,12 @@ export function driftText(application: Application): string | undefined {
   return `the cluster was restored from old data, and ${namesText(silent)} did not confirm its version of ${service}`;
 }
 
-/** @throws DisterError `DISTER_ERR_CONFLICT` if a machine has drifted. */
+/** @throws DisterError `DISTER_ERR_DRIFTED` if a machine has drifted. */
 export function assertAgreement(application: Application): void {
   const text = driftText(application);
   if (text === undefined) return;
   const message = `${text}, so nothing was changed. ${reconcileAdvice(application.service)}`;
-  throw new DisterError("DISTER_ERR_CONFLICT", { reason: text }, { message });
+  throw new DisterError("DISTER_ERR_DRIFTED", { reason: text }, { message });
 }
 
 /** Returns what an operator must act on, each with its advice. */

@@ -8,6 +8,7 @@ import {
   checkString,
   DisterError,
   drawHexId,
+  type ErrorCode,
   isDisterError,
   LIMITS,
   type Rng,
@@ -144,7 +145,7 @@ export function isOutage(error: unknown): boolean {
   return isDisterError(error) && error.code !== "DISTER_ERR_CLOSED" && (error.retryable || error.effect === "unknown");
 }
 
-/** Returns the error for an operation that refuses to act, and has changed nothing. */
-export function refused(message: string): DisterError {
-  return new DisterError("DISTER_ERR_INVALID", {}, { message });
+/** Returns the error for an operation that refuses to act, and has changed nothing. The default code is for a wrong value. */
+export function refused(message: string, code: ErrorCode = "DISTER_ERR_INVALID"): DisterError {
+  return new DisterError(code, {}, { message });
 }

@@ -72,6 +72,17 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_MACHINE_NOT_FOUND: decided(404, "the cluster has no record of a machine '{name}': see dister node ls"),
   DISTER_ERR_NO_HEALTHY_NODE: decided(503, "service '{name}' has no eligible instance: {reason}"),
 
+  // Table: Deploys
+  DISTER_ERR_COMMIT_UNRESOLVED: rejected(400, "the release does not name exactly one commit"),
+  DISTER_ERR_FILE_DIFFERS: rejected(409, "the commit has another dister.yaml; pull, or add --file"),
+  DISTER_ERR_INSTANCE_ABSENT: rejected(409, "an instance is absent or not in use; bring it back, or add --force"),
+  DISTER_ERR_STILL_RUNNING: rejected(409, "what would be removed still runs; stop it first"),
+  DISTER_ERR_DRIFTED: rejected(409, "a machine has drifted; run dister reconcile"),
+  DISTER_ERR_RELEASE_COMMAND_UNKNOWN: rejected(409, "the outcome of the release command is unknown; rerun or skip it"),
+  DISTER_ERR_NO_KEYPAIR: rejected(409, "the service has no key pair; run dister keypair create"),
+  DISTER_ERR_NO_ROLLBACK_TARGET: rejected(409, "there is no such version to return to; name another"),
+  DISTER_ERR_NOTHING_TO_DO: rejected(409, "there is nothing to abort, accept, dismiss, or reconcile"),
+
   // Table: Leaders and outcomes
   DISTER_ERR_NO_LEADER: misdirected(503, "leader not found, please try again after leader election done"),
   DISTER_ERR_NO_SERVER: misdirected(503, "this client node has no available server: {reason}"),

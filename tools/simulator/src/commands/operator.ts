@@ -159,7 +159,7 @@ export class Operator {
     const shop = this.#shop;
     const before = { content: contentText(this.#current), contents: shop.contents };
     const result = await shop.site.rollback().catch((error: unknown) => {
-      if (!isDisterError(error, "DISTER_ERR_INVALID")) throw error;
+      if (!isDisterError(error, "DISTER_ERR_NO_ROLLBACK_TARGET")) throw error;
     });
     const isSuccess = result !== undefined && outcomeOf(result.following, result.plan) === "success";
     const content = contentText(this.#current);

@@ -376,7 +376,7 @@ export class Deployments implements Workload {
       }
       if (this.#random.chance(0.5)) this.#cutOff(chosen);
     } catch (error) {
-      if (!isDisterError(error, "DISTER_ERR_INVALID")) throw error;
+      if (!isDisterError(error, "DISTER_ERR_NO_ROLLBACK_TARGET")) throw error;
     }
   }
 

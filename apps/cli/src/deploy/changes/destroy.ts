@@ -73,9 +73,8 @@ function assertStopped(service: string, instances: readonly RunningInstance[]): 
   const running = instances.filter(({ state }) => state !== "absent");
   if (running.length === 0) return;
   const command = commandLine("run --uninstall", service);
-  throw refused(
-    `${service} still runs on ${namesText(running)}, so the cluster keeps it. Run "sudo ${command}" there, or add --ssh, and repeat this command`,
-  );
+  const message = `${service} still runs on ${namesText(running)}, so the cluster keeps it. Run "sudo ${command}" there, or add --ssh, and repeat this command`;
+  throw refused(message, "DISTER_ERR_STILL_RUNNING");
 }
 
 /** Makes two writes that change nothing, so that a missing right shows before anything is removed. */

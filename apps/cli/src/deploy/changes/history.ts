@@ -70,7 +70,11 @@ export async function dismissVerdict(client: Client, service: string, io: Io): P
     throw conflict(`${fact}. To keep its version, run "${commandLine("rollout accept", service)}"`);
   }
   if (!hasProblem(application, "rolledBack") && !hasProblem(application, "alert"))
-    throw conflict(`${service} has no rollback and no alert to dismiss`);
+    throw new CommandError(
+      "DISTER_ERR_NOTHING_TO_DO",
+      printable(`${service} has no rollback and no alert to dismiss`),
+      EXIT.conflict,
+    );
   return await closeBake(client, application, io);
 }
 

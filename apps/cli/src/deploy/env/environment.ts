@@ -126,7 +126,10 @@ export async function resealVariables(client: Client, request: EnvRequest, sessi
   const [keyId] = (await publishedKeys(client, service)).keyIds;
   if (keyId === undefined && current === NO_VERSION) throw withoutVersion(service);
   if (keyId === undefined)
-    throw refused(`${service} has no key pair. Run "dister keypair create ${service}" on a machine of the service`);
+    throw refused(
+      `${service} has no key pair. Run "dister keypair create ${service}" on a machine of the service`,
+      "DISTER_ERR_NO_KEYPAIR",
+    );
   if (current === NO_VERSION) throw notFound(`${service} has no stored version yet, so there is nothing to seal again`);
   const old = Object.entries(current.variables).filter(([, value]) => (parseSealed(value)?.keyId ?? keyId) !== keyId);
   const variables = await openVariables(service, Object.fromEntries(old), {

@@ -146,7 +146,8 @@ async function purge(client: Client, keypair: string, io: Io): Promise<Reply> {
 }
 
 function noKeypair(keypair: string): never {
-  throw refused(`${keypair} has no key pair. Check the name, or run "dister keypair create ${keypair}"`);
+  const message = `${keypair} has no key pair. Check the name, or run "dister keypair create ${keypair}"`;
+  throw refused(message, "DISTER_ERR_NO_KEYPAIR");
 }
 
 async function keysChanged({ env }: Io): Promise<void> {

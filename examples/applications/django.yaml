@@ -6,8 +6,16 @@
 #   dister env set shop --secret SECRET_KEY
 #   dister env set shop --secret DB_PASSWORD
 service: shop
-# Old releases are removed with everything in them, so keep MEDIA_ROOT and SQLite files elsewhere. /etc is read-only for the service.
 cwd: /srv/shop/$RELEASE
+
+# A release is read-only, so add these lines to settings.py. With a database server, leave out the first.
+#
+#   DATABASES["default"]["NAME"] = BASE_DIR / "data/db.sqlite3"
+#   MEDIA_ROOT = BASE_DIR / "media"
+#   STATIC_ROOT = BASE_DIR / "staticfiles"
+#
+# Also follow Django's deployment checklist: set DEBUG and ALLOWED_HOSTS, and read SECRET_KEY from the environment.
+shared: [data, media]
 
 # Each release has its own venv, so a rollback also restores the packages. On Debian, this needs the package python3-venv.
 # The fetch gets no sealed variables, but collectstatic loads the settings, so give it a stand-in for each one that they read.
@@ -21,7 +29,9 @@ fetch: >-
 # The old release keeps serving during and after the migration, so drop a column only in a later release.
 release-command: .venv/bin/python manage.py migrate --noinput
 
-strategy: canary
+# Django does not keep the default of a new field in the database, so the old code cannot insert rows after such a migration.
+# With rolling, that lasts for seconds. Use canary only if your migrations keep the old code working, as null=True does.
+strategy: rolling
 processes:
   web:
     # Without --bind, gunicorn takes PORT, but listens on all addresses.

@@ -5,8 +5,11 @@
 #   dister keypair create shop
 #   dister env set shop --secret DATABASE_URL
 service: shop
-# Old releases are removed with everything in them, so keep uploads elsewhere.
 cwd: /srv/shop/$RELEASE
+
+# A release is read-only. Next.js writes its caches and regenerated pages to .next.
+shared: [uploads]
+writable: [.next]
 
 # The fetch gets no sealed variables, so a page that needs one must be rendered for each request, and not by the build.
 # Do not seal NEXT_SERVER_ACTIONS_ENCRYPTION_KEY: each machine builds for itself, and all builds need the same key.

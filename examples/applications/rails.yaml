@@ -7,8 +7,11 @@
 #   dister env set shop --secret SECRET_KEY_BASE
 #   dister env set shop --secret DATABASE_URL
 service: shop
-# Old releases are removed with everything in them, so keep storage/ and SQLite files elsewhere.
 cwd: /srv/shop/$RELEASE
+
+# A release is read-only. For SQLite, set DATABASE_URL to sqlite3:storage/production.sqlite3. Do not share db, which contains the migrations.
+shared: [storage]
+writable: [tmp, log]
 
 # The user of the service cannot write the system's gems, so BUNDLE_DEPLOYMENT puts the gems into vendor/bundle of the release.
 # Bundler keeps its cache in HOME, so that user needs a home directory that it can write.
@@ -23,6 +26,7 @@ fetch: >-
 # The old release keeps serving during and after the migration, so drop a column only in a later release.
 release-command: bin/rails db:migrate
 
+# canary is for migrations that keep the old code working.
 strategy: canary
 processes:
   web:

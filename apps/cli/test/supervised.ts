@@ -2,7 +2,7 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
 import { startTestNode } from "@dister/daemon/testing";
 import { deploy, type ProcessReport, readApplication, type Settings } from "@dister/deploy/internal";
 import { parseEnvironment } from "@dister/model";
-import { until, withFlags } from "@dister/testing/internal";
+import { removeTree, until, withFlags } from "@dister/testing/internal";
 import { afterAll } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
@@ -66,7 +66,7 @@ export async function supervisedServices() {
   afterAll(async () => {
     for (const child of children) child.kill("SIGKILL");
     await node.stop();
-    rmSync(directory, { recursive: true });
+    removeTree(directory);
   });
 
   /** @param options - may end with `--` and a command. */

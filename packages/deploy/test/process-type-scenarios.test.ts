@@ -66,13 +66,9 @@ test("a version that came while web was scaled to 0 does not replace the one to 
   expect(web.runs).toBe("v1 v1");
 });
 
-test("a plan warns of a type that is scaled to 0, and of a directory that stays shared", async () => {
+test("a plan warns of a type that is scaled to 0, and of a directory that becomes shared", async () => {
   const { site } = await withWorker();
-  await site.deploy({ release: "v2", settings: { ...settings, shared: ["data"] } });
   await site.finish(scale(site.client, "shop", { web: 0 }, site.parts));
-  const { plan } = await site.deploy({ release: "v1", settings }, { dryRun: true });
-  expect(plan.warnings).toEqual([
-    expect.stringContaining("scaled to 0"),
-    expect.stringContaining("goes on sharing data"),
-  ]);
+  const { plan } = await site.deploy({ release: "v2", settings: { ...settings, shared: ["data"] } }, { dryRun: true });
+  expect(plan.warnings).toEqual([expect.stringContaining("scaled to 0"), expect.stringContaining("has data in data")]);
 });

@@ -1,8 +1,9 @@
 // Builders for the tests of real processes and directories.
 
-import { mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { mkdtempSync, realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { removeTree } from "@dister/testing/internal";
 import { onTestFinished } from "vitest";
 import { type LauncherOptions, type ProcessSpec, type Program, SystemLauncher } from "../src/index.ts";
 import { PROGRAM } from "./stage.ts";
@@ -23,6 +24,6 @@ export function specOf(program: Partial<Program>, variables: ProcessSpec["variab
 /** Makes a directory that is removed after the test. Returns a function that gives the paths in it. */
 export function temporaryDirectory(): (...names: string[]) => string {
   const root = realpathSync(mkdtempSync(join(tmpdir(), "dister-supervisor-")));
-  onTestFinished(() => rmSync(root, { recursive: true, maxRetries: 5 }));
+  onTestFinished(() => removeTree(root));
   return (...names) => join(root, ...names);
 }

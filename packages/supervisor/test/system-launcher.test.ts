@@ -1,17 +1,8 @@
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { getPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { Writable } from "node:stream";
-import { eventually, hasProc, until } from "@dister/testing/internal";
+import { eventually, hasProc, removeTree, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { lossySink, type ProcessSpec, type Program, type ReleaseRules } from "../src/index.ts";
 import { launcherOf, NEVER, specOf } from "./launching.ts";
@@ -138,7 +129,7 @@ describe("releases", () => {
   /** A directory for releases. Each fetch adds a line to a log, and then runs the shell command in its variable `THEN`. */
   function machine() {
     const root = mkdtempSync(join(tmpdir(), "dister-releases-"));
-    onTestFinished(() => rmSync(root, { recursive: true, maxRetries: 5 }));
+    onTestFinished(() => removeTree(root));
     const path = (...names: string[]): string => join(root, "shop", ...names);
     const instance = (owner: string, rules: Partial<ReleaseRules> = {}) => {
       const command = 'mkdir app && echo "$RELEASE" >> ../../log && eval "$THEN"';
@@ -267,7 +258,7 @@ describe("releases", () => {
     const { instance, path } = machine();
     const web = instance("web");
     await web.deploy("v1");
-    rmSync(path("v1"), { recursive: true });
+    removeTree(path("v1"));
     for (const name of ["v0", "v1"]) {
       mkdirSync(path(name));
       writeFileSync(path(name, "mine"), "");

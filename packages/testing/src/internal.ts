@@ -5,6 +5,7 @@ export { type EdgeCall, faultsOfEdge, publicFunctions } from "./public-edge.ts";
 export { Child, type ChildOptions, type Ended, WITHOUT_ROOT } from "./system/child.ts";
 export { hasProc, isLocalAddress, isRunning } from "./system/machine.ts";
 export { isOpen, type ReservedPort, reservePort, reservePorts } from "./system/ports.ts";
+export { removeTree } from "./system/remove-tree.ts";
 export { sampleOf, sampleSize } from "./system/sample.ts";
 export { eventually, until } from "./system/until.ts";
 export { startCaddy, startNginx, WEB_SERVERS, type WebServer } from "./system/web-servers.ts";

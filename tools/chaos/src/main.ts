@@ -1,7 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { rebuildCli, rebuildDaemon } from "@dister/build";
+import { removeTree } from "@dister/testing/internal";
 import { runCluster } from "./cluster-run.ts";
 import { runMachines } from "./machines/machine-run.ts";
 import { type Options, optionsOf, USAGE } from "./options.ts";
@@ -66,7 +67,7 @@ async function run(options: Options): Promise<number> {
   }
   const passed = clusters.every(({ violations }) => violations.length === 0);
   const report: Report = { seed: options.seed, minutes: options.minutes, passed, clusters };
-  if (passed && !options.keep) rmSync(directory, { recursive: true, force: true });
+  if (passed && !options.keep) removeTree(directory);
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, "report.json"), `${JSON.stringify(report, null, 2)}\n`);
   console.log(`\n${reportText(report)}\n\nreport: ${join(directory, "report.json")}`);
@@ -95,7 +96,7 @@ async function runWithoutPhases(
     console.log(`all data is in ${run.directory}; to repeat: ${commandOf(options)}`);
     return 1;
   }
-  if (!keep) rmSync(run.directory, { recursive: true, force: true });
+  if (!keep) removeTree(run.directory);
   console.log("no violations");
   return 0;
 }

@@ -1,8 +1,9 @@
 import { spawn } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { removeTree } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { NEMESES } from "../src/nemesis/nemeses.ts";
 import type { ClusterReport, Report } from "../src/report.ts";
@@ -36,7 +37,7 @@ beforeAll(async () => {
 
 afterAll(() => {
   // The data of a failed run is kept.
-  if (code === 0) rmSync(directory, { recursive: true });
+  if (code === 0) removeTree(directory);
 });
 
 describe("a short run with three daemons and all nemeses", () => {

@@ -1,17 +1,18 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
+import { removeTree } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 
 const MAIN = fileURLToPath(new URL("../src/main.ts", import.meta.url));
 
 async function runChaos(options: readonly string[], env: Record<string, string> = {}) {
   const directory = mkdtempSync(join(tmpdir(), "dister-chaos-test-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  onTestFinished(() => removeTree(directory));
   const args = ["--conditions=@dister/source", MAIN, ...options, "--nodes=3", `--directory=${directory}`];
   const run = spawn(process.execPath, args, { env: { ...process.env, ...env }, stdio: ["ignore", "pipe", "inherit"] });
   const [output, [code]] = await Promise.all([text(run.stdout), once(run, "close")]);

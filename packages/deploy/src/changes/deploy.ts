@@ -350,11 +350,9 @@ function planWarnings({ instances, others, head, counts }: Stored, { settings }:
     warnings.push(`no machine runs the process type ${nowhere.join(", ")}`);
   const idle = Object.keys(settings.processes).filter((type) => counts[type] === 0);
   if (idle.length > 0) warnings.push(`no process tries the change for ${idle.join(", ")}, which is scaled to 0`);
-  const unshared = head?.current.settings.shared?.filter((path) => !settings.shared?.includes(path)) ?? [];
-  if (unshared.length > 0)
-    warnings.push(
-      `each machine goes on sharing ${unshared.join(", ")}, until you move that out of its shared directory`,
-    );
+  const added = settings.shared?.filter((path) => !head?.current.settings.shared?.includes(path)) ?? [];
+  if (instances.length > 0 && head?.current.release !== undefined && added.length > 0)
+    warnings.push(`if the old release has data in ${added.join(", ")}, move it to the shared directory yourself`);
   if (others.length > 0)
     warnings.push(
       `the change does not reach ${namesText(others.map((name) => ({ name })))}, which dister run has not registered`,

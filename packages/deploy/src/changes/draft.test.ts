@@ -25,6 +25,8 @@ test.for<[string, string, Omit<Change, "service">, Partial<Version>?]>([
   ["a commit that the fetch ignores", "a fetch", MAIN, BY_NAME],
   ["the same commit with a variable", "a fetch", { ...MAIN, variables: { B: "1" } }],
   ["another fetch command", "a fetch", BY_NAME],
+  ["another shared directory", "a fetch", { settings: { ...settings, shared: ["data"] } }],
+  ["another writable directory", "a fetch", { settings: { ...settings, writable: ["tmp"] } }],
   ["another cwd", "a fetch", { ...MAIN, settings: { ...settings, cwd: "/opt/$RELEASE" } }],
 ])("a deploy of %s makes %s", async ([, expected, change, fields]) => {
   const current = version(1, { ...MAIN, settings, ...fields });

@@ -1,5 +1,6 @@
 // Decides whether a change needs a new fetch, and whether it changes anything at all.
 
+import { isDeepStrictEqual } from "node:util";
 import { CURRENT_LINK, releaseProblem, SHARED_DIRECTORY, type Variables } from "@dister/model";
 import { checkString } from "@dister/types/internal";
 import { type Application, awaitsJob } from "../records/application.ts";
@@ -31,6 +32,8 @@ interface Draft {
   readonly isUnchanged: boolean;
 }
 
+/** The settings that decide what the directory of a release contains. */
+const FETCH_SETTINGS = ["cwd", "fetch", "shared", "writable"] as const;
 const FETCH_ID_CHARS = 8;
 const SUBJECT_CHARS_MAX = 100;
 
@@ -76,7 +79,7 @@ function needOf(application: Application, wish: Wish): "fetch" | "restart" | "no
   const current = head?.current ?? NO_VERSION;
   const { release, commit, variables, settings = current.settings } = wish;
   if ((release ?? current.release) === undefined) return "nothing";
-  if (settings.fetch !== current.settings.fetch || settings.cwd !== current.settings.cwd) return "fetch";
+  if (FETCH_SETTINGS.some((name) => !isDeepStrictEqual(settings[name], current.settings[name]))) return "fetch";
   if (release === undefined) return "nothing";
   // A release that does not work may succeed at a second attempt.
   const isBroken = (isHeld && !awaitsJob(application)) || isCurrentRejected(instances);

@@ -141,6 +141,7 @@ test.for<[Overrides, string[]]>([
     fetch: "get",
     fetchTimeout: 7,
     shared: ["data"],
+    writable: ["tmp"],
     keepReleases: 8,
     processes: { web },
   };

@@ -38,15 +38,23 @@ export function effectiveSettings(
   { settings }: Version,
   { type, overrides }: Role,
 ): Overrides & Pick<Program, "strategy"> {
-  const { cwd, fetch, fetchTimeout, keepReleases, shared } = settings;
-  const stored: Overrides = { cwd, fetch, fetchTimeout, keepReleases, shared, ...processSettings(settings, type) };
+  const { cwd, fetch, fetchTimeout, keepReleases, shared, writable } = settings;
+  const stored: Overrides = {
+    cwd,
+    fetch,
+    fetchTimeout,
+    keepReleases,
+    shared,
+    writable,
+    ...processSettings(settings, type),
+  };
   // An override also replaces the stored settings that it would contradict.
   const hasOwnCheck = (overrides.check ?? overrides.checkCommand) !== undefined || overrides.protocol === "none";
   const hasFixedDirectory = overrides.cwd !== undefined && releasePart(overrides.cwd) === undefined;
   return {
     ...stored,
     ...(hasOwnCheck && { check: undefined, checkCommand: undefined, checkHeader: undefined }),
-    ...(hasFixedDirectory && { fetch: undefined, shared: undefined }),
+    ...(hasFixedDirectory && { fetch: undefined, shared: undefined, writable: undefined }),
     ...(ownStrategy(overrides) === "recreate" && { count: undefined }),
     ...overrides,
     strategy: ownStrategy(overrides) ?? strategyOf(settings, type),
@@ -114,6 +122,7 @@ function programOf(settings: Overrides): Program {
       fetchTimeoutMs: settings.fetchTimeout ?? DEFAULT_FETCH_TIMEOUT_MS,
       keepCount: settings.keepReleases ?? 5,
       shared: settings.shared,
+      writable: settings.writable,
     },
   };
 }

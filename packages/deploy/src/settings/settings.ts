@@ -114,12 +114,19 @@ function processProblem(process: ProcessSettings, strategy: Strategy): SettingsP
   return valueProblem(PROCESS_SETTINGS, process) ?? processContradiction({ ...process, strategy });
 }
 
-export function releaseContradiction({ fetch, shared = [], cwd = "" }: ReleaseSettings): SettingsProblem | undefined {
+export function releaseContradiction({
+  fetch,
+  shared = [],
+  writable = [],
+  cwd = "",
+}: ReleaseSettings): SettingsProblem | undefined {
   const inner = shared.find((path) => shared.some((other) => path.startsWith(`${other}/`)));
   if (inner !== undefined)
     return { path: ["shared"], message: `${inner} lies in another shared directory. Leave it out` };
-  if (releasePart(cwd) !== undefined || (fetch === undefined && shared.length === 0)) return undefined;
-  const name = fetch === undefined ? "shared" : "fetch";
+  const kept = writable.find((path) => shared.some((other) => `${path}/`.startsWith(`${other}/`)));
+  if (kept !== undefined) return { path: ["writable"], message: `${kept} is already shared. Leave it out of writable` };
+  const name = Object.entries({ fetch, shared, writable }).find(([, value]) => value?.length)?.[0];
+  if (name === undefined || releasePart(cwd) !== undefined) return undefined;
   const message = `${name} needs $RELEASE in cwd, such as '/srv/shop/$RELEASE'. In a shell, use single quotes`;
   return { path: [name], message };
 }

@@ -85,6 +85,13 @@ export const RELEASE_SETTINGS = {
     list: "repeated",
     description: "Directory in a release that outlives releases on each machine, such as public/uploads",
   },
+  /** @remarks There can be up to 20. The rest of a fetched release is read-only. */
+  writable: {
+    kind: INNER_PATH,
+    argument: "directory",
+    list: "repeated",
+    description: "Directory in a fetched release that stays writable, and is lost with the release, such as tmp",
+  },
 } as const satisfies SettingTable;
 
 /** The settings of the command that prepares a release. Only the file has them, because the command runs on any one machine. */

@@ -38,7 +38,7 @@ export interface RunningProcess {
   check(signal: AbortSignal, hasRecentReply?: boolean): Promise<CheckResult>;
   /**
    * Returns the last lines that the program has printed, within `OUTPUT_LIMITS`, and with the values of its environment variables
-   * masked.
+   * masked. Until a process in a read-only release has passed a check, the last line is a hint on where it can write.
    */
   lastLines?(): readonly string[];
   /** Returns the memory of all its processes in bytes, or undefined if the system does not tell at present. Never rejects. */

@@ -80,6 +80,8 @@ export interface ReleaseRules {
   readonly keepCount: number;
   /** The directories that outlive releases, as paths relative to the directory of a release. */
   readonly shared?: readonly string[] | undefined;
+  /** The directories of a fetched release that stay writable, and are removed with it. The rest of the release is read-only. */
+  readonly writable?: readonly string[] | undefined;
 }
 
 /** A version that a supervisor is asked to run. */

@@ -11,7 +11,7 @@ const run = promisify(execFile);
 /** @throws Error if something is mounted in the directory. All the rest is removed then. */
 export async function removeDirectory(path: string): Promise<void> {
   const real = await realpath(path);
-  const mounts = (await mountPoints()).filter((mount) => isWithin(mount, real));
+  const mounts = await mountsIn(real);
   await removeAround(real, mounts);
   if (mounts.length > 0)
     throw new Error(`${mounts[0]} is mounted, so ${path} cannot be removed completely. Unmount it`);
@@ -35,12 +35,11 @@ export function isWithin(path: string, directory: string): boolean {
 }
 
 /** The device of a directory does not reveal a bind mount from the same file system, so the kernel's list is needed. */
-async function mountPoints(): Promise<string[]> {
+export async function mountsIn(directory: string): Promise<string[]> {
   if (process.platform !== "linux") return [];
   const lines = (await readFile("/proc/self/mountinfo", "utf8")).split("\n");
   return lines
     .flatMap((line) => line.split(" ")[4] ?? [])
-    .map((path) =>
-      path.replace(/\\([0-7]{3})/g, (_all, code: string) => String.fromCharCode(Number.parseInt(code, 8))),
-    );
+    .map((path) => path.replace(/\\([0-7]{3})/g, (_all, code: string) => String.fromCharCode(Number.parseInt(code, 8))))
+    .filter((mount) => isWithin(mount, directory));
 }

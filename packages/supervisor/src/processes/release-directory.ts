@@ -103,11 +103,6 @@ export class ReleaseDirectory {
     return readFile(this.#commit, "utf8").catch(ignoreMissing);
   }
 
-  /** Returns the time of the file system at which the fetch was complete, in milliseconds. */
-  async completedMs(): Promise<number | undefined> {
-    return (await lstat(this.#done).catch(ignoreMissing))?.mtimeMs;
-  }
-
   /** @throws Error if an earlier fetch into this directory has checked out another commit. */
   async complete(): Promise<void> {
     const first = await this.firstCommit();

@@ -47,7 +47,7 @@ test("a complete release is ready at once only if this instance holds it, and th
   await releases.pin(directory("v1"));
   expect([FETCHING, COPYING].map((version) => releases.takeIfReady(directory("v1"), version))).toEqual([true, true]);
   await releases.pin(directory("v2"));
-  expect(uses()).toEqual({ saved: [], wanted: ["v1"], pinned: ["v2"], running: [], latest: [] });
+  expect(uses()).toEqual({ saved: [], wanted: ["v1"], pinned: ["v2"], running: [] });
 });
 
 test("without a fetch command, an unknown directory is ready, and nothing is recorded beside it", async () => {
@@ -144,13 +144,4 @@ test("an abort ends the wait for a lock", async () => {
   const { directory, fetch } = await setUp("v1");
   using _lock = await directory("v1").tryLock();
   await expect(fetch("v1", FETCHING, AbortSignal.abort())).rejects.toThrow("aborted");
-});
-
-test("data is expected where a program ran last, and not where a task runs", async () => {
-  const { releases, directory, path, writeOther } = await setUp("v1");
-  writeOther('{"saved":["v0"],"latest":["v1"]}');
-  releases.keepUntil(directory("v2"), Promise.resolve());
-  releases.keepUntil(directory("v3"), new Promise(() => {}), "task");
-  await releases.keepSaved(directory("v4"), COPYING);
-  expect(new Set(releases.latestPaths(directory("v1")))).toEqual(new Set([path("v1"), path("v2")]));
 });

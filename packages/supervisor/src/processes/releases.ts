@@ -10,15 +10,11 @@ import type { ProcessSpec } from "../core/program.ts";
 import { isWithin } from "./directory-removal.ts";
 import { hasProcessTable, mapInTurns, runningProcesses, workingDirectoryOf } from "./process-table.ts";
 import { ignoreMissing, ReleaseDirectory, writeDurably } from "./release-directory.ts";
-import { unsharedData } from "./shared-list.ts";
 
 /** The names of the directories that one instance needs, the newest first. They are stored in `.dister/OWNER.uses`. */
-interface Uses extends Readonly<Record<"saved" | "wanted" | "pinned" | "running", readonly string[]>> {
-  /** Where the program runs, or else where it ran last, and so where its data is. Tasks do not count. */
-  readonly latest: readonly string[];
-}
+type Uses = Readonly<Record<"saved" | "wanted" | "pinned" | "running", readonly string[]>>;
 
-const NO_USES: Uses = { saved: [], wanted: [], pinned: [], running: [], latest: [] };
+const NO_USES: Uses = { saved: [], wanted: [], pinned: [], running: [] };
 /** The number of releases that can be wanted at the same time: the stored version and a trial. */
 const WANTED_COUNT = 2;
 /**
@@ -38,8 +34,7 @@ export class Releases {
   readonly #owner: string;
   readonly #log: (line: string) => void;
   /** The release of each running process, with one entry per process. */
-  readonly #running = new Set<{ readonly name: string; readonly kind: "program" | "task" }>();
-  #latest: Uses["latest"] | undefined;
+  readonly #running = new Set<{ readonly name: string }>();
   #writes: Promise<unknown> = Promise.resolve();
 
   /** @param owner - distinguishes this instance from others that share the directories. It stays the same across restarts. */
@@ -90,34 +85,14 @@ export class Releases {
   }
 
   /** Keeps a release for as long as a process runs in it. */
-  keepUntil(directory: ReleaseDirectory, ended: Promise<unknown>, kind: "program" | "task" = "program"): void {
-    const entry = { name: directory.name, kind };
+  keepUntil(directory: ReleaseDirectory, ended: Promise<unknown>): void {
+    const entry = { name: directory.name };
     this.#running.add(entry);
-    this.#recordRunning(directory);
+    this.#record(directory).catch(this.#warn);
     void ended.then(() => {
       this.#running.delete(entry);
-      this.#recordRunning(directory);
+      this.#record(directory).catch(this.#warn);
     });
-  }
-
-  #recordRunning(directory: ReleaseDirectory): void {
-    const programs = [...this.#running].filter(({ kind }) => kind === "program");
-    if (programs.length > 0) this.#latest = [...new Set(programs.map(({ name }) => name))];
-    this.#record(directory).catch(this.#warn);
-  }
-
-  /** Returns the paths of the releases, beside the given one, in which the program of any instance runs or ran last. */
-  latestPaths({ records }: ReleaseDirectory): string[] {
-    const recorded = allUses(records).flatMap(({ latest }) => latest);
-    return [...recorded, ...(this.#latest ?? [])].map((name) => join(dirname(records), name));
-  }
-
-  /** Names something that runs in a release, for people. Returns undefined if nothing does. */
-  async userOf({ path, name, records }: ReleaseDirectory): Promise<string | undefined> {
-    const pid = await processIn(path);
-    if (pid !== undefined) return `pid ${pid}`;
-    const file = usesFiles(records).find((one) => readUses(one).running.includes(name));
-    return file && `a process that ${file} lists`;
   }
 
   /**
@@ -140,17 +115,13 @@ export class Releases {
    * lists the releases with running processes. If `list` is given, `directory` also moves to the front of that list, which
    * keeps `count` names.
    */
-  #record(
-    directory: ReleaseDirectory,
-    list?: Exclude<keyof Uses, "running" | "latest">,
-    count?: number,
-  ): Promise<void> {
+  #record(directory: ReleaseDirectory, list?: Exclude<keyof Uses, "running">, count?: number): Promise<void> {
     const write = async (): Promise<void> => {
       // If the directory `.dister` does not exist, no instance fetches or removes releases here, so there is nothing to record.
       if (!existsSync(directory.records)) return;
       const before = this.#ownUses(directory);
       const running = [...new Set([...this.#running].map(({ name }) => name))];
-      const uses = { ...before, running, latest: this.#latest ?? before.latest };
+      const uses = { ...before, running };
       if (list !== undefined) uses[list] = [...new Set([directory.name, ...before[list]])].slice(0, count);
       const text = JSON.stringify(uses);
       if (text !== JSON.stringify(before)) await writeDurably(this.#usesPath(directory), text);
@@ -171,10 +142,7 @@ export class Releases {
       const used = allUses(records).flatMap((uses) => Object.values(uses).flat());
       if (lock === undefined || used.includes(directory.name)) continue;
       if ((await isLinked(directory.path)) || (await processIn(directory.path)) !== undefined) continue;
-      const data = await unsharedData(directory);
-      if (data !== undefined)
-        this.#log(`keeping ${directory.path} until you remove ${data}, which has data from before it was shared`);
-      else if (await directory.remove().catch(this.#warn)) this.#log(`removed the old release ${directory.path}`);
+      if (await directory.remove().catch(this.#warn)) this.#log(`removed the old release ${directory.path}`);
     }
   }
 
@@ -200,13 +168,9 @@ function readUses(path: string): Uses {
   return { ...NO_USES, ...stored };
 }
 
-function usesFiles(records: string): string[] {
-  const names = existsSync(records) ? readdirSync(records).filter((name) => name.endsWith(".uses")) : [];
-  return names.map((name) => join(records, name));
-}
-
 function allUses(records: string): Uses[] {
-  return usesFiles(records).map(readUses);
+  const names = readdirSync(records).filter((name) => name.endsWith(".uses"));
+  return names.map((name) => readUses(join(records, name)));
 }
 
 /** Whether a link beside a directory, such as `current`, leads to it. */

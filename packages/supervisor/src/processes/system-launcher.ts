@@ -25,10 +25,10 @@ import { maskedLines } from "./masking.ts";
 import { CapturedOutput, type CaptureOptions, type LineSink, OutputBudget } from "./output.ts";
 import { type ClaimedPort, claimPort } from "./ports.ts";
 import { codeOfSignal, type ProcessTree, shellCommand, startTree, type TreeOptions } from "./process-tree.ts";
+import { linkShared, makeReadOnly, withReadOnlyHint } from "./release-data.ts";
 import type { ReleaseDirectory } from "./release-directory.ts";
 import { type ReleaseLayout, releaseLayout, VARIABLE, workingPath } from "./release-layout.ts";
 import { Releases } from "./releases.ts";
-import { SharedDirectories } from "./shared-directories.ts";
 import { hintFinder } from "./start-hints.ts";
 import { waitForOrphans } from "./tree-stop.ts";
 
@@ -136,25 +136,13 @@ export class SystemLauncher implements Launcher {
     try {
       const layout = releaseLayout(spec, this.#options);
       if (layout === undefined) return undefined;
-      const shared = this.#sharedDirectories(layout, spec);
-      const link = () =>
-        shared.prepare(signal).then(
-          () => undefined,
-          ({ message }: Error) => ({ reason: message, output: [] }),
-        );
-      const hasLinks = shared.paths.length > 0;
-      if (!this.#releases.takeIfReady(layout.release, spec))
-        return this.#fetch(layout.release, spec, signal).then((failure) => failure ?? (hasLinks ? link() : undefined));
+      if (!this.#releases.takeIfReady(layout.release, spec)) return this.#fetch(layout, spec, signal);
       // Called for its error: if nobody has copied the release here, fail before an exclusive process is stopped for it.
       this.resolveDirectory(spec);
-      return hasLinks ? link() : undefined;
+      return linkProvided(layout, spec);
     } catch (error) {
       return Promise.resolve({ reason: (error as Error).message, output: [] });
     }
-  }
-
-  #sharedDirectories(layout: ReleaseLayout, spec: ProcessSpec): SharedDirectories {
-    return new SharedDirectories({ releases: this.#releases, log: this.#log }, layout, spec);
   }
 
   /** Records that a version works, so that its release stays on disk, and removes older releases. Rejects if it cannot write. */
@@ -196,8 +184,9 @@ export class SystemLauncher implements Launcher {
     if (layout?.release.state === "partial")
       throw new Error(`${spec.variables[RELEASE_VARIABLE]} is not completely fetched`);
     if (spec.program.strategy === "recreate") await this.#waitForOrphans(spec.program.stopTimeoutMs);
-    if (layout === undefined) return await this.#spawn(launch);
-    return await this.#sharedDirectories(layout, spec).whileLinked(() => this.#spawn(launch, layout.release));
+    const unlinked = layout && (await linkProvided(layout, spec));
+    if (unlinked !== undefined) throw new Error(unlinked.reason);
+    return await this.#spawn(launch, layout?.release);
   }
 
   async #spawn({ number, spec, directory }: Launch, releaseDirectory?: ReleaseDirectory): Promise<RunningProcess> {
@@ -237,7 +226,7 @@ export class SystemLauncher implements Launcher {
       setTimeout(release, PORT_REST_MS).unref();
     });
     return this.#running(
-      { tree, output, program },
+      { tree, output, program, isReadOnly: releaseDirectory?.state === "complete" },
       ports["PORT"] === undefined ? undefined : Number(ports["PORT"]),
       options,
     );
@@ -245,6 +234,7 @@ export class SystemLauncher implements Launcher {
 
   run({ name, command, spec, variables, timeoutMs, keptLineCount }: Task): RunningTask {
     let output: CapturedOutput | undefined;
+    let hasHint = false;
     const execute = async (): Promise<string | undefined> => {
       const cwd = this.resolveDirectory(spec);
       const releaseDirectory = releaseLayout(spec, this.#options)?.release;
@@ -252,14 +242,21 @@ export class SystemLauncher implements Launcher {
       const options = { env, cwd, stdin: "ignore", output: "capture", graceMs: TASK_GRACE_MS } as const;
       const tree = await startTree(shellCommand(command), options);
       output = this.#capture(tree, spec, { mark: name, keptLineCount });
-      if (releaseDirectory !== undefined) this.#releases.keepUntil(releaseDirectory, tree.ended, "task");
+      if (releaseDirectory !== undefined) this.#releases.keepUntil(releaseDirectory, tree.ended);
       const code = await finish(tree, timeoutMs, new AbortController().signal);
       await output.exited;
+      hasHint = code !== 0 && releaseDirectory?.state === "complete";
       return code === 0 ? undefined : code === undefined ? `took more than ${durationText(timeoutMs)}` : endText(code);
     };
     return {
       failure: execute().catch(({ message }: Error) => `could not start: ${message}`),
-      output: () => ({ output: output?.lastLines() ?? [], lineCount: output?.lineCount ?? 0 }),
+      output: () => {
+        const lines = output?.lastLines() ?? [];
+        const lineCount = output?.lineCount ?? 0;
+        return hasHint
+          ? { output: withReadOnlyHint(lines, keptLineCount), lineCount: lineCount + 1 }
+          : { output: lines, lineCount };
+      },
     };
   }
 
@@ -280,10 +277,11 @@ export class SystemLauncher implements Launcher {
     await this.#orphansEnded;
   }
 
-  async #fetch(directory: ReleaseDirectory, spec: ProcessSpec, signal: AbortSignal): Promise<FetchFailure | undefined> {
+  async #fetch(layout: ReleaseLayout, spec: ProcessSpec, signal: AbortSignal): Promise<FetchFailure | undefined> {
     const { variables, program } = spec;
     const release = variables[RELEASE_VARIABLE];
-    const { fetchTimeoutMs } = program.releases;
+    const { fetchTimeoutMs, shared, writable } = program.releases;
+    const directory = layout.release;
     const plain = Object.fromEntries(Object.entries(variables).filter(([, value]) => !isSealed(value)));
     // If the commit is unknown, the name of the release stands in for it, so that one command serves both cases.
     const env = {
@@ -294,6 +292,10 @@ export class SystemLauncher implements Launcher {
       ...WITHHELD_FROM_FETCH,
     };
     const options = { env, cwd: directory.path, stdin: "ignore", output: "capture", graceMs: 0 } as const;
+    const prepare = async (): Promise<void> => {
+      await linkShared(layout, shared);
+      await makeReadOnly(directory.path, writable);
+    };
     const fill = async (command: string): Promise<FetchFailure | undefined> => {
       this.#log(`fetching ${release} into ${directory.path}`);
       // The low priority leaves the CPU to the old version, which serves meanwhile.
@@ -302,7 +304,7 @@ export class SystemLauncher implements Launcher {
       this.#fetchOutputs.add(spec.fetchId, tree.pid, output);
       const code = await finish(tree, fetchTimeoutMs, signal);
       await output.exited;
-      if (code === 0) return undefined;
+      if (code === 0) return await failureOf(prepare(), variables);
       const end = code === undefined ? `took more than ${durationText(fetchTimeoutMs)} (fetch-timeout)` : endText(code);
       return { reason: `the fetch of ${release} ${end}`, output: output.lastLines() };
     };
@@ -325,7 +327,7 @@ export class SystemLauncher implements Launcher {
   }
 
   #running(
-    { tree, output, program }: { tree: ProcessTree; output: CapturedOutput; program: Program },
+    { tree, output, program, isReadOnly }: StartedProcess,
     port: number | undefined,
     options: TreeOptions,
   ): RunningProcess {
@@ -337,7 +339,11 @@ export class SystemLauncher implements Launcher {
       pid: tree.pid,
       port,
       exited: output.exited.then((code) => exitOf(tree, code, { hasPassed, hasPort: port !== undefined, startMs })),
-      lastLines: () => output.lastLines(),
+      lastLines: () => {
+        // Without a check, nothing tells when the start of a program is over.
+        const isStarting = !hasPassed || program.check.type === "none";
+        return isReadOnly && isStarting ? withReadOnlyHint(output.lastLines()) : output.lastLines();
+      },
       memoryBytes: () => tree.processes.memoryBytes().catch(() => undefined),
       check: async (signal, hasRecentReply = false) => {
         let result = await checkOnce(program, { port, options, hasPassed, hasRecentReply }, signal);
@@ -389,6 +395,13 @@ export class SystemLauncher implements Launcher {
   }
 }
 
+interface StartedProcess {
+  readonly tree: ProcessTree;
+  readonly output: CapturedOutput;
+  readonly program: Program;
+  readonly isReadOnly: boolean;
+}
+
 interface CheckedProcess {
   readonly port: number | undefined;
   readonly options: TreeOptions;
@@ -420,6 +433,21 @@ async function checkOnce(
       if (!hasPassed) await sleep(systemClock, UNCHECKED_MS, signal);
       return { outcome: "passed", output: "" };
   }
+}
+
+/** Links the shared directories of a release that the user provides, and can replace. A fetched release keeps the links of its fetch. */
+function linkProvided(layout: ReleaseLayout, spec: ProcessSpec): Promise<FetchFailure | undefined> | undefined {
+  const { shared } = spec.program.releases;
+  if (shared === undefined || layout.release.state !== "unknown" || !isDirectory(layout.release.path)) return undefined;
+  return failureOf(linkShared(layout, shared), spec.variables);
+}
+
+/** Returns the error of some work on a release. The error is masked, because a path can contain the value of a variable. */
+function failureOf(work: Promise<void>, variables: Variables): Promise<FetchFailure | undefined> {
+  return work.then(
+    () => undefined,
+    ({ message }: Error) => ({ reason: maskedLines([message], variables)[0]!, output: [] }),
+  );
 }
 
 /** Claims the ports for one process. Returns them as environment variables, with a function that releases them. */

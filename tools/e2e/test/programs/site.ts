@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { TestCluster } from "@dister/daemon/testing";
 import { type InstanceReport, type ProcessReport, readApplication } from "@dister/deploy/internal";
-import { type Child, eventually, reservePorts, until, withFlags } from "@dister/testing/internal";
+import { type Child, eventually, removeTree, reservePorts, until, withFlags } from "@dister/testing/internal";
 import { expect, onTestFailed, onTestFinished, type TestContext } from "vitest";
 import { DISTER, start } from "../programs.ts";
 
@@ -47,7 +47,7 @@ export class Site {
     hooks.onTestFinished(async () => {
       // After a failure, a stream may still be open. Without `dister run`, the guard of each process ends it.
       for (const child of this.#children) child.process.kill("SIGKILL");
-      rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
+      removeTree(this.directory);
     });
   }
 
@@ -99,9 +99,9 @@ export class Site {
     return this.execute([...DISTER, ...args]);
   }
 
-  /** Starts a command of dister. */
-  dister(args: readonly string[]): Child {
-    const child = this.#start([...DISTER, ...args]);
+  /** Starts a command of dister. @param wrapper - the words before the command. */
+  dister(args: readonly string[], wrapper: readonly string[] = []): Child {
+    const child = this.#start([...wrapper, ...DISTER, ...args]);
     this.#children.push(child);
     return child;
   }

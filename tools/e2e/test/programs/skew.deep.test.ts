@@ -27,7 +27,19 @@ async function startSite() {
   site.write("source/app/layout.js", "export default ({ children }) => <html><body>{children}</body></html>;");
   site.front = FRONT;
   await site.storeRelease("first");
-  const run = ["--cwd", "releases/$RELEASE", "--fetch", BUILD, "--check", "/up", "--", "npm", "start"];
+  const run = [
+    "--cwd",
+    "releases/$RELEASE",
+    "--fetch",
+    BUILD,
+    "--writable",
+    ".next",
+    "--check",
+    "/up",
+    "--",
+    "npm",
+    "start",
+  ];
   return { site, url: await site.serve(run, 2) };
 }
 

@@ -78,10 +78,11 @@ export class Machine {
     const { clock, cluster, rng } = this.#site;
     const { link, disk, held } = this;
     const isOn = { value: true };
-    const { scripts, tasks } = this.launcher;
+    const { scripts, tasks, directory } = this.launcher;
     this.#earlierTasks.push(...tasks);
     this.launcher = new ScriptedLauncher(clock);
     Object.assign(this.launcher.scripts, scripts);
+    this.launcher.directory = directory;
     this.#isOn = isOn;
     this.#link = {
       get isCut() {

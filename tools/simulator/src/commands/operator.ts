@@ -22,7 +22,7 @@ const BAKE_SECONDS = 120;
 /** Runs one command after the other, and checks each against the table in docs/reference/exit-codes.md. */
 export class Operator {
   /** What the operator has done, for the report of a violation. */
-  readonly steps: string[] = [];
+  readonly #steps: string[];
   readonly #shop: Shop;
   readonly #random: Random;
   /** The contents that have served so far. */
@@ -31,7 +31,8 @@ export class Operator {
   /** Present while a bad release is baking that no buyer has met: that release, and the good one before it. */
   #baking: { readonly release: string; readonly target: string } | undefined;
 
-  constructor(shop: Shop, random: Random) {
+  constructor(shop: Shop, random: Random, steps: string[]) {
+    this.#steps = steps;
     this.#shop = shop;
     this.#random = random;
     this.#count = shop.settings.processes["web"]!.count!;
@@ -49,7 +50,7 @@ export class Operator {
     // Buyers at a bad release that nothing judges would make its failures the baseline.
     shop.hasBuyers = command !== "rollback" && (isBaked || !isBad(this.#current.release)) && this.#random.chance(0.5);
     for (const content of shop.contents) this.#served.add(content);
-    this.steps.push(
+    this.#steps.push(
       `${command} ${shop.hasBuyers ? "with" : "without"} buyers, while ${shop.contents.join(" and ")} serves`,
     );
     const run = {
@@ -72,7 +73,7 @@ export class Operator {
     if (this.#baking === undefined) return;
     const shop = this.#shop;
     const wanted = { ...this.#current, release: this.#baking.target };
-    this.steps.push("buyers come");
+    this.#steps.push("buyers come");
     this.#baking = undefined;
     shop.hasBuyers = true;
     for (let second = 0; second < BAKE_SECONDS && !this.#isServed(wanted); second++) await shop.site.pass(1);
@@ -83,14 +84,14 @@ export class Operator {
   async #deploy(): Promise<void> {
     const shop = this.#shop;
     const flaw = this.#random.pick(FLAWS);
-    const release = shop.publish(flaw, this.steps.length);
+    const release = shop.publish(flaw, this.#steps.length);
     const before = { ...this.#current, contents: shop.contents, noticeCount: shop.noticeCount };
     const mustFail = flaw === "bad" ? shop.hasBuyers : flaw !== "good";
     const running = shop.site.deploy({ release });
-    this.steps.push(`  the release is ${release}`);
+    this.#steps.push(`  the release is ${release}`);
     if (!mustFail) {
       await this.#expectSuccess(running, { ...before, release });
-      const isBaked = shop.settings.strategy === "canary" && flaw === "bad" && !isBad(before.release);
+      const isBaked = shop.hasCanaries && flaw === "bad" && !isBad(before.release);
       this.#baking = isBaked ? { release, target: before.release } : undefined;
       return;
     }
@@ -100,37 +101,31 @@ export class Operator {
     });
     if (!(error instanceof RolloutError)) throw new Violation("bad-releases-fail", `the deploy of ${release} succeeds`);
     await shop.site.pass(5);
-    this.#expectBackOrHalted(before.contents, flaw === "bad" ? { ...before, release } : undefined);
+    this.#expectBack(before.contents);
     if (flaw !== "bad") return;
-    const isAnnounced = shop.settings.strategy === "canary" || shop.noticeCount === before.noticeCount + 1;
+    const isAnnounced = shop.hasCanaries || shop.noticeCount === before.noticeCount + 1;
     if (!error.message.includes("POST /checkout") || !isAnnounced)
       throw new Violation("failures-are-announced", `${error.message}; notify has run ${shop.noticeCount} times`);
   }
 
-  /** Kills a deploy when its first machine has switched. After a halt, the operator rolls back. */
+  /** Kills a deploy when its first machine has switched. */
   async #killDeploy(): Promise<void> {
     const { site, contents } = this.#shop;
-    if (contents.length > 1) return;
-    const tried = { ...this.#current, release: this.#shop.publish("good", this.steps.length) };
-    const { link } = await site.deployUntil("switch", { release: tried.release });
+    const release = this.#shop.publish("good", this.#steps.length);
+    const { link } = await site.deployUntil("switch", { release });
     link.isCut = true;
     await site.pass(30);
-    this.#expectBackOrHalted(contents, tried);
-    if (this.#current.release === tried.release) await this.#rollBack();
+    this.#expectBack(contents);
   }
 
-  /** @param started - what the first machine has switched to, if it has passed its check there. */
-  #expectBackOrHalted(before: readonly string[], started: Content | undefined): void {
-    const { settings, site, contents } = this.#shop;
-    const halts = started !== undefined && settings.strategy === "recreate" && !settings.autoRollback;
-    const others = site.machines.length > 1 ? before : [];
-    const expected = halts ? [contentText(started), ...others].sort() : before;
-    if (contents.join() !== expected.join())
-      throw new Violation("failures-go-back-or-halt", `${contents.join()} serves, and not ${expected.join()}`);
+  #expectBack(before: readonly string[]): void {
+    const { contents } = this.#shop;
+    if (contents.join() !== before.join())
+      throw new Violation("failures-go-back", `${contents.join()} serves, and not ${before.join()}`);
   }
 
   #setVariable(): Promise<void> {
-    const variable = `${this.steps.length + 1}`;
+    const variable = `${this.#steps.length + 1}`;
     const options = { force: this.#random.chance(0.2) };
     return this.#expectSuccess(this.#shop.site.deploy({ variables: { A: variable } }, options), {
       ...this.#current,
@@ -148,7 +143,7 @@ export class Operator {
   async #scale(): Promise<void> {
     const shop = this.#shop;
     const { site, contents } = shop;
-    this.#count = shop.settings.strategy === "recreate" ? 1 : 1 + this.#random.below(4);
+    this.#count = 1 + this.#random.below(4);
     const { following } = await site.finish(scale(site.client, "shop", { web: this.#count }, site.parts));
     if (outcomeOf(following) !== "success") throw new Violation("good-changes-pass", JSON.stringify(following));
     if (!this.#hasCount || shop.contents.join() !== contents.join())

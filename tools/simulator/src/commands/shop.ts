@@ -48,6 +48,14 @@ export class Shop {
     return [...new Set(this.serving.flat().map((process) => contentText(contentOf(process))))].sort();
   }
 
+  get hasCanaries(): boolean {
+    return this.settings.strategy === "canary" && !this.#isExclusive;
+  }
+
+  get #isExclusive(): boolean {
+    return this.settings.processes["web"]!.maxSurge === 0;
+  }
+
   get noticeCount(): number {
     return this.site.machines.flatMap(({ notified }) => notified).length;
   }
@@ -70,12 +78,12 @@ export class Shop {
   }
 
   #checkOverlap(machine: Machine): void {
-    const { running, peakCount } = machine.launcher;
+    const { running } = machine.launcher;
     const isMixed = new Set(running.map(({ launch }) => launch.spec.id)).size > 1;
     const ticks = isMixed ? (this.#overlapTicks.get(machine) ?? 0) + 1 : 0;
     this.#overlapTicks.set(machine, ticks);
     const { strategy } = this.settings;
-    if ((strategy === "recreate" && peakCount > 1) || (strategy === "rolling" && ticks > OVERLAP_TICKS_MAX))
+    if ((this.#isExclusive && isMixed) || (strategy === "rolling" && ticks > OVERLAP_TICKS_MAX))
       throw new Violation("strategies-limit-overlap", `with ${strategy}, a machine runs ${machine.runs}`);
   }
 }

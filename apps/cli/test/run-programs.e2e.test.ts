@@ -156,7 +156,7 @@ test.runIf(process.platform === "linux")(
       setInterval(() => isStopping && fs.existsSync(gate) && (fs.rmSync(lock, { force: true }), process.exit()), 20);`;
     // The program has no mark in its environment, like Redis, which overwrites it with a title.
     const command = ["--", "env", "-u", "DISTER_TREE", process.execPath, "-e", code];
-    const options = ["--protocol", "none", "--strategy", "recreate", "--stop-timeout", "10m", ...command];
+    const options = ["--protocol", "none", "--max-surge", "0", "--stop-timeout", "10m", ...command];
     onTestFinished(() => writeFileSync(gate, ""));
     const first = await startService("single", 1, ...options);
     first.child.kill("SIGKILL");

@@ -116,36 +116,30 @@ describe.concurrent("an exclusive program", () => {
     expect(lines()).toEqual(["start a", "SIGTERM a", "start b", "start a"]);
   });
 
-  test.for([
-    { service: "halted", autoRollback: false, kept: "#2" },
-    { service: "returned", autoRollback: true, kept: "#1" },
-  ])(
-    "never has all its instances out of use, not even when an abort leaves it at $kept",
-    async ({ service, autoRollback, kept }, { expect }) => {
-      await store(service, "NAME=a", { stages: ["1"], autoRollback });
-      for (const name of ["one", "two"])
-        startRun(service, ["--name", name, "--strategy", "recreate", "--min-wait", "3s"]);
-      await settled(service, 2, "#1");
-      const io = rollOut(service, "NAME=b");
-      await io.seen(/switch \(100%\): changing/);
-      await until(async () => (await instancesOf(service)).some(({ state }) => state === "draining"));
-      await dister(["rollout", "abort", service]).ended;
-      let servingCountMin = 2;
-      await until(async () => {
-        const serving = (await instancesOf(service)).filter(({ state }) => state === "passing");
-        servingCountMin = Math.min(servingCountMin, serving.length);
-        return serving.filter(({ report }) => report?.processes.every(({ version }) => version === kept)).length === 2;
-      });
-      expect([await io.ended, servingCountMin]).toEqual([11, 1]);
-    },
-  );
+  test("never has all its instances out of use, not even after an abort", async ({ expect }) => {
+    const service = "returned";
+    await store(service, "NAME=a", { stages: ["1"] });
+    for (const name of ["one", "two"]) startRun(service, ["--name", name, "--max-surge", "0", "--min-wait", "3s"]);
+    await settled(service, 2, "#1");
+    const io = rollOut(service, "NAME=b");
+    await io.seen(/switch \(100%\): changing/);
+    await until(async () => (await instancesOf(service)).some(({ state }) => state === "draining"));
+    await dister(["rollout", "abort", service]).ended;
+    let servingCountMin = 2;
+    await until(async () => {
+      const serving = (await instancesOf(service)).filter(({ state }) => state === "passing");
+      servingCountMin = Math.min(servingCountMin, serving.length);
+      return serving.filter(({ report }) => report?.processes.every(({ version }) => version === "#1")).length === 2;
+    });
+    expect([await io.ended, servingCountMin]).toEqual([11, 1]);
+  });
 
   test.for(["maintenance", "draining"] as const)(
     "keeps the mode %s that an operator has set",
     async (mode, { expect }) => {
       const name = `held-${mode}`;
-      const { id } = await startService(name, 1, "--name", "a", "--strategy", "recreate");
-      startRun(name, ["--name", "b", "--strategy", "recreate"]);
+      const { id } = await startService(name, 1, "--name", "a", "--max-surge", "0");
+      startRun(name, ["--name", "b", "--max-surge", "0"]);
       await settled(name, 2, "#1");
       await services.setMode({ name, id, mode });
       await store(name, "NAME=b");

@@ -306,7 +306,7 @@ describe.concurrent("a start", () => {
     { options: ["--listen", taken], code: 1, message: "another program listens there" },
     { options: ["--port", taken], code: 1, message: `another program listens at port ${taken}` },
     { options: ["--port", "3000", "--listen", "3000"], code: 2, message: "Give --listen another port" },
-    { options: ["--strategy", "recreate", "--count", "2"], code: 2, message: "only one process" },
+    { options: ["--port", "8000", "--count", "2"], code: 2, message: "only one process" },
     { options: ["--protocol", "none", "--check", "/up"], code: 2, message: "use check-command" },
     { options: ["--name", "a/b"], code: 2, message: "letters, digits" },
     { options: ["--process", "web,mailer"], code: 2, message: "one dister run runs one process type" },

@@ -29,7 +29,7 @@ const OF_THE_MACHINE = [
   "weight",
 ];
 const NO_STRATEGY = `say whether two copies of your program may run at once. Add one of these lines:
-  strategy: recreate  # never: it has state in memory or in its own files, such as SQLite, or a fixed port
+  strategy: recreate  # never: it migrates its own files, such as SQLite. Only you can roll back a release
   strategy: rolling   # for seconds: its state is in a database server, and old code must not stay
   strategy: canary    # for minutes: its state is in a database server, and dister compares both versions`;
 

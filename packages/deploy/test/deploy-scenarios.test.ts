@@ -115,7 +115,7 @@ describe("a good deploy", () => {
     const site = await Site.running(2, {
       ...SETTINGS,
       stages: ["100%"],
-      processes: { web: { command: "server", strategy: "recreate" as const } },
+      processes: { web: { command: "server", maxSurge: 0 } },
     });
     const states = new Set<string>();
     site.onTick = () => states.add([...site.cluster.instances.values()].map(({ state }) => state).join());
@@ -458,6 +458,6 @@ describe("scale", () => {
     const site = await Site.running(0, { processes: { web: { command: "server", port: 8_000 } } });
     await expect(scaled(site, { wbe: 2 })).rejects.toThrow("shop has no process type wbe. Its types are web");
     await expect(scaled(site, { web: 257 })).rejects.toThrow("the count of web");
-    await expect(scaled(site, { web: 2 })).rejects.toThrow("web has the strategy recreate");
+    await expect(scaled(site, { web: 2 })).rejects.toThrow("web has a fixed port");
   });
 });

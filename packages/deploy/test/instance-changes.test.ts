@@ -10,7 +10,7 @@ import { SETTINGS, Site } from "./site.ts";
 const HEAD = "@deploy/shop/now/head";
 const EXCLUSIVE = {
   ...SETTINGS,
-  processes: { web: { command: "db", strategy: "recreate" as const, startTimeout: 7_000 } },
+  processes: { web: { command: "db", maxSurge: 0, startTimeout: 7_000 } },
 };
 
 async function store(site: Site, number: number, settings: Settings = SETTINGS): Promise<void> {

@@ -1,7 +1,7 @@
 // The cases of strategies and continued bakes that `pnpm sim --commands` does not draw.
 
 import { describe, expect, test } from "vitest";
-import { abortRollout, accept, purge, type RolloutError, type Settings, scale } from "../src/internal.ts";
+import { abortRollout, accept, deploy, purge, type RolloutError, type Settings, scale } from "../src/internal.ts";
 import { SETTINGS, Site } from "./site.ts";
 
 const RECREATE: Settings = { ...SETTINGS, strategy: "recreate", processes: { web: { command: "server" } } };
@@ -16,170 +16,184 @@ async function withCaller(settings: Settings): Promise<Site> {
   return site;
 }
 
-describe("recreate", () => {
-  async function halted(): Promise<Site> {
+describe("a version that fails its callers with recreate", () => {
+  async function failed(): Promise<Site> {
     const site = await withCaller(RECREATE);
     await expect(site.deploy({ release: "v2" })).rejects.toThrow("POST /orders failed");
     await site.pass(2);
     return site;
   }
 
-  test("halts a version that fails its callers, also across a reboot without the cluster", async () => {
-    const site = await halted();
-    expect(await site.problems()).toContainEqual(expect.stringContaining("still runs the failed v2 (#2)"));
+  test("stays, also across a reboot without the cluster", async () => {
+    const site = await failed();
+    expect(await site.problems()).toContainEqual(expect.stringContaining("stays at the failed v2 (#2)"));
     for (const machine of site.machines) {
       machine.link.isCut = true;
       machine.reboot();
     }
     await site.pass(5);
-    expect(site.runs).toBe("v2 | v1");
+    expect(site.runs).toBe("v2 | v2");
   });
 
-  test("does not call a halted version unchanged, or get used to its failures", async () => {
-    const site = await halted();
+  test("is not called unchanged, and its failures do not become the baseline", async () => {
+    const site = await failed();
     await site.pass(60);
-    await expect(site.deploy({ variables: { A: "1" } })).rejects.toThrow("POST /orders failed");
-    await site.pass(5);
-    expect(site.runs).toBe("v2 | v1");
+    for (const _attempt of [1, 2])
+      await expect(site.deploy({ variables: { A: "1" } })).rejects.toThrow("POST /orders failed");
+  });
+
+  test("is undone by a rollback, even after a repair has failed", async () => {
+    const site = await failed();
+    await expect(site.deploy({ variables: { A: "2" } })).rejects.toThrow("POST /orders failed");
     await site.rollback();
     expect(site.runs).toBe("v1 | v1");
   });
 
-  test("lets a person accept a halted version for all instances", async () => {
-    const site = await halted();
+  test("can be accepted", async () => {
+    const site = await failed();
     site.onTick = () => {};
     await accept(site.client, "shop", site.parts);
     await site.pass(5);
     expect([site.runs, (await site.read()).alert]).toEqual(["v2 | v2", undefined]);
   });
-
-  test("halts after a failed verification too", async () => {
-    const site = await Site.running(1, RECREATE);
-    const { rollout } = await site
-      .deploy({ release: "v2" }, { verify: () => false })
-      .catch((error: RolloutError) => error);
-    await site.pass(5);
-    expect([rollout?.isHalted, site.runs]).toEqual([true, "v2"]);
-  });
-
-  test.for<Settings>([RECREATE, { ...SETTINGS, processes: { web: { command: "server", strategy: "recreate" } } }])(
-    "holds for a change of variables, with %j",
-    async (settings) => {
-      const site = await Site.running(1, settings);
-      const { plan } = await site.deploy({ variables: { A: "2" } });
-      expect([plan.strategies, site.machines[0]!.launcher.peakCount]).toEqual([{ web: "recreate" }, 1]);
-    },
-  );
 });
 
-describe("a rollout with recreate that does not finish", () => {
-  async function switched(settings = RECREATE) {
-    const site = await Site.running(2, settings);
-    const caller = new AbortController();
-    const rollout = await site.deployUntil("switch", { release: "v2" }, { signal: caller.signal });
-    const seen = new Set<string>();
-    site.onTick = () => void seen.add(site.runs.split(" | ")[0]!);
-    return { site, first: site.machines[0]!, caller, seen, ...rollout };
+describe("recreate", () => {
+  const MIGRATING = { ...RECREATE, releaseCommand: "migrate" };
+
+  /** Returns a site whose release command of `v2` has begun, and takes 100 seconds. */
+  async function migrating() {
+    const site = await Site.running(2, RECREATE);
+    site.script("v2", { taskMs: 100_000 });
+    const change = { service: "shop", release: "v2", settings: MIGRATING };
+    const result = deploy(site.client, change, site.parts).catch((error: RolloutError) => error);
+    await site.until(() => site.machines.some(({ released }) => released.length > 0));
+    return { site, result };
   }
 
-  async function cutOff(site: Site, links: readonly { isCut: boolean }[], meanwhile = () => {}): Promise<void> {
-    for (const link of links) link.isCut = true;
-    meanwhile();
-    await site.pass(90);
-    for (const link of links) link.isCut = false;
-  }
-
-  const ENDS: Record<string, (rollout: Awaited<ReturnType<typeof switched>>) => unknown> = {
-    "Ctrl-C": ({ caller }) => caller.abort(),
-    "rollout abort": ({ site }) => abortRollout(site.client, "shop", site.parts),
-    "the end of its lease": ({ site, link }) => cutOff(site, [link]),
-    "the loss of the machine": ({ site, first }) => cutOff(site, [first.link]),
-    "a reboot": ({ first }) => first.reboot(),
-    "a reboot without the cluster": ({ site, link, first }) => cutOff(site, [link, first.link], () => first.reboot()),
-  };
-
-  test.for(Object.keys(ENDS))("never starts the old code again after %s", async (end) => {
-    const rollout = await switched();
-    const { site, seen, result } = rollout;
-    await ENDS[end]!(rollout);
-    expect((await result()).rollout?.isHalted).toBe(true);
-    await site.pass(40);
-    expect([site.runs, seen.has("v1")]).toEqual(["v2 | v1", false]);
-    expect(await site.problems()).toContainEqual(expect.stringContaining("v2 (#2)"));
-    expect(await site.history()).toEqual(["v2 #2 deploy current", "v1 #1 deploy replaced"]);
+  test("holds a request until the new version serves", async () => {
+    const site = await Site.running(1, RECREATE);
+    const machine = site.machines[0]!;
+    const replies: { release: string | undefined }[] = [];
+    const health = new Set<boolean>();
+    site.script("v2", { taskMs: 5_000 });
+    site.onTick = () => {
+      replies.push(machine.request({}));
+      health.add(machine.instance.supervisor.status.isHealthy);
+    };
+    const { rollout } = await site.deploy({ release: "v2", settings: MIGRATING });
+    expect(rollout!.stages.map(({ step }) => step)).toEqual(["fetch", "stop", "release", "switch"]);
+    expect([[...new Set(replies.map(({ release }) => release))], [...health]]).toEqual([["v1", "v2"], [true]]);
   });
 
-  test.for<[string, (site: Site) => Promise<unknown>, string, string]>([
-    ["a rollback", (site) => site.rollback(), "v1 | v1", "rolled back"],
-    ["accept", (site) => accept(site.client, "shop", site.parts), "v2 | v2", "current"],
-    ["the same deploy", (site) => site.deploy({ release: "v2" }), "v2 | v2", "replaced"],
-    ["a repair", (site) => site.deploy({ release: "v3" }), "v3 | v3", "replaced"],
-  ])("is ended by %s after its command was killed", async ([, decide, runs, status]) => {
-    const { site, link, seen } = await switched();
-    link.isCut = true;
-    await site.pass(40);
-    await decide(site);
+  test("makes its instances unhealthy if the release command takes longer than a start", async () => {
+    const { site, result } = await migrating();
+    await site.pass(70);
+    expect((await site.read()).instances.map(({ report }) => report!.isHealthy)).toEqual([false, false]);
+    expect([await site.finish(result), site.runs]).toMatchObject([{ status: "done" }, "v2 | v2"]);
+  });
+
+  test("starts the code of a rollback only after the release command has ended", async () => {
+    const { site } = await migrating();
+    const { following } = await site.rollback();
+    expect([site.runs, following!.behind[0]!.reason]).toEqual([" | ", expect.stringContaining("of v2 is running")]);
+    await site.pass(110);
+    expect(site.runs).toBe("v1 | v1");
+  });
+
+  test("lets a local rollback start the old code without the cluster", async () => {
+    const { site } = await migrating();
+    site.cluster.isDown = true;
+    site.machines[0]!.rollBackLocally();
     await site.pass(5);
-    expect([site.runs, seen.has("v1"), await site.problems()]).toEqual([runs, runs === "v1 | v1", []]);
-    expect((await site.history()).slice(-2)).toEqual([`v2 #2 deploy ${status}`, "v1 #1 deploy replaced"]);
+    expect(site.runs).toBe("v1 | ");
   });
 
-  test("halts again if the same deploy is repeated and aborted", async () => {
-    const { site, caller, result } = await switched();
-    caller.abort();
-    await result();
-    await site.deployUntil("switch", { release: "v2" });
-    await site.until(() => site.runs === "v2 | v2");
-    await abortRollout(site.client, "shop", site.parts);
-    await site.pass(20);
+  test("waits for a worker that takes ten minutes to stop", async () => {
+    const site = await Site.running(0, RECREATE);
+    site.add({ id: "vm1" }).launcher.scripts["v1"] = { stopMs: 600_000 };
+    await site.pass(3);
+    expect(await site.deploy({ release: "v2", settings: MIGRATING })).toMatchObject({ status: "done" });
+  });
+
+  test("starts nothing after a failed release command, until a change of variables has run it again", async () => {
+    const site = await Site.running(2, RECREATE);
+    site.script("v2", { taskFails: true });
+    await expect(site.deploy({ release: "v2", settings: MIGRATING })).rejects.toThrow("the release command exited");
+    await site.pass(100);
+    expect([site.runs, site.machines[0]!.held.linked]).toEqual([" | ", "v2"]);
+    site.script("v2", {});
+    await site.deploy({ variables: { A: "2" } });
+    expect([site.runs, await site.problems()]).toEqual(["v2 | v2", []]);
+    await site.rollback();
+    expect(site.runs).toBe("v1 | v1");
+  });
+
+  test("fails and notifies if a worker crashes during the soak", async () => {
+    const processes = { jobs: { command: "worker", protocol: "none" } } as const;
+    const site = await Site.running(0, { ...RECREATE, notify: "page-me", processes });
+    const machine = site.add({ id: "vm1", type: "jobs", protocol: "none" });
+    await site.pass(5);
+    const { result } = await site.deployUntil("switch", { release: "v2" });
+    machine.launcher.running[0]!.become("exits");
+    expect((await result()).rollout).toMatchObject({ status: "failed", isKept: true });
+    await site.pass(5);
+    expect([site.runs, machine.notified]).toMatchObject(["v2", [{ DISTER_EVENT: "alert" }]]);
+  });
+
+  test("is refused while an instance is absent, unless it is forced", async () => {
+    const site = await Site.running(1, RECREATE);
+    const away = site.add({ id: "vm2" });
+    await site.pass(5);
+    away.link.isCut = true;
+    await site.pass(60);
+    await expect(site.deploy({ release: "v2" })).rejects.toMatchObject({ code: "DISTER_ERR_INSTANCE_ABSENT" });
+    await site.deploy({ release: "v2" }, { force: true });
+    expect(site.runs).toBe("v2 | v1");
+    away.link.isCut = false;
+    await site.pass(30);
     expect(site.runs).toBe("v2 | v2");
   });
 
-  test("goes back only where the version fails its check", async () => {
-    const { site, seen, result } = await switched();
-    site.machines[1]!.launcher.scripts["v2"] = { behavior: "fails" };
-    await result();
-    await site.pass(20);
-    expect([site.runs, seen.has("v1")]).toEqual(["v2 | v1", false]);
+  test("stores nothing if a machine has just been cut off", async () => {
+    const site = await Site.running(2, RECREATE);
+    site.machines[1]!.link.isCut = true;
+    await expect(site.deploy({ release: "v2" })).rejects.toThrow("vm2: it stopped, or lost its connection");
+    expect([site.runs, await site.history()]).toEqual(["v1 | v1", ["v2 - deploy failed", "v1 #1 deploy current"]]);
   });
 
-  test("does not go back because a further machine cannot fetch the release", async () => {
-    const { site, seen, result } = await switched();
-    site.add({ id: "vm3" }).launcher.scripts["v2"] = { fetchMs: 100, fetchFails: true };
-    expect((await result()).rollout?.isHalted).toBe(true);
-    await site.pass(20);
-    expect(seen.has("v1")).toBe(false);
+  test("starts nothing while a machine cannot save the new version", async () => {
+    const site = await Site.running(2, RECREATE);
+    const { disk } = site.machines[1]!;
+    const onPlan = () => (disk.isFull = true);
+    await expect(site.deploy({ release: "v2" }, { onPlan })).rejects.toThrow(/vm2: .* saved the new one/);
+    await expect(site.deploy({ release: "v3" })).rejects.toMatchObject({ code: "DISTER_ERR_DISK" });
+    expect(site.runs).toBe(" | ");
+    disk.isFull = false;
+    await site.pass(10);
+    expect(site.runs).toBe("v2 | v2");
   });
 
-  test("keeps the release that has proved to work while its machine was cut off", async () => {
-    const { site, link, first } = await switched();
-    await cutOff(site, [link, first.link], () => first.reboot());
-    await site.pass(40);
-    expect(first.held.kept).toBe("v2");
+  test.for<[string, (site: Site) => Promise<unknown>, true | undefined, string]>([
+    ["an abort", (site) => abortRollout(site.client, "shop", site.parts), true, "current"],
+    ["a rollback", (site) => site.rollback(), undefined, "rolled back"],
+  ])("lists its version once after %s during the soak", async ([, end, isKept, status]) => {
+    const site = await Site.running(1, RECREATE);
+    const { result } = await site.deployUntil("switch", { release: "v2" });
+    await end(site);
+    expect([(await result()).rollout?.isKept, site.runs]).toEqual([isKept, isKept ? "v2" : "v1"]);
+    expect((await site.history()).slice(-2)).toEqual([`v2 #2 deploy ${status}`, "v1 #1 deploy replaced"]);
   });
 
-  test("does not spread a first version", async () => {
-    const site = new Site();
-    for (const id of ["vm1", "vm2"]) site.add({ id, overrides: { command: ["server"] } });
-    await site.pass(5);
-    await site.deployUntil("switch", { release: "v1", settings: RECREATE });
-    await abortRollout(site.client, "shop", site.parts);
-    await site.pass(20);
-    expect(site.machines.map(({ runs }) => runs === "v1")).toEqual([true, false]);
-  });
-
-  test("goes back if a rollback aborts it", async () => {
-    const { site, result } = await switched();
-    await site.rollback();
-    expect([(await result()).rollout?.isHalted, site.runs]).toEqual([undefined, "v1 | v1"]);
-  });
-
-  test("goes back with auto-rollback", async () => {
-    const { site, link } = await switched({ ...RECREATE, autoRollback: true });
-    link.isCut = true;
-    await site.pass(40);
-    expect(site.runs).toBe("v1 | v1");
-  });
+  test.for<Settings>([RECREATE, { ...SETTINGS, processes: { web: { command: "server", maxSurge: 0 } } }])(
+    "stops first for a change of variables, and rolls it back, with %j",
+    async (settings) => {
+      const site = await Site.running(1, settings);
+      const { launcher } = site.machines[0]!;
+      await expect(site.deploy({ variables: { A: "2" } }, { verify: () => false })).rejects.toThrow("verification");
+      expect([launcher.running[0]!.launch.spec.variables["A"], launcher.peakCount]).toEqual(["1", 1]);
+    },
+  );
 });
 
 test("rolling fails a version whose last callers have all failed, even if no further caller comes", async () => {

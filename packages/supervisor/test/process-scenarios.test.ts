@@ -165,7 +165,7 @@ test("a lower count keeps the surplus processes until the others have started", 
 });
 
 test("an exclusive program has one process, and a version without a command has none, whatever the count", async () => {
-  const { want, v1, version, pids } = await serving({ strategy: "recreate" });
+  const { want, v1, version, pids } = await serving({ maxSurge: 0 });
   await want({ stored: v1, count: 3 });
   expect(pids()).toEqual([1]);
   await want({ stored: version("v2", { command: [] }), count: 3 });

@@ -6,7 +6,7 @@ import { serving, stage } from "./stage.ts";
 
 /** Starts a trial whose process answers its check with a status, from 1 s after its start. */
 async function trialWith(status: number, program: Partial<Program> = {}) {
-  const scenario = await serving({ count: 1, strategy: "recreate", ...program });
+  const scenario = await serving({ count: 1, maxSurge: 0, ...program });
   scenario.launcher.scripts["v2"] = { behavior: "fails", status };
   await scenario.want({ stored: scenario.v1, trial: scenario.version("v2") }, 0);
   scenario.turns[0]?.grant();

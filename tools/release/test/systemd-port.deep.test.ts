@@ -275,7 +275,7 @@ function fairness(): void {
   });
 
   test("after SIGKILL, an exclusive program starts only when its predecessor has finished", async () => {
-    const steps = await installWorker("single", "--strategy=recreate");
+    const steps = await installWorker("single", "--max-surge=0");
     const finish = await keepBusy();
     await vm1.sh(`kill -9 ${await show("MainPID", "dister-single")}`);
     await expect

@@ -20,7 +20,7 @@ export function abortRollout({ service, runId }: ServiceRollout): Action {
     verb: "Abort",
     title: `Abort the rollout of ${service}?`,
     effect:
-      "All instances return to the current version. With the strategy recreate and no auto-rollback, those that have switched keep the new one.",
+      "All instances return to the current version. If the strategy recreate has already stored the new version, that version stays.",
     disabledReason: changeDenial(service),
     isDestructive: true,
     command: () => commandLine("rollout abort", service),

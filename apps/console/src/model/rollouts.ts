@@ -40,9 +40,8 @@ export function rolloutTitle({ kind, release }: Pick<Rollout, "kind" | "release"
 }
 
 /** Returns the status of a rollout for people. A rollout that has failed is shown as `rolled back`, or if it was inconclusive, as `not deployed`. */
-export function statusText({ status, failure, isHalted }: Pick<Rollout, "status" | "failure" | "isHalted">): string {
-  if (isHalted) return "halted";
-  if (status !== "failed") return status;
+export function statusText({ status, failure, isKept }: Pick<Rollout, "status" | "failure" | "isKept">): string {
+  if (status !== "failed" || isKept) return status;
   return failure?.isInconclusive ? "not deployed" : "rolled back";
 }
 

@@ -33,6 +33,7 @@ import { Anomalies, Evidence, Retry } from "./traffic.tsx";
 const INSTANCES_SHOWN_MAX = 8;
 const STEP_TITLES = {
   fetch: "Fetch",
+  stop: "Stop",
   release: "Release command",
   start: "Start",
   compare: "Compare",
@@ -128,8 +129,8 @@ function Outcome({ rollout, returningCount }: { rollout: Rollout; returningCount
   const inconclusive = rollout.failure?.isInconclusive
     ? "The version was not shown to be harmful, but neither to be safe. "
     : "";
-  const afterFailure = rollout.isHalted
-    ? "The change stays on the instances that have switched, until you roll it back or accept it."
+  const afterFailure = rollout.isKept
+    ? "The version stays until you roll it back, because it may have migrated its data."
     : `The change was not stored; ${instances}.`;
   const effect =
     status === "done"
@@ -187,6 +188,7 @@ function stageProgress({ rollout, at, members }: Omit<StageProps, "application">
   if (status !== "running") return { tone: rolloutTone(rollout), text: visible(status), part: 1 };
   if (phase === "verifying") return { tone: "trial", text: phase, part: 1 };
   const { step, instances = [] } = stages[at]!;
+  if (step === "stop") return { tone: "trial", text: "stopping", part: 0 };
   if (step === "release") return { tone: "trial", text: "running", part: 0 };
   if (phase === "changing" && step !== "switch")
     return { tone: "trial", text: step === "fetch" ? "fetching" : "starting", part: 0 };

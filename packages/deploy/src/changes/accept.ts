@@ -22,7 +22,7 @@ const POLL_MS = 1_000;
 
 /**
  * Ends the bake of the current version, which stops the processes of the version before it at once. It also dismisses the
- * alerts, or the automatic rollback, that the last bake has left. After a rollout has halted, it lets all instances switch.
+ * alerts, or the automatic rollback, that the last bake or rollout has left.
  * @returns the current version, and whether it was baking.
  * @throws DisterError `DISTER_ERR_NOTHING_TO_DO`; `DISTER_ERR_CONFLICT` if `runId` is not current; `DISTER_ERR_DRIFTED`;
  * `DISTER_ERR_LOCK_HELD` during a rollout; and the errors of the client.
@@ -47,7 +47,7 @@ export async function accept(
     if (head === undefined || (bake === undefined && !hasProblem))
       throw refused(`no version of ${service} is baking`, "DISTER_ERR_NOTHING_TO_DO");
     const result = { version: head.current, wasBaking: bake !== undefined };
-    const next = { ...head, ...nextPosition(stored, context.newId()), haltedAt: undefined };
+    const next = { ...head, ...nextPosition(stored, context.newId()) };
     const operations = [...closeRollout(stored, "", context.stamp.at), ...storeHead(stored, next)];
     if (options.dryRun || (await context.write(unchanged(stored), operations)) !== undefined) return result;
   }

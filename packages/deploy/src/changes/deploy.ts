@@ -1,15 +1,13 @@
 // Makes a new version: tries it with a rollout, and stores it if it passes.
 
-import type { Operation } from "@dister/client";
 import { commandLine, releasePart } from "@dister/model";
-import { deployKeys } from "@dister/model/deploys";
-import type { Strategy } from "@dister/supervisor/internal/reports";
 import { checkFields, checkFunction, DisterError, isDisterError } from "@dister/types/internal";
 import type { Application } from "../records/application.ts";
 import { checkApplication, type DeployClient, readApplication, releaseJobOf } from "../records/application.ts";
 import type { BakePolicy } from "../records/policy.ts";
-import { namesText } from "../records/problems.ts";
+import { assertAgreement, namesText } from "../records/problems.ts";
 import { jobText } from "../records/release-job.ts";
+import { problemText } from "../records/report.ts";
 import type { Rollout, Stage } from "../records/rollout.ts";
 import { type Changes, changesBetween, NO_VERSION, type Version, versionText } from "../records/version.ts";
 import { continuedBake, type NextBake } from "../rollout/continued-bake.ts";
@@ -26,10 +24,11 @@ import {
   timeLimitsOf,
   totalSoakMs,
 } from "../rollout/plan.ts";
-import { strategiesOf } from "../rollout/strategies.ts";
+import { needsRecreate, type Replacement, replacementsOf } from "../rollout/strategies.ts";
 import {
   closeRollout,
   headWith,
+  holdFor,
   type JobWrites,
   NO_JOB,
   nextVersionNumber,
@@ -90,10 +89,10 @@ export interface Plan {
   readonly soakMs: number;
   /** True if the release command runs. Without stages, it runs on the first machine that reports, and all others wait for it. */
   readonly runsReleaseCommand: boolean;
-  /** The strategy of each process type. */
-  readonly strategies: Readonly<Record<string, Strategy>>;
-  /** True if a version that fails after it has served stays, because of the strategy `recreate`. */
-  readonly canHalt?: boolean | undefined;
+  /** How the machines replace the processes of each type. */
+  readonly replacements: Readonly<Record<string, Replacement>>;
+  /** True if the version brings new code with `recreate`. It is stored after its fetch, and stays even if it fails. */
+  readonly isRecreate: boolean;
   /** What happens after the promotion. Absent if the rollout has no canaries, and no earlier bake goes on. */
   readonly bake?: PlannedBake | undefined;
   readonly warnings: readonly string[];
@@ -121,7 +120,7 @@ export interface DeployResult {
   readonly following?: Following | undefined;
 }
 
-/** The error of a rollout that has not passed. Its version is stored only if `rollout.isHalted`. Its code is `DISTER_ERR_ROLLOUT`. */
+/** The error of a rollout that has not passed. Its version is stored only if `rollout.isKept`. Its code is `DISTER_ERR_ROLLOUT`. */
 export class RolloutError extends DisterError {
   readonly rollout: Rollout;
   /** Which instances have returned to the stored version. Those in `behind` may still run the change. */
@@ -158,7 +157,7 @@ const JOB_POLL_MS = 1_000;
 /**
  * Changes the release, the settings, or the variables of an application. The new version is tried on more and more instances, and
  * is stored once all have stayed healthy. An outage of up to two minutes only pauses it.
- * @throws RolloutError if the version was rolled back, after the instances have returned.
+ * @throws RolloutError if the version has not passed. The instances have then returned, unless `recreate` has stored it.
  * @throws DisterError with a code of the section "Deploys" in docs/reference/errors.md, if the change is refused;
  * `DISTER_ERR_SERVICE_NOT_FOUND` for a release of an unknown application without settings; `DISTER_ERR_UNKNOWN_OUTCOME` if the
  * version may or may not be stored; and the errors of the client.
@@ -218,6 +217,7 @@ async function makeVersion(client: DeployClient, request: Request, options: Depl
   await firstRead(context);
   for (let awaitedJob: string | undefined; ; ) {
     const stored = await readSettled(context, options);
+    assertAgreement(stored);
     const planned = await planChange(context, { stored, request }, options);
     const { plan, rules } = planned;
     const earlier = releaseJobOf(stored);
@@ -265,12 +265,14 @@ async function planChange(
   const drafted: Version = { number: nextVersionNumber(stored), kind, runId, ...content, ...context.stamp };
   if (JSON.stringify(drafted).length > VERSION_CHARS_MAX)
     throw refused(`the variables and settings of a version can have at most ${VERSION_CHARS_MAX} characters in all`);
-  const version = isUnchanged ? current : drafted;
+  const isRecreate = !isUnchanged && needsRecreate(stored, drafted);
+  const version = isUnchanged ? current : { ...drafted, generation: isRecreate ? drafted.number : current.generation };
   const changes = changesBetween(current, version);
   const job = isUnchanged ? NO_JOB : planJob(context, { application: stored, version }, options);
-  const bake = isUnchanged
-    ? undefined
-    : continuedBake(stored, version, { expect: options.expect, newId: `${version.runId}-target` });
+  const bake =
+    isUnchanged || isRecreate
+      ? undefined
+      : continuedBake(stored, version, { expect: options.expect, newId: `${version.runId}-target` });
   const plan = {
     service,
     before,
@@ -278,7 +280,8 @@ async function planChange(
     changes,
     stages: [],
     soakMs: 0,
-    strategies: strategiesOf(instances, version.settings),
+    replacements: replacementsOf(instances, version.settings),
+    isRecreate,
     bake: bake && { mode: bake.policy.mode, continuesAgainst: versionText(bake.target!) },
     runsReleaseCommand: job.runs,
     warnings: [...warnings, ...planWarnings(stored, version, changes)],
@@ -292,17 +295,17 @@ function withRollout(planned: Planned, options: DeployOptions): Planned {
   const { stored, job, plan } = planned;
   const { instances, others } = stored;
   const { version, before } = plan;
-  if (options.force && job.runs && activeInstances(instances).length > 0) {
-    const rules = forcedRules(version);
+  if (options.force && (job.runs || plan.isRecreate) && activeInstances(instances).length > 0) {
+    const rules = forcedRules(version, job.runs);
     return { ...planned, rules, plan: { ...plan, stages: previewStages(rules, instances) } };
   }
   if (options.force || instances.length + others.length === 0) return planned;
+  if (plan.isRecreate) assertCanStop(stored);
   assertCanTry(stored, version);
   const given = {
     ...pickSettings(CHANGE_SETTINGS, options),
     hasVerification: options.verify !== undefined,
     hasJob: job.runs,
-    isHalted: stored.head?.haltedAt !== undefined,
   };
   const { previous } = headWith(stored, version, version.runId);
   const rules = rulesFor({ version, before, previous }, given, instances);
@@ -310,8 +313,7 @@ function withRollout(planned: Planned, options: DeployOptions): Planned {
   const policy = stages.some(({ step }) => step === "compare") ? rules.policy : undefined;
   const bake =
     plan.bake ?? (policy && { mode: policy.mode, isFormerFinal: policy.isFormerFinal, reason: rules.warnReason });
-  const canHalt = rules.haltingTypes!.length > 0;
-  return { ...planned, rules, plan: { ...plan, stages, soakMs: totalSoakMs(rules, stages), bake, canHalt } };
+  return { ...planned, rules, plan: { ...plan, stages, soakMs: totalSoakMs(rules, stages), bake } };
 }
 
 /** @throws DisterError if a rollout would pass although it has not shown that the site still works. */
@@ -335,6 +337,20 @@ function assertCanTry({ service, instances, others }: Stored, { settings }: Vers
     const scale = `${commandLine("scale", service)} ${dropped}=0`;
     const message = `the new settings lack the process type ${dropped}, so its port would close. If you want that, first run "${scale}"`;
     throw refused(message, "DISTER_ERR_STILL_RUNNING");
+  }
+}
+
+/** @throws DisterError if an instance could not confirm that it has stopped the old code for good. */
+function assertCanStop({ service, instances }: Stored): void {
+  const silent = instances.filter(({ report }) => report === undefined);
+  if (silent.length > 0) {
+    const message = `${service} is absent on ${namesText(silent)}, so recreate cannot stop the old code there. If you know that it does not run, add --force`;
+    throw refused(message, "DISTER_ERR_INSTANCE_ABSENT");
+  }
+  const unsaved = instances.filter(({ report }) => problemText(report, "unsaved") !== undefined);
+  if (unsaved.length > 0) {
+    const message = `${service} cannot save its state on ${namesText(unsaved)}, so a reboot could start the old code there. Mend that first`;
+    throw refused(message, "DISTER_ERR_DISK");
   }
 }
 
@@ -375,12 +391,11 @@ async function store(
   const { version, before = NO_VERSION } = plan;
   const isNew = version !== before;
   if (isNew) {
-    const hold: Operation = { op: "put", key: deployKeys(stored.service).hold, value: version.runId };
     const operations = [
       ...closeRollout(stored, "", version.at),
       ...storeHead(stored, headWith(stored, version, context.newId()), bake),
       ...job.operations,
-      ...(job.runs ? [hold] : []),
+      ...holdFor(stored, version, job),
     ];
     if ((await context.write([...unchanged(stored), ...job.compare], operations)) === undefined) return undefined;
   }
@@ -419,7 +434,7 @@ async function tryOut(
       following: await awaitConvergence(context, goal, { ...options, ...rules }),
     };
   }
-  if (rollout.isHalted) throw new RolloutError(service, rollout, { followed: [], waiting: [], behind: [] });
+  if (rollout.isKept) throw new RolloutError(service, rollout, { followed: [], waiting: [], behind: [] });
   // After an abort by the caller, or without the cluster, look only briefly.
   const brief = new AbortController();
   const isBrief = options.signal?.aborted || rollout.status === "interrupted";

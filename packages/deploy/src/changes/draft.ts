@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { CURRENT_LINK, releaseProblem, SHARED_DIRECTORY, type Variables } from "@dister/model";
 import { checkString } from "@dister/types/internal";
-import { type Application, awaitsJob } from "../records/application.ts";
+import { type Application, awaitsJob, hasCurrentFailed } from "../records/application.ts";
 import {
   COMMIT_HASH,
   type Code,
@@ -65,9 +65,12 @@ export function draft(application: Application, wish: Wish, runId: string): Draf
   const content = { ...code, variables, settings };
   const endsHold = application.isHeld && wish.skipsReleaseCommand;
   if (endsHold || !isSameContent(current, content)) return { kind, content, isUnchanged: false };
-  // A version that has halted must pass a rollout before any command succeeds with it.
-  const isHalted = application.head?.haltedAt !== undefined;
-  return { kind: "restart", content, isUnchanged: kind !== "restart" && need === "nothing" && !isHalted };
+  // A version that has failed must pass a rollout before any command succeeds with it.
+  return {
+    kind: "restart",
+    content,
+    isUnchanged: kind !== "restart" && need === "nothing" && !hasCurrentFailed(application),
+  };
 }
 
 /**

@@ -34,8 +34,8 @@ export async function purge(client: DeployClient, service: string, options: Purg
         { message: `${service} has no stored version` },
       );
     }
-    if (stored.trial !== undefined || head.haltedAt !== undefined) {
-      const message = `a rollout of ${service} is running or halted. Repeat the purge when it has ended`;
+    if (stored.trial !== undefined) {
+      const message = `a rollout of ${service} is running. Repeat the purge when it has ended`;
       throw new DisterError("DISTER_ERR_LOCK_HELD", { name: service }, { message });
     }
     const purgedBelow = head.current.number;

@@ -2,14 +2,13 @@
 
 import { commandLine, durationText } from "@dister/model";
 import { DisterError } from "@dister/types/internal";
-import { isHaltUnstored, type RunningInstance } from "../records/application.ts";
+import type { RunningInstance } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
-import { assertAgreement } from "../records/problems.ts";
 import { NO_VERSION } from "../records/version.ts";
 import { TRIAL_TTL_MS } from "../rollout/driver.ts";
 import type { Context } from "../rollout/operation.ts";
 import { timeLimitsOf } from "../rollout/plan.ts";
-import { closeRollout, nextPosition, type Stored, storeHead, unchanged } from "../rollout/writes.ts";
+import type { Stored } from "../rollout/writes.ts";
 import type { ChangeSettings } from "../settings/settings.ts";
 
 interface ReadyOptions extends ChangeSettings {
@@ -24,21 +23,10 @@ const FIRST_REPORT_MS = 5_000;
 const POLL_MS = 200;
 
 /**
- * Reads the application for a change. A halt that has taken effect is stored first, because the next rollout needs its key.
- * @throws DisterError `DISTER_ERR_LOCK_HELD` while another rollout runs, and `DISTER_ERR_DRIFTED` while a machine has drifted.
+ * Reads the application, once an earlier rollout has ended and the instances have finished earlier changes.
+ * @throws DisterError `DISTER_ERR_LOCK_HELD` while another rollout runs.
  */
 export async function readSettled(context: Context, options: ReadyOptions): Promise<Stored> {
-  for (;;) {
-    const stored = await readWhenReady(context, options);
-    assertAgreement(stored);
-    if (options.dryRun || !isHaltUnstored(stored)) return stored;
-    const head = { ...stored.head!, ...nextPosition(stored, context.newId()) };
-    await context.write(unchanged(stored), [...closeRollout(stored, "", context.stamp.at), ...storeHead(stored, head)]);
-  }
-}
-
-/** Reads the application, once an earlier rollout has ended and the instances have finished earlier changes. */
-async function readWhenReady(context: Context, options: ReadyOptions): Promise<Stored> {
   const { client, service, clock } = context;
   let first: Stored | undefined;
   let hasTold = false;

@@ -60,8 +60,7 @@ export function restoredVersion(way: RollbackSource, { release, to }: Destinatio
     const found = namedVersion(way, release);
     return found === current ? undefined : withTodaysVariables(found);
   }
-  // A version that has halted is never what a user wants to stay at.
-  if ((way.hasLaterAttempt && head.haltedAt === undefined) || head.isRolledBack) return undefined;
+  if (way.hasLaterAttempt || head.isRolledBack) return undefined;
   if (previous === undefined)
     throw noTarget(`${versionText(current)} is the first version of ${service}, so there is none to return to`);
   if (!previous.isPurged) return previous;

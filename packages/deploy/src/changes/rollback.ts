@@ -2,24 +2,23 @@
 
 import type { Operation } from "@dister/client";
 import { checkInteger, checkString, DisterError } from "@dister/types/internal";
-import type { DeployClient } from "../records/application.ts";
+import { type DeployClient, hasCurrentFailed } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import { assertAgreement } from "../records/problems.ts";
-import { type Rollout, withHalt } from "../records/rollout.ts";
-import { type Changes, changesBetween, codeOf, NO_VERSION, type Version } from "../records/version.ts";
+import type { Rollout } from "../records/rollout.ts";
+import {
+  beginsGeneration,
+  type Changes,
+  changesBetween,
+  codeOf,
+  NO_VERSION,
+  type Version,
+} from "../records/version.ts";
 import { continuedBake } from "../rollout/continued-bake.ts";
 import { awaitConvergence, type Following, type FollowOptions, type Goal } from "../rollout/convergence.ts";
 import { Context, type OperationOptions, refused } from "../rollout/operation.ts";
-import { timeLimitsOf } from "../rollout/plan.ts";
-import {
-  closeRollout,
-  headWith,
-  nextVersionNumber,
-  prepareHalt,
-  type Stored,
-  storeHead,
-  unchanged,
-} from "../rollout/writes.ts";
+import { isCurrentRejected, timeLimitsOf } from "../rollout/plan.ts";
+import { closeRollout, headWith, nextVersionNumber, type Stored, storeHead, unchanged } from "../rollout/writes.ts";
 import { type Destination, furtherBack, restoredVersion } from "./rollback-target.ts";
 
 /** Where a rollback goes, and how its caller follows it. */
@@ -55,7 +54,7 @@ export interface RollbackResult {
 
 /**
  * Returns an application to an earlier version. Without a destination, it undoes the last change that changed something; during a
- * rollout, it only aborts that rollout. It is safe to repeat: if the last change is already rolled back, it changes nothing.
+ * rollout, it undoes only that rollout. It is safe to repeat: if the last change is already rolled back, it changes nothing.
  * @throws DisterError `DISTER_ERR_NO_ROLLBACK_TARGET`; `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_DRIFTED` while
  * a machine has drifted; `DISTER_ERR_UNKNOWN_OUTCOME`, after which the call can be repeated; and the errors of the
  * client.
@@ -85,10 +84,10 @@ export async function rollback(
   }
 }
 
-function rollbackOperations(context: Context, stored: Stored, { version, aborts }: RollbackPlan): Operation[] {
+function rollbackOperations(context: Context, stored: Stored, { version }: RollbackPlan): Operation[] {
   const { author, at } = context.stamp;
-  const closing = closeRollout(stored, `rolled back by ${author}`, at);
-  if (version === undefined) return aborts ? [...closing, ...prepareHalt(stored, undefined)] : closing;
+  const closing = closeRollout(stored, `rolled back by ${author}`, at, version && { isKept: undefined });
+  if (version === undefined) return closing;
   const newId = context.newId();
   return [
     ...closing,
@@ -123,15 +122,19 @@ function planRollback(context: Context, stored: Stored, destination: Destination
   // A restart that a rollback has aborted counts too. Otherwise, repeating that rollback would undo the change before it.
   const isAttempt = ({ rollout: { number, kind, status } }: Stored["rollouts"][number]): boolean =>
     number > before.number && (kind !== "restart" || status === "running" || status === "aborted");
-  const way = { service, head, versions, hasLaterAttempt: rollouts.some(isAttempt) };
+  // Nobody wants to stay at broken code that `recreate` has stored, even if a repair has failed since.
+  const isBroken = hasCurrentFailed(stored) || stored.isHeld || isCurrentRejected(stored.instances);
+  const isUnwanted = isBroken && beginsGeneration(before);
+  const way = { service, head, versions, hasLaterAttempt: !isUnwanted && rollouts.some(isAttempt) };
   const restored = restoredVersion(way, destination, context.newId());
   if (restored === undefined) return { service, before, aborts, further: furtherBack(way) };
-  const { runId, variables, settings, number: restores } = restored;
+  const { runId, generation, variables, settings, number: restores } = restored;
   const number = nextVersionNumber(stored);
   const version: Version = {
     number,
     kind: "rollback",
     runId,
+    generation,
     ...codeOf(restored),
     variables,
     settings,
@@ -143,7 +146,7 @@ function planRollback(context: Context, stored: Stored, destination: Destination
 
 /**
  * Ends the running rollout of an application, from any program. The instances then return to the stored version, unless the
- * result has `isHalted`.
+ * result has `isKept`.
  * @throws DisterError `DISTER_ERR_NOTHING_TO_DO` if no rollout is running.
  */
 export async function abortRollout(
@@ -158,10 +161,9 @@ export async function abortRollout(
     if (!latest?.isOpen) throw refused(`no rollout of ${service} is running`, "DISTER_ERR_NOTHING_TO_DO");
     const { author, at } = context.stamp;
     const reason = `aborted by ${author}`;
-    const isApplied =
-      options.dryRun || (await context.write(unchanged(stored), closeRollout(stored, reason, at, stored.halt)));
+    const isApplied = options.dryRun || (await context.write(unchanged(stored), closeRollout(stored, reason, at)));
     if (!isApplied) continue;
-    const rollout = withHalt(latest.rollout, stored.halt);
+    const { rollout } = latest;
     return rollout.status === "running"
       ? { ...rollout, status: "aborted", failure: { reason }, traffic: undefined }
       : rollout;

@@ -5,7 +5,7 @@ import { scale } from "./scale.ts";
 const processes = {
   web: { command: "x" },
   mailer: { command: "x" },
-  clock: { command: "x", strategy: "recreate" as const },
+  clock: { command: "x", port: 80 },
 };
 const withThreeTypes = () => new WrittenShop(version(1, { settings: { ...SETTINGS, processes } }));
 

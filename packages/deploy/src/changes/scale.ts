@@ -6,7 +6,7 @@ import { type Counts, NO_VERSION } from "../records/version.ts";
 import { awaitConvergence, type Following, type FollowOptions } from "../rollout/convergence.ts";
 import { Context, type OperationOptions, refused } from "../rollout/operation.ts";
 import { timeLimitsOf } from "../rollout/plan.ts";
-import { PROCESS_TYPE, strategyOf } from "../settings/settings.ts";
+import { PROCESS_TYPE, processSettings } from "../settings/settings.ts";
 import { COUNT_MAX } from "../settings/table.ts";
 
 export interface ScaleResult {
@@ -20,7 +20,7 @@ export interface ScaleResult {
 /**
  * Sets how many processes of some types run on each machine, without replacing a process. A count outlasts deploys and rollbacks.
  * @param changes - the counts by process type, from 0 to 256. `undefined` returns a type to the count in its settings.
- * @throws DisterError `DISTER_ERR_INVALID` for an unknown type, or several processes of a type with the strategy `recreate`;
+ * @throws DisterError `DISTER_ERR_INVALID` for an unknown type, or several processes of a type with a fixed port;
  * `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_DRIFTED` while a machine has drifted; and the errors of the client.
  */
 export async function scale(
@@ -71,7 +71,7 @@ function checkTypes(
   for (const [type, count = 0] of Object.entries(changes)) {
     if (!known.has(type) || !PROCESS_TYPE.test(type))
       throw refused(`${service} has no process type ${type}. Its types are ${[...known].join(", ")}`);
-    if (count > 1 && strategyOf(settings, type) === "recreate")
-      throw refused(`${type} has the strategy recreate, so it can have only one process on each machine`);
+    if (count > 1 && processSettings(settings, type)?.port !== undefined)
+      throw refused(`${type} has a fixed port, so it can have only one process on each machine`);
   }
 }

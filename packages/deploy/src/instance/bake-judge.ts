@@ -30,7 +30,6 @@ export interface JudgeOptions {
   readonly service: string;
   /** The id of the instance, which others see as the holder of the lock. */
   readonly id: string;
-  readonly startId: string;
   readonly ttlMs: number;
   /** Aborts when the instance begins to shut down. */
   readonly signal: AbortSignal;
@@ -67,8 +66,6 @@ export class BakeJudge {
   #firstSeen: { readonly runId: string; readonly wallMs: number } | undefined;
   /** A write whose outcome is unknown. Its notices wait until the cluster shows that it was applied. */
   #unconfirmed: Write | undefined;
-  /** The `runId` of the last rollout whose alert this instance has announced. */
-  #announcedRollout: string | undefined;
 
   constructor(parts: ClusterParts, options: JudgeOptions) {
     this.#parts = parts;
@@ -79,7 +76,6 @@ export class BakeJudge {
   /** @param now - undefined while this machine does not follow the cluster. */
   see(now: DeployState | undefined): void {
     this.#now = now;
-    if (now !== undefined) this.#announceRollout(now);
     if (now !== undefined && this.#unconfirmed !== undefined) this.#confirm(this.#unconfirmed, now);
     if (now?.bake !== undefined && now.bake.runId !== this.#firstSeen?.runId)
       this.#firstSeen = { runId: now.bake.runId, wallMs: this.#parts.clock.wallMs() };
@@ -88,21 +84,6 @@ export class BakeJudge {
     this.#session?.end.abort();
     this.#session = runId === undefined ? undefined : { runId, end: new AbortController() };
     if (this.#session !== undefined) void this.#persist(this.#session.end.signal);
-  }
-
-  #announceRollout({ alert, head }: DeployState): void {
-    if (head === undefined || alert?.notifier !== this.#options.startId || alert.runId === this.#announcedRollout)
-      return;
-    this.#announcedRollout = alert.runId;
-    const event = alert.runId === head.current.runId ? "alert" : "rolledBack";
-    this.#options.onNotice({
-      ...alert.failure,
-      event,
-      head,
-      command: alert.notify,
-      version: alert,
-      restored: head.current,
-    });
   }
 
   #confirm(write: Write, now: DeployState): void {

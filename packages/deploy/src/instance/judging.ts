@@ -16,8 +16,8 @@ const ONLY_COUNTING = {
   unmarkedPages: undefined,
 };
 
-/** Counts a version that has halted apart from the baseline, so that the next version must still meet the earlier standard. */
-export function haltedJudging(runId: string): Judging {
+/** Counts a failed version that stays apart from the baseline, so that the next version must still meet the earlier standard. */
+export function failedJudging(runId: string): Judging {
   return {
     ...ONLY_COUNTING,
     id: runId,

@@ -1,12 +1,13 @@
 // What a machine knows about the versions of its application by itself, and what it makes of the cluster's head. All pure.
 
-import { integer, list, object, optional, text } from "@dister/model/shape";
+import { integer, list, object, oneOf, optional, text } from "@dister/model/shape";
 import type { DeployState } from "../records/application.ts";
 import {
   COUNTS,
   type Counts,
   HEAD,
   type Head,
+  isOlderGeneration,
   type Position,
   purged,
   SUPERSEDED_MAX,
@@ -18,8 +19,8 @@ import {
 export interface LocalState {
   /** The last head that this machine has accepted, or the one that a local rollback has made. */
   readonly head?: Head | undefined;
-  /** The halt that a running rollout has prepared. A `dister run` that starts again must not run older code than it says. */
-  readonly halt?: Head | undefined;
+  /** True from the head of a new generation on, until all old code has stopped and the release command has succeeded. */
+  readonly isPaused?: true | undefined;
   readonly counts: Counts;
   /** The last few versions that have worked here, newest first. */
   readonly worked: readonly WorkedVersion[];
@@ -57,7 +58,7 @@ const WORKED_MAX = 5;
 
 export const LOCAL_STATE = object<LocalState>({
   head: optional(HEAD),
-  halt: optional(HEAD),
+  isPaused: optional(oneOf(true)),
   counts: COUNTS,
   worked: list(object<WorkedVersion>({ version: VERSION, cwd: text, directory: optional(text) }), WORKED_MAX),
   attempt: optional(object({ runId: text, number: integer() })),
@@ -66,23 +67,18 @@ export const LOCAL_STATE = object<LocalState>({
 export const ORDER = object<Order>({ id: text, version: VERSION });
 
 export function relationTo(
-  { head: own, halt, rolledBack }: LocalState,
+  { head: own, rolledBack }: LocalState,
   { head, isRestored }: Pick<DeployState, "head" | "isRestored">,
 ): Relation {
   if (head === undefined) return own === undefined ? "follow" : "drift";
   if (own === undefined) return head.current.runId === rolledBack ? "drift" : "follow";
   const isSameVersion = head.current.runId === own.current.runId;
-  if (isRestored) return runsTheSame(head, own) || runsTheSame(head, halt) ? "follow" : "drift";
+  if (isRestored) return isSameVersion ? "follow" : "drift";
   if (head.supersedes.some((position) => reaches(position, own))) return "follow";
   const next = { history: head.history, revision: head.revision + 1 };
   if ([own, ...own.supersedes].some((position) => reaches(position, next))) return "stale";
   if (head.current.runId === rolledBack) return "drift";
   return head.history === own.history || isSameVersion ? "follow" : "drift";
-}
-
-/** Whether two heads have the same version for the same instances. */
-function runsTheSame(head: Head, other: Head | undefined): boolean {
-  return head.current.runId === other?.current.runId && head.haltedAt?.join() === other.haltedAt?.join();
 }
 
 /** Whether a position is at or after another one, in the same history. */
@@ -91,7 +87,12 @@ function reaches(position: Position, other: Position): boolean {
 }
 
 /** Returns the local state of a machine that follows the cluster. */
-export function afterFollowing(localState: LocalState, { head, halt, counts, trial }: DeployState): LocalState {
+export function afterFollowing(localState: LocalState, now: DeployState): LocalState {
+  const { counts, trial } = now;
+  const isPaused =
+    localState.isPaused || (now.head !== undefined && isOlderGeneration(localState.head?.current, now.head.current));
+  // Without a pause, a version that is held is not saved, so that it cannot start without the cluster either.
+  const head = now.isHeld && !isPaused ? localState.head : now.head;
   const hasMovedOn = head?.current.runId !== localState.head?.current.runId;
   const purgedBelow = head?.purgedBelow ?? 0;
   const worked = localState.worked.map((one) => {
@@ -100,11 +101,11 @@ export function afterFollowing(localState: LocalState, { head, halt, counts, tri
     return one.version.number < purgedBelow ? { ...one, version: purged(one.version) } : one;
   });
   const seen = trial &&
+    trial.version.runId !== head?.current.runId &&
     trial.version.kind !== "restart" && { runId: trial.version.runId, number: trial.version.number };
   const attempt = seen || (hasMovedOn ? undefined : localState.attempt);
   const rolledBack = hasMovedOn ? undefined : localState.rolledBack;
-  const isPending = trial !== undefined && trial.version.runId !== rolledBack;
-  return { head, halt: isPending ? halt : undefined, counts, worked, attempt, rolledBack };
+  return { head, isPaused: isPaused || undefined, counts, worked, attempt, rolledBack };
 }
 
 /** Returns the local state after a version has proved to work. */
@@ -121,7 +122,7 @@ export function afterWorking(localState: LocalState, proven: WorkedVersion): Loc
 export function afterOrder(localState: LocalState, { id, version }: Order): LocalState {
   const { head, attempt } = localState;
   const rolledBack = attempt?.runId ?? localState.rolledBack;
-  if (head === undefined || head.current.runId === version.runId) return { ...localState, halt: undefined, rolledBack };
+  if (head === undefined || head.current.runId === version.runId) return { ...localState, rolledBack };
   const supersedes = [{ history: head.history, revision: head.revision }, ...head.supersedes].slice(0, SUPERSEDED_MAX);
   const own: Head = {
     history: id,
@@ -131,5 +132,5 @@ export function afterOrder(localState: LocalState, { id, version }: Order): Loca
     isRolledBack: true,
     purgedBelow: head.purgedBelow,
   };
-  return { ...localState, head: own, halt: undefined, attempt: undefined, rolledBack };
+  return { ...localState, head: own, isPaused: undefined, attempt: undefined, rolledBack };
 }

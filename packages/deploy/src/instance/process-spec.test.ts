@@ -33,7 +33,7 @@ test("the defaults are those that the help names", () => {
     stopTimeoutMs: 30_000,
     releases: { fetch: "get", fetchTimeoutMs: 600_000, keepCount: 5 },
   });
-  expect(spec({ port: 8_000 }).program).toMatchObject({ port: 8_000, strategy: "recreate", drainTimeoutMs: 5_000 });
+  expect(spec({ port: 8_000 }).program).toMatchObject({ port: 8_000, maxSurge: 0, drainTimeoutMs: 5_000 });
   expect(spec({ protocol: "none" }).program).toMatchObject({ port: "none", check: { type: "none" } });
 });
 
@@ -55,13 +55,13 @@ test.for([
 
 test("an override replaces the stored settings that it would contradict", () => {
   const stored = { check: "/up", checkHeader: ["Host: a"], count: 4 };
-  expect(spec(stored, { checkCommand: "true", strategy: "recreate" as const, cwd: "/here" })).toMatchObject({
+  expect(spec(stored, { checkCommand: "true", port: 80, cwd: "/here" })).toMatchObject({
     problem: undefined,
     directory: undefined,
     program: { check: { type: "command" }, count: 1, releases: { fetch: undefined } },
   });
   expect(spec(stored).directory).toBe("/srv/saved");
-  expect(spec({ strategy: "recreate" as const }, { count: 2 }).problem).toContain("only one process");
+  expect(spec({ port: 80 }, { count: 2 }).problem).toContain("only one process");
 });
 
 test("before any version says so, only web, a typed command, or a fixed address gets a port", () => {

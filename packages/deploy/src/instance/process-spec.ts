@@ -7,8 +7,8 @@ import { shellCommand } from "@dister/supervisor/internal/processes";
 import type { Version } from "../records/version.ts";
 import { DEFAULT_FETCH_TIMEOUT_MS, DEFAULT_START_TIMEOUT_MS } from "../rollout/plan.ts";
 import {
+  isExclusive,
   type Overrides,
-  ownStrategy,
   type ProcessSettings,
   processContradiction,
   processSettings,
@@ -55,9 +55,9 @@ export function effectiveSettings(
     ...stored,
     ...(hasOwnCheck && { check: undefined, checkCommand: undefined, checkHeader: undefined }),
     ...(hasFixedDirectory && { fetch: undefined, shared: undefined, writable: undefined }),
-    ...(ownStrategy(overrides) === "recreate" && { count: undefined }),
+    ...(overrides.port !== undefined && { count: undefined, maxSurge: undefined }),
     ...overrides,
-    strategy: ownStrategy(overrides) ?? strategyOf(settings, type),
+    strategy: settings.strategy === "recreate" ? "recreate" : (overrides.strategy ?? strategyOf(settings, type)),
   };
 }
 
@@ -79,7 +79,7 @@ export function lacksRelease(version: Version, role: Role): boolean {
 
 /** @param worked - the versions that have run here. One of them may know the directory. */
 export function specOf(version: Version, role: Role, worked: readonly WorkedVersion[] = []): ProcessSpec {
-  const { runId, number, release, fetchId, commit, kind } = version;
+  const { runId, number, release, fetchId, commit, kind, generation } = version;
   const settings = effectiveSettings(version, role);
   // A version without a release has no code, so it is like a version that lacks this process type.
   const program = programOf(lacksRelease(version, role) ? {} : settings);
@@ -93,10 +93,23 @@ export function specOf(version: Version, role: Role, worked: readonly WorkedVers
         ? version.variables
         : { ...(commit && { [COMMIT_VARIABLE]: commit }), ...version.variables, [RELEASE_VARIABLE]: release },
     fetchId,
-    directory: worked.find((one) => one.version.runId === runId && one.cwd === program.cwd)?.directory,
+    directory: knownDirectory(version, program, worked),
+    generation,
     isRollback: kind === "rollback",
     problem: (releaseContradiction(settings) ?? processContradiction(settings))?.message,
   };
+}
+
+/** With `recreate`, only a new generation follows a link, because any other change can be rolled back automatically. */
+function knownDirectory(
+  { runId, generation }: Version,
+  { cwd, strategy }: Program,
+  worked: readonly WorkedVersion[],
+): string | undefined {
+  const isPinned = strategy === "recreate" && releasePart(cwd) === undefined;
+  const isSameCode = (other: Version): boolean =>
+    other.runId === runId || (isPinned && other.generation === generation);
+  return worked.find((one) => one.cwd === cwd && isSameCode(one.version))?.directory;
 }
 
 function programOf(settings: Overrides): Program {
@@ -107,7 +120,7 @@ function programOf(settings: Overrides): Program {
       typeof command === "string" ? shellCommand(SIMPLE_COMMAND.test(command) ? `exec ${command}` : command) : command,
     cwd: command.length === 0 ? "." : (settings.cwd ?? "."),
     count: settings.count ?? 1,
-    maxSurge: settings.maxSurge,
+    maxSurge: isExclusive(settings) ? 0 : settings.maxSurge,
     memoryBytesMax: settings.maxMemory,
     strategy,
     port: protocol === "none" ? "none" : port,
@@ -134,8 +147,8 @@ function timingOf(settings: Overrides, check: ProcessCheck): Timing {
     checkTimeoutMs: settings.checkTimeout ?? (check.type === "command" ? 20_000 : 5_000),
     startTimeoutMs: settings.startTimeout ?? DEFAULT_START_TIMEOUT_MS,
     hangTimeoutMs: settings.hangTimeout ?? 30_000,
-    // With `recreate`, a process gets a short drain, because new requests wait until its last connection has ended.
-    drainTimeoutMs: settings.drainTimeout ?? (settings.strategy === "recreate" ? 5_000 : DEFAULT_DRAIN_TIMEOUT_MS),
+    // An exclusive process gets a short drain, because new requests wait until its last connection has ended.
+    drainTimeoutMs: settings.drainTimeout ?? (isExclusive(settings) ? 5_000 : DEFAULT_DRAIN_TIMEOUT_MS),
     stopTimeoutMs: settings.stopTimeout ?? 30_000,
   };
 }

@@ -1,26 +1,28 @@
 // Decides what one `dister run` should run, from its local state, the cluster's head, and the orders of `dister rollback --local`.
 
 import type { Client, KvRecord } from "@dister/client";
+import { backoffMs } from "@dister/model";
 import { deployKeys } from "@dister/model/deploys";
 import type { DesiredState, Judging, ProcessSpec } from "@dister/supervisor";
 import type { Clock, Rng, Timer } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal";
 import { NO_ANALYSIS } from "../judge/analysis.ts";
-import { type DeployState, deployStateOf, instanceName, readApplication } from "../records/application.ts";
+import {
+  type Application,
+  type DeployState,
+  deployStateOf,
+  hasCurrentFailed,
+  readApplication,
+  releaseJobOf,
+  unstoppedInstances,
+} from "../records/application.ts";
 import { bakeTargetOf, OLD_PAGES_MS } from "../records/bake.ts";
 import { driftText } from "../records/problems.ts";
 import type { Trial } from "../records/rollout.ts";
-import { isSameSource, NO_VERSION, scaledCount, type Version, versionFor, versionText } from "../records/version.ts";
+import { isSameSource, NO_VERSION, scaledCount, type Version, versionText } from "../records/version.ts";
 import { isOutage } from "../rollout/operation.ts";
-import { bakeJudging, haltedJudging, trialJudging } from "./judging.ts";
-import {
-  afterFollowing,
-  afterOrder,
-  afterWorking,
-  type LocalState,
-  relationTo,
-  type WorkedVersion,
-} from "./local-state.ts";
+import { bakeJudging, failedJudging, trialJudging } from "./judging.ts";
+import { afterFollowing, afterOrder, afterWorking, type LocalState, relationTo } from "./local-state.ts";
 import { type Protocol, protocolOf, type Role, specOf } from "./process-spec.ts";
 import { DONE, type StateKeeper } from "./state-keeper.ts";
 
@@ -50,6 +52,8 @@ export interface ReconcilerOptions extends Role {
 /** How long a start waits for the cluster before it uses the saved version, in milliseconds. A running node answers sooner. */
 const START_MS = 500;
 const ORDER_POLL_MS = 500;
+/** The delays between the looks of a paused machine. Requests wait meanwhile. */
+const STOP_POLL = { firstMs: 50, maxMs: 500 };
 /** Milliseconds between two looks of a fresh machine that must not start yet. */
 const FRESH_POLL_MS = 1_000;
 /** Milliseconds between two attempts after a refusal. The token may be replaced, or get further rights. */
@@ -58,6 +62,9 @@ const REFUSED_RETRY_MS = 30_000;
 /**
  * Follows the head of an application. A machine with a local state starts from it, and changes it only as `relationTo` allows. A
  * *fresh* machine has none, and starts nothing until it has seen that no other machine has drifted from the cluster.
+ *
+ * A head of a higher generation *pauses* the machine: it stops its processes, and starts none until all instances have done the same
+ * and the release command has succeeded. The pause is saved, so it outlasts a reboot.
  */
 export class Reconciler {
   readonly #parts: ClusterParts;
@@ -68,8 +75,9 @@ export class Reconciler {
   /** The `runId` of the version that did not work when `dister run` last ended. */
   readonly #failedBefore: string | undefined;
   #now: DeployState | undefined;
-  /** A version that has proved to work while its rollout was undecided. It is saved if it becomes current. */
-  #provenEarly: WorkedVersion | undefined;
+  /** During a pause: the index of the head for which this machine has seen that no old code runs, and whether it is looking. */
+  #stoppedAt: number | undefined;
+  #isAwaitingStop = false;
   /** False until the first order has been looked for, and the cluster has answered or has had its time. */
   #hasStarted = false;
   #isFresh: boolean;
@@ -95,11 +103,7 @@ export class Reconciler {
 
   /** The version that this machine takes for current. */
   get current(): Version {
-    const { head, halt } = this.#keeper.localState;
-    const name = instanceName(this.#options);
-    // An earlier start of this instance has switched, so the data may be migrated.
-    if (this.trial === undefined && halt?.haltedAt?.includes(name)) return halt.current;
-    return head === undefined ? NO_VERSION : versionFor(head, name);
+    return this.#keeper.localState.head?.current ?? NO_VERSION;
   }
 
   /** The version that has worked last, for a supervisor to fall back on. */
@@ -113,11 +117,12 @@ export class Reconciler {
   get wanted(): DesiredState | undefined {
     if (!this.#hasStarted || this.#isFresh) return undefined;
     const { type, overrides } = this.#options;
-    const { counts } = this.#keeper.localState;
+    const { counts, isPaused } = this.#keeper.localState;
     // Without a version, a command on the command line would run, before the release command has prepared anything for it.
     const isWaiting = this.current === NO_VERSION && this.#now?.isHeld === true;
     const stored = {
       stored: isWaiting ? { ...specOf(NO_VERSION, { type, overrides: {} }), id: "held" } : this.#specFor(this.current),
+      ...(isPaused && { isPaused }),
       count: overrides.count ?? scaledCount(counts, type),
       ...(this.current.runId === this.#failedBefore && { hasFailedBefore: true }),
     };
@@ -130,17 +135,19 @@ export class Reconciler {
     const { rolledBack } = this.#keeper.localState;
     const { version, steps } = trial;
     const spec = this.#specFor(version);
-    const otherProtocol = this.#fits(version)
-      ? undefined
-      : "it changes the protocol, which only a deploy with --force can do";
+    const otherProtocol =
+      trial.isForced || this.#fits(version)
+        ? undefined
+        : "it changes the protocol, which only a deploy with --force can do";
     const problem =
       version.runId === rolledBack ? "it was rolled back on that machine" : (otherProtocol ?? spec.problem);
+    const asked = version.runId === this.current.runId ? "switch" : steps[startId]!;
     // Without the cluster, nobody can judge or stop a canary. An instance that has switched keeps the version.
-    const step = this.#isCutOff && steps[startId] !== "switch" ? "fetch" : steps[startId]!;
+    const step = this.#isCutOff && asked !== "switch" ? "fetch" : asked;
     const judging = this.#options.protocol === "http" ? trialJudging(trial, step, type) : undefined;
     const { head, bake } = this.#now!;
     const isReleaseBaking = bake !== undefined && isSameSource(version, head!.current);
-    const keepsBaseline = isReleaseBaking || head?.haltedAt !== undefined;
+    const keepsBaseline = isReleaseBaking || hasCurrentFailed(this.#now!);
     return {
       trial: { ...spec, problem },
       step,
@@ -153,11 +160,11 @@ export class Reconciler {
     return this.#now;
   }
 
-  /** Returns how this machine would run a version of the cluster, or undefined if it would run no process of it. */
+  /** Returns how this machine would run a version of the cluster, or undefined if it must run none of its code at present. */
   runnable(version: Version): ProcessSpec | undefined {
     const isKnown =
       !this.#isFresh && this.followed !== undefined && version.runId !== this.#keeper.localState.rolledBack;
-    const spec = isKnown ? specOf(version, this.#options) : undefined;
+    const spec = isKnown && !this.#mayOldCodeRun ? specOf(version, this.#options) : undefined;
     return spec?.problem === undefined && spec?.program.command.length ? spec : undefined;
   }
 
@@ -167,9 +174,9 @@ export class Reconciler {
   }
 
   get #onBake(): Pick<DesiredState, "judging" | "former"> {
-    const { head, bake } = this.followed ?? {};
+    const { head, bake, alert } = this.followed ?? {};
     if (this.#options.protocol !== "http") return {};
-    if (head?.haltedAt !== undefined) return { judging: haltedJudging(this.current.runId) };
+    if (hasCurrentFailed({ head, alert })) return { judging: failedJudging(this.current.runId) };
     if (bake === undefined || head!.bake!.uncompared?.includes(this.#options.type)) return {};
     const { formerId } = head!.bake!;
     const progress = this.#bakeTimer === undefined ? { ...bake, formerUntilMs: 0, analysis: NO_ANALYSIS } : bake;
@@ -207,11 +214,10 @@ export class Reconciler {
   get drift(): string | undefined {
     const now = this.#now;
     if (now === undefined || relationTo(this.#keeper.localState, now) !== "drift") return undefined;
-    const halted = now.head?.haltedAt === undefined ? "" : "a halted rollout of ";
     const cluster =
       now.head === undefined
         ? "has no version"
-        : `${now.isRestored ? "was restored to" : "has"} ${halted}${versionText(now.head.current)}`;
+        : `${now.isRestored ? "was restored to" : "has"} ${versionText(now.head.current)}`;
     return `keeps ${versionText(this.current)}, but the cluster ${cluster}`;
   }
 
@@ -225,9 +231,7 @@ export class Reconciler {
   noteProven({ id, program, directory }: ProcessSpec): void {
     const version = this.current.runId === id ? this.current : this.#specs.get(id)?.version;
     if (version === undefined) return;
-    const proven = { version, cwd: program.cwd, directory };
-    if (id === this.#keeper.localState.halt?.current.runId) this.#provenEarly = proven;
-    else this.#remember(afterWorking(this.#keeper.localState, proven));
+    this.#remember(afterWorking(this.#keeper.localState, { version, cwd: program.cwd, directory }));
   }
 
   /** Forgets the specs that are no longer in use, with their variables. */
@@ -308,19 +312,33 @@ export class Reconciler {
     this.#hasStarted = true;
     if (this.#isFresh && isFirst) void this.#awaitAgreement();
     const { localState } = this.#keeper;
-    // A version that is held is not saved, so that it cannot start without the cluster either.
-    if (!this.#isFresh && relationTo(localState, now) === "follow")
-      this.#remember(afterFollowing(localState, now.isHeld ? { ...now, head: localState.head } : now));
-    this.#saveProvenEarly();
+    if (!this.#isFresh && relationTo(localState, now) === "follow") {
+      const next = afterFollowing(localState, now);
+      const isPauseOver = this.#stoppedAt === now.headIndex && !now.isHeld;
+      this.#remember(isPauseOver ? { ...next, isPaused: undefined } : next);
+    }
+    if (this.#mayOldCodeRun && !this.#isAwaitingStop) void this.#awaitStop();
     this.#options.onChange();
   }
 
-  #saveProvenEarly(): void {
-    const { localState } = this.#keeper;
-    const proven = this.#provenEarly;
-    if (proven === undefined || localState.halt !== undefined) return;
-    this.#provenEarly = undefined;
-    if (proven.version.runId === this.current.runId) this.#remember(afterWorking(localState, proven));
+  get #mayOldCodeRun(): boolean {
+    return this.#keeper.localState.isPaused === true && this.#stoppedAt !== this.#now?.headIndex;
+  }
+
+  /** Reads the reports until all instances, including this one, have stopped their old code. */
+  async #awaitStop(): Promise<void> {
+    const { client, clock, rng, log } = this.#parts;
+    const { service, startId, signal } = this.#options;
+    log(`${versionText(this.current)} starts when all old processes have stopped, and after any release command`);
+    this.#isAwaitingStop = true;
+    for (let count = 0; this.#mayOldCodeRun && !signal.aborted; count++) {
+      await sleep(clock, backoffMs(count, rng, STOP_POLL), signal);
+      const application = await readApplication(client, service, { signal }).catch(() => undefined);
+      if (application === undefined || !hasOldCodeStopped(application, startId)) continue;
+      this.#stoppedAt = application.headIndex;
+      this.#see(this.#now!);
+    }
+    this.#isAwaitingStop = false;
   }
 
   #restartBakeTimer({ bake }: DeployState): void {
@@ -352,4 +370,13 @@ export class Reconciler {
       last = obstacle;
     }
   }
+}
+
+/** The release command of another version counts as old code, because a rollback does not end it. */
+function hasOldCodeStopped(application: Application, ownStartId: string): boolean {
+  const { head, instances } = application;
+  const job = releaseJobOf(application);
+  if (head === undefined || (job?.status === "running" && job.runId !== head.current.runId)) return false;
+  const isListed = instances.some(({ report }) => report?.startId === ownStartId);
+  return isListed && unstoppedInstances(instances, head.current).length === 0;
 }

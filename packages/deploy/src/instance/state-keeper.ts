@@ -3,7 +3,7 @@ import type { SavedTable } from "@dister/supervisor";
 import { SAVED_TABLE } from "@dister/supervisor/internal";
 import type { Clock } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal";
-import type { Version } from "../records/version.ts";
+import { isOlderGeneration, type Version } from "../records/version.ts";
 import { LOCAL_STATE, type LocalState, NO_LOCAL_STATE, type Order } from "./local-state.ts";
 
 /** What `dister run` remembers between its starts. */
@@ -63,10 +63,15 @@ export function parseRunState(json: string): RunState | undefined {
   return parse(STATE, json);
 }
 
-/** Returns the stored version that the processes run: the current one once they all do, and otherwise the last that has worked. */
+/**
+ * Returns the stored version that the processes run: the current one once they all do, and otherwise the last that has worked. It never
+ * returns a lower generation than the current one.
+ */
 export function runningVersion({ localState, outcome }: RunState): Version | undefined {
   const current = localState?.head?.current;
-  return outcome?.result === DONE && outcome.runId === current?.runId ? current : localState?.worked[0]?.version;
+  const last = localState?.worked[0]?.version;
+  const isDone = outcome?.result === DONE && outcome.runId === current?.runId;
+  return isDone || (current && last && isOlderGeneration(last, current)) ? current : last;
 }
 
 /** Keeps the state of one `dister run` on its disk. A write that fails is tried again every second, until the keeper closes. */
@@ -74,7 +79,9 @@ export class StateKeeper {
   readonly disk: StateDisk;
   /** Why the last write has failed; undefined after a success. */
   failure: string | undefined;
-  /** Called when {@link failure} has changed. */
+  /** The generation of the current version in the state on disk. */
+  savedGeneration: number;
+  /** Called when {@link failure} or {@link savedGeneration} has changed. */
   onChange: () => void = () => {};
   /** Further writes that follow from the state. They run after each write, and are tried again with it. */
   afterWrite: (state: RunState) => Promise<void> = async () => {};
@@ -96,6 +103,7 @@ export class StateKeeper {
     this.#log = parts.log;
     this.#state = state;
     this.#written = fileText(state);
+    this.savedGeneration = generationIn(state);
   }
 
   get state(): RunState {
@@ -148,6 +156,10 @@ export class StateKeeper {
     const text = fileText(state);
     try {
       await this.disk.write(text);
+      if (generationIn(state) !== this.savedGeneration) {
+        this.savedGeneration = generationIn(state);
+        this.onChange();
+      }
       await this.afterWrite(state);
       this.#written = text;
       return undefined;
@@ -155,4 +167,8 @@ export class StateKeeper {
       return (error as Error).message;
     }
   }
+}
+
+function generationIn({ localState }: RunState): number {
+  return localState?.head?.current.generation ?? 0;
 }

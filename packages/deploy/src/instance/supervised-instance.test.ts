@@ -186,14 +186,11 @@ describe("the report of an instance", () => {
     expect([value.includes("drift"), value.includes("kept")]).toEqual([true, false]);
   });
 
-  test.for([{ protocol: "tcp" }, { strategy: "recreate" as const }] as const)(
-    "offers no canary with %j",
-    async (overrides) => {
-      const { open, report } = await ready();
-      await open({ overrides, protocol: "protocol" in overrides ? "tcp" : "http" });
-      expect((await report())?.canCompare).toBe(false);
-    },
-  );
+  test.for([{ protocol: "tcp" }, { maxSurge: 0 }] as const)("offers no canary with %j", async (overrides) => {
+    const { open, report } = await ready();
+    await open({ overrides, protocol: "protocol" in overrides ? "tcp" : "http" });
+    expect((await report())?.canCompare).toBe(false);
+  });
 
   test("tells at once that the state cannot be saved, and the health is cut to what the cluster accepts", async () => {
     const { site, open, report, disk, keeper, launcher, health } = await ready();

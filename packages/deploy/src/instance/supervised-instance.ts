@@ -8,10 +8,11 @@ import {
   type SupervisorComponents,
   type Traffic,
 } from "@dister/supervisor";
-import { instanceName } from "../records/application.ts";
+import { hasCurrentFailed, instanceName } from "../records/application.ts";
 import { bakeProblems } from "../records/problems.ts";
 import type { InstanceReport } from "../records/report.ts";
 import { scaledCount } from "../records/version.ts";
+import { isExclusive } from "../settings/settings.ts";
 import { writtenName } from "../settings/table.ts";
 import { BakeJudge, type Notice } from "./bake-judge.ts";
 import { holdTurn } from "./exclusive-turn.ts";
@@ -99,6 +100,8 @@ export class SupervisedInstance {
   #turn: Promise<void> | undefined;
   /** The last attempt to run `notify`. A failure is reported until a person has acted, which writes a new head. */
   #lastNotify: { readonly headIndex: number | undefined; readonly failure: string | undefined } | undefined;
+  /** The `runId` of the last rollout whose alert this instance has announced. */
+  #announcedRollout: string | undefined;
   /** The last line of the log for each subject, so that a lasting problem is logged once. */
   readonly #noted = new Map<string, string>();
 
@@ -225,10 +228,20 @@ export class SupervisedInstance {
     if (wanted.trial !== undefined) this.#reporter.expectContact();
     this.#judging = wanted.judging;
     this.supervisor.want(wanted);
+    this.#announceRollout();
     this.#judge?.see(this.#reconciler.followed);
     const { worked } = this.#parts.keeper.localState;
     const inUse = [wanted.stored, wanted.trial, wanted.former?.spec, this.supervisor.status.target];
     this.#reconciler.forgetExcept([...inUse.map((spec) => spec?.id), worked[0]?.version.runId]);
+  }
+
+  #announceRollout(): void {
+    const { alert, head } = this.#reconciler.followed ?? {};
+    if (head === undefined || alert?.notifier !== this.#options.startId || alert.runId === this.#announcedRollout)
+      return;
+    this.#announcedRollout = alert.runId;
+    const event = hasCurrentFailed({ head, alert }) ? "alert" : "rolledBack";
+    this.#notify({ ...alert.failure, event, head, command: alert.notify, version: alert, restored: head.current });
   }
 
   #notify(notice: Notice): void {
@@ -289,8 +302,9 @@ export class SupervisedInstance {
     const { startId, type, overrides, protocol } = this.#options;
     const { status } = this.supervisor;
     const { target, trial, processes, count, readyCount, isHealthy, isFetching, detectionMs } = status;
-    const { head, counts } = keeper.localState;
+    const { head, counts, isPaused } = keeper.localState;
     const situation = this.#situation;
+    const settings = effectiveSettings(situation.current, this.#options);
     const state = { judging: this.#judging, isTrial: trial !== undefined, isOutOfUse: this.isOutOfUse };
     const traffic = this.#traffic?.report(state, () => this.supervisor.suspectOutput, clock.nowMs());
     const { followed } = this.#reconciler;
@@ -310,8 +324,11 @@ export class SupervisedInstance {
       isHealthy,
       isChanging: status.isChanging || this.#turn !== undefined,
       isFetching,
-      canCompare: protocol === "http" && target?.program.strategy !== "recreate" && target !== undefined,
-      strategy: effectiveSettings(situation.current, this.#options).strategy,
+      canCompare: protocol === "http" && target !== undefined && target.program.maxSurge !== 0,
+      strategy: overrides.strategy ?? settings.strategy,
+      isExclusive: isExclusive(settings) || undefined,
+      generation: Math.min(status.generation, keeper.savedGeneration) || undefined,
+      isPaused,
       detectionMs,
       overrides: Object.keys(overrides).map(writtenName),
       problems: [

@@ -8,7 +8,7 @@ import { parseReleaseJob, type ReleaseJob } from "./release-job.ts";
 import { type InstanceReport, PROCESSES_CHECK, parseReport } from "./report.ts";
 import { parseTrial, type Trial } from "./rollout.ts";
 import { parseRolloutAlert, type RolloutAlert } from "./rollout-alert.ts";
-import { type Counts, type Head, parseCounts, parseHead, type Version } from "./version.ts";
+import { type Counts, type Head, isOlderGeneration, parseCounts, parseHead, type Version } from "./version.ts";
 
 /** The part of a client that the operations use. */
 export type DeployClient = Pick<Client, "kv" | "txn" | "lease" | "services">;
@@ -26,11 +26,6 @@ export interface DeployState {
   /** The version that a rollout is trying, unless the trial is void. */
   readonly trial: Trial | undefined;
   readonly trialIndex: number;
-  /**
-   * The head that a rollout with `recreate` has prepared for the case that it does not finish. Once its trial is gone, `head` is
-   * this same object, until the next change stores it.
-   */
-  readonly halt?: Head | undefined;
   /** Present while the current version is baking. Its policy is in the head. */
   readonly bake: Bake | undefined;
   readonly bakeIndex: number;
@@ -94,16 +89,13 @@ export function deployStateOf(service: string, recordAt: RecordAt): DeployState 
   const trialRecord = recordAt(keys.trial);
   const headIndex = head?.modifyIndex ?? 0;
   const offered = trialRecord?.lease === undefined ? undefined : parseTrial(trialRecord.value);
-  const trial = offered?.headIndex === headIndex ? offered : undefined;
   const written = parseHead(head?.value);
-  const haltRecord = recordAt(keys.halt);
-  const halt = parseHead(haltRecord?.value);
-  const isHalted = halt !== undefined && trial?.version.runId !== halt.current.runId;
-  const source = isHalted ? haltRecord : head;
   // Each write creates the head's key anew. A restore gives every key a new `modifyIndex`, and keeps its `createIndex`.
-  const isRestored = source !== undefined && source.createIndex !== source.modifyIndex;
+  const isRestored = head !== undefined && head.createIndex !== head.modifyIndex;
+  const isOfferedStored = !isRestored && offered?.version.runId === written?.current.runId;
+  const trial = offered?.headIndex === headIndex || isOfferedStored ? offered : undefined;
   const records = { bake: recordAt(keys.bake), verdict: recordAt(keys.verdict) };
-  const judged = judgedHead(isHalted ? halt : written, records, isRestored);
+  const judged = judgedHead(written, records, isRestored);
   const job = recordAt(keys.job);
   return {
     ...judged,
@@ -118,14 +110,21 @@ export function deployStateOf(service: string, recordAt: RecordAt): DeployState 
     counts: parseCounts(scale?.value) ?? {},
     scaleIndex: scale?.modifyIndex ?? 0,
     trial,
-    halt,
     trialIndex: trialRecord?.modifyIndex ?? 0,
   };
 }
 
-/** Whether the head is a prepared halt that has taken effect, and that no change has stored yet. */
-export function isHaltUnstored({ head, halt }: Pick<DeployState, "head" | "halt">): boolean {
-  return halt !== undefined && halt === head;
+/** Whether the current version has failed its rollout, and stays because of the strategy `recreate`. */
+export function hasCurrentFailed({ head, alert }: Pick<DeployState, "head" | "alert">): boolean {
+  return alert !== undefined && alert.runId === head?.current.runId;
+}
+
+/** Returns the instances that may run code of a lower generation than a version, or start it after a reboot. Absent ones do not count. */
+export function unstoppedInstances(
+  instances: readonly RunningInstance[],
+  version: Pick<Version, "generation">,
+): RunningInstance[] {
+  return instances.filter(({ state, report }) => state !== "absent" && isOlderGeneration(report, version));
 }
 
 /** No bake from a backup goes on, so only a verdict that was in the backup counts then. */

@@ -2,15 +2,8 @@
 
 import type { KvRecord, Operation, ReadOptions } from "@dister/client";
 import { deployKeys } from "@dister/model/deploys";
-import {
-  type Application,
-  type DeployClient,
-  type DeployState,
-  isHaltUnstored,
-  readApplication,
-  readRecords,
-} from "./application.ts";
-import { interrupted, parseRollout, type Rollout, withHalt } from "./rollout.ts";
+import { type Application, type DeployClient, type DeployState, readApplication, readRecords } from "./application.ts";
+import { interrupted, parseRollout, type Rollout } from "./rollout.ts";
 import { type Changes, changesBetween, NO_VERSION, parseVersion, type Version } from "./version.ts";
 
 /** The record of a rollout, with its place in the list. */
@@ -65,7 +58,7 @@ export async function readWithLists(
 /** @param records - any records; only those of the two lists count. */
 export function listsOf(
   service: string,
-  { trial, head, halt }: Pick<DeployState, "trial" | "head" | "halt">,
+  { trial, head }: Pick<DeployState, "trial" | "head">,
   records: readonly KvRecord[],
 ): Lists {
   const keys = deployKeys(service);
@@ -78,17 +71,15 @@ export function listsOf(
     if (rollout === undefined) return [];
     const isOpen = rollout.status === "running";
     const isDead = isOpen && trial?.version.runId !== rollout.runId;
-    return [{ key, modifyIndex, isOpen, rollout: isDead ? interrupted(withHalt(rollout, halt)) : rollout }];
+    return [{ key, modifyIndex, isOpen, rollout: isDead ? interrupted(rollout) : rollout }];
   });
-  const unfinished = rollouts.filter(({ rollout }) => rollout.isHalted && rollout.status !== "failed");
   const versions = below(keys.versions).flatMap(({ key, value, author }) => {
     const version = parseVersion(value);
-    // After a purge, an automatic rollback, or an unfinished rollout, the author of the key is whoever has made a later change.
-    const isUnfinished = unfinished.some(({ rollout }) => rollout.number === version?.number);
-    const token = version?.isPurged || version?.isAutoRollback || isUnfinished ? undefined : author;
+    // After a purge or an automatic rollback, the author of the key is whoever has made a later change.
+    const token = version?.isPurged || version?.isAutoRollback ? undefined : author;
     return version?.number === numberOfKey(key) ? [{ ...version, token }] : [];
   });
-  const derived = head?.current.isAutoRollback || isHaltUnstored({ head, halt }) ? head!.current : undefined;
+  const derived = head?.current.isAutoRollback ? head.current : undefined;
   if (derived && !versions.some(({ number }) => number === derived.number))
     versions.push({ ...derived, token: undefined });
   return { versions, rollouts, keys: [...below(keys.versions), ...below(keys.rollouts)].map(({ key }) => key) };
@@ -149,7 +140,7 @@ export function historyOf({ head, versions, rollouts }: Pick<DeployState, "head"
       changes,
       failure,
     } = rollout;
-    if (status === "done" || rollout.isHalted) return [];
+    if (status === "done" || versions.some(({ runId }) => runId === rollout.runId)) return [];
     return [
       { order: number, entry: { status, kind, release, commit, commitSubject, author, at, message, changes, failure } },
     ];

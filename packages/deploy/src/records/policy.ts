@@ -14,7 +14,7 @@ export interface AnalysisPolicy {
    * With `most`, a browser's request without a cookie comes from a page that is older than the deploy.
    */
   readonly pages: "none" | "some" | "most";
-  /** The process types with the strategy `rolling` or `recreate`. They are judged only against the baseline, and have no bake. */
+  /** The process types without canaries. They are judged only against the baseline, and have no bake. */
   readonly uncompared?: readonly string[] | undefined;
 }
 

@@ -74,17 +74,10 @@ test.for([
   expect(problems).toEqual(row.isProblem ? [problem] : []);
 });
 
-const HALT = "shop has halted at v2 (#2), whose rollout has not passed";
-
-test.for([
-  ["no alert", undefined, HALT],
-  ["its own alert", version(2), "shop still runs the failed v2 (#2): GET / fails"],
-  ["the alert of an earlier rollout", version(2, { runId: "earlier" }), HALT],
-  ["the alert of a repair", version(3), `${HALT}, and has rolled back v3 (#3): GET / fails`],
-] as const)("a halt with %s is one problem", ([, failed, title]) => {
-  const alert = failed && { ...failed, failure: { reason: "GET / fails" } };
-  const halted = application({ head: head(version(2), { haltedAt: ["vm4"] }), alert, instances: [CONTENT] });
-  expect(problemsOf(halted)).toEqual([
+test("a failed version that stays is one problem", () => {
+  const alert = { ...version(2), failure: { reason: "GET / fails" } };
+  const title = "shop stays at the failed v2 (#2): GET / fails";
+  expect(problemsOf(application({ head: head(version(2)), alert, instances: [CONTENT] }))).toEqual([
     { type: "alert", service: "shop", title, advice: containing("dister rollout accept shop") },
   ]);
 });

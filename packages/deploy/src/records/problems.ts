@@ -4,10 +4,9 @@ import { commandLine, shellQuoted } from "@dister/model";
 import { type ReportedProblem, serviceOfProcess } from "@dister/model/deploys";
 import { DisterError } from "@dister/types/internal";
 import type { Application, DeployState, RunningInstance } from "./application.ts";
-import { awaitsJob, releaseJobOf } from "./application.ts";
+import { awaitsJob, hasCurrentFailed, releaseJobOf } from "./application.ts";
 import { jobText } from "./release-job.ts";
-import type { RolloutAlert } from "./rollout-alert.ts";
-import { scaledCount, type Version, versionText } from "./version.ts";
+import { scaledCount, versionText } from "./version.ts";
 
 /** Something that an operator must act on. Its texts contain what machines have reported, so escape them for output. */
 export interface Problem {
@@ -109,7 +108,8 @@ export function bakeProblems({
   verdict,
   alert,
 }: Pick<DeployState, "head" | "bake" | "verdict" | "alert">): { type: "rolledBack" | "alert"; text: string }[] {
-  if (head?.haltedAt !== undefined) return [{ type: "alert", text: haltText(head.current, alert) }];
+  if (hasCurrentFailed({ head, alert }))
+    return [{ type: "alert", text: `stays at the failed ${versionText(alert!)}: ${alert!.failure.reason}` }];
   if (alert !== undefined && verdict?.status !== "rejected") {
     const text = `has rolled back ${versionText(alert)}: ${alert.failure.reason}`;
     return [{ type: "rolledBack", text }, ...bakeProblems({ head, bake, verdict })];
@@ -123,16 +123,6 @@ export function bakeProblems({
     type: "alert",
     text: `may be broken in ${versionText(head!.current)}: ${reason}`,
   }));
-}
-
-/** A repair that was rolled back is part of this text, because it cannot be dismissed during the halt. */
-function haltText(halted: Version, alert: RolloutAlert | undefined): string {
-  const name = versionText(halted);
-  if (alert?.runId === halted.runId) return `still runs the failed ${name}: ${alert.failure.reason}`;
-  const text = `has halted at ${name}, whose rollout has not passed`;
-  // The alert of an earlier rollout remains until the halt is stored.
-  if (alert === undefined || alert.number <= halted.number) return text;
-  return `${text}, and has rolled back ${versionText(alert)}: ${alert.failure.reason}`;
 }
 
 /** Lists the names of the first few instances. */

@@ -45,8 +45,14 @@ export interface InstanceReport {
   readonly isFetching: boolean;
   /** True if the program speaks HTTP, and two copies of it may run at once. */
   readonly canCompare: boolean;
-  /** The strategy of the current version on this machine. */
+  /** The strategy from its command line, or else that of the current version. */
   readonly strategy: Strategy;
+  /** True if its processes must stop before others start. */
+  readonly isExclusive?: true | undefined;
+  /** The lowest generation that the instance runs, or would start after a reboot without the cluster. Default: 0. */
+  readonly generation?: number | undefined;
+  /** True while it starts no process, because old code or the release command of a deploy with `recreate` has not ended. */
+  readonly isPaused?: true | undefined;
   /** Milliseconds that the instance needs to notice that a process has failed. */
   readonly detectionMs: number;
   /** The settings that the command line of `dister run` replaces, such as `command`. */
@@ -112,6 +118,9 @@ const REPORT = object<InstanceReport>({
   isFetching: boolean,
   canCompare: boolean,
   strategy: oneOf("canary", "rolling", "recreate"),
+  isExclusive: optional(oneOf(true)),
+  generation: optional(integer()),
+  isPaused: optional(oneOf(true)),
   detectionMs: integer(),
   overrides: list(text, OVERRIDES_MAX),
   problems: list(object({ type: oneOf(...REPORTED_PROBLEMS), text }), REPORTED_PROBLEMS.length),

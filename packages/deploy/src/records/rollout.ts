@@ -19,17 +19,22 @@ import { TYPED_ANOMALY, type TypedAnomaly } from "../judge/analysis.ts";
 import { SUMMARY, type Summary } from "../judge/summary.ts";
 import type { SettingChange } from "../settings/settings.ts";
 import { type AnalysisPolicy, POLICY_FIELDS } from "./policy.ts";
-import { type Changes, COMMIT_FIELDS, type Head, KIND, RELEASE, VERSION, type Version } from "./version.ts";
+import { type Changes, COMMIT_FIELDS, KIND, RELEASE, VERSION, type Version } from "./version.ts";
 
 /** A version that a rollout is trying. Its key ends with the rollout's lease, and no other rollout starts while it exists. */
 export interface Trial {
   readonly version: Version;
-  /** The `modifyIndex` of the head that the rollout started from. With any other head, as after a restore, the trial is void. */
+  /**
+   * The `modifyIndex` of the head that the rollout started from. With any other head, as after a restore, the trial is void,
+   * unless `recreate` has stored its version there.
+   */
   readonly headIndex: number;
   /** How far each chosen instance is to go, by the `startId` of its report. */
   readonly steps: Readonly<Record<string, TrialStep>>;
   /** True while any chosen instance may claim the release job. */
   readonly isReleasing?: true | undefined;
+  /** True if no process is to try the version. */
+  readonly isForced?: true | undefined;
   /** What the proxies need to judge the version. Absent if no requests are judged. */
   readonly judging?: TrialPolicy | undefined;
 }
@@ -40,7 +45,7 @@ export interface TrialPolicy extends AnalysisPolicy {
 }
 
 /**
- * The status of a rollout. Only a rollout that is `done`, or has `isHalted`, has stored its version.
+ * The status of a rollout. Only a rollout that is `done`, or has `isKept`, leaves its version stored.
  * - `failed`: an instance, the release command, or the verification has failed, or the visitors have shown harm or were inconclusive.
  * - `interrupted`: the program that ran the rollout has died, or has lost the cluster for too long.
  */
@@ -61,8 +66,8 @@ export interface Rollout
   readonly soakMs: number;
   /** Why the rollout has not ended as `done`. */
   readonly failure?: RolloutFailure | undefined;
-  /** True if the rollout has not passed, and its version stays on the instances that have switched, because its strategy is `recreate`. */
-  readonly isHalted?: true | undefined;
+  /** True if `recreate` has stored the version, which stays however the rollout ends. A rollback during the rollout clears it. */
+  readonly isKept?: true | undefined;
   /** For how many milliseconds after the promotion old processes go on serving their pages. Absent if they stop at once. */
   readonly oldPagesMs?: number | undefined;
   /** What the proxies had counted when this record was written. The reports of the instances contain the live counts. */
@@ -72,8 +77,8 @@ export interface Rollout
 }
 
 export interface Stage {
-  /** In the stage `release`, one instance runs the release command. */
-  readonly step: TrialStep | "release";
+  /** The stage `stop` of `recreate` stores the version, and waits for all old processes. In `release`, one instance runs the release command. */
+  readonly step: TrialStep | "stop" | "release";
   /** How many instances of each process type have reached the step afterwards: a number, or a percentage such as `50%`. */
   readonly size: string;
   /** The names of the instances that this stage adds. The field is missing until the stage begins. */
@@ -103,6 +108,7 @@ const TRIAL = object<Trial>({
   headIndex: integer(),
   steps: when((steps) => Object.values(steps).every(STEP)),
   isReleasing: optional(oneOf(true)),
+  isForced: optional(oneOf(true)),
   judging: optional(
     object<TrialPolicy>({ ...POLICY_FIELDS, hasPreview: Boolean, anomalies: list(TYPED_ANOMALY, ANOMALIES_MAX) }),
   ),
@@ -123,7 +129,7 @@ const CHANGES = object<Changes>({
 });
 
 const STAGE = object<Stage>({
-  step: oneOf(...STEPS, "release"),
+  step: oneOf(...STEPS, "stop", "release"),
   size: matching(/^\d{1,6}%?$/),
   instances: optional(list(text, LIMITS.serviceNodesMax)),
 });
@@ -144,7 +150,7 @@ const ROLLOUT = object<Rollout>({
   phase: oneOf("changing", "soaking", "verifying"),
   soakMs: integer(),
   failure: optional(FAILURE),
-  isHalted: optional(oneOf(true)),
+  isKept: optional(oneOf(true)),
   oldPagesMs: optional(integer()),
   // If instances report huge counts, their sum may be out of range. The rest of the rollout must stay readable then.
   traffic: orNothing(SUMMARY),
@@ -164,15 +170,10 @@ export function currentStage({ stages }: Pick<Rollout, "stages">): number {
   return stages.findLastIndex(({ instances }) => instances !== undefined);
 }
 
-/** Returns the warning for a rollout that was not stored, if its release command may have started. */
+/** Returns the warning for a rollout that has not passed, if its release command may have started. */
 export function releaseWarning({ stages }: Pick<Rollout, "stages">): string | undefined {
   const hasBegun = stages.some(({ step, instances }) => step === "release" && instances !== undefined);
   return hasBegun ? "The release command may have changed the database." : undefined;
-}
-
-/** Returns a rollout as it ends if this halt takes effect. */
-export function withHalt(rollout: Rollout, halt: Head | undefined): Rollout {
-  return halt !== undefined && halt.current.runId === rollout.runId ? { ...rollout, isHalted: true } : rollout;
 }
 
 /** Returns a rollout as it is shown once its trial is gone although its record says `running`. */

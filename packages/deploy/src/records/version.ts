@@ -8,7 +8,6 @@ import {
   variableProblem,
 } from "@dister/model";
 import { integer, list, matching, object, oneOf, optional, parse, text, time, when } from "@dister/model/shape";
-import { LIMITS } from "@dister/types/internal";
 import {
   NO_SETTINGS,
   PROCESS_TYPE,
@@ -47,6 +46,11 @@ export interface Version extends Content {
   readonly kind: "deploy" | "env" | "restart" | "rollback" | "reconcile";
   /** A random id. A rollback takes it over from the version that it restores, so that processes of that version can stay. */
   readonly runId: string;
+  /**
+   * The number of the latest version, up to this one, that has brought new code with `recreate`. That code may have migrated the data,
+   * so no machine falls back to a lower generation. A rollback has the generation of the version that it restores.
+   */
+  readonly generation?: number | undefined;
   /** Who made the version, in the words of their client. */
   readonly author: string;
   /** When it was made: ISO 8601, by the clock of that client. */
@@ -82,8 +86,6 @@ export interface Head extends Position {
   readonly bake?: BakePolicy | undefined;
   /** The version to which the bake returns, if the bake has begun with an earlier head. Otherwise that version is `previous`. */
   readonly bakeTarget?: Version | undefined;
-  /** After a rollout has halted: the names of the instances that run `current`. All others stay at `previous`. */
-  readonly haltedAt?: readonly string[] | undefined;
 }
 
 /** The counts that `scale` has set, by process type. */
@@ -128,6 +130,7 @@ export const VERSION = object<Version>({
   number: integer(),
   kind: KIND,
   runId: text,
+  generation: optional(integer()),
   fetchId: optional(text),
   release: RELEASE,
   ...COMMIT_FIELDS,
@@ -151,7 +154,6 @@ export const HEAD = object<Head>({
   purgedBelow: optional(integer()),
   bake: optional(BAKE_POLICY),
   bakeTarget: optional(VERSION),
-  haltedAt: optional(list(text, LIMITS.serviceNodesMax)),
 });
 
 export const COUNTS = when<Counts>((counts) =>
@@ -165,9 +167,17 @@ export const parseVersion = (json: unknown): Version | undefined => parse(VERSIO
 export const parseHead = (json: unknown): Head | undefined => parse(HEAD, json);
 export const parseCounts = (json: unknown): Counts | undefined => parse(COUNTS, json);
 
-/** Returns the version that the instance with this name is to run. */
-export function versionFor({ current, previous, haltedAt }: Head, name: string): Version {
-  return haltedAt === undefined || haltedAt.includes(name) ? current : (previous ?? NO_VERSION);
+/** Whether something belongs to a lower {@link Version.generation} than a version. */
+export function isOlderGeneration(
+  one: Pick<Version, "generation"> | undefined,
+  { generation = 0 }: Pick<Version, "generation">,
+): boolean {
+  return (one?.generation ?? 0) < generation;
+}
+
+/** Whether a version brings new code with the strategy `recreate`. */
+export function beginsGeneration({ number, generation }: Version): boolean {
+  return generation === number;
 }
 
 /** Returns the count that `scale` has set for a process type, if any. */

@@ -5,7 +5,8 @@ import type { DeployState } from "../records/application.ts";
 import type { Bake } from "../records/bake.ts";
 import type { BakePolicy } from "../records/policy.ts";
 import { type Head, isSameContent, isSameRelease, isSameSource, type Version } from "../records/version.ts";
-import { type ChangeSettings, strategyOf } from "../settings/settings.ts";
+import type { ChangeSettings } from "../settings/settings.ts";
+import { replacementOf } from "./strategies.ts";
 
 /** The bake that is stored together with a head. */
 export interface NextBake {
@@ -30,7 +31,7 @@ export function continuedBake(
   if (target === undefined || head.bake.mode === "off" || wanted === "off") return undefined;
   // The old processes stop now. After a release command, or with another strategy, the old code must not start again.
   const keepsStrategy = Object.keys(version.settings.processes).every(
-    (type) => strategyOf(version.settings, type) === strategyOf(head.current.settings, type),
+    (type) => replacementOf(version.settings, type) === replacementOf(head.current.settings, type),
   );
   const isSafe = !head.bake.isFormerFinal && keepsStrategy;
   const policy: BakePolicy = {

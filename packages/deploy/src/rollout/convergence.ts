@@ -4,8 +4,9 @@ import { durationText } from "@dister/model";
 import { type Activity, activityOf } from "../records/activity.ts";
 import { type Application, type RunningInstance, readApplication, releaseJobOf } from "../records/application.ts";
 import { jobProblems } from "../records/problems.ts";
+import { jobText } from "../records/release-job.ts";
 import { type InstanceReport, problemText } from "../records/report.ts";
-import { NO_VERSION, scaledCount, versionFor } from "../records/version.ts";
+import { NO_VERSION, scaledCount } from "../records/version.ts";
 import { type Context, isOutage } from "./operation.ts";
 import type { TimeLimits } from "./plan.ts";
 import { STEP_MS_MAX } from "./step.ts";
@@ -101,29 +102,24 @@ function standingOf(instance: RunningInstance, application: Application, goal: G
   return processStanding(report);
 }
 
-function scaleObstacle(
-  { overrides, strategy, count }: InstanceReport,
-  wanted: number | undefined,
-): Standing | undefined {
+function scaleObstacle({ overrides, count }: InstanceReport, wanted: number | undefined): Standing | undefined {
   if (wanted === undefined || wanted === count) return undefined;
   if (overrides.includes("count")) return { reason: "keeps the --count of its dister run" };
-  return strategy === "recreate" && wanted > 1
-    ? { reason: "has the strategy recreate, which allows only one process" }
+  return overrides.includes("port") && wanted > 1
+    ? { reason: "has a fixed port, which allows only one process" }
     : undefined;
 }
 
-function versionObstacle(
-  { name, report }: RunningInstance,
-  application: Application,
-  runId: string,
-): Standing | undefined {
+function versionObstacle({ report }: RunningInstance, application: Application, runId: string): Standing | undefined {
   const { head, isHeld } = application;
   if ((head?.current ?? NO_VERSION).runId !== runId) return { reason: "has been given a later version" };
-  if (head !== undefined && versionFor(head, name) !== head.current)
-    return { reason: "stays at the version before, because the rollout has halted" };
   const refusal = problemText(report, "drift") ?? problemText(report, "outdated");
   if (refusal !== undefined) return { reason: refusal };
-  if (!isHeld) return undefined;
+  if (!isHeld) {
+    if (!report?.isPaused) return undefined;
+    const job = releaseJobOf(application);
+    return job?.status === "running" ? { reason: `starts later, because ${jobText(job)}` } : "waiting";
+  }
   const [problem] = jobProblems(application);
   return problem === undefined ? "waiting" : { reason: `must wait: ${problem.title}` };
 }

@@ -4,7 +4,7 @@ import type { Condition, Lease, Operation } from "@dister/client";
 import { deployKeys } from "@dister/model/deploys";
 import { DisterError, HOST_NAME, isDisterError, logIdIndex, writtenAddress } from "@dister/types/internal";
 import { anomaliesOf, NO_ANALYSIS } from "../judge/analysis.ts";
-import { type RunningInstance, readApplication, releaseJobOf } from "../records/application.ts";
+import { hasCurrentFailed, type RunningInstance, readApplication, releaseJobOf } from "../records/application.ts";
 import { listKey, makeRoom, nextNumber } from "../records/history.ts";
 import type { ReleaseJob } from "../records/release-job.ts";
 import {
@@ -14,21 +14,20 @@ import {
   type Rollout,
   type RolloutFailure,
   type Trial,
-  withHalt,
 } from "../records/rollout.ts";
 import type { RolloutAlert } from "../records/rollout-alert.ts";
-import { changesBetween, type Head, NO_VERSION, type Version } from "../records/version.ts";
+import { changesBetween, NO_VERSION, type Version } from "../records/version.ts";
 import { startBake } from "./bake.ts";
 import type { NextBake } from "./continued-bake.ts";
 import { type Context, isOutage, PAUSE_MS_MAX } from "./operation.ts";
 import { type RolloutRules, soakOf } from "./plan.ts";
-import { haltingNames, type Observation, type RolloutState, STEP_MS_MAX, startState, step } from "./step.ts";
+import { type Observation, type RolloutState, STEP_MS_MAX, startState, step } from "./step.ts";
 import {
   closeRollout,
   headWith,
+  holdFor,
   type JobWrites,
   NO_JOB,
-  prepareHalt,
   type Stored,
   storeHead,
   unchanged,
@@ -84,8 +83,8 @@ const SOAK_POLL_MS = 500;
  * nothing is stored after an abort, a rollback, or a restore. If only the trial is gone, its lease has ended during an outage: the
  * instances have returned, and the stages begin again.
  *
- * The write that lets a program with `recreate` switch also prepares a halt. From then on, the end of the trial halts the rollout,
- * whatever its cause, unless the same transaction deletes the halt.
+ * With `recreate`, the write that ends the fetch also stores the version. The machines then finish by themselves, and the rest of
+ * the rollout only watches and judges them.
  */
 export class RolloutDriver {
   readonly #context: Context;
@@ -97,10 +96,8 @@ export class RolloutDriver {
   readonly #continuedBake: NextBake | undefined;
   readonly #recordKey: string;
   readonly #ended = new AbortController();
-  /** The `modifyIndex` of the record and of the trial, after the last write. */
-  #written = { record: 0, trial: 0 };
-  /** The halt that the last write has prepared. */
-  #halt: Head | undefined;
+  /** The `modifyIndex` of each key that a write must find unchanged. */
+  readonly #indexes: Record<"head" | "verdict" | "trial" | "record", number>;
   #lease: Lease | undefined;
   #state: RolloutState;
   #rollout: Rollout;
@@ -119,6 +116,7 @@ export class RolloutDriver {
     this.#context = context;
     this.#options = options;
     this.#stored = stored;
+    this.#indexes = { head: stored.headIndex, verdict: stored.verdictIndex, trial: 0, record: 0 };
     this.#version = version;
     this.#jobWrites = job;
     this.#continuedBake = change.bake;
@@ -194,9 +192,9 @@ export class RolloutDriver {
       const job = releaseJobOf(application);
       this.#job = job?.runId === this.#version.runId ? job : undefined;
       const isIntact =
-        application.trialIndex === this.#written.trial &&
-        application.headIndex === this.#stored.headIndex &&
-        application.verdictIndex === this.#stored.verdictIndex;
+        application.trialIndex === this.#indexes.trial &&
+        application.headIndex === this.#indexes.head &&
+        application.verdictIndex === this.#indexes.verdict;
       const ended = isIntact ? await this.#takeStep() : await this.#recover(application.trialIndex, isOverdue);
       if (ended !== undefined) return ended;
       this.#showProgress();
@@ -212,7 +210,7 @@ export class RolloutDriver {
     const observation = { instances: this.#instances, job: this.#job, verified: this.#verified };
     const next = step(before, observation, this.#context.clock.nowMs());
     if (next.outcome !== undefined) this.#state = next;
-    if (next.outcome?.status === "failed") return await this.#fail(next.outcome.failure, next.outcome.haltedAt);
+    if (next.outcome?.status === "failed") return await this.#fail(next.outcome.failure);
     if (next.outcome !== undefined) return await this.#promote(next.outcome.warnings);
     const visible = ({ stages, phase, dropped, pages, analysis }: RolloutState): string =>
       JSON.stringify([stages, phase, dropped, pages, anomaliesOf(analysis)]);
@@ -227,8 +225,8 @@ export class RolloutDriver {
     const ended = await this.#endedByOthers();
     if (ended !== undefined) return ended;
     const fresh = startState(this.#state.rules, this.#context.clock.nowMs(), this.#state.verification.round);
-    if (trialIndex === 0 && !isOverdue && this.#halt === undefined) {
-      this.#written.trial = 0;
+    if (trialIndex === 0 && !isOverdue && !this.#rollout.isKept) {
+      this.#indexes.trial = 0;
       await this.#lease!.release().catch(() => undefined);
       this.#context.onWait("the instances have returned during the outage, so the stages begin again");
       if (await this.#offer(fresh, this.#guard())) {
@@ -243,48 +241,52 @@ export class RolloutDriver {
   async #endedByOthers(): Promise<Rollout | undefined> {
     const context = this.#context;
     const record = await context.persist((call) => context.client.kv.record(this.#recordKey, call));
-    if (record?.modifyIndex === this.#written.record) return undefined;
+    if (record?.modifyIndex === this.#indexes.record) return undefined;
     const found = parseRollout(record?.value);
     const own = this.#recordOf(this.#state);
-    if (found?.runId !== own.runId || found.status === "running") return interrupted(withHalt(own, this.#halt));
-    return { ...own, status: found.status, failure: found.failure, isHalted: found.isHalted };
+    if (found?.runId !== own.runId || found.status === "running") return interrupted(own);
+    return { ...own, status: found.status, failure: found.failure, isKept: found.isKept };
   }
 
   #guard(): Condition[] {
     const keys = deployKeys(this.#context.service);
     return [
-      { key: keys.head, modifyIndex: this.#stored.headIndex },
-      { key: keys.verdict, modifyIndex: this.#stored.verdictIndex },
-      { key: keys.trial, modifyIndex: this.#written.trial },
-      { key: this.#recordKey, modifyIndex: this.#written.record },
+      { key: keys.head, modifyIndex: this.#indexes.head },
+      { key: keys.verdict, modifyIndex: this.#indexes.verdict },
+      { key: keys.trial, modifyIndex: this.#indexes.trial },
+      { key: this.#recordKey, modifyIndex: this.#indexes.record },
     ];
   }
 
-  /** Writes the trial, the halt, and the record for a state. Returns false if a condition is false. */
+  /** Writes the trial and the record for a state. Returns false if a condition is false. */
   async #offer(state: RolloutState, compare: Condition[], before: readonly Operation[] = []): Promise<boolean> {
     const context = this.#context;
     const trial: Trial = {
       version: this.#version,
-      headIndex: this.#stored.headIndex,
+      headIndex: this.#indexes.head,
       steps: Object.fromEntries(state.chosen.map((choice) => [choice.startId, choice.step])),
       isReleasing: state.stages[state.at]!.step === "release" ? true : undefined,
+      isForced: state.rules.isForced,
       judging: trialPolicy(state),
     };
-    const haltedAt = haltingNames(state);
-    const halt = haltedAt && this.#haltedHead(haltedAt);
-    const preparation = (halt ?? this.#halt) ? prepareHalt(this.#stored, halt) : [];
+    const isStoring = state.rules.isRecreate && state.at > 0 && !this.#rollout.isKept;
+    const storing = isStoring
+      ? [...this.#storeVersion(), ...holdFor(this.#stored, this.#version, this.#jobWrites)]
+      : [];
+    const record: Rollout = { ...this.#recordOf(state), ...(isStoring && { isKept: true }) };
     for (;;) {
       // The client gives a lease up when it cannot renew it. The trial usually outlasts the outage, and moves to a new lease.
       if (this.#lease?.signal.aborted !== false)
         this.#lease = await context.persist((call) => context.client.lease({ ...call, ttlMs: TRIAL_TTL_MS }));
       const { trial: key } = deployKeys(context.service);
       const put: Operation = { op: "put", key, value: JSON.stringify(trial), lease: this.#lease.id, autoPurge: true };
-      const operations = [...before, ...preparation, put, this.#putRecord(this.#recordOf(state))];
+      const operations = [...before, ...storing, put, this.#putRecord(record)];
       try {
         const logId = await context.write(compare, operations);
         if (logId === undefined) return false;
-        this.#written = { record: logIdIndex(logId), trial: logIdIndex(logId) };
-        this.#halt = halt;
+        const index = logIdIndex(logId);
+        Object.assign(this.#indexes, { record: index, trial: index }, isStoring && { head: index, verdict: 0 });
+        this.#rollout = record;
         return true;
       } catch (error) {
         if (!isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND")) throw error;
@@ -297,7 +299,10 @@ export class RolloutDriver {
     const bake = this.#nextBake();
     const oldPagesMs = bake?.progress.formerUntilMs || undefined;
     const done: Rollout = { ...this.#recordOf(this.#state), status: "done", warnings, oldPagesMs };
-    return await this.#store(done, storeHead(this.#stored, this.#headAt(done.updatedAt), bake));
+    const storing = done.isKept ? [] : this.#storeVersion(bake);
+    const trial: Operation = { op: "delete", key: deployKeys(this.#context.service).trial };
+    const logId = await this.#context.write(this.#guard(), [...storing, trial, this.#putRecord(done)]);
+    return logId === undefined ? await this.#endedByOthers() : done;
   }
 
   #nextBake(): NextBake | undefined {
@@ -313,39 +318,24 @@ export class RolloutDriver {
     return progress && { policy, progress };
   }
 
-  /** @param haltedAt - the names of the instances that keep the version. */
-  async #fail(failure: RolloutFailure, haltedAt: readonly string[] | undefined): Promise<Rollout | undefined> {
-    const alert = haltedAt !== undefined || this.#state.regression !== undefined ? [this.#putAlert(failure)] : [];
-    const failed: Rollout = { ...this.#recordOf(this.#state), status: "failed", failure };
-    if (this.#halt === undefined) return await this.#end(failed, alert);
-    const head = haltedAt && this.#haltedHead(haltedAt);
-    const decision = head ? storeHead(this.#stored, head) : prepareHalt(this.#stored, undefined);
-    return await this.#store(withHalt(failed, head), [...decision, ...alert]);
-  }
-
-  #haltedHead(names: readonly string[]): Head {
-    const haltedAt = [...new Set([...names, ...(this.#stored.head?.haltedAt ?? [])])];
-    return { ...this.#headAt(this.#context.stamp.at), haltedAt };
+  async #fail(failure: RolloutFailure): Promise<Rollout> {
+    // The alert of a failed version that stays is worse than that of a change which has gone back.
+    const isNews = this.#rollout.isKept || (this.#state.regression !== undefined && !hasCurrentFailed(this.#stored));
+    return await this.#end({ status: "failed", failure }, isNews ? [this.#putAlert(failure)] : []);
   }
 
   #putAlert(failure: RolloutFailure): Operation {
     const { runId, number, release, settings } = this.#version;
     const notify = this.#state.rules.policy?.notify ?? settings.notify;
-    const notifier = this.#instances.find(({ report }) => report?.trial?.id === runId && report.traffic)?.report
-      ?.startId;
+    const notifier = this.#instances.find(({ report }) => report?.wanted === runId || report?.trial?.id === runId)
+      ?.report?.startId;
     const alert: RolloutAlert = { runId, number, release, failure, notify, notifier };
     return { op: "put", key: deployKeys(this.#context.service).alert, value: JSON.stringify(alert) };
   }
 
-  #headAt(at: string): Head {
-    return headWith(this.#stored, { ...this.#version, at }, this.#context.newId());
-  }
-
-  /** Ends the trial together with the operations that decide about its version, unless it has already ended. */
-  async #store(ended: Rollout, operations: readonly Operation[]): Promise<Rollout | undefined> {
-    const trial: Operation = { op: "delete", key: deployKeys(this.#context.service).trial };
-    const logId = await this.#context.write(this.#guard(), [...operations, trial, this.#putRecord(ended)]);
-    return logId === undefined ? await this.#endedByOthers() : ended;
+  #storeVersion(bake?: NextBake): Operation[] {
+    const version = { ...this.#version, at: this.#context.stamp.at };
+    return storeHead(this.#stored, headWith(this.#stored, version, this.#context.newId()), bake);
   }
 
   /** Stores the outcome of a rollout that has not passed, and ends its trial. If that fails, the end of the lease ends the trial. */
@@ -354,8 +344,8 @@ export class RolloutDriver {
     more: readonly Operation[] = [],
   ): Promise<Rollout> {
     const context = this.#context;
-    const ended = withHalt({ ...this.#recordOf(this.#state), status, failure }, this.#halt);
-    const own = [{ key: this.#recordKey, modifyIndex: this.#written.record }];
+    const ended = { ...this.#recordOf(this.#state), status, failure };
+    const own = [{ key: this.#recordKey, modifyIndex: this.#indexes.record }];
     // While the record is unchanged, no other rollout has begun, so any trial is this rollout's.
     const trial: Operation = { op: "delete", key: deployKeys(context.service).trial };
     try {
@@ -368,11 +358,11 @@ export class RolloutDriver {
 
   async #endAfter(error: unknown): Promise<Rollout> {
     const { outcome, rules } = this.#state;
-    const mayBeStored = outcome?.status === "passed" || Boolean(rules.haltingTypes?.length);
+    const mayBeStored = outcome?.status === "passed" || rules.isRecreate;
     if (mayBeStored && isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME")) throw error;
     if (this.#context.signal?.aborted)
       return await this.#end({ status: "aborted", failure: { reason: "aborted by its caller" } });
-    if (isOutage(error)) return interrupted(withHalt(this.#recordOf(this.#state), this.#halt));
+    if (isOutage(error)) return interrupted(this.#recordOf(this.#state));
     if (error instanceof DisterError) return await this.#end({ status: "failed", failure: { reason: error.message } });
     throw error;
   }

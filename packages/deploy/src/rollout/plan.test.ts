@@ -150,7 +150,7 @@ describe("the rules of a rollout", () => {
     ["the instance has its own command", [instance("a", { type: "old" }, { overrides: ["command"] })], true],
     ["the new program is exclusive", [instance("a", { type: "db" })], false],
   ] as const)("decide about canaries if %s", ([, instances, hasCanaries]) => {
-    const processes = { web: { command: "server" }, db: { command: "db", strategy: "recreate" as const } };
+    const processes = { web: { command: "server" }, db: { command: "db", maxSurge: 0 } };
     expect(rules({}, [...instances], { processes }).stages.some(({ step }) => step === "compare")).toBe(hasCanaries);
   });
 });

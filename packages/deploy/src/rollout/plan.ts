@@ -8,17 +8,17 @@ import type { RunningInstance } from "../records/application.ts";
 import type { BakePolicy } from "../records/policy.ts";
 import { problemText } from "../records/report.ts";
 import { hasReached, type Stage } from "../records/rollout.ts";
-import { isSameContent, NO_VERSION, shortNames, type Version } from "../records/version.ts";
+import { beginsGeneration, isSameContent, NO_VERSION, shortNames, type Version } from "../records/version.ts";
 import { type ChangeSettings, processSettings, type RolloutSettings, type Settings } from "../settings/settings.ts";
 import { refused } from "./operation.ts";
-import { instanceStrategy, strategiesOf } from "./strategies.ts";
+import { replacementAt, replacementsOf } from "./strategies.ts";
 
 /** How one rollout proceeds. Times are in milliseconds. */
 export interface RolloutRules extends TimeLimits {
   /** The version that is tried. */
-  readonly version: Pick<Version, "runId" | "settings">;
-  /** The process types that do not go back by themselves once the version has served, because it may have migrated their data. */
-  readonly haltingTypes?: readonly string[] | undefined;
+  readonly version: Pick<Version, "runId" | "settings" | "generation">;
+  /** True if the version is stored right after its fetch, and then stays. */
+  readonly isRecreate?: boolean | undefined;
   readonly stages: readonly Stage[];
   /** How long the canaries are watched, and each stage of the switch. */
   readonly soakMs: { readonly compare: number; readonly switch: number };
@@ -30,7 +30,7 @@ export interface RolloutRules extends TimeLimits {
   /** The rollout fails if its canaries get fewer requests than this, even after it has waited beyond the soak for more. */
   readonly minRequests?: number | undefined;
   readonly hasVerification: boolean;
-  /** True if the rollout only runs the release command, and then stores the version untried. */
+  /** True if no process tries the version before the rollout ends. */
   readonly isForced?: true | undefined;
   /** The process types that serve requests. An instance of each must run the version before it is stored. */
   readonly servingTypes: readonly string[];
@@ -48,6 +48,8 @@ export type StepOf = (startId: string) => TrialStep | undefined;
 
 const DEFAULTS = { stages: ["1", "50%", "100%"], soakMs: 30_000, stageTimeoutMs: 120_000 };
 const WITHOUT_CANARIES: RolloutSettings = { bake: "off", skewProtection: false };
+const FETCH_STAGE: Stage = { step: "fetch", size: "100%" };
+const STOP_STAGE: Stage = { step: "stop", size: "100%" };
 const RELEASE_STAGE: Stage = { step: "release", size: "1" };
 export const DEFAULT_RESPONSE_TIMEOUT_MS = 10_000;
 export const DEFAULT_FETCH_TIMEOUT_MS = 600_000;
@@ -75,7 +77,6 @@ export function rulesFor(
   given: ChangeSettings & {
     readonly hasVerification: boolean;
     readonly hasJob?: boolean;
-    readonly isHalted?: boolean;
   },
   instances: readonly RunningInstance[],
 ): RolloutRules {
@@ -87,20 +88,20 @@ export function rulesFor(
   const checking = active.filter(({ report }) => report!.count > 0);
   const neededMs = Math.max(0, ...checking.map(({ report }) => report!.detectionMs));
   assertTimes(settings, neededMs);
-  const strategies = strategiesOf(active, version.settings);
+  const replacements = replacementsOf(active, version.settings);
+  const isRecreate = beginsGeneration(version);
   const withHttp = servingTypes(active.filter(({ report }) => report!.traffic !== undefined));
-  const uncompared = soakMs > 0 ? withHttp.filter((type) => strategies[type] !== "canary") : [];
-  const hasCanaries = soakMs > 0 && active.some((instance) => canRunCanary(instance, version.settings));
+  const uncompared = soakMs > 0 ? withHttp.filter((type) => isRecreate || replacements[type] !== "canary") : [];
+  const hasCanaries = soakMs > 0 && !isRecreate && active.some((instance) => canRunCanary(instance, version.settings));
   const isJudged = hasCanaries || uncompared.length > 0;
-  const stages = stagesOf(sizes, { hasJob: given.hasJob, hasCanaries });
+  const stages = stagesOf(sizes, { hasJob: given.hasJob, hasCanaries, isRecreate });
   const soaking = previewStages({ version, stages }, instances).filter(
     ({ step, instances: added }) => step === "switch" && added!.length > 0,
   );
-  // During a halt, even the current content is new for some instances.
-  const canHalt = !settings.autoRollback && (given.isHalted || !isSameContent(before, version));
   return {
     ...timeLimitsOf(version.settings),
-    version: { runId: version.runId, settings: version.settings },
+    version: { runId: version.runId, settings: version.settings, generation: version.generation },
+    isRecreate,
     stages,
     // The stages of the switch share one soak, so that a deploy takes as long with ten machines as with one.
     soakMs: { compare: soakMs, switch: soakMs && Math.max(neededMs, Math.ceil(soakMs / Math.max(1, soaking.length))) },
@@ -109,7 +110,6 @@ export function rulesFor(
     minRequests: settings.minRequests,
     hasVerification: given.hasVerification,
     servingTypes: servingTypes(instances),
-    haltingTypes: servingTypes(instances).filter((type) => canHalt && strategies[type] === "recreate"),
   };
 }
 
@@ -123,13 +123,15 @@ function assertTimes({ soak = DEFAULTS.soakMs, responseTimeout = 0 }: RolloutSet
 
 function stagesOf(
   sizes: readonly string[],
-  { hasJob, hasCanaries }: { hasJob: boolean | undefined; hasCanaries: boolean },
+  { hasJob, hasCanaries, isRecreate }: Record<"hasJob" | "hasCanaries" | "isRecreate", boolean | undefined>,
 ): Stage[] {
   const each = (step: TrialStep, all: readonly string[]): Stage[] => all.map((size) => ({ step, size }));
+  const job = hasJob ? [RELEASE_STAGE] : [];
+  if (isRecreate) return [FETCH_STAGE, STOP_STAGE, ...job, ...each("switch", ["100%"])];
   // One canary starts first, so that a version that crashes its machine affects only one machine.
   const canaries = hasCanaries ? [...each("start", ["1", "100%"]), ...each("compare", ["100%"])] : [];
   const switches = each("switch", sizes.at(-1) === "100%" ? sizes : [...sizes, "100%"]);
-  return [...each("fetch", ["100%"]), ...(hasJob ? [RELEASE_STAGE] : []), ...canaries, ...switches];
+  return [FETCH_STAGE, ...job, ...canaries, ...switches];
 }
 
 function policyOf(
@@ -157,12 +159,15 @@ function policyOf(
   };
 }
 
-/** Returns the rules for a version that is stored untried, once its release command has succeeded. */
-export function forcedRules(version: Version): RolloutRules {
+/** Returns the rules for a version that no process tries. They end with its release command, or else with the stop of `recreate`. */
+export function forcedRules(version: Version, hasJob: boolean): RolloutRules {
+  const isRecreate = beginsGeneration(version);
+  const first: Stage[] = isRecreate ? [FETCH_STAGE, STOP_STAGE] : [{ step: "fetch", size: "1" }];
   return {
     ...timeLimitsOf(version.settings),
-    version: { runId: version.runId, settings: version.settings },
-    stages: [{ step: "fetch", size: "1" }, RELEASE_STAGE],
+    version: { runId: version.runId, settings: version.settings, generation: version.generation },
+    isRecreate,
+    stages: hasJob ? [...first, RELEASE_STAGE] : first,
     soakMs: { compare: 0, switch: 0 },
     names: shortNames(version, undefined),
     hasVerification: false,
@@ -202,6 +207,7 @@ export function previewStages(
   return rules.stages.map((stage) => {
     const { step } = stage;
     if (step === "release") return { ...stage, instances: [] };
+    if (step === "stop") return { ...stage, instances: instances.map(({ name }) => name) };
     const added = chooseFor(stage, rules, instances, (startId) => steps.get(startId));
     for (const { report } of added) steps.set(report!.startId, step);
     return { ...stage, instances: added.map(({ name }) => name) };
@@ -250,8 +256,8 @@ export function chooseFor(
   instances: readonly RunningInstance[],
   stepOf: StepOf,
 ): RunningInstance[] {
-  // The instances decide among themselves who runs the release command.
-  if (step === "release") return [];
+  // The instances stop by themselves, and decide among themselves who runs the release command.
+  if (step === "stop" || step === "release") return [];
   const present = ({ report }: RunningInstance) => report && stepOf(report.startId);
   const active = new Set(activeInstances(instances));
   const isEligible = (one: RunningInstance): boolean => {
@@ -280,7 +286,7 @@ function canRunCanary(instance: RunningInstance, settings: Settings): boolean {
   const { type, report } = instance;
   const process = processSettings(settings, type);
   const hasProgram = process !== undefined || report!.overrides.includes("command");
-  return report!.isHealthy && report!.canCompare && hasProgram && instanceStrategy(instance, settings) === "canary";
+  return report!.isHealthy && report!.canCompare && hasProgram && replacementAt(instance, settings) === "canary";
 }
 
 /** Orders instances round-robin by machine, so that an early stage does not take all instances of one machine. */

@@ -7,7 +7,7 @@ import { type AnalysisState, NO_ANALYSIS } from "../judge/analysis.ts";
 import { INCONCLUSIVE_MS, judge } from "../judge/judge.ts";
 import { type Summary, summaryOf } from "../judge/summary.ts";
 import type { TypedCounts } from "../judge/sums.ts";
-import type { RunningInstance } from "../records/application.ts";
+import { type RunningInstance, unstoppedInstances } from "../records/application.ts";
 import type { AnalysisPolicy } from "../records/policy.ts";
 import { namesText } from "../records/problems.ts";
 import type { ReleaseJob } from "../records/release-job.ts";
@@ -57,6 +57,8 @@ export interface RolloutState {
   /** The highest progress in this stage, and the time since it was reached. */
   progress: number;
   stalledMs: number;
+  /** For how long the stage `stop` has waited for an instance that is not stopping a process. */
+  stopWaitedMs: number;
   /** For how long the stage `release` has waited for a job that is not known to run, and whether the job has succeeded. */
   job: { waitedMs: number; hasSucceeded: boolean };
   analysis: AnalysisState;
@@ -69,10 +71,8 @@ export interface RolloutState {
   regression: RolloutFailure | undefined;
   /** The latest run of the user's verification. The driver starts one whenever `round` has grown. */
   verification: { round: number; isRunning: boolean; sinceMs: number };
-  /** Set at the end. With `passed`, the driver stores the version. With `haltedAt`, it does so for these instances only. */
-  outcome?:
-    | { status: "passed"; warnings: string[] }
-    | { status: "failed"; failure: RolloutFailure; haltedAt?: string[] | undefined };
+  /** Set at the end. With `passed`, the driver stores the version. */
+  outcome?: { status: "passed"; warnings: string[] } | { status: "failed"; failure: RolloutFailure };
 }
 
 /** One look at the world. */
@@ -108,6 +108,7 @@ export function startState(rules: RolloutRules, nowMs: number, round = 0): Rollo
     unconfirmedMs: undefined,
     progress: 0,
     stalledMs: 0,
+    stopWaitedMs: 0,
     job: { waitedMs: 0, hasSucceeded: false },
     analysis: NO_ANALYSIS,
     traffic: undefined,
@@ -127,43 +128,21 @@ export function step(before: RolloutState, { instances, job, verified }: Observa
   listen(state, instances, elapsedMs);
   const waiting = state.chosen.filter((choice) => !isComplete(state, choice, instanceOf(choice, instances)));
   measure(state, { instances, waiting, elapsedMs });
-  const breakdown = jobFailure(state, job, elapsedMs) ?? instanceFailure(state);
-  const harm = breakdown
-    ? undefined
-    : (lossFailure(state, instances) ??
-      visitorsFailure(state, instances, elapsedMs) ??
-      verificationFailure(state, verified));
-  const failure = breakdown ?? stallFailure(state, waiting, instances);
-  if (harm !== undefined) failWhileServing(state, harm);
-  else if (failure !== undefined) failAtInstance(state, failure);
+  const failure =
+    stopFailure(state, instances, elapsedMs) ??
+    jobFailure(state, job, elapsedMs) ??
+    instanceFailure(state) ??
+    lossFailure(state, instances) ??
+    visitorsFailure(state, instances, elapsedMs) ??
+    verificationFailure(state, verified) ??
+    stallFailure(state, waiting, instances);
+  if (failure !== undefined) fail(state, failure);
   else if (waiting.length === 0) advance(state, instances);
   return state;
 }
 
-/** Ends a rollout whose processes are not known to fail. It halts where it is, if a program may have migrated its data. */
-function failWhileServing(state: RolloutState, failure: RolloutFailure): void {
-  state.outcome = { status: "failed", failure, haltedAt: haltingNames(state) };
-}
-
-/** Ends a rollout whose version does not run at one instance. That instance goes back, and so do all others if it runs nowhere. */
-function failAtInstance(state: RolloutState, failure: RolloutFailure): void {
-  // Silence does not show that the version has failed there.
-  const others = state.chosen.filter(
-    ({ name, heardMs }) => name !== failure.instance || state.timeMs - heardMs > SILENT_MS,
-  );
-  const chosen = others.filter(({ report }) => report?.refusal === undefined);
-  const runsSomewhere = chosen.some(({ report }) => report?.step === "switch");
-  state.outcome = {
-    status: "failed",
-    failure,
-    haltedAt: runsSomewhere ? haltingNames({ ...state, chosen }) : undefined,
-  };
-}
-
-/** Returns the names of the instances that keep the version if the rollout halts now, or undefined if all can return. */
-export function haltingNames({ chosen, rules }: RolloutState): string[] | undefined {
-  const switched = chosen.filter((choice) => choice.step === "switch");
-  return switched.some(({ type }) => rules.haltingTypes?.includes(type)) ? switched.map(({ name }) => name) : undefined;
+function fail(state: RolloutState, failure: RolloutFailure): void {
+  state.outcome = { status: "failed", failure };
 }
 
 function isCompared({ rules }: RolloutState, { type }: { readonly type: string }): boolean {
@@ -188,7 +167,9 @@ function listen(state: RolloutState, instances: readonly RunningInstance[], elap
     choice.harmedMs = isAlone ? choice.harmedMs + elapsedMs : 0;
     const isUnused = choice.step === "fetch" || choice.report === undefined;
     const isGone = hasRestarted(choice, instances) || state.timeMs - choice.heardMs > LOST_MS.unused;
-    if (isUnused && isGone) state.dropped.push(choice.startId);
+    // With `recreate`, an instance that is left out could keep running the old code.
+    const isNeeded = state.rules.isRecreate && !state.rules.isForced;
+    if (isUnused && isGone && !isNeeded) state.dropped.push(choice.startId);
   }
   state.chosen = state.chosen.filter(({ startId }) => !state.dropped.includes(startId));
 }
@@ -225,6 +206,24 @@ function measure(
   const progress = state.chosen.length - waiting.length + switched.reduce((sum, one) => sum + one.readyCount, 0);
   state.stalledMs = waiting.length === 0 || progress > state.progress ? 0 : state.stalledMs + elapsedMs;
   state.progress = Math.max(state.progress, progress);
+}
+
+/** Follows the stop of all old processes. Each instance enforces the time limits of its own processes. */
+function stopFailure(
+  state: RolloutState,
+  instances: readonly RunningInstance[],
+  elapsedMs: number,
+): RolloutFailure | undefined {
+  if (state.stages[state.at]!.step !== "stop") return undefined;
+  const stuck = unstoppedInstances(instances, state.rules.version).find(
+    ({ report }) => !report?.isPaused || report.processes.length === 0,
+  );
+  state.stopWaitedMs = stuck === undefined ? 0 : state.stopWaitedMs + elapsedMs;
+  if (state.stopWaitedMs <= LOST_MS.used) return undefined;
+  return {
+    instance: stuck!.name,
+    reason: "it has not stopped the old version and saved the new one, so no instance starts",
+  };
 }
 
 /** Follows the release command. It has a time limit of its own, which its instance enforces. */
@@ -339,6 +338,10 @@ function startSoak(state: RolloutState, instances: readonly RunningInstance[]): 
   // This also replaces the instances that were dropped.
   if (choose(state, instances)) return;
   const stage = state.stages[state.at]!;
+  if (stage.step === "stop") {
+    state.stages[state.at] = { ...stage, instances: state.chosen.map(({ name }) => name) };
+    return unstoppedInstances(instances, state.rules.version).length === 0 ? nextStage(state, instances) : undefined;
+  }
   if (stage.step === "release") return state.job.hasSucceeded ? nextStage(state, instances) : undefined;
   const { step: asked } = stage;
   // The canaries are skipped if no instance can run one at this moment, as when the old version keeps crashing.
@@ -346,8 +349,7 @@ function startSoak(state: RolloutState, instances: readonly RunningInstance[]): 
   if (isNeeded && !state.chosen.some((choice) => hasReached(choice.step, asked))) {
     // An outage that has ended the trial has also ended the leases of the instances, which now register again.
     if (state.timeMs <= LOST_MS.unused) return;
-    state.outcome = { status: "failed", failure: { reason: "no instance is left to try the change" } };
-    return;
+    return fail(state, { reason: "no instance is left to try the change" });
   }
   if (stage.step === "fetch" || stage.instances!.length === 0) return nextStage(state, instances);
   state.passedMs = 0;
@@ -383,7 +385,7 @@ function isSoaked(state: RolloutState, instances: readonly RunningInstance[]): b
   const isHeld = state.regression !== undefined || (isWaiting && (present === "compare" || isLastSwitch));
   const failure =
     isHeld && overtimeMs >= INCONCLUSIVE_MS ? (state.regression ?? state.inconclusive ?? tooFewRequests) : undefined;
-  if (failure !== undefined) failWhileServing(state, failure);
+  if (failure !== undefined) fail(state, failure);
   else if (overtimeMs >= (isHeld ? INCONCLUSIVE_MS : 0)) return true;
   else if (rules.hasVerification && !verification.isRunning && timeMs - verification.sinceMs >= VERIFY_PAUSE_MS)
     startVerification(state);
@@ -417,7 +419,7 @@ function nextStage(state: RolloutState, instances: readonly RunningInstance[]): 
   if (choose(state, instances)) return;
   const untried = state.rules.servingTypes.find((type) => !state.chosen.some((choice) => choice.type === type));
   if (untried === undefined) state.outcome = { status: "passed", warnings: warningsOf(state, instances) };
-  else failWhileServing(state, { reason: `no instance of ${untried} is left to try the change` });
+  else fail(state, { reason: `no instance of ${untried} is left to try the change` });
 }
 
 /** Adds the instances that the present stage still needs. Returns whether there were any. */

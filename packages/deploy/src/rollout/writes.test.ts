@@ -79,7 +79,7 @@ test("a head is created anew, its version is listed if it is new, and neither st
   const keys = Array.from({ length: 50 }, (_, index) => versionKey(index + 1));
   const next = head(51);
   const pointer = [
-    ...[HEAD, BAKE, VERDICT, "@deploy/shop/now/alert", "@deploy/shop/now/halt"].map((key) => ({ op: "delete", key })),
+    ...[HEAD, BAKE, VERDICT, "@deploy/shop/now/alert"].map((key) => ({ op: "delete", key })),
     put(HEAD, next),
   ];
   expect(storeHead(stored({ head: next, keys }), next)).toEqual(pointer);

@@ -2,10 +2,17 @@
 
 import type { Condition, Operation } from "@dister/client";
 import { deployKeys } from "@dister/model/deploys";
-import { type Application, isHaltUnstored } from "../records/application.ts";
+import type { Application } from "../records/application.ts";
 import { type Lists, listKey, makeRoom, nextNumber } from "../records/history.ts";
-import { type Rollout, withHalt } from "../records/rollout.ts";
-import { type Head, isSameContent, type Position, SUPERSEDED_MAX, type Version } from "../records/version.ts";
+import type { Rollout } from "../records/rollout.ts";
+import {
+  beginsGeneration,
+  type Head,
+  isSameContent,
+  type Position,
+  SUPERSEDED_MAX,
+  type Version,
+} from "../records/version.ts";
 import type { NextBake } from "./continued-bake.ts";
 import { isCurrentRejected } from "./plan.ts";
 
@@ -51,7 +58,7 @@ export function nextPosition(
 
 /**
  * Returns the head after a new version. A version that changes nothing, such as a restart, is not what a rollback undoes. A version
- * that the machines have rejected, that has halted, or that has never been released, is not what a rollback restores.
+ * that the machines have rejected, or that has never been released, is not what a rollback restores.
  */
 export function headWith(
   stored: Pick<Stored, "head" | "isRestored"> & Partial<Pick<Stored, "instances" | "isHeld">>,
@@ -61,25 +68,26 @@ export function headWith(
   const { head } = stored;
   const next = { ...nextPosition(stored, newId), current: version, purgedBelow: head?.purgedBelow };
   if (version.kind === "rollback") return { ...next, isRolledBack: true };
-  if (head !== undefined && isSameContent(head.current, version))
+  if (head !== undefined && isSameContent(head.current, version) && !beginsGeneration(version))
     return { ...next, previous: head.previous, isRolledBack: head.isRolledBack };
-  if (stored.isHeld || head?.haltedAt !== undefined) return { ...next, previous: head!.previous };
+  if (stored.isHeld) return { ...next, previous: head!.previous };
   const beforeRejected = isCurrentRejected(stored.instances ?? []) ? head?.previous : undefined;
   return { ...next, previous: beforeRejected ?? head?.current };
 }
 
 /**
- * Returns the operations that store a head, and its current version if that is new. They end any bake, alert, and prepared halt, and the hold of another version.
+ * Returns the operations that store a head, and its current version if that is new. They end any bake and alert, and the hold of another version.
  * @param bake - the bake that begins, or goes on, with this head.
  */
 export function storeHead(stored: Stored, head: Head, bake?: NextBake): Operation[] {
   const keys = deployKeys(stored.service);
   const endsHold = stored.isHeld && head.current.runId !== stored.head!.current.runId;
-  const ended = [keys.head, keys.bake, keys.verdict, keys.alert, keys.halt, ...(endsHold ? [keys.hold] : [])];
+  const ended = [keys.head, keys.bake, keys.verdict, keys.alert, ...(endsHold ? [keys.hold] : [])];
   const deletions = ended.map((key): Operation => ({ op: "delete", key }));
   const pointer = [...deletions, put(keys.head, { ...head, bake: bake?.policy, bakeTarget: bake?.target })];
   if (bake !== undefined) pointer.push({ op: "put", key: keys.bake, value: JSON.stringify(bake.progress) });
-  const unlisted = unlistedVersions(stored);
+  // The version of an automatic rollback gets into the list only with the next change.
+  const unlisted = stored.verdict?.status === "rejected" ? [stored.head!.current] : [];
   const added = head.current.number === stored.head?.current.number ? unlisted : [...unlisted, head.current];
   return [
     ...(added.length > 0 ? makeRoom(stored, keys.versions, added.length) : []),
@@ -88,18 +96,9 @@ export function storeHead(stored: Stored, head: Head, bake?: NextBake): Operatio
   ];
 }
 
-/** Returns the operations that replace the halt which takes effect when the trial ends. Without a halt, all instances return then. */
-export function prepareHalt(stored: Stored, halt: Head | undefined): Operation[] {
-  const keys = deployKeys(stored.service);
-  const deletion: Operation = { op: "delete", key: keys.halt };
-  if (halt === undefined) return [deletion];
-  const listings = unlistedVersions(stored).map((version) => put(listKey(keys.versions, version.number), version));
-  return [...listings, deletion, put(keys.halt, halt)];
-}
-
-/** A version that an automatic rollback or a prepared halt has made current gets into the list only with the next change. */
-function unlistedVersions(stored: Stored): Version[] {
-  return stored.verdict?.status === "rejected" || isHaltUnstored(stored) ? [stored.head!.current] : [];
+/** Returns the operations that keep a stored version from starting until its release command has succeeded, if that runs. */
+export function holdFor({ service }: Stored, { runId }: Version, job: JobWrites): Operation[] {
+  return job.runs ? [{ op: "put", key: deployKeys(service).hold, value: runId }] : [];
 }
 
 /** With `autoPurge`, a record leaves no variables in the history of its key. */
@@ -110,17 +109,21 @@ function put(key: string, value: object): Operation {
 /**
  * Returns the operations that end the latest rollout for good, if its record is still open. Its command can then neither go on
  * nor come back.
- * @param halt - the prepared halt, if the same transaction leaves it in place.
  */
-export function closeRollout(stored: Stored, reason: string, at: string, halt?: Head): Operation[] {
+export function closeRollout(
+  stored: Stored,
+  reason: string,
+  at: string,
+  changes?: Pick<Rollout, "isKept">,
+): Operation[] {
   const latest = stored.rollouts.at(-1);
   const trial: Operation[] = stored.trialIndex === 0 ? [] : [{ op: "delete", key: deployKeys(stored.service).trial }];
   if (!latest?.isOpen) return trial;
   const { rollout, key } = latest;
   const aborted = { status: "aborted", failure: { reason }, updatedAt: at } as const;
   // The stored counts date from the start of the last phase. Only the rollout's own command knows the final ones.
-  const ended: Rollout = { ...rollout, traffic: undefined, ...(rollout.status === "running" && aborted) };
-  return [...trial, { op: "put", key, value: JSON.stringify(withHalt(ended, halt)) }];
+  const ended: Rollout = { ...rollout, ...changes, traffic: undefined, ...(rollout.status === "running" && aborted) };
+  return [...trial, { op: "put", key, value: JSON.stringify(ended) }];
 }
 
 /** What the first write of a change does about the release command. */

@@ -59,14 +59,13 @@ test("the message about a wrong value uses the written name, and says if a list 
   expect(settingsProblem({})?.message).toMatch(/^processes must list/);
   expect(settingsProblem(typesUpTo(21))?.message).toContain("at most 20 process types");
   expect(settingsProblem(web({ extraPort: "A" }))?.message).toMatch(/^extra-port must be a list of up to 20 items/);
-  expect(settingsProblem(web({ maxSurge: 0 }))?.message).toMatch(/^max-surge must be an integer from 1 to 256/);
+  expect(settingsProblem(web({ maxSurge: -1 }))?.message).toMatch(/^max-surge must be an integer from 0 to 256/);
 });
 
 test.for([
   [{}, {}, "canary"],
   [{ strategy: "recreate" }, {}, "recreate"],
-  [{ strategy: "recreate" }, { strategy: "rolling" }, "rolling"],
-  [{ strategy: "canary" }, { port: 80 }, "recreate"],
+  [{ strategy: "canary" }, { strategy: "rolling" }, "rolling"],
 ] as const)("with %j, a process type with %j has the strategy %s", ([common, own, strategy]) => {
   expect(strategyOf({ ...common, processes: { web: { ...PROCESS, ...own } } }, "web")).toBe(strategy);
 });

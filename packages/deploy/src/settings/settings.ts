@@ -66,12 +66,12 @@ export function processSettings({ processes }: Settings, type: string): ProcessS
 }
 
 export function strategyOf(settings: Settings, type: string): Strategy {
-  return ownStrategy(processSettings(settings, type) ?? {}) ?? settings.strategy ?? "canary";
+  return processSettings(settings, type)?.strategy ?? settings.strategy ?? "canary";
 }
 
-/** Returns the strategy with which a process type, or a command line, overrides that of the application. */
-export function ownStrategy({ strategy, port }: Partial<ProcessSettings>): Strategy | undefined {
-  return strategy ?? (port === undefined ? undefined : "recreate");
+/** Whether the old processes of a machine must stop before new ones start. */
+export function isExclusive({ strategy, port, maxSurge }: Partial<ProcessSettings>): boolean {
+  return strategy === "recreate" || port !== undefined || maxSurge === 0;
 }
 
 /** Returns the first thing that is wrong with settings from any source. It ignores unknown fields, which a later release may add. */
@@ -86,7 +86,7 @@ export function settingsProblem(given: unknown): SettingsProblem | undefined {
   if (shared !== undefined) return shared;
   for (const [type, process] of types) {
     const problem = PROCESS_TYPE.test(type)
-      ? processProblem(process, strategyOf(settings, type))
+      ? processProblem(process, settings)
       : { path: [], message: PROCESS_TYPE_RULE };
     if (problem !== undefined) return { ...problem, path: ["processes", type, ...problem.path] };
   }
@@ -106,12 +106,17 @@ export function valueProblem(table: SettingTable, values: object): SettingsProbl
   return undefined;
 }
 
-function processProblem(process: ProcessSettings, strategy: Strategy): SettingsProblem | undefined {
+function processProblem(process: ProcessSettings, { strategy }: Settings): SettingsProblem | undefined {
   const words: unknown[] = isObject(process) ? [process.command].flat() : [];
   const isCommand = words.length <= COMMAND_WORDS_MAX && words.every((word) => WORD.isValid(word));
   if (!isCommand || String(words[0] ?? "").trim() === "")
     return { path: ["command"], message: "command must be a shell command, or a list of a program and its arguments" };
-  return valueProblem(PROCESS_SETTINGS, process) ?? processContradiction({ ...process, strategy });
+  if (process.strategy !== undefined && [process.strategy, strategy].includes("recreate")) {
+    const message =
+      "recreate applies to the whole application, from the top of the file. For one process type that must not run twice, write max-surge: 0";
+    return { path: ["strategy"], message };
+  }
+  return valueProblem(PROCESS_SETTINGS, process) ?? processContradiction(process);
 }
 
 export function releaseContradiction({
@@ -132,15 +137,10 @@ export function releaseContradiction({
 }
 
 export function processContradiction(process: Partial<ProcessSettings>): SettingsProblem | undefined {
-  const { protocol, port, check, checkHeader, checkCommand, count = 1 } = process;
+  const { protocol, port, check, checkHeader, checkCommand, count = 1, maxSurge = 0 } = process;
   const at = (name: string, message: string): SettingsProblem => ({ path: [name], message });
-  const isRecreated = ownStrategy(process) === "recreate";
-  if (port !== undefined && !isRecreated) return at("strategy", "a fixed port needs the strategy recreate");
-  if (isRecreated && count > 1)
-    return at(
-      "count",
-      `${port === undefined ? "the strategy recreate" : "port"} allows only one process. Leave out count`,
-    );
+  if (port !== undefined && count > 1) return at("count", "port allows only one process. Leave out count");
+  if (port !== undefined && maxSurge > 0) return at("maxSurge", "port allows no extra process. Leave out max-surge");
   if (protocol === "none" && port !== undefined)
     return at("port", "the protocol none is for a program without a port. Leave out port");
   if (protocol === "none" && (check ?? "none") !== "none")
@@ -172,8 +172,7 @@ function settingTexts(settings: Settings): Map<string, string> {
   for (const [type, process] of Object.entries(settings.processes)) {
     const { command } = process;
     texts.set(`${type}.command`, typeof command === "string" ? command : command.map(shellQuoted).join(" "));
-    for (const [name, value] of textsOf(PROCESS_SETTINGS, { ...process, strategy: ownStrategy(process) }))
-      texts.set(`${type}.${name}`, value);
+    for (const [name, value] of textsOf(PROCESS_SETTINGS, process)) texts.set(`${type}.${name}`, value);
   }
   return texts;
 }

@@ -51,7 +51,7 @@ test.each<[string, string[], string[]]>([
     ["a", "get /a", "/a b", "//a", "/a/*", "/a/:"],
   ],
   ["routes", ["/a".repeat(95)], ["/a".repeat(96), "/{id}", "/<id>", "/:a-:b", "/*a/*b", "/:a(x+)", "/a?b", "/a%20b"]],
-  ["autoRollback", [], ["yes", "TRUE", ""]],
+  ["skewProtection", [], ["yes", "TRUE", ""]],
   ["soak", [], ["30", "", "soon"]],
 ])("%s takes its valid texts as they are, and refuses others", (name, valid, invalid) => {
   expect(valid.map((text) => read(name, text))).toEqual(valid);
@@ -59,8 +59,8 @@ test.each<[string, string[], string[]]>([
 });
 
 test.for([
-  ["autoRollback", "true", true],
-  ["autoRollback", "false", false],
+  ["skewProtection", "true", true],
+  ["skewProtection", "false", false],
   ["soak", "1.6ms", 2],
   ["soak", "1.4ms", 1],
   ["stopSignal", "hup", "SIGHUP"],
@@ -70,7 +70,7 @@ test.for([
 });
 
 test.for([
-  ["autoRollback", "true"],
+  ["skewProtection", "true"],
   ["fetch", ["x"]],
 ] as const)("a stored %s of %j has the wrong type", ([name, value]) => {
   expect(ALL[name]!.kind.isValid(value)).toBe(false);

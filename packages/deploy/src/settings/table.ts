@@ -117,9 +117,9 @@ export const PROCESS_SETTINGS = {
     argument: "n",
     description: "Number of processes on each machine (default: 1)",
   },
-  /** @remarks The canary is one of them. */
+  /** @remarks The canary is one of them. With 0, the old processes of a machine stop before the new ones start. */
   maxSurge: {
-    kind: integer(1, COUNT_MAX),
+    kind: integer(0, COUNT_MAX),
     argument: "n",
     description: "Most extra processes during a change (default: half of the count, rounded up)",
   },
@@ -129,13 +129,13 @@ export const PROCESS_SETTINGS = {
     argument: "size",
     description: "Replace a process that uses more memory than this, such as 500M, together with its children",
   },
-  /** @remarks It replaces the strategy of the file for this process type. */
+  /** @remarks It replaces the strategy of the file for this process type. `recreate` belongs at the top of the file. */
   strategy: STRATEGY,
   /** @remarks It must differ from the port of `--listen`. By default, each process gets a free port. */
   port: {
     kind: integer(1, 65_535),
     argument: "port",
-    description: "The fixed port of a program that ignores $PORT; implies the strategy recreate",
+    description: "The fixed port of a program that ignores $PORT; implies max-surge 0",
   },
   /**
    * @remarks It is off by default, because a program that sends bytes beyond the end of a reply can then show one visitor's page
@@ -167,7 +167,7 @@ export const PROCESS_SETTINGS = {
   },
   stopTimeout: time("Time between the stop signal and SIGKILL (default: 30s)", 0),
   drainTimeout: time(
-    "Time that an old process gets to finish its open requests (default: 30s, or 5s with recreate)",
+    "Time that an old process gets to finish its open requests (default: 30s, or 5s with max-surge 0 or recreate)",
     0,
   ),
   /**
@@ -228,11 +228,6 @@ export const ROLLOUT_SETTINGS = {
   stageTimeout: time("Fail a stage that makes no progress for this long (default: 2m, or twice start-timeout)", 1_000),
   /** @remarks Without a file, the stored strategy stays, and a new service gets `canary`. */
   strategy: STRATEGY,
-  /**
-   * Set it only if the old version can read what the new version has written.
-   * @remarks It is off by default, because a version that has passed its check may have migrated its data.
-   */
-  autoRollback: { kind: FLAG, description: "With recreate: roll back even after the new version has served" },
   /**
    * False turns off the cookie, and the old processes that stay for open pages.
    * @remarks If browsers were seen, the old processes also stay for 10 minutes. `false` turns both off.

@@ -39,7 +39,6 @@ export function deployKeys(application: string) {
     head: `${all}now/head`,
     scale: `${all}now/scale`,
     trial: `${all}now/trial`,
-    halt: `${all}now/halt`,
     bake: `${all}now/bake`,
     verdict: `${all}now/verdict`,
     alert: `${all}now/alert`,
@@ -48,7 +47,7 @@ export function deployKeys(application: string) {
     versions: `${all}versions/`,
     rollouts: `${all}rollouts/`,
     reports: `${all}reports/`,
-    /** The locks with which the instances of a program with `recreate` take turns, one for each process type, and the lock of the judge. */
+    /** The locks with which the instances of an exclusive program take turns, one for each process type, and the lock of the judge. */
     turns: `${all}turns/`,
   } as const;
 }

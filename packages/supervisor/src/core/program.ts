@@ -37,7 +37,7 @@ export type ProcessCheck =
  * For how long two versions of a program may run at once:
  * - `canary`: for minutes. Old processes stay as standbys.
  * - `rolling`: for seconds. An old process stops when its replacement has passed its check.
- * - `recreate`: never. The program has one process, which stops before the next one starts.
+ * - `recreate`: never. It needs a `maxSurge` of 0, and the owner of the supervisor pauses it for new code.
  */
 export type Strategy = "canary" | "rolling" | "recreate";
 
@@ -52,7 +52,10 @@ export interface Program extends Timing {
   readonly cwd: string;
   /** The number of processes, unless the supervisor is asked for another number. */
   readonly count: number;
-  /** The most processes beyond the count while they are replaced, at least 1. Default: half of the count, rounded up. */
+  /**
+   * The most processes beyond the count while they are replaced. With 0, the program is *exclusive*: all old processes stop before a
+   * new one starts. Default: half of the count, rounded up.
+   */
   readonly maxSurge?: number | undefined;
   /** A process that uses more memory than this, together with its children, is replaced. Default: no limit. */
   readonly memoryBytesMax?: number | undefined;
@@ -98,12 +101,14 @@ export interface ProcessSpec {
   readonly directory?: string | undefined;
   /** The version undoes a harmful one. Once one of its processes has passed, the supervisor never returns to another version. */
   readonly isRollback?: boolean | undefined;
+  /** While this version is the stored one, no version of a lower generation starts. Default: 0. */
+  readonly generation?: number | undefined;
   /** Why no process can be started with this version. */
   readonly problem?: string | undefined;
 }
 
 /** Returns the number of processes for a program. @param wanted - replaces the program's own count. */
-export function countOf({ command, count, strategy }: Program, wanted: number | undefined): number {
+export function countOf({ command, count, port }: Program, wanted: number | undefined): number {
   if (command.length === 0) return 0;
-  return Math.min(wanted ?? count, strategy === "recreate" ? 1 : Number.POSITIVE_INFINITY);
+  return Math.min(wanted ?? count, typeof port === "number" ? 1 : Number.POSITIVE_INFINITY);
 }

@@ -48,6 +48,8 @@ export interface Goal {
   readonly target?: VersionState | undefined;
   /** The number of slots, which is 0 without a target. */
   readonly count: number;
+  /** True at the beginning of a pause, while requests wait for the next process. */
+  readonly holdsRequests?: boolean | undefined;
   /** The trial, while it should have a canary. */
   readonly canary?: VersionState | undefined;
   /** The version whose standbys stay after a trial. */

@@ -7,7 +7,7 @@ import type { Launcher } from "./launcher.ts";
 import { Layout } from "./layout.ts";
 import type { Action } from "./plan/draft.ts";
 import { plan } from "./plan/plan.ts";
-import type { ProcessSpec } from "./program.ts";
+import { countOf, type ProcessSpec } from "./program.ts";
 import { keepalivePortsOf, pairOf, routingOf } from "./routing.ts";
 import { type Slot, Slots } from "./slots.ts";
 import {
@@ -61,7 +61,7 @@ const NOTHING_TO_RUN: Goal = { count: 0 };
  * These invariants hold after each pass, and `invariants.ts` checks them:
  * 1. A failure retires only the process that has failed.
  * 2. A serving process is retired only when its successor serves or a standby takes its place, unless a program is exclusive, the
- *    count is lowered, or the supervisor stops.
+ *    count is lowered, or the supervisor pauses or stops.
  * 3. An extra process starts only while there are fewer of them than the program's `maxSurge`. The successor of a process that
  *    uses too much memory does not wait for that.
  * 4. Every process is listed until nothing is left of it. Until it is retired, no other process has its role in its slot.
@@ -81,6 +81,8 @@ export class Supervisor {
   #wanted: Pick<DesiredState, "count" | "judging"> = {};
   #goal = NOTHING_TO_RUN;
   #turn: { state: TurnState; readonly end?: AbortController } = { state: "none" };
+  /** Present during a pause: the time until which requests wait. */
+  #pause: { readonly holdUntilMs: number } | undefined;
   /** The last fallback that `onProven` has received. */
   #proven: ProcessSpec | undefined;
   #timer: Timer | undefined;
@@ -104,6 +106,8 @@ export class Supervisor {
   want(wanted: DesiredState): void {
     const isFirst = this.#versions.stored === undefined;
     this.#judgeFeed.update(wanted.judging);
+    if (!wanted.isPaused) this.#pause = undefined;
+    else if (this.#pause === undefined) this.#beginPause(wanted.stored);
     this.#wanted = wanted;
     this.#versions.update(wanted);
     if (isFirst && wanted.hasFailedBefore) this.#versions.postponeStored(this.#components.clock.nowMs());
@@ -133,6 +137,7 @@ export class Supervisor {
     };
     return {
       ...statusOf(layout),
+      ...(this.#pause && { count: countOf(stored!.spec.program, this.#wanted.count) }),
       isFetching: this.#fetches.count > 0,
       refusal: stored?.refusal,
       trial: facts && trialStatusOf(layout, facts),
@@ -169,7 +174,8 @@ export class Supervisor {
     const isRunning = this.#stopping === undefined;
     this.#trackRecord.settlePending(this.#processes, nowMs);
     this.#fetches.want(isRunning ? this.#versions.unfetched(nowMs) : []);
-    this.#goal = isRunning ? this.#versions.goal(this.#wanted, nowMs) : NOTHING_TO_RUN;
+    const paused = this.#pause && { ...NOTHING_TO_RUN, holdsRequests: nowMs < this.#pause.holdUntilMs };
+    this.#goal = isRunning ? (paused ?? this.#versions.goal(this.#wanted, nowMs)) : NOTHING_TO_RUN;
     const { target, count } = this.#goal;
     this.#trackRecord.noteGoal(this.#goal);
     this.#slots.prepare(target, count);
@@ -224,6 +230,14 @@ export class Supervisor {
     child.role = role;
   }
 
+  /** All machines pause together, so a healthy machine takes its turn without asking. */
+  #beginPause({ program }: ProcessSpec): void {
+    const { isHealthy } = this.status;
+    this.#pause = { holdUntilMs: this.#components.clock.nowMs() + program.startTimeoutMs };
+    this.#endTurn();
+    if (isHealthy) this.#turn = { state: "taken" };
+  }
+
   #requestTurn(): void {
     const turn = { state: "waiting" as TurnState, end: new AbortController() };
     void Promise.resolve(this.#components.takeTurn?.(turn.end.signal)).then(() => {
@@ -276,7 +290,8 @@ export class Supervisor {
     const { judging } = this.#wanted;
     const pair = judging && pairOf(layout, judging, this.#versions.trial);
     // A trial is counted by the patterns of the stored version, so that both versions and the baseline have the same routes.
-    const routes = this.#versions.stored?.spec.program.routes;
+    const { routes, startTimeoutMs } = this.#versions.stored?.spec.program ?? {};
+    if (this.#goal.holdsRequests) return { kind: "hold", limitMs: startTimeoutMs!, pair, routes };
     // Before the first version can run, the proxy keeps holding its requests.
     const isAboutToStart = this.#goal.target === undefined && this.#fetches.count > 0 && this.#proven !== undefined;
     return isAboutToStart
@@ -290,6 +305,7 @@ export class Supervisor {
       ...this.#versions.retryTimesMs,
       ...this.#trackRecord.dueTimesMs,
       ...this.#slots.dueTimesMs,
+      this.#pause?.holdUntilMs ?? 0,
       ...this.#processes.map(({ retiredAtMs }) => retiredAtMs + LEAVING_MS),
     ];
     const nextMs = Math.min(...times.filter((ms) => ms > nowMs));

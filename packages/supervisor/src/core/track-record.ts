@@ -60,6 +60,7 @@ export class TrackRecord {
       if (!isDeferred) this.#blame(version, cause, atMs);
     } else {
       this.#correlated.noteOldIncident(atMs);
+      this.#versions.noteStoredIncident(version, cause);
       if (blames === "any version") this.#blame(version, cause, atMs);
     }
   }

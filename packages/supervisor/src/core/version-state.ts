@@ -65,7 +65,11 @@ export class VersionState {
 
   /** Whether its program must not run twice. */
   get isExclusive(): boolean {
-    return this.spec.program.strategy === "recreate";
+    return this.spec.program.maxSurge === 0;
+  }
+
+  get generation(): number {
+    return this.spec.generation ?? 0;
   }
 
   /** Whether its code is on this machine, even if the version is given up. */

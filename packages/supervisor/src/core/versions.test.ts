@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { PROGRAM } from "../../test/stage.ts";
-import type { ProcessSpec, Strategy } from "./program.ts";
+import type { ProcessSpec } from "./program.ts";
 import type { VersionState } from "./version-state.ts";
 import { type DesiredState, Versions } from "./versions.ts";
 
@@ -32,12 +32,12 @@ function setUp(saved = version("v1")) {
 
 describe("a stored version", () => {
   test.for([
-    { kind: "an ordinary program", strategy: "canary", isFetched: true, lastSeconds: 600 },
-    { kind: "an exclusive program", strategy: "recreate", isFetched: true, lastSeconds: 86_400 },
-    { kind: "the fetch of an exclusive program", strategy: "recreate", isFetched: false, lastSeconds: 600 },
+    { kind: "an ordinary program", maxSurge: 1, isFetched: true, lastSeconds: 600 },
+    { kind: "an exclusive program", maxSurge: 0, isFetched: true, lastSeconds: 86_400 },
+    { kind: "the fetch of an exclusive program", maxSurge: 0, isFetched: false, lastSeconds: 600 },
   ])("waits twice as long after each failure of $kind, up to $lastSeconds s", (row) => {
     const { versions } = setUp();
-    versions.update({ stored: version("v2", { program: { ...PROGRAM, strategy: row.strategy as Strategy } }) });
+    versions.update({ stored: version("v2", { program: { ...PROGRAM, maxSurge: row.maxSurge } }) });
     const v2 = versions.stored!;
     if (row.isFetched) v2.markFetched();
     const seconds = Array.from({ length: 15 }, () => {

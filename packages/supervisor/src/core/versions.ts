@@ -17,7 +17,9 @@ export type TrialStep = "fetch" | "start" | "compare" | "switch";
 /** What the processes are asked to run. */
 export interface DesiredState {
   readonly stored: ProcessSpec;
-  /** A version that is only being tried. It is given up for good at its first failure. */
+  /** All processes stop, and none starts. Requests wait for as long as the stored version may take to start, and are then refused. */
+  readonly isPaused?: boolean | undefined;
+  /** A version that is only being tried. It is given up for good at its first failure, unless it is also the stored version. */
   readonly trial?: ProcessSpec | undefined;
   /** How far to go with `trial`. Default: `switch`. */
   readonly step?: TrialStep | undefined;
@@ -40,6 +42,8 @@ export interface DesiredState {
 export interface RunningTrial {
   readonly version: VersionState;
   readonly step: TrialStep;
+  /** Why the trial has failed. */
+  readonly refusal: Refusal | undefined;
 }
 
 /**
@@ -49,11 +53,15 @@ export interface RunningTrial {
  * 3. the last stored version that passed its check but is not the fallback yet, so that a broken later version does not undo it;
  * 4. the fallback, which is never given up.
  *
+ * The last two are forgotten when a version of a higher generation is stored.
+ *
  * A stored version becomes the fallback when it is proven: it has passed as a trial, or it has served for a while. A rollback, and
  * the very first version, are proven as soon as they pass.
  */
 export class Versions {
   #trial: VersionState | undefined;
+  /** The first failure of the trial. A trial that is also the stored version keeps running after it. */
+  #trialFailure: Refusal | undefined;
   #step: TrialStep = "switch";
   #former: VersionState | undefined;
   #isFormerStarted = false;
@@ -75,7 +83,9 @@ export class Versions {
   }
 
   get trial(): RunningTrial | undefined {
-    return this.#trial && { version: this.#trial, step: this.#step };
+    return (
+      this.#trial && { version: this.#trial, step: this.#step, refusal: this.#trial.refusal ?? this.#trialFailure }
+    );
   }
 
   /** The former version, if a process of it is to be started. It gets one attempt for each comparison. */
@@ -105,6 +115,9 @@ export class Versions {
       known.find(({ spec }) => spec.id === stored.id),
     );
     this.#updateTrial(trial);
+    const { generation } = this.#stored!;
+    if (this.#unproven && this.#unproven.generation < generation) this.#unproven = undefined;
+    if (this.#fallback && this.#fallback.generation < generation) this.#fallback = undefined;
   }
 
   /** Returns what the processes should run now. */
@@ -151,6 +164,11 @@ export class Versions {
     version.markProven();
     this.#fallback = version;
     this.#unproven = undefined;
+  }
+
+  /** Records an incident of a stored version, which counts against the trial of that version if there is one. */
+  noteStoredIncident(version: VersionState, cause: Refusal): void {
+    if (version === this.#trial) this.#trialFailure ??= cause;
   }
 
   /** Records that a process of this version has failed. Returns true if the version is given up because of this failure. */
@@ -205,6 +223,8 @@ export class Versions {
   #updateTrial(spec: ProcessSpec | undefined): void {
     const last = this.#trial?.spec;
     const isSame = last?.id === spec?.id && last?.problem === spec?.problem;
-    if (!isSame) this.#trial = spec && new VersionState(spec, "trial");
+    if (isSame) return;
+    this.#trial = spec?.id === this.#stored!.spec.id ? this.#stored : spec && new VersionState(spec, "trial");
+    this.#trialFailure = undefined;
   }
 }

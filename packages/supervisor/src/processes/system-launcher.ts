@@ -183,7 +183,7 @@ export class SystemLauncher implements Launcher {
     const layout = releaseLayout(spec, this.#options);
     if (layout?.release.state === "partial")
       throw new Error(`${spec.variables[RELEASE_VARIABLE]} is not completely fetched`);
-    if (spec.program.strategy === "recreate") await this.#waitForOrphans(spec.program.stopTimeoutMs);
+    if (spec.program.maxSurge === 0) await this.#waitForOrphans(spec.program.stopTimeoutMs);
     const unlinked = layout && (await linkProvided(layout, spec));
     if (unlinked !== undefined) throw new Error(unlinked.reason);
     return await this.#spawn(launch, layout?.release);

@@ -34,7 +34,7 @@ const STAGE_TIMEOUT_MS = 30_000;
 export const ROLLOUTS: Readonly<Record<Service, Partial<Settings>>> = {
   free: { stageTimeout: STAGE_TIMEOUT_MS, minRequests: MIN_REQUESTS },
   // Each stage adds one instance, so the bound for fixed ports is one.
-  fixed: { stageTimeout: STAGE_TIMEOUT_MS, stages: ["1", "2", "3"], autoRollback: true },
+  fixed: { stageTimeout: STAGE_TIMEOUT_MS, stages: ["1", "2", "3"] },
   released: { stageTimeout: STAGE_TIMEOUT_MS, minRequests: MIN_REQUESTS },
 };
 const POLL_MS = 150;

@@ -59,6 +59,7 @@ const TRIAL: Required<TrialReport> = {
 const VERSION: Required<Omit<Version, "isPurged" | "isAutoRollback">> = {
   number: 2,
   kind: "rollback",
+  generation: undefined,
   runId: "other",
   fetchId: "f",
   commit: "a".repeat(40),
@@ -127,7 +128,7 @@ const BAKE: Required<Bake> = {
 };
 const VERDICT: Required<Verdict> = { runId: JUDGED_ID, status: "rejected", at, failure: FAILURE, alerts: [FAILURE] };
 const ROLLOUT: Required<Rollout> = {
-  isHalted: undefined,
+  isKept: undefined,
   oldPagesMs: undefined,
   commit: "a".repeat(40),
   commitSubject: "subject",
@@ -167,6 +168,9 @@ const REPORT: Required<Omit<InstanceReport, "headIndex" | "kept" | "traffic">> =
   isFetching: false,
   canCompare: true,
   strategy: "canary",
+  isExclusive: true,
+  generation: 1,
+  isPaused: true,
   detectionMs: 1,
   overrides: ["command"],
   problems: [{ type: "failing", text: "fails most" }],

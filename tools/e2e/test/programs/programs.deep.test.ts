@@ -93,7 +93,7 @@ describe.skipIf(!isInstalled("nginx"))("no request through nginx fails", () => {
 
   test.skipIf(!isInstalled("flock"))("in 10 changes of a recreated program that holds a file lock", async () => {
     const command = ["flock", "--nonblock", "--no-fork", "lock", "node", "server.cjs"];
-    await expectNoFailure(expressSite("locking"), ["--check", "/up", "--strategy", "recreate", "--", ...command]);
+    await expectNoFailure(expressSite("locking"), ["--check", "/up", "--max-surge", "0", "--", ...command]);
   });
 
   test("in 10 changes of a program with a fixed --port", async () => {

@@ -36,7 +36,7 @@ export class RecreateRun {
     this.#random = random;
     this.#steps = steps;
     this.#hasLink = random.chance(0.3);
-    const web = { command: "server", count: 1 };
+    const web = { command: "server", count: 1 + random.below(2) };
     const worker = { command: "worker", protocol: "none" } as const;
     this.#settings = {
       ...SETTINGS,

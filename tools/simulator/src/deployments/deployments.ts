@@ -171,7 +171,7 @@ export class Deployments implements Workload {
 
   get #needsRepair(): boolean {
     const { head, isHeld } = this.#ledger;
-    return !isSound(head?.current) || isHeld || head?.haltedAt !== undefined;
+    return !isSound(head?.current) || isHeld;
   }
 
   finish(): readonly [Rule, string] | undefined {
@@ -187,7 +187,7 @@ export class Deployments implements Workload {
     const { remaining, application } = run;
     const own = settings.processes[options.type];
     const scaled = this.#ledger.counts[options.type] ?? own?.count ?? 1;
-    const count = own === undefined ? 0 : Math.min(scaled, own.strategy === "recreate" ? 1 : scaled);
+    const count = own === undefined ? 0 : Math.min(scaled, own.port === undefined ? scaled : 1);
     const serving = remaining.filter(
       (one) => one.isPassing && !one.isRetired && one.state === "working" && one.runId === runId,
     );

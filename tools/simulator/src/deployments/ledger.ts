@@ -60,12 +60,10 @@ export class Ledger {
       if (event.type !== "kv") return;
       const { key, record, logId } = event;
       if (key === KEYS.trial) this.#noteTrial(record === null ? undefined : readRecord<Trial>(record.value).version);
-      if (key === KEYS.trial && record === null) this.#noteHalt(logId);
       if (record === null) return;
       if (key === KEYS.bake) this.rejections.noteBake(record.value, logId);
       if (key === KEYS.alert) this.rejections.noteAlert(record.value);
       if (key === KEYS.verdict) this.#noteVerdict(record.value);
-      if (key === KEYS.halt) this.#notePosition(readRecord<Head>(record.value));
       if (key !== KEYS.head) return;
       const head = readRecord<Head>(record.value);
       this.rejections.noteHead(head, this.#lastHead, logId);
@@ -107,20 +105,8 @@ export class Ledger {
     if (histories.length === this.#historyCount) return;
     this.#historyCount = histories.length;
     this.#lastHead = this.rejections.noteRestore();
-    // The halt in the backup of a running rollout takes effect only now.
-    const halted = this.#lastHead?.haltedAt && this.#lastHead.current.runId;
-    if (halted !== undefined && !this.#storedMs.has(halted)) this.#storedMs.set(halted, this.#world.nowMs);
     this.attemptedAfter = undefined;
     this.#noteTrial(undefined);
-  }
-
-  /** A prepared halt that outlasts its trial is the head from now on. */
-  #noteHalt(logId: number): void {
-    const halt = this.#read(KEYS.halt) as Head | undefined;
-    if (halt === undefined || halt.current.runId === this.#lastHead?.current.runId) return;
-    this.#world.count("halts of unfinished rollouts");
-    this.rejections.noteHead(halt, this.#lastHead, logId);
-    this.#noteHead(halt);
   }
 
   #noteVerdict(text: string): void {
@@ -154,9 +140,7 @@ export class Ledger {
     if (version === undefined) return;
     this.#trialEndsMs.delete(version.runId);
     this.vouchedFor.add(version.runId);
-    // A rollback always leaves a version that has halted.
-    if (version.kind !== "restart" && this.#lastHead?.haltedAt === undefined)
-      this.attemptedAfter = this.#lastHead?.current;
+    if (version.kind !== "restart") this.attemptedAfter = this.#lastHead?.current;
   }
 
   #read(key: string): unknown {

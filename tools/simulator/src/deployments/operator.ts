@@ -253,7 +253,7 @@ export class Operator {
 
   #checkStored({ status, plan, rollout }: DeployResult, flaw: Flaw, startMs: number): void {
     if (status !== "done" || flaw === undefined || flaw === "checkout") return;
-    const { version, before, stages, strategies } = plan;
+    const { version, before, stages, replacements } = plan;
     const { worksMs = 0 } = behaviorOfVersion(version);
     // If only an instance without processes takes part, nothing can show a flaw.
     const hasRun = this.#ledger.started.has(version.runId);
@@ -261,7 +261,7 @@ export class Operator {
     const isOldSound = isSound(before) && !rollout?.traffic?.old.errors;
     // Requests are judged only over HTTP, and with the strategy canary only if an instance is healthy enough to run a canary.
     const hasCanaries = stages.some(({ step }) => step === "compare");
-    const isJudged = this.releases.protocol === "http" && (hasCanaries || strategies["web"] !== "canary");
+    const isJudged = this.releases.protocol === "http" && (hasCanaries || replacements["web"] !== "canary");
     const isShown =
       worksMs <= EARLY_MS && !(worksMs > 0 && this.#surroundings.hasCorrelatedFailure(version.runId, startMs));
     if (hasRun && { defect: isShown, fetch: true, requests: isJudged && isOldSound }[flaw])

@@ -126,7 +126,7 @@ export class SimulatedProcess implements RunningProcess {
   }
 
   get isExclusive(): boolean {
-    return this.launch.spec.program.strategy === "recreate";
+    return this.launch.spec.program.maxSurge === 0;
   }
 
   /** @param durationMs - after which it works again; default: never. */

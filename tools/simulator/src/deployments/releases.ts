@@ -68,7 +68,7 @@ export class Releases {
 
   #chooseProcesses(): Partial<ProcessSettings> {
     const random = this.#random;
-    if (random.chance(this.#exclusiveShare)) return { strategy: "recreate" as const };
+    if (random.chance(this.#exclusiveShare)) return { port: 8_000 };
     return { count: 1 + random.below(4), maxSurge: random.pick([undefined, undefined, 1, 3]) };
   }
 

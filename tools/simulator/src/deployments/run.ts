@@ -327,7 +327,7 @@ export class Run {
     const parent = this.application;
     const { id, program } = launch.spec;
     if (this.#lacks(launch.spec)) world.fail("fetched-code", `${parent.name} starts a release that it has not fetched`);
-    const other = this.remaining.find(({ isExclusive }) => isExclusive || program.strategy === "recreate");
+    const other = this.remaining.find(({ isExclusive }) => isExclusive || program.maxSurge === 0);
     if (other !== undefined) world.fail("exclusive-programs", `a process starts while ${other.name} still exists`);
     const earlier = rules.rolledBackBy(id);
     if (earlier !== undefined && this.#canRun(earlier))
@@ -481,9 +481,9 @@ export class Run {
     if (this.state !== "running" || !process.hasPassed || process.isAtFault) return;
     const { launch, slot, pid, name, runId } = process;
     const { target } = this.#instance.supervisor.status;
-    if (process.isSurplus && target?.program.strategy !== "recreate") return world.count("removed processes");
+    if (process.isSurplus && target?.program.maxSurge !== 0) return world.count("removed processes");
     world.count("replaced processes");
-    if (process.isExclusive || target?.program.strategy === "recreate") {
+    if (process.isExclusive || target?.program.maxSurge === 0) {
       if (!process.isPassing) return;
       this.#gap = { sinceMs: world.nowMs, processCount: this.processes.length };
       return onGap(this);

@@ -57,7 +57,7 @@ const BUGS: readonly PlantedBug[] = [
     name: "turn-released-early",
     bug: "an exclusive instance ends its turn before its new process serves",
     rule: "exclusive-programs",
-    file: "supervisor/src/core/plan/recreate.ts",
+    file: "supervisor/src/core/plan/exclusive.ts",
     find: " && !isUnderWay",
     replace: "",
   },
@@ -260,7 +260,7 @@ const BUGS: readonly PlantedBug[] = [
     bug: "a rollback after a failed deploy undoes the change before it",
     rule: "repeated-rollbacks",
     file: "deploy/src/changes/rollback-target.ts",
-    find: "(way.hasLaterAttempt && head.haltedAt === undefined) || head.isRolledBack",
+    find: "way.hasLaterAttempt || head.isRolledBack",
     replace: "head.isRolledBack",
   },
   {
@@ -276,7 +276,7 @@ const BUGS: readonly PlantedBug[] = [
     bug: "a machine follows the version of a backup",
     rule: "kept-versions",
     file: "deploy/src/instance/local-state.ts",
-    find: 'if (isRestored) return runsTheSame(head, own) || runsTheSame(head, halt) ? "follow" : "drift";',
+    find: 'if (isRestored) return isSameVersion ? "follow" : "drift";',
     replace: 'if (isRestored) return "follow";',
   },
   {

@@ -144,13 +144,13 @@ function addRollout(program: Command, session: Session): void {
     .addHelpText("after", examples("dister rollout status shop"))
     .action(withService(session, (service) => session.read(({ client }) => showRollout(client, service))));
   forService(rollout.command("abort"))
-    .description("Abort the rollout of a service; it rolls back, or halts with recreate")
+    .description("Abort the rollout of a service; it rolls back, unless recreate has stored it")
     .addHelpText("after", examples("dister rollout abort shop"))
     .action(
       withService(session, (service) => session.write(({ client }) => abortRollout(client, service, session.io))),
     );
   forService(rollout.command("accept"))
-    .description("Keep the current version: end its bake or its halt, and stop the old processes")
+    .description("Keep the current version: end its bake, and stop the old processes")
     .addHelpText("after", examples("dister rollout accept shop"))
     .action(
       withService(session, (service) => session.write(({ client }) => acceptVersion(client, service, session.io))),

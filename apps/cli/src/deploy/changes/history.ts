@@ -56,17 +56,17 @@ export async function abortRollout(client: Client, service: string, io: Io): Pro
 /** Refuses after a rollback, because the version that the user wants to keep no longer runs. */
 export async function acceptVersion(client: Client, service: string, io: Io): Promise<Reply> {
   const application = await deploy.readApplication(client, service);
-  if (isUndecided(application) || !hasProblem(application, "rolledBack"))
+  if (application.bake !== undefined || !hasProblem(application, "rolledBack"))
     return await closeBake(client, application, io);
   const fact = `the last change of ${service} was rolled back, so it cannot be accepted`;
   throw conflict(`${fact}. Deploy again, or clear the problem with "${commandLine("rollout dismiss", service)}"`);
 }
 
-/** Never ends a bake or a halt, because the user does not expect to lose that protection. */
+/** Never ends a bake, because the user does not expect to lose that protection. */
 export async function dismissVerdict(client: Client, service: string, io: Io): Promise<Reply> {
   const application = await deploy.readApplication(client, service);
-  if (isUndecided(application)) {
-    const fact = `${service} is still ${application.bake ? "baking" : "halted"}`;
+  if (application.bake !== undefined) {
+    const fact = `${service} is still baking`;
     throw conflict(`${fact}. To keep its version, run "${commandLine("rollout accept", service)}"`);
   }
   if (!hasProblem(application, "rolledBack") && !hasProblem(application, "alert"))
@@ -76,10 +76,6 @@ export async function dismissVerdict(client: Client, service: string, io: Io): P
       EXIT.conflict,
     );
   return await closeBake(client, application, io);
-}
-
-function isUndecided({ bake, head }: deploy.Application): boolean {
-  return bake !== undefined || head?.haltedAt !== undefined;
 }
 
 function hasProblem(application: deploy.Application, type: "rolledBack" | "alert"): boolean {
@@ -94,11 +90,9 @@ async function closeBake(client: Client, { service, head }: deploy.Application, 
   const options = { author: authorOf(io), runId: head?.current.runId };
   const { version, wasBaking } = await deploy.accept(client, service, options);
   const name = deploy.versionText(version);
-  const effect = wasBaking ? "its bake has ended, and the old processes stop" : "all instances switch to it";
-  const text =
-    wasBaking || head?.haltedAt !== undefined
-      ? `accepted ${name} of ${service}: ${effect}`
-      : `dismissed the result of the last change; ${service} stays at ${name}`;
+  const text = wasBaking
+    ? `accepted ${name} of ${service}: its bake has ended, and the old processes stop`
+    : `dismissed the result of the last change; ${service} stays at ${name}`;
   return { data: { service, version: shownVersion(version), wasBaking }, text: printable(text) };
 }
 

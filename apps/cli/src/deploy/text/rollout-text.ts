@@ -80,6 +80,7 @@ function runningState(
     return { state: phase, detail: `${bar} ${soaked} of ${formatDuration(soakMs)}` };
   }
   const logged = ` on ${added}`;
+  if (step === "stop") return { state: "stopping", detail: added, logged };
   if (step !== "switch") return { state: step === "fetch" ? "fetching" : "starting", detail: added, logged };
   const reports = instances.flatMap(({ name, report }) =>
     names.includes(name) && report?.running === runId ? report : [],
@@ -94,7 +95,7 @@ function runningState(
 }
 
 function stageTitle({ step, size }: Stage): string {
-  return step === "fetch" || step === "release" ? step : `${step} (${size})`;
+  return step === "fetch" || step === "stop" || step === "release" ? step : `${step} (${size})`;
 }
 
 /** Says in one line how a rollout has ended, or where it is. */
@@ -105,8 +106,8 @@ export function verdictText(service: string, rollout: Rollout): string {
   const word = failure?.isInconclusive ? "not deployed" : status;
   if (status !== "done") return [word, failure?.instance, failure?.reason].filter(Boolean).join(": ");
   const switched = new Set(stages.flatMap(({ step, instances = [] }) => (step === "switch" ? instances : [])));
-  if (stage?.step === "release")
-    return `done: ${service} has stored ${versionText(rollout)} untried, after its release command`;
+  if (stage?.step === "stop" || stage?.step === "release")
+    return `done: ${service} has stored ${versionText(rollout)} untried`;
   const took = durationText(Date.parse(updatedAt) - Date.parse(startedAt));
   return `done: ${service} runs ${versionText(rollout)} on ${countText(switched.size, "instance")} (took ${took})`;
 }
@@ -139,27 +140,28 @@ export function outcomeText(
     // The command of the rollout has already printed the output of the release command.
     ...(failure && !(following && isReleasing(rollout)) ? lastOutputLines(failure) : []),
     verdictText(service, rollout),
-    ...(isOpen ? [] : [...(rollout.isHalted ? haltedLines(service, rollout) : [effect]), ...jobLines(rollout)]),
+    ...(isOpen ? [] : [...(rollout.isKept ? keptLines(service, rollout) : [effect]), ...jobLines(rollout)]),
     ...(failure ? retryLines(failure, retry) : []),
     ...[...warnings, ...(returning.length > 0 ? [unconfirmed] : [])].map((warning) => `warning: ${warning}`),
   ];
   return lines.map(printable).join("\n");
 }
 
-function haltedLines(service: string, rollout: Rollout): string[] {
-  return [
-    `${versionText(rollout)} was not rolled back, because it may have migrated its data. "${commandLine("ps", service)}" shows where it runs.`,
-    `To roll back, run: ${commandLine("rollback", service)}`,
-    `To keep it, and switch all instances, run: ${commandLine("rollout accept", service)}`,
-    'To let dister roll back by itself, write "auto-rollback: true" into dister.yaml.',
-  ];
+function keptLines(service: string, rollout: Rollout): string[] {
+  const name = versionText(rollout);
+  const stays =
+    rollout.status === "failed"
+      ? `${name} was not rolled back, because it may have migrated its data.`
+      : `${name} is stored, so the machines go on without this command.`;
+  const back = `If the old code suits the data, go back with: ${commandLine("rollback", service)}`;
+  return [`${stays} "${commandLine("ps", service)}" shows how it runs.`, ...(rollout.number > 1 ? [back] : [])];
 }
 
 function isReleasing(rollout: Rollout): boolean {
   return rollout.stages[currentStage(rollout)]?.step === "release";
 }
 
-/** Says what the release command of a rollout that was not stored can have done. */
+/** Says what the release command of a rollout that has not passed can have done. */
 function jobLines(rollout: Rollout): string[] {
   const changed = releaseWarning(rollout);
   if (changed === undefined) return [];

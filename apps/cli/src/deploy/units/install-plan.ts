@@ -10,6 +10,7 @@ import {
   RELEASE_SETTINGS,
   type Settings,
   settingChanges,
+  strategyOf,
 } from "@dister/deploy/internal/browser";
 import { commandLine } from "@dister/model";
 import { WEB } from "@dister/model/deploys";
@@ -94,11 +95,12 @@ function givenSettings({ overrides, process: named = [] }: Typed, type: string, 
   if (command === undefined)
     throw unchanged("a unit contains no settings", "Put them into dister.yaml, or add the command after --.");
   if (named.length > 1) throw unchanged("a command belongs to one process type, and --process names several");
+  const { strategy = "canary", ...process } = pickSettings(PROCESS_SETTINGS, overrides);
   return {
     ...pickSettings(RELEASE_SETTINGS, overrides),
     cwd: cwd.startsWith("$") ? cwd : resolve(here, cwd),
-    strategy: "canary",
-    processes: { [type]: { ...pickSettings(PROCESS_SETTINGS, overrides), command } },
+    strategy,
+    processes: { [type]: { ...process, command } },
   };
 }
 
@@ -108,8 +110,8 @@ function assertSame(service: string, stored: Settings, given: Settings): void {
   const process = processSettings(stored, type);
   const comparable = {
     ...pickSettings(RELEASE_SETTINGS, stored),
-    strategy: given.strategy,
-    processes: process ? { [type]: process } : {},
+    strategy: strategyOf(stored, type),
+    processes: process ? { [type]: { ...process, strategy: undefined } } : {},
   };
   const lines = settingChanges(comparable, given).map(({ name, before = "(none)", after = "(none)" }) =>
     printable(`  ${name}: ${before} is stored, and ${after} is given`),

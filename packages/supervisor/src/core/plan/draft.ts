@@ -57,9 +57,15 @@ export class Draft extends Layout<DraftProcess, SlotView> {
     return Math.max(0, this.maxSurge(version) - extraCount);
   }
 
-  /** Whether a process of a version must wait, because it or an existing process must not run beside another. */
-  isBlocked(version: VersionState): boolean {
-    return this.processes.some((other) => version.isExclusive || other.version.isExclusive);
+  /**
+   * Whether a process of a version must wait, because it or an existing process is exclusive. Only the current processes of one
+   * exclusive version can run together.
+   * @param slot - given for a current process.
+   */
+  isBlocked(version: VersionState, slot?: SlotView): boolean {
+    const isSibling = (other: DraftProcess): boolean =>
+      slot !== undefined && other.slot !== slot.number && other.version.spec.id === version.spec.id;
+    return this.processes.some((other) => (version.isExclusive || other.version.isExclusive) && !isSibling(other));
   }
 
   /** Whether an extra process of a version can start now, provided that there is room. */

@@ -37,8 +37,8 @@ test.for([
   ]);
 });
 
-test("the strategy recreate waits for its turn, and starts nothing beside the old process", () => {
-  const desired = { target: versionOf("v2", "trial", { strategy: "recreate" }), count: 1 };
+test("an exclusive program waits for its turn, and starts nothing beside the old process", () => {
+  const desired = { target: versionOf("v2", "trial", { maxSurge: 0 }), count: 1 };
   const plans = (["none", "waiting", "taken"] as const).map((turn) => plan(desired, { ...actualOf(old), turn }, 0));
   expect(plans).toEqual([[{ kind: "requestTurn" }], [], [{ kind: "retire", id: 1 }]]);
 });

@@ -1,7 +1,7 @@
 import type { ActualState, Goal } from "../state.ts";
 import { settleCanary, settleStandby, startCanary, startComparison } from "./canary.ts";
 import { type Action, Draft } from "./draft.ts";
-import { recreate } from "./recreate.ts";
+import { stopFirst } from "./exclusive.ts";
 import { promoteSuccessor, retireUnneeded, startSuccessors } from "./rolling.ts";
 import { fillSlot, removeSurplus } from "./scale.ts";
 
@@ -24,7 +24,7 @@ export function plan(desired: Goal, actual: ActualState, nowMs: number): Action[
     fillSlot(draft, slot);
   }
   removeSurplus(draft);
-  recreate(draft);
+  stopFirst(draft);
   startSuccessors(draft);
   startComparison(draft);
   return draft.actions;

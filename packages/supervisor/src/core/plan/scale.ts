@@ -8,7 +8,7 @@ import type { Draft } from "./draft.ts";
 export function fillSlot(draft: Draft, slot: SlotView): void {
   const { target, count } = draft.desired;
   if (target === undefined || slot.number > count || draft.at(slot, "current") !== undefined) return;
-  if (draft.nowMs < slot.backoff.notBeforeMs || draft.isBlocked(target)) return;
+  if (draft.nowMs < slot.backoff.notBeforeMs || draft.isBlocked(target, slot)) return;
   if (isCrowdedOut(draft, slot) && draft.leaving.some(({ number }) => number === 1)) return;
   draft.start(slot, { role: "current", version: target });
 }

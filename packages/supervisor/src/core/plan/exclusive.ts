@@ -1,10 +1,10 @@
-// The strategy `recreate`: the old processes stop first, and `fillSlot` starts the new process when nothing is left of them. It
-// applies if the old or the new program is exclusive. The machine serves nothing meanwhile, so machines take turns.
+// If the old or the new program is exclusive, the old processes stop first, and `fillSlot` starts the new processes when nothing is
+// left of them. The machine serves nothing meanwhile, so machines take turns.
 
 import type { Draft } from "./draft.ts";
 
 /** Asks for this machine's turn, retires the outdated processes when the turn has come, and ends the turn afterwards. */
-export function recreate(draft: Draft): void {
+export function stopFirst(draft: Draft): void {
   const outdated = draft.slots.filter((slot) => draft.isOutdated(slot)).map((slot) => draft.at(slot, "current")!);
   const mustStopFirst = outdated.some(({ version }) => version.isExclusive || draft.desired.target!.isExclusive);
   if (!mustStopFirst) return finishTurn(draft);
@@ -18,6 +18,7 @@ export function recreate(draft: Draft): void {
 }
 
 function finishTurn(draft: Draft): void {
-  const isUnderWay = draft.turn === "taken" && draft.keptSlots.some((slot) => draft.isExpecting(slot));
+  const isExpecting = draft.desired.holdsRequests || draft.keptSlots.some((slot) => draft.isExpecting(slot));
+  const isUnderWay = draft.turn === "taken" && isExpecting;
   if (draft.turn !== "none" && !isUnderWay) draft.endTurn();
 }

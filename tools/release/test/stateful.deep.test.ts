@@ -23,14 +23,15 @@ const VISITORS = `for (let number = 1; ; number++) {
   await new Promise((resolve) => setTimeout(resolve, 200));
 }`;
 
-const fileOf = ({ check }: StatefulProgram, more = ""): string => `service: shop
+const fileOf = ({ check }: StatefulProgram): string => `service: shop
 cwd: /srv/shop/$RELEASE
 fetch: git clone -q ${REPOSITORY} . && git checkout -q "$COMMIT"
 strategy: recreate
+shared: [data]
 soak: 12s
 processes:
   web: { command: sh start.sh, check: ${check} }
-${more}`;
+`;
 
 for (const program of [NODE_RED, GITEA]) {
   describe.skipIf(!canBootMachines() || !program.isAvailable)(`${program.name} loses no acknowledged write`, () => {
@@ -91,10 +92,10 @@ for (const program of [NODE_RED, GITEA]) {
       rmSync(work, { recursive: true });
     });
 
-    test("when a deploy of the same branch adopts its directory", async () => {
-      good = await push("Share the data", { "dister.yaml": fileOf(program, "shared: [data]") });
-      expect(await dister("deploy shop main")).toContain(`adds 1 commit:\n  ${good} Share the data`);
-      expect(await dister("exec -- git log -1 --format=%s")).toContain("Share the data");
+    test("when the same branch is deployed again", async () => {
+      good = await push("Tidy up");
+      expect(await dister("deploy shop main")).toContain(`adds 1 commit:\n  ${good} Tidy up`);
+      expect(await dister("exec -- git log -1 --format=%s")).toContain("Tidy up");
       expect(await machine.sh("stat -c %U /srv/shop/shared /srv/shop/shared/data")).toBe("shop\nshop");
       expect(await dister("deploy shop main")).toContain("unchanged");
     });
@@ -103,14 +104,14 @@ for (const program of [NODE_RED, GITEA]) {
       await dister("env set LOG=debug");
     });
 
-    test("when the command is killed after the switch, and the rollout halts", async () => {
-      await machine.sh(`cd ~/shop; dister env set LOG=trace --soak 10m >/dev/null 2>&1 &
+    test("when the command is killed after the version was stored", async () => {
+      await push("Trace more");
+      await machine.sh(`cd ~/shop; dister deploy shop main LOG=trace --soak 10m >/dev/null 2>&1 &
         until dister rollout status --json | grep -q '"status": *"running"'; do sleep 1; done
         until dister rollout status --json | grep -q soaking; do sleep 1; done
         kill -9 $!
-        until dister rollout status | grep -q 'was not rolled back'; do sleep 1; done`);
+        until dister rollout status | grep -q 'is stored'; do sleep 1; done`);
       expect(await dister("exec -- printenv LOG")).toContain("trace");
-      expect(await dister("rollout accept")).toContain("accepted");
     });
 
     test("when a release breaks its page, and is rolled back by hand", async () => {
@@ -121,14 +122,16 @@ for (const program of [NODE_RED, GITEA]) {
       expect(await pageStatus()).toBe("200");
     });
 
-    test("when a release does not start, and is rolled back automatically", async () => {
+    test("when a release does not start, and is down until a rollback", async () => {
       await push("Break the start", { "start.sh": "exit 1" });
-      await dister("deploy shop main", 10);
+      expect((await machine.attempt("cd ~/shop; dister deploy shop main")).code).toBe(10);
+      expect((await machine.attempt(`curl -fs 127.0.0.1:3000${program.page}`)).code).not.toBe(0);
+      await dister("rollback");
       expect(await pageStatus()).toBe("200");
-      expect(await dister("history")).toMatch(new RegExp(`main at ${good} .* Share the data`));
+      expect(await dister("history")).toMatch(new RegExp(`main at ${good} .* Tidy up`));
     });
 
-    test("when a short hash restores the release from before the adoption", async () => {
+    test("when a short hash restores the first release", async () => {
       await dister(`rollback shop $(git rev-parse --short ${good}^)`);
       expect(await dister("exec -- git log -1 --format=%s")).toContain("Open the shop");
     });

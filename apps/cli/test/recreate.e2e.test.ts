@@ -1,0 +1,92 @@
+// The strategy `recreate` with real processes, which keep their data in a file and write it back when they stop.
+
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { until } from "@dister/testing/internal";
+import { test } from "vitest";
+import { SOAK, supervisedServices } from "./supervised.ts";
+
+const { directory, store, startRun, settled, instancesOf, dister } = await supervisedServices();
+const WORKER = ["--process", "jobs", "--protocol", "none"];
+
+const programOf = (schema: number, start: string): string => `const fs = require("node:fs");
+const data = fs.readFileSync("../data", "utf8");
+console.log("code ${schema} reads schema " + data);
+${start}
+process.on("SIGTERM", () => setTimeout(() => (fs.writeFileSync("../data", "${schema}"), process.exit()), 500));
+if (process.env.PORT) require("node:http").createServer((_, reply) => reply.end(data)).listen(process.env.PORT, process.env.HOST);
+else setInterval(() => {}, 1000);`;
+const MIGRATE = 'fs.writeFileSync("../data", "2");';
+
+/** Makes the releases `v1` and `v2`, and a link to the first. @param start - what `v2` does when it starts. */
+function application(service: string, start: string) {
+  const path = (name: string): string => join(directory, service, name);
+  for (const schema of [1, 2]) {
+    mkdirSync(path(`v${schema}`), { recursive: true });
+    writeFileSync(path(`v${schema}/main.cjs`), programOf(schema, schema === 2 ? start : ""));
+  }
+  writeFileSync(path("data"), "1");
+  symlinkSync("v1", path("live"));
+  const run = (...options: string[]) => startRun(service, [...options, "--", process.execPath, "main.cjs"]);
+  return { path, run };
+}
+
+test.concurrent("the release command runs after all process types have stopped, while requests wait", async ({
+  expect,
+}) => {
+  const { path, run } = application("migrated", "");
+  const releaseCommand = 'printf %s "$RELEASE" | tr -d v > ../data';
+  await store("migrated", "RELEASE=v1", { strategy: "recreate", cwd: path("$RELEASE"), releaseCommand });
+  const runs = [run(), run(...WORKER)];
+  await settled("migrated", 2, "#1");
+  const { port } = (await instancesOf("migrated"))[0]!;
+  const replies = new Set<string>();
+  const deploy = dister(["deploy", "migrated", "v2", ...SOAK]);
+  let isOver = false;
+  void deploy.ended.finally(() => (isOver = true));
+  await until(async () => {
+    replies.add(await (await fetch(`http://127.0.0.1:${port}`, { method: "POST" })).text());
+    return isOver;
+  });
+  expect([await deploy.ended, [...replies]], deploy.out).toEqual([0, ["1", "2"]]);
+  for (const { lines } of runs) expect(lines()).toEqual(["code 1 reads schema 1", "code 2 reads schema 2"]);
+});
+
+test.concurrent("code that migrates and crashes stays until a rollback, also after kill -9", async ({ expect }) => {
+  const { path, run } = application("crashed", `${MIGRATE} process.exit(1);`);
+  await store("crashed", "RELEASE=v1", { strategy: "recreate", cwd: path("$RELEASE") });
+  const first = run();
+  await settled("crashed", 1, "#1");
+  const deploy = dister(["deploy", "crashed", "v2", ...SOAK]);
+  expect([await deploy.ended, deploy.out]).toEqual([
+    10,
+    expect.stringContaining("go back with: dister rollback crashed"),
+  ]);
+  first.child.kill("SIGKILL");
+  await first.ended;
+  const second = run();
+  await until(() => second.lines().length >= 3);
+  expect([...first.lines(), ...second.lines()]).not.toContain("code 1 reads schema 2");
+  await until(async () => (await instancesOf("crashed"))[0]?.state === "critical");
+  expect(await dister(["rollback", "crashed"]).ended).toBe(0);
+  await until(() => second.lines().at(-1) === "code 1 reads schema 2");
+});
+
+test.concurrent("a worker follows its link at a restart, even after Ctrl-C, and not for a variable", async ({
+  expect,
+}) => {
+  const { path, run } = application("linked", MIGRATE);
+  await store("linked", "NAME=a");
+  const { lines } = run(...WORKER, "--strategy", "recreate", "--cwd", path("live"));
+  await settled("linked", 1, "#1");
+  rmSync(path("live"));
+  symlinkSync("v2", path("live"));
+  expect(await dister(["env", "set", "linked", "NAME=b", ...SOAK]).ended).toBe(0);
+  expect(readFileSync(path("data"), "utf8")).toBe("1");
+  const restart = dister(["restart", "linked", "--soak", "1h"]);
+  await restart.seen(/stop: /);
+  restart.signal();
+  expect([await restart.ended, restart.out]).toEqual([11, expect.stringContaining("#3 is stored")]);
+  await settled("linked", 1, "#3");
+  expect(lines()).toEqual(["code 1 reads schema 1", "code 1 reads schema 1", "code 2 reads schema 1"]);
+});

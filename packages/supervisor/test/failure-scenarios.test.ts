@@ -201,7 +201,7 @@ test("each change of state is announced, and an exclusive program needs no turns
   };
   const supervisor = new Supervisor({ clock, launcher, log() {}, onChange, onPass: invariantChecker() });
   for (const release of ["v1", "v2"]) {
-    supervisor.want({ stored: stage().version(release, { maxSurge: 0 }) });
+    supervisor.want({ stored: stage().version(release, { count: 1, maxSurge: 0 }) });
     await clock.pass(2_000, 50);
   }
   expect([...seen]).toEqual(["1 starting", "1 serving", "1 draining", "1 stopping", "2 starting", "2 serving"]);

@@ -164,8 +164,8 @@ test("a lower count keeps the surplus processes until the others have started", 
   expect(pids()).toEqual([3]);
 });
 
-test("an exclusive program has one process, and a version without a command has none, whatever the count", async () => {
-  const { want, v1, version, pids } = await serving({ maxSurge: 0 });
+test("a program with a fixed port has one process, and a version without a command has none, whatever the count", async () => {
+  const { want, v1, version, pids } = await serving({ maxSurge: 0, port: 8_000 });
   await want({ stored: v1, count: 3 });
   expect(pids()).toEqual([1]);
   await want({ stored: version("v2", { command: [] }), count: 3 });

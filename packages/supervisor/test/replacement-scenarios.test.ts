@@ -356,7 +356,7 @@ describe("a fetch", () => {
 
 describe("the turn of an exclusive program", () => {
   test("is used as soon as it is granted", async () => {
-    const { want, version, turns, pass, served } = await serving({ maxSurge: 0, checkIntervalMs: 20_000 });
+    const { want, version, turns, pass, served } = await serving({ count: 1, maxSurge: 0, checkIntervalMs: 20_000 });
     await want({ stored: version("v2") }, 1);
     turns[0]!.grant();
     await pass(0.05);
@@ -364,14 +364,14 @@ describe("the turn of an exclusive program", () => {
   });
 
   test("is given back when the replacement is no longer wanted", async () => {
-    const { want, version, v1, turns, pids, supervisor } = await serving({ maxSurge: 0 });
+    const { want, version, v1, turns, pids, supervisor } = await serving({ count: 1, maxSurge: 0 });
     await want({ stored: version("v2") }, 1);
     await want({ stored: v1 }, 1);
     expect([turns[0]!.over.aborted, pids(), supervisor.status.isChanging]).toEqual([true, [1], false]);
   });
 
   test("is given back when the old process exits before it", async () => {
-    const { want, version, turns, launcher, pass, supervisor } = await serving({ maxSurge: 0 });
+    const { want, version, turns, launcher, pass, supervisor } = await serving({ count: 1, maxSurge: 0 });
     await want({ stored: version("v2") }, 1);
     launcher.running[0]!.become("exits");
     await pass(0.3);
@@ -379,7 +379,7 @@ describe("the turn of an exclusive program", () => {
   });
 
   test("counts as a change, and is given back in a crash loop", async () => {
-    const { want, version, turns, launcher, pass, supervisor } = await serving({ maxSurge: 0 });
+    const { want, version, turns, launcher, pass, supervisor } = await serving({ count: 1, maxSurge: 0 });
     launcher.scripts["v2"] = { behavior: "exits" };
     launcher.scripts["v1"] = { behavior: "exits" };
     await want({ stored: version("v2") }, 1);
@@ -394,7 +394,7 @@ describe("the turn of an exclusive program", () => {
     const { want, version, turns, launcher, pass, pids } = await serving();
     launcher.running[0]!.become("fails");
     await pass(3);
-    await want({ stored: version("v2", { maxSurge: 0 }) }, 1);
+    await want({ stored: version("v2", { count: 1, maxSurge: 0 }) }, 1);
     expect([turns.length, pids()]).toEqual([1, [1, 2]]);
   });
 });

@@ -42,7 +42,7 @@ test.for([
 
 describe("a process that answers 404 keeps its start time", () => {
   test.for(["canary", "rolling"] as const)("while an old process serves, with the strategy %s", async (strategy) => {
-    const { pass, refusal, served } = await trialWith(404, { strategy });
+    const { pass, refusal, served } = await trialWith(404, { strategy, maxSurge: 1 });
     await pass(20);
     expect([refusal(), served()]).toEqual([undefined, "v1"]);
   });

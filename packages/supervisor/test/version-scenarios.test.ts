@@ -279,7 +279,7 @@ describe("a trial", () => {
 
 describe("an exclusive program", () => {
   test("waits for its turn, stops before the next process starts, and holds the turn until that serves", async () => {
-    const { want, version, launcher, pass, served, turns, supervisor } = await serving({ maxSurge: 0 });
+    const { want, version, launcher, pass, served, turns, supervisor } = await serving({ count: 1, maxSurge: 0 });
     await want({ stored: version("v2") });
     expect([served(), turns.length, supervisor.status.isChanging]).toEqual(["v1", 1, true]);
     turns[0]!.grant();
@@ -290,7 +290,7 @@ describe("an exclusive program", () => {
   });
 
   test("needs no turn to replace a process that fails its check, and gets no canary", async () => {
-    const { want, version, v1, launcher, pass, turns } = await serving({ maxSurge: 0 });
+    const { want, version, v1, launcher, pass, turns } = await serving({ count: 1, maxSurge: 0 });
     await want({ stored: v1, trial: version("v2"), judging: JUDGING, step: "start" });
     launcher.running[0]!.become("fails");
     await pass(3);
@@ -299,8 +299,9 @@ describe("an exclusive program", () => {
   });
 
   test.for([
-    { from: { count: 3 }, to: { maxSurge: 0 }, after: "v2" },
-    { from: { maxSurge: 0 }, to: { strategy: "canary" as const, count: 3 }, after: "v2 v2 v2" },
+    { from: { count: 3 }, to: { count: 1, maxSurge: 0 }, after: "v2" },
+    { from: { count: 1, maxSurge: 0 }, to: { maxSurge: 1, count: 3 }, after: "v2 v2 v2" },
+    { from: { count: 3, maxSurge: 0 }, to: {}, after: "v2 v2 v2" },
   ])("never runs beside another version, when $from becomes $to", async ({ from, to, after }) => {
     const { want, version, launcher, pass, turns } = await serving(from);
     await want({ stored: version("v2", to) });

@@ -45,7 +45,15 @@ describe("the plan of a deploy", () => {
     const expected = { service: "shop", before: version(1), version: drafted, changes };
     expect([status, plan]).toEqual([
       "stored",
-      { ...expected, stages: [], soakMs: 0, strategies: { web: "canary" }, runsReleaseCommand: false, warnings: [] },
+      {
+        ...expected,
+        stages: [],
+        soakMs: 0,
+        isRecreate: false,
+        replacements: { web: "canary" },
+        runsReleaseCommand: false,
+        warnings: [],
+      },
     ]);
     expect(onPlan).toHaveBeenCalledExactlyOnceWith(plan);
     expect(onPlan).toHaveReturnedWith(0);

@@ -133,7 +133,7 @@ test.for<[Overrides, string[]]>([
   [{ check: "tcp" }, ["checkCommand", "checkHeader"]],
   [{ protocol: "none" }, ["check", "checkCommand", "checkHeader"]],
   [{ cwd: "/other/$RELEASE", protocol: "tcp" }, []],
-  [{ port: 80 }, ["count"]],
+  [{ port: 80 }, ["count", "maxSurge"]],
 ])("the overrides %j remove the stored settings %j", ([overrides, removed]) => {
   const web = { command: "x", check: "/up", checkCommand: "ping", checkHeader: ["Host: a"], count: 2 };
   const settings = {

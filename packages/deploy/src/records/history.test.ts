@@ -90,7 +90,7 @@ describe("the history", () => {
 
   test("is newest first, with each attempt before the version that got its number", () => {
     const versions = [version(1), version(2), version(3, { restores: 1 })];
-    const attempts = (["failed", "aborted", "done"] as const).map((status) => rollout(2, { status }));
+    const attempts = (["failed", "aborted", "done"] as const).map((status) => rollout(2, { status, runId: status }));
     const statuses = historyWith(versions, [...attempts, rollout(4)]).map(({ status }) => status);
     expect(statuses).toEqual(["interrupted", "current", "rolled back", "aborted", "failed", "replaced"]);
   });

@@ -14,7 +14,7 @@ const DAY_MS = 86_400_000;
 const read = (name: string, text: string): unknown => readSetting(ALL[name]!, text);
 
 describe.for([
-  { unit: "", ranges: { keepReleases: [2, 1_000], count: [0, 256], maxSurge: [1, 256], port: [1, 65_535] } },
+  { unit: "", ranges: { keepReleases: [2, 1_000], count: [0, 256], maxSurge: [0, 256], port: [1, 65_535] } },
   { unit: "", ranges: { minRequests: [0, Number.MAX_SAFE_INTEGER] } },
   {
     unit: "ms",

@@ -95,7 +95,8 @@ function summarize() {
   const total = [...replies.values()].reduce((sum, count) => sum + count, 0);
   const failed = replies.get(undefined) ?? 0;
   const texts = [...replies].flatMap(([text, count]) => (text === undefined ? [] : [`${count} × "${text}"`]));
-  const summary = styleText(["bold", failed === 0 ? "green" : "yellow"], `${failed} of ${total} requests failed`);
+  const percent = Math.floor(100 * (1 - failed / total));
+  const summary = styleText(["bold", failed === 0 ? "green" : "yellow"], `${percent}% of ${total} requests succeeded`);
   console.log(`Customers: ${summary}. Replies: ${texts.join(", ")}`);
   replies.clear();
 }

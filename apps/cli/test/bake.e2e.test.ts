@@ -41,8 +41,9 @@ test("a version is rejected during its bake: --wait fails, notify runs, and stat
   let isOver = false;
   void deploy.ended.finally(() => (isOver = true));
   await until(() => visitor(false).then(() => isOver || deploy.out.includes("is baking")));
-  expect(deploy.out).toMatch(/\nbake: rollback .*\ndone: .*\nSeen to work: GET \/\nStill to come: POST \/checkout\n/s);
-  expect(deploy.out).toMatch(/old version still serves .* 10 min \(until about \d{4}-.*"dister rollout accept shop"/s);
+  expect(deploy.out).toContain("\nbake: rollback ");
+  expect(deploy.out).toMatch(/\ndone: .*\nr2 \(#2\) is baking, and the old version serves open pages for 10 min.*\n$/);
+  expect(await outputOf("rollout", "status", "shop")).toMatch(/"dister rollout accept shop".*\nGET \/ +works /s);
   expect(await outputOf("ps", "shop")).toMatch(/ passing +[\d,]+ +0 .*r2 \(#2\) of shop is baking/s);
   expect(await outputOf("rollout", "status", "shop")).toMatch(
     /is baking.*\nPOST \/checkout +unseen +0 +0 +[1-9]\d +0/s,

@@ -16,7 +16,7 @@ async function outputOf(...argv: string[]): Promise<string> {
 }
 
 describe.concurrent("deploy", () => {
-  test("is rolled back if real requests fail, and shows the counts and the last lines", async ({ expect }) => {
+  test("is rolled back if real requests fail, and shows one count and the last lines", async ({ expect }) => {
     const { port } = await startService("harmed", 1, "--check", "/up");
     let isOver = false;
     const deploy = outputOf("deploy", "harmed", "r2", "FAILS=requests", ...LONG_SOAK).finally(() => (isOver = true));
@@ -26,18 +26,23 @@ describe.concurrent("deploy", () => {
     });
     const text = await deploy;
     expect(text).toMatch(/^exit 10\ncluster: [^\n]+\nrelease: r2\nadded: FAILS\n.*compare \(100%\): failed\n/s);
-    expect(text).toMatch(/\nnew +(\d+) +\1\nold +[\d,]+ +0\nThe old version answered \1 GET requests? that failed/);
+    expect(text.match(/^.*(?:\d of \d+ requests|ERRORS).*\n.*/gm), "one count").toEqual([
+      expect.stringMatching(/^failed: .*\nRolled back\. The change was not stored\.$/),
+    ]);
+    expect(await outputOf("rollout", "status", "harmed")).toMatch(
+      /\nnew +(\d+) +\1\nold +[\d,]+ +0\nThe old version answered \1 GET requests? that failed/,
+    );
     expect(text).toMatch(
       / {2}\| no database.*\n\nfailed: .*failed for \d+ of \d+ requests with r2.*\n.*\n.*repeat the command with:\n {2}--expect 'GET \/'/,
     );
     expect(text.replaceAll("\n", "")).not.toMatch(/\p{Cc}|may still run/u);
-    expect(await outputOf("history", "harmed")).toMatch(/\nr2 +- .* failed +deploy \+FAILS .*\n- +#1 .* current /);
+    expect(await outputOf("history", "harmed")).toMatch(/\nr2 +- .* rolled back +deploy \+FAILS .*\n- +#1 .* current /);
   });
 
   test("runs a good release, which a rollback reverts", async ({ expect }) => {
     const { port } = await startService("good", 2);
     expect(await outputOf("deploy", "good", "r2", "NAME=b", ...SOAK)).toMatch(
-      /^exit 0.*\nnew +0 +0\n.*good runs r2 \(#2\) on 1 instance.*\nwarning: the change got no requests.*\nr2 \(#2\) is baking/s,
+      /^exit 0.*\nnew +0 +0\n.*\nwarning: the change got no requests.*\ndone: good runs r2 \(#2\) on 1 instance[^\n]*\nr2 \(#2\) is baking[^\n]*\n(?:warning: [^\n]*\n)*$/s,
     );
     expect((await ask(port)).env).toMatchObject({ RELEASE: "r2", NAME: "b" });
     expect(await outputOf("env", "set", "good", "NAME=b")).toMatch(/^exit 0\ncluster: [^\n]+\nunchanged/);

@@ -25,7 +25,7 @@ export interface Summary {
   readonly repeated: number;
   /** The routes with the most visitors, the suspected ones first. */
   readonly routes: readonly RouteSummary[];
-  /** What is being examined, such as `POST /checkout failed for 3 of 3 visitors`. */
+  /** What is being examined, such as `POST /checkout failed`. It has no count, because the verdict counts other visitors. */
   readonly anomalies: readonly string[];
 }
 
@@ -109,7 +109,7 @@ export function summaryOf(all: readonly TypedCounts[], { open }: Pick<AnalysisSt
     old: totals("old"),
     repeated: sum((counts) => counts.repeated),
     routes: routes.sort((a, b) => weight(b) - weight(a)).slice(0, ROUTES_SHOWN),
-    anomalies: open.map((one) => claimText({ ...one, new: one.raised })),
+    anomalies: [...new Set(open.map(claimText))],
   };
 }
 
@@ -117,16 +117,16 @@ export function summaryOf(all: readonly TypedCounts[], { open }: Pick<AnalysisSt
 export function findingText(finding: Finding, names: Names): string {
   const { unit, old, isCompared, worst } = finding;
   const other = isCompared ? `with ${names.old}` : "before";
-  const count = unit === "checks" ? timesText(old) : `for ${proportionText(old)}`;
-  const contrast = old.callers === 0 ? "" : `, and ${count} ${other}`;
-  return `${claimText(finding)} with ${names.new}${contrast}${worst ? `; most often ${worst.route}` : ""}`;
+  const newCount = unit === "checks" ? timesText(finding.new) : `for ${proportionText(finding.new)} ${unit}`;
+  const oldCount = unit === "checks" ? timesText(old) : `for ${proportionText(old)}`;
+  const contrast = old.callers === 0 ? "" : `, and ${oldCount} ${other}`;
+  return `${claimText(finding)} ${newCount} with ${names.new}${contrast}${worst ? `; most often ${worst.route}` : ""}`;
 }
 
-function claimText(finding: Pick<Finding, "type" | "route" | "unit" | "symptom" | "new">): string {
-  const { type, route, unit, symptom, new: part } = finding;
-  if (unit === "checks") return typed(type, `a process crashed or failed its check ${timesText(part)}`);
+function claimText({ type, route, unit, symptom }: Pick<Finding, "type" | "route" | "unit" | "symptom">): string {
+  if (unit === "checks") return typed(type, "a process crashed or failed its check");
   const subject = route === ALL_ROUTES ? "the site" : route;
-  return typed(type, `${subject} ${VERBS[symptom]} for ${proportionText(part)} ${unit}`);
+  return typed(type, `${subject} ${VERBS[symptom]}`);
 }
 
 function routeSummary({ type, route, baseline, recent }: TypedRow, isSuspected: boolean): RouteSummary {

@@ -31,7 +31,7 @@ import type { Io } from "../../terminal/io.ts";
 import { type Reply, warn } from "../../terminal/output.ts";
 import { plainLine, printable } from "../../terminal/table.ts";
 import { commitLines } from "../project/git-commit.ts";
-import { bakeStartLines, policyText } from "../text/bake-text.ts";
+import { bakeStartLine, policyText } from "../text/bake-text.ts";
 import { changeLines, DRY_RUN, followedReply, shownVersion } from "../text/change-text.ts";
 import { outcomeText, planText, verdictText } from "../text/rollout-text.ts";
 import { strategyLines } from "../text/strategy-text.ts";
@@ -220,9 +220,8 @@ function replyTo({ status, plan, rollout, following }: DeployResult, { wait = fa
       following!,
     );
   if (rollout !== undefined) {
-    const next =
-      purge && !wait && bake?.continuesAgainst === undefined ? [] : bakeStartLines(plan, rollout, { isAwaited: wait });
-    const text = ["", outcomeText(service, rollout), ...(next.length > 0 ? ["", ...next] : [])].join("\n");
+    const next = purge && !wait && bake?.continuesAgainst === undefined ? undefined : bakeStartLine(plan, rollout);
+    const text = ["", outcomeText(service, rollout), ...(next === undefined ? [] : [next])].join("\n");
     return { data: { ...data, ...rollout }, text, hasStates: true };
   }
   if (following === undefined) {

@@ -145,7 +145,7 @@ function blockOf(rows: readonly StageRow[], { rollout: { status, traffic } }: Ro
   const lines = rows.map(({ title, state, detail }) =>
     `${title.padEnd(width)}  ${state.padEnd("interrupted".length)}  ${detail}`.trimEnd(),
   );
-  // At the end the counts are left out here, because the final summary prints them.
+  // At the end the counts are left out here, because the final summary has its own.
   return status === "running" && traffic
     ? [...lines, "", ...totalsLines(traffic), ...anomalyLines(traffic), ...worseLines(traffic)]
     : lines;

@@ -22,12 +22,13 @@ export async function showHistory(client: Client, service: string): Promise<Repl
     const { number, kind, commitSubject, at, author, token, status, message, failure, isPurged } = entry;
     const subject = kind === "deploy" && commitSubject !== message && commitSubject;
     const note = [subject, message, failure?.reason, isPurged && "variables erased"].filter(Boolean).join("; ");
+    const afterFailure = failure?.isInconclusive ? "not deployed" : "rolled back";
     return [
       deploy.codeText(entry),
       number && `#${number}`,
       sinceText(at),
       token ? `${author} (${token})` : author,
-      failure?.isInconclusive ? "not deployed" : status,
+      status === "failed" ? afterFailure : status,
       changeCell(entry),
       note,
     ];

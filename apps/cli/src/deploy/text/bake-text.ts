@@ -16,9 +16,8 @@ import {
 } from "@dister/deploy/internal/browser";
 import { commandLine, countText, durationText, numberText } from "@dister/model";
 import { printable } from "../../terminal/table.ts";
-import { timeText } from "../../terminal/units.ts";
 import { lastOutputLines, retryLines } from "./failure-text.ts";
-import { anomalyLines, coverageLines, routeTable, totalsLines } from "./traffic-text.ts";
+import { anomalyLines, routeTable, totalsLines } from "./traffic-text.ts";
 
 /** How `--json` spells the stored status of a verdict. */
 export const VERDICT_WORDS = { passed: "passed", rejected: "rolled back" } as const;
@@ -50,42 +49,14 @@ export function policyText({ bake, stages }: Plan): string {
   return `bake: ${mode}${reason === undefined ? "" : `, because ${reason}`} (${EFFECTS[mode]})`;
 }
 
-/** Says what follows after a rollout has stored its version: its bake, and what the old version still does. */
-export function bakeStartLines(plan: Plan, rollout: Rollout, { isAwaited }: { readonly isAwaited: boolean }): string[] {
-  const { service, version, bake } = plan;
-  const { traffic } = rollout;
-  const old = oldCodeLines(plan, rollout);
-  const effect =
-    old.length > 0
-      ? "end the bake and stop the old version, as after a security fix"
-      : "keep the version without further watching";
-  const ending = [...old, `To ${effect}, run "${commandLine("rollout accept", service)}".`];
-  if (bake === undefined || bake.mode === "off") return old.length > 0 ? ending : [];
-  const next = isAwaited
-    ? "Waiting for its end. Ctrl-C ends only the waiting."
-    : `"${commandLine("rollout status", service)}" shows the bake, and --wait makes a command stay until its end.`;
-  return [
-    printable(`${versionText(version)} is baking: ${EFFECTS[bake.mode]}.`),
-    ...(bake.isFormerFinal ? [`Once the old processes have stopped, ${EFFECTS.warn}.`] : []),
-    `That lasts for ${LENGTH}.`,
-    ...(traffic ? coverageLines(traffic) : []),
-    next,
-    ...ending,
+/** Says in one line what follows a promotion: the bake, and what the old version still does. Returns undefined if nothing follows. */
+export function bakeStartLine({ service, version, bake }: Plan, { oldPagesMs }: Rollout): string | undefined {
+  const facts = [
+    ...(bake === undefined || bake.mode === "off" ? [] : [`${versionText(version)} is baking`]),
+    ...(oldPagesMs === undefined ? [] : [`the old version serves open pages for ${durationText(oldPagesMs)}`]),
   ];
-}
-
-/** Says whether the previous version still serves after a promotion, and until when. */
-function oldCodeLines({ bake }: Plan, { updatedAt, oldPagesMs }: Rollout): string[] {
-  const lines: string[] = [];
-  if (oldPagesMs !== undefined) {
-    const end = timeText(new Date(Date.parse(updatedAt) + oldPagesMs).toISOString());
-    lines.push(
-      `The old version still serves the pages that are open, for ${durationText(oldPagesMs)} (until about ${end}).`,
-    );
-  }
-  if (bake?.mode === "rollback" && (oldPagesMs !== undefined || !bake.isFormerFinal))
-    lines.push("If a route looks broken, the bake sends some callers to the old version for a comparison.");
-  return lines;
+  if (facts.length === 0) return undefined;
+  return printable(`${facts.join(", and ")}; see "${commandLine("rollout status", service)}"`);
 }
 
 /** Says in one line how far the running bake is. Returns undefined if there is none. */
@@ -120,11 +91,12 @@ export function bakeVerdictText({ service, verdict }: Application): string {
  * @param retry - default: what the records say about the command that has made the version.
  */
 export function bakeText(application: Application, retry?: Retry): string | undefined {
-  const { head, bake, verdict } = application;
+  const { service, head, bake, verdict } = application;
   if (verdict !== undefined) return verdictLines(application, retry).join("\n");
   if (bake === undefined) return undefined;
   const mode = bakeMode(head!.bake!, bake);
-  if (mode === "off") return bakeLine(application);
+  const ending = `To stop the old version for good, as after a security fix, run "${commandLine("rollout accept", service)}".`;
+  if (mode === "off") return `${bakeLine(application)}\n${ending}`;
   const traffic = bakeSummary(application);
   const effect = bake.isFormerBroken
     ? `The version before it no longer works, so ${EFFECTS.warn}`
@@ -133,7 +105,7 @@ export function bakeText(application: Application, retry?: Retry): string | unde
     bakeLine(application),
     `The bake lasts for ${LENGTH}. ${effect}.`,
     ...(traffic ? anomalyLines(traffic) : []),
-    ...alertLines(application, bake.alerts),
+    ...(bake.alerts.length > 0 ? alertLines(application, bake.alerts) : [ending]),
   ];
   return [state.join("\n"), traffic && totalsLines(traffic).join("\n"), traffic && routeTable(traffic)]
     .filter(Boolean)

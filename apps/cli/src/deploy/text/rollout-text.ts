@@ -125,24 +125,26 @@ export function outcomeText(
   const { kind, status, failure, traffic, changes, warnings = [] } = rollout;
   const { following, retry = { command: recordedCommand(service, rollout, changes) } } = known;
   const returning = following?.behind.map(({ name }) => name) ?? [];
-  const inconclusive = failure?.isInconclusive
+  const result = failure?.isInconclusive
     ? "The version was not shown to be harmful, but neither to be safe. "
-    : "";
+    : "Rolled back. ";
   const link = " If you have moved a link, move it back, or the next change will use its new target.";
-  const effect = `${inconclusive}No version was stored.${kind === "restart" ? link : ""}`;
+  const effect = `${status === "failed" ? result : ""}The change was not stored.${kind === "restart" ? link : ""}`;
   const unconfirmed = `the change may still run on ${returning.join(", ")}. An instance returns to the stored version once it reaches the cluster; check with "dister ps ${service}"`;
   const isOpen = status === "done" || status === "running";
   const hasFailedUnvisited = failure !== undefined && traffic?.new.requests === 0 && traffic.old.requests === 0;
   const lines = [
-    ...(traffic && !hasFailedUnvisited
+    // A command that has failed prints only the count of its verdict. The totals are left to `rollout status`.
+    ...(traffic && !hasFailedUnvisited && !following
       ? [...totalsLines(traffic), ...(isOpen ? anomalyLines(traffic) : []), ...worseLines(traffic, failure?.route), ""]
       : []),
     // The command of the rollout has already printed the output of the release command.
     ...(failure && !(following && isReleasing(rollout)) ? lastOutputLines(failure) : []),
+    ...warnings.map((warning) => `warning: ${warning}`),
     verdictText(service, rollout),
     ...(isOpen ? [] : [...(rollout.isKept ? keptLines(service, rollout) : [effect]), ...jobLines(rollout)]),
     ...(failure ? retryLines(failure, retry) : []),
-    ...[...warnings, ...(returning.length > 0 ? [unconfirmed] : [])].map((warning) => `warning: ${warning}`),
+    ...(returning.length > 0 ? [`warning: ${unconfirmed}`] : []),
   ];
   return lines.map(printable).join("\n");
 }

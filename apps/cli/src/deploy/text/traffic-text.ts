@@ -3,7 +3,6 @@
 import {
   namesText,
   proportionText,
-  type RouteSummary,
   type RunningInstance,
   type Summary,
   type Totals,
@@ -27,7 +26,7 @@ export function totalsLines(traffic: Summary): string[] {
 }
 
 export function countsText({ new: fresh, old }: Summary): string {
-  return `so far ${fresh.errors} of ${fresh.requests} requests failed with the change, ${old.errors} of ${old.requests} without it`;
+  return `so far ${countText(fresh.requests, "request")} with the change, and ${numberText(old.requests)} without it`;
 }
 
 export function anomalyLines({ anomalies }: Summary): string[] {
@@ -43,15 +42,6 @@ export function worseLines({ routes }: Summary, except?: string): string[] {
       return `${route} went wrong for ${proportionText(recent)} visitors${before}`;
     });
   return shortList(worse).map((text) => printable(`worse: ${text}`));
-}
-
-/** Says which of the usual routes the new version has served well, and which nobody has used yet. */
-export function coverageLines({ routes }: Summary): string[] {
-  const line = (title: string, wanted: RouteSummary["state"]): string[] => {
-    const names = routes.filter(({ state }) => state === wanted).map(({ route }) => route);
-    return names.length === 0 ? [] : [printable(`${title}: ${shortList(names).join(", ")}`)];
-  };
-  return [...line("Seen to work", "works"), ...line("Still to come", "unseen")];
 }
 
 export function routeTable({ routes }: Summary): string | undefined {

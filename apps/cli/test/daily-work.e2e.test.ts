@@ -24,6 +24,7 @@ echo "$$ $2 $3" >> ${CALLS}
 [ "$2" = hanging ] && exec sleep 600
 case "$2 $3" in saved-slow*--dry-run*) until [ -e answer ]; do head -c 1 /dev/zero >&2; sleep 1; done ;; esac
 case "$2 $3" in
+  first-version*) echo '{"code":"DISTER_ERR_NO_ROLLBACK_TARGET","message":"none"}'; exit 1 ;;
   saved*--dry-run*) echo "{\\"data\\":{\\"version\\":{\\"number\\":\${2##*-}}}}"; exit ;;
   saved-advising*) cat advice; exit 15 ;;
   saved-hanging*) exec sleep 600 ;;
@@ -102,6 +103,11 @@ describe("through SSH", () => {
       expect.stringMatching(/saved-b-4: dister rollback lied --local --to 4/),
     ]);
     expect(readFileSync(CALLS, "utf8")).not.toMatch(/--to.* lied/);
+  });
+
+  test("a local rollback without a target has the code of that cause", async () => {
+    const { code, stdout } = await checkout("young", "hosts: [first-version]")("dister rollback --local --json").ended;
+    expect([code, JSON.parse(stdout).code]).toEqual([1, "DISTER_ERR_NO_ROLLBACK_TARGET"]);
   });
 
   test("a host can recommend a further rollback, and no other command", async () => {

@@ -69,6 +69,7 @@ export {
 } from "./records/rollout.ts";
 export {
   type Changes,
+  COMMIT_HASH,
   type Code,
   type Content,
   type Counts,
@@ -100,6 +101,7 @@ export {
   type Settings,
   settingChanges,
   strategyOf,
+  usesCommit,
 } from "./settings/settings.ts";
 export {
   CHANGE_SETTINGS,

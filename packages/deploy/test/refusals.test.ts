@@ -1,4 +1,5 @@
 // Each refusal that a script can act on has the code of its cause. docs/reference/errors.md lists the codes.
+// The refusals that need Git are in git-commit.test.ts of the command line.
 
 import { expect, test } from "vitest";
 import { NO_LOCAL_STATE } from "../src/instance/local-state.ts";
@@ -30,6 +31,12 @@ function purgeVariables(shop: WrittenShop): void {
 }
 
 const REFUSALS: Record<string, Row[]> = {
+  COMMIT_UNRESOLVED: [
+    {
+      name: "a name without a commit",
+      act: (shop) => shop.deploy({ release: "main", settings: { ...SETTINGS, fetch: "get $COMMIT" } }),
+    },
+  ],
   INSTANCE_ABSENT: [
     {
       name: "a deploy that no instance can try",

@@ -215,8 +215,8 @@ describe("the bake of a release", () => {
   });
 
   test("goes on if its commit is fetched again", async () => {
-    const site = await Site.running(1, { ...SETTINGS, fetch: "build $COMMIT" });
-    const code = { release: "v2", commit: "a".repeat(40) };
+    const site = await Site.running(1);
+    const code = { release: "v2", commit: "a".repeat(40), settings: { ...SETTINGS, fetch: "build $COMMIT" } };
     await site.deploy(code);
     const { plan } = await site.deploy({ ...code, variables: { A: "2" } });
     expect([plan.changes.release !== undefined, plan.bake?.continuesAgainst]).toEqual([true, "v1 (#1)"]);

@@ -170,19 +170,16 @@ describe.runIf(hasProc())("the hint on shared and writable", () => {
   });
 });
 
-test.runIf(hasProc()).for(["COMMIT", "RELEASE"])(
-  "a removed release of a branch that has moved never gets the newer code, by %s",
-  async (variable) => {
-    const remote = temporaryDirectory()("remote");
-    const git = (...args: string[]) =>
-      spawnSync("git", ["-c", "user.name=a", "-c", "user.email=a@b.invalid", ...args], { encoding: "utf8" }).stdout;
-    const { refusal, path } = machine(`git clone -q ${remote} . && git checkout -q "$${variable}"`);
-    git("init", "-b", "main", remote);
-    git("-C", remote, "commit", "--allow-empty", "-m", "first");
-    expect(await refusal("main")).toBeUndefined();
-    await new ReleaseDirectory(path("main")).remove();
-    git("-C", remote, "commit", "--allow-empty", "-m", "second");
-    const outcome = (await refusal("main")) ?? git("-C", path("main"), "log", "-1", "--format=%s");
-    expect(outcome).toContain(variable === "COMMIT" ? "first" : "its name now means other code");
-  },
-);
+test.runIf(hasProc())("a removed release of a branch that has moved never gets the newer code", async () => {
+  const remote = temporaryDirectory()("remote");
+  const git = (...args: string[]) =>
+    spawnSync("git", ["-c", "user.name=a", "-c", "user.email=a@b.invalid", ...args], { encoding: "utf8" }).stdout;
+  const { refusal, path } = machine(`git clone -q ${remote} . && git checkout -q "$RELEASE"`);
+  git("init", "-b", "main", remote);
+  git("-C", remote, "commit", "--allow-empty", "-m", "first");
+  expect(await refusal("main")).toBeUndefined();
+  await new ReleaseDirectory(path("main")).remove();
+  git("-C", remote, "commit", "--allow-empty", "-m", "second");
+  const outcome = (await refusal("main")) ?? git("-C", path("main"), "log", "-1", "--format=%s");
+  expect(outcome).toContain("its name now means other code");
+});

@@ -215,8 +215,8 @@ describe("releases", () => {
     expect(launcher.resolveDirectory({ ...version("v1"), fetchId: "A" })).toBe(realpathSync(path("v1", "app")));
   });
 
-  test("are fetched with their name in COMMIT, if the commit is unknown", async () => {
-    expect(await machine().instance("web").fetch("v1", 'test "$COMMIT" = v1')).toBeUndefined();
+  test("are fetched without COMMIT, if the commit is unknown", async () => {
+    expect(await machine().instance("web").fetch("v1", 'test -z "$COMMIT"')).toBeUndefined();
   });
 
   test.runIf(hasProc())(

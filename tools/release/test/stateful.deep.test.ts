@@ -139,7 +139,7 @@ for (const program of [NODE_RED, GITEA]) {
     test("when it is destroyed, and root has run nothing that its repository names", async () => {
       await machine.sh(`git config --global safe.directory '*'; cd /srv/shop/current
         sudo -u shop sh -c 'git remote set-url origin /opt/git/shop.git; git config remote.origin.uploadpack "touch /planted; false"'
-        dister deploy shop main --dry-run --file dister.yaml; test ! -e /planted`);
+        dister deploy shop main --dry-run --file dister.yaml --json | grep COMMIT_UNRESOLVED; test ! -e /planted`);
       await machine.sh("cd; dister destroy shop --yes; grep -rq order-20 /srv/shop/shared/data");
     });
   });

@@ -91,12 +91,12 @@ export async function askRemote<Data>(
   host: string,
   args: readonly string[],
   io: Pick<Io, "env" | "stderr">,
-): Promise<HostFailure & { readonly data?: Data | undefined }> {
+): Promise<HostFailure & { readonly data?: Data | undefined; readonly code?: unknown }> {
   const remote = startRemote(host, ["--json", ...args], io);
   remote.stdin.end();
   const [jsonLines, { exitCode, error }] = await Promise.all([text(remote.stdout), remote.ended]);
-  const { data, message } = jsonLines.split("\n").map(documentOf).findLast(Boolean) ?? {};
-  return { host, exitCode, data: data as Data | undefined, error: typeof message === "string" ? message : error };
+  const { data, message, code } = jsonLines.split("\n").map(documentOf).findLast(Boolean) ?? {};
+  return { host, exitCode, code, data: data as Data | undefined, error: typeof message === "string" ? message : error };
 }
 
 /** Runs dister on a host with the input and output of this process, and returns its exit code. */

@@ -55,7 +55,7 @@ export interface Change extends VariableEdits {
   readonly service: string;
   /** The name of the code, such as a Git tag. */
   readonly release?: string | undefined;
-  /** The full hash of the commit that `release` stands for, which becomes `$COMMIT`. Without it, each deploy fetches the release again. */
+  /** The full hash of the commit that `release` stands for, which becomes `$COMMIT`. A `fetch` that uses that variable needs it. */
   readonly commit?: string | undefined;
   /** The first line of that commit's message, for the history. */
   readonly commitSubject?: string | undefined;
@@ -260,8 +260,8 @@ async function planChange(
   const earlier = versions.filter(({ number }) => number < current.number).reverse();
   const { variables, warnings } = await context.persist(() => editedVariables(context, [current, ...earlier], request));
   const runId = context.newId();
-  const skipsReleaseCommand = options.releaseCommand === "skip";
-  const { kind, content, isUnchanged } = draft(stored, { ...request, variables, skipsReleaseCommand }, runId);
+  const flags = { skipsReleaseCommand: options.releaseCommand === "skip", isForced: options.force === true };
+  const { kind, content, isUnchanged } = draft(stored, { ...request, ...flags, variables }, runId);
   const drafted: Version = { number: nextVersionNumber(stored), kind, runId, ...content, ...context.stamp };
   if (JSON.stringify(drafted).length > VERSION_CHARS_MAX)
     throw refused(`the variables and settings of a version can have at most ${VERSION_CHARS_MAX} characters in all`);

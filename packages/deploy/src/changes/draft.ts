@@ -1,21 +1,23 @@
 // Decides whether a change needs a new fetch, and whether it changes anything at all.
 
 import { isDeepStrictEqual } from "node:util";
-import { CURRENT_LINK, releaseProblem, SHARED_DIRECTORY, type Variables } from "@dister/model";
+import { CURRENT_LINK, isSealed, releaseProblem, SHARED_DIRECTORY, type Variables } from "@dister/model";
 import { checkString } from "@dister/types/internal";
-import { type Application, awaitsJob, hasCurrentFailed } from "../records/application.ts";
+import { awaitsJob, hasCurrentFailed } from "../records/application.ts";
 import {
   COMMIT_HASH,
   type Code,
   type Content,
   codeOf,
   isSameContent,
+  isSameRelease,
   NO_VERSION,
   type Version,
 } from "../records/version.ts";
 import { refused } from "../rollout/operation.ts";
 import { isCurrentRejected } from "../rollout/plan.ts";
-import type { Settings } from "../settings/settings.ts";
+import type { Stored } from "../rollout/writes.ts";
+import { type Settings, usesCommit } from "../settings/settings.ts";
 
 /** What a command asks for. The release and the settings stay as they are, unless they are given. */
 interface Wish extends Omit<Code, "fetchId">, Pick<Version, "kind"> {
@@ -23,6 +25,7 @@ interface Wish extends Omit<Code, "fetchId">, Pick<Version, "kind"> {
   /** All variables of the new version. */
   readonly variables: Variables;
   readonly skipsReleaseCommand: boolean;
+  readonly isForced: boolean;
 }
 
 interface Draft {
@@ -54,14 +57,19 @@ export function checkCode({ release, commit, commitSubject }: Code): void {
 /**
  * Returns the content of the version that a command makes, and whether the current version can stay instead.
  * @param runId - the random id of the new version.
+ * @throws DisterError `DISTER_ERR_COMMIT_UNRESOLVED` if the fetch needs a commit, and the release has none.
  */
-export function draft(application: Application, wish: Wish, runId: string): Draft {
+export function draft(application: Stored, wish: Wish, runId: string): Draft {
   const current = application.head?.current ?? NO_VERSION;
   const { kind, release, commit, variables, settings = current.settings } = wish;
   const commitSubject = wish.commitSubject?.slice(0, SUBJECT_CHARS_MAX);
   const named = release === undefined ? codeOf(current) : { release, commit, commitSubject };
   const need = needOf(application, wish);
-  const code = need === "fetch" ? { ...named, fetchId: runId.slice(0, FETCH_ID_CHARS) } : codeOf(current);
+  if (need === "fetch" && usesCommit(settings) && named.commit === undefined) {
+    const message = `fetch uses $COMMIT, but the commit of ${named.release} is unknown. Deploy a full hash, or run the command beside dister.yaml in a clone`;
+    throw refused(message, "DISTER_ERR_COMMIT_UNRESOLVED");
+  }
+  const code = need === "fetch" ? { ...named, fetchId: fetchIdOf(runId) } : codeOf(current);
   const content = { ...code, variables, settings };
   const endsHold = application.isHeld && wish.skipsReleaseCommand;
   if (endsHold || !isSameContent(current, content)) return { kind, content, isUnchanged: false };
@@ -77,7 +85,7 @@ export function draft(application: Application, wish: Wish, runId: string): Draf
  * Returns what the machines need in order to run the code that is asked for. A release is fetched again, unless that is known to give
  * the current files. Without `fetch`, a name has only one directory, but the user may have replaced its files.
  */
-function needOf(application: Application, wish: Wish): "fetch" | "restart" | "nothing" {
+function needOf(application: Stored, wish: Wish): "fetch" | "restart" | "nothing" {
   const { head, instances, isHeld } = application;
   const current = head?.current ?? NO_VERSION;
   const { release, commit, variables, settings = current.settings } = wish;
@@ -87,13 +95,35 @@ function needOf(application: Application, wish: Wish): "fetch" | "restart" | "no
   // A release that does not work may succeed at a second attempt.
   const isBroken = (isHeld && !awaitsJob(application)) || isCurrentRejected(instances);
   if (release !== current.release || commit !== current.commit || isBroken) return "fetch";
-  // A build can depend on the variables.
-  if (isPinned(current) && isSameContent(current, { ...current, variables })) return "nothing";
   const hasFetch = settings.fetch !== undefined || instances.some(({ report }) => report?.overrides.includes("fetch"));
-  return hasFetch ? "fetch" : "restart";
+  if (!hasFetch) return "restart";
+  const isSame = !wish.isForced && isPinned(current) && isSameContent(current, { ...current, variables, settings });
+  return isSame && wasFetchedWithOwnVariables(current, application.versions) ? "nothing" : "fetch";
+}
+
+/**
+ * Whether every machine has built a version's directory with the variables of that version. A machine fetches with whichever version
+ * of the directory it meets first, so all those versions must agree. The answer is no if the history has lost one of them. A stored
+ * digest would outlast the history, but would also let a reader guess a password that was purged.
+ */
+function wasFetchedWithOwnVariables(version: Version, history: readonly Version[]): boolean {
+  const sharing = history.filter((one) => isSameRelease(one, version));
+  const hasFirst = sharing.some(({ kind, runId, fetchId }) => kind === "deploy" && fetchIdOf(runId) === fetchId);
+  const agrees = (one: Version) => !one.isPurged && isDeepStrictEqual(fetchVariables(one), fetchVariables(version));
+  return hasFirst && sharing.every(agrees);
+}
+
+/** Returns the variables that a fetch gets. */
+function fetchVariables({ variables }: Version): Variables {
+  return Object.fromEntries(Object.entries(variables).filter(([, value]) => !isSealed(value)));
+}
+
+/** A fetch is named after the version that has asked for it. */
+function fetchIdOf(runId: string): string {
+  return runId.slice(0, FETCH_ID_CHARS);
 }
 
 /** Whether the commit decides what is fetched. A command that takes only a name such as `main` may even use another repository. */
 function isPinned({ release, commit, settings }: Content): boolean {
-  return commit !== undefined && (commit.startsWith(release!) || /\$\{?COMMIT\b/.test(settings.fetch ?? ""));
+  return commit !== undefined && (commit.startsWith(release!) || usesCommit(settings));
 }

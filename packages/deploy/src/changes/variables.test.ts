@@ -92,6 +92,7 @@ test.for([
   [{ variables: { A: 1 } }, "must be text"],
   [{ variables: { A: "a\0b" } }, "NUL"],
   [{ variables: { RELEASE: undefined } }, "only a deploy"],
+  [{ variables: { COMMIT: "main" } }, "only a deploy"],
   [{ variables: { A: "1" }, secret: ["A", "toString"] }, /^toString should be sealed/],
   [{ secret: ["A"] }, "A should be sealed"],
 ] as const)("the edits %j are refused", ([edits, message]) => {

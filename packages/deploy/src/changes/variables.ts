@@ -1,6 +1,7 @@
 // Applies edits to the variables of a version, and seals the secret ones. That needs only the public key, so a pipeline can do it.
 
 import {
+  COMMIT_VARIABLE,
   isSealed,
   publicKeyKey,
   RELEASE_VARIABLE,
@@ -36,7 +37,8 @@ export async function publishedKeys(client: DeployClient, service: string) {
 /** @throws DisterError `DISTER_ERR_INVALID`, which never quotes a value. */
 export function checkEdits({ variables = {}, secret = [] }: VariableEdits): void {
   for (const [name, value] of Object.entries(variables)) {
-    if (name === RELEASE_VARIABLE) throw refused(`${RELEASE_VARIABLE} names the release, and only a deploy changes it`);
+    if (name === RELEASE_VARIABLE || name === COMMIT_VARIABLE)
+      throw refused(`${name} names the release, and only a deploy changes it`);
     const problem =
       typeof (value ?? "") === "string" ? variableProblem(name, value) : "the value of a variable must be text";
     if (problem !== undefined) throw refused(problem);

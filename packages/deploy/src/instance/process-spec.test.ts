@@ -153,10 +153,13 @@ test("a fetch that is given for a fixed directory is a problem", () => {
   expect(spec({}, { cwd: "/here", fetch: "get" }).problem).toContain("fetch needs $RELEASE");
 });
 
-test("a variable COMMIT keeps its value", () => {
+test("COMMIT is the commit of the version, and a fetch that uses it needs one", () => {
   const commit = "a".repeat(40);
   expect(specOf(numbered(2, { commit }), WEB).variables["COMMIT"]).toBe(commit);
-  expect(specOf(numbered(2, { commit, variables: { COMMIT: "own" } }), WEB).variables["COMMIT"]).toBe("own");
+  expect(specOf(numbered(2, { commit, variables: { COMMIT: "own" } }), WEB).variables["COMMIT"]).toBe(commit);
+  const role = { ...WEB, overrides: { cwd: "/srv/$RELEASE", fetch: "get $COMMIT" } };
+  expect(specOf(numbered(2), role).problem).toContain("the commit of the release is unknown");
+  expect(specOf(numbered(2, { commit }), role).problem).toBeUndefined();
 });
 
 test("the default check is any HTTP reply, with or without a strategy", () => {

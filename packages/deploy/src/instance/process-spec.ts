@@ -14,6 +14,7 @@ import {
   processSettings,
   releaseContradiction,
   strategyOf,
+  usesCommit,
 } from "../settings/settings.ts";
 import type { WorkedVersion } from "./local-state.ts";
 
@@ -29,6 +30,8 @@ export interface Role {
   /** Settings that replace the stored ones. It must have no field without a value. */
   readonly overrides: Overrides;
 }
+
+const NO_COMMIT = "fetch uses $COMMIT, but the commit of the release is unknown. Deploy a full hash";
 
 /** One program with its arguments. The shell can make way for it, instead of staying as its parent. */
 const SIMPLE_COMMAND = /^(?!exec\b)[\w./-]+(?: [^;&|()`\n]*)?$/;
@@ -83,20 +86,21 @@ export function specOf(version: Version, role: Role, worked: readonly WorkedVers
   const settings = effectiveSettings(version, role);
   // A version without a release has no code, so it is like a version that lacks this process type.
   const program = programOf(lacksRelease(version, role) ? {} : settings);
+  // A deploy checks only the stored fetch, and cannot see the one on the command line of `dister run`.
+  const lacksCommit = release !== undefined && commit === undefined && usesCommit(settings);
   return {
     id: runId,
     label: `#${number}`,
     program,
-    // A variable of the user's own with the name COMMIT keeps its value.
     variables:
       release === undefined
         ? version.variables
-        : { ...(commit && { [COMMIT_VARIABLE]: commit }), ...version.variables, [RELEASE_VARIABLE]: release },
+        : { ...version.variables, ...(commit && { [COMMIT_VARIABLE]: commit }), [RELEASE_VARIABLE]: release },
     fetchId,
     directory: knownDirectory(version, program, worked),
     generation,
     isRollback: kind === "rollback",
-    problem: (releaseContradiction(settings) ?? processContradiction(settings))?.message,
+    problem: lacksCommit ? NO_COMMIT : (releaseContradiction(settings) ?? processContradiction(settings))?.message,
   };
 }
 

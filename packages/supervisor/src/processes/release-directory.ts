@@ -22,7 +22,7 @@ const LOCK_POLL_MS = 100;
  * - `NAME.made` is on disk before the release's directory exists, and identifies the directory that dister has created.
  * - `NAME.done` is written after all files of the release are on disk, and is removed before them.
  *
- * If the release is a Git checkout, `NAME.commit` contains its commit. That file outlives the directory, so that a second fetch gets the same code.
+ * If the release is a Git checkout, `NAME.commit` contains its commit. That file outlives the directory, so that a second fetch of other code fails.
  *
  * The caller must hold the lock for `create`, `complete`, and `remove`.
  */
@@ -98,14 +98,9 @@ export class ReleaseDirectory {
     await rename(fresh, this.path);
   }
 
-  /** Returns the commit that the first fetch into this directory has checked out, if any. */
-  firstCommit(): Promise<string | undefined> {
-    return readFile(this.#commit, "utf8").catch(ignoreMissing);
-  }
-
   /** @throws Error if an earlier fetch into this directory has checked out another commit. */
   async complete(): Promise<void> {
-    const first = await this.firstCommit();
+    const first = await readFile(this.#commit, "utf8").catch(ignoreMissing);
     const commit = await commitIn(this.path);
     if (first !== undefined && commit !== first)
       throw new Error(

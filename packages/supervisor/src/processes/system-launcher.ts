@@ -2,7 +2,7 @@
 
 import { realpathSync, statSync } from "node:fs";
 import { type ProbeResult, tcpProbe, webProbe } from "@dister/health";
-import { COMMIT_VARIABLE, durationText, isSealed, RELEASE_VARIABLE } from "@dister/model";
+import { durationText, isSealed, RELEASE_VARIABLE } from "@dister/model";
 import { RUN_VARIABLE } from "@dister/model/deploys";
 import { sleep, writtenAddress } from "@dister/types/internal";
 import { pathProblem, systemClock } from "@dister/types/internal/system";
@@ -283,14 +283,7 @@ export class SystemLauncher implements Launcher {
     const { fetchTimeoutMs, shared, writable } = program.releases;
     const directory = layout.release;
     const plain = Object.fromEntries(Object.entries(variables).filter(([, value]) => !isSealed(value)));
-    // If the commit is unknown, the name of the release stands in for it, so that one command serves both cases.
-    const env = {
-      ...this.#options.env,
-      [COMMIT_VARIABLE]: (await directory.firstCommit().catch(() => undefined)) ?? release,
-      ...plain,
-      PWD: directory.path,
-      ...WITHHELD_FROM_FETCH,
-    };
+    const env = { ...this.#options.env, ...plain, PWD: directory.path, ...WITHHELD_FROM_FETCH };
     const options = { env, cwd: directory.path, stdin: "ignore", output: "capture", graceMs: 0 } as const;
     const prepare = async (): Promise<void> => {
       await linkShared(layout, shared);

@@ -55,7 +55,8 @@ export function addDeploy(program: Command, session: Session): void {
           );
         const file = readDeployFile(project, checked);
         const service = await serviceOf(checked, session);
-        const code = codeToDeploy(given, { path: project?.path ?? ".", fetch: file?.settings.fetch }, session.io);
+        const local = { path: project?.path ?? ".", fetch: file?.settings.fetch, isNamed: flags.file !== undefined };
+        const code = codeToDeploy(given, local, session.io);
         const { release } = code;
         const change = { service, ...code, variables, secret: flags.secret, settings: file?.settings };
         // The value of a variable can be a secret.

@@ -4,7 +4,7 @@ import type { Destination, Following } from "@dister/deploy/internal/browser";
 import { commandLine } from "@dister/model";
 import { askRemote, failureLine, noHost } from "../../ssh/ssh.ts";
 import { EXIT } from "../../terminal/exit-code.ts";
-import { refused } from "../../terminal/failure.ts";
+import { CommandError } from "../../terminal/failure.ts";
 import type { Io } from "../../terminal/io.ts";
 import type { Reply } from "../../terminal/output.ts";
 import { printable } from "../../terminal/table.ts";
@@ -63,7 +63,10 @@ export async function rollBackHosts(hosts: readonly string[], request: LocalRoll
   const choices = plans.flatMap(({ host, data }) =>
     data?.version && Number.isSafeInteger(numberOf(data.version)) ? { host, version: data.version } : [],
   );
-  if (choices.length === 0) throw noHost(plans);
+  if (choices.length === 0)
+    throw plans.some(({ code }) => code === "DISTER_ERR_NO_ROLLBACK_TARGET")
+      ? noTarget(plans.map(failureLine))
+      : noHost(plans);
   const goal = chooseGoal(choices, request);
   const name = request.release ?? nameOf(goal);
   const concerned = plans.filter(({ exitCode }) => exitCode !== EXIT.notFound);
@@ -127,9 +130,11 @@ function chooseGoal(choices: readonly HostChoice[], { service, release }: LocalR
     const command = `${commandLine("rollback", service)} --local --to ${numberIn(group)}`;
     return printable(`  ${nameOf(group[0]!.version)}, says ${group.map(({ host }) => host).join(", ")}: ${command}`);
   });
-  throw refused(
-    ["nothing was changed, because the hosts name different rollback targets. Choose:", ...lines].join("\n"),
-  );
+  throw noTarget(["nothing was changed, because the hosts name different rollback targets. Choose:", ...lines]);
+}
+
+function noTarget(lines: readonly string[]): CommandError {
+  return new CommandError("DISTER_ERR_NO_ROLLBACK_TARGET", lines.join("\n"), EXIT.failed);
 }
 
 /** Returns the command that a host recommends, unless it is anything but a local rollback of the service. */

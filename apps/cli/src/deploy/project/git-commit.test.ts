@@ -26,16 +26,16 @@ function staleClone() {
 test("a branch or a tag means its commit at the remote, and the clone's own names stay as they are", () => {
   const { resolve, second, sh } = staleClone();
   const names = sh("git -C clone show-ref");
-  for (const release of ["main", "v2"])
+  for (const release of ["main", "origin/main", "v2"])
     expect(resolve(release)).toEqual({ release, commit: second, commitSubject: "second" });
   expect([resolve("build-7"), sh("git -C clone show-ref")]).toEqual([{ release: "build-7" }, names]);
 });
 
-test("without the remote, a hash has its commit, and a branch has a warning instead", () => {
+test("without the remote, a hash has its commit, and a branch has none", () => {
   const { resolve, first, sh, warnings } = staleClone();
   sh("mv remote gone");
   expect([resolve().commit, resolve(first.slice(0, 7)).commit, warnings]).toEqual([first, first, []]);
-  expect([resolve("main"), warnings]).toEqual([{ release: "main" }, [expect.stringContaining("cannot ask origin")]]);
+  expect(resolve("main")).toEqual({ release: "main" });
 });
 
 test("a plan lists the commits that come or go, if the repository has them", () => {
@@ -64,4 +64,41 @@ test("a tag cannot take the place of a branch or of a hash, and a date can still
     git -C ../clone fetch -q --no-tags origin tag ${names[1]}`);
   for (const name of names) expect(() => resolve(name), name).toThrow(`${name} is both`);
   expect([resolve(first).commit, resolve("20270101").commit]).toEqual([first, second]);
+});
+
+const [UNRESOLVED, DIFFERS] = ["DISTER_ERR_COMMIT_UNRESOLVED", "DISTER_ERR_FILE_DIFFERS"];
+const PUSH = "cd ../../remote; echo new > app/dister.yaml; git commit -qam new; git tag v3";
+const LINK = `(cd ../../remote/app; mv dister.yaml ../real; ln -s ../real dister.yaml; git add -A; git commit -qm link)
+  git pull -q`;
+
+// Each script starts beside app/dister.yaml of a clone that is up to date, and prints the release.
+test.for([
+  ["a branch", "echo main", "deployed"],
+  ["a short hash", "git rev-parse --short HEAD", "deployed"],
+  ["a commit without the file", "echo v2", "deployed"],
+  ["a full hash without a clone", "git rev-parse HEAD; rm -rf ../.git", "deployed"],
+  ["a checkout with CRLF", "git config core.autocrlf true; rm dister.yaml; git checkout -q .; echo main", "deployed"],
+  ["a file that is a link", `${LINK}; echo main`, "deployed"],
+  ["a branch without a clone", "rm -rf ../.git; echo main", UNRESOLVED],
+  ["a branch without a remote", "git remote remove origin; echo main", UNRESOLVED],
+  ["a branch whose remote is down", "rm -rf ../../remote; echo origin/main", UNRESOLVED],
+  ["a tag that is not pushed", "git tag mine; echo mine", UNRESOLVED],
+  ["a tag that hides origin/main", "git -C ../../remote tag origin/main HEAD^; echo origin/main", UNRESOLVED],
+  ["a short hash that the clone lacks", `${PUSH}; git rev-parse --short HEAD`, UNRESOLVED],
+  ["a branch with a newer file", `${PUSH}; echo main`, DIFFERS],
+  ["a tag with a newer file", `${PUSH}; echo v3`, DIFFERS],
+  ["a full hash with a newer file", `${PUSH}; git rev-parse HEAD`, DIFFERS],
+  ["a full hash that the clone cannot get", `echo ${"a".repeat(40)}`, DIFFERS],
+  ["the present commit with an edited file", "echo edit > dister.yaml", DIFFERS],
+  ["a link to an edited file", `${LINK}; echo edit > ../real`, DIFFERS],
+] as const)("a fetch by commit decides about %s", ([, script, expected]) => {
+  const { sh, io, path } = staleClone();
+  const release = sh(`cd remote; mkdir app; echo old > app/dister.yaml; git add -A; git commit -qm file
+    cd ../clone; git pull -q; cd app; ${script}`);
+  const file = { path: join(path, "../app/dister.yaml"), fetch: "get $COMMIT" };
+  const commitOf = (isNamed: boolean) => codeToDeploy(release || undefined, { ...file, isNamed }, io).commit;
+  for (const isNamed of [false, true]) {
+    if (expected === "deployed" || (expected === DIFFERS && isNamed)) expect(commitOf(isNamed)).toHaveLength(40);
+    else expect(() => commitOf(isNamed)).toThrow(expect.objectContaining({ code: expected }));
+  }
 });

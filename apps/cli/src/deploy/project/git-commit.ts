@@ -1,12 +1,12 @@
 // What the Git repository beside a dister.yaml knows about releases: their commits, and the commits between two of them.
 
 import { spawnSync } from "node:child_process";
-import { statSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
-import { type Code, hashOf } from "@dister/deploy/internal/browser";
+import { realpathSync, statSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { COMMIT_HASH, type Code, hashOf, usesCommit } from "@dister/deploy/internal/browser";
 import { countText } from "@dister/model";
 import { withoutCredentials } from "../../terminal/credentials.ts";
-import { usageError } from "../../terminal/failure.ts";
+import { refused, usageError } from "../../terminal/failure.ts";
 import type { Io } from "../../terminal/io.ts";
 import { warn } from "../../terminal/output.ts";
 import { printable } from "../../terminal/table.ts";
@@ -14,11 +14,22 @@ import { rootProblem } from "./project.ts";
 
 type NamedCode = Omit<Code, "fetchId"> & { readonly release: string };
 
-/** Runs Git, and returns either its output or the first line of its error. */
-type Git = (...args: string[]) => { readonly output?: string; readonly problem?: string };
+/** The dister.yaml of a deploy, with its setting `fetch`. */
+interface LocalFile {
+  readonly path: string;
+  readonly fetch: string | undefined;
+  /** True if `--file` has chosen it. */
+  readonly isNamed?: boolean;
+}
+
+/** Either the output of Git, or the first line of its error. */
+type Answer = { readonly output?: string; readonly problem?: string };
+type Git = (...args: string[]) => Answer;
 
 interface Repository {
   readonly git: Git;
+  /** Why there is no repository that can be used. */
+  readonly problem?: string | undefined;
   /** False if the repository belongs to another user, as under sudo. */
   readonly isOwn: boolean;
 }
@@ -32,24 +43,22 @@ const NO_EMBEDDED_REPOSITORY = ["-c", "safe.bareRepository=explicit"];
 
 /**
  * Returns the release of a deploy, with its commit if that is known. Only a fetch takes its code from a remote.
- * @param file - the path of dister.yaml, and its setting `fetch`.
- * @throws CommandError if there is neither a name nor a commit.
+ * @throws CommandError if there is neither a name nor a commit; and, if the fetch uses `$COMMIT`, if the name has no commit, or the
+ * commit has other settings.
  */
-export function codeToDeploy(
-  release: string | undefined,
-  file: { readonly path: string; readonly fetch: string | undefined },
-  io: Io,
-): NamedCode {
-  if (release === undefined) return presentCommit(file.path, io);
-  return file.fetch === undefined ? { release } : namedCommit(release, file.path, io);
+export function codeToDeploy(release: string | undefined, file: LocalFile, io: Io): NamedCode {
+  if (release !== undefined && file.fetch === undefined) return { release, commit: fullHash(release) };
+  const repository = repositoryBeside(file.path, io);
+  const code = release === undefined ? presentCommit(repository, io) : namedCommit(release, file, repository);
+  if (usesCommit(file) && !file.isNamed && repository.problem === undefined) assertSameFile(code, file, repository);
+  return code;
 }
 
 /**
- * Returns the commit that is checked out beside a file, as a release. Warns about work that the machines cannot fetch.
+ * Returns the commit that is checked out, as a release. Warns about work that the machines cannot fetch.
  * @throws CommandError if there is none.
  */
-function presentCommit(path: string, io: Io): NamedCode {
-  const { git } = repositoryBeside(path, io);
+function presentCommit({ git }: Repository, io: Io): NamedCode {
   const { output: commit, problem } = git("rev-parse", "--verify", "HEAD");
   if (commit === undefined)
     throw usageError(
@@ -63,39 +72,68 @@ function presentCommit(path: string, io: Io): NamedCode {
   return { release, commit, commitSubject: subjectOf(git, commit) };
 }
 
-/**
- * Returns a release with the commit that its name means at the remote: `origin`, or else the only one. A hash needs no remote. The
- * commit is missing if Git cannot tell.
- * @throws CommandError if the name has two meanings. Whoever may push a tag could otherwise replace a reviewed commit or branch.
- */
-function namedCommit(release: string, path: string, io: Io): NamedCode {
-  const { git, isOwn } = repositoryBeside(path, io);
+/** Returns a release with the commit that its name means: as a hash, or at the remote `origin`, or else at the only remote. */
+function namedCommit(release: string, file: LocalFile, repository: Repository): NamedCode {
+  const { git, isOwn } = repository;
   const local = hashOf({ release }) && git("rev-parse", "--verify", `${release}^{commit}`).output;
   if (local?.startsWith(release)) return { release, commit: local, commitSubject: subjectOf(git, local) };
 
   const remotes = git("remote").output?.split("\n") ?? [];
   const remote = remotes.length === 1 ? remotes[0] : remotes.find((name) => name === "origin");
-  if (!remote) return { release };
+  const { output: commit = fullHash(release), problem }: Answer = remote
+    ? remoteCommit(release, remote, git)
+    : { problem: repository.problem ?? "the clone has no remote origin" };
+  if (commit === undefined) {
+    if (!usesCommit(file)) return { release };
+    const message = `fetch uses $COMMIT, but the commit of ${release} is unknown (${problem}). Deploy a full hash, or in a clone a pushed tag or branch`;
+    throw refused(message, "DISTER_ERR_COMMIT_UNRESOLVED");
+  }
+  // The plan and the history need the commits themselves. Fetching a hash changes no branch or tag.
+  if (remote && isOwn && !hasCommit(git, commit))
+    git("fetch", "--quiet", "--no-tags", "--no-write-fetch-head", "--no-recurse-submodules", "--", remote, commit);
+  return { release, commit, commitSubject: subjectOf(git, commit) };
+}
+
+/**
+ * Asks a remote for the commit of a tag or a branch. `origin/main` means what `main` is there now.
+ * @throws CommandError if the name has two meanings. Whoever may push a tag could otherwise replace a reviewed commit or branch.
+ */
+function remoteCommit(release: string, remote: string, git: Git): Answer {
+  const branchName = release.startsWith(`${remote}/`) ? release.slice(remote.length + 1) : release;
   // `^{}` is the commit of an annotated tag.
-  const refs = [`refs/tags/${release}^{}`, `refs/tags/${release}`, `refs/heads/${release}`];
-  const { output = "", problem } = git("ls-remote", "--", remote, ...refs);
-  if (problem !== undefined)
-    warn(
-      io,
-      printable(`cannot ask ${remote} for the commit of ${release} (${problem}), so each machine resolves that name`),
-    );
+  const refs = [`refs/tags/${release}^{}`, `refs/tags/${release}`, `refs/heads/${branchName}`];
+  const { output = "", problem = `${remote} has no such tag or branch` } = git("ls-remote", "--", remote, ...refs);
   const rows = output.split("\n").map((line) => line.split("\t"));
   const [peeled, tag, branch] = refs.map((ref) => rows.find(([, name]) => name === ref)?.[0]);
   const commit = peeled ?? tag ?? branch;
-  if (commit === undefined) return { release };
+  if (commit === undefined) return { problem };
   if (branch !== undefined && branch !== commit)
     throw ambiguous(release, `a tag for ${commit}, and a branch at ${branch}`);
   if (isHash(release, git) && !commit.startsWith(release))
     throw ambiguous(release, `a hash, and the name of a tag or a branch at ${commit}`);
-  // The plan and the history need the commits themselves. Fetching a hash changes no branch or tag.
-  if (isOwn && subjectOf(git, commit) === undefined)
-    git("fetch", "--quiet", "--no-tags", "--no-write-fetch-head", "--no-recurse-submodules", "--", remote, commit);
-  return { release, commit, commitSubject: subjectOf(git, commit) };
+  return { output: commit };
+}
+
+/** @throws CommandError if the commit has other content in the place of the file, or the clone cannot tell. */
+function assertSameFile({ release, commit }: NamedCode, { path }: LocalFile, { git }: Repository): void {
+  const refusal = (fact: string) =>
+    refused(`${fact}. To deploy with the local settings, add: --file ${path}`, "DISTER_ERR_FILE_DIFFERS");
+  if (!hasCommit(git, commit!))
+    throw refusal(`this clone lacks the commit of ${release}, which may have another ${path}. Run "git pull"`);
+  const target = relative(realpathSync(dirname(path)), realpathSync(path));
+  const { output: committed } = git("rev-parse", "--verify", `${commit}:./${target}`);
+  if (committed !== undefined && committed !== git("hash-object", "--", target).output)
+    throw refusal(
+      `${release} has another ${path} than this directory. Pull or check out that commit, or commit your edits`,
+    );
+}
+
+function fullHash(release: string): string | undefined {
+  return COMMIT_HASH.test(release) ? release : undefined;
+}
+
+function hasCommit(git: Git, commit: string): boolean {
+  return git("cat-file", "-e", `${commit}^{commit}`).problem === undefined;
 }
 
 /** A name of digits alone, such as a date, is a hash only if the repository has such an object. */
@@ -106,7 +144,10 @@ function isHash(release: string, git: Git): boolean {
 
 function ambiguous(release: string, meanings: string): Error {
   const advice = "Remove the wrong name at the remote, or fetch the commit that you mean and deploy its full hash";
-  return usageError(printable(`nothing was deployed, because ${release} is both ${meanings}. ${advice}`));
+  return refused(
+    `nothing was deployed, because ${release} is both ${meanings}. ${advice}`,
+    "DISTER_ERR_COMMIT_UNRESOLVED",
+  );
 }
 
 /** Lists the commits that a change adds and removes. Returns no lines unless the repository beside the file has both commits. */
@@ -146,10 +187,10 @@ function repositoryBeside(path: string, io: Io): Repository {
     return status === 0 ? { output: stdout.trim() } : { problem: (error?.message ?? stderr).split("\n", 1)[0]! };
   };
   const found = git("rev-parse", "--git-dir", "--git-common-dir");
-  if (found.output === undefined) return { git: () => found, isOwn: false };
+  if (found.output === undefined) return { git: () => found, problem: found.problem, isOwn: false };
   const [own = "", common = ""] = found.output.split("\n").map((directory) => resolve(cwd, directory));
   // The configuration of a repository can name commands that Git runs, and each release may contain a repository.
   const problem = [cwd, own, join(common, "config")].map((one) => rootProblem(one, io)).find(Boolean);
-  if (problem !== undefined) return { git: () => ({ problem }), isOwn: false };
+  if (problem !== undefined) return { git: () => ({ problem }), problem, isOwn: false };
   return { git, isOwn: statSync(common).uid === (process.geteuid?.() ?? 0) };
 }

@@ -79,8 +79,8 @@ export const NEXT_SHOP: ExampleShop = {
     "npm_config_audit=false",
   ],
   // Without --empty, the build would download fonts.
-  generate: `XDG_CONFIG_HOME=$PWD npx --yes --prefer-offline create-next-app@${NEXT.next} repository --yes --js --app --empty \
-    --no-tailwind --no-linter --skip-install --disable-git && cd repository && npm pkg set devDependencies.theme=file:theme`,
+  generate: `XDG_CONFIG_HOME=$PWD npx --yes --prefer-offline create-next-app@16.4.3 repository --yes --js --app --empty \
+    --no-tailwind --no-linter --use-npm --skip-install --disable-git && cd repository && npm pkg set devDependencies.theme=file:theme dependencies.next=${NEXT.next}`,
   lock: ["npm", "install", "--package-lock-only", "--no-audit", "--no-fund", "--prefer-offline"],
   first: {
     "next.config.mjs": NEXT_CONFIG,

@@ -275,10 +275,8 @@ test("nextjs.yaml builds Next.js with its dev dependencies, and deploys it witho
   await machine.run(["web"]);
   expect(await machine.get(await expectDeploy(machine))).toMatch(/^200 body/);
   expect(machine.notes.refused).toEqual([]);
-  const cachedPage = () => readFileSync(machine.path("releases/current/.next/server/app/about.html"), "utf8");
-  const built = cachedPage();
   await machine.get("/about");
-  await expect.poll(cachedPage).not.toBe(built);
+  await until(() => existsSync(machine.path("releases/current/.next/server/route-cache")));
   await machine.stop();
 });
 

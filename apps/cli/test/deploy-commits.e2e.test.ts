@@ -25,7 +25,7 @@ soak: 0
 processes: { web: { command: ${JSON.stringify(program)} } }
 `,
   );
-  const env = { PATH: process.env["PATH"], HOME: cwd, DISTER_URL: node.url };
+  const env = { PATH: process.env["PATH"]!, HOME: cwd, DISTER_URL: node.url };
   const sh = async (script: string, exitCode = 0): Promise<string> => {
     const child = new Child(["sh", "-ec", `${FUNCTIONS}\n${script}`], { cwd, env });
     const { code, stdout } = await child.ended;

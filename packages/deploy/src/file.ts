@@ -29,9 +29,9 @@ const OF_THE_MACHINE = [
   "weight",
 ];
 const NO_STRATEGY = `say whether two copies of your program may run at once. Add one of these lines:
-  strategy: recreate  # never: it migrates its own files, such as SQLite. Only you can roll back a release
-  strategy: rolling   # for seconds: its state is in a database server, and old code must not stay
-  strategy: canary    # for minutes: its state is in a database server, and dister compares both versions`;
+  strategy: recreate  # never: it migrates its own data, or has files for only one process. Only you can roll back
+  strategy: rolling   # for seconds: its state is in a database, and old code must not stay
+  strategy: canary    # for minutes: its state is in a database, and dister compares both versions`;
 
 const PROCESS = z.strictObject(
   {

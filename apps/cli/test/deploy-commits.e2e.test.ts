@@ -37,7 +37,7 @@ processes: { web: { command: ${JSON.stringify(program)} } }
     sh,
     refusalOf: async (command: string) => JSON.parse(await sh(`${command} --json`, 1)).code,
     /** Returns what the fetch has built for each instance. */
-    async builds(): Promise<string[]> {
+    builds: async (): Promise<string[]> => {
       const replies = await Promise.all((await instancesOf(service)).map(({ port }) => ask(port)));
       return replies.map((reply) => readFileSync(join(reply.cwd, "build"), "utf8").trim());
     },

@@ -26,13 +26,13 @@ function machine(fetch: string | undefined, rules: Partial<ReleaseRules> = {}) {
     launcher,
     version,
     refusal: async (release: string) => (await launcher.fetch(version(release), NEVER))?.reason,
-    write(file: string): void {
+    write: (file: string): void => {
       mkdirSync(dirname(path(file)), { recursive: true });
       writeFileSync(path(file), "order");
     },
     succeeds: async (script: string) =>
       (await new Child([...AS_OWNER, "sh", "-c", script], { cwd: path() }).ended).code === 0,
-    async start(spec: ProcessSpec) {
+    start: async (spec: ProcessSpec) => {
       const running = await launcher.start({ number: 1, spec, directory: launcher.resolveDirectory(spec) });
       onTestFinished(async () => {
         await running.stop();

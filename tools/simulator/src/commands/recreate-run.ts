@@ -187,7 +187,7 @@ export class RecreateRun {
     for (const { launcher, instance } of this.#site.machines) {
       const schemas = launcher.running.map(schemaOf);
       if (!instance.supervisor.status.isHealthy || [...new Set(schemas)].join() !== `${schema}`)
-        throw new Violation(invariant, `v${schema} should serve, but a machine runs [${schemas}]`);
+        throw new Violation(invariant, `v${schema} should serve, but a machine runs [${schemas.join()}]`);
     }
     this.#rules.reset(schema);
   }

@@ -138,8 +138,8 @@ const BUGS: readonly PlantedBug[] = [
     bug: "an instance keeps a trial that has ended",
     rule: ["stored-version", "rolled-back-trials"],
     file: "supervisor/src/core/versions.ts",
-    find: "if (!isSame) this.#trial",
-    replace: "if (spec && !isSame) this.#trial",
+    find: "if (isSame) return;",
+    replace: "if (isSame || !spec) return;",
   },
   {
     name: "no-soak",

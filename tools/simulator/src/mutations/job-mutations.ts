@@ -31,8 +31,8 @@ export const JOB_BUGS: readonly PlantedBug[] = [
     name: "hold-ignored",
     bug: "a machine starts a first version whose release command is pending",
     rule: "released-code",
-    file: "deploy/src/instance/reconciler.ts",
-    find: "now.isHeld ? { ...now, head: localState.head } : now",
-    replace: "now",
+    file: "deploy/src/instance/local-state.ts",
+    find: "now.isHeld && !isPaused",
+    replace: "false",
   },
 ];

@@ -71,6 +71,9 @@ test("a clone that lacks a new release command cannot deploy that commit until i
   expect(await sh(`${deploy} --file dister.yaml`)).not.toContain("migrated");
   expect(await builds()).toEqual(["second"]);
   expect(await sh(`git -C clone pull -q; ${deploy}`)).toContain("release | migrated");
+  const fromBelow = "mkdir clone/below; cd clone/below; dister deploy stale $(git rev-parse HEAD)";
+  const byName = `sed -i.old 's/COMMIT/RELEASE/' clone/dister.yaml; ${deploy}`;
+  for (const command of [fromBelow, byName]) expect(await refusalOf(command)).toBe("DISTER_ERR_FILE_DIFFERS");
 });
 
 test.for([

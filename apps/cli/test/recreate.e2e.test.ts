@@ -2,7 +2,7 @@
 
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { until } from "@dister/testing/internal";
+import { hasProc, until } from "@dister/testing/internal";
 import { test } from "vitest";
 import { SOAK, supervisedServices } from "./supervised.ts";
 
@@ -13,9 +13,11 @@ const programOf = (schema: number, start: string): string => `const fs = require
 const data = fs.readFileSync("../data", "utf8");
 console.log("code ${schema} reads schema " + data);
 ${start}
-process.on("SIGTERM", () => setTimeout(() => (fs.writeFileSync("../data", "${schema}"), process.exit()), 500));
+const stop = () => fs.existsSync("../busy") || (fs.writeFileSync("../data", "${schema}"), process.exit());
+process.on("SIGTERM", () => setInterval(stop, 500));
 if (process.env.PORT) require("node:http").createServer((_, reply) => reply.end(data)).listen(process.env.PORT, process.env.HOST);
 else setInterval(() => {}, 1000);`;
+const releaseCommand = 'printf %s "$RELEASE" | tr -d v > ../data';
 const MIGRATE = 'fs.writeFileSync("../data", "2");';
 
 /** Makes the releases `v1` and `v2`, and a link to the first. @param start - what `v2` does when it starts. */
@@ -35,7 +37,6 @@ test.concurrent("the release command runs after all process types have stopped, 
   expect,
 }) => {
   const { path, run } = application("migrated", "");
-  const releaseCommand = 'printf %s "$RELEASE" | tr -d v > ../data';
   await store("migrated", "RELEASE=v1", { strategy: "recreate", cwd: path("$RELEASE"), releaseCommand });
   const runs = [run(), run(...WORKER)];
   await settled("migrated", 2, "#1");
@@ -90,3 +91,24 @@ test.concurrent("a worker follows its link at a restart, even after Ctrl-C, and 
   await settled("linked", 1, "#3");
   expect(lines()).toEqual(["code 1 reads schema 1", "code 1 reads schema 1", "code 2 reads schema 1"]);
 });
+
+test.skipIf(!hasProc())(
+  "the release command waits for the old process of a dister run that was killed",
+  async ({ expect }) => {
+    const { path, run } = application("orphaned", "");
+    await store("orphaned", "RELEASE=v1", { strategy: "recreate", cwd: path("$RELEASE"), releaseCommand });
+    const first = run(...WORKER, "--stop-timeout", "10m");
+    await settled("orphaned", 1, "#1");
+    writeFileSync(path("busy"), "");
+    const deploy = dister(["deploy", "orphaned", "v2", ...SOAK]);
+    await deploy.seen(/stop: /);
+    first.child.kill("SIGKILL");
+    await first.ended;
+    const second = run(...WORKER, "--stop-timeout", "10m");
+    await until(() => second.output.err.includes("waiting for the processes of an earlier dister run"));
+    await deploy.ended;
+    rmSync(path("busy"));
+    await settled("orphaned", 1, "#2");
+    expect(second.lines()).toEqual(["code 2 reads schema 2"]);
+  },
+);

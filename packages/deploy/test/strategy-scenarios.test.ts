@@ -31,7 +31,9 @@ describe("a version that fails its callers with recreate", () => {
       machine.link.isCut = true;
       machine.reboot();
     }
-    await site.pass(5);
+    await site.pass(55);
+    expect(site.runs).toBe(" | ");
+    await site.pass(10);
     expect(site.runs).toBe("v2 | v2");
   });
 
@@ -127,6 +129,31 @@ describe("recreate", () => {
     expect([site.runs, await site.problems()]).toEqual(["v2 | v2", []]);
     await site.rollback();
     expect(site.runs).toBe("v1 | v1");
+  });
+
+  test("is unhealthy at once after a failed release command, and no rollback can start that release", async () => {
+    const site = await Site.running(1, RECREATE);
+    site.script("v2", { taskFails: true });
+    await expect(site.deploy({ release: "v2", settings: MIGRATING })).rejects.toThrow("the release command exited");
+    await site.pass(1);
+    expect([site.machines[0]!.instance.supervisor.status.isHealthy, (await site.problems()).length]).toEqual([
+      false,
+      1,
+    ]);
+    await site.rollback();
+    for (const destination of [{ release: "v2" }, { to: 2 }])
+      await expect(site.rollback(destination)).rejects.toThrow("v2 (#2) has never run");
+  });
+
+  test("never runs two releases at once, also when a deploy leaves the strategy, or in a rollback", async () => {
+    const site = await Site.running(2, RECREATE);
+    const seen = new Set<string>();
+    site.machines[1]!.launcher.scripts["v2"] = { stopMs: 5_000 };
+    site.onTick = () => void seen.add(site.runs);
+    await site.deploy({ release: "v2", settings: { ...RECREATE, strategy: "rolling" } });
+    site.machines[0]!.disk.isFull = true;
+    await site.rollback();
+    expect([site.runs, [...seen].filter((runs) => /v1.*v2|v2.*v1/.test(runs))]).toEqual(["v1 | v1", []]);
   });
 
   test("fails and notifies if a worker crashes during the soak", async () => {

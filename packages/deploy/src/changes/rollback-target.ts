@@ -78,7 +78,7 @@ export function furtherBack(way: RollbackSource): { version: Version; command: s
   const differs = (one: Version): boolean =>
     one.isPurged ? !isSameRelease(one, current) : !isSameContent(one, current);
   const earlier = versions.filter(
-    (one) => one.number < current.number && differs(one) && !wasRolledBack(one, versions),
+    (one) => one.number < current.number && differs(one) && !one.isUnreleased && !wasRolledBack(one, versions),
   );
   const version =
     earlier.findLast((one) => one.release !== undefined && !isSameRelease(one, current)) ?? earlier.at(-1);

@@ -13,6 +13,7 @@ import {
   codeOf,
   NO_VERSION,
   type Version,
+  versionText,
 } from "../records/version.ts";
 import { continuedBake } from "../rollout/continued-bake.ts";
 import { awaitConvergence, type Following, type FollowOptions, type Goal } from "../rollout/convergence.ts";
@@ -128,6 +129,10 @@ function planRollback(context: Context, stored: Stored, destination: Destination
   const way = { service, head, versions, hasLaterAttempt: !isUnwanted && rollouts.some(isAttempt) };
   const restored = restoredVersion(way, destination, context.newId());
   if (restored === undefined) return { service, before, aborts, further: furtherBack(way) };
+  if (restored.isUnreleased) {
+    const message = `${versionText(restored)} has never run, because its release command had not succeeded. Deploy that release again`;
+    throw refused(message, "DISTER_ERR_NO_ROLLBACK_TARGET");
+  }
   const { runId, generation, variables, settings, number: restores } = restored;
   const number = nextVersionNumber(stored);
   const version: Version = {

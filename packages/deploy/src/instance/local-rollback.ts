@@ -7,7 +7,7 @@ import { DisterError, sleep } from "@dister/types/internal";
 import { systemClock } from "@dister/types/internal/system";
 import type { RollbackPlan, RollbackResult } from "../changes/rollback.ts";
 import { type Destination, furtherBack, restoredVersion } from "../changes/rollback-target.ts";
-import { beginsGeneration, changesBetween, isOlderGeneration, NO_VERSION, type Version } from "../records/version.ts";
+import { beginsGeneration, changesBetween, isOtherGeneration, NO_VERSION, type Version } from "../records/version.ts";
 import type { Following } from "../rollout/convergence.ts";
 import { type OperationOptions, refused } from "../rollout/operation.ts";
 import { timeLimitsOf } from "../rollout/plan.ts";
@@ -46,7 +46,7 @@ export function planLocalRollback(
   const saved = [...worked.map(({ version }) => version), ...(head.previous ? [head.previous] : []), head.current];
   const versions = saved.filter((version) => version.number > NO_VERSION.number).sort((a, b) => a.number - b.number);
   // Nobody wants to stay at new code that `recreate` has stored, and that has never worked.
-  const isUnwanted = beginsGeneration(head.current) && isOlderGeneration(worked[0]?.version, head.current);
+  const isUnwanted = beginsGeneration(head.current) && isOtherGeneration(worked[0]?.version, head.current);
   const way = { service, head, versions, hasLaterAttempt: attempt !== undefined && !isUnwanted, isLocal: true };
   const restored = restoredVersion(way, destination, id);
   const before = head.current;

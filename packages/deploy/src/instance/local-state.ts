@@ -7,7 +7,7 @@ import {
   type Counts,
   HEAD,
   type Head,
-  isOlderGeneration,
+  isOtherGeneration,
   type Position,
   purged,
   SUPERSEDED_MAX,
@@ -19,7 +19,7 @@ import {
 export interface LocalState {
   /** The last head that this machine has accepted, or the one that a local rollback has made. */
   readonly head?: Head | undefined;
-  /** True from the head of a new generation on, until all old code has stopped and the release command has succeeded. */
+  /** True from the head of another generation on, until all old code has stopped and the release command has succeeded. */
   readonly isPaused?: true | undefined;
   readonly counts: Counts;
   /** The last few versions that have worked here, newest first. */
@@ -90,7 +90,7 @@ function reaches(position: Position, other: Position): boolean {
 export function afterFollowing(localState: LocalState, now: DeployState): LocalState {
   const { counts, trial } = now;
   const isPaused =
-    localState.isPaused || (now.head !== undefined && isOlderGeneration(localState.head?.current, now.head.current));
+    localState.isPaused || (now.head !== undefined && isOtherGeneration(localState.head?.current, now.head.current));
   // Without a pause, a version that is held is not saved, so that it cannot start without the cluster either.
   const head = now.isHeld && !isPaused ? localState.head : now.head;
   const hasMovedOn = head?.current.runId !== localState.head?.current.runId;

@@ -63,7 +63,7 @@ const REFUSED_RETRY_MS = 30_000;
  * Follows the head of an application. A machine with a local state starts from it, and changes it only as `relationTo` allows. A
  * *fresh* machine has none, and starts nothing until it has seen that no other machine has drifted from the cluster.
  *
- * A head of a higher generation *pauses* the machine: it stops its processes, and starts none until all instances have done the same
+ * A head of another generation *pauses* the machine: it stops its processes, and starts none until all instances have done the same
  * and the release command has succeeded. The pause is saved, so it outlasts a reboot.
  */
 export class Reconciler {
@@ -120,9 +120,10 @@ export class Reconciler {
     const { counts, isPaused } = this.#keeper.localState;
     // Without a version, a command on the command line would run, before the release command has prepared anything for it.
     const isWaiting = this.current === NO_VERSION && this.#now?.isHeld === true;
+    const hasJobFailed = this.#now?.isHeld && this.#now.jobRecord?.status === "failed";
     const stored = {
       stored: isWaiting ? { ...specOf(NO_VERSION, { type, overrides: {} }), id: "held" } : this.#specFor(this.current),
-      ...(isPaused && { isPaused }),
+      ...(isPaused && { pause: hasJobFailed ? ("refuse" as const) : ("hold" as const) }),
       count: overrides.count ?? scaledCount(counts, type),
       ...(this.current.runId === this.#failedBefore && { hasFailedBefore: true }),
     };
@@ -256,22 +257,28 @@ export class Reconciler {
   }
 
   async #run(): Promise<void> {
-    const { clock, log } = this.#parts;
+    const { clock } = this.#parts;
     const { signal } = this.#options;
     // An order goes first, so that a machine never starts the version that it was told to leave.
     let taken = await this.#takeOrder(undefined);
     void this.#watch();
-    await sleep(clock, START_MS, signal);
-    if (!this.#hasStarted && !signal.aborted) {
-      log(
-        this.#isFresh
-          ? "waiting for the cluster, because no version is saved on this machine"
-          : "starting with the saved version",
-      );
-      this.#hasStarted = true;
-      this.#options.onChange();
+    // With `recreate`, the saved code may be too old for the data, so a node that is still booting gets time to say so.
+    const { strategy, startTimeoutMs } = specOf(this.current, this.#options).program;
+    const startsAtMs = clock.nowMs() + (strategy === "recreate" ? startTimeoutMs : 0);
+    for (await sleep(clock, START_MS, signal); !signal.aborted; await sleep(clock, ORDER_POLL_MS, signal)) {
+      if (!this.#hasStarted && (clock.nowMs() >= startsAtMs || taken !== undefined)) this.#startAlone();
+      taken = await this.#takeOrder(taken);
     }
-    for (; !signal.aborted; await sleep(clock, ORDER_POLL_MS, signal)) taken = await this.#takeOrder(taken);
+  }
+
+  #startAlone(): void {
+    this.#parts.log(
+      this.#isFresh
+        ? "waiting for the cluster, because no version is saved on this machine"
+        : "starting with the saved version",
+    );
+    this.#hasStarted = true;
+    this.#options.onChange();
   }
 
   /** Applies a new order, and removes an order once its effect is saved. Returns the id of the last order that was applied. */

@@ -3,7 +3,7 @@ import type { SavedTable } from "@dister/supervisor";
 import { SAVED_TABLE } from "@dister/supervisor/internal";
 import type { Clock } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal";
-import { isOlderGeneration, type Version } from "../records/version.ts";
+import { isOtherGeneration, type Version } from "../records/version.ts";
 import { LOCAL_STATE, type LocalState, NO_LOCAL_STATE, type Order } from "./local-state.ts";
 
 /** What `dister run` remembers between its starts. */
@@ -65,13 +65,13 @@ export function parseRunState(json: string): RunState | undefined {
 
 /**
  * Returns the stored version that the processes run: the current one once they all do, and otherwise the last that has worked. It never
- * returns a lower generation than the current one.
+ * returns another generation than the current one.
  */
 export function runningVersion({ localState, outcome }: RunState): Version | undefined {
   const current = localState?.head?.current;
   const last = localState?.worked[0]?.version;
   const isDone = outcome?.result === DONE && outcome.runId === current?.runId;
-  return isDone || (current && last && isOlderGeneration(last, current)) ? current : last;
+  return isDone || (current && last && isOtherGeneration(last, current)) ? current : last;
 }
 
 /** Keeps the state of one `dister run` on its disk. A write that fails is tried again every second, until the keeper closes. */

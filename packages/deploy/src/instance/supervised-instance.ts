@@ -6,6 +6,7 @@ import {
   type SavedTable,
   Supervisor,
   type SupervisorComponents,
+  type SystemLauncher,
   type Traffic,
 } from "@dister/supervisor";
 import { hasCurrentFailed, instanceName } from "../records/application.ts";
@@ -42,6 +43,8 @@ export interface InstanceComponents extends ClusterParts, Pick<SupervisorCompone
   readonly keeper: StateKeeper;
   /** Keeps the directories of releases, as the methods of `SystemLauncher` with these names do. A rejection is tried again. */
   readonly releases?: Record<"keepRelease" | "pinRelease" | "linkRelease", (spec: ProcessSpec) => Promise<void>>;
+  /** Finds the processes that a killed `dister run` has left behind. Default: there are none. */
+  readonly orphans?: Pick<SystemLauncher, "waitForOrphans">;
   /** Tracks the address of this machine. Default: the address never changes. */
   readonly machine?: OwnMachine;
 }
@@ -59,6 +62,8 @@ export interface InstanceOptions
  * from the eleventh on.
  */
 const LISTENERS_MAX = 200;
+/** No version has this generation. */
+const UNKNOWN_GENERATION = -1;
 
 /**
  * Connects a {@link Supervisor} to a cluster. It runs what its {@link Reconciler} wants. Its {@link Registrar} registers the
@@ -102,6 +107,7 @@ export class SupervisedInstance {
   #lastNotify: { readonly headIndex: number | undefined; readonly failure: string | undefined } | undefined;
   /** The `runId` of the last rollout whose alert this instance has announced. */
   #announcedRollout: string | undefined;
+  #orphans: "unknown" | "awaited" | "ended" = "unknown";
   /** The last line of the log for each subject, so that a lasting problem is logged once. */
   readonly #noted = new Map<string, string>();
 
@@ -258,7 +264,23 @@ export class SupervisedInstance {
     );
   }
 
+  /** Returns {@link InstanceReport.generation}. A rollback needs no saved state, so that it works with a full disk. */
+  #generation(running: number | undefined): number | undefined {
+    const { localState, savedGeneration } = this.#parts.keeper;
+    if (localState.isPaused && this.#orphans !== "ended") return UNKNOWN_GENERATION;
+    return (running ?? Math.min(savedGeneration, this.#reconciler.current.generation ?? 0)) || undefined;
+  }
+
+  async #awaitOrphans(): Promise<void> {
+    this.#orphans = "awaited";
+    await this.#parts.orphans?.waitForOrphans(specOf(this.#reconciler.current, this.#options).program.stopTimeoutMs);
+    this.#orphans = "ended";
+    this.#reporter.noteChange();
+  }
+
   #changed(): void {
+    const hasStopped = this.#parts.keeper.localState.isPaused && this.supervisor.status.processes.length === 0;
+    if (hasStopped && this.#orphans === "unknown") void this.#awaitOrphans();
     this.#reporter.noteChange();
     // A stop ends all processes, which says nothing about the version.
     if (!this.#draining.signal.aborted)
@@ -327,7 +349,7 @@ export class SupervisedInstance {
       canCompare: protocol === "http" && target !== undefined && target.program.maxSurge !== 0,
       strategy: overrides.strategy ?? settings.strategy,
       isExclusive: isExclusive(settings) || undefined,
-      generation: Math.min(status.generation, keeper.savedGeneration) || undefined,
+      generation: this.#generation(status.generation),
       isPaused,
       detectionMs,
       overrides: Object.keys(overrides).map(writtenName),

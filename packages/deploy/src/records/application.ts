@@ -8,7 +8,7 @@ import { parseReleaseJob, type ReleaseJob } from "./release-job.ts";
 import { type InstanceReport, PROCESSES_CHECK, parseReport } from "./report.ts";
 import { parseTrial, type Trial } from "./rollout.ts";
 import { parseRolloutAlert, type RolloutAlert } from "./rollout-alert.ts";
-import { type Counts, type Head, isOlderGeneration, parseCounts, parseHead, type Version } from "./version.ts";
+import { type Counts, type Head, isOtherGeneration, parseCounts, parseHead, type Version } from "./version.ts";
 
 /** The part of a client that the operations use. */
 export type DeployClient = Pick<Client, "kv" | "txn" | "lease" | "services">;
@@ -119,12 +119,12 @@ export function hasCurrentFailed({ head, alert }: Pick<DeployState, "head" | "al
   return alert !== undefined && alert.runId === head?.current.runId;
 }
 
-/** Returns the instances that may run code of a lower generation than a version, or start it after a reboot. Absent ones do not count. */
+/** Returns the instances that may run code of another generation than a version, or start it after a reboot. Absent ones do not count. */
 export function unstoppedInstances(
   instances: readonly RunningInstance[],
   version: Pick<Version, "generation">,
 ): RunningInstance[] {
-  return instances.filter(({ state, report }) => state !== "absent" && isOlderGeneration(report, version));
+  return instances.filter(({ state, report }) => state !== "absent" && isOtherGeneration(report, version));
 }
 
 /** No bake from a backup goes on, so only a verdict that was in the backup counts then. */

@@ -75,8 +75,8 @@ export function listsOf(
   });
   const versions = below(keys.versions).flatMap(({ key, value, author }) => {
     const version = parseVersion(value);
-    // After a purge or an automatic rollback, the author of the key is whoever has made a later change.
-    const token = version?.isPurged || version?.isAutoRollback ? undefined : author;
+    // In these cases, the author of the key is whoever has made a later change.
+    const token = version?.isPurged || version?.isAutoRollback || version?.isUnreleased ? undefined : author;
     return version?.number === numberOfKey(key) ? [{ ...version, token }] : [];
   });
   const derived = head?.current.isAutoRollback ? head.current : undefined;

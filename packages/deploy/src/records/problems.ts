@@ -65,7 +65,8 @@ export function problemsOf(application: Application): Problem[] {
   ];
   const accept = `\`${commandLine("rollout accept", service)}\``;
   const details = `Run \`${commandLine("rollout status", service)}\` for the details.`;
-  for (const { type, text } of bakeProblems(application)) {
+  // A version that is held cannot be accepted, and the problem of its release command says more than its alert.
+  for (const { type, text } of application.isHeld && problems.length > 0 ? [] : bakeProblems(application)) {
     const advice =
       type === "rolledBack"
         ? `${details} Deploy a repair, or dismiss this with \`${commandLine("rollout dismiss", service)}\`.`
@@ -98,7 +99,8 @@ export function jobProblems(application: Application): Problem[] {
   if (!isHeld || awaitsJob(application) || trial !== undefined) return [];
   const cause = job?.status === "failed" ? jobText(job) : "its release command has not succeeded";
   const title = `${service} does not start ${versionText(head!.current)}, because ${cause}`;
-  return [{ type, service, title, advice: "The database may have changed. Mend the cause, and deploy again." }];
+  const back = head!.previous === undefined ? "" : ` Or go back with \`${commandLine("rollback", service)}\`.`;
+  return [{ type, service, title, advice: `The database may have changed. Mend the cause, and deploy again.${back}` }];
 }
 
 /** Returns the automatic rollback or the alerts of the last bake or rollout. Each text completes a sentence that starts with the service. */

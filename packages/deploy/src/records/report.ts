@@ -49,7 +49,7 @@ export interface InstanceReport {
   readonly strategy: Strategy;
   /** True if its processes must stop before others start. */
   readonly isExclusive?: true | undefined;
-  /** The lowest generation that the instance runs, or would start after a reboot without the cluster. Default: 0. */
+  /** It reaches the generation of the current version only when no other code runs, and a reboot could start no older code. Default: 0. */
   readonly generation?: number | undefined;
   /** True while it starts no process, because old code or the release command of a deploy with `recreate` has not ended. */
   readonly isPaused?: true | undefined;
@@ -119,7 +119,7 @@ const REPORT = object<InstanceReport>({
   canCompare: boolean,
   strategy: oneOf("canary", "rolling", "recreate"),
   isExclusive: optional(oneOf(true)),
-  generation: optional(integer()),
+  generation: optional(integer(-1)),
   isPaused: optional(oneOf(true)),
   detectionMs: integer(),
   overrides: list(text, OVERRIDES_MAX),

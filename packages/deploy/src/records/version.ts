@@ -38,7 +38,7 @@ export interface Content extends Code {
   readonly settings: Settings;
 }
 
-/** A numbered record that never changes, except that a purge erases its variables. */
+/** A numbered record that never changes, except for `isUnreleased`, and that a purge erases its variables. */
 export interface Version extends Content {
   /** Counts from 1. It is written as `#12`. */
   readonly number: number;
@@ -48,7 +48,7 @@ export interface Version extends Content {
   readonly runId: string;
   /**
    * The number of the latest version, up to this one, that has brought new code with `recreate`. That code may have migrated the data,
-   * so no machine falls back to a lower generation. A rollback has the generation of the version that it restores.
+   * so no machine falls back to another generation. A rollback has the generation of the version that it restores.
    */
   readonly generation?: number | undefined;
   /** Who made the version, in the words of their client. */
@@ -61,6 +61,8 @@ export interface Version extends Content {
   /** True for a rollback that a bake has made. Its message says why. */
   readonly isAutoRollback?: true | undefined;
   readonly isPurged?: true | undefined;
+  /** True if the version was replaced before its release command had succeeded, so it has never run. */
+  readonly isUnreleased?: true | undefined;
 }
 
 /** Identifies one state of one history of versions. */
@@ -142,6 +144,7 @@ export const VERSION = object<Version>({
   restores: optional(integer()),
   isAutoRollback: TRUE,
   isPurged: TRUE,
+  isUnreleased: TRUE,
 });
 
 export const HEAD = object<Head>({
@@ -167,12 +170,12 @@ export const parseVersion = (json: unknown): Version | undefined => parse(VERSIO
 export const parseHead = (json: unknown): Head | undefined => parse(HEAD, json);
 export const parseCounts = (json: unknown): Counts | undefined => parse(COUNTS, json);
 
-/** Whether something belongs to a lower {@link Version.generation} than a version. */
-export function isOlderGeneration(
+/** Whether something belongs to another {@link Version.generation} than a version. */
+export function isOtherGeneration(
   one: Pick<Version, "generation"> | undefined,
   { generation = 0 }: Pick<Version, "generation">,
 ): boolean {
-  return (one?.generation ?? 0) < generation;
+  return (one?.generation ?? 0) !== generation;
 }
 
 /** Whether a version brings new code with the strategy `recreate`. */

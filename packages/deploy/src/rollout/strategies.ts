@@ -11,13 +11,13 @@ export type Replacement = Exclude<Strategy, "recreate"> | "exclusive";
 
 const LONGEST_OVERLAP_FIRST = ["canary", "rolling", "exclusive"] as const;
 
-/** Whether a new version brings new code with the strategy `recreate`. A change that keeps the directory does not. */
+/** Whether a new version brings new code, and either version has the strategy `recreate`. A change that keeps the directory brings none. */
 export function needsRecreate({ head, isHeld, instances }: Application, version: Version): boolean {
   const current = head?.current ?? NO_VERSION;
   // All machines are paused, so none could try a version.
   if (isHeld && beginsGeneration(current)) return true;
   const { strategy, cwd } = version.settings;
-  if (strategy !== "recreate" && !instances.some((instance) => ownStrategy(instance) === "recreate")) return false;
+  if (![strategy, current.settings.strategy, ...instances.map(ownStrategy)].includes("recreate")) return false;
   const hasOwnDirectory = instances.some(({ report }) => report?.overrides.includes("cwd"));
   const mayFollowLink = version.kind !== "env" && (releasePart(cwd ?? "") === undefined || hasOwnDirectory);
   return mayFollowLink || !isSameRelease(current, version) || cwd !== current.settings.cwd;

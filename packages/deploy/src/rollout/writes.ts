@@ -88,10 +88,11 @@ export function storeHead(stored: Stored, head: Head, bake?: NextBake): Operatio
   if (bake !== undefined) pointer.push({ op: "put", key: keys.bake, value: JSON.stringify(bake.progress) });
   // The version of an automatic rollback gets into the list only with the next change.
   const unlisted = stored.verdict?.status === "rejected" ? [stored.head!.current] : [];
+  const unreleased = endsHold ? [{ ...stored.head!.current, isUnreleased: true }] : [];
   const added = head.current.number === stored.head?.current.number ? unlisted : [...unlisted, head.current];
   return [
     ...(added.length > 0 ? makeRoom(stored, keys.versions, added.length) : []),
-    ...added.map((version) => put(listKey(keys.versions, version.number), version)),
+    ...[...unreleased, ...added].map((version) => put(listKey(keys.versions, version.number), version)),
     ...pointer,
   ];
 }

@@ -101,7 +101,7 @@ export interface ProcessSpec {
   readonly directory?: string | undefined;
   /** The version undoes a harmful one. Once one of its processes has passed, the supervisor never returns to another version. */
   readonly isRollback?: boolean | undefined;
-  /** While this version is the stored one, no version of a lower generation starts. Default: 0. */
+  /** While this version is the stored one, no version of another generation starts. Default: 0. */
   readonly generation?: number | undefined;
   /** Why no process can be started with this version. */
   readonly problem?: string | undefined;

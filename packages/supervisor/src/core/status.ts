@@ -24,8 +24,8 @@ export interface SupervisorStatus {
   readonly isCrashLooping: boolean;
   /** The version that all processes run, or are being replaced with. Undefined while there is nothing to run. */
   readonly target: ProcessSpec | undefined;
-  /** The lowest generation of any process, including those that are stopping. Infinite without a process. */
-  readonly generation: number;
+  /** The generation of the oldest process, even if that is stopping. */
+  readonly generation: number | undefined;
   /** The number of processes that `target` is to have, or the stored version after a pause. */
   readonly count: number;
   /** The number of processes that pass their check with `target`, at most `count`. */
@@ -74,7 +74,7 @@ export function statusOf(layout: Layout<Child, Slot>): Omit<SupervisorStatus, "i
     isBusy: serving.length > 0 && serving.every((slot) => layout.at(slot, "current")?.isBusy),
     isCrashLooping: layout.slots.some(({ crashCount }) => crashCount >= CRASH_LOOP_FAILURES),
     target: target?.spec,
-    generation: Math.min(...layout.processes.map(({ version }) => version.generation)),
+    generation: layout.processes[0]?.version.generation,
     count,
     readyCount: readyCountOf(layout),
     isChanging: layout.isChanging,

@@ -78,7 +78,7 @@ export class Supervisor {
   /** All processes, the oldest first. */
   #processes: Child[] = [];
   #lastId = 0;
-  #wanted: Pick<DesiredState, "count" | "judging"> = {};
+  #wanted: Pick<DesiredState, "count" | "judging" | "pause"> = {};
   #goal = NOTHING_TO_RUN;
   #turn: { state: TurnState; readonly end?: AbortController } = { state: "none" };
   /** Present during a pause: the time until which requests wait. */
@@ -106,7 +106,7 @@ export class Supervisor {
   want(wanted: DesiredState): void {
     const isFirst = this.#versions.stored === undefined;
     this.#judgeFeed.update(wanted.judging);
-    if (!wanted.isPaused) this.#pause = undefined;
+    if (wanted.pause === undefined) this.#pause = undefined;
     else if (this.#pause === undefined) this.#beginPause(wanted.stored);
     this.#wanted = wanted;
     this.#versions.update(wanted);
@@ -174,7 +174,10 @@ export class Supervisor {
     const isRunning = this.#stopping === undefined;
     this.#trackRecord.settlePending(this.#processes, nowMs);
     this.#fetches.want(isRunning ? this.#versions.unfetched(nowMs) : []);
-    const paused = this.#pause && { ...NOTHING_TO_RUN, holdsRequests: nowMs < this.#pause.holdUntilMs };
+    const paused = this.#pause && {
+      ...NOTHING_TO_RUN,
+      holdsRequests: this.#wanted.pause === "hold" && nowMs < this.#pause.holdUntilMs,
+    };
     this.#goal = isRunning ? (paused ?? this.#versions.goal(this.#wanted, nowMs)) : NOTHING_TO_RUN;
     const { target, count } = this.#goal;
     this.#trackRecord.noteGoal(this.#goal);

@@ -17,8 +17,11 @@ export type TrialStep = "fetch" | "start" | "compare" | "switch";
 /** What the processes are asked to run. */
 export interface DesiredState {
   readonly stored: ProcessSpec;
-  /** All processes stop, and none starts. Requests wait for as long as the stored version may take to start, and are then refused. */
-  readonly isPaused?: boolean | undefined;
+  /**
+   * During a pause, all processes stop, and none starts. With `hold`, requests wait for as long as the stored version may take to
+   * start, and are only then refused.
+   */
+  readonly pause?: "hold" | "refuse" | undefined;
   /** A version that is only being tried. It is given up for good at its first failure, unless it is also the stored version. */
   readonly trial?: ProcessSpec | undefined;
   /** How far to go with `trial`. Default: `switch`. */
@@ -53,7 +56,7 @@ export interface RunningTrial {
  * 3. the last stored version that passed its check but is not the fallback yet, so that a broken later version does not undo it;
  * 4. the fallback, which is never given up.
  *
- * The last two are forgotten when a version of a higher generation is stored.
+ * The last two are forgotten when a version of another generation is stored.
  *
  * A stored version becomes the fallback when it is proven: it has passed as a trial, or it has served for a while. A rollback, and
  * the very first version, are proven as soon as they pass.
@@ -116,8 +119,8 @@ export class Versions {
     );
     this.#updateTrial(trial);
     const { generation } = this.#stored!;
-    if (this.#unproven && this.#unproven.generation < generation) this.#unproven = undefined;
-    if (this.#fallback && this.#fallback.generation < generation) this.#fallback = undefined;
+    if (this.#unproven && this.#unproven.generation !== generation) this.#unproven = undefined;
+    if (this.#fallback && this.#fallback.generation !== generation) this.#fallback = undefined;
   }
 
   /** Returns what the processes should run now. */

@@ -183,7 +183,7 @@ export class SystemLauncher implements Launcher {
     const layout = releaseLayout(spec, this.#options);
     if (layout?.release.state === "partial")
       throw new Error(`${spec.variables[RELEASE_VARIABLE]} is not completely fetched`);
-    if (spec.program.maxSurge === 0) await this.#waitForOrphans(spec.program.stopTimeoutMs);
+    if (spec.program.maxSurge === 0) await this.waitForOrphans(spec.program.stopTimeoutMs);
     const unlinked = layout && (await linkProvided(layout, spec));
     if (unlinked !== undefined) throw new Error(unlinked.reason);
     return await this.#spawn(launch, layout?.release);
@@ -268,7 +268,8 @@ export class SystemLauncher implements Launcher {
     for (const tree of this.#trees) tree.signalProgram(signal);
   }
 
-  async #waitForOrphans(graceMs: number): Promise<void> {
+  /** Resolves when the processes of an earlier `dister run`, which was killed, have ended. Call it while no process runs. */
+  async waitForOrphans(graceMs: number): Promise<void> {
     const { family } = this.#options;
     if (family === undefined) return;
     this.#orphansEnded ??= waitForOrphans(family, graceMs, () =>

@@ -60,6 +60,7 @@ const VERSION: Required<Omit<Version, "isPurged" | "isAutoRollback">> = {
   number: 2,
   kind: "rollback",
   generation: undefined,
+  isUnreleased: undefined,
   runId: "other",
   fetchId: "f",
   commit: "a".repeat(40),

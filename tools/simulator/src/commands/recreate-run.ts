@@ -134,7 +134,7 @@ export class RecreateRun {
     const site = this.#site;
     const { cutOff, poweredOff } = this.#rules;
     const fault = this.#random.pick(FAULTS);
-    const seconds = this.#random.pick([2, 40]);
+    const seconds = this.#random.pick([2, 40, 70]);
     this.#steps.push(
       `  at ${site.clock.nowMs()} ms: ${fault}, instance ${site.machines.indexOf(machine)}, ${seconds} s`,
     );

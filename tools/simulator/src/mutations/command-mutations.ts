@@ -46,7 +46,7 @@ export const COMMAND_MUTATIONS: readonly Mutation[] = [
     name: "recreate-falls-back",
     bug: "a machine falls back to older code when the code of `recreate` crashes",
     file: "packages/supervisor/src/core/versions.ts",
-    find: "this.#fallback.generation < generation",
+    find: "this.#fallback.generation !== generation",
     replace: "false",
     detectedBy: ["no-older-code", "old-code-stops-first"],
   },

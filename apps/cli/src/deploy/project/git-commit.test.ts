@@ -19,7 +19,7 @@ function staleClone() {
   const warnings: string[] = [];
   const io = { env, stderr: { write: (text: string) => warnings.push(text) } } as unknown as Io;
   const path = join(root, "clone/dister.yaml");
-  const resolve = (release?: string) => codeToDeploy(release, { path, fetch: "get" }, io);
+  const resolve = (release?: string) => codeToDeploy(release, { isNamed: true, path, fetch: "get" }, io);
   return { sh, first: first!, second, warnings, io, path, resolve };
 }
 

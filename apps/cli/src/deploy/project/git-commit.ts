@@ -16,6 +16,7 @@ type NamedCode = Omit<Code, "fetchId"> & { readonly release: string };
 
 /** The dister.yaml of a deploy, with its setting `fetch`. */
 interface LocalFile {
+  /** `.` if there is no file. */
   readonly path: string;
   readonly fetch: string | undefined;
   /** True if `--file` has chosen it. */
@@ -43,14 +44,16 @@ const NO_EMBEDDED_REPOSITORY = ["-c", "safe.bareRepository=explicit"];
 
 /**
  * Returns the release of a deploy, with its commit if that is known. Only a fetch takes its code from a remote.
- * @throws CommandError if there is neither a name nor a commit; and, if the fetch uses `$COMMIT`, if the name has no commit, or the
+ * @throws CommandError if there is neither a name nor a commit; if the fetch uses `$COMMIT`, and the name has no commit; or if the
  * commit has other settings.
  */
 export function codeToDeploy(release: string | undefined, file: LocalFile, io: Io): NamedCode {
+  if (release !== undefined && file.path === ".") assertNoFile(release, io);
   if (release !== undefined && file.fetch === undefined) return { release, commit: fullHash(release) };
   const repository = repositoryBeside(file.path, io);
   const code = release === undefined ? presentCommit(repository, io) : namedCommit(release, file, repository);
-  if (usesCommit(file) && !file.isNamed && repository.problem === undefined) assertSameFile(code, file, repository);
+  const isFetched = file.fetch !== undefined && code.commit !== undefined;
+  if (isFetched && !file.isNamed && repository.problem === undefined) assertSameFile(code, file, repository);
   return code;
 }
 
@@ -126,6 +129,14 @@ function assertSameFile({ release, commit }: NamedCode, { path }: LocalFile, { g
     throw refusal(
       `${release} has another ${path} than this directory. Pull or check out that commit, or commit your edits`,
     );
+}
+
+/** @throws CommandError if the command runs in a subdirectory of a clone, and would ignore the settings of the commit. */
+function assertNoFile(release: string, io: Io): void {
+  const { git } = repositoryBeside(".", io);
+  if (git("rev-parse", "--verify", "--end-of-options", `${release}:dister.yaml`).output === undefined) return;
+  const message = `${release} has a dister.yaml, but this directory has none. Run the command at the top of the clone, or add --file`;
+  throw refused(message, "DISTER_ERR_FILE_DIFFERS");
 }
 
 function fullHash(release: string): string | undefined {

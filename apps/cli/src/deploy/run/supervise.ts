@@ -146,6 +146,7 @@ async function runInstance(
       keeper,
       launcher: first.launcher,
       releases: launcher,
+      orphans: launcher,
       traffic: proxy,
       machine: address,
     },

@@ -143,7 +143,7 @@ export function outcomeText(
     ...warnings.map((warning) => `warning: ${warning}`),
     verdictText(service, rollout),
     ...(isOpen ? [] : [...(rollout.isKept ? keptLines(service, rollout) : [effect]), ...jobLines(rollout)]),
-    ...(failure ? retryLines(failure, retry) : []),
+    ...(failure && !rollout.isKept ? retryLines(failure, retry) : []),
     ...(returning.length > 0 ? [`warning: ${unconfirmed}`] : []),
   ];
   return lines.map(printable).join("\n");
@@ -153,7 +153,7 @@ function keptLines(service: string, rollout: Rollout): string[] {
   const name = versionText(rollout);
   const stays =
     rollout.status === "failed"
-      ? `${name} was not rolled back, because it may have migrated its data.`
+      ? `${name} was not rolled back, because it may have migrated its data, and the machines go on with it.`
       : `${name} is stored, so the machines go on without this command.`;
   const back = `If the old code suits the data, go back with: ${commandLine("rollback", service)}`;
   return [`${stays} "${commandLine("ps", service)}" shows how it runs.`, ...(rollout.number > 1 ? [back] : [])];

@@ -4,13 +4,14 @@ import { durationText } from "@dister/model";
 
 const RECREATE =
   "strategy: recreate (all old processes stop first, and requests wait; a failure is not rolled back automatically)";
+const RETRY = "note: the release command has not succeeded yet, so this change runs it";
 const CANARY_MIGRATION =
   "note: with canary, the old code keeps serving after the release command. If a migration breaks it, use rolling or recreate";
 
 /** Returns a line for each strategy in a plan, which says for how long two versions will run. */
 export function strategyLines(plan: Plan): string[] {
   const { replacements, isRecreate, runsReleaseCommand, stages } = plan;
-  if (isRecreate) return [RECREATE];
+  if (isRecreate) return runsReleaseCommand && plan.changes.release === undefined ? [RECREATE, RETRY] : [RECREATE];
   const used = [...new Set(Object.values(replacements))];
   const lines = used.map((replacement) => {
     const types = Object.keys(replacements).filter((type) => replacements[type] === replacement);

@@ -169,7 +169,7 @@ const REPORT: Required<Omit<InstanceReport, "headIndex" | "kept" | "traffic">> =
   isFetching: false,
   canCompare: true,
   strategy: "canary",
-  isExclusive: true,
+  isExclusive: undefined,
   generation: 1,
   isPaused: true,
   detectionMs: 1,

@@ -24,7 +24,9 @@ const DEEP_PARTS: readonly DeepPart[] = [
   { name: "simulator", workers: 3, include: [`tools/simulator/${DEEP}`] },
   { name: "outages", workers: 1, include: ["tools/chaos/test/outages.deep.test.ts"] },
   { name: "chaos", workers: 3, include: [`tools/chaos/${DEEP}`] },
-  { name: "rollouts", workers: 3, include: ["tools/e2e/**/{canaries,rollouts,skew,versions}.deep.test.ts"] },
+  // Each of these files runs several sites under load at once, and has limits on time.
+  { name: "rollouts", workers: 1, include: ["tools/e2e/**/{rollouts,versions}.deep.test.ts"] },
+  { name: "canaries", workers: 2, include: ["tools/e2e/**/{canaries,skew}.deep.test.ts"] },
   { name: "programs", workers: 3, include: [`tools/e2e/test/programs/${DEEP}`] },
   {
     name: "packages",

@@ -122,8 +122,8 @@ const BUGS: readonly PlantedBug[] = [
     bug: "a start with a saved version waits for the cluster",
     rule: "saved-version",
     file: "deploy/src/instance/reconciler.ts",
-    find: "if (!this.#hasStarted && !signal.aborted) {",
-    replace: "if (false) {",
+    find: "if (!this.#hasStarted && (",
+    replace: "if (false && (",
   },
   {
     name: "stored-version-given-up",

@@ -368,7 +368,11 @@ export class MemberNode {
         ...(this.#options.raft === undefined ? {} : { raft: this.#options.raft }),
         onStatus: (status) => this.#onStatus(status),
         observer: this.#events.observer,
-        acceptsUnknown: (from, known) => members.accepts(from, known),
+        acceptsUnknown: (from, known) => {
+          // A newcomer first copies a membership from before its arrival, whose members may all have been replaced since.
+          const isNewcomer = !known.members.some(({ id }) => id === self.id);
+          return members.accepts(from, (isNewcomer && this.#formation.joined) || known);
+        },
         checkCommand: decodeCommand,
         // Different for each member, so that a majority does not write checkpoints at the same time.
         compaction: { checkpointEntries: Math.round(COMPACTION_DEFAULTS.checkpointEntries * (0.8 + 0.2 * rng.next())) },

@@ -7,6 +7,7 @@ import {
   isDisterError,
   type Logger,
   type Member,
+  type Membership,
   membershipOf,
   type NodeId,
   type NodeInfo,
@@ -46,6 +47,8 @@ export function memberOf(info: NodeInfo, voter: boolean): Member {
  * can enter only the proposed cluster.
  */
 export class Formation {
+  /** The membership that has admitted this node, if it has joined since its start. */
+  joined: Membership | undefined;
   readonly #identity: IdentityFile;
   readonly #self: Self;
   readonly #directory: PeerDirectory;
@@ -289,7 +292,8 @@ export class Formation {
       try {
         const own = this.#self.info();
         const membership = await this.#peers.call(info.id, "cluster.join", own);
-        for (const member of parseMembership(membership).members) this.#directory.addMember(member);
+        this.joined = parseMembership(membership);
+        for (const member of this.joined.members) this.#directory.addMember(member);
         return await this.#enter(cluster, "joined the cluster");
       } catch (error) {
         this.#wait(`cannot join cluster ${cluster} yet: ${(error as Error).message}`);

@@ -34,9 +34,10 @@ export class MemberCheck {
   /**
    * True if a known member has confirmed that the node `id` is a member too. If there is no recent answer, this starts asking the
    * known members in the background.
-   * @param known - the newest membership that this node has stored, which does not contain `id`.
+   * @param known - the newest membership that this node knows.
    */
   accepts(id: NodeId, known: Membership): boolean {
+    if (known.members.some((member) => member.id === id)) return true;
     const finding = this.#findings.get(id);
     const nowMs = this.#clock.nowMs();
     if (finding !== undefined && nowMs - finding.atMs < HOLDS_MS) return finding.isMember === true;

@@ -1,5 +1,6 @@
 // The strategy `recreate` with real processes, which keep their data in a file and write it back when they stop.
 
+import { once } from "node:events";
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { hasProc, until } from "@dister/testing/internal";
@@ -103,7 +104,7 @@ test.skipIf(!hasProc())(
     const deploy = dister(["deploy", "orphaned", "v2", ...SOAK]);
     await deploy.seen(/stop: /);
     first.child.kill("SIGKILL");
-    await first.ended;
+    await once(first.child, "exit");
     const second = run(...WORKER, "--stop-timeout", "10m");
     await until(() => second.output.err.includes("waiting for the processes of an earlier dister run"));
     await deploy.ended;

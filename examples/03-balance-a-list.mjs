@@ -10,7 +10,7 @@ const backends = [
 const turns = createBalancer({}, { policy: "round-robin" }, backends);
 console.log("in turn:", Array.from({ length: 8 }, () => turns.pick().name).join(" "));
 
-const random = createBalancer({}, { policy: "priority" }, backends);
+const random = createBalancer({}, { policy: "weighted" }, backends);
 const counts = { a: 0, b: 0, c: 0 };
 for (let i = 0; i < 10_000; i++) counts[random.pick().name]++;
 console.log("a about three times as often as b:", counts.a > 2.5 * counts.b && counts.a < 3.5 * counts.b);

@@ -1,3 +1,4 @@
+import { originalService } from "@dister/model";
 import { Argument, Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { addAudit, addRole, addToken } from "./access/commands.ts";
 import { addOwner } from "./access/owner-commands.ts";
@@ -24,7 +25,7 @@ import { allPairs, deleteKeys, getValue, setValue } from "./kv/kv.ts";
 import { addLock } from "./lock/commands.ts";
 import { addRelay } from "./relay/commands.ts";
 import { addService } from "./service/commands.ts";
-import { getService, listServices, removeServices, replaceServices } from "./service/services.ts";
+import { getService, listServices, removeServices, replaceOriginal } from "./service/services.ts";
 import { accumulating, durationOption, filled, readList, refuseRepeatedOptions } from "./session/arguments.ts";
 import { type Connection, readApi } from "./session/connection.ts";
 import { ALIASES_HEADING, examples, HELP } from "./session/help.ts";
@@ -210,12 +211,12 @@ function addOriginal(program: Command, session: Session): void {
     .addArgument(list("<keys>", "KEY,..."))
     .action((names: string[]) => session.write((connection) => deleteKeys(connection, names).then(justOk)));
   add("services", "Same as service ls, as JSON").action(() => session.read(({ client }) => listServices(client)));
-  add("getservice web", "Same as service get")
+  add("getservice web", "Same as service get, in the words of 2018")
     .addArgument(filled("<name>"))
-    .action((name: string) => session.read(({ client }) => getService(client, name)));
-  add("addservice web.json", "Same as service add --replace")
+    .action((name: string) => session.read(({ client }) => getService(client, name, originalService)));
+  add("addservice web.json", "Same as service add --replace, in the words of 2018")
     .argument("[file]")
-    .action((file: string | undefined) => session.write(({ client, write }) => replaceServices(client, file, write)));
+    .action((file: string | undefined) => session.write(({ client, write }) => replaceOriginal(client, file, write)));
   add("delservice web,db", "Same as service rm")
     .addArgument(list("<services>", "NAME,..."))
     .action((names: string[]) =>

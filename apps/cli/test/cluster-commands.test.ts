@@ -31,7 +31,7 @@ const shown = (id: string, name: string, more: object = {}) => ({
   voter: true,
   version: "1.2.3",
   group: "g",
-  logid: 200_001,
+  logId: 200_001,
   lag: 0,
   silentMs: 40,
   mark: null,

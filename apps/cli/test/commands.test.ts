@@ -28,8 +28,8 @@ const document = (): unknown => JSON.parse(io.out);
 
 describe("kv", () => {
   test("get, set, and del send one request each", async () => {
-    api.on("GET /kv?k=a&meta=1", { key: "a", value: "1" }).on("POST /kv", { logid: 10_001, changed: 1 });
-    api.on("DELETE /kv", { logid: 20_001, changed: 2 });
+    api.on("GET /kv?k=a&meta=1", { key: "a", value: "1" }).on("POST /kv", { logId: 10_001, changed: 1 });
+    api.on("DELETE /kv", { logId: 20_001, changed: 2 });
     expect(await dister("kv", "get", "a")).toBe(0);
     expect(await dister("kv", "set", "a", "")).toBe(0);
     expect(await dister("kv", "del", "a,b", "c")).toBe(0);
@@ -38,7 +38,7 @@ describe("kv", () => {
   });
 
   test("set accepts negative numbers, and any value after --", async () => {
-    api.on("POST /kv", { logid: 10_001, changed: 1 });
+    api.on("POST /kv", { logId: 10_001, changed: 1 });
     expect(await dister("kv", "set", "t", "-5")).toBe(0);
     expect(await dister("kv", "set", "t", "--", "--json")).toBe(0);
     expect(io.out).toBe("ok\nok\n");
@@ -47,7 +47,7 @@ describe("kv", () => {
   });
 
   test("set reads a file or standard input without changes", async () => {
-    api.on("POST /kv", { logid: 10_001, changed: 1 });
+    api.on("POST /kv", { logId: 10_001, changed: 1 });
     const file = join(directory, "value");
     writeFileSync(file, "\ufeffgrün\n");
     expect(await dister("kv", "set", "f", `@${file}`)).toBe(0);
@@ -59,7 +59,7 @@ describe("kv", () => {
   });
 
   test.each(["put", "set"])("%s reads @FILE, and stores a doubled @ as a single one", async (command) => {
-    api.on("POST /kv", { logid: 10_001, changed: 1 });
+    api.on("POST /kv", { logId: 10_001, changed: 1 });
     const file = join(directory, "value");
     writeFileSync(file, "@content");
     for (const value of [[`@${file}`], ["--file", file], ["@@alice"], ["@@@"], ["a@@b"]]) {
@@ -93,7 +93,7 @@ describe("kv", () => {
   });
 
   test("a write has the request id of --request-id", async () => {
-    api.on("POST /kv", { logid: 10_001, changed: 1 });
+    api.on("POST /kv", { logId: 10_001, changed: 1 });
     expect(await dister("kv", "set", "a", "1", "--request-id", "mine")).toBe(0);
     expect(api.requests[0]!.requestId).toBe("mine");
     expect(await dister("kv", "set", "a", "1", "--request-id", "not mine")).toBe(2);
@@ -106,8 +106,8 @@ describe("node and service", () => {
     api
       .on("POST /node", null)
       .on("DELETE /node", null)
-      .on("DELETE /service", { logid: 1, changed: 2 })
-      .on("GET /service", { name: "web", type: "tcp", node: [] });
+      .on("DELETE /service", { logId: 1, changed: 2 })
+      .on("GET /service", { name: "web", type: "tcp", instances: [] });
     expect(await dister("node", "add", "10.0.0.1", "[::1]:4266")).toBe(0);
     expect(await dister("node", "rm", "a", "b")).toBe(0);
     expect(await dister("service", "rm", "db,web")).toBe(0);
@@ -119,7 +119,7 @@ describe("node and service", () => {
   });
 
   test("service ls --json and service get print the data of the API", async () => {
-    const db = { name: "db", type: "tcp", node: [] };
+    const db = { name: "db", type: "tcp", instances: [] };
     api.on("GET /service", { db }).on("GET /service?name=db", db).on("GET /node", []).on("GET /machine", []);
     expect(await dister("service", "ls", "--json")).toBe(0);
     expect(document()).toEqual({ result: 1, message: "ok", data: { db } });

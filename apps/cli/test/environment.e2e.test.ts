@@ -161,7 +161,7 @@ describe("a purge", () => {
   test("erases nothing after a dry run or a change that was refused", async () => {
     await store("A=1", "A=2");
     for (const line of ["env set S A=3 --purge --dry-run", "env purge S --dry-run"]) await dister(line);
-    await client.services.registerInstances({ name: service, instances: [{ id: "by-hand", checks: [] }] });
+    await client.services.register({ name: service, instances: [{ id: "by-hand", checks: [] }] });
     expect(await dister("env set S A=3 --purge")).toEqual(ends(1, "by-hand is not under dister run"));
     expect((await stored()).versions.map(({ variables }) => variables)).toEqual([{ A: "1" }, { A: "2" }]);
   });

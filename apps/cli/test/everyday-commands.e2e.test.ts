@@ -13,7 +13,7 @@ beforeAll(async () => {
   ({ url } = node);
   client = connect({ urls: url });
   await client.kv.set({ "app/db/url": "1", "app/port": "2", "odd:$(a b)": "3", "odd:\n": "4" });
-  await client.services.register({ name: "web", lastResort: false, instances: [] });
+  await client.services.replace({ name: "web", lastResort: false, instances: [] });
   await client.lock("nightly", { value: "me" });
   return async () => {
     await client.close();

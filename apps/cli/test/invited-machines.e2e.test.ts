@@ -47,7 +47,7 @@ async function addServiceFiles(machine: TestMachine): Promise<void> {
   const directory = join(machine.dir, "services");
   const port = await freeBase("127.0.0.1");
   const script = { args: ["/bin/sh", "-c", "true"], interval: "1s" };
-  const checks = [script, { tcp: `127.0.0.1:${port}`, interval: "1s" }, { ttl: "1h", status: "passing" }];
+  const checks = [script, { tcp: `127.0.0.1:${port}`, interval: "1s" }, { ttlMs: "1h", status: "passing" }];
   mkdirSync(directory);
   writeFileSync(
     join(directory, "web.json"),
@@ -100,7 +100,7 @@ test("a name in use is refused by invite and by join, and so is another name tha
   }
   expect((await stranger.setUp("join", await site.invite(one, "db2"))).err).toContain("is for the name db2");
   await asRoot("POST /service/instance", [
-    { name: "old", node: [{ host: "db.invalid", checks: [], meta: { "consul.node": "db3" } }] },
+    { name: "old", instances: [{ host: "db.invalid", checks: [], meta: { "consul.node": "db3" } }] },
   ]);
   for (const name of ["db2", "db3"]) {
     expect((await stranger.setUp("join", open, "--name", name)).err).toContain(`refers to the node ${name}`);
@@ -113,7 +113,7 @@ test("the token of a node changes nothing of others, on any path, even if its ro
   const [own, other] = ["web@web1", "web@web2"].map((id) => instances.find((each) => each.id === id)!.agent);
   const { id: lease } = (await asRoot("GET /lease")).find(({ owner }: { owner: string }) => owner === "node:web2");
   const web = (instance: object, settings = {}) => [
-    { name: "web", ...settings, node: [{ id: "new", host: "new.invalid", checks: [], agent: own, ...instance }] },
+    { name: "web", ...settings, instances: [{ id: "new", host: "new.invalid", checks: [], agent: own, ...instance }] },
   ];
   const theirs = { name: "web", id: "web@web2" };
   const report = { name: "web", check: "service:web:3", status: 0 };
@@ -129,7 +129,7 @@ test("the token of a node changes nothing of others, on any path, even if its ro
     ["POST /service/instance", web({ meta: { "consul.node": "web2" } })],
     ["POST /service/instance", web({ lease })],
     ["POST /service/instance", web({ id: "one" }, { name: "consul.checks" })],
-    ["POST /service/instance", web({}, { slowstart: 60_000 })],
+    ["POST /service/instance", web({}, { slowStartMs: 60_000 })],
     ["DELETE /service/instance", [theirs]],
     ["POST /service/mode", [{ ...theirs, mode: "draining" }]],
     ["POST /service/report", [{ ...report, ...theirs }]],
@@ -168,7 +168,7 @@ test("the token of a node changes nothing of others, on any path, even if its ro
     ["POST /service/mode", [{ name: "web", id: "new", mode: "draining" }]],
     ["DELETE /service/instance", [{ name: "web", id: "new" }]],
     ["POST /service/report", [{ ...report, id: "web@web1", status: 1 }]],
-    ["POST /service", web({}, { name: "mine", slowstart: 60_000 })],
+    ["POST /service", web({}, { name: "mine", slowStartMs: 60_000 })],
     ["DELETE /service", ["mine"]],
     ["PUT /v1/agent/service/register", { Name: "web", ID: "new" }],
     ["PUT /v1/agent/service/deregister/new"],

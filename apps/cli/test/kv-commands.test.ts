@@ -13,8 +13,8 @@ let directory: string;
 
 beforeEach(async () => {
   api = await FakeApi.start();
-  api.on("POST /kv", { logid: 1, changed: 1 }).on("DELETE /kv", { logid: 1, changed: 1 });
-  api.on("POST /txn", { succeeded: true, logid: 2, changed: 2, results: [] });
+  api.on("POST /kv", { logId: 1, changed: 1 }).on("DELETE /kv", { logId: 1, changed: 1 });
+  api.on("POST /txn", { succeeded: true, logId: 2, changed: 2, results: [] });
   io = new Capture({ DISTER_URL: api.url });
   directory = mkdtempSync(join(tmpdir(), "dister-kv-"));
 });
@@ -220,7 +220,7 @@ describe("txn", () => {
   test("exits with 8 if a comparison is false", async () => {
     io.stdin = input('{"compare":[]}');
     expect(await dister("txn", "--json")).toBe(0);
-    api.on("POST /txn", { succeeded: false, logid: 2, changed: 0, results: [null] });
+    api.on("POST /txn", { succeeded: false, logId: 2, changed: 0, results: [null] });
     const file = join(directory, "txn.json");
     writeFileSync(file, '{"else":[{"op":"get","key":"a"}]}');
     expect(await dister("txn", file)).toBe(8);
@@ -269,7 +269,7 @@ describe("earlier values", () => {
 });
 
 test("kv incr adds 1 or its argument, and prints the sum", async () => {
-  api.on("POST /counter", { logid: 1, changed: 1, value: 7 });
+  api.on("POST /counter", { logId: 1, changed: 1, value: 7 });
   expect([await dister("kv", "incr", "a"), await dister("kv", "incr", "a", "-5")]).toEqual([0, 0]);
   expect(await dister("kv", "incr", "a", "1.5")).toBe(2);
   expect(io.out).toBe("7\n7\n");

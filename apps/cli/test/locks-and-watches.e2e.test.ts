@@ -226,7 +226,7 @@ describe("watch", () => {
     const file = join(directory, "web.json");
     writeFileSync(
       file,
-      JSON.stringify({ name: "web", type: "ttl", node: [{ id: "a", host: "127.0.0.1", ttl: 60_000 }] }),
+      JSON.stringify({ name: "web", type: "ttl", instances: [{ id: "a", host: "127.0.0.1", ttlMs: 60_000 }] }),
     );
     expect(await dister("service", "add", file)).toMatchObject({ code: 0 });
     await services.output.seen(/service web\n.*web a: unknown\n/);

@@ -22,7 +22,7 @@ test("owner rm shows what an owner holds, and deletes it only without --dry-run"
 
 test("--quota takes numbers with units, and refuses other text", async () => {
   const { api, io, bodies } = await started();
-  api.on("POST /role", { logid: 1, changed: 1 });
+  api.on("POST /role", { logId: 1, changed: 1 });
   expect(await run(["role", "set", "r", "kv:read", "--quota", "bytes=2MiB,leases=5", "--quota", "claims=1"], io)).toBe(
     0,
   );

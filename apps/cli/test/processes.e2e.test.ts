@@ -44,7 +44,7 @@ beforeAll(async () => {
     { ...supervised, id: "vm2", lease: leases.vm2 },
     { ...supervised, id: "vm3" },
   ];
-  await client.services.register([
+  await client.services.replace([
     { name: "db", instances: [{ id: "other", checks: [] }] },
     { name: "mail", instances: [{ ...supervised, id: "vm1", lease: leases.mail, draining: true }] },
     { name: "shop", instances: shop },

@@ -29,9 +29,9 @@ const instance = (id: string, state: string, more: object = {}) => ({
   id,
   host: "10.0.0.5",
   port: 80,
-  priority: 100,
-  interval: 2000,
-  timeout: 2000,
+  weight: 100,
+  intervalMs: 2000,
+  timeoutMs: 2000,
   rise: 1,
   fall: 2,
   status: state === "passing" ? 1 : 0,
@@ -41,8 +41,8 @@ const instance = (id: string, state: string, more: object = {}) => ({
 });
 const WEB = {
   name: "web",
-  type: "web",
-  node: [
+  type: "http",
+  instances: [
     instance("a", "passing", { tags: ["blue", "canary"] }),
     instance("b", "draining", { host: "::1" }),
     instance("c", "critical", { lastResort: true, url: "https://c.example/up", host: undefined, port: undefined }),
@@ -51,7 +51,7 @@ const WEB = {
     instance("f", "maintenance"),
   ],
 };
-const DB = { name: "db", type: "pgsql", node: [instance("x", "passing"), instance("y", "critical")] };
+const DB = { name: "db", type: "pgsql", instances: [instance("x", "passing"), instance("y", "critical")] };
 
 describe("service ls", () => {
   test("shows the number of instances in each state", async () => {
@@ -86,10 +86,10 @@ describe("service get", () => {
   });
 
   test("--table does not count instances of weight 0 as eligible", async () => {
-    const node = DB.node.map((instance) => ({ ...instance, status: 1, state: "passing", priority: 0 }));
-    api.on("GET /service?name=db", { ...DB, node });
+    const instances = DB.instances.map((instance) => ({ ...instance, status: 1, state: "passing", weight: 0 }));
+    api.on("GET /service?name=db", { ...DB, instances });
     expect(await dister("service", "get", "db", "--table")).toBe(0);
-    expect(lines()[0]).toContain(`: 0 of ${node.length} eligible`);
+    expect(lines()[0]).toContain(`: 0 of ${instances.length} eligible`);
   });
 
   test("--table has a row per instance and marks last resorts and other instances in use that do not pass", async () => {
@@ -118,7 +118,7 @@ describe("service get", () => {
 
 describe("stale data", () => {
   const STALE = "stale data: no leader has confirmed the state of this node for 1.5 s\n";
-  const metadata = { stale: true, ageMs: 1_500, logid: 10_001 };
+  const metadata = { stale: true, ageMs: 1_500, logId: 10_001 };
 
   test.each([
     [["service", "ls"], "GET /service", { db: DB }],
@@ -140,12 +140,12 @@ describe("stale data", () => {
   });
 
   test.each([[[]], [["--count", "2"]]])("is reported on standard error by balance with %j", async (flags) => {
-    api.answers.set("GET /balance", { body: { result: 1, message: "ok", data: DB.node, ...metadata } });
+    api.answers.set("GET /balance", { body: { result: 1, message: "ok", data: DB.instances, ...metadata } });
     expect(await dister("balance", "db", ...flags)).toBe(0);
-    expect([JSON.parse(io.out), io.err]).toEqual([DB.node, STALE]);
+    expect([JSON.parse(io.out), io.err]).toEqual([DB.instances, STALE]);
     io.out = "";
     expect(await dister("balance", "db", ...flags, "--json")).toBe(0);
-    expect(document()).toEqual({ result: 1, message: "ok", data: DB.node, ...metadata });
+    expect(document()).toEqual({ result: 1, message: "ok", data: DB.instances, ...metadata });
   });
 });
 
@@ -213,9 +213,9 @@ describe("service checks", () => {
 describe("service add, rm, and drain", () => {
   test("add sends the instances of a file; --replace sends the complete service", async () => {
     const file = join(directory, "web.json");
-    const service = { name: "web", type: "tcp", node: [{ id: "a", host: "h", port: 1 }] };
+    const service = { name: "web", type: "tcp", instances: [{ id: "a", host: "h", port: 1 }] };
     await writeFile(file, JSON.stringify(service));
-    api.on("POST /service", { logid: 1, changed: 1 }).on("POST /service/instance", { logid: 2, changed: 1 });
+    api.on("POST /service", { logId: 1, changed: 1 }).on("POST /service/instance", { logId: 2, changed: 1 });
     expect(await dister("service", "add", file)).toBe(0);
     expect(await dister("service", "add", file, "--replace")).toBe(0);
     expect(api.requests.map(({ url, body }) => [url, body])).toEqual([
@@ -228,8 +228,8 @@ describe("service add, rm, and drain", () => {
 
   test("rm removes instances by id and reports how many existed", async () => {
     api
-      .on("DELETE /service/instance", { logid: 1, changed: 1 })
-      .on("GET /service", { name: "web", type: "tcp", node: [] });
+      .on("DELETE /service/instance", { logId: 1, changed: 1 })
+      .on("GET /service", { name: "web", type: "tcp", instances: [] });
     expect(await dister("service", "rm", "web", "--instance", "a", "--instance", "b", "--instance", "a")).toBe(0);
     expect(await dister("service", "rm", "--instance", "a", "web")).toBe(0);
     expect(io.out).toBe("ok, 1 of 2 existed\nok\n");
@@ -262,7 +262,7 @@ describe("service add, rm, and drain", () => {
 
 describe("service drain", () => {
   const result = (pending: string[], acknowledged = 3) => ({
-    logid: 1,
+    logId: 1,
     changed: 1,
     propagation: { acknowledged, pending },
   });
@@ -295,13 +295,13 @@ describe("service drain", () => {
 
   test("passes on --min-wait, and counts the callers that are not listed", async () => {
     const propagation = { acknowledged: 3, pending: ["shop at 127.0.0.7"], omitted: 2 };
-    api.on("POST /service/mode?minWait=50&wait=100", { logid: 1, changed: 1, propagation });
+    api.on("POST /service/mode?minWait=50&wait=100", { logId: 1, changed: 1, propagation });
     expect(await dister("service", "drain", "web", "a", "--wait", "100ms", "--min-wait", "50ms")).toBe(7);
     expect(io.out).toContain("3 of 6 nodes and callers; pending after 100ms: shop at 127.0.0.7, 2 more)");
   });
 
   test("with --wait 0 does not wait, and reports an unchanged mode", async () => {
-    api.on("POST /service/mode", { logid: 1, changed: 0 });
+    api.on("POST /service/mode", { logId: 1, changed: 0 });
     expect(await dister("service", "drain", "web", "a", "--wait", "0")).toBe(0);
     expect(io.out).toBe("a of web was already draining\n");
     expect(api.requests[0]!.url).toBe("/service/mode");

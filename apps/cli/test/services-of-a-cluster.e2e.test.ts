@@ -20,8 +20,8 @@ beforeAll(async () => {
   ({ urls } = cluster);
   servers = await Promise.all(["a", "b", "c"].map(() => listening()));
   file = join(directory, "web.json");
-  const node = servers.map((server, i) => ({ ...instanceAt(server, "abc"[i]!), tags: i === 1 ? ["blue"] : [] }));
-  writeFileSync(file, JSON.stringify({ name: "web", type: "tcp", node }));
+  const instances = servers.map((server, i) => ({ ...instanceAt(server, "abc"[i]!), tags: i === 1 ? ["blue"] : [] }));
+  writeFileSync(file, JSON.stringify({ name: "web", type: "tcp", instances }));
   return cluster.stop;
 });
 afterAll(() => {
@@ -37,7 +37,7 @@ async function listening(): Promise<Server> {
 
 function instanceAt(server: Server, id: string) {
   const { port } = server.address() as { port: number };
-  return { id, host: "127.0.0.1", port, interval: 200, timeout: 1_000 };
+  return { id, host: "127.0.0.1", port, intervalMs: 200, timeoutMs: 1_000 };
 }
 
 /** Runs a command against a node. */
@@ -109,10 +109,10 @@ describe("service commands on a running cluster", () => {
 
   test("add keeps instances of other files, --replace removes them, and rm removes a service with its last instance", async () => {
     const more = join(directory, "more.json");
-    writeFileSync(more, JSON.stringify({ name: "web", type: "tcp", node: [instanceAt(servers[0]!, "d")] }));
+    writeFileSync(more, JSON.stringify({ name: "web", type: "tcp", instances: [instanceAt(servers[0]!, "d")] }));
     expect(await dister(["service", "add", more])).toMatchObject({ code: 0, out: "ok\n" });
     const { out } = await dister(["service", "get", "web", "--json"]);
-    const ids = (JSON.parse(out) as { data: { node: { id: string }[] } }).data.node.map(({ id }) => id);
+    const ids = (JSON.parse(out) as { data: { instances: { id: string }[] } }).data.instances.map(({ id }) => id);
     expect(ids).toEqual(["a", "b", "c", "d"]);
     const rm = ["service", "rm", "web", "--instance"];
     expect(await dister([...rm, "c", "--instance", "x"])).toMatchObject({ code: 0, out: "ok, 1 of 2 existed\n" });
@@ -124,11 +124,11 @@ describe("service commands on a running cluster", () => {
 
   test("service checks has a row for each check of an instance", async () => {
     const listed = join(directory, "listed.json");
-    const node = [
-      { ...instanceAt(servers[0]!, "a"), checks: [{ type: "tcp" }, { id: "app", type: "ttl", ttl: 600_000 }] },
+    const instances = [
+      { ...instanceAt(servers[0]!, "a"), checks: [{ type: "tcp" }, { id: "app", type: "ttl", ttlMs: 600_000 }] },
       { id: "b", checks: [] },
     ];
-    writeFileSync(listed, JSON.stringify({ name: "listed", node }));
+    writeFileSync(listed, JSON.stringify({ name: "listed", instances }));
     await dister(["service", "add", listed]);
     const { out } = await dister(["service", "checks", "listed"]);
     expect(out).toMatch(/^listed\n\nId .*\na 1 \(tcp\) .*\na app \(ttl\) .*not checked yet\nb +passing .*no checks\n$/);
@@ -136,7 +136,10 @@ describe("service commands on a running cluster", () => {
 
   test("errors name the missing service or instance, or the invalid field", async () => {
     const wrong = join(directory, "wrong.json");
-    writeFileSync(wrong, JSON.stringify({ name: "web", type: "tcp", node: [{ id: "a", host: "h", port: "http" }] }));
+    writeFileSync(
+      wrong,
+      JSON.stringify({ name: "web", type: "tcp", instances: [{ id: "a", host: "h", port: "http" }] }),
+    );
     expect(await dister(["service", "add", wrong])).toMatchObject({
       code: 1,
       err: expect.stringMatching(
@@ -166,7 +169,7 @@ test("service import registers a file of Consul, and prints what it has not take
     const io = new Capture({ DISTER_URL: urls[0] });
     expect(await run(["service", "import", path, "--address", "127.0.0.2", ...flags], io)).toBe(0);
     expect(JSON.parse(io.out)).toMatchObject([
-      { node: [{ id: "imported@127.0.0.2", checks: [{ headers: "******" }] }] },
+      { instances: [{ id: "imported@127.0.0.2", checks: [{ headers: "******" }] }] },
     ]);
     expect(io.err).toBe("not imported: service.token\n");
     expect((await fetch(`${urls[0]}/service?name=imported`)).status).toBe(status);

@@ -14,7 +14,7 @@ const HEAD = {
   node: "00000000000000A1",
   version: "1.2.3",
   timeMs: 5,
-  logid: 90_001,
+  logId: 90_001,
   keys: 3,
   services: 1,
   index: 9,

@@ -56,7 +56,7 @@ test("rules grant a right for their prefixes only", () => {
 
 test("the state of a watch replaces the listed instances of its services", () => {
   const listed = ["listed", "web"].map((name) => ({ name, instances: [instance("1")] }));
-  const event = { type: "instance", name: "web", id: "2", instance: instance("2"), logid: 1 } as const;
+  const event = { type: "instance", name: "web", id: "2", instance: instance("2"), logId: 1 } as const;
   const idsWith = (watched: string) =>
     mergeServices(listed, new Map([[watched, new Map([["web/2", event]])]])).flatMap(({ name, instances }) =>
       instances.map(({ id }) => `${name}/${id}`),
@@ -102,10 +102,10 @@ test("the timeline has the newest event first, joins equal ones, and omits chang
     [instance("1"), instance("1", "critical")],
     [instance("2"), null],
   ];
-  const events = changes.flatMap(([previous, instance], logid) => {
+  const events = changes.flatMap(([previous, instance], logId) => {
     const id = (instance ?? previous)!.id;
     const time = new Date(0).toISOString();
-    return instanceEvents({ type: "instance", name: "web", id, instance, previous, time, logid });
+    return instanceEvents({ type: "instance", name: "web", id, instance, previous, time, logId });
   });
   expect(clusterTimeline(events, [], []).map(({ text }) => text)).toEqual([
     "2: removed",

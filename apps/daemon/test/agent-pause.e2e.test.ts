@@ -8,7 +8,7 @@ test("a leader that was paused for longer than the lease of an agent does not en
   const cluster = await DaemonCluster.start(1);
   onTestFinished(() => cluster.close());
   const agent = await cluster.add({ Role: "client", Agent: { leaseMs: LEASE_MS } });
-  const service = [{ name: "web", node: [{ host: "127.0.0.1", port: 1, checks: [] }] }];
+  const service = [{ name: "web", instances: [{ host: "127.0.0.1", port: 1, checks: [] }] }];
   expect((await api(cluster.url(agent), "POST", "/service/instance", service)).status).toBe(200);
   const leases = async () =>
     ((await api(cluster.url(0), "GET", "/lease")).data as { id: number }[]).map(({ id }) => id);

@@ -54,7 +54,7 @@ test("each machine has its own instances and sessions, which outlast a restart o
   const Check = { HTTP: `http://localhost:${port}/`, Interval: "1s", Header: { "X-Password": ["open"] } };
   for (const { call } of [one, two]) await call("PUT agent/service/register", { Name: "web", Port: 80, Check });
   await one.call("PUT agent/service/register", { Name: "plain", Port: 81 });
-  const own = [{ name: "own", node: [{ host: "127.0.2.1", port: 82, checks: [] }] }];
+  const own = [{ name: "own", instances: [{ host: "127.0.2.1", port: 82, checks: [] }] }];
   expect((await api(cluster.url(one.slot), "POST", "/service/instance", own)).status).toBe(200);
   const passing = async (name: string): Promise<string[]> =>
     (await two.call(`GET health/service/${name}?passing`)).json.map(({ Node }: Health) => Node.Address).sort();
@@ -89,7 +89,7 @@ test("each machine has its own instances and sessions, which outlast a restart o
   cluster.run(one.slot);
   await until(async () => (await passing("web")).length + (await passing("plain")).length === 3);
   expect((await api(cluster.url(0), "GET", "/service?name=plain")).data).toMatchObject({
-    node: [{ host: "127.0.2.9" }],
+    instances: [{ host: "127.0.2.9" }],
   });
 
   // It is given the name of the other machine. It is refused until it has joined again, under the name of its own record.
@@ -145,15 +145,15 @@ test("a node that stops reports the programs that have ended, and leaves all oth
   onTestFinished(() => void hanging!.close());
   onTestFinished(() => void flaky!.close());
   const urlOf = (server: typeof ended) => `http://127.0.0.1:${(server!.address() as AddressInfo).port}/`;
-  const node = [
+  const instances = [
     { id: "ended", url: urlOf(ended), fall: 2 },
     { id: "flaky", url: urlOf(flaky), fall: 2 },
     { id: "hanging", url: urlOf(hanging), fall: 1 },
     { id: "dependent", url: `${cluster.url(slot)}/health`, fall: 1 },
   ].map((instance) => ({ ...instance, interval: 3_600_000, timeout: 60_000 }));
-  await api(cluster.url(slot), "POST", "/service", [{ name: "web", type: "web", node }]);
+  await api(cluster.url(slot), "POST", "/service", [{ name: "web", type: "http", instances }]);
   const states = async () =>
-    ((await api(cluster.url(0), "GET", "/service?name=web")).data as { node: { state: string }[] }).node.map(
+    ((await api(cluster.url(0), "GET", "/service?name=web")).data as { instances: { state: string }[] }).instances.map(
       ({ state }) => state,
     );
   await expect.poll(states).toEqual(["passing", "passing", "passing", "passing"]);

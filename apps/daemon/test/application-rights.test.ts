@@ -11,15 +11,15 @@ const { client: admin } = pair.root;
 afterAll(() => pair.close());
 
 const TTL_MS = 600_000;
-const CHECK = { id: "processes", type: "ttl", ttl: TTL_MS };
+const CHECK = { id: "processes", type: "ttl", ttlMs: TTL_MS };
 const reportOf = (lease: number | string) => `@deploy/shop/reports/${lease}`;
 const instance = (name: string, id: string, fields: object = {}) => [
-  { name, node: [{ id, host: "127.0.0.9", port: 80, checks: [CHECK], ...fields }] },
+  { name, instances: [{ id, host: "127.0.0.9", port: 80, checks: [CHECK], ...fields }] },
 ];
 const consulTxn = (KV: object): Request => ["PUT /v1/txn", [{ KV }]];
 
 async function newLease(caller: Caller): Promise<number> {
-  return (await accepted(caller, "POST /lease", { ttl: TTL_MS })).id;
+  return (await accepted(caller, "POST /lease", { ttlMs: TTL_MS })).id;
 }
 
 const expectRefused = refusalsSeenBy(admin);
@@ -134,7 +134,7 @@ describe.each(TRANSPORTS)("at a %s", (transport) => {
       ["POST /service/instance", instance("shop", "vm1", { lease })],
       [`POST /service/instance?ifLease=${vm1Lease}`, [...own, ...instance("shop:mailer", "vm1", { lease })]],
       ["POST /service/instance", instance("shop", "vm2", { installed: true })],
-      ...[{ lastResort: false }, { forget: 60_000 }, { slowstart: 9 }, { type: "tcp" }].map(
+      ...[{ lastResort: false }, { forgetMs: 60_000 }, { slowStartMs: 9 }, { type: "tcp" }].map(
         (settings): Request => ["POST /service/instance", [{ ...own[0], ...settings }]],
       ),
       ["POST /service", own],
@@ -342,7 +342,7 @@ describe("an installed instance that is absent", () => {
   test("goes to the first machine that registers it, if it was registered without a token", async () => {
     await admin.roles.set({ name: "anonymous", rules: ["service:write blog"] });
     const { client } = pair.withoutToken();
-    await client.services.registerInstances({
+    await client.services.register({
       name: "blog",
       instances: [
         { id: "absent", installed: true, checks: [] },

@@ -14,12 +14,12 @@ async function liveService(): Promise<{ service: object; server: Server }> {
   const server = createServer((socket) => socket.destroy());
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as AddressInfo;
-  return { server, service: { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port, interval: 100 }] } };
+  return { server, service: { name: "web", type: "tcp", instances: [{ host: "127.0.0.1", port, intervalMs: 100 }] } };
 }
 
 async function serviceStatus(i: number): Promise<unknown> {
-  return ((await api(cluster.url(i), "GET", "/service?name=web")).data as { node: { status: number }[] }).node[0]
-    ?.status;
+  return ((await api(cluster.url(i), "GET", "/service?name=web")).data as { instances: { status: number }[] })
+    .instances[0]?.status;
 }
 
 interface Status {
@@ -140,7 +140,7 @@ describe("a backup of three nodes", () => {
   it("is restored to another group only with --other-group", async () => {
     cluster = await DaemonCluster.start(1, ["--Group=one", "--Secret=s3cret"]);
     await api(cluster.url(0), "POST", "/kv", { a: "1" });
-    const cache = { name: "cache", type: "redis", node: [{ host: "127.0.0.1", port: 1, pass: "hunter2" }] };
+    const cache = { name: "cache", type: "redis", instances: [{ host: "127.0.0.1", port: 1, pass: "hunter2" }] };
     expect(await api(cluster.url(0), "POST", "/service", [cache])).toMatchObject({ status: 200 });
     const file = await save(0, "one.backup");
     const text = readFileSync(file, "latin1");

@@ -23,13 +23,13 @@ async function daemon(...args: string[]) {
   onTestFinished(() => cluster.close());
   const url = cluster.url(0);
   const register = async (type: string, instance: object): Promise<void> => {
-    const service = { name: type, type, node: [{ interval: 100, fall: 1, ...instance }] };
+    const service = { name: type, type, instances: [{ intervalMs: 100, fall: 1, ...instance }] };
     expect(await api(url, "POST", "/service", [service])).toMatchObject({ status: 200 });
   };
   const becomes = (type: string, status: number): Promise<unknown> =>
     until(async () => {
       const { data } = await api(url, "GET", `/service?name=${type}`);
-      return (data as ServiceView).node[0]!.status === status;
+      return (data as ServiceView).instances[0]!.status === status;
     });
   const checked = async (type: string) => {
     const { data } = await api(url, "GET", `/service/checks?name=${type}`);

@@ -24,7 +24,7 @@ const waitingFor = async (name: string) => (await cluster.client.locks({ prefix:
 test("a lock takes one log entry to acquire and one to release, also if it must wait", async () => {
   const first = clientAt(0);
   const second = clientAt(1);
-  const index = async () => logIdIndex((await first.kv.set("mark", "")).logid);
+  const index = async () => logIdIndex((await first.kv.set("mark", "")).logId);
   const counts: number[] = [];
   // The cluster writes entries of its own now and then.
   for (let round = 0; round < 5; round++) {

@@ -22,7 +22,7 @@ async function call(method: string, path: string, body?: unknown): Promise<Token
 }
 
 const register = (name: string, host: string) =>
-  call("POST", "/service", [{ name, node: [{ id: "a", host, port: 80, checks: [] }] }]);
+  call("POST", "/service", [{ name, instances: [{ id: "a", host, port: 80, checks: [] }] }]);
 const reader = () => call("POST", "/token", { name: "agent", rules: ["service:read"] });
 
 async function startClient(token: Token | undefined) {

@@ -33,7 +33,11 @@ describe("a client node of three servers", () => {
       .toEqual(["identity.json", "lock"]);
     expect(await put(client, { a: "1" })).toMatchObject({ status: 200 });
     // The only instance is the client node itself, which remains reachable.
-    const web = { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port: cluster.slots[client]!.ports.api }] };
+    const web = {
+      name: "web",
+      type: "tcp",
+      instances: [{ host: "127.0.0.1", port: cluster.slots[client]!.ports.api }],
+    };
     expect(await api(cluster.url(client), "POST", "/service", [web])).toMatchObject({ status: 200 });
     await until(async () => (await get(client, "/balance?name=web")).status === 200);
 
@@ -95,7 +99,7 @@ it("without a server, answers a local read from its copy, also after a write of 
   const local = "/kv?k=a&consistency=local";
   expect(await get(client, local)).toMatchObject({ status: 200, data: "1", stale: true });
   const stricter = await Promise.all(
-    [`${local}&maxStale=0`, `${local}&minIndex=1`, "/kv?k=a"].map((path) => get(client, path)),
+    [`${local}&maxStaleMs=0`, `${local}&minIndex=1`, "/kv?k=a"].map((path) => get(client, path)),
   );
   expect(stricter.map(({ code }) => code)).toEqual([
     "DISTER_ERR_STALE",

@@ -140,8 +140,8 @@ test("the Consul port refuses web pages and large values, and does not delay a s
 
 test("hundreds of queries for a large service all get the change that wakes them", async () => {
   const { cluster, consul } = await start(1);
-  const node = Array.from({ length: 150 }, (_, n) => ({ host: `127.0.1.${n}`, checks: [] }));
-  await api(cluster.url(0), "POST", "/service", [{ name: "web", node }]);
+  const instances = Array.from({ length: 150 }, (_, n) => ({ host: `127.0.1.${n}`, checks: [] }));
+  await api(cluster.url(0), "POST", "/service", [{ name: "web", instances }]);
   const { index } = await consul(0)("GET health/service/web");
   const waiting = Array.from({ length: 300 }, () => consul(0)(`GET health/service/web?index=${index}`));
   await consul(0)("GET catalog/services");

@@ -38,7 +38,7 @@ it.skipIf(PROMETHEUS === undefined)(
     const prometheus = await Prometheus.start(configuration(cluster.running.map((i) => cluster.url(i))));
     onTestFinished(() => prometheus.end());
 
-    const services = [{ name: "shop", type: "ttl", node: [{ host: "127.0.0.1", port: 1, ttl: 60_000 }] }];
+    const services = [{ name: "shop", type: "ttl", instances: [{ host: "127.0.0.1", port: 1, ttlMs: 60_000 }] }];
     await until(async () => (await api(cluster.url(0), "POST", "/service", services)).status === 200);
     const empty = new Set(queries());
     expect(empty.size).toBeGreaterThan(10);

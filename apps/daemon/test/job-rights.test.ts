@@ -68,7 +68,7 @@ describe("a release job", () => {
 
   test("cannot be claimed in the name of another machine, and a late claim only fails", async () => {
     await prepare("pending");
-    const { id: lease } = await accepted(vm1, "POST /lease", { ttl: 600_000 });
+    const { id: lease } = await accepted(vm1, "POST /lease", { ttlMs: 600_000 });
     await vm1.client.kv.set(instanceReportKey("shop", lease), '{"startId":"of-vm1"}', { lease });
     const claim = await replacing(job, jobAt("running", { startId: "of-vm1" }));
     await expectRefused(thief, [claim]);

@@ -14,12 +14,12 @@ test.each([
     await client.kv.set(Object.fromEntries(pairs), { lease: lease.id });
   }
   await client.kv.set("config", "old");
-  const { logid } = await client.kv.set("config", "new");
+  const { logId } = await client.kv.set("config", "new");
   if (length > 1) await lease.release();
   else for (let write = 0; write < writes; write++) await client.kv.delete(`jobs/${write}/0`);
 
   const watch = async (target: string) =>
-    (await fetch(`${cluster.urls[0]}/watch?${target}&from=${logid}&wait=0`)).json();
+    (await fetch(`${cluster.urls[0]}/watch?${target}&from=${logId}&wait=0`)).json();
   const check = async (): Promise<void> => {
     expect.soft((await client.kv.history("config")).versions).toMatchObject([{ value: "old" }]);
     expect.soft(await watch("prefix=config")).toMatchObject({ data: { events: [] } });

@@ -74,12 +74,12 @@ async function resolve(name: string, type: number): Promise<void> {
 
 function instance(at: number, more: object = {}): object {
   const address = { host: `127.1.${at >> 8}.${at & 255}`, port: 80 };
-  return { ...address, ttl: 86_400_000, start: "passing", tags: [at % 2 === 0 ? "even" : "odd"], ...more };
+  return { ...address, ttlMs: 86_400_000, start: "passing", tags: [at % 2 === 0 ? "even" : "odd"], ...more };
 }
 
 const idOf = (at: number): string => `127.1.${at >> 8}.${at & 255}:80`;
 const register = (name: string, one: object, url?: string) =>
-  call("POST", "/service/instance", [{ name, type: "ttl", node: [one] }], url);
+  call("POST", "/service/instance", [{ name, type: "ttl", instances: [one] }], url);
 const report = (name: string, numbers: number[], status: number) =>
   call(
     "POST",
@@ -87,8 +87,8 @@ const report = (name: string, numbers: number[], status: number) =>
     numbers.map((at) => ({ name, id: idOf(at), status })),
   );
 
-async function withLease(name: string, at: number, ttl: number): Promise<number> {
-  const { id } = (await call("POST", "/lease", { ttl })) as { id: number };
+async function withLease(name: string, at: number, ttlMs: number): Promise<number> {
+  const { id } = (await call("POST", "/lease", { ttlMs })) as { id: number };
   await register(name, instance(at, { lease: id }));
   return id;
 }
@@ -96,8 +96,8 @@ async function withLease(name: string, at: number, ttl: number): Promise<number>
 const CHANGES: Record<string, (name: string) => Promise<unknown>> = {
   "a new instance": (name) => register(name, instance(COUNT)),
   "a second instance at an address": (name) => register(name, instance(990, { id: "second" })),
-  "a new definition": (name) => register(name, instance(991, { priority: 7 })),
-  "a registration through a client node": (name) => register(name, instance(992, { priority: 7 }), client.url),
+  "a new definition": (name) => register(name, instance(991, { weight: 7 })),
+  "a registration through a client node": (name) => register(name, instance(992, { weight: 7 }), client.url),
   "a removal": (name) => call("DELETE", "/service/instance", [{ name, id: idOf(993) }]),
   "a new mode": (name) => call("POST", "/service/mode", [{ name, id: idOf(994), mode: "draining" }]),
   "a failure": (name) => report(name, [995], 0),
@@ -129,7 +129,7 @@ async function choose(name: string): Promise<void> {
 /** Records which of the current instances are read, by any part of the member. */
 function recordReads(name: string): Set<string> {
   const read = new Set<string>();
-  for (const one of state.service(name)!.node) {
+  for (const one of state.service(name)!.instances) {
     const { id } = one;
     for (const [field, value] of Object.entries(one)) {
       const get = (): unknown => read.add(id) && value;
@@ -140,13 +140,13 @@ function recordReads(name: string): Set<string> {
 }
 
 describe.each([
-  ["with slow start", "web", { slowstart: 3_600_000, lastResort: false }, 400],
+  ["with slow start", "web", { slowStartMs: 3_600_000, lastResort: false }, 400],
   ["without failures", "db", {}, 1],
 ])("in a large service %s", (_kind, name, settings, failures) => {
   beforeAll(async () => {
-    const node = Array.from({ length: COUNT }, (_, at) => instance(at));
-    await call("POST", "/service", [{ name, type: "ttl", node, ...settings }]);
-    await report(name, [...node.keys()].slice(0, failures), 0);
+    const instances = Array.from({ length: COUNT }, (_, at) => instance(at));
+    await call("POST", "/service", [{ name, type: "ttl", instances, ...settings }]);
+    await report(name, [...instances.keys()].slice(0, failures), 0);
     await choose(name);
   });
 

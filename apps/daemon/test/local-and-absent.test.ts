@@ -47,7 +47,7 @@ beforeAll(async () => {
   await start("server", []);
   await start("client", [`127.0.0.1:${server().node.ports.raft}`]);
   const instances = Object.entries(INSTANCES).map(([id, instance]) => ({ id, ...instance }));
-  await server().client.services.register({ name: "shop", instances });
+  await server().client.services.replace({ name: "shop", instances });
   for (const { resolver } of Object.values(transports)) {
     await until(() => resolver.resolve4("shop.service.consul").then(Boolean, () => false));
   }
@@ -140,12 +140,12 @@ describe.each(["server", "client"])("at a %s node", (role) => {
 test("machines with the same loopback address are no duplicates, and callers elsewhere learn what to do", async () => {
   const { client } = server();
   const at = (local: string) => ({ ...passing, host: "127.0.0.1", port: 3000, local });
-  await client.services.register({ name: "same", instances: [at("203.0.113.1"), at("203.0.113.2")] });
+  await client.services.replace({ name: "same", instances: [at("203.0.113.1"), at("203.0.113.2")] });
   expect(await get("/balance?name=same")(server())).toContain(`2 ${ADVICE}`);
   await expect(client.fetch("http://same/")).rejects.toThrow(`2 ${ADVICE}`);
 
-  await client.services.registerInstances({ name: "same", instances: [at("127.0.0.1")] });
-  await client.services.registerInstances({ name: "same", instances: [at("203.0.113.3")] });
+  await client.services.register({ name: "same", instances: [at("127.0.0.1")] });
+  await client.services.register({ name: "same", instances: [at("203.0.113.3")] });
   expect(await get("/balance?name=same")(server())).toContain('"id":"127.0.0.1:3000"');
   await client.services.report({ name: "same", host: "203.0.113.2", port: 3000, status: 0 });
   const { instances } = (await client.services.get("same"))!;
@@ -163,16 +163,16 @@ test.each([
   [{ local: "vm1" }, "the IP address of its machine"],
 ] as const)("a local instance with %j is refused", async (fields, message) => {
   const instances = [{ ...INSTANCES.elsewhere, ...fields }];
-  await expect(server().client.services.register({ name: "refused", instances })).rejects.toThrow(message);
+  await expect(server().client.services.replace({ name: "refused", instances })).rejects.toThrow(message);
 });
 
 describe("an installed instance", () => {
   async function install(name: string, ttlMs: number, { node, client }: Transport = server(), more = {}) {
     const headers = { "content-type": "application/json" };
-    const reply = await fetch(`${node.url}/lease`, { method: "POST", headers, body: JSON.stringify({ ttl: ttlMs }) });
+    const reply = await fetch(`${node.url}/lease`, { method: "POST", headers, body: JSON.stringify({ ttlMs }) });
     const lease: number = JSON.parse(await reply.text()).data.id;
     const instance = { ...passing, id: "vm1", host: "127.0.0.1", port: 1, installed: true, lease, ...more } as const;
-    await client.services.registerInstances({ name, instances: [instance] });
+    await client.services.register({ name, instances: [instance] });
     return () => fetch(`${node.url}/lease`, { method: "DELETE", headers, body: JSON.stringify([lease]) });
   }
   function outcomeOf(balancer: Balancer): unknown {
@@ -215,7 +215,7 @@ describe("an installed instance", () => {
     });
     expect((await client.services.checks(name)).instances).toMatchObject([{ state: "absent", checks: [] }]);
 
-    await client.services.register((await client.services.get(name))!);
+    await client.services.replace((await client.services.get(name))!);
     const drained = await client.services.setMode(
       { name, id: "vm1", mode: "draining" },
       { waitMs: 60_000, minWaitMs: 0 },

@@ -58,8 +58,8 @@ it("a node continues if its standard output is closed, and reports this once", a
   daemon!.process.stdout!.destroy();
   for (let i = 0; i < 20; i++) {
     expect((await api(url, "POST", "/kv", { k: String(i) })).status).toBe(200);
-    const node = [{ host: "127.0.0.1", port: 1 }];
-    expect((await api(url, "POST", "/service", [{ name: `s${i}`, type: "tcp", node }])).status).toBe(200);
+    const instances = [{ host: "127.0.0.1", port: 1 }];
+    expect((await api(url, "POST", "/service", [{ name: `s${i}`, type: "tcp", instances }])).status).toBe(200);
   }
   const { stderr, code } = await daemon!.signal("SIGTERM");
   daemon = null;

@@ -44,12 +44,15 @@ type Setup = Awaited<ReturnType<typeof start>>;
 
 /** Changes everything once, and returns every number that programs can keep, by its name. */
 async function changeAll({ call, consul }: Setup, price: number): Promise<Map<string, number>> {
-  await call("POST", "/service", [{ name: "web", type: "tcp", node: [{ host: "127.0.0.1", port: price }] }]);
-  const { lease, token } = await call<{ lease: number; token: number }>("POST", "/lock", { name: "free", ttl: 60_000 });
+  await call("POST", "/service", [{ name: "web", type: "tcp", instances: [{ host: "127.0.0.1", port: price }] }]);
+  const { lease, token } = await call<{ lease: number; token: number }>("POST", "/lock", {
+    name: "free",
+    ttlMs: 60_000,
+  });
   await call("DELETE", "/lease", [lease]);
-  const { logid } = await call<{ logid: number }>("POST", "/kv", { price: String(price) });
+  const { logId } = await call<{ logId: number }>("POST", "/kv", { price: String(price) });
   const { modifyIndex } = await call<{ modifyIndex: number }>("GET", "/kv?k=price&meta=1");
-  const numbers = new Map(Object.entries({ lease, token, logid, modifyIndex }));
+  const numbers = new Map(Object.entries({ lease, token, logId, modifyIndex }));
   for (const query of QUERIES) numbers.set(query, Number((await consul(query)).headers.get("x-consul-index")));
   return numbers;
 }
@@ -110,15 +113,15 @@ test("no number goes back in a recovery and in restores of several backups, in a
 test("the leases of a backup cannot be renewed, fence nothing, and end", async () => {
   const setup = await start(1);
   const { cluster, call, consul } = setup;
-  const held = await call<{ lease: number; token: number }>("POST", "/lock", { name: "held", ttl: 600_000 });
+  const held = await call<{ lease: number; token: number }>("POST", "/lock", { name: "held", ttlMs: 600_000 });
   const session = (await (await consul("session/create", { method: "PUT" })).json()) as { ID: string };
-  await call("POST", "/lock", { name: "short", ttl: 3_000 });
+  await call("POST", "/lock", { name: "short", ttlMs: 3_000 });
   await replace(setup, "restore", "--from", await save(setup, "backup"));
   const refusal = async (path: string, body: unknown) => (await api(cluster.url(0), "POST", path, body)).code;
   expect(await refusal("/lease/renew", [held.lease])).toBe("DISTER_ERR_LEASE_NOT_FOUND");
   expect((await consul(`session/renew/${session.ID}`, { method: "PUT" })).status).toBe(404);
   expect(await refusal(`/kv?fence=held:${held.token}`, { a: "1" })).toBe("DISTER_ERR_CONFLICT");
   await until(async () => (await call<unknown[]>("GET", "/lease")).length === 1);
-  expect(await refusal("/lock", { name: "held", ttl: 1_000 })).toBe("DISTER_ERR_LOCK_HELD");
-  expect(await refusal("/lock", { name: "short", ttl: 1_000 })).toBeUndefined();
+  expect(await refusal("/lock", { name: "held", ttlMs: 1_000 })).toBe("DISTER_ERR_LOCK_HELD");
+  expect(await refusal("/lock", { name: "short", ttlMs: 1_000 })).toBeUndefined();
 });

@@ -30,9 +30,9 @@ const NODE: InstanceConfig = {
   id: "i",
   host: "127.0.0.1",
   port: "1",
-  priority: "100",
-  interval: "86400000",
-  timeout: "2000",
+  weight: "100",
+  intervalMs: "86400000",
+  timeoutMs: "2000",
   rise: "1",
   fall: "2",
 };
@@ -76,7 +76,7 @@ async function backup(): Promise<string> {
   });
   await store.apply([
     entry(1, { type: "kvSet", pairs: [["a", "1"]] }),
-    entry(2, { type: "serviceSet", services: [{ name: "s", type: "tcp", node: [NODE] }] }),
+    entry(2, { type: "serviceSet", services: [{ name: "s", type: "tcp", instances: [NODE] }] }),
     entry(3, {
       type: "serviceStatus",
       changes: [{ service: "s", id: NODE.id, check: "1", definedIndex: 2, status: "passing" }],
@@ -89,7 +89,7 @@ async function backup(): Promise<string> {
       payload: encodeMembership(membershipOf([], STATE_VERSION)),
     },
   ]);
-  expect(store.service("s")?.node[0]?.health).toBe("passing");
+  expect(store.service("s")?.instances[0]?.health).toBe("passing");
   const source = await store.snapshot();
   const facts = {
     group: "g",
@@ -97,7 +97,7 @@ async function backup(): Promise<string> {
     node: "00000000000000A1",
     version: "0",
     timeMs: 1_790_000_000_000,
-    logid: store.appliedLogId(),
+    logId: store.appliedLogId(),
     keys: 1,
     services: 1,
     secrets: "none" as const,
@@ -117,8 +117,8 @@ async function started(): Promise<{ cluster: string; key: unknown; status: unkno
   try {
     const { cluster } = (await get("/cluster/status")).data as { cluster: string };
     const key = (await get("/kv?k=a")).data;
-    const service = (await get("/service?name=s")).data as { node: { status: number }[] } | null;
-    return { cluster, key, status: service?.node[0]?.status, node: node.id };
+    const service = (await get("/service?name=s")).data as { instances: { status: number }[] } | null;
+    return { cluster, key, status: service?.instances[0]?.status, node: node.id };
   } finally {
     await node.stop();
   }

@@ -25,14 +25,14 @@ const nameOf = (i: number): string => `worker-${i}`;
 const worker = (i: number, port = 20_000 + i) => ({
   name: nameOf(i),
   type: "ttl",
-  node: [{ host: "127.0.0.1", port, interval: 200, ttl: 3_600_000, fall: 1 }],
+  instances: [{ host: "127.0.0.1", port, intervalMs: 200, ttlMs: 3_600_000, fall: 1 }],
 });
 const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, i) => from + i);
 
 /** A service in the reply of dister. */
 interface RegisteredService {
   readonly type: string;
-  readonly node: readonly { readonly host: string; readonly port: string; readonly status: number }[];
+  readonly instances: readonly { readonly host: string; readonly port: string; readonly status: number }[];
 }
 const line = (name: string, type: string, address: string, status: number | string): string =>
   `${name} ${type} ${address} ${status}`;
@@ -47,10 +47,10 @@ describe.skipIf(PROMETHEUS === undefined)("Prometheus with service discovery thr
     client = await cluster.add({ Role: "client" });
     const [discovery, scraped] = [cluster.url(client), cluster.url(0)].map((url) => url.slice("http://".length));
     // A healthy and an unreachable instance: both are targets.
-    const web = [`${cluster.url(0)}/health/live`, "http://127.0.0.1:1/health"].map((url) => ({ url, interval: 200 }));
+    const web = [`${cluster.url(0)}/health/live`, "http://127.0.0.1:1/health"].map((url) => ({ url, intervalMs: 200 }));
     await written("POST", "/service", [
       ...range(0, SERVICES).map((i) => worker(i)),
-      { name: "web", type: "web", node: web },
+      { name: "web", type: "http", instances: web },
     ]);
     prometheus = await Prometheus.start(configuration(discovery!, scraped!));
   });
@@ -67,7 +67,9 @@ describe.skipIf(PROMETHEUS === undefined)("Prometheus with service discovery thr
     const { data } = await api(cluster.url(0), "GET", "/service");
     return Object.entries(data as Record<string, RegisteredService>)
       .filter(([, { type }]) => type === "ttl")
-      .flatMap(([name, { type, node }]) => node.map((one) => line(name, type, `${one.host}:${one.port}`, one.status)))
+      .flatMap(([name, { type, instances }]) =>
+        instances.map((one) => line(name, type, `${one.host}:${one.port}`, one.status)),
+      )
       .sort();
   }
 

@@ -105,7 +105,7 @@ describe("the start of a registration", () => {
     [{ port: 0 }, {}, "invalid server.port"],
     [ADDRESS, { host: "0.0.0.0" }, "invalid host"],
     [ADDRESS, { check: "up" }, "invalid check"],
-    [ADDRESS, { ttl: 1_000 }, "unknown option ttl."],
+    [ADDRESS, { ttlMs: 1_000 }, "unknown option ttl."],
     [ADDRESS, { drainOnSignal: { waitMs: -1 } }, "invalid waitMs"],
     [ADDRESS, { tags: ["\0"], drainOnSignal: true }, "tags"],
   ])("rejects %j with %j, and leaves nothing behind", async (server, options: object, message) => {
@@ -168,7 +168,7 @@ test("a client announces each change of its connection once", async () => {
 
 describe("a registration", () => {
   test("without a lease yet is not ready because another instance has no lease", async () => {
-    await operator.services.register({ name: "unready", instances: [{ ...ADDRESS, port: 2, checks: [] }] });
+    await operator.services.replace({ name: "unready", instances: [{ ...ADDRESS, port: 2, checks: [] }] });
     const isWatching = Promise.withResolvers<void>();
     const isReachable = Promise.withResolvers<void>();
     const delayingLeases: typeof fetch = async (input, init) => {
@@ -195,7 +195,7 @@ describe("a registration", () => {
   test("returns as draining after its lease has ended, and never as passing", async () => {
     const registration = await application().client.register("returns", ADDRESS, { ttlMs: 3_000 });
     expect(await registration.drain({ minWaitMs: 0 })).toEqual({ acknowledged: 1, pending: [] });
-    const { logid: from } = await operator.kv.set("position", "1");
+    const { logId: from } = await operator.kv.set("position", "1");
     await endLease("returns");
     const states: unknown[] = [];
     for await (const event of operator.watch({ service: "returns" }, { from })) {
@@ -270,7 +270,7 @@ describe("a process with drainOnSignal", () => {
     async (signal) => {
       const { child, lines, url, exit } = await start([signal]);
       await becomes(signal, "passing");
-      const { logid: from } = await operator.kv.set("position", "1");
+      const { logId: from } = await operator.kv.set("position", "1");
       const slow = fetch(`${url}/slow`);
       await lines.next();
       child.kill(signal);

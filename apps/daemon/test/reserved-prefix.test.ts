@@ -91,9 +91,9 @@ describe.each(TRANSPORTS)("at a %s", (transport) => {
 
   test("a watch, a long poll, and a blocking query of all keys wait for a change of another key", async () => {
     const states = root.client.watchState({ prefix: "" });
-    const { logid } = (await states.next()).value!;
+    const { logId } = (await states.next()).value!;
     const index = (await root.send("GET /v1/kv/?keys")).headers.get("x-consul-index");
-    const polls = [`GET /kv?prefix=&index=${logid}&wait=60000`, `GET /v1/kv/?keys&index=${index}`].map((line) =>
+    const polls = [`GET /kv?prefix=&index=${logId}&wait=60000`, `GET /v1/kv/?keys&index=${index}`].map((line) =>
       root.send(line),
     );
     await admin.kv.set(HEAD, "2");
@@ -147,7 +147,7 @@ test("a deletion of all keys deletes each key that the log has before it, also i
       admin.kv.set("raced", "1"),
       admin.txn({ then: [{ op: "deletePrefix", prefix: "" }] }),
     ]);
-    expect(await keysBelow("")).toEqual(written.logid < deleted.logid ? [] : ["raced"]);
+    expect(await keysBelow("")).toEqual(written.logId < deleted.logId ? [] : ["raced"]);
     await admin.kv.delete("raced");
   }
 });

@@ -96,7 +96,7 @@ async function open(dns: { host?: string; addressesMax?: number } = {}) {
       const hosts = Object.entries(weights);
       return post("/service", {
         name,
-        node: hosts.map(([host, priority]) => ({ id: host, host, port: 80, priority, checks: [] })),
+        instances: hosts.map(([host, weight]) => ({ id: host, host, port: 80, weight, checks: [] })),
       });
     },
     /** Returns the addresses in the order in which `getaddrinfo` gives them to a program. */

@@ -13,7 +13,7 @@ import {
   membershipOf,
   NO_LOGGER,
 } from "@dister/types/internal";
-import { CONFIG_DEFAULTS, type Config, ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { CONFIG_DEFAULTS, type Config, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { offlineParts } from "../src/offline/offline-parts.ts";
 import { restore } from "../src/offline/restore.ts";
@@ -58,7 +58,7 @@ async function backupOf(commands: readonly Command[]): Promise<string> {
     node: "00000000000000A1",
     version: "0",
     timeMs: TIME_MS,
-    logid: store.appliedLogId(),
+    logId: store.appliedLogId(),
     keys: store.kvCount(),
     services: store.services().length,
     ...(config.Secret === "" ? { secrets: "none" as const } : { secrets: "encrypted" as const, salt: "5a".repeat(16) }),
@@ -95,7 +95,7 @@ async function restoredFrom(commands: readonly Command[], withoutPasswords = fal
   return { services, passwords, commands: outcomes.filter((outcome) => outcome !== undefined).length };
 }
 
-const service = (name: string, node: object[]) => ServiceConfigSchema.parse({ name, type: "tcp", node });
+const service = (name: string, instances: object[]) => ServiceSpecSchema.parse({ name, type: "tcp", instances });
 const found = (name: string, ids: readonly string[], status: 0 | 1): Command => ({
   type: "serviceStatus",
   changes: ids.map((id) => ({
@@ -133,7 +133,7 @@ it("restored instances are unchecked and no last resort, and keep start and mode
     },
   ]);
   const [restored] = services;
-  expect(restored!.node.map((one) => [one.id, stateOf(one), usability(one)])).toEqual([
+  expect(restored!.instances.map((one) => [one.id, stateOf(one), usability(one)])).toEqual([
     ["was-passing", "unknown", "none"],
     ["was-critical", "unknown", "none"],
     ["starts-passing-was-critical", "unknown", "healthy"],
@@ -146,14 +146,14 @@ it("restored instances are unchecked and no last resort, and keep start and mode
 it("restored instances of a service that requires several commands are unchecked", async () => {
   const node = Array.from({ length: 10_000 }, (_, at) => ({ host: `10.0.${at >> 8}.${at & 255}`, port: 80 }));
   const config = service("large", node);
-  const ids = config.node.map(({ id }) => id);
+  const ids = config.instances.map(({ id }) => id);
   const { services, commands } = await restoredFrom([
     { type: "serviceSet", services: [config] },
     found("large", ids, 1),
     found("large", ids.slice(0, 9_000), 0),
   ]);
   expect(commands).toBe(2);
-  expect(services[0]!.node.filter((one) => one.health !== "unknown")).toEqual([]);
+  expect(services[0]!.instances.filter((one) => one.health !== "unknown")).toEqual([]);
 });
 
 it("a restore of unchecked instances adds no status commands", async () => {
@@ -165,18 +165,18 @@ it("a restore of unchecked instances adds no status commands", async () => {
 
 it("a password is restored with any key in Secret, or omitted on request", async () => {
   config.Secret = ["newer", "s3cret", "older"];
-  const database = ServiceConfigSchema.parse({
+  const database = ServiceSpecSchema.parse({
     name: "db",
     type: "mysql",
-    node: [{ host: "127.0.0.1", port: 1, user: "u", pass: "hunter2" }],
+    instances: [{ host: "127.0.0.1", port: 1, user: "u", pass: "hunter2" }],
   });
   const commands: readonly Command[] = [{ type: "serviceSet", services: [database] }];
   const { services, passwords } = await restoredFrom(commands);
-  expect([services[0]!.node[0]!.pass, passwords]).toEqual(["hunter2", "restored"]);
+  expect([services[0]!.instances[0]!.pass, passwords]).toEqual(["hunter2", "restored"]);
 
   rmSync(config.SavePath, { recursive: true });
   const without = await restoredFrom(commands, true);
-  expect([without.services[0]!.node[0]!.pass, without.passwords]).toEqual([undefined, "omitted"]);
+  expect([without.services[0]!.instances[0]!.pass, without.passwords]).toEqual([undefined, "omitted"]);
 });
 
 it.each([
@@ -184,8 +184,12 @@ it.each([
   ["another", "a key that does not decrypt the passwords of service db"],
 ])("a restore of encrypted passwords fails with the Secret %j and leaves no data directory", async (secret, got) => {
   config.Secret = "s3cret";
-  const database = { name: "db", type: "mysql", node: [{ host: "127.0.0.1", port: 1, user: "u", pass: "hunter2" }] };
-  const from = await backupOf([{ type: "serviceSet", services: [ServiceConfigSchema.parse(database)] }]);
+  const database = {
+    name: "db",
+    type: "mysql",
+    instances: [{ host: "127.0.0.1", port: 1, user: "u", pass: "hunter2" }],
+  };
+  const from = await backupOf([{ type: "serviceSet", services: [ServiceSpecSchema.parse(database)] }]);
   config.Secret = secret;
   const restoring = restore(offlineParts(disk, TUNING), { from, config, otherGroup: false, withoutPasswords: false });
   await expect(restoring).rejects.toMatchObject({ code: "DISTER_ERR_CONFIG", details: { key: "Secret", got } });

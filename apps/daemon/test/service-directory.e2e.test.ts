@@ -23,7 +23,9 @@ async function start(Role: "client" | "monitor", files: Record<string, unknown>)
   const daemon = () => cluster.slots[slot]!.daemon!;
   const instances = async () => {
     const { data } = await call("GET", "/service?prefix=web");
-    return Object.values((data ?? {}) as Record<string, { node: InstanceView[] }>).flatMap(({ node }) => node);
+    return Object.values((data ?? {}) as Record<string, { instances: InstanceView[] }>).flatMap(
+      ({ instances }) => instances,
+    );
   };
   const states = async () => (await instances()).map(({ id, state }) => `${id} ${state}`).sort();
   const untilStates = (...expected: string[]) =>
@@ -46,7 +48,7 @@ test.each(["client", "monitor"] as const)(
   async (role) => {
     const { cluster, slot, directory, write, call, daemon, instances, untilStates, untilLogged } = await start(role, {
       "a.json": { service: { name: "web", id: "a", check: SCRIPT } },
-      "b.json": { name: "web", node: [{ id: "b", checks: [] }] },
+      "b.json": { name: "web", instances: [{ id: "b", checks: [] }] },
       "bank.json": { service: { name: "bank" } },
       "old.hcl": "",
     });
@@ -57,7 +59,7 @@ test.each(["client", "monitor"] as const)(
     const [{ agent } = {}] = await instances();
     const check = { type: "custom", script: JSON.stringify(["/bin/sh", "-c", `touch ${proof}`]), result: "exit-code" };
     const node = [{ id: "api", agent, start: "passing", checks: [check] }];
-    expect((await call("POST", "/service/instance", [{ name: "web", node }])).status).toBe(200);
+    expect((await call("POST", "/service/instance", [{ name: "web", instances: node }])).status).toBe(200);
     await until(async () => JSON.stringify((await call("GET", "/cluster/status")).data).includes("1 check cannot run"));
     await untilStates("a@web1 passing", "api critical", "b@web1 passing");
     expect(existsSync(proof)).toBe(false);
@@ -99,8 +101,8 @@ test("only the script of a service file gets the environment and shows its outpu
   const directory = join(cluster.directory, "services");
   mkdirSync(directory);
   const args = ["/bin/sh", "-c", 'echo "$QUEUE$DISTER_LOG_LEVEL is full, says $$"; [ -z "$QUEUE" ] || exit 2'];
-  const checks = [{ type: "custom", script: JSON.stringify(args), result: "exit-code", interval: 200, fall: 1 }];
-  writeFileSync(join(directory, "web.json"), JSON.stringify({ name: "web", node: [{ id: "a", checks }] }));
+  const checks = [{ type: "custom", script: JSON.stringify(args), result: "exit-code", intervalMs: 200, fall: 1 }];
+  writeFileSync(join(directory, "web.json"), JSON.stringify({ name: "web", instances: [{ id: "a", checks }] }));
   await cluster.add({ Role: "client", Agent: { directory }, Checks: { custom: ["/bin/sh"] } });
   const read = (path: string) => api(cluster.url(0), "GET", path);
   const outputOf = async (name: string) =>
@@ -116,7 +118,7 @@ test("only the script of a service file gets the environment and shows its outpu
   await until(async () => (await outputOf("web")) !== first);
   expect(await lastIndex()).toBe(indexBefore);
 
-  const { agent } = (before.data as { node: InstanceView[] }).node[0]!;
-  await api(cluster.url(0), "POST", "/service", [{ name: "other", node: [{ id: "a", agent, checks }] }]);
+  const { agent } = (before.data as { instances: InstanceView[] }).instances[0]!;
+  await api(cluster.url(0), "POST", "/service", [{ name: "other", instances: [{ id: "a", agent, checks }] }]);
   expect(await until(() => outputOf("other"))).toBe("ended with exit code 0");
 });

@@ -137,7 +137,7 @@ async function finish(cluster: DaemonCluster) {
 test("a cluster with a client node rolls under load to the next release and back", async () => {
   const cluster = await bootstrap(3, PRESENT);
   const client = await cluster.add({ Role: "client" });
-  const service = { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port: "1" }] };
+  const service = { name: "web", type: "tcp", instances: [{ host: "127.0.0.1", port: "1" }] };
   // A registration at the client node makes that node an agent.
   expect((await ask(cluster, client, "POST /service", [service])).status).toBe(200);
   for (const [program, first, rest] of [
@@ -162,7 +162,7 @@ test("keys, services, and tokens survive an upgrade, and a restore with the next
   const bearerOf = ({ data }: ApiAnswer) => ({ authorization: `Bearer ${(data as { secret: string }).secret}` });
   await ask(cluster, 0, "POST /kv", { "shop/color": "red", private: "1" });
   await ask(cluster, 0, "POST /service", [
-    { name: "web", type: "tcp", node: [{ id: "a", host: "127.0.0.1", port: 1 }] },
+    { name: "web", type: "tcp", instances: [{ id: "a", host: "127.0.0.1", port: 1 }] },
   ]);
   const root = bearerOf(await ask(cluster, 0, "POST /token/bootstrap"));
   const reader = bearerOf(await api(url, "POST", "/token", { name: "reader", rules: ["kv:read shop/"] }, root));
@@ -174,7 +174,7 @@ test("keys, services, and tokens survive an upgrade, and a restore with the next
     const read = (path: string, token: typeof root) => api(url, "GET", path, undefined, token);
     expect(await read("/kv?k=shop/color", reader)).toMatchObject({ data: "red" });
     expect(await read("/kv?k=private", reader)).toMatchObject({ status: 403 });
-    expect(await read("/service?name=web", root)).toMatchObject({ data: { node: [{ id: "a" }] } });
+    expect(await read("/service?name=web", root)).toMatchObject({ data: { instances: [{ id: "a" }] } });
   };
   await cluster.kill(0, "SIGTERM");
   cluster.program = planted;

@@ -26,7 +26,7 @@ const idOf = ({ name }: Instance): string => name;
 
 const warming = createBalancer<Instance>(
   { rng: systemRng, nowMs: () => performance.now() },
-  { policy: "priority", idOf, slowStart: { durationMs: 1e12 } },
+  { policy: "weighted", idOf, slowStart: { durationMs: 1e12 } },
   candidates.map((candidate) => ({ ...candidate, healthySinceMs: 0 })),
 );
 
@@ -49,7 +49,7 @@ const promised = new Map<string, (count: number) => void>([
     policy,
     loopOver(createBalancer({ rng: systemRng }, { policy, idOf }, candidates)),
   ]),
-  ["priority in slow start", loopOver(warming)],
+  ["weighted in slow start", loopOver(warming)],
 ]);
 const subjects = new Map<string, (count: number) => void>([["plain array pick", plain], ...promised]);
 

@@ -22,7 +22,7 @@ import { checkSlowStart, type SlowStart } from "./slow-start.ts";
 
 /** The random numbers and the clock of a balancer, which a test can replace. Pass `{}` for those of the system. */
 export interface BalancerComponents {
-  /** The policy `priority` draws one random number per choice. The other policies use none. Default: `Math.random`. */
+  /** The policy `weighted` draws one random number per choice. The other policies use none. Default: `Math.random`. */
   readonly rng?: Pick<Rng, "next"> | undefined;
   /** The clock of `healthySinceMs`, in milliseconds. Only slow start reads it. Default: `Date.now`. */
   readonly nowMs?: (() => number) | undefined;
@@ -30,7 +30,7 @@ export interface BalancerComponents {
 
 /** How a balancer chooses. The options cannot be changed later; only the candidates can. */
 export interface BalancerOptions<T> {
-  /** `priority` chooses at random by weight, `round-robin` in turns by weight, `hash` by a key, and `first` in a fixed order. */
+  /** `weighted` chooses at random by weight, `round-robin` in turns by weight, `hash` by a key, and `first` in a fixed order. */
   readonly policy: BalancePolicy;
   /**
    * Identifies a candidate across updates; distinct within a list. `hash` ranks by it, `round-robin` keeps turns by it.
@@ -216,7 +216,7 @@ function strategyFor<T extends Candidate>(components: BalancerComponents, option
   const { rng = { next: Math.random } } = components;
   const { policy, bound, tagOrder } = options;
   const strategies: Record<BalancePolicy, () => Strategy<T>> = {
-    priority: () => new WeightedDraw(rng),
+    weighted: () => new WeightedDraw(rng),
     "round-robin": () => new SmoothRoundRobin(),
     hash: () => new BoundedHash(bound),
     first: () => new FirstInOrder(tagOrder ?? []),

@@ -71,8 +71,8 @@ export class CandidatePool<T extends Candidate> {
    */
   update(candidates: readonly T[]): void {
     checkArray("candidates", candidates);
-    if (candidates.length > LIMITS.serviceNodesMax) {
-      throw invalidArgument("candidates", candidates, `at most ${LIMITS.serviceNodesMax} candidates`);
+    if (candidates.length > LIMITS.serviceInstancesMax) {
+      throw invalidArgument("candidates", candidates, `at most ${LIMITS.serviceInstancesMax} candidates`);
     }
     const seen = new Map<string, number>();
     const members = Array.from(candidates, (candidate, position): PoolEntry<T> => {

@@ -249,7 +249,7 @@ describe("slow start", () => {
   test("slow start begins at the floor and grows linearly to the full weight", () => {
     let nowMs = 1_000;
     const list = servers({ back: { healthySinceMs: 1_000 }, old: 100 });
-    const chooser = balancer({ policy: "priority", slowStart: { durationMs: 1_000, floor: 0.2 } }, list, {
+    const chooser = balancer({ policy: "weighted", slowStart: { durationMs: 1_000, floor: 0.2 } }, list, {
       nowMs: () => nowMs,
     });
     const weightAt = (atMs: number): number => {
@@ -287,7 +287,7 @@ describe("slow start", () => {
         (healthySinceMs, times) => {
           let nowMs = -1e9;
           const list = servers({ back: { weight: 7, healthySinceMs }, old: 7 });
-          const chooser = balancer({ policy: "priority", slowStart: { durationMs: 5e8 } }, list, {
+          const chooser = balancer({ policy: "weighted", slowStart: { durationMs: 5e8 } }, list, {
             nowMs: () => nowMs,
           });
           let before = 0;
@@ -311,8 +311,8 @@ describe("slow start", () => {
   });
 });
 
-test("policy priority divides the range of random numbers exactly by weight, from the lowest to the highest", () => {
+test("policy weighted divides the range of random numbers exactly by weight, from the lowest to the highest", () => {
   const at = (random: number): string | undefined =>
-    nameOf(createBalancer({ rng: { next: () => random } }, { policy: "priority" }, servers({ a: 1, b: 3 })).pick());
+    nameOf(createBalancer({ rng: { next: () => random } }, { policy: "weighted" }, servers({ a: 1, b: 3 })).pick());
   expect([0, 0.25 - 2 ** -53, 0.25, 1 - 2 ** -53].map(at)).toEqual(["a", "a", "b", "b"]);
 });

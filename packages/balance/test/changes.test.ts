@@ -77,7 +77,7 @@ test("round-robin keeps its shares after any changes, over thousands of cycles",
 });
 
 test("set rejects an invalid candidate, and appends a new one", () => {
-  const chooser = balancer({ policy: "priority" }, servers({ a: 50, b: 25 }));
+  const chooser = balancer({ policy: "weighted" }, servers({ a: 50, b: 25 }));
   expect(() => chooser.set("a", servers({ a: -1 })[0]!)).toThrow("invalid candidates.a.weight");
   chooser.set("c", servers({ c: 100 })[0]!);
   const { candidates } = chooser.explain();

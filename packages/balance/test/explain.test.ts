@@ -29,8 +29,8 @@ test("an explanation lists excluded candidates with the reason", () => {
   ]);
 });
 
-test("an explanation of priority has the random number and the range of the chosen candidate", () => {
-  expect(summaries("priority", servers({ a: 10, b: 60, c: 30 }), 0.35)).toEqual([
+test("an explanation of weighted has the random number and the range of the chosen candidate", () => {
+  expect(summaries("weighted", servers({ a: 10, b: 60, c: 30 }), 0.35)).toEqual([
     "a eligible with weight 10",
     "b eligible with weight 60; chosen",
     "c eligible with weight 30",
@@ -40,7 +40,7 @@ test("an explanation of priority has the random number and the range of the chos
 
 test("an explanation shows how slow start reduces the weight", () => {
   const list = servers({ old: {}, back: { healthySinceMs: 0 } });
-  expect(summaries("priority", list, 0.99, { slowStart: { durationMs: 1_000 } }).slice(0, 2)).toEqual([
+  expect(summaries("weighted", list, 0.99, { slowStart: { durationMs: 1_000 } }).slice(0, 2)).toEqual([
     "old eligible with weight 100",
     "back eligible with weight 55 of 100 (slow start: 55 %); chosen",
   ]);

@@ -63,10 +63,10 @@ describe("round robin over an unchanged list", () => {
   });
 
   test("round-robin is exact with the longest list and the largest weights", () => {
-    const robin = robinOf(withNames(Array(LIMITS.serviceNodesMax).fill(WEIGHT_MAX)));
+    const robin = robinOf(withNames(Array(LIMITS.serviceInstancesMax).fill(WEIGHT_MAX)));
     const seen = new Set<Named | undefined>();
-    for (let pick = 0; pick < LIMITS.serviceNodesMax; pick++) seen.add(robin.pick());
-    expect(seen.size).toBe(LIMITS.serviceNodesMax);
+    for (let pick = 0; pick < LIMITS.serviceInstancesMax; pick++) seen.add(robin.pick());
+    expect(seen.size).toBe(LIMITS.serviceInstancesMax);
   });
 });
 
@@ -138,7 +138,7 @@ describe("round robin with an invalid list", () => {
     ["a repeated id", [...named({ x: 1 }), ...named({ x: 2 })], "candidates.1"],
     [
       "a list that is too long",
-      withNames(Array(LIMITS.serviceNodesMax + 1).fill(1)),
+      withNames(Array(LIMITS.serviceInstancesMax + 1).fill(1)),
       "invalid candidates: got an array of length 10001",
     ],
   ])("round-robin reports %s and keeps the old list", (_what, candidates, named) => {

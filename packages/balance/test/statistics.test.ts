@@ -15,7 +15,7 @@ const TOTAL = 200;
 const shares = Object.fromEntries(Object.entries(WEIGHTS).map(([name, weight]) => [name, weight / TOTAL]));
 
 describe(`${PICKS.toLocaleString("en")} picks follow the weights (chi-square, 6 degrees of freedom, 0.1 %)`, () => {
-  test.each<BalancePolicy>(["priority", "hash", "round-robin"])("picks of policy %s follow the weights", (policy) => {
+  test.each<BalancePolicy>(["weighted", "hash", "round-robin"])("picks of policy %s follow the weights", (policy) => {
     const chooser = balancer({ policy }, servers({ ...EXCLUDED, ...WEIGHTS }));
     const counts = counted(PICKS, (nth) => chooser.pick(`user/${nth}`));
     expect([...counts.keys()].sort()).toEqual(Object.keys(WEIGHTS));
@@ -31,7 +31,7 @@ describe(`${PICKS.toLocaleString("en")} picks follow the weights (chi-square, 6 
   test("picks during slow start follow the reduced weights", () => {
     const nowMs = 5_000;
     const list = servers({ ...WEIGHTS, g: { weight: 100, healthySinceMs: 0 } });
-    const chooser = balancer({ policy: "priority", slowStart: { durationMs: 10_000, floor: 0.2 } }, list, {
+    const chooser = balancer({ policy: "weighted", slowStart: { durationMs: 10_000, floor: 0.2 } }, list, {
       nowMs: () => nowMs,
     });
     const counts = counted(PICKS, () => chooser.pick());
@@ -52,7 +52,7 @@ describe(`${PICKS.toLocaleString("en")} picks follow the weights (chi-square, 6 
 
 test("pickMany draws the first by weight and the second by weight among the others", () => {
   const list = servers({ a: 1, b: 2, c: 3 });
-  const chooser = balancer({ policy: "priority" }, list);
+  const chooser = balancer({ policy: "weighted" }, list);
   const counts = counted(PICKS, () => {
     const [first, second] = chooser.pickMany(2);
     return { ...first!, name: `${first!.name}${second!.name}` };
@@ -63,7 +63,7 @@ test("pickMany draws the first by weight and the second by weight among the othe
 });
 
 test("consecutive picks are independent", () => {
-  const chooser = balancer({ policy: "priority" }, servers({ a: 1, b: 1, c: 2 }));
+  const chooser = balancer({ policy: "weighted" }, servers({ a: 1, b: 1, c: 2 }));
   const shares = { a: 0.25, b: 0.25, c: 0.5 };
   const pairs: Record<string, number> = {};
   for (const [a, x] of Object.entries(shares)) for (const [b, y] of Object.entries(shares)) pairs[a + b] = x * y;

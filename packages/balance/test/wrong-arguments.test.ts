@@ -29,7 +29,7 @@ const call = (owner: object, name: string, args: readonly unknown[]): unknown =>
 
 /** Right arguments for each exported function. */
 const FUNCTIONS: Record<string, unknown[]> = {
-  createBalancer: [{ rng: { next: () => 0.5 }, nowMs: () => 7 }, optionsOf("priority"), [server("a"), server(2)]],
+  createBalancer: [{ rng: { next: () => 0.5 }, nowMs: () => 7 }, optionsOf("weighted"), [server("a"), server(2)]],
   rankByKey: ["key", [{ id: "a" }, { id: 2 }], (one: Server | undefined) => one?.id],
 };
 
@@ -96,7 +96,7 @@ test("a balancer keeps all its candidates when the random source returns a wrong
   for (const wrong of WRONG_VALUES) {
     const draws = [0.5, wrong];
     const rng = { next: () => (draws.length > 0 ? draws.shift() : 0.5) as number };
-    const balancer = createBalancer({ rng }, { policy: "priority" }, [{}, {}, {}]);
+    const balancer = createBalancer({ rng }, { policy: "weighted" }, [{}, {}, {}]);
     await worksOrIsRefused(String(wrong), () => expect(balancer.pickMany(3)).toHaveLength(3));
     expect(balancer.pickMany(3)).toHaveLength(3);
   }
@@ -125,6 +125,6 @@ test("a candidate without any field is alive and has weight 1", () => {
 test("slow start uses the wall clock by default", () => {
   const slowStart = { durationMs: 3_600_000 };
   const list = [{ healthySinceMs: Date.now() }, { healthySinceMs: Date.now() - slowStart.durationMs }];
-  const { candidates } = createBalancer({}, { policy: "priority", slowStart }, list).explain();
+  const { candidates } = createBalancer({}, { policy: "weighted", slowStart }, list).explain();
   expect(candidates.map(({ effectiveWeight }) => Math.round(effectiveWeight))).toEqual([0, 1]);
 });

@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { json } from "node:stream/consumers";
 import { connect } from "node:tls";
 import {
-  type ApiReply,
+  type ApiError,
   DisterError,
   ERRORS,
   isDisterError,
@@ -56,7 +56,7 @@ export async function useInvitation(
   invitation: string,
   body: OperationBody<"invitation.use">,
 ): Promise<void> {
-  await call(issuers, invitation, { route: ROUTES["invitation.use"].routes[0], body });
+  await call(issuers, invitation, { route: ROUTES["invitation.use"].route, body });
 }
 
 /**
@@ -68,7 +68,7 @@ export async function requestCertificate(
   issuers: Issuers,
   { token, key }: { readonly token: string; readonly key: string },
 ): Promise<OperationReply<"certificate.issue">> {
-  const route = `${ROUTES["certificate.issue"].routes[0]}?key=${publicKeyOf(key)}`;
+  const route = `${ROUTES["certificate.issue"].route}?key=${publicKeyOf(key)}`;
   return (await call(issuers, token, { route })) as OperationReply<"certificate.issue">;
 }
 
@@ -96,9 +96,11 @@ function call(issuers: Issuers, token: string, { route, body }: { route: string;
       headers: { host: "localhost", authorization: `Bearer ${token}`, "content-type": "application/json" },
     });
     const [response] = await once(sent.end(JSON.stringify(body)), "response");
-    const { result, data, code, details, message } = (await json(response)) as ApiReply;
-    if (result === 1) return data;
-    throw new DisterError(code !== undefined && code in ERRORS ? code : "DISTER_ERR_INTERNAL", details, { message });
+    if (response.statusCode === 204) return void response.resume();
+    const reply = await json(response);
+    if (response.statusCode === 200) return reply;
+    const { code, details, detail: message } = reply as ApiError;
+    throw new DisterError(code in ERRORS ? code : "DISTER_ERR_INTERNAL", details, { message });
   });
 }
 

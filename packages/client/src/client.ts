@@ -7,8 +7,10 @@ import { type Followed, listSubscribers } from "./admin/subscribers.ts";
 import {
   type CallOptions,
   type ConnectionState,
+  itemsOf,
   METADATA_OPTIONS,
   type MetadataOptions,
+  WHOLE_LIST,
   type WriteOptions,
 } from "./connection/caller.ts";
 import { type Core, closeCore, createCore } from "./connection/core.ts";
@@ -25,7 +27,7 @@ import {
   type InstanceFilters,
   openBalancer,
 } from "./services/balancer.ts";
-import { type BalanceExplanation, type BalancePolicy, fromApi, type Instance } from "./services/instances.ts";
+import type { BalanceExplanation, BalancePolicy, Instance } from "./services/instances.ts";
 import { type BoundAddress, type ListeningServer, ownHost } from "./services/own-address.ts";
 import { register } from "./services/register.ts";
 import type { RegisterOptions, Registration } from "./services/registration.ts";
@@ -143,7 +145,7 @@ export interface Client extends Namespace, AsyncDisposable {
   balancer(name: string, options?: BalancerOptions): Promise<Balancer>;
   /**
    * Returns one eligible instance of a service.
-   * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`, `DISTER_ERR_NO_HEALTHY_NODE`.
+   * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`, `DISTER_ERR_NO_HEALTHY_INSTANCE`.
    */
   balance(name: string, options?: BalanceOptions): Promise<Instance>;
   /**
@@ -249,17 +251,17 @@ function clientMethods(core: Core): Omit<ApiClient, "state" | "close" | typeof S
     subscribers: (followed, options) => listSubscribers(caller, followed, options),
     ownAddress: (options = {}) => ownHost(core, undefined, options).finally(core.tasks.hold()),
     lease: (options) => createLease(core.leases, options),
-    leases: (options) => caller.call("lease.list", {}, options),
-    audit: (options) => caller.call("audit.list", {}, options),
+    leases: (options) => caller.call("lease.list", WHOLE_LIST, options).then(itemsOf),
+    audit: (options) => caller.call("audit.list", WHOLE_LIST, options).then(itemsOf),
     balance: async (name, options = {}) =>
-      fromApi(await caller.call("balance.pick", { query: balanceQuery(name, options) }, options, BALANCE_OPTIONS)),
+      await caller.call("balance.pick", { query: balanceQuery(name, options) }, options, BALANCE_OPTIONS),
     async balanceMany(name, count, options = {}) {
       const query = { ...balanceQuery(name, options), count };
-      return fromApi(await caller.call("balance.pickMany", { query }, options, BALANCE_OPTIONS));
+      return await caller.call("balance.pickMany", { query }, options, BALANCE_OPTIONS).then(itemsOf);
     },
     async explainBalance(name, options = {}) {
-      const query = { ...balanceQuery(name, options), count: options.count, explain: "1" } as const;
-      return fromApi(await caller.call("balance.explain", { query }, options, ["count", ...BALANCE_OPTIONS]));
+      const query = { ...balanceQuery(name, options), count: options.count };
+      return await caller.call("balance.explain", { query }, options, ["count", ...BALANCE_OPTIONS]);
     },
     health: (options) => caller.call("node.ready", { retries: 0 }, options).catch(unreadyReport),
     status: (options) => caller.call("cluster.status", {}, options),
@@ -274,18 +276,17 @@ function clientMethods(core: Core): Omit<ApiClient, "state" | "close" | typeof S
 
 /** Extracts the readiness report from the error reply of a node that is not ready. Rethrows any other error. */
 function unreadyReport(error: unknown): HealthReport {
-  const report = error instanceof ReplyError ? (error.data as HealthReport | null | undefined) : undefined;
-  if (typeof report?.ready !== "boolean") throw error;
-  return report;
+  if (!(error instanceof ReplyError) || error.details["ready"] !== false) throw error;
+  return { live: true, ready: false, leader: error.details["leader"] as string | null, reason: error.message };
 }
 
 function balanceQuery(name: string, { policy, key, ...filters }: BalanceOptions) {
   const { tags, meta, prefer } = checkedFilters(filters);
   return {
     name: checkedName(name),
-    policy: policy === "weighted" ? ("priority" as const) : policy,
+    policy,
     key,
-    tag: tags && joinTags(tags),
+    tags: tags && joinTags(tags),
     meta: meta && joinMeta(meta),
     prefer: prefer && joinTags(prefer),
   };

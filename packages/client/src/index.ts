@@ -79,7 +79,6 @@ export {
   type Service,
   type ServiceChecks,
   type ServiceDefinition,
-  toApi,
 } from "./services/instances.ts";
 export type { BoundAddress, ListeningServer } from "./services/own-address.ts";
 export type {

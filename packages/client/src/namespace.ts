@@ -114,9 +114,9 @@ export function namespaceMethods(core: Core, namespace: string): Namespace {
     },
     releaseLock: async (name, options) => releaseLock(core, absolute(name), options),
     async locks(options = {}) {
-      const query = { prefix: absolutePrefix(options.prefix ?? "", namespace) || undefined };
+      const query = { prefix: absolutePrefix(options.prefix ?? "", namespace) || undefined, limit: 0 };
       const locks = await caller.call("lock.list", { query }, options, ["prefix", ...CALL_OPTIONS]);
-      return locks.map((view) => ({ ...view, name: view.name.slice(namespace.length) }));
+      return locks.items.map((view) => ({ ...view, name: view.name.slice(namespace.length) }));
     },
     config: async (key, schema, options) => openConfig(core, absolute(key, "key"), schema, options),
     watch: (watched, options) => watch(core, watched, options, namespace),

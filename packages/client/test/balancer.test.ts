@@ -21,7 +21,7 @@ describe.each(["weighted", "round-robin", "hash", "first"] as const)("a balancer
     ["on a failing machine", { machineChecks: "critical" }, "1 critical"],
     ["draining", { mode: "draining" }, "1 draining"],
     ["in maintenance", { mode: "maintenance" }, "1 in maintenance"],
-    ["of weight 0", { priority: 0 }, "1 with weight 0"],
+    ["of weight 0", { weight: 0 }, "1 with weight 0"],
   ] as const)("avoids an instance that is %s, and names the cause if there is no other", async (_, fields, cause) => {
     const { service, client, balancer } = await opened("ab", { policy });
     expect(picked(balancer)).toContain("a");

@@ -9,11 +9,11 @@ const ANY: StandardSchema<unknown> = { "~standard": { version: 1, vendor: "test"
 test("a configuration returns to its initial value if a restore removes its key", async () => {
   const record = { key: "limit", value: "2", createIndex: 5, modifyIndex: 5, version: 1 };
   const node = await fakeNode(
-    { data: { events: [{ type: "put", ...record, logid: 50_000 }], logid: 50_000, next: null, cluster: "A" } },
+    { data: { events: [{ type: "put", ...record, logId: 50_000 }], logId: 50_000, next: null, cluster: "A" } },
     // For the subscription, and then for the watch itself.
-    { data: { compacted: true, logid: 90_000, cluster: "B" } },
-    { data: { compacted: true, logid: 90_000, cluster: "B" } },
-    { data: { events: [], logid: 90_000, next: null, cluster: "B" } },
+    { data: { compacted: true, logId: 90_000, cluster: "B" } },
+    { data: { compacted: true, logId: 90_000, cluster: "B" } },
+    { data: { events: [], logId: 90_000, next: null, cluster: "B" } },
     "never",
   );
   // The local read for a fallback gets no reply.

@@ -48,7 +48,7 @@ describe("silence", () => {
     const { client, calls, sockets, pass } = scriptedClient(undefined, { timeoutMs: 600_000 });
     const reading = client.kv.get("k");
     await pass(20_000);
-    calls("kv.get")[0]!.reply("late");
+    calls("kv.value")[0]!.reply("late");
     expect([await reading, sockets.length]).toEqual(["late", 1]);
     const pingCount = calls("PING").length;
     await pass(20_000);
@@ -79,7 +79,7 @@ describe("outages", () => {
 
   test("a limit of the caller does not move the client", async () => {
     const { client, calls, pass } = scriptedClient((call) => {
-      if (calls("kv.get").length === 1) call.fail("DISTER_ERR_ACCOUNT");
+      if (calls("kv.value").length === 1) call.fail("DISTER_ERR_ACCOUNT");
       else replyWithUrl(call);
     });
     const reading = client.kv.get("k");
@@ -120,16 +120,16 @@ describe("background errors", () => {
 });
 
 describe("watches", () => {
-  const put = (logid: number) => ({ type: "put", key: "k", value: String(logid), logid });
+  const put = (logId: number) => ({ type: "put", key: "k", value: String(logId), logId });
   const withState = (call: Received): void => {
-    if (call.op === "watch.state") call.reply({ events: [], logid: 10, next: null, cluster: "A" });
+    if (call.op === "watch.state") call.reply({ events: [], logId: 10, next: null, cluster: "A" });
   };
 
   /** Collects the log ids of changes, and the types of other events. */
-  function collect(events: AsyncIterable<{ type: string; logid: number }>): (number | string)[] {
+  function collect(events: AsyncIterable<{ type: string; logId: number }>): (number | string)[] {
     const seen: (number | string)[] = [];
     const run = async (): Promise<void> => {
-      for await (const { type, logid } of events) if (type !== "progress") seen.push(type === "put" ? logid : type);
+      for await (const { type, logId } of events) if (type !== "progress") seen.push(type === "put" ? logId : type);
     };
     run().catch((error: { code: string }) => seen.push(error.code));
     return seen;
@@ -141,7 +141,7 @@ describe("watches", () => {
     const seen = controllers.map(({ signal }) => collect(client.watch({ key: "k" }, { signal })));
     await pass();
     const [stream, ...others] = calls("watch.follow");
-    for (const logid of [11, 12]) stream!.push([put(logid)], logid);
+    for (const logId of [11, 12]) stream!.push([put(logId)], logId);
     await pass();
     controllers[0]!.abort();
     stream!.push([put(13)], 13);
@@ -155,7 +155,7 @@ describe("watches", () => {
 
   test("a watch whose state is older than the stream requests what it has missed", async () => {
     const { client, calls, pass } = scriptedClient((call) => {
-      if (call.op === "watch.changes") call.reply({ compacted: false, events: [put(11)], logid: 11, cluster: "A" });
+      if (call.op === "watch.changes") call.reply({ compacted: false, events: [put(11)], logId: 11, cluster: "A" });
       else withState(call);
     });
     collect(client.watch({ key: "k" }));
@@ -186,7 +186,7 @@ describe("watches", () => {
 
   test("a stream follows the calls to their new node, so that one connection remains", async () => {
     const { client, calls, sockets, pass } = scriptedClient((call) => {
-      if (call.op !== "kv.get") withState(call);
+      if (call.op !== "kv.value") withState(call);
       else if (call.socket.url === A) call.fail("DISTER_ERR_NO_LEADER");
       else replyWithUrl(call);
     });
@@ -226,8 +226,8 @@ test("a configuration is stale while its token is refused", async () => {
   let isRefused = false;
   const { client, calls, pass } = scriptedClient((call) => {
     if (isRefused) call.fail("DISTER_ERR_TOKEN");
-    else if (call.op === "watch.state") call.reply({ events: [], logid: 10, next: null, cluster: "A" });
-    else if (call.op === "watch.changes") call.reply({ compacted: false, events: [], logid: 10, cluster: "A" });
+    else if (call.op === "watch.state") call.reply({ events: [], logId: 10, next: null, cluster: "A" });
+    else if (call.op === "watch.changes") call.reply({ compacted: false, events: [], logId: 10, cluster: "A" });
   });
   const schema = { "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value }) } } as const;
   const config = await client.config("k", schema, { initial: 1 });

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { type Client, connect, ReplyError } from "../src/index.ts";
 import { deadUrl, fakeNode, fastClient } from "./fake-node.ts";
 
-const write = { logid: 10_001, changed: 1 };
+const write = { logId: 10_001, changed: 1 };
 
 /** Returns the error of a rejected promise. */
 async function errorOf(promise: Promise<unknown>): Promise<DisterError> {
@@ -20,7 +20,7 @@ async function errorOf(promise: Promise<unknown>): Promise<DisterError> {
 
 describe("retries", () => {
   const codes = Object.keys(ERRORS) as ErrorCode[];
-  const lasting: ErrorCode[] = ["DISTER_ERR_NO_HEALTHY_NODE", "DISTER_ERR_STATE_FULL"];
+  const lasting: ErrorCode[] = ["DISTER_ERR_NO_HEALTHY_INSTANCE", "DISTER_ERR_STATE_FULL"];
   const retryable = codes.filter((code) => ERRORS[code].retryable && !lasting.includes(code));
 
   test.each(retryable)("%s is retried, a write with the same request id", async (code) => {

@@ -20,7 +20,7 @@ export class FakeService {
   busy = "";
   /** While it is set, the node answers with this error, or not at all. */
   failure: "silent" | { readonly status: number; readonly code: string } | undefined;
-  #logid = 1;
+  #logId = 1;
   /** The history begins after this log id. */
   #oldest = 1;
   readonly #history: WatchEvent[] = [];
@@ -38,38 +38,38 @@ export class FakeService {
   }
 
   /** Adds or replaces an instance, by default a passing one. */
-  set(id: string, { host = `${id}.invalid`, port = 80, priority = 100, tags, meta, ...given }: Fields = {}) {
+  set(id: string, { host = `${id}.invalid`, port = 80, weight = 100, tags, meta, ...given }: Fields = {}) {
     if (!this.#positions.has(id)) this.#positions.set(id, this.#positions.size);
     const passing = { mode: "active", health: "passing", sinceMs: 1, definedIndex: 1 } as const;
     const balancing: BalancingState = { ...passing, position: this.#positions.get(id)!, ...given };
-    const timing = { interval: 2_000, timeout: 2_000, rise: 1, fall: 2 };
+    const timing = { intervalMs: 2_000, timeoutMs: 2_000, rise: 1, fall: 2 };
     const status = balancing.health === "passing" ? 1 : 0;
     const state = status === 1 ? "passing" : "critical";
-    const instance = { id, host, port, priority, tags, meta, ...timing, status, state } as const;
-    return this.publish({ type: "instance", name: this.name, id, instance, balancing, logid: 0 });
+    const instance = { id, host, port, weight, tags, meta, ...timing, status, state } as const;
+    return this.publish({ type: "instance", name: this.name, id, instance, balancing, logId: 0 });
   }
 
   remove(id: string) {
-    return this.publish({ type: "instance", name: this.name, id, instance: null, logid: 0 });
+    return this.publish({ type: "instance", name: this.name, id, instance: null, logId: 0 });
   }
 
   /** Adds a log entry, and resolves when the clients have applied it. */
   async publish(...events: WatchEvent[]): Promise<number> {
-    const logid = ++this.#logid;
-    for (const event of events.map((one) => ({ ...one, logid }))) {
+    const logId = ++this.#logId;
+    for (const event of events.map((one) => ({ ...one, logId }))) {
       this.#history.push(event);
       if (event.type === "instance" && event.instance === null && !event.lastResort) this.#state.delete(event.id);
       else this.#state.set(event.type === "instance" ? event.id : "", event);
     }
     await this.wake();
-    return logid;
+    return logId;
   }
 
   /** Makes changes that the history does not have. */
   async compacted(change: () => unknown): Promise<void> {
     this.#oldest = Number.POSITIVE_INFINITY;
     const changing = change();
-    this.#oldest = this.#logid;
+    this.#oldest = this.#logId;
     await changing;
   }
 
@@ -93,7 +93,7 @@ export class FakeService {
     const { pathname, searchParams } = new URL(new Request(input).url);
     const from = Number(searchParams.get("from") ?? 0);
     this.busy = searchParams.get("busy") ?? this.busy;
-    const waits = Number(searchParams.get("wait")) > 0 && (pathname !== "/watch" || from === this.#logid);
+    const waits = Number(searchParams.get("wait")) > 0 && (pathname !== "/watch" || from === this.#logId);
     if (waits) await this.#wait(init!.signal!, pathname === "/watch");
     while (this.failure === "silent" && pathname === "/watch") await this.#wait(init!.signal!, true);
     if (typeof this.failure === "object") {
@@ -102,7 +102,7 @@ export class FakeService {
     }
     const isOwn = searchParams.get("service") === this.name;
     const data = pathname !== "/watch" ? {} : from === 0 ? this.#current(isOwn) : this.#changes(from, isOwn);
-    return Response.json({ result: 1, message: "ok", data: { ...data, logid: this.#logid, cluster: CLUSTER } });
+    return Response.json({ result: 1, message: "ok", data: { ...data, logId: this.#logId, cluster: CLUSTER } });
   };
 
   #current(isOwn: boolean) {
@@ -113,7 +113,7 @@ export class FakeService {
 
   #changes(from: number, isOwn: boolean) {
     if (from < this.#oldest) return { compacted: true };
-    return { compacted: false, events: this.#history.filter(({ logid }) => isOwn && logid > from) };
+    return { compacted: false, events: this.#history.filter(({ logId }) => isOwn && logId > from) };
   }
 
   async #wait(signal: AbortSignal, isWatch: boolean): Promise<void> {

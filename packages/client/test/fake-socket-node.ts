@@ -19,7 +19,7 @@ export interface Message {
 /** Fields of the reply to a call; undefined for no reply. */
 export type Respond = (call: Message, socket: WebSocket) => object | undefined;
 
-export const ok = (data: unknown) => ({ status: 200, logid: 7, result: 1, message: "ok", data });
+export const ok = (data: unknown) => ({ status: 200, logId: 7, result: 1, message: "ok", data });
 
 /**
  * Starts a node on 127.0.0.1 with the frame limit of a real one. The replies to a frame share a frame, in reverse order.

@@ -19,25 +19,25 @@ describe("leases", () => {
   test("all leases share one renewal, and one that has ended does not end the others", async () => {
     const ended = new Set<number>();
     const { client, calls, pass } = scriptedClient((call) => {
-      const id = call.op === "lease.renew" && (call.body as number[]).find((one) => ended.has(one));
+      const id = call.op === "lease.renewMany" && (call.body as number[]).find((one) => ended.has(one));
       if (id) call.fail("DISTER_ERR_LEASE_NOT_FOUND", { id });
       else grant(call);
     });
     const leases = [await client.lease(), await client.lease(), await client.lease({ ttlMs: 60_000 })];
     await pass(5_000);
-    expect(calls("lease.renew").map(({ body }) => body)).toEqual([[1, 2, 3]]);
+    expect(calls("lease.renewMany").map(({ body }) => body)).toEqual([[1, 2, 3]]);
     ended.add(2);
     await pass(100_000);
     expect(leases.map(({ signal }) => signal.aborted)).toEqual([false, true, false]);
   });
 
   test("the signal aborts one TTL after the last renewal was sent, however late its reply was", async () => {
-    const { client, calls, pass } = scriptedClient((call) => call.op === "lease.renew" || grant(call), {
+    const { client, calls, pass } = scriptedClient((call) => call.op === "lease.renewMany" || grant(call), {
       urls: URLS[0],
     });
     const { signal } = await client.lease({ ttlMs: 9_000 });
     await pass(5_000);
-    calls("lease.renew")[0]!.reply([]);
+    calls("lease.renewMany")[0]!.reply([]);
     await pass(6_900);
     expect(signal.aborted).toBe(false);
     await pass(100);
@@ -75,7 +75,7 @@ describe("locks", () => {
     await lock.release();
     await pass(20_000);
     expect(["lock.acquire", "lease.end"].map((op) => calls(op)[0]?.id)).toEqual([1, 2]);
-    expect([calls("watch.state"), calls("lease.renew"), sockets.length, isKeptAlive()]).toEqual([[], [], 1, false]);
+    expect([calls("watch.state"), calls("lease.renewMany"), sockets.length, isKeptAlive()]).toEqual([[], [], 1, false]);
   });
 
   test("a waiter keeps its place through broken connections and the ends of its waits", async () => {
@@ -189,13 +189,13 @@ describe("once", () => {
       return takesSignal && holding.signal.aborted;
     };
     const result = await client.once("a", job, { signal: stopping.signal }).catch((reason: unknown) => reason);
-    expect([result, calls("kv.set").length]).toEqual(takesSignal ? ["stop", 0] : [{ ran: true, value: false }, 1]);
+    expect([result, calls("kv.setMany").length]).toEqual(takesSignal ? ["stop", 0] : [{ ran: true, value: false }, 1]);
   });
 
   test("the mark of a job is retained from the end of the job", async () => {
     const { client, calls, pass } = scriptedClient(undone);
     await client.once("a", () => pass(2_000), { retainMs: 1_000 });
-    expect(calls("kv.set")).toMatchObject([{ query: { lease: calls("lease.create")[1]!.id } }]);
+    expect(calls("kv.setMany")).toMatchObject([{ query: { lease: calls("lease.create")[1]!.id } }]);
   });
 });
 

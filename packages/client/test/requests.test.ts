@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { connect } from "../src/index.ts";
 import { type Answer, fakeNode } from "./fake-node.ts";
 
-const write = { logid: 120_345, changed: 1 };
+const write = { logId: 120_345, changed: 1 };
 
 async function scenario(...answers: Answer[]) {
   const node = await fakeNode(...answers);
@@ -121,7 +121,7 @@ describe("kv", () => {
 });
 
 describe("services", () => {
-  const service = { name: "db", type: "tcp", node: [{ host: "h", port: 1, status: 1 }] };
+  const service = { name: "db", type: "tcp", instances: [{ host: "h", port: 1, status: 1 }] };
 
   test("services.list returns all services, including one named __proto__", async () => {
     const raw = `{"result":1,"message":"ok","data":{"db":${JSON.stringify(service)},"__proto__":{"name":"__proto__"}}}`;
@@ -134,17 +134,17 @@ describe("services", () => {
     const missing = { code: "DISTER_ERR_SERVICE_NOT_FOUND", status: 404 };
     const { node, client } = await scenario({ data: service }, missing);
     const read = await client.services.get("db", { consistency: "linearizable" });
-    expect(read).toEqual({ name: "db", type: "tcp", instances: service.node });
+    expect(read).toEqual({ name: "db", type: "tcp", instances: service.instances });
     expect(await client.services.get("db")).toBeUndefined();
     expect(node.requests[0]!.query).toEqual({ name: "db", consistency: "linearizable" });
   });
 
   test("services.register and services.remove send lists, also for one item", async () => {
     const { node, client } = await scenario({ data: write });
-    const definition = { name: "web", type: "web", node: [{ url: "http://h/", priority: 5 }] } as const;
+    const definition = { name: "web", type: "http", instances: [{ url: "http://h/", weight: 5 }] } as const;
     const given = { name: "web", type: "http", instances: [{ url: "http://h/", weight: 5 }] } as const;
-    await client.services.register(given);
-    await client.services.register([given, given]);
+    await client.services.replace(given);
+    await client.services.replace([given, given]);
     await client.services.remove("web");
     expect(node.requests.map(({ method, url, body }) => [method, url, JSON.parse(body)])).toEqual([
       ["POST", "/service", [definition]],
@@ -162,8 +162,8 @@ describe("services", () => {
       totalWeight: 0,
       draws: ["No candidate was chosen."],
     };
-    const { node, client } = await scenario({ data: [service.node[0]] }, { data: explanation });
-    expect(await client.balanceMany("db", 2, { policy: "hash", key: "a b&c" })).toEqual([service.node[0]]);
+    const { node, client } = await scenario({ data: [service.instances[0]] }, { data: explanation });
+    expect(await client.balanceMany("db", 2, { policy: "hash", key: "a b&c" })).toEqual([service.instances[0]]);
     expect(await client.explainBalance("db", { policy: "hash", key: "k", count: 3 })).toEqual(explanation);
     expect(node.requests.map(({ url }) => url)).toEqual([
       "/balance?name=db&policy=hash&key=a%20b%26c&count=2",
@@ -172,8 +172,8 @@ describe("services", () => {
   });
 
   test("balance sends the policy", async () => {
-    const { node, client } = await scenario({ data: service.node[0] });
-    expect(await client.balance("db")).toEqual(service.node[0]);
+    const { node, client } = await scenario({ data: service.instances[0] });
+    expect(await client.balance("db")).toEqual(service.instances[0]);
     await client.balance("db", { policy: "round-robin" });
     expect(node.requests.map(({ url }) => url)).toEqual(["/balance?name=db", "/balance?name=db&policy=round-robin"]);
   });

@@ -14,7 +14,7 @@ export interface Received extends Message {
   readonly socket: ScriptedSocket;
   reply(data: unknown): void;
   fail(code: string, details?: object): void;
-  push(events: readonly object[], logid?: number): void;
+  push(events: readonly object[], logId?: number): void;
 }
 
 export const URLS = ["http://a.invalid", "http://b.invalid", "http://c.invalid"];
@@ -42,7 +42,7 @@ export function scriptedClient(respond: (call: Received) => void = () => {}, opt
       socket,
       reply: (data) => send({ result: 1, message: "ok", data }),
       fail: (code, details) => send({ result: 0, code, details }),
-      push: (events, logid) => send({ events, logid, cluster: "A" }),
+      push: (events, logId) => send({ events, logId, cluster: "A" }),
     };
     received.push(call);
     if (silent.has(socket.url)) return;

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { connect, toApi } from "../src/index.ts";
 import { type Answer, fakeNode } from "./fake-node.ts";
 
-const write = { logid: 120_345, changed: 1 };
+const write = { logId: 120_345, changed: 1 };
 
 async function scenario(...answers: Answer[]) {
   const node = await fakeNode(...answers);
@@ -11,13 +11,13 @@ async function scenario(...answers: Answer[]) {
 }
 
 describe("instances of services", () => {
-  test("registerInstances and removeInstances send one write, also for a list", async () => {
+  test("register and removeInstances send one write, also for a list", async () => {
     const { node, client } = await scenario({ data: write });
     const instances = [{ id: "a", host: "h", port: 1, tags: ["blue"] }];
     const web = { name: "web", type: "tcp", instances } as const;
-    const sent = { name: "web", type: "tcp", node: instances };
-    expect(await client.services.registerInstances(web)).toEqual(write);
-    await client.services.registerInstances([web, web], { requestId: "mine" });
+    const sent = { name: "web", type: "tcp", instances };
+    expect(await client.services.register(web)).toEqual(write);
+    await client.services.register([web, web], { requestId: "mine" });
     expect(await client.services.removeInstances({ name: "web", id: "a" })).toEqual(write);
     expect(node.requests.map(({ method, url, body }) => [method, url, JSON.parse(body)])).toEqual([
       ["POST", "/service/instance", [sent]],
@@ -32,11 +32,11 @@ describe("instances of services", () => {
       name: "db",
       type: "pgsql",
       lastResort: false,
-      node: [{ id: "a", host: "h", port: 1, user: "u", pass: "******", status: 1, state: "critical" }],
+      instances: [{ id: "a", host: "h", port: 1, user: "u", pass: "******", status: 1, state: "critical" }],
     };
     const { node, client } = await scenario({ data: shown }, { data: write });
     const read = await client.services.get("db");
-    await client.services.register(read!);
+    await client.services.replace(read!);
     expect(JSON.parse(node.requests[1]!.body)).toEqual([shown]);
   });
 
@@ -100,14 +100,14 @@ describe("instances of services", () => {
 });
 
 describe("the names of the library", () => {
-  const meta = { priority: "high", node: "a", type: "web" };
+  const meta = { weight: "high", node: "a", type: "http" };
   const sentInstance = {
     id: "a",
-    priority: 5,
-    interval: 500,
-    forget: 60_000,
+    weight: 5,
+    intervalMs: 500,
+    forgetMs: 60_000,
     meta,
-    checks: [{ type: "web", timeout: 90 }],
+    checks: [{ type: "http", timeout: 90 }],
   };
   const instance = {
     id: "a",
@@ -117,7 +117,7 @@ describe("the names of the library", () => {
     meta,
     checks: [{ type: "http", timeoutMs: 90 }],
   };
-  const sent = { name: "web", type: "web", slowstart: 9, lastResort: false, node: [sentInstance] };
+  const sent = { name: "web", type: "http", slowStartMs: 9, lastResort: false, instances: [sentInstance] };
   const service = {
     name: "web",
     type: "http",
@@ -131,7 +131,7 @@ describe("the names of the library", () => {
     expect(await client.services.get("web")).toEqual(service);
     const listed = await client.services.list();
     expect(listed).toEqual([service]);
-    await client.services.register(listed);
+    await client.services.replace(listed);
     expect(JSON.parse(node.requests[2]!.body)).toEqual([sent]);
   });
 
@@ -159,7 +159,7 @@ describe("metadata of replies", () => {
     const { client } = await scenario({ raw, status: 200 }, { raw, status: 200 }, { data: {} });
     const received: object[] = [];
     const onMetadata = (metadata: object): void => void received.push(metadata);
-    const stale = { stale: true, ageMs: 1_200, logid: 5 };
+    const stale = { stale: true, ageMs: 1_200, logId: 5 };
     await client.services.list({ onMetadata }).then(() => expect(received).toEqual([stale]));
     await client.explainBalance("web", { onMetadata });
     await client.services.checks("web", { onMetadata });

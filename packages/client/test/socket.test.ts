@@ -6,7 +6,7 @@ import { connect } from "../src/index.ts";
 import { deadUrl } from "./fake-node.ts";
 import { fakeSocketNode, ok, type Respond } from "./fake-socket-node.ts";
 
-const written = { logid: 7, changed: 1 };
+const written = { logId: 7, changed: 1 };
 const echoKey: Respond = ({ query }) => ok(query?.["k"]);
 
 const sockets: Socket[] = [];
@@ -36,14 +36,14 @@ test("a write that times out before its connection is open has no effect", async
 
 describe("frames", () => {
   test("a call has the name of its operation, its input, and a request id only for a command", async () => {
-    const node = await fakeSocketNode(({ op }) => ok(op === "kv.get" ? "v" : written));
+    const node = await fakeSocketNode(({ op }) => ok(op === "kv.value" ? "v" : written));
     await using client = connect({ urls: `${node.url}/dister` });
     expect(await client.kv.get("app/a")).toBe("v");
     expect(await client.kv.set("app/a", "line\nbreak", { ttlMs: 5_000, requestId: "mine" })).toEqual(written);
     expect(node.connections).toEqual([`/dister/ws ${SOCKET_PROTOCOL}`]);
     expect(node.frames).toEqual([
-      [{ id: 1, op: "kv.get", query: { k: "app/a" } }],
-      [{ id: 2, op: "kv.set", query: { ttl: 5_000 }, body: { "app/a": "line\nbreak" }, requestId: "mine" }],
+      [{ id: 1, op: "kv.value", query: { k: "app/a" } }],
+      [{ id: 2, op: "kv.setMany", query: { ttlMs: 5_000 }, body: { "app/a": "line\nbreak" }, requestId: "mine" }],
     ]);
     expect(node.frames.flat().map((message) => Object.keys(message)[0])).toEqual(["id", "id"]);
   });
@@ -87,7 +87,7 @@ describe("frames", () => {
     });
     await Promise.all(calls);
     const sent = node.frames.flat().map((message) => message.op ?? `${message.method} ${message.token}`);
-    expect(sent).toEqual(["kv.get", "AUTH one", "kv.get", "kv.get", "AUTH two", "kv.get", "AUTH ", "kv.get"]);
+    expect(sent).toEqual(["kv.value", "AUTH one", "kv.value", "kv.value", "AUTH two", "kv.value", "AUTH ", "kv.value"]);
   });
 });
 
@@ -124,7 +124,7 @@ describe("cancellation", () => {
     controller.abort("enough");
     await expect(call).rejects.toBe("enough");
     await client.kv.get("b");
-    expect(node.frames.flat().map(({ op }) => op)).toEqual(["kv.get"]);
+    expect(node.frames.flat().map(({ op }) => op)).toEqual(["kv.value"]);
   });
 
   test("close fails open and later calls, without a new connection", async () => {
@@ -177,5 +177,5 @@ test("metadata has a log id only for a cached or stale value, as over HTTP", asy
   await using client = connect({ urls: node.url });
   const received: object[] = [];
   for (const key of ["a", "b"]) await client.kv.get(key, { onMetadata: (metadata) => received.push(metadata) });
-  expect(received).toEqual([{}, { stale: true, ageMs: 5, logid: 7 }]);
+  expect(received).toEqual([{}, { stale: true, ageMs: 5, logId: 7 }]);
 });

@@ -17,7 +17,7 @@ test("the documented inputs have the fields of their operations", () => {
   expectTypeOf<keyof client.InstanceDefinition>().toEqualTypeOf<keyof Instance>();
   expectTypeOf<keyof client.CheckDefinition>().toEqualTypeOf<keyof Item<Instance["checks"]>>();
   expectTypeOf<keyof client.ServiceReport>().toEqualTypeOf<keyof Item<OperationBody<"check.report">>>();
-  expectTypeOf<keyof client.InstanceName>().toEqualTypeOf<keyof Item<OperationBody<"instance.delete">>>();
+  expectTypeOf<keyof client.InstanceName>().toEqualTypeOf<keyof Item<OperationBody<"instance.deleteMany">>>();
   expectTypeOf<keyof client.InstanceModeChange>().toEqualTypeOf<keyof Item<OperationBody<"instance.setMode">>>();
   expectTypeOf<keyof client.TokenRequest>().toEqualTypeOf<
     Exclude<keyof OperationBody<"token.create">, "ttl"> | "ttlMs"

@@ -12,12 +12,12 @@ test("watchState yields complete states with their changes, and a new copy after
   expect([...first.entries.keys()]).toEqual(["orders/a", "orders/b"]);
   expect(first.changes).toBeUndefined();
 
-  const logid = await service.remove("a");
+  const logId = await service.remove("a");
   const second = await next();
-  expect(second).toMatchObject({ logid, changes: [{ id: "a", instance: null }] });
+  expect(second).toMatchObject({ logId, changes: [{ id: "a", instance: null }] });
   expect(second.entries, "a change does not copy the entries").toBe(first.entries);
 
-  await service.compacted(() => Promise.all([service.remove("b"), service.set("c", { priority: 7 })]));
+  await service.compacted(() => Promise.all([service.remove("b"), service.set("c", { weight: 7 })]));
   const third = await next();
   expect([...third.entries]).toMatchObject([["orders/c", { instance: { weight: 7 } }]]);
   expect(third.changes).toBeUndefined();

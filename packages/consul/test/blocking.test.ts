@@ -1,4 +1,4 @@
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";
 import { Agent } from "./agent.ts";
 
@@ -64,7 +64,7 @@ test.each(["health/service/web", "health/checks/web", "health/state/any", "healt
     const agent = await Agent.open();
     await agent.json(REGISTER, { Name: "web", Check: { TTL: "1h", Status: "passing" } });
     const { index } = await agent.call(`GET ${path}`);
-    const { id, definedIndex, checkStates } = agent.store.service("web")!.node[0]!;
+    const { id, definedIndex, checkStates } = agent.store.service("web")!.instances[0]!;
     const change = { service: "web", id, definedIndex, check: checkStates[0]!.id };
     await agent.write({ type: "serviceStatus", changes: [{ ...change, status: "passing", output: "reported alive" }] });
     expect((await agent.call(`GET ${path}`)).index).toBe(index);
@@ -92,8 +92,8 @@ test.each(["catalog/service/web", "health/service/web"])(
   "the index of %s on a client node outlasts a restart, and includes earlier changes of that node",
   async (path) => {
     const agent = await Agent.open();
-    const node = [{ id: "a", host: "127.0.0.9", port: 80, checks: [], meta: { "consul.node": "web1" } }];
-    await agent.write({ type: "instanceSet", services: [ServiceConfigSchema.parse({ name: "web", node })] });
+    const instances = [{ id: "a", host: "127.0.0.9", port: 80, checks: [], meta: { "consul.node": "web1" } }];
+    await agent.write({ type: "instanceSet", services: [ServiceSpecSchema.parse({ name: "web", instances })] });
     for (const host of ["127.0.2.1", "127.0.2.2"]) {
       await agent.join("web1", host);
       const { index } = agent.store.applied();

@@ -1,5 +1,5 @@
 import { isDependencyMet, isLastResort } from "@dister/model";
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";
 import { servicesOfFile } from "../src/index.ts";
 import { Agent } from "./agent.ts";
@@ -88,7 +88,7 @@ test("checks remain until they are replaced or removed, also if they are added a
 test("each check has its replicated status and output, and a session depends on its own check", async () => {
   const agent = await Agent.open();
   await agent.json(REGISTER, { Name: "web", Checks: ["alive", "ready"].map((CheckID) => ({ CheckID, TTL: "5s" })) });
-  const { id, definedIndex } = agent.store.service("web")!.node[0]!;
+  const { id, definedIndex } = agent.store.service("web")!.instances[0]!;
   const instance = { service: "web", id };
   await agent.write({
     type: "serviceStatus",
@@ -111,7 +111,7 @@ test("DeregisterCriticalServiceAfter removes only its own instance", async () =>
   const agent = await Agent.open();
   await agent.json(REGISTER, { Name: "web", ID: "a", Check: { TTL: "5s", DeregisterCriticalServiceAfter: "1s" } });
   await agent.json(REGISTER, { Name: "web", ID: "b", Check: { TTL: "5s" } });
-  const changes = agent.store.service("web")!.node.map(({ id, definedIndex, checkStates }) => ({
+  const changes = agent.store.service("web")!.instances.map(({ id, definedIndex, checkStates }) => ({
     service: "web",
     id,
     check: checkStates[0]!.id,
@@ -129,12 +129,12 @@ test("a last resort is critical, allows no session, and is removed on time", asy
   const Check = { TTL: "5s", Status: "passing", DeregisterCriticalServiceAfter: "1m" };
   for (const ID of ["a", "b", "c"]) await agent.json(REGISTER, { Name: "web", ID, Check });
   await agent.session({ Checks: ["service:a"] });
-  const changes = agent.store.service("web")!.node.map(({ id, definedIndex, checkStates }) => {
+  const changes = agent.store.service("web")!.instances.map(({ id, definedIndex, checkStates }) => {
     return { service: "web", id, check: checkStates[0]!.id, definedIndex, status: "critical" as const };
   });
   agent.clock.advance(5_000);
   await agent.write({ type: "serviceStatus", changes });
-  expect(agent.store.service("web")!.node.map(isLastResort)).toEqual([true, true, true]);
+  expect(agent.store.service("web")!.instances.map(isLastResort)).toEqual([true, true, true]);
 
   expect(await agent.json("GET health/service/web?passing")).toEqual([]);
   for (const path of ["health/checks/web", "health/state/critical", "agent/checks"]) {
@@ -175,7 +175,7 @@ test("an external node has its services, its metadata, and the registered status
     Service: { Service: "db", Weights: { Passing: 0, Warning: 0 } },
     Check,
   });
-  expect(agent.store.service("db")!.node).toMatchObject([{ health: "critical", priority: "1" }]);
+  expect(agent.store.service("db")!.instances).toMatchObject([{ health: "critical", weight: "1" }]);
   await agent.json("PUT catalog/register", { ...node, Check: { ...Check, Status: "passing" } });
   expect(await agent.json("GET health/service/db?passing&node-meta=zone:a:1")).toMatchObject([
     { Node: { Address: "db.invalid" } },
@@ -198,16 +198,16 @@ test("the services of an external node follow its address and its health", async
   expect(await agent.json("GET health/service/db?passing")).toMatchObject([
     { Node: { Address: "b.invalid" }, Service: { Address: "" }, Checks: [Check] },
   ]);
-  expect(agent.store.service("db")!.node).toMatchObject([{ host: "b.invalid" }]);
+  expect(agent.store.service("db")!.instances).toMatchObject([{ host: "b.invalid" }]);
 });
 
 test("an instance of dister's own API has its host as its node, whatever its metadata is", async () => {
   const agent = await Agent.open();
   const meta = { "consul.check.1": "[1]", "consul.tagged-addresses": '{"a":null}', "consul.warning-weight": "x" };
-  const service = ServiceConfigSchema.parse({
+  const service = ServiceSpecSchema.parse({
     name: "web",
-    type: "web",
-    node: [{ url: "http://a.invalid/", start: "passing", meta }],
+    type: "http",
+    instances: [{ url: "http://a.invalid/", start: "passing", meta }],
   });
   await agent.write({ type: "serviceSet", services: [service] });
   expect(await agent.json("GET health/service/web?passing")).toMatchObject([
@@ -222,16 +222,16 @@ test("an instance of dister's own API has its host as its node, whatever its met
 test("`?passing` omits an instance of the library while a check of its machine fails", async () => {
   const agent = await Agent.open();
   await agent.join("B1", "127.0.0.2");
-  const node = [{ host: "127.0.0.2", port: 80, checks: [], agent: agent.store.machine("B1")!.agent }];
-  await agent.write({ type: "serviceSet", services: [ServiceConfigSchema.parse({ name: "web", node })] });
+  const instances = [{ host: "127.0.0.2", port: 80, checks: [], agent: agent.store.machine("B1")!.agent }];
+  await agent.write({ type: "serviceSet", services: [ServiceSpecSchema.parse({ name: "web", instances })] });
   for (const [start, count] of [
     ["critical", 0],
     ["passing", 1],
   ] as const) {
-    const checks = { ...node[0], id: "b1", start, meta: { "consul.node": "B1" } };
+    const checks = { ...instances[0], id: "b1", start, meta: { "consul.node": "B1" } };
     await agent.write({
       type: "serviceSet",
-      services: [ServiceConfigSchema.parse({ name: "consul.checks", node: [checks] })],
+      services: [ServiceSpecSchema.parse({ name: "consul.checks", instances: [checks] })],
     });
     expect(await agent.json("GET health/service/web?passing")).toHaveLength(count);
     expect(await agent.json("GET health/service/web")).toHaveLength(1);
@@ -240,7 +240,7 @@ test("`?passing` omits an instance of the library while a check of its machine f
 
 test("a service file is translated, with a list of what is not", () => {
   const checks = [
-    { http: "http://localhost:80/health", interval: "1m30s" },
+    { http: "http://localhost:80/health", intervalMs: "1m30s" },
     { udp: "localhost:53", interval: "1s" },
   ];
   const file = {
@@ -252,7 +252,9 @@ test("a service file is translated, with a list of what is not", () => {
   expect(services).toMatchObject([
     {
       name: "web",
-      node: [{ id: "web@a.invalid", checks: [{ url: "http://a.invalid/health", interval: "90000" }, { id: "alive" }] }],
+      instances: [
+        { id: "web@a.invalid", checks: [{ url: "http://a.invalid/health", intervalMs: "90000" }, { id: "alive" }] },
+      ],
     },
   ]);
   expect(omitted).toEqual([
@@ -262,8 +264,8 @@ test("a service file is translated, with a list of what is not", () => {
     "service.connect",
   ]);
   expect(
-    servicesOfFile({ ...file, service: { ...file.service, address: "a.invalid" } }).services[0]!.node[0]!.checks,
-  ).toEqual(services[0]!.node[0]!.checks);
+    servicesOfFile({ ...file, service: { ...file.service, address: "a.invalid" } }).services[0]!.instances[0]!.checks,
+  ).toEqual(services[0]!.instances[0]!.checks);
   expect(() => servicesOfFile(file)).toThrow("expected an address, or --address");
   expect(() => servicesOfFile({ name: "web", check: checks[1] }, "a.invalid")).toThrow("would always pass");
 });

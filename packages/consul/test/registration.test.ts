@@ -1,5 +1,5 @@
 import { RIGHTS } from "@dister/types/internal";
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";
 import { Agent } from "./agent.ts";
 
@@ -15,8 +15,8 @@ async function addTokens(agent: Agent, names: readonly string[]): Promise<void> 
 }
 
 function registerInDister(agent: Agent, name: string, fields = {}) {
-  const node = [{ host: "a.invalid", checks: [], ...fields }];
-  return agent.write({ type: "instanceSet", services: [ServiceConfigSchema.parse({ name, node })] });
+  const instances = [{ host: "a.invalid", checks: [], ...fields }];
+  return agent.write({ type: "instanceSet", services: [ServiceSpecSchema.parse({ name, instances })] });
 }
 
 const idsAt = async (agent: Agent, path: string): Promise<string[]> =>
@@ -58,7 +58,7 @@ test.each(["Web", "a b", "a/b", "a@b", "50%", "*", "Сервис", "服务", "�
 test("names that differ in case are one service, whose instances keep their spelling", async () => {
   const agent = await Agent.open();
   for (const Name of ["Redis", "redis"]) await agent.json(REGISTER, { Name });
-  expect(agent.store.service("redis")!.node).toHaveLength(2);
+  expect(agent.store.service("redis")!.instances).toHaveLength(2);
   expect(await agent.json("GET catalog/services")).toMatchObject({ Redis: [], redis: [] });
   expect(await idsAt(agent, "REDIS")).toEqual(["Redis", "redis"]);
 });
@@ -129,5 +129,5 @@ test.each<[object, object]>([
 ])("the check %j is stored with all its settings", async (check, stored) => {
   const agent = await Agent.open();
   await agent.json(REGISTER, { Name: "web", Check: { ...check, Interval: "1s" } });
-  expect(agent.store.service("web")!.node[0]!.checks).toMatchObject([stored]);
+  expect(agent.store.service("web")!.instances[0]!.checks).toMatchObject([stored]);
 });

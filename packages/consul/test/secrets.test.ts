@@ -1,6 +1,6 @@
 import { viewService } from "@dister/model";
 import { REDACTED } from "@dister/types/internal";
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";
 import { Agent } from "./agent.ts";
 
@@ -11,10 +11,10 @@ test("a registration keeps the password of a check, but cannot send it to anothe
   const agent = await Agent.open();
   const service = { Name: "db", Address: "db.invalid", Port: 6379 };
   await agent.json(REGISTER, service);
-  const stored = () => agent.store.service("db")!.node[0]!;
+  const stored = () => agent.store.service("db")!.instances[0]!;
   const checks = [{ id: "ping", type: "redis", pass: SECRET }];
-  const node = [{ id: stored().id, host: "db.invalid", port: 6379, meta: stored().meta, checks }];
-  await agent.write({ type: "instanceSet", services: [ServiceConfigSchema.parse({ name: "db", node })] });
+  const instances = [{ id: stored().id, host: "db.invalid", port: 6379, meta: stored().meta, checks }];
+  await agent.write({ type: "instanceSet", services: [ServiceSpecSchema.parse({ name: "db", instances })] });
 
   await agent.json(REGISTER, { ...service, Tags: ["new"] });
   expect((await agent.call(REGISTER, { ...service, Address: "thief.invalid" })).status).toBe(400);
@@ -41,10 +41,10 @@ test.each([{ method: "DELETE" }, { body: "other" }, { verify: "off" }])(
   async (change) => {
     const agent = await Agent.open();
     const set = (fields: object) => {
-      const node = [{ url: "https://web.invalid/", method: "POST", headers: REDACTED, body: REDACTED, ...fields }];
+      const instances = [{ url: "https://web.invalid/", method: "POST", headers: REDACTED, body: REDACTED, ...fields }];
       return agent.write({
         type: "instanceSet",
-        services: [ServiceConfigSchema.parse({ name: "web", type: "web", node })],
+        services: [ServiceSpecSchema.parse({ name: "web", type: "http", instances })],
       });
     };
     await set({ headers: `X-Key: ${SECRET}`, body: "ping" });

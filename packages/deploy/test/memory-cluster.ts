@@ -143,7 +143,7 @@ export class MemoryCluster {
     const succeeded = compare.every(holds);
     const lacksLease = then.some((one) => one.op === "put" && one.lease !== undefined && !this.#leases.has(one.lease));
     if (succeeded && lacksLease) throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id: 0 });
-    const reply = { succeeded, logid: logIdOf(++this.#index, 0) };
+    const reply = { succeeded, logId: logIdOf(++this.#index, 0) };
     if (succeeded) for (const operation of then) this.#apply(operation);
     this.#replies.set(requestId, reply);
     this.#wake();

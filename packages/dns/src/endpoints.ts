@@ -117,7 +117,7 @@ export class Endpoints {
     this.#all = new Tiers();
     this.#byTag.clear();
     this.#counted.clear();
-    for (const instance of service.node) this.#replace(instance.id, instance);
+    for (const instance of service.instances) this.#replace(instance.id, instance);
   }
 
   /**
@@ -135,7 +135,7 @@ export class Endpoints {
    * by 256.
    */
   recordWeight({ weight }: Endpoint, isPlain: boolean): number {
-    const largest = Math.max(1, Number(this.#heaviest.first!.priority));
+    const largest = Math.max(1, Number(this.#heaviest.first!.weight));
     return Math.min(isPlain ? weight : Math.ceil((weight * WEIGHT_MAX) / largest), WEIGHT_MAX);
   }
 
@@ -189,5 +189,5 @@ export class Endpoints {
 }
 
 function heaviestFirst(a: ServiceInstance, b: ServiceInstance): number {
-  return Number(b.priority) - Number(a.priority) || a.position - b.position;
+  return Number(b.weight) - Number(a.weight) || a.position - b.position;
 }

@@ -27,23 +27,23 @@ function service(name: string, instances: Partial<ServiceInstance>[]): Service {
       id: `i${position}`,
       position,
       port: "80",
-      priority: "100",
+      weight: "100",
       health: "passing",
       mode: "active",
       ...one,
     }),
   );
-  return { name, modifyIndex: 1, node: node as readonly ServiceInstance[] } as Service;
+  return { name, modifyIndex: 1, instances: node as readonly ServiceInstance[] } as Service;
 }
 
 const SERVICES = [
   service("web", [
     { host: "127.0.0.2", tags: ["V1.2"] },
-    { host: "127.0.0.2", port: "81", priority: "25" },
+    { host: "127.0.0.2", port: "81", weight: "25" },
     { host: "::1", health: "warning", meta: { "consul.warning-weight": "1" } },
     { host: "127.0.0.3", health: "critical" },
     { host: "127.0.0.4", mode: "draining" },
-    { host: "127.0.0.5", priority: "0" },
+    { host: "127.0.0.5", weight: "0" },
     { host: "127.0.0.6", machineChecks: "critical", meta: { "consul.node": "off" } },
     { host: "x".repeat(64) },
   ]),
@@ -389,7 +389,7 @@ test("a node that is behind fails, so that resolvers ask another one", async () 
 test("after any changes of single instances, the answers are those of a new server", async () => {
   const anyInstance = fc.record({
     host: fc.constantFrom("127.0.0.2", "127.0.0.3", "127.0.0.4", "::1", "db.invalid"),
-    priority: fc.constantFrom("0", "1", "50"),
+    weight: fc.constantFrom("0", "1", "50"),
     health: fc.constantFrom("critical", "unreachable", "passing", "passing"),
     tags: fc.subarray(["a", "b"]),
   });
@@ -405,13 +405,18 @@ test("after any changes of single instances, the answers are those of a new serv
     const following = open({}, undefined, CURRENT, { ...state, onChange });
     for (const [id, given] of changes) {
       const before = web;
-      const previous = web.node.find((one) => one.id === id) ?? null;
-      const instance = given && { ...web.node[0]!, ...given, id, position: previous?.position ?? web.nextPosition };
-      const node = web.node
+      const previous = web.instances.find((one) => one.id === id) ?? null;
+      const instance = given && {
+        ...web.instances[0]!,
+        ...given,
+        id,
+        position: previous?.position ?? web.nextPosition,
+      };
+      const node = web.instances
         .filter((one) => one !== previous)
         .concat(instance ?? [])
         .sort((a, b) => a.position - b.position);
-      web = { ...web, node, modifyIndex: web.modifyIndex + 1, nextPosition: web.nextPosition + 1 };
+      web = { ...web, instances: node, modifyIndex: web.modifyIndex + 1, nextPosition: web.nextPosition + 1 };
       const instances = [{ id, instance, previous }];
       for (const listener of listeners)
         listener({ type: "service", logId: 1, name: "web", service: web, previous: before, instances });

@@ -14,10 +14,10 @@ const ADDRESSES: Readonly<Record<string, readonly string[]>> = {
 /** @param hosts - the weight of each host of the service `web`. The service `inner` has the host `one.invalid`. */
 function open(hosts: Readonly<Record<string, number>>, addressesMax = 0) {
   const services = Object.entries({ web: hosts, inner: { "one.invalid": 1 } }).map(([name, weights]) => {
-    const node = Object.entries(weights).map(([host, weight], position) => {
-      return { id: host, host, port: "80", priority: String(weight), position, health: "passing", mode: "active" };
+    const instances = Object.entries(weights).map(([host, weight], position) => {
+      return { id: host, host, port: "80", weight: String(weight), position, health: "passing", mode: "active" };
     });
-    return { name, modifyIndex: 1, node } as unknown as Service;
+    return { name, modifyIndex: 1, instances } as unknown as Service;
   });
   const never = () => () => undefined;
   const backend: DnsBackend = {

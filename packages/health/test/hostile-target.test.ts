@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { SeededRng } from "@dister/testing";
 import { until } from "@dister/testing/internal";
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { describe, expect, test, vi } from "vitest";
 import type { ProbeResult } from "../src/index.ts";
 import { OUTPUT_CHARS_MAX, type ProbedType, probeFor, TARGET_BYTES_MAX } from "../src/internal.ts";
@@ -10,9 +10,9 @@ import { listen, type TestServer } from "./servers.ts";
 const PASS = "p4ssw0rd";
 const SECRETS = /p4ssw0rd|us3r|s3rver|127\.0\.0\.1/;
 
-function probe(type: ProbedType, { port, url }: TestServer, timeout: number): Promise<ProbeResult> {
-  const fields = { host: "127.0.0.1", port, url, pass: PASS, ...(type !== "web" && { user: "us3r" }), timeout };
-  return probeFor(type, ServiceConfigSchema.parse({ name: "s", type, node: [fields] }).node[0]!)();
+function probe(type: ProbedType, { port, url }: TestServer, timeoutMs: number): Promise<ProbeResult> {
+  const fields = { host: "127.0.0.1", port, url, pass: PASS, ...(type !== "web" && { user: "us3r" }), timeoutMs };
+  return probeFor(type, ServiceSpecSchema.parse({ name: "s", type, instances: [fields] }).instances[0]!)();
 }
 
 /** Repeats `words` without an end. Each write has many of them, because filling a socket with short writes takes a second. */
@@ -73,7 +73,7 @@ describe.each(types)("a %s check of a hostile target", (type) => {
       ][n % 4]!;
       const server = await listen((socket) => socket.end(Buffer.concat([begin, bytes])));
       const { ok, output } = await probe(type, server, 5_000);
-      expect([ok, SECRETS.test(output)]).toEqual([type === "web" && ok, false]);
+      expect([ok, SECRETS.test(output)]).toEqual([type === "http" && ok, false]);
       await until(() => server.sockets.every((socket) => socket.closed));
     }
   });
@@ -90,7 +90,7 @@ describe("X9 control characters", () => {
   ] as const)("a stored definition with control characters is not sent to a %s target: %s", async (type, field) => {
     const server = await listen((socket) => socket.once("data", () => socket.end()));
     const fields = { host: "127.0.0.1", port: server.port, user: "us3r", pass: PASS };
-    const node = ServiceConfigSchema.parse({ name: "s", type, node: [fields] }).node[0]!;
+    const node = ServiceSpecSchema.parse({ name: "s", type, instances: [fields] }).instances[0]!;
     const output = `control characters in ${field}`;
     expect(await probeFor(type, { ...node, [field]: "a\r\nFLUSHALL\r\n" })()).toMatchObject({ ok: false, output });
     expect(server.sockets).toEqual([]);
@@ -127,9 +127,9 @@ describe("X11 passwords", () => {
       const server = await listen((socket) =>
         socket.once("data", () => socket.write(Buffer.from("R\0\0\0\x08\0\0\0\x03"))),
       );
-      const node = { host: "127.0.0.1", port: server.port, user: "us3r", timeout: 500 };
-      const config = ServiceConfigSchema.parse({ name: "s", type: "pgsql", node: [node] });
-      await probeFor("pgsql", config.node[0]!)();
+      const node = { host: "127.0.0.1", port: server.port, user: "us3r", timeoutMs: 500 };
+      const config = ServiceSpecSchema.parse({ name: "s", type: "pgsql", instances: [node] });
+      await probeFor("pgsql", config.instances[0]!)();
       expect(server.received()).toContain("us3r");
       expect(server.received()).not.toContain("m4chine");
     } finally {

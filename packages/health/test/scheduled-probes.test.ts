@@ -1,6 +1,6 @@
 import { until } from "@dister/testing/internal";
-import { NO_LOGGER, type ServiceNode, type ServiceType, STATUS } from "@dister/types/internal";
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { type InstanceSpec, NO_LOGGER, type ServiceType, STATUS } from "@dister/types/internal";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { systemClock, systemRng } from "@dister/types/internal/system";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { CheckScheduler, type CheckTarget, type StatusDecision } from "../src/index.ts";
@@ -9,18 +9,18 @@ import { answering, deadPort, listen } from "./servers.ts";
 
 interface ServiceTarget extends CheckTarget {
   readonly type: ProbedType;
-  readonly node: ServiceNode;
+  readonly node: InstanceSpec;
 }
 
-function nodeOf(type: ServiceType, fields: Record<string, unknown>): ServiceNode {
-  return ServiceConfigSchema.parse({ name: "s", type, node: [fields] }).node[0]!;
+function nodeOf(type: ServiceType, fields: Record<string, unknown>): InstanceSpec {
+  return ServiceSpecSchema.parse({ name: "s", type, instances: [fields] }).instances[0]!;
 }
 
 describe("probeFor", () => {
   test("probeFor uses the host and port of a tcp instance", async () => {
     const server = await listen(() => {});
-    const ok = probeFor("tcp", nodeOf("tcp", { host: "127.0.0.1", port: server.port, timeout: 30_000 }));
-    const failing = probeFor("tcp", nodeOf("tcp", { host: "127.0.0.1", port: await deadPort(), timeout: 30_000 }));
+    const ok = probeFor("tcp", nodeOf("tcp", { host: "127.0.0.1", port: server.port, timeoutMs: 30_000 }));
+    const failing = probeFor("tcp", nodeOf("tcp", { host: "127.0.0.1", port: await deadPort(), timeoutMs: 30_000 }));
     expect(await ok()).toMatchObject({ ok: true });
     expect(await failing()).toMatchObject({ ok: false });
   });
@@ -28,8 +28,8 @@ describe("probeFor", () => {
   test("probeFor uses the URL and the timeout of a web instance", async () => {
     const server = await answering("HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n");
     const hanging = await listen(() => {});
-    expect(await probeFor("web", nodeOf("web", { url: server.url, timeout: 30_000 }))()).toMatchObject({ ok: true });
-    expect(await probeFor("web", nodeOf("web", { url: hanging.url, timeout: 50 }))()).toMatchObject({
+    expect(await probeFor("web", nodeOf("web", { url: server.url, timeoutMs: 30_000 }))()).toMatchObject({ ok: true });
+    expect(await probeFor("web", nodeOf("web", { url: hanging.url, timeoutMs: 50 }))()).toMatchObject({
       output: "timed out after 50 ms",
     });
   });
@@ -62,7 +62,7 @@ test("the scheduler reports a killed instance as dead and a restarted one as ali
     onChange: (decision) => decisions.push(decision),
   });
   onTestFinished(() => scheduler.stop());
-  const node = nodeOf("tcp", { host: "127.0.0.1", port: server.port, timeout: 5_000 });
+  const node = nodeOf("tcp", { host: "127.0.0.1", port: server.port, timeoutMs: 5_000 });
   const target = {
     key: "a",
     definedIndex: 1,

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { createSecureContext, TLSSocket } from "node:tls";
 import { until } from "@dister/testing/internal";
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { HealthImplementation } from "grpc-health-check";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -16,8 +16,8 @@ const LOGIN = { user: "us3r", pass: "p4ssw0rd" };
 const NOT_TRUSTED = "DEPTH_ZERO_SELF_SIGNED_CERT";
 
 function probe(type: ProbedType, fields: object, settings: ProbeSettings = { secureContext }): Promise<ProbeResult> {
-  const node = { host, timeout: 20_000, tls: true, ...LOGIN, ...fields };
-  return probeFor(type, ServiceConfigSchema.parse({ name: "s", type, node: [node] }).node[0]!, settings)();
+  const node = { host, timeoutMs: 20_000, tls: true, ...LOGIN, ...fields };
+  return probeFor(type, ServiceSpecSchema.parse({ name: "s", type, instances: [node] }).instances[0]!, settings)();
 }
 
 /** The first packet of a MySQL server that supports TLS. */
@@ -93,7 +93,7 @@ test("a tcp check with TLS succeeds if the certificate is valid", async () => {
   expect(await probe("tcp", { port }, {})).toMatchObject({ ok: false, output: NOT_TRUSTED });
 });
 
-test("a web check accepts an unknown certificate only with verify off", async () => {
+test("an http check accepts an unknown certificate only with verify off", async () => {
   const { port } = await target("web", (socket) => socket.end("HTTP/1.1 200 OK\r\n\r\n"));
   const check = { url: `https://${host}:${port}/`, tls: false, user: undefined };
   expect(await probe("web", check, {})).toMatchObject({ ok: false, output: NOT_TRUSTED });
@@ -150,7 +150,7 @@ describe.each(["redis", "grpc", "mysql", "pgsql"] as const)("a %s check with TLS
     ["text", Buffer.from("s3rver\r\n".repeat(100))],
   ])("the check fails without an uncaught error if the target sends %s", async (_what, bytes) => {
     const server = await target(type, (socket) => socket.end(bytes));
-    const { ok, output } = await probe(type, { port: server.port, timeout: 1_000 });
+    const { ok, output } = await probe(type, { port: server.port, timeoutMs: 1_000 });
     expect(ok).toBe(false);
     expect(output).not.toMatch(/s3rver|us3r|p4ssw0rd/);
     await until(() => server.sockets.every((socket) => socket.closed));

@@ -14,7 +14,7 @@ const timeoutMs = 30_000;
 const answer = (status: string, body = "", ...headers: string[]): string =>
   [`HTTP/1.1 ${status}`, `content-length: ${body.length}`, ...headers, "", body].join("\r\n");
 
-test("a web check sends a plain GET with connection: close and accepts status 200", async () => {
+test("an http check sends a plain GET with connection: close and accepts status 200", async () => {
   const server = await answering(answer("200 OK", "fine"));
   expect(await webProbe({ url: `${server.url}health?full=1`, timeoutMs })).toMatchObject({
     ok: true,
@@ -26,13 +26,13 @@ test("a web check sends a plain GET with connection: close and accepts status 20
   expect(headers).toContain("connection: close");
 });
 
-test("a web check reads a body without a length to the end of the connection", async () => {
+test("an http check reads a body without a length to the end of the connection", async () => {
   const server = await answering("HTTP/1.0 200 OK\r\n\r\nall of it");
   expect(await webProbe({ url: server.url, timeoutMs })).toMatchObject({ ok: true, output: "status 200" });
 });
 
 test.each(["201 Created", "204 No Content", "404 Not Found", "500 Internal Server Error", "503 Service Unavailable"])(
-  "a web check fails with status %s",
+  "an http check fails with status %s",
   async (status) => {
     const server = await answering(answer(status));
     const code = Number.parseInt(status, 10);
@@ -41,14 +41,17 @@ test.each(["201 Created", "204 No Content", "404 Not Found", "500 Internal Serve
   },
 );
 
-test.each([301, 302, 307, 308])("X9 a web check fails with a redirect (%i) and does not follow it", async (status) => {
-  const other = await answering(answer("200 OK"));
-  const server = await answering(answer(`${status} Moved`, "", `location: ${other.url}`));
-  expect(await webProbe({ url: server.url, timeoutMs })).toMatchObject({ ok: false, output: `status ${status}` });
-  expect(other.sockets).toHaveLength(0);
-});
+test.each([301, 302, 307, 308])(
+  "X9 an http check fails with a redirect (%i) and does not follow it",
+  async (status) => {
+    const other = await answering(answer("200 OK"));
+    const server = await answering(answer(`${status} Moved`, "", `location: ${other.url}`));
+    expect(await webProbe({ url: server.url, timeoutMs })).toMatchObject({ ok: false, output: `status ${status}` });
+    expect(other.sockets).toHaveLength(0);
+  },
+);
 
-test("a web check of a killed target fails, and succeeds after a restart", async () => {
+test("an http check of a killed target fails, and succeeds after a restart", async () => {
   const server = await answering(answer("200 OK"));
   const probe = () => webProbe({ url: server.url, timeoutMs });
   expect((await probe()).ok).toBe(true);
@@ -58,7 +61,7 @@ test("a web check of a killed target fails, and succeeds after a restart", async
   expect((await probe()).ok).toBe(true);
 });
 
-describe("conditions of a web check", () => {
+describe("conditions of an http check", () => {
   test.each([
     ["202 Accepted", { expect: "200-299" }, true],
     ["401 Unauthorized", { expect: "200, 401" }, true],
@@ -134,7 +137,7 @@ describe("slow web targets", () => {
     ["sends headers slowly", drip("HTTP/1.1 200 OK\r\n", "x: y\r\n")],
     ["sends the body slowly", drip("HTTP/1.1 200 OK\r\ncontent-length: 1000000\r\n\r\n", "z")],
     ["sends half of the body", drip("HTTP/1.1 200 OK\r\ncontent-length: 4\r\n\r\nab", "")],
-  ])("a web check times out if the target %s", async (_what, serve) => {
+  ])("an http check times out if the target %s", async (_what, serve) => {
     const server = await listen(serve);
     const clock = new ManualClock();
     const probing = webProbe({ url: server.url, timeoutMs: 200 }, { clock });
@@ -154,7 +157,7 @@ describe("slow web targets", () => {
     expect(clock.pending).toBe(0);
   });
 
-  test("received bytes do not extend the timeout of a web check", async () => {
+  test("received bytes do not extend the timeout of an http check", async () => {
     const server = await listen((socket) => {
       socket.once("data", () => {
         socket.write("HTTP/1.1 200 OK\r\ncontent-length: 1000\r\n\r\n");
@@ -166,7 +169,7 @@ describe("slow web targets", () => {
     expect(result).toMatchObject({ ok: false, output: "timed out after 150 ms" });
   });
 
-  test("an abort ends a web check immediately", async () => {
+  test("an abort ends an http check immediately", async () => {
     const server = await listen(() => {});
     const controller = new AbortController();
     const probing = webProbe({ url: server.url, timeoutMs, signal: controller.signal });
@@ -183,14 +186,14 @@ describe("invalid HTTP responses", () => {
     ["closes during the body", "HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nab", "closed during the body"],
     ["sends too long headers", `HTTP/1.1 200 OK\r\nx: ${"y".repeat(600_000)}`, "more than"],
     ["switches protocols", "HTTP/1.1 101 Switching\r\nupgrade: x\r\nconnection: upgrade\r\n\r\n", "status 101"],
-  ])("a web check fails if the target %s", async (_what, words, output) => {
+  ])("an http check fails if the target %s", async (_what, words, output) => {
     const server = await answering(words);
     const result = await webProbe({ url: server.url, timeoutMs });
     expect(result.ok).toBe(false);
     expect(result.output).toContain(output);
   });
 
-  test("the output of a web check is one short line without data or the address of the target", async () => {
+  test("the output of an http check is one short line without data or the address of the target", async () => {
     const server = await answering(answer("500 s3cret\u0007", "s3cret", "x-reason: s3cret"));
     const { output } = await webProbe({ url: `${server.url}s3cret?token=s3cret`, timeoutMs });
     expect(output).toBe("status 500");
@@ -214,7 +217,7 @@ describe("HTTP responses with small violations", () => {
     ],
     ["its length twice", "HTTP/1.1 200 OK\r\ncontent-length: 2\r\ncontent-length: 2\r\n\r\nok"],
     ["more data than its length", "HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\nok\r\n"],
-  ])("a web check accepts %s", async (_what, words) => {
+  ])("an http check accepts %s", async (_what, words) => {
     const server = await answering(words);
     expect(await webProbe({ url: server.url, timeoutMs, equals: "ok" })).toMatchObject({ ok: true });
   });
@@ -241,7 +244,7 @@ describe("large pages", () => {
   });
 });
 
-test("a web check reads only a part of an endless body and succeeds", async () => {
+test("an http check reads only a part of an endless body and succeeds", async () => {
   const server = await listen((socket) => {
     socket.once("data", () => {
       socket.write("HTTP/1.1 200 OK\r\n\r\n");
@@ -258,13 +261,13 @@ test("a web check reads only a part of an endless body and succeeds", async () =
 });
 
 test.each(["file:///etc/passwd", "gopher://127.0.0.1/", "ftp://127.0.0.1/", "", "no address", "//127.0.0.1"])(
-  "X9 a web check refuses the URL '%s'",
+  "X9 an http check refuses the URL '%s'",
   async (url) => {
     expect(await webProbe({ url, timeoutMs })).toMatchObject({ ok: false, output: "not an http or https address" });
   },
 );
 
-test("a web check refuses a URL with a password and does not repeat the password", async () => {
+test("an http check refuses a URL with a password and does not repeat the password", async () => {
   const result = await webProbe({ url: "http://me:s3cret@127.0.0.1/", timeoutMs });
   expect(result).toMatchObject({ ok: false, output: "an address with user or password" });
 });
@@ -278,11 +281,11 @@ test.each([
   "http://[::ffff:169.254.169.254]/",
   "http://[fe80::1]/",
   "https://[fd00:ec2::254]/",
-])("X9 a web check does not connect to %s", async (url) => {
+])("X9 an http check does not connect to %s", async (url) => {
   expect(await webProbe({ url, timeoutMs })).toMatchObject({ ok: false, output: "address refused" });
 });
 
-test("X9 a web check filters the address of the actual connection, every time", async () => {
+test("X9 an http check filters the address of the actual connection, every time", async () => {
   const server = await answering(answer("200 OK"));
   const answers = ["127.0.0.1", "169.254.169.254"];
   const lookup = async () => [{ address: answers.shift()!, family: 4 }];
@@ -292,7 +295,7 @@ test("X9 a web check filters the address of the actual connection, every time", 
   expect(server.sockets).toHaveLength(1);
 });
 
-test("a web check removes the brackets of an IPv6 address", async () => {
+test("an http check removes the brackets of an IPv6 address", async () => {
   const addresses: string[] = [];
   const allow = (address: string): boolean => addresses.push(address) === 0;
   await webProbe({ url: "http://[::1]:1/", timeoutMs, allow });
@@ -311,7 +314,7 @@ describe("https", () => {
     return `https://127.0.0.1:${(server.address() as AddressInfo).port}/`;
   }
 
-  test("X6 a web check refuses a self-signed certificate, regardless of the environment", async () => {
+  test("X6 an http check refuses a self-signed certificate, regardless of the environment", async () => {
     const url = await secureServer();
     const before = process.env["NODE_TLS_REJECT_UNAUTHORIZED"];
     process.env["NODE_TLS_REJECT_UNAUTHORIZED"] = "0";
@@ -322,7 +325,7 @@ describe("https", () => {
     expect(await webProbe({ url, timeoutMs })).toMatchObject({ ok: false, output: "DEPTH_ZERO_SELF_SIGNED_CERT" });
   });
 
-  test("a web check accepts a trusted certificate only for its names", async () => {
+  test("an http check accepts a trusted certificate only for its names", async () => {
     const url = await secureServer();
     const secureContext = createSecureContext({ ca: CERTIFICATE });
     expect(await webProbe({ url, timeoutMs, secureContext })).toMatchObject({ ok: true });

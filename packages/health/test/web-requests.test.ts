@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, onTestFinished, test } from "vitest";
 import { type ProbeSettings, probeFor } from "../src/internal.ts";
 import { redirected } from "../src/probes/web-request.ts";
@@ -26,11 +26,11 @@ async function target() {
 }
 
 function probe(url: string, fields: object, settings?: ProbeSettings) {
-  const node = [{ url, timeout: 60_000, redirects: 10, ...fields }];
-  return probeFor("web", ServiceConfigSchema.parse({ name: "s", type: "web", node }).node[0]!, settings)();
+  const instances = [{ url, timeoutMs: 60_000, redirects: 10, ...fields }];
+  return probeFor("web", ServiceSpecSchema.parse({ name: "s", type: "http", instances }).instances[0]!, settings)();
 }
 
-test("a web check sends its method, its body, and the login of its URL", async () => {
+test("an http check sends its method, its body, and the login of its URL", async () => {
   const { url, requests } = await target();
   expect(await probe(url.replace("//", "//u:p@"), REQUEST)).toMatchObject({ ok: true });
   expect(requests).toEqual(["POST s3cret Basic dTpw ä"]);
@@ -55,7 +55,7 @@ test.each([
   ["302?file:///etc/passwd", {}, false, "status 302, invalid location", 1],
   ["302?/503", {}, false, "status 503", 2],
   ["302?/503", { expect: "302" }, true, "status 302", 1],
-])("a web check of /%s with %j ends with %s, %s", async (...[path, fields, ok, output, count]) => {
+])("an http check of /%s with %j ends with %s, %s", async (...[path, fields, ok, output, count]) => {
   const { url, requests } = await target();
   expect(await probe(url + path, fields)).toMatchObject({ ok, output });
   expect(requests).toHaveLength(count);

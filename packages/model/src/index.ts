@@ -38,6 +38,14 @@ export {
   sealedText,
   unsealedNames,
 } from "./keys/sealed-value.ts";
+export {
+  fromOriginal,
+  originalInstance,
+  originalNode,
+  originalPath,
+  originalService,
+  originalSettings,
+} from "./original-names.ts";
 export { type Backoff, backoffMs, retry, withJitter } from "./scheduling/retry.ts";
 export { TurnScheduler } from "./scheduling/turn-scheduler.ts";
 export {
@@ -56,8 +64,8 @@ export {
 export {
   isRedacted,
   redactField,
-  redactNode,
-  SECRET_NODE_FIELDS,
+  redactInstance,
+  SECRET_CHECK_FIELDS,
   secretAudience,
   splitSecret,
 } from "./services/check-secrets.ts";
@@ -76,6 +84,7 @@ export { lastInstancesWarning, machineServices } from "./services/machine-texts.
 export { reportedNote, reportedOutput } from "./services/reported-output.ts";
 export {
   addressKey,
+  checksIdentity,
   definitionOf,
   hasDeadline,
   instanceKey,
@@ -90,7 +99,6 @@ export {
   isLastResortOver,
   listed,
   MODE_KEPT_MS,
-  nodeIdentity,
   operatorModeOf,
   ownStatus,
   passesOwnChecks,

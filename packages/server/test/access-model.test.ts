@@ -64,9 +64,9 @@ function keyRows(x: string, y: string, lease: number): Row[] {
       },
     ],
     ["POST /txn", [write, "admin"], { then: [{ op: "put", key: x, value: "", lease }] }],
-    ["POST /txn", ["kv:write *|service:write *"], { ttl: 1_000 }],
+    ["POST /txn", ["kv:write *|service:write *"], { ttlMs: 1_000 }],
     ["POST /txn", ["kv:write *|service:write *"], {}],
-    ["POST /lease", ["kv:write *|service:write *"], { ttl: 1_000 }],
+    ["POST /lease", ["kv:write *|service:write *"], { ttlMs: 1_000 }],
     ["GET /lease", ["observe"]],
     [`GET /lease?id=${lease}`, ["admin"]],
     ["POST /lease/renew", ["admin"], [lease]],
@@ -75,7 +75,7 @@ function keyRows(x: string, y: string, lease: number): Row[] {
     [`GET /lock?prefix=${y}&name=${x}`, [read]],
     ["GET /lock", ["kv:read"]],
     [`GET /lock?name=${x}`, [read]],
-    ["POST /lock", [write], { name: x, ttl: 1_000 }],
+    ["POST /lock", [write], { name: x, ttlMs: 1_000 }],
     ["POST /lock", [write, "admin"], { name: x, lease }],
     ["DELETE /lock", [write, "admin"], [{ name: x, lease }]],
   ];
@@ -87,7 +87,7 @@ function serviceRows(x: string, y: string, lease: number): Row[] {
   const service = (type: string, more: object = {}, name = x) => ({
     name,
     type,
-    node: [{ host: "a.invalid", port: 1, ...more }],
+    instances: [{ host: "a.invalid", port: 1, ...more }],
   });
   const reads = ["/service?name", "/service?prefix", "/service/checks?name", "/balance?name", "/watch?service"];
   return [
@@ -95,7 +95,7 @@ function serviceRows(x: string, y: string, lease: number): Row[] {
     [`GET /follower?service=${x}`, [read]],
     [`GET /follower/acknowledge?service=${x}&name=a&subscriber=1&logid=0`, [read]],
     ...["/service", "/service?name=", "/watch?service=*"].map((path): Row => [`GET ${path}`, ["service:read"]]),
-    ["POST /service", [write, `service:write ${y}2`], [service("tcp"), service("ttl", { ttl: 9_000 }, `${y}2`)]],
+    ["POST /service", [write, `service:write ${y}2`], [service("tcp"), service("ttl", { ttlMs: 9_000 }, `${y}2`)]],
     ["PUT /service", [write], [service("web", { url: "http://a.invalid:1/up" })]],
     ["PUT /service", [write, "checks"], [service("web", { url: "http://a.invalid:2/up" })]],
     ["PUT /service", [write, "checks"], [service("web", { host: "", url: "http://127.0.0.1:1/up" })]],
@@ -205,7 +205,7 @@ test("no request passes without a token, or with a wrong secret for a known id",
 });
 
 test("exactly the requests that the model allows pass, by HTTP and WebSocket, at every member and at a client node", async () => {
-  const lease = (await asRoot<{ id: number }>("POST", "/lease", { ttl: 3_600_000 })).body.data.id;
+  const lease = (await asRoot<{ id: number }>("POST", "/lease", { ttlMs: 3_600_000 })).body.data.id;
   const name = fc.constantFrom("a", "ab", "abc", "b");
   const limited = fc.tuple(fc.constantFrom(...PREFIX_RIGHTS), name).map((parts) => parts.join(" ") as Rule);
   const rules = fc.array(fc.oneof(fc.constantFrom<Rule>(...RIGHTS), limited), { maxLength: 5 });

@@ -47,7 +47,9 @@ it("the first token is created once, at a server, and ends the cache of a client
 });
 
 it("a client node is ready, but receives no services by itself", async () => {
-  await asRoot("POST", "/service", [{ name: "hidden", type: "ttl", node: [{ host: "127.0.0.1", ttl: 60_000 }] }]);
+  await asRoot("POST", "/service", [
+    { name: "hidden", type: "ttl", instances: [{ host: "127.0.0.1", ttlMs: 60_000 }] },
+  ]);
   const late = await cluster.startClient(8, { peers: [1] });
   await ready(late);
   for (const { node } of [client, late]) expect(node.operations.view.services).toBe(0);
@@ -98,7 +100,7 @@ it.each([
 });
 
 it("a token expires", async () => {
-  const token = await tokenWith(["observe"], { ttl: 1_000 });
+  const token = await tokenWith(["observe"], { ttlMs: 1_000 });
   await until(async () => (await statusOf(token, "GET", "/node")) === 401);
 });
 
@@ -131,11 +133,11 @@ it("a lease belongs to all tokens with the name of its creator", async () => {
 it("a list with a prefix has only what the prefix allows", async () => {
   const token = await tokenWith(["kv:read m", "service:read m"]);
   await asRoot("POST", "/kv", { "l-other": "", mine: "", "n-other": "" });
-  const node = [{ host: "127.0.0.1", port: 1, ttl: 60_000, start: "passing" }];
+  const instances = [{ host: "127.0.0.1", port: 1, ttlMs: 60_000, start: "passing" }];
   await asRoot(
     "POST",
     "/service",
-    ["mine", "other"].map((name) => ({ name, type: "ttl", node })),
+    ["mine", "other"].map((name) => ({ name, type: "ttl", instances })),
   );
   for (const path of ["/kv?after=a", "/watch?wait=0&after=a", "/service?limit=9", "/service?format=prometheus-sd"]) {
     const text = JSON.stringify(
@@ -211,7 +213,7 @@ it("parameters of another operation of the same route do not widen a read by nam
     ["service.get", { name: "b", prefix: "a" }],
     ["kv.all", { prefix: "a" }],
     ["kv.list", { k: "a" }],
-    ["kv.get", { k: "b", prefix: "a" }],
+    ["kv.value", { k: "b", prefix: "a" }],
     ["lock.list", { name: "a" }],
     ["lock.get", { name: "b", prefix: "a" }],
   ] as const;

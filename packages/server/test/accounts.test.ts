@@ -55,7 +55,7 @@ async function webSocket({ url }: { url: string }, token?: TestToken): Promise<W
 }
 
 async function expectServed(node: TestNode | TestClient, token: TestToken): Promise<void> {
-  const created = await request<{ id: number }>(node, "POST", "/lease", { ttl: 60_000 }, bearer(token));
+  const created = await request<{ id: number }>(node, "POST", "/lease", { ttlMs: 60_000 }, bearer(token));
   expect((await request(node, "POST", "/lease/renew", [created.body.data.id], bearer(token))).status).toBe(200);
   expect((await request(node, "GET", "/health/live")).status).toBe(200);
 }
@@ -79,7 +79,7 @@ describe.each([
       let last = await watch(shop);
       while (last.status === 200) last = await watch(shop);
       expect(last).toMatchObject({ status: 429, code: "DISTER_ERR_ACCOUNT" });
-      const own = await start({ operation: "kv.set", body: { own: "1" }, secret: shop.secret });
+      const own = await start({ operation: "kv.setMany", body: { own: "1" }, secret: shop.secret });
       expect((await own.received).status).toBe(200);
       await expectServed(node, shop);
       expect((await watch(bank)).status).toBe(200);
@@ -92,7 +92,7 @@ describe.each([
     socket.on("message", (frame: Buffer) => {
       for (const line of frame.toString().split("\n")) statuses.push((JSON.parse(line) as { status: number }).status);
     });
-    const write = (id: number) => JSON.stringify({ id, op: "kv.set", body: { long: "v".repeat(16_000) } });
+    const write = (id: number) => JSON.stringify({ id, op: "kv.setMany", body: { long: "v".repeat(16_000) } });
     socket.send(JSON.stringify({ id: 0, op: "token.self" }));
     await until(() => statuses.length === 1, "the caller to be known");
     socket.send([1, 2, 3, 4, 5, 6].map(write).join("\n"));
@@ -102,7 +102,7 @@ describe.each([
 
   it("bodies that do not arrive leave room for renewals and for others", async () => {
     const node = nodeOf();
-    const { id } = (await request<{ id: number }>(node, "POST", "/lease", { ttl: 60_000 }, bearer(shop))).body.data;
+    const { id } = (await request<{ id: number }>(node, "POST", "/lease", { ttlMs: 60_000 }, bearer(shop))).body.data;
     await rawConnection(node, head("PUT /kv/slow", shop, "Content-Length: 300000\r\n"));
     await until(() => usedAt(node, "callBytes", "shop") > MIB);
     const { body } = await request(node, "GET", "/kv?k=large", undefined, bearer(shop));
@@ -119,7 +119,7 @@ describe.each([
       async (node) => {
         const socket = await webSocket(node, shop);
         socket.pause();
-        for (let id = 0; id < 30; id++) socket.send(JSON.stringify({ id, op: "kv.get", query: { k: "large" } }));
+        for (let id = 0; id < 30; id++) socket.send(JSON.stringify({ id, op: "kv.value", query: { k: "large" } }));
       },
     ],
   ] satisfies [string, (node: { url: string }) => Promise<unknown>][])(
@@ -211,7 +211,7 @@ it("a WebSocket is not read beyond a window of unanswered calls", { tags: "slow"
     );
     // Without a majority, each write is open until it fails.
     await Promise.all(nodes.filter((other) => other !== node).map((other) => other.stop()));
-    const write = (id: number) => JSON.stringify({ id, op: "kv.set", body: { k: "" } });
+    const write = (id: number) => JSON.stringify({ id, op: "kv.setMany", body: { k: "" } });
     socket.send(Array.from({ length: 2 * LIMITS.socketCallsMax }, (_, id) => write(id)).join("\n"));
     let mostOpen = 0;
     await until(async () => {

@@ -39,21 +39,21 @@ describe.each([
       expect([path, reply.status]).toEqual([path, 200]);
       return reply.body.data;
     };
-    await call("POST", "/service", [{ name, type: "ttl", node: [{ id: "a", host: "a", ttl: 600_000 }] }]);
+    await call("POST", "/service", [{ name, type: "ttl", instances: [{ id: "a", host: "a", ttlMs: 600_000 }] }]);
     for (const [status, state] of [
       [1, "passing"],
       [0, "critical"],
     ]) {
       await call("POST", "/service/report", [{ name, id: "a", status }]);
-      expect((await call<ServiceView>("GET", `/service?name=${name}`)).node).toMatchObject([{ state }]);
+      expect((await call<ServiceView>("GET", `/service?name=${name}`)).instances).toMatchObject([{ state }]);
     }
     await call("POST", "/service/mode", [{ name, id: "a", mode: "draining" }]);
     expect(await call("GET", `/service/checks?name=${name}`)).toMatchObject({ instances: [{ state: "draining" }] });
     const { lease } = await call<{ lease: number }>("POST", "/kv?ttl=60000", { [name]: "1" });
     const shown = {
       id: lease,
-      ttl: 60_000,
-      left: expect.closeTo(55_000, -4.1),
+      ttlMs: 60_000,
+      leftMs: expect.closeTo(55_000, -4.1),
       keyCount: 1,
       instanceCount: 0,
       keys: [name],

@@ -21,16 +21,17 @@ async function startAgent(number: number, options: AgentOptions & { name?: strin
   return client;
 }
 
-const instances = (): readonly ServiceInstance[] => [...cluster.nodes.values()][0]!.state.service("web")?.node ?? [];
+const instances = (): readonly ServiceInstance[] =>
+  [...cluster.nodes.values()][0]!.state.service("web")?.instances ?? [];
 const statuses = (): string =>
   instances()
     .map((one) => Number(passesOwnChecks(one)))
     .join();
 const register = (node: { url: string }, definitions: object[], headers = {}) => {
   const list = definitions.map((one, at) => ({ id: `i${at}`, host: "127.0.0.1", port: 1, ...one }));
-  return request(node, "POST", "/service/instance", [{ name: "web", node: list }], headers);
+  return request(node, "POST", "/service/instance", [{ name: "web", instances: list }], headers);
 };
-const checked = ({ port }: Backend) => ({ port, checks: [{ type: "web", url: "/", interval: 100, fall: 1 }] });
+const checked = ({ port }: Backend) => ({ port, checks: [{ type: "http", url: "/", intervalMs: 100, fall: 1 }] });
 
 async function found(): Promise<TestClient> {
   cluster = new MemoryCluster();
@@ -43,7 +44,7 @@ it("a machine that is gone loses all its instances, whatever their checks, and t
 }, async () => {
   const agent = await found();
   const backend = await Backend.open();
-  const reported = { checks: [{ type: "ttl", ttl: 3_600_000 }], start: "passing" };
+  const reported = { checks: [{ type: "ttl", ttlMs: 3_600_000 }], start: "passing" };
   await register(agent, [checked(backend), { checks: [] }, reported, { host: "db.invalid", checks: [] }]);
   await until(() => statuses() === "1,1,1,1");
   await agent.stop();
@@ -65,7 +66,7 @@ it("an agent receives any number of checks, and stops those that were removed", 
   const { port } = await Backend.open();
   await register(
     agent,
-    Array.from({ length: 250 }, () => ({ port, checks: [{ type: "tcp", interval: 1_000 }] })),
+    Array.from({ length: 250 }, () => ({ port, checks: [{ type: "tcp", intervalMs: 1_000 }] })),
   );
   await until(() => instances().length === 250 && instances().every(passesOwnChecks));
   expect(cluster.leader!.node.agents.own.stats().targets).toBe(0);
@@ -145,7 +146,7 @@ it("a client node can neither read the checks of another agent, nor report on th
   const [server] = await cluster.bootstrap(3);
   const agent = await startAgent(9);
   const backend = await Backend.open();
-  await register(agent, [{ port: backend.port, checks: [{ type: "web", url: "/", headers: "x-password: open" }] }]);
+  await register(agent, [{ port: backend.port, checks: [{ type: "http", url: "/", headers: "x-password: open" }] }]);
   await until(() => statuses() === "1");
   const info = {
     ...server!.node.components.self.info(),
@@ -190,7 +191,7 @@ it("a client node can neither read the checks of another agent, nor report on th
   expect(JSON.stringify((await request(server!, "GET", "/service/checks?name=web")).body)).not.toContain("forged");
 
   // Nor can a registration move a stored password to it.
-  const [stored] = (await request<{ node: object[] }>(server!, "GET", "/service?name=web")).body.data.node;
+  const [stored] = (await request<{ instances: object[] }>(server!, "GET", "/service?name=web")).body.data.instances;
   expect(
     (await register(server!, [{ ...stored, agent: agentIdOf({ key: "other", name: "evil" }) }])).body.message,
   ).toContain("the actual value");

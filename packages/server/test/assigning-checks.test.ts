@@ -103,13 +103,13 @@ class Bench extends OneService {
 }
 
 /** An interval that is longer than any test: no check starts. */
-const tcp = { host: "127.0.0.1", port: 1, interval: 86_400_000, start: "passing" };
+const tcp = { host: "127.0.0.1", port: 1, intervalMs: 86_400_000, start: "passing" };
 
 describe("check assignment", () => {
   const many = serviceOf({
     name: "web",
     type: "tcp",
-    node: Array.from({ length: 200 }, (_, n) => ({ ...tcp, id: `i${n}` })),
+    instances: Array.from({ length: 200 }, (_, n) => ({ ...tcp, id: `i${n}` })),
   });
 
   it("a server checks its share, which changes with the servers", async () => {
@@ -130,8 +130,8 @@ describe("check assignment", () => {
   it("many checks are started and stopped in slices, also if the leader changes in between", {
     tags: "slow",
   }, async () => {
-    const node = Array.from({ length: 1_100 }, (_, n) => ({ ...tcp, id: `i${n}` }));
-    const bench = new Bench(serviceOf({ name: "web", type: "tcp", node }), [member("A"), member("B")], {
+    const instances = Array.from({ length: 1_100 }, (_, n) => ({ ...tcp, id: `i${n}` }));
+    const bench = new Bench(serviceOf({ name: "web", type: "tcp", instances }), [member("A"), member("B")], {
       observers: 1,
     });
     bench.scheduler.isBusy = true;
@@ -150,7 +150,7 @@ describe("check assignment", () => {
       expect(bench.targets).toBe(targets);
     }
     bench.scheduler.isBusy = false;
-    bench.put({ ...serviceOf({ name: "web", type: "tcp", node: node.slice(0, 1) }), definedIndex: 2 });
+    bench.put({ ...serviceOf({ name: "web", type: "tcp", instances: instances.slice(0, 1) }), definedIndex: 2 });
     await bench.pass(500);
     expect(bench.targets).toBe(1);
   });
@@ -179,16 +179,19 @@ describe("check assignment", () => {
   });
 
   it("no member runs the checks of a service that changes to type ttl", async () => {
-    const node = Array.from({ length: 20 }, (_, n) => ({ ...tcp, id: `i${n}` }));
+    const instances = Array.from({ length: 20 }, (_, n) => ({ ...tcp, id: `i${n}` }));
     const bench = new Bench(
-      serviceOf({ name: "web", type: "tcp", node }),
+      serviceOf({ name: "web", type: "tcp", instances }),
       ["A", "B", "C"].map((id) => member(id)),
     );
     bench.leader = "B";
     bench.monitor.statusChanged();
     expect(bench.targets).toBe(20);
-    const reported = node.map((one) => ({ ...one, ttl: 1_000, interval: 100 }));
-    bench.put({ ...serviceOf({ name: "web", type: "ttl", node: reported }, { definedIndex: 9 }), definedIndex: 9 });
+    const reported = instances.map((one) => ({ ...one, ttlMs: 1_000, intervalMs: 100 }));
+    bench.put({
+      ...serviceOf({ name: "web", type: "ttl", instances: reported }, { definedIndex: 9 }),
+      definedIndex: 9,
+    });
     await bench.pass(100);
     expect(bench.targets).toBe(0);
     bench.leader = "A";
@@ -198,16 +201,16 @@ describe("check assignment", () => {
 
   it("a snapshot replaces the checks", async () => {
     const bench = new Bench(many, [member("A"), member("B")]);
-    bench.reset(serviceOf({ name: "db", type: "tcp", node: ["1", "2"].map((id) => ({ ...tcp, id })) }));
+    bench.reset(serviceOf({ name: "db", type: "tcp", instances: ["1", "2"].map((id) => ({ ...tcp, id })) }));
     await bench.pass(100);
     expect(bench.targets).toBe(2);
   });
 
   it("with several machines, a server checks the loopback addresses that were registered at it", async () => {
     const members = ["A", "B", "C"].map((id, at) => ({ ...member(id), address: { ...ADDRESS, host: `10.0.0.${at}` } }));
-    const node = ["A", "A", "B", "C"].map((at, n) => ({ ...tcp, id: `i${n}`, member: at.padStart(16, "0") }));
-    const service = serviceOf({ name: "web", type: "tcp", node });
-    const own = { ...service, node: service.node.map((one) => ({ ...one, member: one.member!.slice(-1) })) };
+    const instances = ["A", "A", "B", "C"].map((at, n) => ({ ...tcp, id: `i${n}`, member: at.padStart(16, "0") }));
+    const service = serviceOf({ name: "web", type: "tcp", instances });
+    const own = { ...service, instances: service.instances.map((one) => ({ ...one, member: one.member!.slice(-1) })) };
     const bench = new Bench(own, members, { observers: 1 });
     expect(bench.targets).toBe(2);
     bench.leader = "B";
@@ -234,9 +237,9 @@ describe("check assignment", () => {
 
 describe("published results", () => {
   /** Every check fails without running anything. */
-  const script = { id: "a", script: "/bin/true", interval: 10_000 };
+  const script = { id: "a", script: "/bin/true", intervalMs: 10_000 };
   const scripts = (more: object = {}) =>
-    serviceOf({ name: "job", type: "custom", node: [{ ...script, ...more }] }, { health: "passing" });
+    serviceOf({ name: "job", type: "custom", instances: [{ ...script, ...more }] }, { health: "passing" });
   const three = ["A", "B", "C"].map((id) => member(id));
   const DEAD = {
     type: "serviceStatus",
@@ -254,7 +257,7 @@ describe("published results", () => {
   });
 
   it("reports from before a reassignment are not counted", async () => {
-    const bench = new Bench(scripts({ fall: 2, interval: 1_000 }), three);
+    const bench = new Bench(scripts({ fall: 2, intervalMs: 1_000 }), three);
     await bench.sendReport("B", "a", 0);
     for (const members of [
       ["A", "C"],
@@ -273,20 +276,23 @@ describe("published results", () => {
   it("a new leader does not publish an outdated status from its state", async () => {
     const bench = new Bench(scripts({ fall: 2 }), three, { observers: 1, dampingMs: 0 });
     // The previous leader published it; this one applies it after its election.
-    const node = bench.service.node.map((one) =>
+    const instances = bench.service.instances.map((one) =>
       withState(one, { health: "critical", statusChangedAtMs: bench.clock.wallMs() }),
     );
-    bench.put({ ...bench.service, node });
+    bench.put({ ...bench.service, instances });
     await bench.pass(60_000);
     expect(bench.written).toEqual([]);
   });
 
   it("the fall count starts from the published status, even if that changes after the election", async () => {
-    const failed = serviceOf({ name: "job", type: "custom", node: [{ ...script, fall: 3 }] }, { health: "critical" });
+    const failed = serviceOf(
+      { name: "job", type: "custom", instances: [{ ...script, fall: 3 }] },
+      { health: "critical" },
+    );
     const bench = new Bench(failed, three, { observers: 1, dampingMs: 0 });
     bench.put({
       ...failed,
-      node: failed.node.map((one) => withState(one, { health: "passing", statusChangedAtMs: 1 })),
+      instances: failed.instances.map((one) => withState(one, { health: "passing", statusChangedAtMs: 1 })),
     });
     while (bench.written.length === 0) await bench.pass(50);
     expect(bench.monitor.checksOf(bench.service).instances[0]!.observers[0]!.checks).toBe(3);

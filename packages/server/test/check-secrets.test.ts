@@ -21,10 +21,10 @@ const server = (await cluster.bootstrap(1))[0]!;
 const client = await cluster.startClient(9, { peers: [1] });
 await ready(client);
 
-const check = { url: `${base}/up?key=${SECRET}`, headers: `x-key: ${SECRET}`, expect: "302", interval: 100 };
-const node = [check, { id: "listed", host: "127.0.0.1", checks: [{ type: "web", ...check, expect: "200" }] }];
-await request(server, "POST", "/service", [{ name: "web", type: "web", node }]);
-await until(() => server.state.service("web")?.node.every(({ health }) => health !== "unknown") === true);
+const check = { url: `${base}/up?key=${SECRET}`, headers: `x-key: ${SECRET}`, expect: "302", intervalMs: 100 };
+const instances = [check, { id: "listed", host: "127.0.0.1", checks: [{ type: "http", ...check, expect: "200" }] }];
+await request(server, "POST", "/service", [{ name: "web", type: "http", instances }]);
+await until(() => server.state.service("web")?.instances.every(({ health }) => health !== "unknown") === true);
 
 test("a probe sends its query, and follows no redirect", () => {
   expect(new Set(received)).toEqual(new Set([`/up?key=${SECRET}`]));
@@ -56,16 +56,18 @@ test("a backup has no secret of a check", async () => {
 test.each([`ftp://a.invalid/?key=${SECRET}`, `http://u:${SECRET}?@a.invalid/`, `ftp://a.invalid/?a=@${SECRET}`])(
   "the error for the URL %s has no secret",
   async (url) => {
-    const { status, body } = await request(server, "POST", "/service", [{ name: "a", type: "web", node: [{ url }] }]);
+    const { status, body } = await request(server, "POST", "/service", [
+      { name: "a", type: "http", instances: [{ url }] },
+    ]);
     expect([status, JSON.stringify(body).includes(SECRET)]).toEqual([400, false]);
   },
 );
 
 test("a registered reply keeps the stored query, but only for the same URL", async () => {
   const shown = (await request<ServiceView>(server, "GET", "/service?name=web")).body.data;
-  expect(shown.node[0]!.url).toBe(`${base}/up?******`);
+  expect(shown.instances[0]!.url).toBe(`${base}/up?******`);
   expect((await request(server, "POST", "/service", [shown])).status).toBe(200);
-  expect(server.state.service("web")!.node[0]!.url).toBe(check.url);
-  const moved = { ...shown, node: [{ id: shown.node[0]!.id, url: `${base}/echo?******` }] };
+  expect(server.state.service("web")!.instances[0]!.url).toBe(check.url);
+  const moved = { ...shown, instances: [{ id: shown.instances[0]!.id, url: `${base}/echo?******` }] };
   expect((await request(server, "POST", "/service", [moved])).status).toBe(400);
 });

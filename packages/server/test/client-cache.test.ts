@@ -42,7 +42,7 @@ async function warm(paths: string[], token: TestToken, watches: number): Promise
 
 async function team(name: string, more: object = {}): Promise<TestToken> {
   await asRoot("POST", "/kv", { [name]: "1" });
-  await asRoot("POST", "/service", [{ name, node: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] }]);
+  await asRoot("POST", "/service", [{ name, instances: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] }]);
   return tokenWith([`kv:read ${name}`, `service:read ${name}`], { name, ...more });
 }
 

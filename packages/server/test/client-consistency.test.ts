@@ -57,10 +57,10 @@ class Race {
       // One write in four goes through the client itself.
       const through = this.#rng.next() < 0.25 ? this.#client : this.#pick(this.#servers);
       const pairs = Object.fromEntries(KEYS.map((key) => [key, String(++this.#value)]));
-      const reply = await request<{ logid: number }>(through, "POST", "/kv", pairs).catch(() => undefined);
+      const reply = await request<{ logId: number }>(through, "POST", "/kv", pairs).catch(() => undefined);
       if (reply?.status === 200) {
-        const { logid } = reply.body.data;
-        if (through === this.#client) this.#floor = Math.max(this.#floor, logIdIndex(logid));
+        const { logId } = reply.body.data;
+        if (through === this.#client) this.#floor = Math.max(this.#floor, logIdIndex(logId));
       }
       // A pause lets the cache fill.
       await new Promise((resolve) => setTimeout(resolve, 30 * this.#rng.next()));
@@ -137,7 +137,7 @@ it("without a server, a service that is older than a forwarded reply is still se
   const client = await cluster.startClient(9, { peers: [1], holdMs: 500 });
   await until(() => client.node.notReady === undefined);
   const register = (name: string, port: number) => {
-    const node = [
+    const instances = [
       {
         id: "a",
         host: "127.0.0.1",
@@ -145,11 +145,11 @@ it("without a server, a service that is older than a forwarded reply is still se
         pass: "secret",
         tags: ["t"],
         fall: 10,
-        interval: 3_600_000,
+        intervalMs: 3_600_000,
         start: "passing",
       },
     ];
-    return request(server!, "POST", "/service", [{ name, type: "redis", node }]);
+    return request(server!, "POST", "/service", [{ name, type: "redis", instances }]);
   };
   const names = ["changed", "unchanged"];
   const statuses = (query = "") =>

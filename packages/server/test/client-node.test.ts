@@ -55,13 +55,13 @@ describe("a client node", () => {
     const gone = await request(client, "GET", "/kv?k=app/a");
     expect(gone).toMatchObject({ status: 404, body: { code: "DISTER_ERR_KEY_NOT_FOUND" } });
 
-    const db = { name: "db", type: "tcp", node: [{ host: "127.0.0.5", port: "5432", pass: "secret" }] };
+    const db = { name: "db", type: "tcp", instances: [{ host: "127.0.0.5", port: "5432", pass: "secret" }] };
     expect((await request(client, "POST", "/service", [db])).status).toBe(200);
     const shown = await request<Service>(client, "GET", "/service?name=db");
     const atServer = await request(servers[0]!, "GET", "/service?name=db&consistency=linearizable");
     expect(shown.body.data).toEqual(atServer.body.data);
     expect(JSON.stringify(shown.body)).not.toContain("secret");
-    expect((await request(client, "GET", "/balance?name=db")).body.code).toBe("DISTER_ERR_NO_HEALTHY_NODE");
+    expect((await request(client, "GET", "/balance?name=db")).body.code).toBe("DISTER_ERR_NO_HEALTHY_INSTANCE");
     expect((await request(client, "DELETE", "/service", ["db"])).body.data).toMatchObject({ changed: 1 });
     expect((await request(client, "GET", "/service?name=db")).status).toBe(404);
     expect((await request(client, "GET", "/service")).body.data).not.toHaveProperty("db");
@@ -71,7 +71,7 @@ describe("a client node", () => {
     const { servers, client } = await withClient();
     for (const [method, path, body] of [
       ["POST", "/kv", { "": "1" }],
-      ["POST", "/service", [{ name: "x", type: "none", node: [] }]],
+      ["POST", "/service", [{ name: "x", type: "none", instances: [] }]],
       ["DELETE", "/node", ["unknown"]],
       ["GET", "/kv?limit=0", undefined],
       ["POST", "/cluster/transfer", { to: "unknown" }],
@@ -97,11 +97,11 @@ describe("a client node", () => {
 
   it("forwards status reports of applications to the leader", async () => {
     const { servers, client } = await withClient();
-    const node = { host: "worker-1", interval: 100, ttl: 60_000 };
-    await request(client, "POST", "/service", [{ name: "workers", type: "ttl", node: [node] }]);
+    const node = { host: "worker-1", intervalMs: 100, ttlMs: 60_000 };
+    await request(client, "POST", "/service", [{ name: "workers", type: "ttl", instances: [node] }]);
     const report = (name: string) => request(client, "POST", "/service/report", [{ name, host: "worker-1" }]);
     expect((await report("workers")).body).toMatchObject({ result: 1, data: { taken: 1 } });
-    await until(() => servers.every(({ state }) => state.service("workers")?.node[0]?.health === "passing"));
+    await until(() => servers.every(({ state }) => state.service("workers")?.instances[0]?.health === "passing"));
     expect((await report("unknown")).body).toMatchObject({ result: 0, code: "DISTER_ERR_SERVICE_NOT_FOUND" });
   });
 
@@ -155,7 +155,7 @@ describe("the cache of a client node", () => {
     const cached = await request(client, "GET", local("a"));
     expect(cached.body).toMatchObject({ data: "1", cached: true });
     expect(cached.body.ageMs).toBeGreaterThanOrEqual(0);
-    expect(String(cached.body.logid)).toBe(cached.headers.get("x-dister-logid"));
+    expect(String(cached.body.logId)).toBe(cached.headers.get("x-dister-logid"));
     expect((await request(client, "GET", "/kv?k=a")).body.cached).toBeUndefined();
   });
 
@@ -278,7 +278,7 @@ describe("a client node whose servers fail", () => {
     tags: "slow",
   }, async () => {
     const { servers, client } = await withClient({ holdMs: 300 });
-    const db = { name: "db", type: "tcp", node: [{ host: "127.0.0.1", port: String(new URL(client.url).port) }] };
+    const db = { name: "db", type: "tcp", instances: [{ host: "127.0.0.1", port: String(new URL(client.url).port) }] };
     await request(client, "POST", "/service", [db]);
     await until(async () => (await request(client, "GET", "/balance?name=db")).status === 200);
     await request(client, "GET", "/service");
@@ -286,7 +286,10 @@ describe("a client node whose servers fail", () => {
     await until(() => client.node.notReady !== undefined);
 
     const shown = await request<Service>(client, "GET", "/service?name=db");
-    expect(shown).toMatchObject({ status: 200, body: { stale: true, data: { node: [{ status: STATUS.alive }] } } });
+    expect(shown).toMatchObject({
+      status: 200,
+      body: { stale: true, data: { instances: [{ status: STATUS.alive }] } },
+    });
     expect(shown.body.ageMs).toBeGreaterThanOrEqual(0);
     expect((await request(client, "GET", "/balance?name=db")).body).toMatchObject({ stale: true });
     expect((await request(client, "GET", "/service")).body).toMatchObject({ stale: true });
@@ -317,7 +320,7 @@ describe("a client node whose servers fail", () => {
 describe("a client node whose cluster was restored", () => {
   it("follows the new cluster and discards the data of the old one", { tags: "slow" }, async () => {
     const { servers, client } = await withClient();
-    const service = (name: string) => ({ name, type: "tcp", node: [{ host: "127.0.0.1", port: 9 }] });
+    const service = (name: string) => ({ name, type: "tcp", instances: [{ host: "127.0.0.1", port: 9 }] });
     for (const value of ["1", "2", "3"]) await request(client, "POST", "/kv", { a: value });
     await request(client, "POST", "/service", [service("old")]);
     expect((await request(client, "GET", local("a"))).body.data).toBe("3");

@@ -12,7 +12,7 @@ afterEach(async () => {
 it("a server without a leader returns its known services, marked as stale with their age", async () => {
   const nodes = await cluster.bootstrap(3);
   const { port } = await Backend.open();
-  const web = { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port, interval: 100 }] };
+  const web = { name: "web", type: "tcp", instances: [{ host: "127.0.0.1", port, intervalMs: 100 }] };
   await request(nodes[0]!, "POST", "/service", [web]);
   const remaining = nodes[2]!;
   const paths = ["/balance?name=web", "/balance?name=web&count=1&explain=1", "/service?name=web", "/service"];
@@ -24,7 +24,7 @@ it("a server without a leader returns its known services, marked as stale with t
   const ages: number[] = [];
   for (const path of paths) {
     const { status, body } = await request(remaining, "GET", path);
-    expect([status, body]).toMatchObject([200, { stale: true, logid: remaining.state.appliedLogId() }]);
+    expect([status, body]).toMatchObject([200, { stale: true, logId: remaining.state.appliedLogId() }]);
     ages.push(body.ageMs!);
   }
   expect(ages).toEqual(ages.toSorted((a, b) => a - b));

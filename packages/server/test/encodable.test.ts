@@ -20,10 +20,10 @@ interface Input {
 }
 
 const conditions = { ifVersion: "1", ifModifyIndex: "1", fence: "lock:1" };
-const timing = { interval: 1_000, timeout: 1_000, rise: 1, fall: 1, jitter: 1 };
+const timing = { intervalMs: 1_000, timeoutMs: 1_000, rise: 1, fall: 1, jitter: 1 };
 const login = { type: "pgsql", host: "h", port: 1, user: "u", pass: "p", database: "d", tls: "name" };
 const page = {
-  type: "web",
+  type: "http",
   url: "http://h/",
   method: "GET",
   headers: "a: b",
@@ -37,11 +37,11 @@ const checks = [
   { type: "custom", script: "s" },
   { type: "grpc", service: "s" },
 ];
-const instance = { id: "i", host: "h", port: 1, tags: ["t"], meta: { m: "v" }, lease: 1, priority: 1, forget: 60_000 };
-const settings = { lastResort: false, slowstart: 1, forget: 60_000 };
+const instance = { id: "i", host: "h", port: 1, tags: ["t"], meta: { m: "v" }, lease: 1, weight: 1, forgetMs: 60_000 };
+const settings = { lastResort: false, slowStartMs: 1, forgetMs: 60_000 };
 const registrations = [
-  { body: [{ name: "s", ...settings, node: [{ ...instance, ...timing, checks }] }] },
-  { body: [{ name: "s", type: "ttl", node: [{ host: "h", ttl: 1_000, member: "A".repeat(16) }] }] },
+  { body: [{ name: "s", ...settings, instances: [{ ...instance, ...timing, checks }] }] },
+  { body: [{ name: "s", type: "ttl", instances: [{ host: "h", ttlMs: 1_000, member: "A".repeat(16) }] }] },
 ];
 const steps = [
   { op: "put", key: "k", value: "v", lease: 1, flags: "1" },
@@ -59,28 +59,28 @@ const compare = [
 
 /** Valid requests with every field, for each operation that writes. The test varies them. */
 const VALID: Partial<Record<OperationName, readonly Input[]>> = {
-  "kv.set": [
+  "kv.setMany": [
     { body: { k: "v" } },
-    { query: { ...conditions, ttl: "1000", flags: "1" }, body: { k: "v" } },
+    { query: { ...conditions, ttlMs: "1000", flags: "1" }, body: { k: "v" } },
     { query: { lease: "1", encoding: "base64" }, body: { k: "AA==" } },
   ],
   "kv.purge": [{ body: ["k"] }],
   "counter.add": [{ body: { key: "k", by: -1 } }],
-  "kv.delete": [{ body: ["k"] }, { query: conditions, body: ["k"] }],
-  "key.put": [{ query: { k: "k", ...conditions, lease: "1" }, body: "v" }],
-  "key.delete": [{ query: { k: "k", ...conditions } }],
-  "txn.run": [{ body: { compare, then: steps, else: steps, ttl: 1_000 } }],
-  "lease.create": [{ body: { ttl: 1_000 } }],
+  "kv.deleteMany": [{ body: ["k"] }, { query: conditions, body: ["k"] }],
+  "kv.set": [{ query: { k: "k", ...conditions, lease: "1" }, body: "v" }],
+  "kv.delete": [{ query: { k: "k", ...conditions } }],
+  "txn.run": [{ body: { compare, then: steps, else: steps, ttlMs: 1_000 } }],
+  "lease.create": [{ body: { ttlMs: 1_000 } }],
   "lease.end": [{ body: [1] }],
-  "lock.acquire": [{ body: { name: "l", ttl: 1_000, value: "v", delay: 1 } }, { body: { name: "l", lease: 1 } }],
+  "lock.acquire": [{ body: { name: "l", ttlMs: 1_000, value: "v", delayMs: 1 } }, { body: { name: "l", lease: 1 } }],
   "lock.release": [{ body: [{ name: "l", lease: 1 }] }],
   "service.set": registrations,
   "service.delete": [{ body: ["s"] }],
-  "instance.set": registrations,
-  "instance.delete": [{ body: [{ name: "s", id: "i" }] }],
+  "service.setMany": registrations,
+  "instance.deleteMany": [{ body: [{ name: "s", id: "i" }] }],
   "instance.setMode": [{ body: [{ name: "s", id: "i", mode: "draining" }] }],
   "machine.setMode": [{ body: { name: "node1", mode: "draining", reason: "r" } }],
-  "token.create": [{ body: { name: "t", rules: ["kv:read p"], roles: ["r"], ttl: 1_000, quota: { bytes: 1 } } }],
+  "token.create": [{ body: { name: "t", rules: ["kv:read p"], roles: ["r"], ttlMs: 1_000, quota: { bytes: 1 } } }],
   "token.revoke": [{ body: ["A".repeat(16)] }],
   "role.set": [{ body: { name: "r", rules: ["kv:read p"], quota: { leases: 1 } } }],
   "role.delete": [{ body: ["r"] }],
@@ -123,7 +123,7 @@ async function commandOf(name: OperationName, { query = {}, body }: Input): Prom
     const parsed = parseOrThrow(operation.query, query, "query");
     input = {
       query: parsed,
-      body: operation.body?.parse(name === "key.put" ? Buffer.from(body as string) : body, parsed),
+      body: operation.body?.parse(name === "kv.set" ? Buffer.from(body as string) : body, parsed),
     };
   } catch (error) {
     if (isDisterError(error)) return undefined;

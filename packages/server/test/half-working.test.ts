@@ -10,7 +10,7 @@ let cluster: MemoryCluster;
 afterEach(() => cluster.close());
 
 const web = (id: string) => [
-  { name: "web", type: "ttl", node: [{ id, host: "127.0.0.1", ttl: 3_600_000, start: "passing" }] },
+  { name: "web", type: "ttl", instances: [{ id, host: "127.0.0.1", ttlMs: 3_600_000, start: "passing" }] },
 ];
 
 const REPL_PORT = ["repl", "call", "snapshot"] as const;
@@ -49,8 +49,8 @@ const READS: Record<
   { query?: NonNullable<Sent["query"]>; is: "marked" | "refused" | "about the node" | "denied" }
 > = {
   "kv.history": local({ k: "k", history: 1 }),
-  "kv.record": local({ k: "k", meta: 1 }),
-  "kv.get": local({ k: "k" }),
+  "kv.get": local({ k: "k", meta: 1 }),
+  "kv.value": local({ k: "k" }),
   "kv.list": local({ prefix: "k" }),
   "kv.all": local(),
   "kv.raw": local({ k: "k", raw: 1 }),
@@ -59,7 +59,7 @@ const READS: Record<
   "watch.follow": fails({ k: "k" }),
   "subscriber.list": { query: { k: "k" }, is: "about the node" },
   "subscriber.acknowledge": {
-    query: { service: "web", name: "shop", subscriber: "1", logid: 0 },
+    query: { service: "web", name: "shop", subscriber: "1", logId: 0 },
     is: "about the node",
   },
   "lease.get": fails({ id: 1 }),
@@ -106,21 +106,21 @@ describe("a follower that gets heartbeats but no entries", () => {
     expect(await Promise.all(reads.map(outcomeOf))).toEqual(reads.map((name) => [name, READS[name]!.is]));
   });
 
-  it("reports its age, keeps maxStale, refuses to report a key as missing, and recovers", async () => {
+  it("reports its age, keeps maxStaleMs, refuses to report a key as missing, and recovers", async () => {
     const follower = await followerBehind();
     const { body } = await request(follower, "GET", "/kv?k=k&consistency=local");
     expect(body).toMatchObject({ data: "old", stale: true });
     expect(body.ageMs).toBeGreaterThan(400);
     const codeOf = async (path: string) => (await request(follower, "GET", path)).body.code;
-    expect(await codeOf("/kv?k=k&consistency=local&maxStale=400")).toBe("DISTER_ERR_STALE");
-    expect(await codeOf("/service?name=web&maxStale=400")).toBe("DISTER_ERR_STALE");
+    expect(await codeOf("/kv?k=k&consistency=local&maxStaleMs=400")).toBe("DISTER_ERR_STALE");
+    expect(await codeOf("/service?name=web&maxStaleMs=400")).toBe("DISTER_ERR_STALE");
     expect(await codeOf("/kv?k=added&consistency=local")).toBe("DISTER_ERR_BEHIND");
     const metrics = await (await fetch(`${follower.url}/metrics`)).text();
     expect(Number(/^dister_state_age_seconds (.*)$/m.exec(metrics)![1])).toBeGreaterThan(0.4);
 
     cluster.network.healAll();
     await ready(follower);
-    const current = await request(follower, "GET", "/kv?k=k&consistency=local&maxStale=0");
+    const current = await request(follower, "GET", "/kv?k=k&consistency=local&maxStaleMs=0");
     expect(current.body).toEqual({ result: 1, message: "ok", data: "new" });
   });
 

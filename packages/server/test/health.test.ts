@@ -31,8 +31,8 @@ const entry = (port: number, more = {}): object => ({
   host: "127.0.0.1",
   port,
   url: `http://127.0.0.1:${port}/`,
-  interval: 100,
-  timeout: 500,
+  intervalMs: 100,
+  timeoutMs: 500,
   ...more,
 });
 const register = (node: Api, service: object) => request(node, "POST", "/service", [service]);
@@ -50,7 +50,7 @@ async function checks(node: Api, name: string): Promise<ServiceChecks> {
 const stateOf = (node: TestNode, name: string): string =>
   node.state
     .service(name)
-    ?.node.map((one) => (one.health === "unknown" ? "?" : Number(passesOwnChecks(one))))
+    ?.instances.map((one) => (one.health === "unknown" ? "?" : Number(passesOwnChecks(one))))
     .join() ?? "none";
 const everywhere = (name: string, wanted: string): Promise<unknown> =>
   until(() => [...cluster.nodes.values()].every((node) => stateOf(node, name) === wanted), `${wanted} of ${name}`);
@@ -63,7 +63,7 @@ function statusesOf({ state }: TestNode, name: string): string[] {
       seen.push(
         state
           .service(name)
-          ?.node.map((one) => Number(passesOwnChecks(one)))
+          ?.instances.map((one) => Number(passesOwnChecks(one)))
           .join() ?? "none",
       );
   });
@@ -90,7 +90,7 @@ describe("three observers", () => {
   const scripts = {
     name: "scripts",
     type: "custom",
-    node: [{ id: "a", script: "/usr/bin/printf 1", interval: 100, timeout: 10_000 }],
+    instances: [{ id: "a", script: "/usr/bin/printf 1", intervalMs: 100, timeoutMs: 10_000 }],
   };
 
   it("keep an instance in use if only one cannot reach it, also if that one is the leader", {
@@ -114,7 +114,7 @@ describe("three observers", () => {
       const before = await own();
       // On a slow machine, the leader can change unexpectedly.
       await until(async () => cluster.leader !== leader || (await own()) > before + 3, "further checks");
-      expect(leader.state.service("scripts")).toMatchObject({ modifyIndex, node: [{ health: "passing" }] });
+      expect(leader.state.service("scripts")).toMatchObject({ modifyIndex, instances: [{ health: "passing" }] });
     }
   });
 
@@ -136,7 +136,7 @@ describe("three observers", () => {
   it("are still effective with one of them missing", async () => {
     const nodes = await cluster.bootstrap(3, () => ({ observers: 3, dampingMs: 0 }));
     const backend = await Backend.open();
-    await register(nodes[0]!, { name: "web", type: "tcp", node: [entry(backend.port)] });
+    await register(nodes[0]!, { name: "web", type: "tcp", instances: [entry(backend.port)] });
     await everywhere("web", "1");
     const silences = async () =>
       (await checks(nodes[0]!, "web")).instances[0]!.observers.map(({ silentMs }) => typeof silentMs).sort();
@@ -151,7 +151,7 @@ describe("a change of leader", () => {
   it("publishes no wrong status while an instance flaps", async () => {
     const nodes = await cluster.bootstrap(3, () => ({ dampingMs: 0 }));
     const backend = await Backend.open();
-    await register(nodes[0]!, { name: "web", type: "tcp", node: [entry(backend.port, { fall: 100 })] });
+    await register(nodes[0]!, { name: "web", type: "tcp", instances: [entry(backend.port, { fall: 100 })] });
     await everywhere("web", "1");
     const seen = nodes.map((node) => statusesOf(node, "web"));
     const output = async (): Promise<string | undefined> =>
@@ -170,7 +170,7 @@ describe("a change of leader", () => {
   it("and a restart of all nodes keep every status without a write", async () => {
     const nodes = await cluster.bootstrap(3, () => ({ dampingMs: 0 }));
     const backend = await Backend.open();
-    await register(nodes[0]!, { name: "web", type: "tcp", node: [entry(backend.port), entry(1)] });
+    await register(nodes[0]!, { name: "web", type: "tcp", instances: [entry(backend.port), entry(1)] });
     await everywhere("web", "1,0");
     const { modifyIndex } = nodes[0]!.state.service("web")!;
     for (const node of nodes) await node.kill();
@@ -193,9 +193,9 @@ describe("damping", () => {
   it("publishes one change per window, and the final state afterwards", async () => {
     const [node] = await cluster.bootstrap(1, () => ({ dampingMs: 1_000 }));
     const backend = await Backend.open();
-    await register(node!, { name: "web", type: "tcp", node: [entry(backend.port, { fall: 1 })] });
+    await register(node!, { name: "web", type: "tcp", instances: [entry(backend.port, { fall: 1 })] });
     await everywhere("web", "1");
-    const times: number[] = [node!.state.service("web")!.node[0]!.statusChangedAtMs];
+    const times: number[] = [node!.state.service("web")!.instances[0]!.statusChangedAtMs];
     node!.state.onChange((event) => {
       const sinceMs = event.type === "service" ? event.instances[0]?.instance?.statusChangedAtMs : undefined;
       if (sinceMs !== undefined && sinceMs !== times.at(-1)) times.push(sinceMs);
@@ -235,7 +235,7 @@ describe("the last resort", () => {
     await until(() => client.node.notReady === undefined);
     const backends = await Backend.some(4);
     const ports = backends.map(({ port }) => String(port)).sort();
-    await register(nodes[0]!, { name: "web", type: "web", node: backends.map(({ port }) => entry(port)) });
+    await register(nodes[0]!, { name: "web", type: "http", instances: backends.map(({ port }) => entry(port)) });
     await everywhere("web", "1,1,1,1");
 
     cutOff(backends.slice(1), true);
@@ -245,9 +245,9 @@ describe("the last resort", () => {
     const marked = backends.map(() => ({ state: "critical", status: 0, lastResort: true }));
     for (const node of [...nodes, client]) {
       await expect.poll(() => ids(node)).toEqual(ports);
-      expect((await shown(node, "web")).data.node).toMatchObject(marked);
+      expect((await shown(node, "web")).data.instances).toMatchObject(marked);
       expect((await checks(node, "web")).instances).toMatchObject(marked);
-      expect((await request<ServiceView>(node, "GET", "/service?name=web&passing=1")).body.data.node).toEqual([]);
+      expect((await request<ServiceView>(node, "GET", "/service?name=web&passing=1")).body.data.instances).toEqual([]);
       const { body } = await request<BalanceExplanation>(node, "GET", "/balance?name=web&explain=1");
       expect(body.data.candidates.filter(({ summary }) => summary.endsWith("; a last resort"))).toHaveLength(4);
     }
@@ -261,15 +261,15 @@ describe("the last resort", () => {
     const backends = await Backend.some(3);
     await register(node!, {
       name: "web",
-      type: "web",
+      type: "http",
       lastResort: false,
-      node: backends.map(({ port }) => entry(port)),
+      instances: backends.map(({ port }) => entry(port)),
     });
     await everywhere("web", "1,1,1");
     cutOff(backends, true);
     await everywhere("web", "0,0,0");
     const reply = await request(node!, "GET", "/balance?name=web&count=10");
-    expect([reply.status, reply.body.code]).toEqual([503, "DISTER_ERR_NO_HEALTHY_NODE"]);
+    expect([reply.status, reply.body.code]).toEqual([503, "DISTER_ERR_NO_HEALTHY_INSTANCE"]);
   });
 
   it("does not apply to instances that refuse connections, immediately or after a timeout", {
@@ -277,7 +277,7 @@ describe("the last resort", () => {
   }, async () => {
     const [node] = await cluster.bootstrap(1, () => ({ dampingMs: 0 }));
     const backends = await Backend.some(4);
-    await register(node!, { name: "web", type: "web", node: backends.map(({ port }) => entry(port)) });
+    await register(node!, { name: "web", type: "http", instances: backends.map(({ port }) => entry(port)) });
     await everywhere("web", "1,1,1,1");
     await Promise.all(backends.map((backend) => backend.close()));
     await everywhere("web", "0,0,0,0");
@@ -304,12 +304,12 @@ describe("draining", () => {
     const nodes = await cluster.bootstrap(3);
     const client = await cluster.startClient(9, { peers: [2] });
     const backends = await Backend.some(2);
-    await register(nodes[0]!, { name: "web", type: "tcp", node: backends.map(({ port }) => entry(port)) });
+    await register(nodes[0]!, { name: "web", type: "tcp", instances: backends.map(({ port }) => entry(port)) });
     await everywhere("web", "1,1");
     await until(
       async () =>
         client.node.notReady === undefined &&
-        (await shown(client, "web")).data.node.every(({ status }) => status === 1) &&
+        (await shown(client, "web")).data.instances.every(({ status }) => status === 1) &&
         JSON.stringify((await request(client, "GET", "/follower?service=web")).body).includes('"acknowledges":true'),
     );
     return { nodes, client, ids: backends.map(({ port }) => `p${port}`) };
@@ -321,7 +321,7 @@ describe("draining", () => {
       const { status, body } = await drain(through, ids[at]!, 5_000);
       expect([status, body.data.propagation]).toEqual([200, { acknowledged: 4, pending: [] }]);
       for (const node of [...nodes, client]) {
-        expect((await shown(node, "web")).data.node[at]).toMatchObject({ state: "draining", status: 0 });
+        expect((await shown(node, "web")).data.instances[at]).toMatchObject({ state: "draining", status: 0 });
       }
     }
     expect((await request(client, "GET", "/balance?name=web")).status).toBe(503);
@@ -332,7 +332,7 @@ describe("draining", () => {
     for (const { id } of nodes) cluster.network.cut(client.id, id);
     const { status, body } = await drain(nodes[0]!, ids[0]!, 300);
     expect([status, body.data.propagation]).toEqual([200, { acknowledged: 3, pending: ["client9 at 127.0.0.1"] }]);
-    for (const node of nodes) expect((await shown(node, "web")).data.node[0]).toMatchObject({ state: "draining" });
+    for (const node of nodes) expect((await shown(node, "web")).data.instances[0]).toMatchObject({ state: "draining" });
   });
 
   it("returns the name of a dead member, and does not wait by default", async () => {

@@ -40,11 +40,11 @@ const portOf = ({ body }: Reply<InstanceView>): number | undefined => body.data.
 async function registered(name: string, list: readonly { up?: boolean; [field: string]: unknown }[]): Promise<void> {
   let listener = 0;
   const wanted = list.map(({ up = true }) => (up ? STATUS.alive : STATUS.dead)).join();
-  const node = list.map(({ up = true, ...fields }) => {
+  const instances = list.map(({ up = true, ...fields }) => {
     const port = up ? portOfServer(listeners[listener++]!) : 1;
-    return { host: "127.0.0.1", port, interval: 100, ...fields };
+    return { host: "127.0.0.1", port, intervalMs: 100, ...fields };
   });
-  expect((await request(follower, "POST", "/service", [{ name, type: "tcp", node }])).status).toBe(200);
+  expect((await request(follower, "POST", "/service", [{ name, type: "tcp", instances }])).status).toBe(200);
   await everywhere(name, wanted);
 }
 
@@ -52,8 +52,8 @@ async function everywhere(name: string, wanted: string): Promise<void> {
   for (const node of [...nodes, client]) {
     await until(async () => {
       const { status, body } = await request<ServiceView>(node, "GET", `/service?name=${name}`);
-      if (status !== 200 || body.data.node.some(({ state }) => state === "unknown")) return false;
-      return body.data.node.map((one) => one.status).join() === wanted;
+      if (status !== 200 || body.data.instances.some(({ state }) => state === "unknown")) return false;
+      return body.data.instances.map((one) => one.status).join() === wanted;
     }, `status ${wanted} of ${name}`);
   }
 }
@@ -87,7 +87,7 @@ describe("GET /balance", () => {
   });
 
   it("with policy=first selects the first healthy instance", async () => {
-    await registered("ordered", [{ up: false }, { priority: 0 }, {}, { priority: 1_000 }]);
+    await registered("ordered", [{ up: false }, { weight: 0 }, {}, { weight: 1_000 }]);
     expect(portOf(await balance("name=ordered&policy=first"))).toBe(ports(1)[0]);
   });
 
@@ -104,10 +104,10 @@ describe("GET /balance", () => {
   });
 
   it("returns 503 without an eligible instance, with every policy", async () => {
-    await registered("dead", [{ up: false }, { priority: 0 }]);
+    await registered("dead", [{ up: false }, { weight: 0 }]);
     for (const more of ["", "&policy=first", "&policy=hash&key=k", "&policy=round-robin", "&count=2"]) {
       const { status, body } = await balance(`name=dead${more}`);
-      expect([status, body.code, body.data]).toEqual([503, "DISTER_ERR_NO_HEALTHY_NODE", null]);
+      expect([status, body.code, body.data]).toEqual([503, "DISTER_ERR_NO_HEALTHY_INSTANCE", null]);
     }
   });
 
@@ -139,7 +139,7 @@ describe("GET /balance", () => {
 
   it("explains a choice by the address and weight of each instance or why it is excluded", async () => {
     const [one, two, three] = ports(0, 1, 2);
-    await registered("explained", [{ priority: 30 }, { up: false }, { priority: 0 }, {}]);
+    await registered("explained", [{ weight: 30 }, { up: false }, { weight: 0 }, {}]);
     const { status, body } = await balance<BalanceExplanation>("name=explained&policy=first&explain=1&count=2");
     expect(status).toBe(200);
     expect(body.data).toMatchObject({
@@ -209,7 +209,7 @@ describe("GET /balance", () => {
       { id: "b", up: false },
     ]);
     await request(follower, "POST", "/service/mode", [{ name: "states", id: "b", mode: "draining" }]);
-    const silent = { name: "silent", type: "ttl", node: [{ id: "c", host: "h", ttl: 86_400_000 }] };
+    const silent = { name: "silent", type: "ttl", instances: [{ id: "c", host: "h", ttlMs: 86_400_000 }] };
     await request(follower, "POST", "/service", [silent]);
     const reported = [...(await explain("name=states")).candidates, ...(await explain("name=silent")).candidates];
     expect(reported.map(({ id, excluded, summary }) => [id, excluded, summary])).toEqual([

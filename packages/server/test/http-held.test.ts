@@ -10,8 +10,8 @@ it("POST /service/mode can wait longer than the idle timeout of connections", as
   );
   await ready(...nodes);
   const leader = cluster.leader!;
-  const instance = { id: "a", host: "127.0.0.1", port: 1, interval: 60_000 };
-  await request(leader, "POST", "/service", [{ name: "web", type: "tcp", node: [instance] }]);
+  const instance = { id: "a", host: "127.0.0.1", port: 1, intervalMs: 60_000 };
+  await request(leader, "POST", "/service", [{ name: "web", type: "tcp", instances: [instance] }]);
   // An unreachable member uses the complete wait.
   await nodes.find((node) => node !== leader)!.kill();
   const change = { name: "web", id: "a", mode: "draining" };

@@ -146,7 +146,7 @@ describe("the shape of a body (X3)", () => {
     const many = Array.from({ length: 2 }, (_, i) => ({
       name: `s${i}`,
       type: "tcp",
-      node: Array.from({ length: 9_999 }, () => 1),
+      instances: Array.from({ length: 9_999 }, () => 1),
     }));
     expectError(await send("POST", "/service", JSON.stringify(many)), 400, "DISTER_ERR_INVALID", /10000 nodes in all/);
   });

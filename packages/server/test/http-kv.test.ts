@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MemoryCluster, type Reply, request, type TestNode } from "./memory-cluster.ts";
 
 interface Written {
-  readonly logid: number;
+  readonly logId: number;
   readonly changed: number;
 }
 interface Page {
@@ -34,14 +34,14 @@ describe("POST /kv and GET /kv?k=", () => {
     expect(written.body).toEqual({
       result: 1,
       message: "ok",
-      data: { logid: expect.any(Number), changed: 2 },
+      data: { logId: expect.any(Number), changed: 2 },
     });
     for (const node of nodes) {
       const read = await get(node, "?k=a/1");
       expect([read.status, read.body]).toEqual([200, { result: 1, message: "ok", data: "one" }]);
     }
     const metas = await Promise.all(["a/1", "a/2"].map((k) => get(leader, `?k=${k}&meta=1`)));
-    const index = Math.floor(written.body.data.logid / 10_000);
+    const index = Math.floor(written.body.data.logId / 10_000);
     for (const { body } of metas)
       expect(body.data).toMatchObject({ createIndex: index, modifyIndex: index, version: 1 });
   });
@@ -221,14 +221,14 @@ describe("a read", () => {
       const written = await set(node, { own: String(round) });
       const read = await get(node, "?k=own&consistency=local");
       expect(read.body.data).toBe(String(round));
-      expect(Number(read.headers.get("x-dister-logid"))).toBeGreaterThanOrEqual(written.body.data.logid);
+      expect(Number(read.headers.get("x-dister-logid"))).toBeGreaterThanOrEqual(written.body.data.logId);
     }
   });
 
   it("returns the log id of its state", async () => {
     const written = await set(leader, { marked: "1" });
     const read = await get(follower, "?k=marked");
-    expect(Number(read.headers.get("x-dister-logid"))).toBeGreaterThanOrEqual(written.body.data.logid);
+    expect(Number(read.headers.get("x-dister-logid"))).toBeGreaterThanOrEqual(written.body.data.logId);
   });
 });
 
@@ -250,7 +250,7 @@ describe("a request id", () => {
 
   it("sent to all nodes at once is applied once (C3)", async () => {
     const replies = await Promise.all(nodes.map((node) => set(node, { race: "1" }, { "idempotency-key": "race-1" })));
-    expect(new Set(replies.map(({ body }) => body.data.logid)).size).toBe(1);
+    expect(new Set(replies.map(({ body }) => body.data.logId)).size).toBe(1);
     expect((await get(leader, "?k=race&meta=1")).body.data).toMatchObject({ version: 1 });
   });
 

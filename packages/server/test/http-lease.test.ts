@@ -30,7 +30,7 @@ describe("a lease", () => {
     const { data: kept } = await call("POST", "/kv?ttl=1000", { kept: "1" }, 1);
     expect(await call("GET", "/kv?k=short&meta=1")).toMatchObject({ data: { lease: written.lease } });
     await until(async () => {
-      expect(await call("POST", "/lease/renew", [kept.lease], 2)).toMatchObject({ data: [{ ttl: 1_000 }] });
+      expect(await call("POST", "/lease/renew", [kept.lease], 2)).toMatchObject({ data: [{ ttlMs: 1_000 }] });
       return isMissing("short");
     });
     expect(await isMissing("kept")).toBe(false);
@@ -43,7 +43,7 @@ describe("a lease", () => {
   });
 
   it("does not delete a key that was written without it later", async () => {
-    const { data } = await call("POST", "/lease", { ttl: 60_000 });
+    const { data } = await call("POST", "/lease", { ttlMs: 60_000 });
     await call("POST", `/kv?lease=${data.id}`, { "l/1": "1", "l/2": "1" });
     await call("POST", "/kv", { "l/2": "2" });
     await call("DELETE", "/lease", [data.id]);
@@ -51,16 +51,16 @@ describe("a lease", () => {
   });
 
   it("removes its instances when it ends", async () => {
-    const { data } = await call("POST", "/lease", { ttl: 60_000 });
-    const node = [
+    const { data } = await call("POST", "/lease", { ttlMs: 60_000 });
+    const instances = [
       { id: "leased", host: "127.0.0.1", port: 1, lease: data.id },
       { id: "permanent", host: "127.0.0.1", port: 2 },
     ];
-    await call("POST", "/service", [{ name: "web", type: "tcp", node }]);
+    await call("POST", "/service", [{ name: "web", type: "tcp", instances }]);
     await call("DELETE", "/lease", [data.id]);
-    const { data: service } = await call<{ node: { id: string }[] }>("GET", "/service?name=web");
-    expect(service.node.map(({ id }) => id)).toEqual(["permanent"]);
-    expect(await call("POST", "/service", [{ name: "web", type: "tcp", node }])).toMatchObject({ status: 404 });
+    const { data: service } = await call<{ instances: { id: string }[] }>("GET", "/service?name=web");
+    expect(service.instances.map(({ id }) => id)).toEqual(["permanent"]);
+    expect(await call("POST", "/service", [{ name: "web", type: "tcp", instances }])).toMatchObject({ status: 404 });
   });
 
   it("that a missing leader granted continues at the next one (C4)", async () => {
@@ -79,14 +79,14 @@ describe("a lease", () => {
 
 describe("a lock", () => {
   it("has one holder, and waiting requests get it in their order, with increasing tokens (C4)", async () => {
-    const first = await call("POST", "/lock", { name: "l", ttl: 60_000, value: "first" });
-    expect(await call("POST", "/lock", { name: "l", ttl: 60_000 }, 1)).toMatchObject({
+    const first = await call("POST", "/lock", { name: "l", ttlMs: 60_000, value: "first" });
+    expect(await call("POST", "/lock", { name: "l", ttlMs: 60_000 }, 1)).toMatchObject({
       status: 409,
       code: "DISTER_ERR_LOCK_HELD",
     });
     const order: string[] = [];
     const acquire = async (value: string, at: number) => {
-      const { data } = await call("POST", "/lock?wait=60000", { name: "l", ttl: 60_000, value }, at);
+      const { data } = await call("POST", "/lock?wait=60000", { name: "l", ttlMs: 60_000, value }, at);
       order.push(value);
       return data;
     };
@@ -106,10 +106,10 @@ describe("a lock", () => {
   });
 
   it("fences writes of a former holder", async () => {
-    const { data: old } = await call("POST", "/lock", { name: "f", ttl: 60_000 });
+    const { data: old } = await call("POST", "/lock", { name: "f", ttlMs: 60_000 });
     expect(await call("POST", `/kv?fence=f:${old.token}`, { guarded: "old" })).toMatchObject({ status: 200 });
     await call("DELETE", "/lease", [old.lease]);
-    const { data: next } = await call("POST", "/lock", { name: "f", ttl: 60_000 });
+    const { data: next } = await call("POST", "/lock", { name: "f", ttlMs: 60_000 });
     expect(await call("POST", `/kv?fence=f:${old.token}`, { guarded: "stale" }, 1)).toMatchObject({
       status: 409,
       message: `condition not met: lock 'f' is not held with token ${old.token}`,
@@ -120,17 +120,17 @@ describe("a lock", () => {
   });
 
   it("stays free for its delay after its holder has expired", async () => {
-    const { data: old } = await call("POST", "/lock", { name: "d", ttl: 1_000, delay: 1_000 });
+    const { data: old } = await call("POST", "/lock", { name: "d", ttlMs: 1_000, delayMs: 1_000 });
     await until(async () => (await lockOf("d")).holder === null);
-    expect(await call("POST", "/lock", { name: "d", ttl: 60_000 })).toMatchObject({ status: 409 });
-    const { data } = await call("POST", "/lock?wait=60000", { name: "d", ttl: 60_000 });
+    expect(await call("POST", "/lock", { name: "d", ttlMs: 60_000 })).toMatchObject({ status: 409 });
+    const { data } = await call("POST", "/lock?wait=60000", { name: "d", ttlMs: 60_000 });
     expect(data.token).toBeGreaterThan(old.token);
   });
 
   it("is still claimed when its client has continued to wait at another node", async () => {
-    const { data: held } = await call("POST", "/lock", { name: "c", ttl: 60_000 });
+    const { data: held } = await call("POST", "/lock", { name: "c", ttlMs: 60_000 });
     const gone = new AbortController();
-    const body = JSON.stringify({ name: "c", ttl: 1_000 });
+    const body = JSON.stringify({ name: "c", ttlMs: 1_000 });
     const headers = { "content-type": "application/json", "idempotency-key": "continued" };
     const waitAt = (at: number, signal?: AbortSignal) =>
       fetch(`${nodes[at]!.url}/lock?wait=60000`, { method: "POST", body, headers, ...(signal ? { signal } : {}) });
@@ -150,25 +150,25 @@ describe("a lock", () => {
   });
 
   it("is still claimed after the wait with keep=1, and not without", async () => {
-    const { data: held } = await call("POST", "/lock", { name: "k", ttl: 60_000 });
-    const { data: kept } = await call("POST", "/lease", { ttl: 60_000 });
+    const { data: held } = await call("POST", "/lock", { name: "k", ttlMs: 60_000 });
+    const { data: kept } = await call("POST", "/lease", { ttlMs: 60_000 });
     expect(await call("POST", "/lock?wait=1&keep=1", { name: "k", lease: kept.id })).toMatchObject({ status: 409 });
     expect(await lockOf("k")).toMatchObject({ waiting: 1 });
-    const other = call("POST", "/lock?wait=60000", { name: "k", ttl: 60_000 }, 1);
+    const other = call("POST", "/lock?wait=60000", { name: "k", ttlMs: 60_000 }, 1);
     await until(async () => (await lockOf("k")).waiting === 2);
     await call("DELETE", "/lease", [held.lease]);
     expect(await lockOf("k")).toMatchObject({ holder: { lease: kept.id } });
     expect(await call("POST", "/lock?wait=1&keep=1", { name: "k", lease: kept.id }, 2)).toMatchObject({ status: 200 });
     await call("DELETE", "/lease", [kept.id]);
     const { data: next } = await other;
-    expect(await call("POST", "/lock?wait=1", { name: "k", ttl: 60_000 })).toMatchObject({ status: 409 });
+    expect(await call("POST", "/lock?wait=1", { name: "k", ttlMs: 60_000 })).toMatchObject({ status: 409 });
     expect(await lockOf("k")).toMatchObject({ holder: { lease: next.lease }, waiting: 0 });
   });
 
   it("is not claimed any more when its client has disconnected", async () => {
-    const { data: held } = await call("POST", "/lock", { name: "g", ttl: 60_000 });
+    const { data: held } = await call("POST", "/lock", { name: "g", ttlMs: 60_000 });
     const gone = new AbortController();
-    const body = JSON.stringify({ name: "g", ttl: 1_000 });
+    const body = JSON.stringify({ name: "g", ttlMs: 1_000 });
     const headers = { "content-type": "application/json" };
     const waiting = fetch(`${nodes[0]!.url}/lock?wait=60000`, { method: "POST", body, headers, signal: gone.signal });
     await until(async () => (await lockOf("g")).waiting === 1);

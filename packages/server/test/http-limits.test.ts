@@ -66,10 +66,10 @@ describe("many services", () => {
   const service = (name: string, instances: number): object => ({
     name,
     type: "tcp",
-    node: Array.from({ length: instances }, (_, at) => ({
+    instances: Array.from({ length: instances }, (_, at) => ({
       id: `${name}-${at}`,
       host: "127.0.0.1",
-      interval: 60_000,
+      intervalMs: 60_000,
       port: 1,
     })),
   });
@@ -80,7 +80,7 @@ describe("many services", () => {
   });
   interface Shown {
     readonly name: string;
-    readonly node: readonly { readonly id: string }[];
+    readonly instances: readonly { readonly id: string }[];
   }
 
   it("are returned in pages limited by services and instances, with a cursor", async () => {
@@ -107,7 +107,7 @@ describe("many services", () => {
     expect(Object.fromEntries(Object.entries(data).map(([name, { node: nodes }]) => [name, nodes.length]))).toEqual(
       sizes,
     );
-    expect(data["d"]!.node[599]!.id).toBe("d-599");
+    expect(data["d"]!.instances[599]!.id).toBe("d-599");
   });
 });
 

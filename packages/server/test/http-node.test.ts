@@ -51,7 +51,9 @@ describe("GET /node", () => {
 
   it("returns an unresponsive member as dead, and the log ids of the others", async () => {
     const { nodes, leader, follower } = await bootstrap(3);
-    await request(leader, "POST", "/service", [{ name: "s", type: "tcp", node: [{ host: "127.0.0.1", port: 1 }] }]);
+    await request(leader, "POST", "/service", [
+      { name: "s", type: "tcp", instances: [{ host: "127.0.0.1", port: 1 }] },
+    ]);
     await follower.kill();
     // A write does not wait for all members.
     for (const { state } of nodes) if (state !== follower.state) await until(() => state.service("s") !== undefined);
@@ -149,7 +151,7 @@ describe("DELETE /node", () => {
   it("prevents reads of the old state on the removed node, also after a restart", async () => {
     const { nodes, leader, follower } = await bootstrap(3);
     const gone = nodes.find((node) => node !== leader && node !== follower)!;
-    const service = { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port: 9 }] };
+    const service = { name: "web", type: "tcp", instances: [{ host: "127.0.0.1", port: 9 }] };
     expect((await request(leader, "POST", "/service", [service])).status).toBe(200);
     await until(async () => (await request(gone, "GET", "/service?name=web")).status === 200);
     await remove(leader, gone.id);

@@ -19,7 +19,7 @@ const dead = { host: "127.0.0.1", port: 1 };
 const tcp = (name: string, count: number) => ({
   name,
   type: "tcp",
-  node: Array.from({ length: count }, (_, i) => ({ ...dead, host: `127.0.0.${i + 1}` })),
+  instances: Array.from({ length: count }, (_, i) => ({ ...dead, host: `127.0.0.${i + 1}` })),
 });
 
 type Api = Pick<TestNode, "url">;
@@ -58,10 +58,10 @@ describe("GET /service?format=prometheus-sd", () => {
 
   it("returns the log id of the list", async () => {
     const [node] = (await cluster.bootstrap(1)) as [TestNode];
-    const { body } = await request<{ logid: number }>(node, "POST", "/service", [tcp("a", 1)]);
+    const { body } = await request<{ logId: number }>(node, "POST", "/service", [tcp("a", 1)]);
     const response = await fetch(`${node.url}${PATH}`);
     await response.text();
-    expect(Number(response.headers.get("x-dister-logid"))).toBeGreaterThanOrEqual(body.data.logid);
+    expect(Number(response.headers.get("x-dister-logid"))).toBeGreaterThanOrEqual(body.data.logId);
   });
 
   it.each([

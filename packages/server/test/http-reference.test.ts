@@ -89,14 +89,14 @@ async function eventsOf(response: Response, count: number): Promise<unknown[]> {
 
 describe("the curl examples of docs/reference/http-api.md", () => {
   beforeAll(async () => {
-    const db = { host: "127.0.0.1", port: new URL(node.url).port, interval: 100 };
+    const db = { host: "127.0.0.1", port: new URL(node.url).port, intervalMs: 100 };
     const site = { id: "site-1", tags: ["eu", "v2"], meta: { rack: "r1" }, url: "http://127.0.0.1:1/up" };
     const services = [
-      { name: "db", type: "tcp", node: [1, 2].map((number) => ({ ...db, id: `db-${number}` })) },
-      { name: "site", type: "web", node: [site] },
+      { name: "db", type: "tcp", instances: [1, 2].map((number) => ({ ...db, id: `db-${number}` })) },
+      { name: "site", type: "http", instances: [site] },
     ];
     await request(node, "POST", "/service", services);
-    await until(() => node.state.service("db")!.node.every(({ health }) => health === "passing"));
+    await until(() => node.state.service("db")!.instances.every(({ health }) => health === "passing"));
     await request(node, "POST", "/service/mode", [{ name: "db", id: "db-1", mode: "draining" }]);
   });
   beforeEach(async () => {

@@ -8,13 +8,13 @@ interface NodeView {
   readonly host: string;
   readonly port: number;
   readonly status: number;
-  readonly priority: string;
+  readonly weight: string;
   readonly pass?: string;
 }
 interface Shown {
   readonly name: string;
   readonly type: string;
-  readonly node: NodeView[];
+  readonly instances: NodeView[];
 }
 
 let cluster: MemoryCluster;
@@ -38,13 +38,13 @@ const one = async (name: string, node = leader): Promise<Shown> =>
   (await request<Shown>(node, "GET", `/service?name=${name}&consistency=linearizable`)).body.data;
 
 describe("POST /service/report", () => {
-  const worker = { host: "worker-1", port: 7, interval: 100, ttl: 60_000, fall: 1 };
+  const worker = { host: "worker-1", port: 7, intervalMs: 100, ttlMs: 60_000, fall: 1 };
   const report = (reports: unknown, node = follower): Promise<Reply> =>
     request(node, "POST", "/service/report", reports);
-  const status = async (): Promise<number> => (await one("workers")).node[0]!.status;
+  const status = async (): Promise<number> => (await one("workers")).instances[0]!.status;
 
   it("sets the status of an instance of type ttl through any node", async () => {
-    await register([{ name: "workers", type: "ttl", node: [worker, { ...worker, port: 8 }] }]);
+    await register([{ name: "workers", type: "ttl", instances: [worker, { ...worker, port: 8 }] }]);
     expect((await report([{ name: "workers", host: "worker-1", port: "7" }])).body).toMatchObject({
       result: 1,
       data: { taken: 1 },
@@ -52,7 +52,7 @@ describe("POST /service/report", () => {
     await until(async () => (await status()) === 1, "the report counts");
     await report([{ name: "workers", host: "worker-1", port: 7, status: 0 }], leader);
     await until(async () => (await status()) === 0, "the second report counts");
-    expect((await one("workers")).node[1]!.status).toBe(0);
+    expect((await one("workers")).instances[1]!.status).toBe(0);
   });
 
   it.each([
@@ -71,7 +71,7 @@ describe("POST /service/report", () => {
   });
 
   it("rejects reports about instances with other checks", async () => {
-    await register([{ name: "probed", type: "tcp", node: [dead] }]);
+    await register([{ name: "probed", type: "tcp", instances: [dead] }]);
     const { body } = await report([{ name: "probed", host: dead.host, port: dead.port }]);
     expect(body.message).toBe(
       "cannot accept the report (0.host): it matches an instance of type tcp. Reports are only for registered instances with a check of type ttl",
@@ -82,18 +82,20 @@ describe("POST /service/report", () => {
 
 describe("/service", () => {
   it("returns a registered service with numbers and defaults", async () => {
-    const reply = await register([{ name: "db", type: "TCP", node: [{ ...dead, priority: 7, interval: "5000" }] }]);
+    const reply = await register([
+      { name: "db", type: "TCP", instances: [{ ...dead, weight: 7, intervalMs: "5000" }] },
+    ]);
     expect(reply.body).toMatchObject({ result: 1, message: "ok", data: { changed: 1 } });
     expect(await one("db")).toEqual({
       name: "db",
       type: "tcp",
-      node: [
+      instances: [
         {
           host: "127.0.0.1",
           port: 1,
-          priority: 7,
-          interval: 5000,
-          timeout: 2000,
+          weight: 7,
+          intervalMs: 5000,
+          timeoutMs: 2000,
           rise: 1,
           fall: 2,
           status: 0,
@@ -107,8 +109,8 @@ describe("/service", () => {
 
   it("returns all services by name, including special property names of JavaScript (X4)", async () => {
     await register([
-      { name: "__proto__", type: "tcp", node: [dead] },
-      { name: "constructor", type: "tcp", node: [dead] },
+      { name: "__proto__", type: "tcp", instances: [dead] },
+      { name: "constructor", type: "tcp", instances: [dead] },
     ]);
     const text = await (await fetch(`${leader.url}/service?consistency=linearizable`)).text();
     expect(text).toContain('"__proto__":{"name":"__proto__"');
@@ -135,14 +137,14 @@ describe("/service", () => {
   });
 
   it("removes services by name and ignores unknown ones", async () => {
-    await register([{ name: "going", type: "tcp", node: [dead] }]);
+    await register([{ name: "going", type: "tcp", instances: [dead] }]);
     expect((await request(leader, "DELETE", "/service", ["going", "never"])).body.data).toMatchObject({ changed: 1 });
     expect((await request(follower, "GET", "/service?name=going&consistency=linearizable")).status).toBe(404);
     expect((await request(follower, "GET", "/balance?name=going")).status).toBe(404);
   });
 
   it("never returns passwords, and keeps them if stars are written back for the same address (X11)", async () => {
-    await register([{ name: "secretive", type: "tcp", node: [{ ...dead, user: "u", pass: "hunter2" }] }]);
+    await register([{ name: "secretive", type: "tcp", instances: [{ ...dead, user: "u", pass: "hunter2" }] }]);
     const replies = await Promise.all(
       ["/service", "/service?name=secretive", "/metrics", "/cluster/status", "/node"].map(async (path) =>
         (await fetch(`${leader.url}${path}`)).text(),
@@ -150,10 +152,10 @@ describe("/service", () => {
     );
     for (const text of replies) expect(text).not.toContain("hunter2");
     const shown = await one("secretive");
-    expect(shown.node[0]!.pass).toBe("******");
+    expect(shown.instances[0]!.pass).toBe("******");
     expect((await register([shown])).status).toBe(200);
-    expect(follower.state.service("secretive")!.node[0]!.pass).toBe("hunter2");
-    const elsewhere = await register([{ ...shown, node: [{ ...shown.node[0]!, host: "127.0.0.66" }] }]);
+    expect(follower.state.service("secretive")!.instances[0]!.pass).toBe("hunter2");
+    const elsewhere = await register([{ ...shown, instances: [{ ...shown.instances[0]!, host: "127.0.0.66" }] }]);
     expect([elsewhere.status, elsewhere.body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
     expect(elsewhere.body.message).toMatch(
       /^invalid service secretive, instance 127\.0\.0\.1:1, pass: got \*{6}, expected the actual value/,
@@ -162,7 +164,7 @@ describe("/service", () => {
 
   it("applies a repeated request id once (C3)", async () => {
     const headers = { "idempotency-key": "reg-1" };
-    const body = [{ name: "again", type: "tcp", node: [dead] }];
+    const body = [{ name: "again", type: "tcp", instances: [dead] }];
     const first = await request(leader, "POST", "/service", body, headers);
     expect((await request(follower, "POST", "/service", body, headers)).body).toEqual(first.body);
   });
@@ -174,13 +176,13 @@ function withoutOwner(message: string): string {
 }
 
 describe("an invalid service prevents the complete write", () => {
-  const good = { name: "bystander", type: "tcp", node: [dead] };
+  const good = { name: "bystander", type: "tcp", instances: [dead] };
   it.each<[string, unknown, RegExp]>([
     ["no list", good, /^invalid body: got an object, expected array/],
     ["an empty list", [], /^invalid body: got a list of 0/],
     ["no body", undefined, /^invalid body: got nothing/],
     ["an invalid service", [good, 5], /^invalid 1: got 5, expected object/],
-    ["no name", [good, { type: "tcp", node: [dead] }], /^invalid 1\.name: got nothing, expected string/],
+    ["no name", [good, { type: "tcp", instances: [dead] }], /^invalid 1\.name: got nothing, expected string/],
     [
       "a name with a slash",
       [{ ...good, name: "a/b" }],
@@ -188,62 +190,74 @@ describe("an invalid service prevents the complete write", () => {
     ],
     ["a name that is too long", [{ ...good, name: "n".repeat(129) }], /^invalid 0\.name: /],
     ["an unknown type", [good, { ...good, type: "ftp" }], /^invalid 1\.type: got "ftp"/],
-    ["no nodes", [{ ...good, node: [] }], /^invalid 0\.node: got a list of 0/],
-    ["an invalid instance", [good, { ...good, node: [dead, null] }], /^invalid 1\.node\.1: got null, expected object/],
+    ["no nodes", [{ ...good, instances: [] }], /^invalid 0\.node: got a list of 0/],
+    [
+      "an invalid instance",
+      [good, { ...good, instances: [dead, null] }],
+      /^invalid 1\.node\.1: got null, expected object/,
+    ],
     [
       "an invalid port",
-      [good, { ...good, node: [dead, dead, { ...dead, port: "http" }] }],
+      [good, { ...good, instances: [dead, dead, { ...dead, port: "http" }] }],
       /^invalid 1\.node\.2\.port: got "http", expected a port from 1 to 65535$/,
     ],
-    ["port 0", [{ ...good, node: [{ ...dead, port: 0 }] }], /^invalid 0\.node\.0\.port: got 0/],
-    ["port 65536", [{ ...good, node: [{ ...dead, port: "65536" }] }], /^invalid 0\.node\.0\.port: got "65536"/],
+    ["port 0", [{ ...good, instances: [{ ...dead, port: 0 }] }], /^invalid 0\.node\.0\.port: got 0/],
+    ["port 65536", [{ ...good, instances: [{ ...dead, port: "65536" }] }], /^invalid 0\.node\.0\.port: got "65536"/],
     [
       "no port",
-      [{ ...good, node: [{ host: "a" }] }],
+      [{ ...good, instances: [{ host: "a" }] }],
       /^invalid 0\.node\.0\.port: got nothing, expected a value, required by type tcp$/,
     ],
     [
       "a web service without url",
-      [{ ...good, type: "web" }],
+      [{ ...good, type: "http" }],
       /^invalid 0\.node\.0\.url: got nothing, expected a value, required by type web$/,
     ],
-    ["an invalid url", [{ name: "w", type: "web", node: [{ url: "nope" }] }], /^invalid 0\.node\.0\.url: got "nope"/],
+    [
+      "an invalid url",
+      [{ name: "w", type: "http", instances: [{ url: "nope" }] }],
+      /^invalid 0\.node\.0\.url: got "nope"/,
+    ],
     [
       "a file url (X9)",
-      [{ name: "w", type: "web", node: [{ url: "file:///etc/passwd" }] }],
+      [{ name: "w", type: "http", instances: [{ url: "file:///etc/passwd" }] }],
       /^invalid 0\.node\.0\.url: /,
     ],
     [
       "a host with a space",
-      [{ ...good, node: [{ ...dead, host: "a b" }] }],
+      [{ ...good, instances: [{ ...dead, host: "a b" }] }],
       /^invalid 0\.node\.0\.host: got "a b", expected a host name/,
     ],
     [
       "NUL in a text",
-      [{ ...good, node: [{ ...dead, user: "a\u0000" }] }],
+      [{ ...good, instances: [{ ...dead, user: "a\u0000" }] }],
       /^invalid 0\.node\.0\.user: .* without NUL$/,
     ],
     [
       "half a surrogate pair in a text",
-      [{ ...good, node: [{ ...dead, database: "\ud800" }] }],
+      [{ ...good, instances: [{ ...dead, database: "\ud800" }] }],
       /^invalid 0\.node\.0\.database: /,
     ],
     ["an unknown field", [{ ...good, colour: "red" }], /^invalid 0\.colour: got "red", expected a known field$/],
-    ["an unknown field of an instance", [{ ...good, node: [{ ...dead, hots: "a" }] }], /^invalid 0\.node\.0\.hots: /],
+    [
+      "an unknown field of an instance",
+      [{ ...good, instances: [{ ...dead, hots: "a" }] }],
+      /^invalid 0\.node\.0\.hots: /,
+    ],
     [
       "an invalid status",
-      [{ ...good, node: [{ ...dead, status: 2 }] }],
+      [{ ...good, instances: [{ ...dead, status: 2 }] }],
       /^invalid 0\.node\.0\.status: got 2, expected 0 or 1$/,
     ],
     [
       "a duplicate service",
-      [good, { ...good, name: "other" }, { ...good, node: [dead] }],
+      [good, { ...good, name: "other" }, { ...good, instances: [dead] }],
       /^invalid 2\.name: got "bystander", expected a unique name, with all instances of the service in one definition$/,
     ],
     ["too many services", Array.from({ length: 1_001 }, () => good), /^invalid body: got a list of 1001/],
     [
       "too many instances",
-      Array.from({ length: 3 }, () => ({ ...good, node: Array.from({ length: 3_334 }, () => 1) })),
+      Array.from({ length: 3 }, () => ({ ...good, instances: Array.from({ length: 3_334 }, () => 1) })),
       /^invalid body: .* at most 10000 nodes in all services together, and as many checks$/,
     ],
   ])("%s", async (_name, body, message) => {
@@ -270,8 +284,8 @@ describe("an invalid service prevents the complete write", () => {
     true,
     null,
     [2000],
-  ])("interval %j (X13)", async (interval) => {
-    const reply = await register([{ ...good, node: [{ ...dead, interval }] }]);
+  ])("interval %j (X13)", async (intervalMs) => {
+    const reply = await register([{ ...good, instances: [{ ...dead, intervalMs }] }]);
     expect([reply.status, reply.body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
     expect(withoutOwner(reply.body.message)).toMatch(
       /^invalid 0\.node\.0\.interval: got .*, expected milliseconds from 100 to 86400000$/,
@@ -289,9 +303,9 @@ describe("an invalid service prevents the complete write", () => {
   it("errors never include misplaced secrets (X11)", async () => {
     for (const body of [
       [{ ...good, node: { ...dead, pass: "hunter2" } }],
-      [{ ...good, node: [{ ...dead, pass: ["hunter2"] }] }],
-      [{ ...good, node: [{ ...dead, password: "hunter2" }] }],
-      [{ name: "w", type: "web", node: [{ url: "ftp://me:hunter2@host/" }] }],
+      [{ ...good, instances: [{ ...dead, pass: ["hunter2"] }] }],
+      [{ ...good, instances: [{ ...dead, password: "hunter2" }] }],
+      [{ name: "w", type: "http", instances: [{ url: "ftp://me:hunter2@host/" }] }],
       '[{"name":"x","pass":"hunter2"',
     ]) {
       const reply = await register(body);
@@ -322,15 +336,15 @@ describe("health checks and /balance", () => {
   const entry = (port: number, more = {}): object => ({
     host: "127.0.0.1",
     port,
-    interval: 100,
-    timeout: 500,
+    intervalMs: 100,
+    timeoutMs: 500,
     ...more,
   });
   const statuses = (name: string) =>
     nodes.map(({ state }) =>
       state
         .service(name)
-        ?.node.map(({ health }) => Number(health === "passing"))
+        ?.instances.map(({ health }) => Number(health === "passing"))
         .join(),
     );
   const everywhere = (name: string, wanted: string): Promise<unknown> =>
@@ -340,7 +354,7 @@ describe("health checks and /balance", () => {
 
   it("follow the state of a backend on every node", async () => {
     const backend = await Backend.open();
-    await register([{ name: "live", type: "tcp", node: [entry(backend.port)] }]);
+    await register([{ name: "live", type: "tcp", instances: [entry(backend.port)] }]);
     await everywhere("live", "1");
     for (const node of nodes) {
       const { status, body } = await balance("live", "", node);
@@ -357,7 +371,7 @@ describe("health checks and /balance", () => {
           message: "service 'live' has no eligible instance: 1 critical",
           details: { name: "live", reason: "1 critical" },
           data: null,
-          code: "DISTER_ERR_NO_HEALTHY_NODE",
+          code: "DISTER_ERR_NO_HEALTHY_INSTANCE",
         },
       ]);
     }
@@ -367,10 +381,10 @@ describe("health checks and /balance", () => {
 
   it("write no log entries without a status change", async () => {
     const backend = await Backend.open();
-    await register([{ name: "quiet", type: "tcp", node: [entry(backend.port), entry(1)] }]);
+    await register([{ name: "quiet", type: "tcp", instances: [entry(backend.port), entry(1)] }]);
     await everywhere("quiet", "1,0");
     await until(() =>
-      nodes.every(({ state }) => state.service("quiet")!.node.every(({ health }) => health !== "unknown")),
+      nodes.every(({ state }) => state.service("quiet")!.instances.every(({ health }) => health !== "unknown")),
     );
     // Four rounds of checks within one term, because a new leader appends an entry.
     for (let term = -1; term !== leader.node.status!.term; ) {
@@ -383,7 +397,7 @@ describe("health checks and /balance", () => {
 
   it("continue on a new leader", async () => {
     const backend = await Backend.open();
-    await register([{ name: "moved", type: "tcp", node: [entry(backend.port)] }]);
+    await register([{ name: "moved", type: "tcp", instances: [entry(backend.port)] }]);
     await everywhere("moved", "1");
     const next = nodes.find((node) => node !== cluster.leader)!.id;
     expect((await request(nodes[0]!, "POST", "/cluster/transfer", { to: next })).status).toBe(200);
@@ -395,37 +409,37 @@ describe("health checks and /balance", () => {
   it("keep the status of unchanged instances in a new definition", async () => {
     const first = await Backend.open();
     const second = await Backend.open();
-    await register([{ name: "kept", type: "tcp", node: [entry(first.port)] }]);
+    await register([{ name: "kept", type: "tcp", instances: [entry(first.port)] }]);
     await everywhere("kept", "1");
     const replaced = await register([
       {
         name: "kept",
         type: "tcp",
-        node: [entry(second.port, { interval: 60_000, timeout: 60_000 }), entry(first.port)],
+        instances: [entry(second.port, { interval: 60_000, timeout: 60_000 }), entry(first.port)],
       },
     ]);
     expect(replaced.status).toBe(200);
-    const found = follower.state.service("kept")!.node;
+    const found = follower.state.service("kept")!.instances;
     expect(found.map(({ port }) => port)).toEqual([String(second.port), String(first.port)]);
     expect(found[1]!.health).toBe("passing");
   });
 
   it("ignore results for an older definition", async () => {
-    await register([{ name: "old", type: "tcp", node: [entry(1, { interval: 60_000 })] }]);
-    const old = follower.state.service("old")!.node[0]!.definedIndex;
-    await register([{ name: "old", type: "tcp", node: [entry(1, { interval: 60_000, user: "u" })] }]);
-    const current = follower.state.service("old")!.node[0]!.definedIndex;
+    await register([{ name: "old", type: "tcp", instances: [entry(1, { intervalMs: 60_000 })] }]);
+    const old = follower.state.service("old")!.instances[0]!.definedIndex;
+    await register([{ name: "old", type: "tcp", instances: [entry(1, { intervalMs: 60_000, user: "u" })] }]);
+    const current = follower.state.service("old")!.instances[0]!.definedIndex;
     expect(current).toBeGreaterThan(old);
     const write = (changes: StatusChange[]) => follower.node.write({ type: "serviceStatus", changes });
     const change = {
       service: "old",
-      id: follower.state.service("old")!.node[0]!.id,
+      id: follower.state.service("old")!.instances[0]!.id,
       check: "1",
       status: "passing" as const,
     };
     const late = await write([{ ...change, definedIndex: old }]);
     expect(late.changed).toBe(0);
-    expect(follower.state.service("old")!.node[0]!.health).not.toBe("passing");
+    expect(follower.state.service("old")!.instances[0]!.health).not.toBe("passing");
     const now = await write([{ ...change, definedIndex: current }]);
     expect(now.changed).toBe(1);
   });
@@ -438,11 +452,11 @@ describe("health checks and /balance", () => {
       {
         name: "weighted",
         type: "tcp",
-        node: [
-          entry(heavy.port, { priority: 9 }),
-          entry(light.port, { priority: 1 }),
-          entry(none.port, { priority: 0 }),
-          entry(1, { priority: 1_000 }),
+        instances: [
+          entry(heavy.port, { weight: 9 }),
+          entry(light.port, { weight: 1 }),
+          entry(none.port, { weight: 0 }),
+          entry(1, { weight: 1_000 }),
         ],
       },
     ]);
@@ -458,7 +472,7 @@ describe("health checks and /balance", () => {
     const two = await Backend.open();
     const single = await Backend.open();
     await register([
-      { name: "turns", type: "tcp", node: [entry(two.port, { priority: 2 }), entry(single.port, { priority: 1 })] },
+      { name: "turns", type: "tcp", instances: [entry(two.port, { weight: 2 }), entry(single.port, { weight: 1 })] },
     ]);
     await everywhere("turns", "1,1");
     const ports: number[] = [];
@@ -473,7 +487,7 @@ describe("health checks and /balance", () => {
 
   it("never return passwords", async () => {
     const backend = await Backend.open();
-    await register([{ name: "shy", type: "tcp", node: [entry(backend.port, { pass: "hunter2" })] }]);
+    await register([{ name: "shy", type: "tcp", instances: [entry(backend.port, { pass: "hunter2" })] }]);
     await everywhere("shy", "1");
     expect((await balance("shy")).body.data.pass).toBe("******");
   });

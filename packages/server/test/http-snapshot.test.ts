@@ -38,13 +38,13 @@ async function fill(node: TestNode): Promise<void> {
 describe("GET /cluster/snapshot", () => {
   it("returns a backup with every acknowledged write and its log id on any node", async () => {
     const nodes = await cluster.bootstrap(3);
-    const written = await request<{ logid: number }>(nodes[0]!, "POST", "/kv", { a: "1", b: "2" });
+    const written = await request<{ logId: number }>(nodes[0]!, "POST", "/kv", { a: "1", b: "2" });
     for (const node of nodes) {
       const response = await snapshot(node);
       expect(response.status).toBe(200);
       expect(response.headers.get("content-type")).toBe("application/octet-stream");
       const logId = Number(response.headers.get("x-dister-logid"));
-      expect(logId).toBeGreaterThanOrEqual(written.body.data.logid);
+      expect(logId).toBeGreaterThanOrEqual(written.body.data.logId);
       const bytes = Buffer.from(await response.arrayBuffer());
       expect(bytes.subarray(0, 8).toString()).toBe("DISTERBK");
       const info = node.node.components.self.info();
@@ -52,7 +52,7 @@ describe("GET /cluster/snapshot", () => {
         group: "test",
         cluster: info.cluster,
         node: node.id,
-        logid: logId,
+        logId,
         keys: 2,
         services: 0,
       });

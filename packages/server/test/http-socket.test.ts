@@ -34,7 +34,7 @@ for (const role of ["member", "client node"]) {
       socket.send({ id: "b", method: "GET", path: "/kv?k=missing" });
       socket.send({ id: "c", method: "POST", path: "/txn", body: { then: [{ op: "get", key: "missing" }] } });
       socket.send({ id: "d", method: "GET", path: "/nothing" });
-      expect(await socket.of("a")).toMatchObject([{ status: 200, data: "1", logid: expect.any(Number) }]);
+      expect(await socket.of("a")).toMatchObject([{ status: 200, data: "1", logId: expect.any(Number) }]);
       expect(await socket.of("b")).toMatchObject([{ status: 404, code: "DISTER_ERR_KEY_NOT_FOUND" }]);
       expect(await socket.of("c")).toMatchObject([{ status: 200, data: { succeeded: true, results: [null] } }]);
       expect(await socket.of("d")).toMatchObject([{ status: 404, code: "DISTER_ERR_ROUTE" }]);
@@ -43,7 +43,7 @@ for (const role of ["member", "client node"]) {
     it("follows keys until the watch is cancelled", async () => {
       const key = `w/${role}`;
       socket.send({ id: "w", method: "GET", path: `/watch?k=${encodeURIComponent(key)}` });
-      expect(await socket.of("w")).toMatchObject([{ events: [{ type: "progress" }], logid: expect.any(Number) }]);
+      expect(await socket.of("w")).toMatchObject([{ events: [{ type: "progress" }], logId: expect.any(Number) }]);
       await request(nodes[1]!, "POST", "/kv", { [key]: "1" });
       const [, change] = await socket.of("w", 2);
       expect(change).toMatchObject({ events: [{ type: "put", key, value: "1" }] });
@@ -142,8 +142,8 @@ it("a connection that is reset after a refused upgrade does not end the node", a
 it("a long poll without `wait` at a client node outlasts the time limit of other requests", {
   tags: "slow",
 }, async () => {
-  const { body } = await request<{ logid: number }>(client, "POST", "/kv?ttl=3000", { polled: "1" });
-  expect((await request(client, "GET", `/kv?k=polled&index=${body.data.logid}`)).status).toBe(404);
+  const { body } = await request<{ logId: number }>(client, "POST", "/kv?ttl=3000", { polled: "1" });
+  expect((await request(client, "GET", `/kv?k=polled&index=${body.data.logId}`)).status).toBe(404);
 });
 
 it("a request that offers an upgrade to HTTP/2 gets its ordinary reply", async () => {
@@ -199,8 +199,8 @@ describe("a WebSocket with the subprotocol", () => {
     send(
       null,
       { id: 1, op: "constructor" },
-      { id: 2, op: "kv.get", query: 7 },
-      { id: 3, op: "kv.get" },
+      { id: 2, op: "kv.value", query: 7 },
+      { id: 3, op: "kv.value" },
       { id: 4, op: "node.live" },
     );
     await until(() => frames.flat().length === 5);
@@ -217,7 +217,7 @@ describe("a WebSocket with the subprotocol", () => {
     const { frames, send } = await open();
     const counted = vi.spyOn(nodes[1]!.node.metrics, "request");
     const index = nodes[1]!.state.appliedLogId();
-    send({ id: 1, op: "kv.get", query: { k: "quiet", index, wait: 600_000 } }, { id: 1, method: "CANCEL" });
+    send({ id: 1, op: "kv.value", query: { k: "quiet", index, wait: 600_000 } }, { id: 1, method: "CANCEL" });
     await until(() => counted.mock.calls.some(([route, status]) => route === "GET /kv" && status === 499));
     send({ id: 2, op: "node.live" });
     await until(() => frames.length > 0);

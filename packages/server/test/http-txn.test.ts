@@ -36,8 +36,8 @@ it("parameters that would have no effect are rejected", async () => {
 });
 
 it("an instance ends with its lease, however the id is written", async () => {
-  const { id } = (await request<{ id: number }>(nodes[0]!, "POST", "/lease", { ttl: 60_000 })).body.data;
-  await call("POST", "/service", [{ name: "leased", node: [{ id: "a", checks: [], lease: `0${id}` }] }]);
+  const { id } = (await request<{ id: number }>(nodes[0]!, "POST", "/lease", { ttlMs: 60_000 })).body.data;
+  await call("POST", "/service", [{ name: "leased", instances: [{ id: "a", checks: [], lease: `0${id}` }] }]);
   expect((await call("GET", "/service?name=leased")).status).toBe(200);
   await call("DELETE", "/lease", [id]);
   expect((await call("GET", "/service?name=leased")).status).toBe(404);
@@ -141,7 +141,7 @@ describe("POST /txn", () => {
     [{ then: [{ op: "put", key: "a" }] }, "then.0.value", "string"],
     [{ then: [{ op: "put", key: "a", value: "?", encoding: "base64" }] }, "then.0.value", "base64"],
     [{ then: "a" }, "then", "array"],
-    [{ ttl: 10 }, "ttl", ">=1000"],
+    [{ ttlMs: 10 }, "ttl", ">=1000"],
     [{ otherwise: [] }, "otherwise", "a known field"],
   ])("an invalid body is rejected with its field: %j", async (body, field, expected) => {
     const { status, message } = await call("POST", "/txn", body);

@@ -37,7 +37,7 @@ const short = ([event]: [WatchEvent, string]): string => {
   if (event.type === "put") return `${event.key}=${event.value}`;
   return "key" in event ? `${event.type} ${event.key}` : event.type;
 };
-const set = (pairs: object, at = 0) => request<{ logid: number }>(nodes[at]!, "POST", "/kv", pairs);
+const set = (pairs: object, at = 0) => request<{ logId: number }>(nodes[at]!, "POST", "/kv", pairs);
 
 describe("GET /watch as a stream", () => {
   it("starts with the current state, then has every change of its keys in order", async () => {
@@ -64,7 +64,7 @@ describe("GET /watch as a stream", () => {
   it("has the previous record on request", async () => {
     const { body } = await set({ p: "1" });
     await set({ p: "2" });
-    const events = watch(nodes[0]!, `k=p&previous=1&from=${body.data.logid}`);
+    const events = watch(nodes[0]!, `k=p&previous=1&from=${body.data.logId}`);
     expect((await take(events, 1))[0]![0]).toMatchObject({ value: "2", previous: { value: "1" } });
     await events.return(undefined);
   });
@@ -82,13 +82,15 @@ describe("GET /watch as a stream", () => {
     const services = watch(nodes[0]!, "service=*");
     await take(services, 1);
     const node = [{ id: "1", host: "127.0.0.1", port: 1, start: "passing" }];
-    await request(nodes[1]!, "POST", "/service", [{ name: "s", type: "ttl", node: [{ ...node[0], ttl: 60_000 }] }]);
+    await request(nodes[1]!, "POST", "/service", [
+      { name: "s", type: "ttl", instances: [{ ...node[0], ttlMs: 60_000 }] },
+    ]);
     expect((await take(services, 1))[0]![0]).toMatchObject({ type: "settings", name: "s", settings: { type: "ttl" } });
     await services.return(undefined);
 
     const locks = watch(nodes[0]!, "lock=l");
     await take(locks, 1);
-    await request(nodes[1]!, "POST", "/lock", { name: "l", ttl: 60_000, value: "me" });
+    await request(nodes[1]!, "POST", "/lock", { name: "l", ttlMs: 60_000, value: "me" });
     expect((await take(locks, 1))[0]![0]).toMatchObject({ type: "lock", lock: { holder: { value: "me" } } });
     await locks.return(undefined);
 
@@ -105,14 +107,14 @@ describe("GET /watch as a stream", () => {
 describe("GET /watch?wait=", () => {
   it("returns the state, and then the next change", async () => {
     await set({ j: "1" });
-    const state = await request<{ logid: number; events: WatchEvent[] }>(nodes[0]!, "GET", "/watch?k=j&wait=0");
+    const state = await request<{ logId: number; events: WatchEvent[] }>(nodes[0]!, "GET", "/watch?k=j&wait=0");
     expect(state.body.data).toMatchObject({ events: [{ type: "put", key: "j", value: "1" }], next: null });
-    const path = `/watch?k=j&from=${state.body.data.logid}&wait=60000`;
-    const next = request<{ logid: number }>(nodes[1]!, "GET", path);
+    const path = `/watch?k=j&from=${state.body.data.logId}&wait=60000`;
+    const next = request<{ logId: number }>(nodes[1]!, "GET", path);
     await set({ k: "1" });
     await set({ j: "2" });
     const { data } = (await next).body;
-    expect(data).toMatchObject({ compacted: false, events: [{ value: "2", logid: data.logid }] });
+    expect(data).toMatchObject({ compacted: false, events: [{ value: "2", logId: data.logId }] });
   });
 });
 
@@ -125,32 +127,42 @@ describe("long polls", () => {
     );
     const service = request(nodes[1]!, "GET", `/service?name=lp&index=${index}&consistency=linearizable`);
     await set({ "lp/a": "1" });
-    const node = [{ host: "127.0.0.1", ttl: 60_000, start: "passing", tags: ["x"] }];
-    await request(nodes[2]!, "POST", "/service", [{ name: "lp", type: "ttl", node }]);
+    const instances = [{ host: "127.0.0.1", ttlMs: 60_000, start: "passing", tags: ["x"] }];
+    await request(nodes[2]!, "POST", "/service", [{ name: "lp", type: "ttl", instances }]);
     const replies = await Promise.all([...polls, service]);
     expect(replies.map(({ body }) => body.data)).toMatchObject(["1", { items: [{ key: "lp/a" }] }, { name: "lp" }]);
   });
 
   it("return the unchanged state after their wait", async () => {
     const { body } = await set({ unchanged: "1" });
-    const path = `/kv?k=unchanged&index=${body.data.logid}&wait=10`;
+    const path = `/kv?k=unchanged&index=${body.data.logId}&wait=10`;
     expect((await request(nodes[0]!, "GET", path)).body.data).toBe("1");
   });
 });
 
 it("minIndex waits until a node has a write", async () => {
   const { body } = await set({ m: "new" });
-  const path = `/kv?k=m&consistency=local&minIndex=${body.data.logid}`;
+  const path = `/kv?k=m&consistency=local&minIndex=${body.data.logId}`;
   for (const node of nodes) expect((await request(node, "GET", path)).body).toMatchObject({ data: "new" });
 });
 
 it("GET /service returns only passing instances, or those with a tag", async () => {
-  const instance = (id: string, start: string, tags: string[]) => ({ id, host: "127.0.0.1", ttl: 60_000, start, tags });
-  const node = [instance("a", "passing", ["x"]), instance("b", "critical", ["x"]), instance("c", "passing", ["y"])];
-  await request(nodes[0]!, "POST", "/service", [{ name: "chosen", type: "ttl", node }]);
+  const instance = (id: string, start: string, tags: string[]) => ({
+    id,
+    host: "127.0.0.1",
+    ttlMs: 60_000,
+    start,
+    tags,
+  });
+  const instances = [
+    instance("a", "passing", ["x"]),
+    instance("b", "critical", ["x"]),
+    instance("c", "passing", ["y"]),
+  ];
+  await request(nodes[0]!, "POST", "/service", [{ name: "chosen", type: "ttl", instances }]);
   const idsOf = async (query: string) => {
-    const { body } = await request<{ node: { id: string }[] }>(nodes[0]!, "GET", `/service?name=chosen${query}`);
-    return body.data.node.map(({ id }) => id);
+    const { body } = await request<{ instances: { id: string }[] }>(nodes[0]!, "GET", `/service?name=chosen${query}`);
+    return body.data.instances.map(({ id }) => id);
   };
   expect(await idsOf("&passing=1")).toEqual(["a", "c"]);
   expect(await idsOf("&tag=x")).toEqual(["a", "b"]);
@@ -185,13 +197,13 @@ describe("/kv/<key>", () => {
 
 it("a watch of all services starts with all of them, also if they need several parts", async () => {
   // Checks of this type open no connections. Thousands of those could cost a slow machine its leader.
-  const instance = (id: number) => ({ id: String(id), host: "127.0.0.1", port: 1, ttl: 3_600_000 });
-  const node = Array.from({ length: 700 }, (_, id) => instance(id));
+  const instance = (id: number) => ({ id: String(id), host: "127.0.0.1", port: 1, ttlMs: 3_600_000 });
+  const instances = Array.from({ length: 700 }, (_, id) => instance(id));
   await request(
     nodes[0]!,
     "POST",
     "/service",
-    ["many1", "many2", "many3"].map((name) => ({ name, type: "ttl", node })),
+    ["many1", "many2", "many3"].map((name) => ({ name, type: "ttl", instances })),
   );
   const events = watch(nodes[1]!, "service=*");
   const names: string[] = [];
@@ -209,18 +221,18 @@ it("a watch returns large values in several parts, without a gap", async () => {
   const value = "x".repeat(300_000);
   for (let at = 1; at <= 6; at++) await set({ [`big/${at}`]: value });
   const keys: string[] = [];
-  let from = body.data.logid;
+  let from = body.data.logId;
   let parts = 0;
   while (keys.length < 6) {
     const { data } = (
-      await request<{ events: { key: string }[]; logid: number }>(
+      await request<{ events: { key: string }[]; logId: number }>(
         nodes[0]!,
         "GET",
         `/watch?prefix=big/&from=${from}&wait=1000`,
       )
     ).body;
     keys.push(...data.events.map(({ key }) => key));
-    from = data.logid;
+    from = data.logId;
     parts++;
   }
   expect([keys, parts]).toEqual([["big/1", "big/2", "big/3", "big/4", "big/5", "big/6"], 3]);

@@ -2,7 +2,7 @@ import { TurnScheduler } from "@dister/model";
 import { openStore, type Store } from "@dister/store";
 import { ManualClock, SeededRng } from "@dister/testing";
 import { type Command, DisterError, ENTRY_KIND, type LogEntry, membershipOf, NO_LOGGER } from "@dister/types/internal";
-import { ServiceConfigSchema, ServiceReportsSchema } from "@dister/types/internal/schemas";
+import { ServiceReportsSchema, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { onTestFinished } from "vitest";
 import { HealthMonitor } from "../src/features/health/health-monitor.ts";
 import { LeaseKeeper } from "../src/features/leases/lease-keeper.ts";
@@ -68,7 +68,7 @@ export class LeaderBench {
   }
 
   register(service: object): Promise<number> {
-    return this.write({ type: "serviceSet", services: [ServiceConfigSchema.parse(service)] });
+    return this.write({ type: "serviceSet", services: [ServiceSpecSchema.parse(service)] });
   }
 
   report(...reports: object[]): Promise<void> {

@@ -11,10 +11,10 @@ afterEach(async () => {
 });
 
 const statusOf = (node: TestNode): number | undefined =>
-  node.state.service("web")?.node.map(({ health }) => Number(health === "passing"))[0];
+  node.state.service("web")?.instances.map(({ health }) => Number(health === "passing"))[0];
 const register = (node: { url: string }, more: object = {}) => {
-  const instance = { id: "a", interval: 100, timeout: 500, fall: 1, ...more };
-  return request(node, "POST", "/service", [{ name: "web", type: "tcp", node: [instance] }]);
+  const instance = { id: "a", intervalMs: 100, timeoutMs: 500, fall: 1, ...more };
+  return request(node, "POST", "/service", [{ name: "web", type: "tcp", instances: [instance] }]);
 };
 async function observerOf(node: TestNode): Promise<string | undefined> {
   const { body } = await request<ServiceChecks | null>(node, "GET", "/service/checks?name=web");
@@ -37,7 +37,7 @@ describe("a loopback address in a cluster of several machines", () => {
     await register(other, { host: "localhost", port });
     await until(() => statusOf(leader) === STATUS.alive, "passing");
     expect(await observerOf(leader)).toBe(other.id);
-    expect(leader.state.service("web")!.node[0]!.member).toBe(other.id);
+    expect(leader.state.service("web")!.instances[0]!.member).toBe(other.id);
 
     await other.kill();
     const silentMs = (): number =>
@@ -54,7 +54,7 @@ describe("a loopback address in a cluster of several machines", () => {
     await register(other, { host: "127.0.0.1", port });
     const { data } = (await request<object>(leader, "GET", "/service?name=web")).body;
     expect((await request(leader, "POST", "/service", [data])).status).toBe(200);
-    expect(leader.state.service("web")!.node[0]!.member).toBe(other.id);
+    expect(leader.state.service("web")!.instances[0]!.member).toBe(other.id);
     await register(leader, { host: "127.0.0.1", port });
     await until(async () => (await observerOf(leader)) === leader.id, "a check by the leader");
   });
@@ -68,7 +68,7 @@ describe("a loopback address in a cluster of several machines", () => {
     expect(await observerOf(leader)).toBe("client9");
     expect((await register(client, { host: "localhost", port: 1, member: other.id })).status).toBe(200);
     expect((await register(client, { host: "db-1.invalid", port: 1 })).status).toBe(200);
-    expect(leader.state.service("web")!.node[0]).not.toHaveProperty("member");
+    expect(leader.state.service("web")!.instances[0]).not.toHaveProperty("member");
   });
 });
 

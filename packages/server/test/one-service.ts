@@ -30,7 +30,7 @@ export class OneService {
     return {
       services: () => [this.service],
       service: (name) => (name === this.service.name ? this.service : undefined),
-      instance: ({ id }) => this.service.node.find((one) => one.id === id),
+      instance: ({ id }) => this.service.instances.find((one) => one.id === id),
       machines: () => [],
       machineOfAgent: () => undefined,
       onChange: (listener) => {

@@ -13,7 +13,7 @@ afterAll(() => cluster.close());
 type Data = Record<"id" | "changed" | "instanceCount", number>;
 
 const post = async (path: string, body: unknown) => (await request<Data>(node, "POST", path, body)).body;
-const newLease = async (): Promise<number> => (await post("/lease", { ttl: 600_000 })).data.id;
+const newLease = async (): Promise<number> => (await post("/lease", { ttlMs: 600_000 })).data.id;
 const read = async (name: string) => (await request<ServiceView>(node, "GET", `/service?name=${name}`)).body.data;
 
 describe.each(["/service", "/service/instance"])("with registrations at %s", (path) => {
@@ -22,10 +22,10 @@ describe.each(["/service", "/service/instance"])("with registrations at %s", (pa
     const name = `${path.length}-${++count}`;
     return {
       name,
-      register: (fields: object) => post(path, [{ name, node: [{ id: "a", checks: [], ...fields }] }]),
+      register: (fields: object) => post(path, [{ name, instances: [{ id: "a", checks: [], ...fields }] }]),
       setMode: async (mode: string, lease?: number) =>
         (await post("/service/mode", [{ name, id: "a", mode, lease }])).data.changed,
-      state: async () => (await read(name)).node[0]!.state,
+      state: async () => (await read(name)).instances[0]!.state,
     };
   }
 
@@ -34,7 +34,7 @@ describe.each(["/service", "/service/instance"])("with registrations at %s", (pa
     const old = await newLease();
     await register({ lease: old });
     expect(await setMode("draining", old)).toBe(1);
-    await register({ lease: old, priority: 5 });
+    await register({ lease: old, weight: 5 });
     expect(await state()).toBe("draining");
     await register({ lease: await newLease() });
     expect(await state()).toBe("passing");
@@ -53,7 +53,7 @@ describe.each(["/service", "/service/instance"])("with registrations at %s", (pa
     const { name, register, setMode, state } = newService();
     const lease = await newLease();
     await register({ lease, draining: true });
-    expect((await read(name)).node).toMatchObject([{ lease, draining: true, state: "draining", status: 0 }]);
+    expect((await read(name)).instances).toMatchObject([{ lease, draining: true, state: "draining", status: 0 }]);
     expect(await setMode("active")).toBe(0);
     expect(await setMode("active", lease)).toBe(1);
     expect(await state()).toBe("passing");
@@ -82,12 +82,12 @@ describe.each(["/service", "/service/instance"])("with registrations at %s", (pa
     [{ host: "127.29.2.1", url: "http://127.29.2.1:8/" }, { port: 8 }],
     [{ host: "::1", port: 8, url: "/up?key=1" }, { url: "http://[::1]:8/up?******" }],
     [
-      { host: "127.29.2.1", port: 8, checks: [{ type: "web", url: "/up", port: 9 }] },
+      { host: "127.29.2.1", port: 8, checks: [{ type: "http", url: "/up", port: 9 }] },
       { port: 8, checks: [{ url: "http://127.29.2.1:9/up" }] },
     ],
   ])("the instance %j has its address and a full URL, and can be written back", async (given, shown) => {
     const { name } = newService();
-    await post(path, [{ name, type: "web", node: [{ ...given, start: "passing", fall: 100 }] }]);
+    await post(path, [{ name, type: "http", instances: [{ ...given, start: "passing", fall: 100 }] }]);
     expect((await request(node, "GET", `/balance?name=${name}`)).body.data).toMatchObject(shown);
     expect(await post(path, [await read(name)])).toMatchObject({ result: 1 });
   });
@@ -95,7 +95,7 @@ describe.each(["/service", "/service/instance"])("with registrations at %s", (pa
   it.each([{ id: "a" }, { host: "a.invalid" }, { host: "a%b.invalid", port: 1 }])(
     "a path is rejected for the instance %j",
     async (given) => {
-      const { message } = await post(path, [{ name: "path", type: "web", node: [{ ...given, url: "/up" }] }]);
+      const { message } = await post(path, [{ name: "path", type: "http", instances: [{ ...given, url: "/up" }] }]);
       expect(message).toContain("expected a URL, or a path together with a valid host and port");
     },
   );
@@ -106,7 +106,7 @@ it("a registration with ifLease replaces only an instance with that lease or its
   const second = await newLease();
   const third = await newLease();
   const register = (lease: number, ifLease: number) =>
-    post(`/service/instance?ifLease=${ifLease}`, [{ name: "if", node: [{ id: "a", checks: [], lease }] }]);
+    post(`/service/instance?ifLease=${ifLease}`, [{ name: "if", instances: [{ id: "a", checks: [], lease }] }]);
   const instanceCount = async (id: number) =>
     (await request<Data>(node, "GET", `/lease?id=${id}`)).body.data.instanceCount;
   for (const lease of [first, second, second]) expect(await register(lease, first)).toMatchObject({ result: 1 });
@@ -118,7 +118,7 @@ it("a registration with ifLease replaces an instance whose process drains, unles
   const old = await newLease();
   const lease = await newLease();
   const register = (fields: object) =>
-    post(`/service/instance?ifLease=${lease}`, [{ name: "ending", node: [{ id: "a", checks: [], ...fields }] }]);
+    post(`/service/instance?ifLease=${lease}`, [{ name: "ending", instances: [{ id: "a", checks: [], ...fields }] }]);
   await register({ lease: old, draining: true });
   expect(await register({ lease, draining: true })).toMatchObject({ code: "DISTER_ERR_CONFLICT" });
   expect(await register({ lease })).toMatchObject({ result: 1 });

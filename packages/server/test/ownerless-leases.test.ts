@@ -7,7 +7,9 @@ const cluster = new MemoryCluster();
 afterAll(() => cluster.close());
 const node = (await cluster.bootstrap(1))[0]!;
 
-const instance = (lease: number) => [{ name: "bank", type: "ttl", node: [{ host: "a.invalid", ttl: 60_000, lease }] }];
+const instance = (lease: number) => [
+  { name: "bank", type: "ttl", instances: [{ host: "a.invalid", ttlMs: 60_000, lease }] },
+];
 const HOLDINGS = {
   key: (lease: number) => request(node, "POST", `/kv?lease=${lease}`, { "bank/key": "" }),
   lock: (lease: number) => request(node, "POST", "/lock", { name: "bank/lock", lease }),
@@ -16,7 +18,7 @@ const HOLDINGS = {
 
 const leases: [string, number][] = [];
 for (const [name, attach] of Object.entries(HOLDINGS)) {
-  const { id } = (await request<{ id: number }>(node, "POST", "/lease", { ttl: 600_000 })).body.data;
+  const { id } = (await request<{ id: number }>(node, "POST", "/lease", { ttlMs: 600_000 })).body.data;
   await attach(id);
   leases.push([name, id]);
 }
@@ -53,7 +55,7 @@ test("a caller that cannot create leases cannot write to the log by ending a mis
 
 test("a lock of the role anonymous continues with the token of its team, and with no other", async () => {
   await request(node, "POST", "/role", { name: "anonymous", rules: ["kv:write"] }, root);
-  const { lease } = (await request<{ lease: number }>(node, "POST", "/lock", { name: "bank/b", ttl: 60_000 })).body
+  const { lease } = (await request<{ lease: number }>(node, "POST", "/lock", { name: "bank/b", ttlMs: 60_000 })).body
     .data;
   const renew = async (caller: Record<string, string>) =>
     (await request(node, "POST", "/lease/renew", [lease], caller)).status;

@@ -8,7 +8,7 @@ const { cluster, nodes, client, asRoot, tokenWith } = await securedCluster();
 afterAll(() => cluster.close());
 
 const set = async (key: string, value: string) =>
-  (await asRoot<{ logid: number }>("POST", "/kv", { [key]: value })).body.data.logid;
+  (await asRoot<{ logId: number }>("POST", "/kv", { [key]: value })).body.data.logId;
 
 test("a token that is created after a purge finds a replaced or deleted value at no node", async () => {
   const paths = [
@@ -46,7 +46,7 @@ test("after a purge, only a watch that needs an erased value starts again", asyn
   await asRoot("POST", "/purge", ["mail/env"]);
   const received = async (query: string) => {
     const { data } = (await asRoot<WatchChanges>("GET", `/watch?wait=0&${query}`)).body;
-    return data.compacted ? "compacted" : data.events.map(({ logid }) => logid);
+    return data.compacted ? "compacted" : data.events.map(({ logId }) => logId);
   };
   expect(await received("prefix=bank/&from=0&previous=1")).toEqual([other]);
   expect(await received(`prefix=mail/&from=${current}&previous=1`)).toEqual([]);

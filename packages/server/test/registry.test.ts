@@ -30,8 +30,8 @@ afterEach(async () => {
 
 type Api = { readonly url: string };
 /** A closed port with a check interval beyond the duration of a test. */
-const unreachable = { host: "127.0.0.1", port: 1, interval: 60_000 };
-const tcp = (name: string, ...node: object[]): object => ({ name, type: "tcp", node });
+const unreachable = { host: "127.0.0.1", port: 1, intervalMs: 60_000 };
+const tcp = (name: string, ...instances: object[]): object => ({ name, type: "tcp", instances });
 const register = (node: Api, ...services: object[]): Promise<Reply> => request(node, "POST", "/service", services);
 const add = (node: Api, ...services: object[]): Promise<Reply> => request(node, "POST", "/service/instance", services);
 const remove = (node: Api, ...instances: object[]): Promise<Reply> =>
@@ -39,14 +39,15 @@ const remove = (node: Api, ...instances: object[]): Promise<Reply> =>
 const mode = (node: Api, ...changes: object[]): Promise<Reply> => request(node, "POST", "/service/mode", changes);
 const shown = async (name: string, node: Api = follower): Promise<ServiceView> =>
   (await request<ServiceView>(node, "GET", `/service?name=${name}&consistency=linearizable`)).body.data;
-const idsOf = async (name: string): Promise<string[]> => (await shown(name)).node.map(({ id }) => id);
-const statuses = async (name: string): Promise<string> => (await shown(name)).node.map(({ state }) => state).join();
+const idsOf = async (name: string): Promise<string[]> => (await shown(name)).instances.map(({ id }) => id);
+const statuses = async (name: string): Promise<string> =>
+  (await shown(name)).instances.map(({ state }) => state).join();
 
 /** Registers `web` with an instance `a` that is passing and `b` that is critical. */
 async function oneOfTwoPassing(): Promise<void> {
   const { port } = await Backend.open();
-  const a = { ...unreachable, id: "a", port, interval: 100 };
-  const b = { ...unreachable, id: "b", interval: 100 };
+  const a = { ...unreachable, id: "a", port, intervalMs: 100 };
+  const b = { ...unreachable, id: "b", intervalMs: 100 };
   await register(follower, tcp("web", a, b));
   await until(async () => (await statuses("web")) === "passing,critical");
 }
@@ -60,14 +61,11 @@ describe("single instances", () => {
       changed: 2,
     });
     expect(
-      (
-        await request(cluster.leader!, "PUT", "/service/instance", [
-          tcp("web", { ...unreachable, id: "a", priority: 7 }),
-        ])
-      ).status,
+      (await request(cluster.leader!, "PUT", "/service/instance", [tcp("web", { ...unreachable, id: "a", weight: 7 })]))
+        .status,
     ).toBe(200);
     expect(await idsOf("web")).toEqual(["a", "b", "127.0.0.1:2"]);
-    expect((await shown("web")).node.map(({ priority }) => priority)).toEqual([7, 100, 100]);
+    expect((await shown("web")).instances.map(({ weight }) => weight)).toEqual([7, 100, 100]);
   });
 
   it("can be removed by id on any node; unknown ones are ignored, and the last one removes its service", async () => {
@@ -96,16 +94,16 @@ describe("single instances", () => {
 
   it("keep their status after a new registration of them or of others", async () => {
     const backend = await Backend.open();
-    const live = { id: "a", host: "127.0.0.1", port: backend.port, interval: 100 };
+    const live = { id: "a", host: "127.0.0.1", port: backend.port, intervalMs: 100 };
     await register(follower, tcp("web", live));
     await until(async () => (await statuses("web")) === "passing");
-    const { since } = (await shown("web")).node[0]!;
+    const { since } = (await shown("web")).instances[0]!;
     await add(follower, tcp("web", { ...unreachable, id: "b", start: "passing" }));
-    await register(client, tcp("web", { ...live, priority: 5, tags: ["new"] }, { ...unreachable, id: "b" }));
-    expect((await shown("web")).node[0]).toMatchObject({ state: "passing", since, priority: 5, tags: ["new"] });
+    await register(client, tcp("web", { ...live, weight: 5, tags: ["new"] }, { ...unreachable, id: "b" }));
+    expect((await shown("web")).instances[0]).toMatchObject({ state: "passing", since, weight: 5, tags: ["new"] });
     // The check of the new address updates the status.
-    await register(client, tcp("web", { ...unreachable, id: "a", interval: 1_000 }));
-    expect((await shown("web")).node[0]).toMatchObject({ state: "passing", since, status: 1 });
+    await register(client, tcp("web", { ...unreachable, id: "a", intervalMs: 1_000 }));
+    expect((await shown("web")).instances[0]).toMatchObject({ state: "passing", since, status: 1 });
     await until(async () => (await statuses("web")) === "critical");
   });
 
@@ -143,7 +141,7 @@ describe("validation errors name the service, instance, and field", () => {
     ],
     [
       "a single instance without an id and address",
-      () => add(follower, { name: "web", type: "custom", node: [{ id: "a", script: "/x" }, { script: "/y" }] }),
+      () => add(follower, { name: "web", type: "custom", instances: [{ id: "a", script: "/x" }, { script: "/y" }] }),
       'invalid 0.node.1.id (service "web"): got nothing, expected an id, or a host or url',
     ],
     [
@@ -158,7 +156,7 @@ describe("validation errors name the service, instance, and field", () => {
     ],
     [
       "a setting that is no boolean",
-      () => register(follower, { name: "web", type: "tcp", lastResort: "off", node: [unreachable] }),
+      () => register(follower, { name: "web", type: "tcp", lastResort: "off", instances: [unreachable] }),
       'invalid 0.lastResort (service "web"): got "off", expected true or false',
     ],
   ])("%s", async (_what, call, message) => {
@@ -169,7 +167,11 @@ describe("validation errors name the service, instance, and field", () => {
 
   it("an instance with another type than its service is rejected without a change", async () => {
     await register(follower, tcp("web", { ...unreachable, id: "a" }));
-    const { status, body } = await add(client, { name: "web", type: "redis", node: [{ ...unreachable, id: "b" }] });
+    const { status, body } = await add(client, {
+      name: "web",
+      type: "redis",
+      instances: [{ ...unreachable, id: "b" }],
+    });
     expect([status, body.message]).toEqual([400, "invalid service web, type: got redis, expected tcp, as registered"]);
     expect(await idsOf("web")).toEqual(["a"]);
   });
@@ -178,15 +180,15 @@ describe("validation errors name the service, instance, and field", () => {
 describe("secrets (X11)", () => {
   const SECRETS = ["hunter2", "Bearer 0ff1ce"];
   const services = [
-    tcp("db", { ...unreachable, id: "a", user: "u", pass: "hunter2", interval: 100 }),
+    tcp("db", { ...unreachable, id: "a", user: "u", pass: "hunter2", intervalMs: 100 }),
     {
       name: "site",
-      type: "web",
-      node: [{ id: "a", url: "http://127.0.0.1:1/", headers: "authorization: Bearer 0ff1ce", interval: 100 }],
+      type: "http",
+      instances: [{ id: "a", url: "http://127.0.0.1:1/", headers: "authorization: Bearer 0ff1ce", intervalMs: 100 }],
     },
   ];
   const stored = () =>
-    nodes.map(({ state }) => [state.service("db")?.node[0]?.pass, state.service("site")?.node[0]?.headers]);
+    nodes.map(({ state }) => [state.service("db")?.instances[0]?.pass, state.service("site")?.instances[0]?.headers]);
   const secrets = ["hunter2", "authorization: Bearer 0ff1ce"];
 
   it("never appear in replies, metrics, and log lines, also after failed checks", async () => {
@@ -224,7 +226,7 @@ describe("secrets (X11)", () => {
 
   it("cannot be copied: stars are rejected for another address, user, id, or service", async () => {
     await register(follower, ...(services as object[]));
-    const [one] = (await shown("db")).node;
+    const [one] = (await shown("db")).instances;
     for (const changed of [{ host: "127.0.0.2" }, { port: 2 }, { user: "root" }, { id: "b" }]) {
       expect((await add(follower, tcp("db", { ...one, ...changed }))).body.code).toBe("DISTER_ERR_INVALID");
     }
@@ -238,26 +240,26 @@ describe("modes", () => {
     const backends = await Backend.some(2);
     await register(
       follower,
-      tcp("web", ...backends.map(({ port }, at) => ({ id: `i${at}`, host: "127.0.0.1", port, interval: 100 }))),
+      tcp("web", ...backends.map(({ port }, at) => ({ id: `i${at}`, host: "127.0.0.1", port, intervalMs: 100 }))),
     );
     await until(async () => (await statuses("web")) === "passing,passing");
     expect((await mode(client, { name: "web", id: "i0", mode: "maintenance" })).body.data).toMatchObject({
       changed: 1,
     });
-    expect((await shown("web")).node[0]).toMatchObject({ state: "maintenance", status: 0 });
+    expect((await shown("web")).instances[0]).toMatchObject({ state: "maintenance", status: 0 });
     await backends[0]!.close();
-    await until(() => nodes.every(({ state }) => state.service("web")!.node[0]!.health === "critical"));
-    expect((await shown("web")).node[0]!.state).toBe("maintenance");
+    await until(() => nodes.every(({ state }) => state.service("web")!.instances[0]!.health === "critical"));
+    expect((await shown("web")).instances[0]!.state).toBe("maintenance");
     const picks = await request<{ id: string }[]>(follower, "GET", "/balance?name=web&count=10");
     expect(picks.body.data.map(({ id }) => id)).toEqual(["i1"]);
     await mode(cluster.leader!, { name: "web", id: "i0", mode: "active" });
-    expect((await shown("web")).node[0]!.state).toBe("critical");
+    expect((await shown("web")).instances[0]!.state).toBe("critical");
   });
 
   it("are preserved by a new registration of the service", async () => {
     await register(follower, tcp("web", { ...unreachable, id: "a" }));
     await mode(follower, { name: "web", id: "a", mode: "draining" });
-    await register(follower, tcp("web", { ...unreachable, id: "a", priority: 3 }));
+    await register(follower, tcp("web", { ...unreachable, id: "a", weight: 3 }));
     expect(await statuses("web")).toBe("draining");
   });
 
@@ -343,7 +345,7 @@ describe("the state of an instance before its first check", () => {
       follower,
       tcp("web", { ...unreachable, id: "a", start: "passing", fall: 100 }, { ...unreachable, id: "b", fall: 100 }),
     );
-    expect((await shown("web")).node.map(({ state, status, since }) => [state, status, since])).toEqual([
+    expect((await shown("web")).instances.map(({ state, status, since }) => [state, status, since])).toEqual([
       ["unknown", 1, undefined],
       ["unknown", 0, undefined],
     ]);

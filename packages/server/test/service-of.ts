@@ -6,7 +6,7 @@ import {
   type ServiceInstance,
   type ServiceRecord,
 } from "@dister/types/internal";
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 
 /**
  * Converts a registration to a service of the state machine.
@@ -16,8 +16,8 @@ export function serviceOf(
   definition: object,
   { modifyIndex = 1, definedIndex = 1, ...state }: Partial<ServiceInstance> & { modifyIndex?: number } = {},
 ): Service {
-  const config = ServiceConfigSchema.parse(definition);
-  const node = config.node.map((instance, position): ServiceInstance => {
+  const config = ServiceSpecSchema.parse(definition);
+  const instances = config.instances.map((instance, position): ServiceInstance => {
     const times = { statusChangedAtMs: 0, sinceMs: 0 };
     const initial = {
       ...times,
@@ -34,7 +34,7 @@ export function serviceOf(
     };
     return withState({ ...instance, ...initial }, state);
   });
-  return { ...config, node, definedIndex, modifyIndex, nextPosition: node.length };
+  return { ...config, instances, definedIndex, modifyIndex, nextPosition: instances.length };
 }
 
 /** Changes an instance, and gives all its checks its status. */
@@ -46,7 +46,7 @@ export function withState(instance: ServiceInstance, state: Partial<ServiceInsta
 
 /** The event for a change between two versions of a service, which share their unchanged instances. */
 export function changeOf(previous: Service | null, service: Service | null): ServiceChange {
-  const [before, after] = [previous, service].map((one) => new Map(one?.node.map((node) => [node.id, node])));
+  const [before, after] = [previous, service].map((one) => new Map(one?.instances.map((node) => [node.id, node])));
   const instances = [...new Set([...after!.keys(), ...before!.keys()])]
     .map((id) => ({ id, instance: after!.get(id) ?? null, previous: before!.get(id) ?? null }))
     .filter((change) => change.instance !== change.previous);

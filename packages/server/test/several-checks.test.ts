@@ -2,7 +2,7 @@ import { TurnScheduler } from "@dister/model";
 import { encodeCommand, openStore } from "@dister/store";
 import { ManualClock } from "@dister/testing";
 import { type Command, ENTRY_KIND, NO_LOGGER } from "@dister/types/internal";
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, onTestFinished, test } from "vitest";
 import { Instances } from "../src/features/health/instances.ts";
 import { type Decision, StatusPublisher } from "../src/features/health/status-publisher.ts";
@@ -37,7 +37,7 @@ async function open() {
   });
   state.onChange((event) => event.type === "service" && instances.update(event));
   const checks = ["a", "b"].map((id) => ({ id, type: "tcp", port: 1 }));
-  const service = ServiceConfigSchema.parse({ name: "web", node: [{ id: "i", host: "h", checks }] });
+  const service = ServiceSpecSchema.parse({ name: "web", instances: [{ id: "i", host: "h", checks }] });
   await writeAsLeader({ type: "serviceSet", services: [service] });
   const instance = () => state.instance({ service: "web", id: "i" })!;
   const pass = (ms: number) => clock.pass(ms, 100);

@@ -13,7 +13,7 @@ const list = async (query: string) => (await asRoot<SubscriberList>("GET", `/fol
 
 async function setMode(name: string, mode: string, wait: number) {
   const path = `/service/mode?wait=${wait}&minWait=0`;
-  return (await asRoot<{ logid: number; propagation: Propagation }>("POST", path, [{ name, id: "a", mode }])).body.data;
+  return (await asRoot<{ logId: number; propagation: Propagation }>("POST", path, [{ name, id: "a", mode }])).body.data;
 }
 
 /** Each returns a function that sends a call and resolves with its data, and one that disconnects. */
@@ -50,8 +50,8 @@ const CASES = Object.entries(TRANSPORTS).flatMap(([transport, open]) => [
 
 describe.each(CASES)("over $transport", ({ transport: name, open }) => {
   it("a drain and its repetition wait for a caller until it has acknowledged", async () => {
-    const node = [{ id: "a", host: "a.invalid", port: 1, checks: [] }];
-    await asRoot("POST", "/service", [{ name, node }]);
+    const instances = [{ id: "a", host: "a.invalid", port: 1, checks: [] }];
+    await asRoot("POST", "/service", [{ name, instances }]);
     const { send, close } = await open();
     const acknowledge = (more: string) => send(`/follower/acknowledge?service=${name}&name=shop&subscriber=1&${more}`);
     const requested = acknowledge("logid=1&wait=60000");
@@ -59,20 +59,20 @@ describe.each(CASES)("over $transport", ({ transport: name, open }) => {
     const pending = [expect.stringMatching(/^shop at /)];
     const first = await setMode(name, "draining", 300);
     expect(first.propagation.pending).toEqual(expect.arrayContaining(pending));
-    const { logid } = (await requested) as { logid: number };
-    expect(logid).toBeLessThanOrEqual(first.logid);
-    await acknowledge(`logid=${logid}&busy=a`);
+    const { logId } = (await requested) as { logId: number };
+    expect(logId).toBeLessThanOrEqual(first.logId);
+    await acknowledge(`logid=${logId}&busy=a`);
     expect((await setMode(name, "draining", 300)).propagation.pending).toEqual(expect.arrayContaining(pending));
-    void acknowledge(`logid=${logid}&wait=60000`);
+    void acknowledge(`logid=${logId}&wait=60000`);
     expect((await setMode(name, "draining", 30_000)).propagation).toEqual({ acknowledged: 4, pending: [] });
     close();
   });
 
   it.each(["", "&wait=60000"])("a named watch is listed until its caller disconnects (%s)", async (wait) => {
     const key = `${name}${wait.length}`;
-    const { logid } = (await asRoot<{ logid: number }>("POST", "/kv", { [key]: "1" })).body.data;
+    const { logId } = (await asRoot<{ logId: number }>("POST", "/kv", { [key]: "1" })).body.data;
     const { send, close } = await open();
-    void send(`/watch?k=${key}&from=${logid}&name=shop${wait}`);
+    void send(`/watch?k=${key}&from=${logId}&name=shop${wait}`);
     await until(async () => (await list(`k=${key}`)).length === 1);
     expect(await list(`k=${key}`)).toMatchObject([{ name: "shop", token: "team", connected: true, behind: 0 }]);
     close();
@@ -81,13 +81,13 @@ describe.each(CASES)("over $transport", ({ transport: name, open }) => {
 });
 
 it("a watch of instances gets the log id of a change without events, which a drain can wait for", async () => {
-  const service = (slowstart: number) => [
-    { name: "quiet", slowstart, node: [{ host: "a.invalid", port: 1, checks: [] }] },
+  const service = (slowStartMs: number) => [
+    { name: "quiet", slowStartMs, instances: [{ host: "a.invalid", port: 1, checks: [] }] },
   ];
-  const from = (await asRoot<{ logid: number }>("POST", "/service", service(1_000))).body.data.logid;
+  const from = (await asRoot<{ logId: number }>("POST", "/service", service(1_000))).body.data.logId;
   const changes = asRoot("GET", `/watch?service=quiet&from=${from}&wait=600000`);
-  const { logid } = (await asRoot<{ logid: number }>("POST", "/service", service(2_000))).body.data;
-  expect((await changes).body.data).toMatchObject({ logid });
+  const { logId } = (await asRoot<{ logId: number }>("POST", "/service", service(2_000))).body.data;
+  expect((await changes).body.data).toMatchObject({ logId });
 });
 
 it.each(["a b", "a\nb", "\u001b[2J", "\u202e", "x".repeat(129)])("the name %j is refused", async (name) => {
@@ -104,7 +104,9 @@ it.each(["a b", "a\nb", "\u001b[2J", "\u202e", "x".repeat(129)])("the name %j is
 });
 
 it("a drain waits for the former subscribers of a member that has restarted", { tags: "slow" }, async () => {
-  await asRoot("POST", "/service", [{ name: "late", node: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] }]);
+  await asRoot("POST", "/service", [
+    { name: "late", instances: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] },
+  ]);
   const member = nodes.find((one) => one !== cluster.leader)!;
   await member.kill();
   const startMs = performance.now();

@@ -24,16 +24,16 @@ await nodes.find((one) => one !== cluster.leader && one !== member)!.kill();
 await asRoot("POST", "/role", { name: "nothing", rules: [] });
 const powerless = await tokenWith([], { name: "powerless", roles: ["nothing"] });
 
-const instance = { id: "a", host: "127.0.0.1", ttl: 3_600_000, start: "passing" as const };
-const web = { name: "web", type: "ttl", node: [instance] };
-const newLease = async () => (await asRoot<{ id: number }>("POST", "/lease", { ttl: 3_600_000 })).body.data.id;
+const instance = { id: "a", host: "127.0.0.1", ttlMs: 3_600_000, start: "passing" as const };
+const web = { name: "web", type: "ttl", instances: [instance] };
+const newLease = async () => (await asRoot<{ id: number }>("POST", "/lease", { ttlMs: 3_600_000 })).body.data.id;
 const lease = await newLease();
 await asRoot("POST", "/kv", { "app/color": "red" });
 await asRoot("POST", "/kv", { "app/color": "blue" });
 await asRoot("POST", "/service", [web]);
 await asRoot("POST", "/service/report", [{ name: "web", id: "a" }]);
 await asRoot("POST", "/lock", { name: "held", lease });
-await until(() => (member.state.service("web")?.node[0]?.health ?? "unknown") !== "unknown");
+await until(() => (member.state.service("web")?.instances[0]?.health ?? "unknown") !== "unknown");
 
 interface Sample<Name extends OperationName> {
   readonly query?: OperationQuery<Name>;
@@ -57,17 +57,17 @@ const other = { ...web, name: "other" };
 
 const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "kv.history": poll({ k: "app/color", history: 1 }),
-  "kv.record": poll({ k: "app/color", meta: "1" }),
-  "kv.get": poll({ k: "app/color" }),
+  "kv.get": poll({ k: "app/color", meta: "1" }),
+  "kv.value": poll({ k: "app/color" }),
   "kv.list": poll({ prefix: "app/" }),
   "kv.all": poll({}),
-  "kv.set": { body: { "new/é": "1" } },
+  "kv.setMany": { body: { "new/é": "1" } },
   "kv.purge": { body: ["count"] },
   "counter.add": { body: { key: "count", by: 0 } },
-  "kv.delete": { body: ["missing"] },
+  "kv.deleteMany": { body: ["missing"] },
   "kv.raw": poll({ k: "app/color", raw: "1" }),
-  "key.put": { query: { k: "new/path" }, body: "text" },
-  "key.delete": { query: { k: "missing" } },
+  "kv.set": { query: { k: "new/path" }, body: "text" },
+  "kv.delete": { query: { k: "missing" } },
   "txn.run": {
     body: {
       then: [
@@ -84,19 +84,19 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "watch.follow": { query: { k: "app/color" }, waiting: { query: { k: "quiet", from: CURRENT } } },
   "subscriber.list": { query: { k: "app/color" } },
   "subscriber.acknowledge": {
-    query: { service: "web", name: "shop", subscriber: "1", logid: 0, leave: "1" },
-    waiting: { query: { service: "web", name: "shop", subscriber: "1", logid: 0, leave: "1", wait: 60_000 } },
+    query: { service: "web", name: "shop", subscriber: "1", logId: 0, leave: "1" },
+    waiting: { query: { service: "web", name: "shop", subscriber: "1", logId: 0, leave: "1", wait: 60_000 } },
   },
   "lease.get": { query: { id: lease } },
   "lease.list": {},
-  "lease.create": { body: { ttl: 3_600_000 } },
-  "lease.renew": { body: [lease] },
+  "lease.create": { body: { ttlMs: 3_600_000 } },
+  "lease.renewMany": { body: [lease] },
   "lease.end": { body: [lease] },
   "lock.get": { query: { name: "held" } },
   "lock.list": {},
   "lock.acquire": {
     body: { name: "held", lease },
-    waiting: { query: { wait: 60_000 }, body: { name: "held", ttl: 3_600_000 } },
+    waiting: { query: { wait: 60_000 }, body: { name: "held", ttlMs: 3_600_000 } },
   },
   "lock.release": { body: [{ name: "free", lease }] },
   "service.targets": poll({ name: "web", format: "prometheus-sd" }),
@@ -105,8 +105,8 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "service.all": poll({ prefix: "web" }),
   "service.set": { body: [other] },
   "service.delete": { body: ["missing"] },
-  "instance.set": { body: [other] },
-  "instance.delete": { body: [{ name: "web", id: "missing" }] },
+  "service.setMany": { body: [other] },
+  "instance.deleteMany": { body: [{ name: "web", id: "missing" }] },
   "instance.setMode": { body: [{ name: "web", id: "a", mode: "active" }], waiting: { query: { wait: "60000" } } },
   "check.list": { query: { name: "web" } },
   "check.report": { body: [{ name: "web", id: "a" }] },
@@ -187,7 +187,7 @@ async function allEnded(what: string): Promise<void> {
 
 /** Sends one call, and returns its reply and everything that it has left. */
 async function observe(transport: Transport, sent: Sent) {
-  const [method, route] = ROUTES[sent.operation].routes[0].split(" ");
+  const [method, route] = ROUTES[sent.operation].route.split(" ");
   const counted = async (): Promise<Map<string, number>> => {
     const start = `dister_http_request_seconds_count{method="${method}",route="${route}",status="`;
     const lines = (await transport.at.node.metrics.text()).split("\n").filter((line) => line.startsWith(start));
@@ -312,7 +312,7 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
 
 it("the waits of a client node end when it is cut off", async () => {
   const call = await TRANSPORTS.HTTP(client.url, {
-    operation: "kv.get",
+    operation: "kv.value",
     query: { k: "a", index: cluster.state.appliedLogId(), wait: 600_000 },
     secret: root.secret,
   });

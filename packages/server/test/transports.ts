@@ -36,7 +36,7 @@ export const TRANSPORTS = {
 } satisfies Record<string, Transport>;
 
 function httpForm({ operation, query: { k, ...query } = {} }: Sent): { method: string; path: string } {
-  const [method, path] = ROUTES[operation].routes[0].split(" ") as [string, string];
+  const [method, path] = ROUTES[operation].route.split(" ") as [string, string];
   const all = path.endsWith("*") || k === undefined ? query : { k, ...query };
   const search = new URLSearchParams(
     Object.entries(all).map(([name, value]): [string, string] => [name, String(value)]),
@@ -52,7 +52,7 @@ async function overHttp(url: string, sent: Sent): Promise<Started> {
     ...(sent.secret !== undefined && { authorization: `Bearer ${sent.secret}` }),
     ...(sent.body !== undefined && { "content-type": "application/json" }),
   };
-  const body = sent.operation === "key.put" ? String(sent.body) : (JSON.stringify(sent.body) ?? null);
+  const body = sent.operation === "kv.set" ? String(sent.body) : (JSON.stringify(sent.body) ?? null);
   const receive = async (response: Response): Promise<Received> => {
     const { status } = response;
     const hasLogId = response.headers.has("x-dister-logid") && response.headers.has("x-dister-cluster");
@@ -87,9 +87,9 @@ async function overSocket(url: string, sent: Sent, isByName: boolean): Promise<S
   await once(socket, "open");
   socket.send(JSON.stringify(isByName ? { id: 1, op, query, body } : { id: 1, ...httpForm(sent), body }));
   const received = once(socket, "message").then(([frame]): Received => {
-    const { status, code, data, logid, cluster, events } = JSON.parse(String(frame).split("\n")[0]!);
+    const { status, code, data, logId, cluster, events } = JSON.parse(String(frame).split("\n")[0]!);
     if (events !== undefined) return { status: 200, data: { events: events.slice(0, 1) } };
-    return { status, code, data, hasLogId: logid !== undefined && cluster !== undefined };
+    return { status, code, data, hasLogId: logId !== undefined && cluster !== undefined };
   });
   return { received, leave: () => socket.close() };
 }

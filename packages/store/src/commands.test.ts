@@ -5,7 +5,7 @@ import {
   INSTANCE_MODES,
   INSTANCE_STATE_FIELDS,
   LIMITS,
-  type ServiceConfig,
+  type ServiceSpec,
   type StampedCommand,
 } from "@dister/types/internal";
 import fc from "fast-check";
@@ -21,8 +21,7 @@ const TIME = "000005265c00 01a0c4506c00";
 const HEAD = `07 00 ${TIME} 02 7231`;
 
 /** A minimal definition: required fields are validated before a command exists. */
-const definition = (fields: object) =>
-  JSON.parse(JSON.stringify({ name: "s", type: "tcp", ...fields })) as ServiceConfig;
+const definition = (fields: object) => JSON.parse(JSON.stringify({ name: "s", type: "tcp", ...fields })) as ServiceSpec;
 
 const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   [
@@ -48,7 +47,7 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
     "serviceSet",
     // {"id":"h:1","host":"h"}
     `${HEAD} 03  01  01 01 73 03 746370  01 17 7b226964223a22683a31222c22686f7374223a2268227d`,
-    { type: "serviceSet", services: [definition({ node: [{ id: "h:1", host: "h" }] })] },
+    { type: "serviceSet", services: [definition({ instances: [{ id: "h:1", host: "h" }] })] },
   ],
   ["serviceDelete", `${HEAD} 04  01  03 776562`, { type: "serviceDelete", names: ["web"] }],
   [
@@ -68,7 +67,7 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
     "instanceSet",
     // {"id":"a"}
     `${HEAD} 06  01  01  03 01 73 03 746370 00  01 0a 7b226964223a2261227d  07`,
-    { type: "instanceSet", ifLease: 7, services: [definition({ lastResort: false, node: [{ id: "a" }] })] },
+    { type: "instanceSet", ifLease: 7, services: [definition({ lastResort: false, instances: [{ id: "a" }] })] },
   ],
   [
     "instanceDelete",
@@ -291,10 +290,12 @@ describe("encodeCommand", () => {
       type: "serviceStatus",
       changes: [{ ...web, check: "1", definedIndex: 1, status: "fine" as "passing" }],
     }).toThrow(invalid("status: got fine"));
-    const twins = definition({ node: [1, 2].map(() => ({ id: "a" })) });
+    const twins = definition({ instances: [1, 2].map(() => ({ id: "a" })) });
     encode({ type: "instanceSet", services: [twins] }).toThrow(invalid("a duplicate id"));
     for (const name of ["", "\uD800", "a/b"]) {
-      encode({ type: "serviceSet", services: [definition({ name, node: [] })] }).toThrow(invalid("services[0].name"));
+      encode({ type: "serviceSet", services: [definition({ name, instances: [] })] }).toThrow(
+        invalid("services[0].name"),
+      );
     }
   });
 
@@ -333,19 +334,19 @@ const more = fc.record({ tags: fc.array(fc.string()), meta: texts }, { requiredK
 const node = fc.tuple(texts, more, id).map(([fields, also, its]) => ({ ...fields, ...also, id: its }));
 const number = fc.nat().map(String);
 const settings = fc.record(
-  { lastResort: fc.boolean(), slowstart: number, forget: number },
+  { lastResort: fc.boolean(), slowStartMs: number, forgetMs: number },
   { requiredKeys: [], noNullPrototype: true },
 );
 const service = fc
   .tuple(name, settings, fc.uniqueArray(node, { maxLength: 3, selector: (one) => one.id }))
-  .map(([its, set, instances]) => ({ name: its, type: "tcp", ...set, node: instances }));
+  .map(([its, set, instances]) => ({ name: its, type: "tcp", ...set, instances }));
 const integer = fc.maxSafeNat();
 const command: fc.Arbitrary<Command> = fc.oneof(
   fc.record({ type: fc.constant("kvSet" as const), pairs: fc.array(fc.tuple(text(50), text(200))) }),
   fc.record({ type: fc.constant("kvDelete" as const), keys: fc.array(text(50)) }),
   txn,
   fc.record({ type: fc.constant("leaseEnd" as const), leases: fc.array(integer), isExpiry: fc.boolean() }),
-  fc.record({ type: fc.constant("serviceSet" as const), services: fc.array(service) as fc.Arbitrary<ServiceConfig[]> }),
+  fc.record({ type: fc.constant("serviceSet" as const), services: fc.array(service) as fc.Arbitrary<ServiceSpec[]> }),
   fc.record({ type: fc.constant("serviceDelete" as const), names: fc.array(name) }),
   fc.record({
     type: fc.constant("serviceStatus" as const),
@@ -362,7 +363,7 @@ const command: fc.Arbitrary<Command> = fc.oneof(
   }),
   fc.record({
     type: fc.constant("instanceSet" as const),
-    services: fc.array(service) as fc.Arbitrary<ServiceConfig[]>,
+    services: fc.array(service) as fc.Arbitrary<ServiceSpec[]>,
   }),
   fc.record({
     type: fc.constant("instanceDelete" as const),

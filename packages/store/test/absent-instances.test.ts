@@ -9,8 +9,8 @@ const name = { service: "web", id: "1" };
 /** The commands of a process that registers the installed instance 1, with a new lease at each start. */
 function machine(store: Store, make: EntryMaker) {
   const run = async (command: Command) => (await store.apply([make.command(command)]))[0]!;
-  const register = (node: InstanceConfig[], ifLease?: number) =>
-    run({ type: "instanceSet", services: [{ name: "web", type: "tcp", forget: "60000", node }], ifLease });
+  const register = (instances: InstanceConfig[], ifLease?: number) =>
+    run({ type: "instanceSet", services: [{ name: "web", type: "tcp", forgetMs: "60000", instances }], ifLease });
   let lease = 0;
   return {
     run,

@@ -1,4 +1,4 @@
-import { DisterError, type InstanceConfig, LIMITS, membershipOf, type ServiceConfig } from "@dister/types/internal";
+import { DisterError, type InstanceConfig, LIMITS, membershipOf, type ServiceSpec } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
 import { secretsDecryption, secretsEncryption } from "../src/backup/secrets.ts";
 import { type Store, stateHash } from "../src/index.ts";
@@ -14,31 +14,31 @@ const instance = (id: string, secrets: object): InstanceConfig => ({
   port: "1",
   user: "u",
   ...secrets,
-  priority: "100",
-  interval: "2000",
-  timeout: "2000",
+  weight: "100",
+  intervalMs: "2000",
+  timeoutMs: "2000",
   rise: "1",
   fall: "2",
 });
-const SERVICES: readonly ServiceConfig[] = [
-  { name: "cache", type: "redis", node: [instance("a", { pass: "first" }), instance("b", {})] },
-  { name: "db", type: "mysql", node: [instance("a", { pass: "hunter2", meta: { pass: "no secret" } })] },
+const SERVICES: readonly ServiceSpec[] = [
+  { name: "cache", type: "redis", instances: [instance("a", { pass: "first" }), instance("b", {})] },
+  { name: "db", type: "mysql", instances: [instance("a", { pass: "hunter2", meta: { pass: "no secret" } })] },
   {
     name: "list",
-    node: [
+    instances: [
       instance("a", {
         checks: [
           { type: "redis", pass: "hunter2" },
-          { type: "web", url: "http://127.0.0.1/up?key=hunter2", headers: "a: first" },
+          { type: "http", url: "http://127.0.0.1/up?key=hunter2", headers: "a: first" },
         ],
       }),
     ],
   },
-  { name: "page", type: "web", node: [instance("a", { headers: "authorization: Bearer hunter2" })] },
-  { name: "plain", type: "tcp", node: [instance("a", {})] },
+  { name: "page", type: "http", instances: [instance("a", { headers: "authorization: Bearer hunter2" })] },
+  { name: "plain", type: "tcp", instances: [instance("a", {})] },
 ];
 
-async function storeOf(services: readonly ServiceConfig[]): Promise<Store> {
+async function storeOf(services: readonly ServiceSpec[]): Promise<Store> {
   const store = await open();
   await store.apply([
     membershipEntry(1, membershipOf([], STATE_VERSION)),
@@ -55,7 +55,7 @@ async function backupOf(store: Store, secrets: Pick<BackupFacts, "secrets" | "sa
     node: "00000000000000A1",
     version: "1.2.3",
     timeMs: TIME_MS,
-    logid: store.appliedLogId(),
+    logId: store.appliedLogId(),
     keys: store.kvCount(),
     services: store.services().length,
     ...secrets,
@@ -100,27 +100,27 @@ describe("the secrets of checks in a backup", () => {
     const bytes = await backupOf(await storeOf(SERVICES), ENCRYPTED, "s3cret");
     const to = await restored(bytes);
     expect(to.services()).toHaveLength(SERVICES.length);
-    expect(to.service("db")!.node[0]).toMatchObject({ user: "u", meta: { pass: "no secret" } });
-    expect(to.service("db")!.node[0]).not.toHaveProperty("pass");
-    expect(to.service("list")!.node[0]!.checks).toEqual([
+    expect(to.service("db")!.instances[0]).toMatchObject({ user: "u", meta: { pass: "no secret" } });
+    expect(to.service("db")!.instances[0]).not.toHaveProperty("pass");
+    expect(to.service("list")!.instances[0]!.checks).toEqual([
       { type: "redis" },
-      { type: "web", url: "http://127.0.0.1/up" },
+      { type: "http", url: "http://127.0.0.1/up" },
     ]);
-    expect(to.service("page")!.node[0]).not.toHaveProperty("headers");
+    expect(to.service("page")!.instances[0]).not.toHaveProperty("headers");
   });
 
   test("a backup without a cluster secret omits the secrets of checks", async () => {
     const bytes = await backupOf(await storeOf(SERVICES), { secrets: "omitted" });
     for (const text of ["hunter2", "first"]) expect(bytes.includes(text)).toBe(false);
     expect(await inspectBackup(chunks(bytes))).toMatchObject({ head: { secrets: "omitted" } });
-    expect((await restored(bytes)).service("db")!.node[0]).not.toHaveProperty("pass");
+    expect((await restored(bytes)).service("db")!.instances[0]).not.toHaveProperty("pass");
   });
 
   test("secrets can be nearly all of the largest service", { tags: "slow" }, async () => {
     const headers = "h".repeat(4_000);
     const count = Math.floor(LIMITS.serviceBytesMax / 4_300);
-    const node = Array.from({ length: count }, (_, at) => instance(`i${at}`, { headers }));
-    const from = await storeOf([{ name: "large", type: "web", node }]);
+    const instances = Array.from({ length: count }, (_, at) => instance(`i${at}`, { headers }));
+    const from = await storeOf([{ name: "large", type: "http", instances }]);
     const bytes = await backupOf(from, ENCRYPTED, "s3cret");
     expect(bytes.length).toBeGreaterThan(LIMITS.serviceBytesMax);
     await inspectBackup(chunks(bytes));

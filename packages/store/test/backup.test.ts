@@ -23,9 +23,9 @@ const NODE: InstanceConfig = {
   id: "i",
   host: "h",
   port: "1",
-  priority: "100",
-  interval: "2000",
-  timeout: "2000",
+  weight: "100",
+  intervalMs: "2000",
+  timeoutMs: "2000",
   rise: "1",
   fall: "2",
 };
@@ -37,7 +37,7 @@ async function filled(keys = 20, valueBytes = 100): Promise<Store> {
     membershipEntry(1, MEMBERS),
     commandEntry(2, {
       type: "serviceSet",
-      services: ["a", "b"].map((name) => ({ name, type: "tcp", node: [NODE] })),
+      services: ["a", "b"].map((name) => ({ name, type: "tcp", instances: [NODE] })),
     }),
   ]);
   for (let i = 0; i < keys; i++) await filledStore.apply([setEntry(3 + i, [`key${i}`, textOf(i, valueBytes)])]);
@@ -51,7 +51,7 @@ function factsOf(of: Store) {
     node: "00000000000000A1",
     version: "1.2.3",
     timeMs: TIME_MS,
-    logid: of.appliedLogId(),
+    logId: of.appliedLogId(),
     keys: of.kvCount(),
     services: of.services().length,
     secrets: "none" as const,
@@ -245,7 +245,7 @@ test("the head and the end of a backup match the bytes in docs/formats/backup.md
     node: "00000000000000A1",
     version: "0.1.0",
     timeMs: 1_790_000_000_000,
-    logid: 10_005,
+    logId: 10_005,
     keys: 1,
     services: 0,
     secrets: "none" as const,
@@ -254,7 +254,7 @@ test("the head and the end of a backup match the bytes in docs/formats/backup.md
   for await (const part of backupStream(source, facts)) parts.push(part);
   const text =
     '{"group":"g","cluster":"00000000000000CC","node":"00000000000000A1","version":"0.1.0","timeMs":1790000000000,' +
-    '"logid":10005,"keys":1,"services":0,"secrets":"none","index":1,"term":1,"membership":{"members":[]}}';
+    '"logId":10005,"keys":1,"services":0,"secrets":"none","index":1,"term":1,"membership":{"members":[]}}';
   const expected = [
     "44495354 4552424b 00000006 000000d1",
     Buffer.from(text).toString("hex"),

@@ -8,7 +8,7 @@ import {
   type LogEntry,
   type Membership,
   membershipOf,
-  type ServiceConfig,
+  type ServiceSpec,
   type Status,
   type StatusChange,
 } from "@dister/types/internal";
@@ -92,8 +92,8 @@ export function someMembership(voters: number): Membership {
 }
 
 /** A service whose instances have their ports as ids. */
-export function someService(name: string, ports: readonly number[]): ServiceConfig {
-  return { name, type: "tcp", node: ports.map((port) => someNode(port)) };
+export function someService(name: string, ports: readonly number[]): ServiceSpec {
+  return { name, type: "tcp", instances: ports.map((port) => someNode(port)) };
 }
 
 export function someNode(port: number): InstanceConfig {
@@ -101,9 +101,9 @@ export function someNode(port: number): InstanceConfig {
     id: String(port),
     host: "127.0.0.1",
     port: String(port),
-    priority: "100",
-    interval: "2000",
-    timeout: "2000",
+    weight: "100",
+    intervalMs: "2000",
+    timeoutMs: "2000",
     rise: "1",
     fall: "2",
   };

@@ -17,8 +17,8 @@ export function crashEntry(index: number): LogEntry {
 
 function commandAt(index: number): Command {
   if (index % 50 === 1) {
-    const node = { id: "a", host: "h", port: String(index), priority: "1", interval: "2000" };
-    return { type: "serviceSet", services: [{ name: "s", type: "tcp", node: [{ ...node, ...TIMES }] }] };
+    const node = { id: "a", host: "h", port: String(index), weight: "1", intervalMs: "2000" };
+    return { type: "serviceSet", services: [{ name: "s", type: "tcp", instances: [{ ...node, ...TIMES }] }] };
   }
   // Blocks of keys are divided, and values move between their block and a row of their own.
   const value = String(index).repeat(index % 7 === 0 ? 600 : 40);
@@ -27,7 +27,7 @@ function commandAt(index: number): Command {
   return { type: "kvSet", pairs: [["last", String(index)], [`key ${index % 100}`, value], ...many] };
 }
 
-const TIMES = { timeout: "2000", rise: "1", fall: "1" };
+const TIMES = { timeoutMs: "2000", rise: "1", fall: "1" };
 
 /** Index of the last entry up to `index` that wrote the key "last". */
 export function lastWrittenAt(index: number): number {

@@ -45,7 +45,7 @@ function changesOfAllTables(first: number, text: string): LogEntry[] {
       ],
     },
     { type: "machineSet", name: text, address: "127.0.0.1", meta: {} },
-    { type: "instanceSet", services: [{ name: text, node: [someNode(1)] }] },
+    { type: "instanceSet", services: [{ name: text, instances: [someNode(1)] }] },
     { type: "roleSet", role: { name: text, rules: [] } },
   ];
   return commands.map((command, at) => commandEntry(first + at, command));

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { isInDoubt } from "@dister/model";
 import { sampleSize } from "@dister/testing/internal";
-import { HEALTH_STATES, type Health, type ServiceConfig } from "@dister/types/internal";
+import { HEALTH_STATES, type Health, type ServiceSpec } from "@dister/types/internal";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type HealthEvent, TRANSITIONS } from "../src/services/health.ts";
@@ -47,8 +47,8 @@ async function scenario() {
     ...steps,
     store,
     make,
-    configure: (settings: Partial<ServiceConfig>) =>
-      apply({ type: "instanceSet", services: [{ name: "web", node: [], ...settings }] }),
+    configure: (settings: Partial<ServiceSpec>) =>
+      apply({ type: "instanceSet", services: [{ name: "web", instances: [], ...settings }] }),
     /** Returns the health after the events. */
     after: async (...names: (keyof typeof events)[]) => {
       for (const name of names) await events[name]();
@@ -163,10 +163,10 @@ describe("`lastResort: false`, when it is set later", () => {
   });
 });
 
-describe("`forget`", () => {
+describe("`forgetMs`", () => {
   test("removes a last resort", async () => {
     const { configure, after } = await scenario();
-    await configure({ forget: "60000" });
+    await configure({ forgetMs: "60000" });
     expect(await after("succeeds", "does not answer", "waits")).toBeUndefined();
   });
 
@@ -174,7 +174,7 @@ describe("`forget`", () => {
     const { configure, after, register, pass, use } = await scenario();
     await after("succeeds", "loses its lease");
     await register({ checks: [PROBE] });
-    await configure({ forget: "60000" });
+    await configure({ forgetMs: "60000" });
     await pass(1_000);
     expect(use()).toBe("last resort");
   });
@@ -211,11 +211,11 @@ test("in any history, exactly the silent instances have a time limit, and `lastR
       const store = await open();
       for (const batch of batchesOf(steps)) {
         await store.apply(batch);
-        for (const { node, lastResort } of store.services()) {
-          for (const { health } of node) seen.add(health);
-          expect(node.filter((one) => (one.health === "silent") !== "lastResortUntilMs" in one)).toEqual([]);
-          expect(node.filter((one) => one.health === "unknown" && one.statusChangedAtMs > 0)).toEqual([]);
-          if (lastResort === false) expect(node.filter(isInDoubt)).toEqual([]);
+        for (const { instances, lastResort } of store.services()) {
+          for (const { health } of instances) seen.add(health);
+          expect(instances.filter((one) => (one.health === "silent") !== "lastResortUntilMs" in one)).toEqual([]);
+          expect(instances.filter((one) => one.health === "unknown" && one.statusChangedAtMs > 0)).toEqual([]);
+          if (lastResort === false) expect(instances.filter(isInDoubt)).toEqual([]);
         }
       }
       await store.close();

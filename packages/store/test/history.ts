@@ -7,7 +7,7 @@ import {
   LIMITS,
   type LogEntry,
   REDACTED,
-  type ServiceConfig,
+  type ServiceSpec,
   type StatusChange,
   type TxnOperation,
 } from "@dister/types/internal";
@@ -24,7 +24,7 @@ export const SERVICE_NAMES = ["web", "db", "__proto__", "\u{1F600}", "\uFFFF"] a
 const name = fc.oneof({ weight: 5, arbitrary: fc.constant("web") }, fc.constantFrom(...SERVICE_NAMES));
 const IDS = ["1", "2", "3", "4", "5", "__proto__"];
 const id = fc.constantFrom(...IDS);
-const CHECKS = { interval: "2000", timeout: "2000", rise: "1", fall: "2" };
+const CHECKS = { intervalMs: "2000", timeoutMs: "2000", rise: "1", fall: "2" };
 const value = fc.constantFrom("", "1", "zwei", "\u{1F600}");
 
 const check = fc.constantFrom<object>(
@@ -32,7 +32,7 @@ const check = fc.constantFrom<object>(
   ...[
     { type: "redis", pass: "p" },
     { type: "redis", pass: REDACTED },
-    { type: "ttl", ttl: "5000" },
+    { type: "ttl", ttlMs: "5000" },
   ],
 );
 
@@ -41,12 +41,12 @@ const instance = fc
   .record(
     {
       id,
-      interval: fc.constant("2000"),
-      timeout: fc.constant("2000"),
+      intervalMs: fc.constant("2000"),
+      timeoutMs: fc.constant("2000"),
       rise: fc.constant("1"),
       fall: fc.constant("2"),
       host: fc.oneof({ weight: 5, arbitrary: fc.constant("h") }, fc.constant("g")),
-      priority: fc.constantFrom("1", "2"),
+      weight: fc.constantFrom("1", "2"),
       start: fc.constantFrom("passing", "critical"),
       pass: fc.constantFrom("p", "q", REDACTED),
       tags: fc.constantFrom<string[]>(["a"], ["a", "b"]),
@@ -69,34 +69,34 @@ const varied = fc
       name,
       type: fc.oneof({ weight: 5, arbitrary: fc.constant("tcp" as const) }, fc.constant("redis" as const)),
       lastResort,
-      slowstart: fc.constantFrom("0", "1000"),
-      forget: fc.constant("60000"),
+      slowStartMs: fc.constantFrom("0", "1000"),
+      forgetMs: fc.constant("60000"),
       node: instances,
     },
     { requiredKeys: ["name", "type", "node"], noNullPrototype: true },
   )
   .map(
     ({ type, ...fields }) =>
-      (fields.node.every(({ checks }) => checks) ? fields : { type, ...fields }) as ServiceConfig,
+      (fields.instances.every(({ checks }) => checks) ? fields : { type, ...fields }) as ServiceSpec,
   );
 /** Several instances, with only few differences between registrations. */
 const usual = fc
   .record({
     ids: fc.subarray(IDS, { minLength: 3 }),
-    settings: fc.record({ lastResort, forget: fc.constant("60000") }, { requiredKeys: [] }),
+    settings: fc.record({ lastResort, forgetMs: fc.constant("60000") }, { requiredKeys: [] }),
     fields: fc.constantFrom<Partial<InstanceConfig>>(
       {},
       { lease: "1" },
       { lease: "1", installed: "true" },
-      { checks: [{ type: "ttl", ttl: "5000" }] },
+      { checks: [{ type: "ttl", ttlMs: "5000" }] },
     ),
   })
   .map(
-    ({ ids, settings, fields }): ServiceConfig => ({
+    ({ ids, settings, fields }): ServiceSpec => ({
       name: "web",
       type: "tcp",
       ...settings,
-      node: ids.map((id) => ({ id, host: "h", ...CHECKS, priority: "1", ...fields })),
+      instances: ids.map((id) => ({ id, host: "h", ...CHECKS, weight: "1", ...fields })),
     }),
   );
 const service = fc.oneof(varied, { weight: 3, arbitrary: usual });
@@ -300,7 +300,7 @@ function resolved(described: Described, state: NaiveState): Command {
   if (described.type === "serviceSet" || described.type === "instanceSet") {
     const services = described.services.map((one) => ({
       ...one,
-      node: one.node.map(({ lease: at, ...instance }) => {
+      instances: one.instances.map(({ lease: at, ...instance }) => {
         // Mostly without an unknown lease, which rejects the command.
         const id = at === "3" ? 3 : leases.at(-Number(at ?? 9));
         return id === undefined ? instance : { ...instance, lease: String(id) };
@@ -311,7 +311,7 @@ function resolved(described: Described, state: NaiveState): Command {
   if (described.type !== "serviceStatus") return described;
   const changes = described.findings.flatMap(({ service: of, ids, checks, output, ...finding }) =>
     ids.flatMap((its) => {
-      const known = state.service(of)?.node.find((one) => one.id === its);
+      const known = state.service(of)?.instances.find((one) => one.id === its);
       const definedIndex = (known?.definedIndex ?? 1) + (finding.isStale ? 1 : 0);
       return checks.map((at): StatusChange => {
         const check = known?.checkStates[at]?.id ?? "missing";

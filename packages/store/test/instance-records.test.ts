@@ -5,9 +5,9 @@ import type {
   CheckStatus,
   Command,
   InstanceConfig,
-  ServiceConfig,
+  ServiceSpec,
 } from "@dister/types/internal";
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeCommand, encodeCommand, type Store, stateHash } from "../src/index.ts";
@@ -23,9 +23,9 @@ async function run(store: Store, command: Command, authorization?: Authorization
   expect(outcome!.error).toBeUndefined();
 }
 
-const register = (...node: InstanceConfig[]): Command => ({
+const register = (...instances: InstanceConfig[]): Command => ({
   type: "instanceSet",
-  services: [{ name: "web", type: "tcp", node }],
+  services: [{ name: "web", type: "tcp", instances }],
 });
 const withChecks = (...ids: string[]) => register({ ...someNode(1), checks: ids.map((id) => ({ id, type: "tcp" })) });
 const first = (store: Store) => store.instance({ service: "web", id: "1" })!;
@@ -105,7 +105,7 @@ test("the first token that registers a service or an instance is its owner, and 
   const copy = await open();
   await transfer(store, copy);
   const service = copy.service("web")!;
-  expect([service, ...service.node].map(({ owner, author }) => `${owner} ${author}`)).toEqual([
+  expect([service, ...service.instances].map(({ owner, author }) => `${owner} ${author}`)).toEqual([
     "user-a user-b",
     "user-a user-a",
     "user-a user-b",
@@ -165,7 +165,7 @@ test("every registration that the schema accepts is stored, and is equal after a
   const check = fc.record({ id, type: fc.constant("WEB"), name: text, ...target }, { requiredKeys: ["type", "url"] });
   const meta = fc.dictionary(fc.constantFrom("1", "a", "constructor"), text);
   const instance = fc.oneof(
-    fc.record({ id, meta, forget: number, ...target }, { requiredKeys: ["url"] }),
+    fc.record({ id, meta, forgetMs: number, ...target }, { requiredKeys: ["url"] }),
     fc.record({ id, tags: fc.array(text), checks: fc.array(check, { maxLength: 9 }) }, { requiredKeys: ["checks"] }),
   );
   const service = fc.record(
@@ -174,13 +174,13 @@ test("every registration that the schema accepts is stored, and is equal after a
       type: fc.constant("web"),
       node: fc.array(instance, { maxLength: 2 }),
       lastResort: fc.boolean(),
-      slowstart: number,
-      forget: number,
+      slowStartMs: number,
+      forgetMs: number,
     },
     { requiredKeys: ["name", "node"] },
   );
-  const accepted = fc.sample(service, sampleSize(1_000)).flatMap((one): ServiceConfig[] => {
-    const { data } = ServiceConfigSchema.safeParse(one);
+  const accepted = fc.sample(service, sampleSize(1_000)).flatMap((one): ServiceSpec[] => {
+    const { data } = ServiceSpecSchema.safeParse(one);
     return data === undefined ? [] : [data];
   });
   expect(accepted.length).toBeGreaterThan(sampleSize(200));
@@ -204,7 +204,7 @@ describe("a large service", () => {
     await run(store, { type: "serviceSet", services: [someService("web", PORTS)] });
     const before = store.service("web")!;
     await run(store, { type: "serviceSet", services: [someService("web", PORTS.slice(1).reverse())] });
-    const ports = [before, store.service("web")!].map(({ node }) => node.map(({ port }) => Number(port)));
+    const ports = [before, store.service("web")!].map(({ instances }) => instances.map(({ port }) => Number(port)));
     expect(ports).toEqual([PORTS, PORTS.slice(1).reverse()]);
   });
 
@@ -216,8 +216,8 @@ describe("a large service", () => {
     for (const name of "abcdefghijk") {
       await run(store, { type: "leaseAdd", lease: { ttlMs: 0 } });
       leases.push(store.appliedLogId());
-      const node = PORTS.map((port) => ({ ...someNode(port), lease: String(leases.at(-1)) }));
-      await run(store, { type: "serviceSet", services: [{ name, type: "tcp", node }] });
+      const instances = PORTS.map((port) => ({ ...someNode(port), lease: String(leases.at(-1)) }));
+      await run(store, { type: "serviceSet", services: [{ name, type: "tcp", instances }] });
     }
     const [outcome] = await store.apply([
       commandEntry(store.applied().index + 1, { type: "leaseEnd", leases, isExpiry: false }),
@@ -235,7 +235,7 @@ describe("a large service", () => {
     await reportAll(PORTS, "passing");
     await reportAll(PORTS.slice(0, 600), "critical");
     const read = new Set<string>();
-    for (const instance of store.service("web")!.node) {
+    for (const instance of store.service("web")!.instances) {
       const { id, mode } = instance;
       Object.defineProperty(instance, "mode", { get: () => read.add(id) && mode });
     }

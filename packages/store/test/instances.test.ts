@@ -5,16 +5,18 @@ import {
   LIMITS,
   type ModeChange,
   REDACTED,
-  type ServiceConfig,
+  type ServiceSpec,
 } from "@dister/types/internal";
 import { describe, expect } from "vitest";
 import type { Store } from "../src/index.ts";
 import { check, type EntryMaker, result, someNode, someService } from "./check.ts";
 
-const web = (...node: InstanceConfig[]): ServiceConfig => ({ name: "web", type: "tcp", node });
+const web = (...instances: InstanceConfig[]): ServiceSpec => ({ name: "web", type: "tcp", instances });
 const found = (store: Store) =>
-  Object.fromEntries(store.service("web")!.node.map(({ id, health, definedIndex }) => [id, [health, definedIndex]]));
-const idsOf = (store: Store) => store.service("web")?.node.map(({ id }) => id);
+  Object.fromEntries(
+    store.service("web")!.instances.map(({ id, health, definedIndex }) => [id, [health, definedIndex]]),
+  );
+const idsOf = (store: Store) => store.service("web")?.instances.map(({ id }) => id);
 
 function alive(make: EntryMaker, definedIndex: number, ...ids: string[]) {
   const changes = ids.map((id) => ({ service: "web", id, definedIndex, ...result(1) }));
@@ -35,7 +37,7 @@ describe("identity", () => {
         type: "serviceSet",
         services: [
           web(
-            { ...someNode(2), priority: "0", interval: "9000", timeout: "8000", rise: "7", fall: "6", jitter: "5" },
+            { ...someNode(2), weight: "0", intervalMs: "9000", timeoutMs: "8000", rise: "7", fall: "6", jitter: "5" },
             { ...someNode(1), tags: ["a"], meta: { a: "b" }, start: "critical", member: "000000000000000A" },
             { ...someNode(3), host: "another" },
             { ...someNode(4), id: "renamed" },
@@ -77,7 +79,7 @@ describe("identity", () => {
     const used = () =>
       store
         .service("web")!
-        .node.filter(isHealthy)
+        .instances.filter(isHealthy)
         .map(({ id }) => id);
     expect(found(store), "before").toEqual({ 1: ["unknown", 1], 2: ["unknown", 1] });
     expect(used(), "before").toEqual(["1"]);
@@ -93,10 +95,10 @@ describe("identity", () => {
   });
 
   check("statusChangedAtMs is the time of the last status change by checks", async (store, make) => {
-    const since = () => store.service("web")!.node[0]!.statusChangedAtMs - START;
+    const since = () => store.service("web")!.instances[0]!.statusChangedAtMs - START;
     const START = make.timeMs;
     await store.apply([make.command({ type: "serviceSet", services: [web(someNode(1))] })]);
-    expect(store.service("web")!.node[0]!.statusChangedAtMs, "before any check").toEqual(0);
+    expect(store.service("web")!.instances[0]!.statusChangedAtMs, "before any check").toEqual(0);
     const times: number[] = [];
     for (const [second, status] of [
       [1, 0],
@@ -116,7 +118,7 @@ describe("identity", () => {
 
 describe("members", () => {
   check("registering one instance does not change the others", async (store, make) => {
-    const settings = { lastResort: true, slowstart: "1000" };
+    const settings = { lastResort: true, slowStartMs: "1000" };
     await store.apply([
       make.command({ type: "serviceSet", services: [{ ...someService("web", [1, 2, 3]), ...settings }] }),
       alive(make, 1, "1", "2", "3"),
@@ -128,8 +130,8 @@ describe("members", () => {
     const kept = ["passing", 1];
     expect(found(store), "instances").toEqual({ 1: kept, 2: ["passing", 3], 3: kept, 4: ["unknown", 3] });
     expect(idsOf(store), "order").toEqual(["1", "2", "3", "4"]);
-    const { definedIndex, modifyIndex, lastResort, slowstart } = store.service("web")!;
-    expect([definedIndex, modifyIndex, { lastResort, slowstart }], "service").toEqual([3, 3, settings]);
+    const { definedIndex, modifyIndex, lastResort, slowStartMs } = store.service("web")!;
+    expect([definedIndex, modifyIndex, { lastResort, slowStartMs }], "service").toEqual([3, 3, settings]);
     // Later results count for the other instances, but not for the previous definition.
     await store.apply([
       make.command({
@@ -152,7 +154,7 @@ describe("members", () => {
     await store.apply([make.command({ type: "instanceSet", services: [someService("web", [1])] })]);
     for (const type of ["instanceSet", "serviceSet"] as const) {
       const [result] = await store.apply([
-        make.command({ type, services: [{ name: "WEB", lastResort: false, node: [] }] }),
+        make.command({ type, services: [{ name: "WEB", lastResort: false, instances: [] }] }),
       ]);
       expect(JSON.stringify(result), type).toContain("web, as registered");
       expect(store.service("WEB"), type).toEqual(undefined);
@@ -171,15 +173,18 @@ describe("members", () => {
   });
 
   check("registering too many instances fails, and none of them is stored", async (store, make) => {
-    const ports = Array.from({ length: LIMITS.serviceNodesMax }, (_, at) => at + 1);
+    const ports = Array.from({ length: LIMITS.serviceInstancesMax }, (_, at) => at + 1);
     await store.apply([make.command({ type: "serviceSet", services: [someService("web", ports)] })]);
-    const more = make.command({ type: "instanceSet", services: [someService("web", [1, LIMITS.serviceNodesMax + 1])] });
+    const more = make.command({
+      type: "instanceSet",
+      services: [someService("web", [1, LIMITS.serviceInstancesMax + 1])],
+    });
     await refused(store.apply([more]), "DISTER_ERR_INVALID", "service web, node");
     const [outcome] = await store.apply([
-      make.command({ type: "instanceSet", services: [someService("web", [LIMITS.serviceNodesMax])] }),
+      make.command({ type: "instanceSet", services: [someService("web", [LIMITS.serviceInstancesMax])] }),
     ]);
     expect([outcome!.error, outcome!.changed], "an existing instance").toEqual([undefined, 1]);
-    expect(idsOf(store)!.length, "instances").toEqual(LIMITS.serviceNodesMax);
+    expect(idsOf(store)!.length, "instances").toEqual(LIMITS.serviceInstancesMax);
   });
 
   check("registering instances that make a service too large fails", async (store, make) => {
@@ -248,7 +253,7 @@ describe("secrets", () => {
   const full: InstanceConfig = { ...someNode(1), ...secret, pass: "p", headers: "a: b" };
   const starred: InstanceConfig = { ...full, pass: REDACTED, headers: REDACTED };
   const passes = (store: Store) => {
-    const { pass, headers } = store.service("web")!.node[0]!;
+    const { pass, headers } = store.service("web")!.instances[0]!;
     return [pass, headers];
   };
 
@@ -256,7 +261,7 @@ describe("secrets", () => {
     await store.apply([make.command({ type: "serviceSet", services: [web(full)] }), alive(make, 1, "1")]);
     await store.apply([make.command({ type: "serviceSet", services: [web(starred)] })]);
     expect([passes(store), found(store)], "complete service").toEqual([["p", "a: b"], { 1: ["passing", 1] }]);
-    const settings = { priority: "7", database: "other", tags: ["t"] };
+    const settings = { weight: "7", database: "other", tags: ["t"] };
     await store.apply([make.command({ type: "instanceSet", services: [web({ ...starred, ...settings })] })]);
     expect(passes(store), "with different settings").toEqual(["p", "a: b"]);
     await store.apply([make.command({ type: "serviceSet", services: [web({ ...starred, pass: "new" })] })]);
@@ -277,7 +282,7 @@ describe("secrets", () => {
         }
         expect([passes(store), store.service("web")!.modifyIndex], "stored secrets").toEqual([["p", "a: b"], 1]);
         expect(
-          store.service("db")!.node.map(({ port }) => port),
+          store.service("db")!.instances.map(({ port }) => port),
           "the other service of the command",
         ).toEqual(["9"]);
       },
@@ -287,7 +292,7 @@ describe("secrets", () => {
   check(
     "X11: a redacted secret is rejected for another type, for another id, and without a stored value",
     async (store, make) => {
-      const refuse = async (service: ServiceConfig, named: string) =>
+      const refuse = async (service: ServiceSpec, named: string) =>
         refused(store.apply([make.command({ type: "serviceSet", services: [service] })]), "DISTER_ERR_INVALID", named);
       await refuse(web(starred), "instance 1, pass");
       expect(store.services(), "a rejected service").toEqual([]);
@@ -307,7 +312,7 @@ describe("secrets", () => {
 describe("modes", () => {
   const mode = (make: EntryMaker, to: ModeChange["mode"], ...ids: string[]) =>
     make.command({ type: "instanceMode", changes: ids.map((id) => ({ service: "web", id, mode: to })) });
-  const modesOf = (store: Store) => store.service("web")!.node.map((instance) => instance.mode);
+  const modesOf = (store: Store) => store.service("web")!.instances.map((instance) => instance.mode);
 
   check("the mode of an instance persists across registrations and check results", async (store, make) => {
     await store.apply([

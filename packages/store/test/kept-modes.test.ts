@@ -30,8 +30,8 @@ async function started(store: Store, make: EntryMaker) {
     /** Registers the instance with a new lease, and returns its mode. */
     start: async () => {
       lease = (await apply({ type: "leaseAdd", lease: { ttlMs: 15_000 } })).logId;
-      const node = [{ ...someNode(1), host: JOIN.address, agent: "A", checks: [], lease: String(lease) }];
-      await apply({ type: "instanceSet", services: [{ name: "web", node }] });
+      const instances = [{ ...someNode(1), host: JOIN.address, agent: "A", checks: [], lease: String(lease) }];
+      await apply({ type: "instanceSet", services: [{ name: "web", instances }] });
       return store.instance(NAME)!.mode;
     },
     expire: () => apply({ type: "leaseEnd", leases: [lease], isExpiry: true }),
@@ -131,8 +131,8 @@ check("the token of another machine can register the id of a kept mode, and gets
     const payload = encodeCommand({ ...decodeCommand(entry.payload), authorization });
     return (await store.apply([{ ...entry, payload }]))[0]!.error?.code;
   };
-  const node = [{ ...someNode(1), host: "127.0.1.2", agent: "B", checks: [] }];
-  const registration: Command = { type: "instanceSet", services: [{ name: "web", node }] };
+  const instances = [{ ...someNode(1), host: "127.0.1.2", agent: "B", checks: [] }];
+  const registration: Command = { type: "instanceSet", services: [{ name: "web", instances }] };
   await setMode("maintenance");
   expect(await errorOf(registration)).toBe("DISTER_ERR_FORBIDDEN");
   await release();
@@ -142,8 +142,8 @@ check("the token of another machine can register the id of a kept mode, and gets
 
 check("forget removes a drained instance only when its mode is no longer kept", async (store, make) => {
   const { setMode, pass } = await started(store, make);
-  const node = [{ ...someNode(1), forget: "60000" }];
-  await store.apply([make.command({ type: "instanceSet", services: [{ name: "web", type: "tcp", node }] })]);
+  const instances = [{ ...someNode(1), forgetMs: "60000" }];
+  await store.apply([make.command({ type: "instanceSet", services: [{ name: "web", type: "tcp", instances }] })]);
   await setMode("draining");
   const { definedIndex, checkStates } = store.instance(NAME)!;
   const failure = { ...NAME, definedIndex, check: checkStates[0]!.id, status: "critical" } as const;

@@ -50,12 +50,12 @@ test("a new check of a machine that cannot run leaves its instances as last reso
   expectUse("last resort");
 });
 
-test("a failing check of a machine covers later instances and last resorts, and does not count towards `forget`", async () => {
+test("a failing check of a machine covers later instances and last resorts, and does not count towards `forgetMs`", async () => {
   const { register, report, fail, pass, use } = await scenario({ start: "passing" });
   await register({ checks: [PROBE], start: "passing" });
   await report("probe", "critical");
   await fail();
-  await register({ id: "later", checks: [PROBE], forget: "60000" });
+  await register({ id: "later", checks: [PROBE], forgetMs: "60000" });
   await report("probe", "passing", { id: "later" });
   await pass(HOUR_MS);
   expect([use(), use("later")]).toEqual(["unused", "unused"]);
@@ -66,10 +66,10 @@ test("a failing check of a machine covers later instances and last resorts, and 
 test.each([
   { type: "instanceDelete", instances: [CHECKS] },
   { type: "serviceDelete", names: [NODE_CHECKS_SERVICE] },
-  { type: "serviceSet", services: [{ name: NODE_CHECKS_SERVICE, node: [] }] },
+  { type: "serviceSet", services: [{ name: NODE_CHECKS_SERVICE, instances: [] }] },
   { type: "serviceStatus", changes: [] },
 ] satisfies Command[])("a check of a machine that $type has removed no longer counts", async (command) => {
-  const { make, apply, fail, expectUse } = await scenario({ forget: "60000" });
+  const { make, apply, fail, expectUse } = await scenario({ forgetMs: "60000" });
   await fail();
   make.timeMs += HOUR_MS;
   await apply(command);
@@ -113,7 +113,7 @@ test("a check from the agent of another machine does not count", async () => {
 test("with `lastResort: false`, a check without a result takes the instances out of use", async () => {
   const { apply, expectUse } = await scenario();
   for (const lastResort of [false, true]) {
-    await apply({ type: "instanceSet", services: [{ name: "web", lastResort, node: [] }] });
+    await apply({ type: "instanceSet", services: [{ name: "web", lastResort, instances: [] }] });
     expectUse(lastResort ? "last resort" : "unused");
   }
 });

@@ -128,9 +128,9 @@ check("only a short lease of its own keeps an instance in use while its agent is
   expect(["1", "short", "long"].map(use)).toEqual(["used", "used", "used"]);
 });
 
-check("an outage of its agent does not count towards `forget`, but has a limit of its own", async (store, make) => {
+check("an outage of its agent does not count towards `forgetMs`, but has a limit of its own", async (store, make) => {
   const { join, loseAgent, register, report, pass, use } = await joined(store, make);
-  await register({ checks: [PROBE], forget: "60000" });
+  await register({ checks: [PROBE], forgetMs: "60000" });
   await report("probe", "critical");
   await loseAgent();
   await pass(71 * HOUR_MS);
@@ -184,7 +184,7 @@ check(
     await register({ id: "implied", meta: { "consul.node-address": "true" } });
     await register({ id: "given" });
     await register({ id: "other", host: "db.invalid" });
-    const hosts = () => store.service("web")!.node.map(({ host }) => host);
+    const hosts = () => store.service("web")!.instances.map(({ host }) => host);
     const { lease } = store.machine("web1")!;
     await join({ address: THERE, knownAddress: HERE });
     expect(hosts()).toEqual([THERE, THERE, "db.invalid"]);
@@ -237,11 +237,11 @@ check(
     const { lease } = store.machine("web1")!;
     expect((await apply(RENAME)).error).toBeUndefined();
     expect(store.machines()).toMatchObject([{ name: "Shop 1", agent: "B", lease, mode: "draining" }]);
-    expect(store.service("web")!.node).toMatchObject([
+    expect(store.service("web")!.instances).toMatchObject([
       { id: "api@Shop%201", agent: "B", meta: { "consul.node": "Shop 1" }, mode: "draining" },
       { id: "1", agent: "B", health: "passing", mode: "draining" },
     ]);
-    expect(store.service("consul.checks")!.node).toMatchObject([{ id: "shop%201" }]);
+    expect(store.service("consul.checks")!.instances).toMatchObject([{ id: "shop%201" }]);
     expect(store.instancesOfAgent("A")).toEqual([]);
     const copy = await another();
     await transfer(store, copy);

@@ -6,8 +6,8 @@ import {
   type ModeChange,
   REDACTED,
   type Service,
-  type ServiceConfig,
   type ServiceInstance,
+  type ServiceSpec,
   type StatusChange,
 } from "@dister/types/internal";
 import {
@@ -53,17 +53,17 @@ function keepingMode(at: Moment, old: ServiceInstance): ServiceInstance {
 }
 
 /** Whether time alone removes an instance. */
-export function isOverdue({ nowMs }: Moment, { forget }: Service, one: ServiceInstance): boolean {
+export function isOverdue({ nowMs }: Moment, { forgetMs }: Service, one: ServiceInstance): boolean {
   if (one.expired) return [one.lastResortUntilMs, one.modeKeptUntilMs].every((untilMs = 0) => untilMs <= nowMs);
   // No history is as long as the three days for which a drain keeps an instance.
-  if (forget === undefined || isMissing(one) || (one.operatorMode ?? one.mode) !== "active") return false;
-  return isFailing(one) && one.checkStates.length > 0 && one.statusChangedAtMs + Number(forget) <= nowMs;
+  if (forgetMs === undefined || isMissing(one) || (one.operatorMode ?? one.mode) !== "active") return false;
+  return isFailing(one) && one.checkStates.length > 0 && one.statusChangedAtMs + Number(forgetMs) <= nowMs;
 }
 
 /** An instance after its registration, with the known state of its id. */
 export function registered(...parts: Parameters<typeof withDefinition>): ServiceInstance {
-  const [at, service, { forget }, given] = parts;
-  const old = service?.node.find(({ id }) => id === given.id);
+  const [at, service, { forgetMs }, given] = parts;
+  const old = service?.instances.find(({ id }) => id === given.id);
   let next = withDefinition(...parts);
   if (old === undefined) return isMissing(given) ? missing(at, next) : next;
   const { health, sinceMs, lastResortUntilMs } = old;
@@ -77,7 +77,7 @@ export function registered(...parts: Parameters<typeof withDefinition>): Service
     return isMissing(given) ? { ...missing(at, next), sinceMs } : next;
   }
   if ([old, next].every(({ checkStates }) => checkStates.length > 0)) {
-    const statusChangedAtMs = forget !== undefined && isFailing(old) ? at.nowMs : old.statusChangedAtMs;
+    const statusChangedAtMs = forgetMs !== undefined && isFailing(old) ? at.nowMs : old.statusChangedAtMs;
     next = { ...next, health, sinceMs, statusChangedAtMs, ...(lastResortUntilMs && { lastResortUntilMs }) };
     if (hasMoved && isDoubtful(old)) next = becomes(at, next, "critical");
   }
@@ -87,11 +87,11 @@ export function registered(...parts: Parameters<typeof withDefinition>): Service
 function withDefinition(
   at: Moment,
   service: Service | undefined,
-  { name, type }: ServiceConfig,
+  { name, type }: ServiceSpec,
   given: InstanceConfig,
   position: number,
 ): ServiceInstance {
-  const old = service?.node.find(({ id }) => id === given.id);
+  const old = service?.instances.find(({ id }) => id === given.id);
   const oldTargets = old === undefined ? [] : targetsOf(service?.type, old);
   const { draining, ...config } = structuredClone(given);
   for (const [place, { id, audience, pass }] of targetsOf(type, given).entries()) {
@@ -118,7 +118,7 @@ function withDefinition(
 
 export function assertInstances(services: ReadonlyMap<string, Service>, changes: readonly ModeChange[]): void {
   for (const { service: name, id, lease } of changes) {
-    const isKnown = services.get(name)?.node.some((instance) => instance.id === id);
+    const isKnown = services.get(name)?.instances.some((instance) => instance.id === id);
     if (!isKnown && lease === undefined) throw new DisterError("DISTER_ERR_INSTANCE_NOT_FOUND", { name, id });
   }
 }

@@ -5,9 +5,9 @@ import type {
   LeaseId,
   PutOperation,
   Service,
-  ServiceConfig,
   ServiceInstance,
   ServiceRecord,
+  ServiceSpec,
   StateReader,
 } from "@dister/types/internal";
 
@@ -16,7 +16,7 @@ import type {
 export const NO_RESULT = { status: "unknown", statusChangedAtMs: 0, sinceMs: 0, output: "" } as const;
 
 export function find(service: Service | null, id: string): ServiceInstance | null {
-  return service?.node.find((instance) => instance.id === id) ?? null;
+  return service?.instances.find((instance) => instance.id === id) ?? null;
 }
 
 export function recordOf(service: Service | null): ServiceRecord | null {
@@ -26,7 +26,7 @@ export function recordOf(service: Service | null): ServiceRecord | null {
 }
 
 /** Of the fields that vary in the histories, these define the targets. */
-export function targetsOf(type: ServiceConfig["type"], { checks, host, pass }: InstanceConfig) {
+export function targetsOf(type: ServiceSpec["type"], { checks, host, pass }: InstanceConfig) {
   return (checks ?? [{ id: "1", type, host, pass }]).map((one, at) => ({
     id: one.id ?? `${at + 1}`,
     audience: `${one.type} ${one.host ?? host}`,
@@ -42,7 +42,7 @@ export function compareBytes(a: string, b: string): number {
 export function isUsed(state: Pick<StateReader, "kvPage" | "locks" | "services">, id: LeaseId): boolean {
   const keys = state.kvPage({ prefix: "", after: "", limit: 1_000 });
   const claims = state.locks().flatMap((lock) => lock.claims);
-  const instances = state.services().flatMap(({ node }) => node);
+  const instances = state.services().flatMap(({ instances }) => instances);
   return [...keys, ...claims, ...instances].some(({ lease }) => Number(lease) === id);
 }
 

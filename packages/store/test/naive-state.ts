@@ -22,8 +22,8 @@ import {
   type LogEntry,
   type Membership,
   type Service,
-  type ServiceConfig,
   type ServiceInstance,
+  type ServiceSpec,
   type StatusChange,
   type TxnCommand,
   type TxnOperation,
@@ -128,7 +128,7 @@ export class NaiveState {
     this.#changed = new Set();
     try {
       const result = command.type === "txn" ? this.#txn(command) : { changed: this.#run(command) };
-      for (const name of this.#changed) assertLeases(this.#leases, this.#services.get(name)?.node ?? []);
+      for (const name of this.#changed) assertLeases(this.#leases, this.#services.get(name)?.instances ?? []);
       this.#publishServices();
       for (const { id } of this.leases().filter((lease) => lease.isImplicit && !isUsed(this, lease.id))) {
         this.#leases.delete(id);
@@ -149,7 +149,7 @@ export class NaiveState {
       const service = this.#services.get(name) ?? null;
       const previous = this.#published.get(name) ?? null;
       this.#published.set(name, service);
-      const ids = new Set([...(service?.node ?? []), ...(previous?.node ?? [])].map(({ id }) => id));
+      const ids = new Set([...(service?.instances ?? []), ...(previous?.instances ?? [])].map(({ id }) => id));
       const instances = [...ids].map((id) => ({ id, instance: find(service, id), previous: find(previous, id) }));
       const records = { service: recordOf(service), previous: recordOf(previous), ...(isExpiry && { isExpiry }) };
       this.events.push({ ...event, name, ...records, instances });
@@ -194,12 +194,12 @@ export class NaiveState {
       this.#leases.set(lease.id, { ...lease, endsAtMs: this.#nowMs + lease.ttlMs });
       started++;
     }
-    for (const { name, node } of kind === "checks" ? this.services() : []) {
-      for (const { id, checks = [], checkStates } of node.filter((one) => !isMissing(one))) {
-        for (const [at, { type, ttl }] of checks.entries()) {
+    for (const { name, instances } of kind === "checks" ? this.services() : []) {
+      for (const { id, checks = [], checkStates } of instances.filter((one) => !isMissing(one))) {
+        for (const [at, { type, ttlMs }] of checks.entries()) {
           const check = checkStates[at]!;
           if (type !== "ttl" || check.status === "critical" || "endsAtMs" in check) continue;
-          this.#setDeadline({ service: name, id, check: check.id }, this.#nowMs + Number(ttl));
+          this.#setDeadline({ service: name, id, check: check.id }, this.#nowMs + Number(ttlMs));
           started++;
         }
       }
@@ -220,11 +220,11 @@ export class NaiveState {
       ...state,
       ...(endsAtMs !== undefined && { endsAtMs }),
     });
-    const node = service.node.map((one) => {
+    const instances = service.instances.map((one) => {
       const checkStates = one.checkStates.map((state) => (state.id === check ? changed(state) : state));
       return one.id === id && !isDeepStrictEqual(checkStates, one.checkStates) ? { ...one, checkStates } : one;
     });
-    for (const byName of [this.#services, this.#published]) byName.set(name, { ...service, node });
+    for (const byName of [this.#services, this.#published]) byName.set(name, { ...service, instances });
   }
 
   #addLease(given: Lease): number {
@@ -302,10 +302,10 @@ export class NaiveState {
     }
     for (const service of this.services()) {
       const hasEnded = ({ lease }: ServiceInstance) => ended.includes(Number(lease));
-      const node = service.node.flatMap((one) =>
+      const instances = service.instances.flatMap((one) =>
         hasEnded(one) ? afterLease(this.#moment(service), one, isExpiry) : one,
       );
-      if (service.node.some(hasEnded)) this.#shrink({ ...service, node });
+      if (service.instances.some(hasEnded)) this.#shrink({ ...service, instances });
     }
     this.#publishServices(isExpiry);
     for (const id of ended) this.events.push({ type: "lease", logId: this.#appliedLogId, id, lease: null });
@@ -340,10 +340,10 @@ export class NaiveState {
       case "serviceSet": {
         const last = new Map(command.services.map((service) => [service.name, service]));
         for (const given of last.values()) {
-          const node = given.node.map((instance, position) =>
+          const instances = given.instances.map((instance, position) =>
             registered(this.#moment(given), this.#services.get(given.name), given, instance, position),
           );
-          this.#define({ ...given, node, nextPosition: node.length });
+          this.#define({ ...given, instances, nextPosition: instances.length });
         }
         return last.size;
       }
@@ -353,7 +353,7 @@ export class NaiveState {
         return this.#serviceStatus(command.changes);
       case "instanceSet":
         for (const given of command.services) this.#instanceSet(given, command.services);
-        return command.services.reduce((sum, { node }) => sum + node.length, 0);
+        return command.services.reduce((sum, { instances }) => sum + instances.length, 0);
       case "instanceDelete":
         return this.#instanceDelete(command.instances);
       case "instanceMode":
@@ -390,18 +390,18 @@ export class NaiveState {
     return true;
   }
 
-  #instanceSet(given: ServiceConfig, all: readonly ServiceConfig[]): void {
+  #instanceSet(given: ServiceSpec, all: readonly ServiceSpec[]): void {
     const old = this.#services.get(given.name);
-    if (given.type && old?.node.some(({ checks }) => !checks) && old.type !== given.type) {
+    if (given.type && old?.instances.some(({ checks }) => !checks) && old.type !== given.type) {
       throw refusal(`service ${given.name}, type`, given.type, `${old.type}, as registered`);
     }
-    const node = [...(old?.node ?? [])];
+    const instances = [...(old?.instances ?? [])];
     let nextPosition = old?.nextPosition ?? 0;
-    for (const instance of given.node) {
-      const at = node.findIndex(({ id }) => id === instance.id);
-      const position = node[at]?.position ?? nextPosition++;
-      node.splice(
-        at < 0 ? node.length : at,
+    for (const instance of given.instances) {
+      const at = instances.findIndex(({ id }) => id === instance.id);
+      const position = instances[at]?.position ?? nextPosition++;
+      instances.splice(
+        at < 0 ? instances.length : at,
         1,
         registered(
           this.#moment({ ...old, ...given }),
@@ -412,37 +412,42 @@ export class NaiveState {
         ),
       );
     }
-    this.#define({ ...old, ...given, node, nextPosition }, all.findLast(({ name }) => name === given.name) === given);
+    this.#define(
+      { ...old, ...given, instances, nextPosition },
+      all.findLast(({ name }) => name === given.name) === given,
+    );
   }
 
   #instanceDelete(instances: readonly InstanceName[]): number {
     let changed = 0;
     for (const name of new Set(instances.map(({ service }) => service))) {
       const old = this.#services.get(name);
-      const node = old?.node.filter(({ id }) => !instances.some((gone) => gone.service === name && gone.id === id));
-      if (old === undefined || node === undefined || node.length === old.node.length) continue;
-      changed += old.node.length - node.length;
-      this.#shrink({ ...old, node });
+      const node = old?.instances.filter(
+        ({ id }) => !instances.some((gone) => gone.service === name && gone.id === id),
+      );
+      if (old === undefined || node === undefined || node.length === old.instances.length) continue;
+      changed += old.instances.length - node.length;
+      this.#shrink({ ...old, instances: node });
     }
     return changed;
   }
 
   /** A service ends with its last instance, unless it has settings. */
   #shrink(service: Service): void {
-    if (service.node.length > 0 || "lastResort" in service || service.slowstart || service.forget)
+    if (service.instances.length > 0 || "lastResort" in service || service.slowStartMs || service.forgetMs)
       this.#define(service);
     else this.#delete(service.name);
   }
 
   #serviceStatus(changes: readonly StatusChange[]): number {
     for (const change of changes) {
-      const instance = this.#services.get(change.service)?.node.find(({ id }) => id === change.id);
+      const instance = this.#services.get(change.service)?.instances.find(({ id }) => id === change.id);
       if (instance?.definedIndex === change.definedIndex) this.#setDeadline(change);
     }
     const changed = this.#change(changes, afterResult);
     if (changes.length > 0) return changed;
     const all = () =>
-      this.services().flatMap((of) => of.node.map((one) => ({ service: of.name, id: one.id, of, one })));
+      this.services().flatMap((of) => of.instances.map((one) => ({ service: of.name, id: one.id, of, one })));
     this.#instanceDelete(all().filter(({ of, one }) => isOverdue(this.#moment(of), of, one)));
     this.#publishServices();
     const over = all().filter(({ one }) => one.health === "silent" && one.lastResortUntilMs! <= this.#nowMs);
@@ -459,9 +464,16 @@ export class NaiveState {
     let changed = 0;
     for (const change of changes) {
       const service = this.#services.get(change.service);
-      const node = service?.node.map((old) => (old.id === change.id ? next(this.#moment(service), old, change) : old));
-      if (service === undefined || node === undefined || node.every((one, at) => one === service.node[at])) continue;
-      this.#services.set(service.name, { ...service, node });
+      const instances = service?.instances.map((old) =>
+        old.id === change.id ? next(this.#moment(service), old, change) : old,
+      );
+      if (
+        service === undefined ||
+        instances === undefined ||
+        instances.every((one, at) => one === service.instances[at])
+      )
+        continue;
+      this.#services.set(service.name, { ...service, instances });
       names.add(service.name);
       changed++;
     }
@@ -488,10 +500,10 @@ export class NaiveState {
   /** @param isLast - whether the settings are those with which the command ends. */
   #define(given: Omit<Service, `${"defined" | "modify"}Index`>, isLast = true): void {
     const at = this.#moment(given);
-    const node = given.node.map((one) =>
+    const instances = given.instances.map((one) =>
       isLast && !at.hasLastResort && isDoubtful(one) ? becomes(at, one, "critical") : one,
     );
-    this.#put({ ...given, node, definedIndex: this.#applied.index });
+    this.#put({ ...given, instances, definedIndex: this.#applied.index });
   }
 
   #put(service: Omit<Service, "modifyIndex">): void {

@@ -83,7 +83,7 @@ describe("an owner at its quota", () => {
       "instanceSet",
       "bytes",
       9_000,
-      (id) => ({ type: "instanceSet", services: [{ name: id[0]!, type: "tcp", node: [{ ...someNode(1), id }] }] }),
+      (id) => ({ type: "instanceSet", services: [{ name: id[0]!, type: "tcp", instances: [{ ...someNode(1), id }] }] }),
     ],
     ["the name of a lease", "bytes", 9_000, () => ({ type: "leaseAdd", lease: { ttlMs: 0, name: "n".repeat(2_000) } })],
     ["the name of a lock", "bytes", 9_000, (name) => txn([lock(name.padEnd(1_000), NEW_LEASE)], 1_000)],
@@ -93,7 +93,7 @@ describe("an owner at its quota", () => {
       100,
       (name) => ({
         type: "serviceSet",
-        services: [{ name, type: "tcp", node: [{ ...someNode(1), interval: "2000" }] }],
+        services: [{ name, type: "tcp", instances: [{ ...someNode(1), intervalMs: "2000" }] }],
       }),
     ],
     [
@@ -102,7 +102,7 @@ describe("an owner at its quota", () => {
       100,
       (name) => ({
         type: "instanceSet",
-        services: [{ name, node: [{ ...someNode(1), checks: [{ type: "tcp", interval: "2000" }] }] }],
+        services: [{ name, instances: [{ ...someNode(1), checks: [{ type: "tcp", intervalMs: "2000" }] }] }],
       }),
     ],
     ["leaseAdd", "leases", 3, () => LEASE],
@@ -256,7 +256,7 @@ test.each<[string, (at: number, lease: number) => Command, number]>([
         {
           name: `service-${at % 500}`,
           type: "tcp",
-          node: [0, 1, 2, 3, 4].map((one) => ({
+          instances: [0, 1, 2, 3, 4].map((one) => ({
             ...someNode(5 * at + one),
             lease: String(lease),
             tags: ["v2", "zone-a"],
@@ -285,7 +285,7 @@ test.each<[string, (at: number, lease: number) => Command, number]>([
 describe("an implicit lease", () => {
   const instance = (lease?: number): Command => ({
     type: "instanceSet",
-    services: [{ name: "web", type: "tcp", node: [{ ...someNode(1), ...(lease && { lease: String(lease) }) }] }],
+    services: [{ name: "web", type: "tcp", instances: [{ ...someNode(1), ...(lease && { lease: String(lease) }) }] }],
   });
 
   test.each<[string, TxnOperation, (lease: number) => Command[]]>([

@@ -28,10 +28,10 @@ test("every record of a renumbered state has the index of the start, and its con
   expect(keys).toEqual(before.keys.map((record) => ({ ...record, modifyIndex: START })));
   const indexes = store
     .services()
-    .flatMap(({ modifyIndex, definedIndex, node }) => [
+    .flatMap(({ modifyIndex, definedIndex, instances }) => [
       modifyIndex,
       definedIndex,
-      ...node.map((one) => one.definedIndex),
+      ...instances.map((one) => one.definedIndex),
     ]);
   expect(new Set(indexes)).toEqual(new Set([START]));
   expect([store.appliedLogId(), store.serviceLogId()]).toEqual([START_LOG_ID, START_LOG_ID]);
@@ -46,7 +46,7 @@ test("a registration with ifLease replaces an instance whose lease is inherited,
   const register = (lease: number | undefined, ifLease?: number) =>
     ({
       type: "instanceSet",
-      services: [{ name: "own", type: "tcp", node: [{ ...someNode(1), ...(lease && { lease: String(lease) }) }] }],
+      services: [{ name: "own", type: "tcp", instances: [{ ...someNode(1), ...(lease && { lease: String(lease) }) }] }],
       ifLease,
     }) satisfies Command;
   await store.apply([make.command({ type: "leaseAdd", lease: { ttlMs: 5_000 } })]);

@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { isLastResort } from "@dister/model";
-import { type Command, LIMITS, type ServiceConfig } from "@dister/types/internal";
+import { type Command, LIMITS, type ServiceSpec } from "@dister/types/internal";
 import { beforeEach, expect, test } from "vitest";
 import { encodeCommand, stateHash } from "../src/index.ts";
 import { openForWriting } from "../src/sqlite/database.ts";
@@ -13,14 +13,14 @@ beforeEach(() => {
   directory = temporaryDirectory();
 });
 
-const COUNT = LIMITS.serviceNodesMax;
-const CHECKS = { priority: "100", interval: "2000", timeout: "2000", rise: "1", fall: "2" };
+const COUNT = LIMITS.serviceInstancesMax;
+const CHECKS = { weight: "100", intervalMs: "2000", timeoutMs: "2000", rise: "1", fall: "2" };
 const ids = Array.from({ length: COUNT }, (_, at) => `10.0.${at >> 8}.${at & 255}:80`);
 /** Each instance has about 560 bytes of metadata, so that the definition is nearly as large as possible. */
-const config: ServiceConfig = {
+const config: ServiceSpec = {
   name: "web",
   type: "tcp",
-  node: ids.map((id, at) => ({ id, host: "h", port: "80", meta: { about: textOf(at, 560) }, ...CHECKS })),
+  instances: ids.map((id, at) => ({ id, host: "h", port: "80", meta: { about: textOf(at, 560) }, ...CHECKS })),
 };
 const DEFINITION_BYTES = JSON.stringify(config).length;
 
@@ -43,7 +43,7 @@ test("a change of one instance writes the row of no other instance", async () =>
   const commands: Command[] = [
     status(1, [ids[5]!]),
     mode("draining", ids[6]!),
-    { type: "instanceSet", services: [{ ...config, node: [config.node[7]!] }] },
+    { type: "instanceSet", services: [{ ...config, instances: [config.instances[7]!] }] },
     { type: "instanceDelete", instances: [{ service: "web", id: ids[0]! }] },
   ];
   await store.apply(commands.map((command, at) => commandEntry(2 + at, command)));
@@ -56,7 +56,7 @@ test("a change of one instance writes the row of no other instance", async () =>
 
 test("a deleted service leaves no rows, whichever command deletes it", async () => {
   const path = directory.file("state.db");
-  const one = (name: string): ServiceConfig => ({ ...config, name, node: [config.node[0]!] });
+  const one = (name: string): ServiceSpec => ({ ...config, name, instances: [config.instances[0]!] });
   let store = await open(path);
   await store.apply([
     commandEntry(1, { type: "serviceSet", services: [one("a"), one("b"), one("c")] }),
@@ -100,7 +100,7 @@ test("10,000 instances with their states are unchanged after a restart and a sna
     commandEntry(5, status(0, ids.slice(1)), { timeMs: 1_790_000_100_000 }),
   ]);
   const before = store.service("web")!;
-  expect(before.node.filter(isLastResort)).toHaveLength(COUNT - 20);
+  expect(before.instances.filter(isLastResort)).toHaveLength(COUNT - 20);
   const hash = await stateHash(store);
   await store.close();
   store = await open(path);
@@ -115,7 +115,7 @@ test("10,000 instances with their states are unchanged after a restart and a sna
   const next = commandEntry(6, status(1, ids.slice(0, 9_000)), { timeMs: 1_790_000_200_000 });
   for (const one of [store, restored]) await one.apply([next]);
   expect(restored.services()).toEqual(store.services());
-  expect(restored.service("web")!.node.filter(isLastResort)).toHaveLength(COUNT - 9_000);
+  expect(restored.service("web")!.instances.filter(isLastResort)).toHaveLength(COUNT - 9_000);
   expect(await stateHash(restored)).toBe(await stateHash(store));
 });
 

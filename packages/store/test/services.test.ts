@@ -3,7 +3,7 @@ import { check, result, someNode, someService } from "./check.ts";
 
 describe("services", () => {
   check("a registered instance starts as unknown", async (store, make) => {
-    const given = { name: "web", type: "tcp" as const, node: [someNode(1)] };
+    const given = { name: "web", type: "tcp" as const, instances: [someNode(1)] };
     const [outcome] = await store.apply([make.command({ type: "serviceSet", services: [given] })]);
     expect(outcome!.changed, "changed").toEqual(1);
     const found = {
@@ -16,8 +16,8 @@ describe("services", () => {
       checkStates: [{ id: "1", status: "unknown", statusChangedAtMs: 0, sinceMs: 0, output: "" }],
     };
     const indexes = { definedIndex: 1, modifyIndex: 1, nextPosition: 1 };
-    const node = [{ ...someNode(1), ...found }];
-    expect(store.service("web"), "service").toEqual({ name: "web", type: "tcp", node, ...indexes });
+    const instances = [{ ...someNode(1), ...found }];
+    expect(store.service("web"), "service").toEqual({ name: "web", type: "tcp", instances, ...indexes });
   });
 
   check(
@@ -35,11 +35,11 @@ describe("services", () => {
             {
               name: "web",
               type: "tcp",
-              node: [
+              instances: [
                 someNode(3),
                 { ...someNode(1), user: "another" },
                 someNode(2),
-                { ...someNode(4), priority: "0", interval: "9000", timeout: "8000", rise: "7", fall: "6" },
+                { ...someNode(4), weight: "0", intervalMs: "9000", timeoutMs: "8000", rise: "7", fall: "6" },
               ],
             },
           ],
@@ -47,7 +47,7 @@ describe("services", () => {
       ]);
       const service = store.service("web")!;
       expect(
-        service.node.map((node) => node.health),
+        service.instances.map((node) => node.health),
         "statuses",
       ).toEqual(["unknown", "passing", "passing", "passing"]);
       expect([service.definedIndex, service.modifyIndex], "indexes").toEqual([3, 3]);
@@ -70,7 +70,7 @@ describe("services", () => {
     ).toEqual([1, 2, 0, 0, 2]);
     const service = store.service("web")!;
     expect(
-      service.node.map((node) => node.health),
+      service.instances.map((node) => node.health),
       "statuses",
     ).toEqual(["passing", "unreachable"]);
     expect([service.definedIndex, service.modifyIndex], "indexes").toEqual([1, 5]);
@@ -94,7 +94,7 @@ describe("services", () => {
       "names",
     ).toEqual(["Db", "constructor", "web"]);
     expect(
-      store.service("web")!.node.map((node) => node.port),
+      store.service("web")!.instances.map((node) => node.port),
       "ports",
     ).toEqual(["4"]);
     expect(store.service("toString"), "an unregistered service").toBeUndefined();

@@ -23,7 +23,7 @@ const FACTS = {
   node: ID,
   version: "1",
   timeMs: 1,
-  logid: 10_000,
+  logId: 10_000,
   keys: 0,
   services: 0,
   secrets: "none",

@@ -64,6 +64,7 @@ export type {
   Service,
   ServiceConfig,
   ServiceInstance,
+  ServiceSpec,
   SnapshotContent,
   SnapshotOffer,
   SnapshotReply,

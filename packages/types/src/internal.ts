@@ -29,7 +29,15 @@ export {
 export { newTokenSecret, tokenIdOf } from "./access/token-secret.ts";
 export type { Finding, ProblemType } from "./admin/node-problems.ts";
 export { NODE_PROBLEMS, QUOTA_WARNING_PART, SEVERITIES } from "./admin/node-problems.ts";
-export type { AccountUse, ClientStatus, MemberStatus, NodeProblem, NodeResource, NodeView } from "./admin/status.ts";
+export type {
+  AccountUse,
+  ClientStatus,
+  MemberStatus,
+  NodeProblem,
+  NodeResource,
+  NodeSummary,
+  NodeView,
+} from "./admin/status.ts";
 export type { OperationBody, OperationInput, OperationQuery, OperationReply } from "./api/operations.ts";
 export {
   checkArray,
@@ -73,6 +81,7 @@ export {
   type NodeId,
 } from "./base/ids.ts";
 export { LIMITS } from "./base/limits.ts";
+export { nearest } from "./base/nearest.ts";
 export {
   APPLICATION_RIGHTS,
   type ApplicationRight,
@@ -84,14 +93,17 @@ export {
   type Right,
 } from "./base/permission.ts";
 export { REDACTED } from "./base/redacted.ts";
-export type { ApiReply, Propagation, ReplyMetadata } from "./base/reply.ts";
+export type { ApiError, ApiReply, ApiSuccess, Propagation, ReplyMetadata } from "./base/reply.ts";
 export {
+  type CallParameters,
   type Effect,
   isOperationName,
+  NAME_IN_QUERY,
   type OperationName,
-  operationsByRoute,
   ROUTES,
   type Route,
+  requestTarget,
+  SOCKET_PATH,
   SOCKET_PROTOCOL,
 } from "./base/routes.ts";
 export { type ArgumentCheck, accepts, type Optional, TIMER_MS_MAX, withDefaults } from "./base/shapes.ts";
@@ -218,7 +230,7 @@ export type {
 } from "./machines/commands.ts";
 export type { AgentPlace, Machine, MachineMode, PublicMachine } from "./machines/records.ts";
 export { MACHINE_MODES } from "./machines/records.ts";
-export type { Consistency } from "./schema/query.ts";
+export type { Consistency, PageQuery } from "./schema/query.ts";
 export {
   BALANCE_POLICIES,
   type BalanceCandidate,
@@ -239,9 +251,11 @@ export type {
   ServiceStatusCommand,
   StatusChange,
 } from "./services/commands.ts";
+export { CHECK_HEADERS_MAX, isSafeMethod, parseCheckHeaders, parseExpectedStatus } from "./services/http-check.ts";
 export { type Check, checksOf, INSTANCE_STATE_FIELDS } from "./services/instance-checks.ts";
 export { HOST_NAME, instanceAddress, instanceIds, SERVICE_NAME, writtenAddress } from "./services/instance-id.ts";
-export type { CheckConfig, ServiceNode } from "./services/instance-schema.ts";
+export type { CheckConfig, InstanceSpec } from "./services/instance-schema.ts";
+export type { ServiceConfig } from "./services/original.ts";
 export { isOwnMachine } from "./services/own-machine.ts";
 export {
   type BalancingState,
@@ -255,7 +269,6 @@ export {
   type InstanceMode,
   type InstanceState,
   type InstanceView,
-  isInUse,
   MACHINE_CHECK_RESULTS,
   NUMBER_FIELDS,
   type Service,
@@ -270,10 +283,9 @@ export {
 export { registrationNeeds, withoutLoopback } from "./services/registration-needs.ts";
 export type { ServiceReport } from "./services/schemas.ts";
 export type { DirectoryContent, FileInstance } from "./services/service-directory.ts";
-export type { InstanceConfig, ServiceConfig } from "./services/service-schema.ts";
+export type { InstanceConfig, ServiceSpec } from "./services/service-schema.ts";
 export { hasSettings } from "./services/service-settings.ts";
 export { joinMeta, joinTags, splitMeta, splitTags } from "./services/tags.ts";
-export { CHECK_HEADERS_MAX, isSafeMethod, parseCheckHeaders, parseExpectedStatus } from "./services/web-check.ts";
 export type { AccountName, Backend, BackendCall, BackendState, Caller } from "./state/backend.ts";
 export type { Command, CommandOutcome, StampedCommand } from "./state/command.ts";
 export type {
@@ -297,6 +309,7 @@ export type {
 export { sleep } from "./system/sleep.ts";
 export { untilTick } from "./system/until-tick.ts";
 export {
+  type MemberView,
   type RecordEvent,
   SUBSCRIBER_NAME,
   type SubscriberList,

@@ -107,9 +107,7 @@ async function startAgent(name: string, port: number): Promise<void> {
   const check = { type: "tcp", port, intervalMs: INTERVAL_MS } as const;
   const instances = [{ id: name, host: "127.0.0.1", port: nodes.length, checks: [check] }];
   await using local = connect({ urls: node.url, transport: "http", timeoutMs: 120_000 });
-  await local.services.registerInstances(
-    Array.from({ length: checks }, (_, at) => ({ name: `service${at}`, instances })),
-  );
+  await local.services.register(Array.from({ length: checks }, (_, at) => ({ name: `service${at}`, instances })));
 }
 
 async function passingCount(): Promise<number> {

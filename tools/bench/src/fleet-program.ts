@@ -34,7 +34,7 @@ export class FleetProgram {
   readonly instances: readonly InstanceName[];
   readonly #options: ProgramOptions;
   /** Where each watch continues. Its position is the id of its call. */
-  readonly #cursors: Pick<WatchBatch, "logid" | "cluster">[];
+  readonly #cursors: Pick<WatchBatch, "logId" | "cluster">[];
   readonly #calls = new Map<number, { readonly text: string; readonly resolve: (reply: Message) => void }>();
   #lastId: number;
   #socket: WebSocket;
@@ -54,7 +54,7 @@ export class FleetProgram {
 
   /** @param phase - 0 to 1: the part of an interval after which the first renewal is sent. */
   async start(phase: number): Promise<void> {
-    const { id } = (await this.#call("lease.create", { ttl: this.#options.ttlMs })) as { id: number };
+    const { id } = (await this.#call("lease.create", { ttlMs: this.#options.ttlMs })) as { id: number };
     this.#lease = id;
     this.#renewAfter(phase);
     await this.register(this.instances);
@@ -63,20 +63,20 @@ export class FleetProgram {
   async register(instances: readonly InstanceName[]): Promise<void> {
     const own = { host: "127.0.0.1", port: 80, checks: [], lease: this.#lease };
     await this.#call(
-      "instance.set",
-      instances.map(({ name, id }) => ({ name, node: [{ ...own, id }] })),
+      "service.setMany",
+      instances.map(({ name, id }) => ({ name, instances: [{ ...own, id }] })),
     );
   }
 
   async remove(instance: InstanceName): Promise<void> {
-    await this.#call("instance.delete", [instance]);
+    await this.#call("instance.deleteMany", [instance]);
   }
 
   /** Renews the lease for the last time. */
   async abandonLease(): Promise<void> {
     this.#isRenewing = false;
     clearTimeout(this.#renewal);
-    await this.#call("lease.renew", [this.#lease]);
+    await this.#call("lease.renewMany", [this.#lease]);
   }
 
   close(): void {
@@ -89,7 +89,7 @@ export class FleetProgram {
     if (!this.#isRenewing || this.#isClosed) return;
     // The subscribers of its instances report a lost lease.
     const renew = (): Promise<unknown> =>
-      this.#call("lease.renew", [this.#lease]).then(
+      this.#call("lease.renewMany", [this.#lease]).then(
         () => this.#renewAfter(1),
         () => undefined,
       );
@@ -132,7 +132,7 @@ export class FleetProgram {
   }
 
   #receive(message: Message): void {
-    const { id, events, logid, cluster } = message;
+    const { id, events, logId, cluster } = message;
     if (id >= this.#cursors.length) {
       this.#calls.get(id)?.resolve(message);
       this.#calls.delete(id);
@@ -140,13 +140,13 @@ export class FleetProgram {
       const socket = this.#socket;
       setTimeout(() => socket === this.#socket && this.#send(this.#watchText(id)), RETRY_MS);
     } else {
-      if (logid !== undefined && cluster !== undefined) this.#cursors[id] = { logid, cluster };
+      if (logId !== undefined && cluster !== undefined) this.#cursors[id] = { logId, cluster };
       for (const event of events) this.#options.onEvent(event);
     }
   }
 
   #watchText(id: number): string {
-    const { logid: from, cluster } = this.#cursors[id]!;
+    const { logId: from, cluster } = this.#cursors[id]!;
     const query = { service: this.#options.followed[id], from, cluster };
     return JSON.stringify({ id, op: "watch.follow", query });
   }

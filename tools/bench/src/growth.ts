@@ -36,16 +36,16 @@ async function call<Data>(method: string, path: string, body?: unknown): Promise
 }
 
 function serviceOf(name: string, numbers: readonly number[], more: (at: number) => object = () => ({})) {
-  const node = numbers.map((at) => {
+  const instances = numbers.map((at) => {
     const address = { id: `i${at}`, host: `127.1.${at >> 8}.${at & 255}`, port: 80 };
-    return { ...address, ttl: 86_400_000, start: "passing", ...more(at) };
+    return { ...address, ttlMs: 86_400_000, start: "passing", ...more(at) };
   });
-  return { name, type: "ttl", node };
+  return { name, type: "ttl", instances };
 }
 
 const register = (name: string, at: number, more: object) =>
   call("POST", "/service/instance", [serviceOf(name, [at], () => more)]);
-const addLease = async (ttl: number) => (await call<{ id: number }>("POST", "/lease", { ttl })).id;
+const addLease = async (ttlMs: number) => (await call<{ id: number }>("POST", "/lease", { ttlMs })).id;
 
 /** Each changes the instance `at` for the `nth` time. */
 const CHANGES: Record<string, (name: string, at: number, nth: number) => Promise<unknown>> = {

@@ -10,7 +10,7 @@ import { System } from "./systems.ts";
 const { values } = parseArgs({
   options: {
     callers: { type: "string", default: "64" },
-    instances: { type: "string", default: String(LIMITS.serviceNodesMax) },
+    instances: { type: "string", default: String(LIMITS.serviceInstancesMax) },
     probes: { type: "string", default: "5" },
     path: { type: "string", default: `/balance?name=shop&policy=hash&key=a&count=${LIMITS.balanceCountMax}` },
   },
@@ -49,7 +49,7 @@ try {
     checks: [],
   }));
   for (let from = 0; from < instances.length; from += BATCH)
-    await system.call("/service/instance", [{ name: "shop", node: instances.slice(from, from + BATCH) }]);
+    await system.call("/service/instance", [{ name: "shop", instances: instances.slice(from, from + BATCH) }]);
   const aloneMs = median(await timesOf(values.path));
   let isBusy = true;
   const callers = Array.from({ length: Number(values.callers) }, async () => {

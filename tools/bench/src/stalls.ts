@@ -50,13 +50,13 @@ function register(from: number, count: number): Promise<string> {
   const instance = {
     host: "127.0.0.1",
     port: 1,
-    ttl: 86_400_000,
-    interval: 86_400_000,
+    ttlMs: 86_400_000,
+    intervalMs: 86_400_000,
     start: "passing",
     meta: AT_NODE,
   };
   const names = Array.from({ length: count }, (_, at) => `s${from + at}`);
-  const services = names.map((name) => ({ name, type: "ttl", node: [{ ...instance, id: name }] }));
+  const services = names.map((name) => ({ name, type: "ttl", instances: [{ ...instance, id: name }] }));
   return system.call("/service", services);
 }
 

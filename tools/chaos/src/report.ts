@@ -141,7 +141,7 @@ function rulesText({ stalls, freshness }: ClusterReport): string[] {
   return [
     `stalls of a sound majority: ${stalls.count}, median ${seconds(stalls.medianMs)} (limit ${seconds(MEDIAN_MS_MAX)}), ` +
       `maximum ${seconds(stalls.longestMs)} (limit ${seconds(STALL_MS_MAX)})`,
-    `local reads: ${freshness.unmarked} unmarked, ${freshness.marked} marked stale, ${freshness.refused} refused by maxStale, ` +
+    `local reads: ${freshness.unmarked} unmarked, ${freshness.marked} marked stale, ${freshness.refused} refused by maxStaleMs, ` +
       `${freshness.ready} at a ready node`,
     `oldest unmarked answer: ${seconds(freshness.oldestMs)} (limit ${seconds(AGE_MS_MAX)})`,
   ];

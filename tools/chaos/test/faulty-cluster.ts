@@ -94,7 +94,7 @@ export class FaultyCluster implements Pick<Api, "call" | "nodeCount"> {
     this.#past = new Map(this.#keys);
     const isRefused = !isFaulty && this.#calls % 11 === 0;
     if (isRefused) return { outcome: "refused", status: 503, code: "DISTER_ERR_NO_LEADER" };
-    const answer = this.#apply(call, isFaulty) ?? { data: { logid: this.#logId } };
+    const answer = this.#apply(call, isFaulty) ?? { data: { logId: this.#logId } };
     if (isFaulty && this.#bug === "loses a write") this.#keys = new Map(this.#past);
     if (call.requestId !== undefined) this.#done.set(call.requestId, answer);
     // A client with a request id repeats a call without a reply.
@@ -148,7 +148,7 @@ export class FaultyCluster implements Pick<Api, "call" | "nodeCount"> {
     const gets = operations.filter(({ op }) => op === "get");
     const keys = this.#bug === "returns stale reads" && isFaulty ? new Map<string, Value>() : this.#keys;
     const results = gets.map(({ key }) => (keys.has(key) ? { key, ...keys.get(key) } : null));
-    return { succeeded, logid: this.#logId, results };
+    return { succeeded, logId: this.#logId, results };
   }
 
   #set(body: Record<string, string>, isFaulty: boolean): void {

@@ -124,8 +124,8 @@ async function startObserved({ servers, clients, caller }: Lan, observers: numbe
   // The long election timeout keeps the same observer on a busy machine.
   const settings = { Checks: { observers, custom: ["/mnt/check"] }, Election: { heartbeatMs: 500, timeoutMs: 10_000 } };
   await Promise.all([...servers, caller].map((machine) => machine.startNode(settings)));
-  const node = clients.map(({ address }) => ({ host: address, port: LAN_PORTS.program, checks: [check] }));
-  await eventually(() => fetchJson(`${API}/service`, [{ name: "web", node }]));
+  const instances = clients.map(({ address }) => ({ host: address, port: LAN_PORTS.program, checks: [check] }));
+  await eventually(() => fetchJson(`${API}/service`, [{ name: "web", instances }]));
   await eventually(() => assertInUse(clients));
 }
 

@@ -16,11 +16,11 @@ const consulService = (name: string, address: string) => ({
 type Request = readonly [method: string, target: string, body: unknown];
 const CONSUL_REGISTER = `${LAN_PORTS.consul}/v1/agent/service/register`;
 const WAYS: Record<string, (name: string, host: string) => Request> = {
-  service: (name, host) => ["POST", `${LAN_PORTS.api}/service`, [{ name, type: "tcp", node: [{ host, port }] }]],
+  service: (name, host) => ["POST", `${LAN_PORTS.api}/service`, [{ name, type: "tcp", instances: [{ host, port }] }]],
   instance: (name, host) => [
     "POST",
     `${LAN_PORTS.api}/service/instance`,
-    [{ name, node: [{ host, port, checks: [{ type: "web", url: "/" }] }] }],
+    [{ name, instances: [{ host, port, checks: [{ type: "web", url: "/" }] }] }],
   ],
   consul: (name, host) => ["PUT", CONSUL_REGISTER, consulService(name, host)],
 };

@@ -21,7 +21,7 @@ test("four watchers get 20,000 changes once and in order while each node is kill
   });
   const urlsFrom = (first: number) => [0, 1, 2].map((at) => cluster.url((first + at) % 3));
   const writer = connect({ urls: urlsFrom(0), timeoutMs: 60_000, retries: 1_000 });
-  const { logid: from } = await writer.kv.set("start", "");
+  const { logId: from } = await writer.kv.set("start", "");
   const seen: string[][] = [[], [], [], []];
   const watching = seen.map(async (values, at) => {
     const client = connect({ urls: urlsFrom(at), transport: at % 2 === 0 ? "websocket" : "http" });

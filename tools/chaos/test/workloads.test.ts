@@ -77,7 +77,7 @@ describe("the probe, at a node that always reports ready and refuses every local
       const result = path.includes("consistency=local")
         ? ({ outcome: "refused", status: 503, code: "DISTER_ERR_BEHIND" } as const)
         : ({ outcome: "ok", status: 200, code: undefined } as const);
-      return Promise.resolve({ ...result, ...times, data: { logid: 10_000 }, logId: 10_000 });
+      return Promise.resolve({ ...result, ...times, data: { logId: 10_000 }, logId: 10_000 });
     };
     const parts = { ...partsOf("probe", new FaultyCluster()), api: { nodeCount: 1, call } };
     const probe = new ProbeWorkload(parts, new Progress());

@@ -72,9 +72,9 @@ async function download(
 }
 
 function savedText(file: string, bytes: number, head: BackupHead): string {
-  const { cluster, group, logid, keys, services, secrets, stale } = head;
+  const { cluster, group, logId, keys, services, secrets, stale } = head;
   const contents = `${countText(keys, "key")}, ${countText(services, "service")}, ${bytesText(bytes)}`;
-  const saved = `saved ${file}: cluster ${cluster}, group ${group}, log id ${logid}, ${contents}`;
+  const saved = `saved ${file}: cluster ${cluster}, group ${group}, log id ${logId}, ${contents}`;
   const warnings = [
     ...(secrets === "omitted" ? [OMITTED] : []),
     ...(stale === undefined ? [] : [`Warning: ${staleBackupText(stale)}.`]),

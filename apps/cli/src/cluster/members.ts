@@ -1,6 +1,5 @@
 import type { NodeView } from "@dister/client";
 import { durationText } from "@dister/model";
-import { ROLE, roleName, STATUS } from "@dister/types/internal";
 import type { Column } from "../terminal/table.ts";
 
 /** Columns of `node ls` and `status`. */
@@ -27,10 +26,10 @@ export function memberRow(member: NodeView, leader: string | null): string[] {
 /** Returns a member's role for display. A server is shown as `leader`, `voter`, or `learner`. */
 function roleOf({ id, role, voter }: NodeView, leader: string | null): string {
   if (id === leader) return "leader";
-  if (role !== ROLE.server) return roleName(role);
+  if (role !== "server") return role;
   return voter ? "voter" : "learner";
 }
 
 function statusOf({ mark, status }: NodeView): string {
-  return mark ?? (status === STATUS.alive ? "alive" : "dead");
+  return mark ?? status;
 }

@@ -1,5 +1,5 @@
 import type { Client, WriteOptions } from "@dister/client";
-import { RAFT_ROLE, raftRoleName, roleName, STATUS } from "@dister/types/internal";
+import { originalNode } from "@dister/model";
 import { repeatable } from "../session/repeatable.ts";
 import { done, type Reply } from "../terminal/output.ts";
 import { type Column, formatTable, printable } from "../terminal/table.ts";
@@ -20,16 +20,16 @@ const COLUMNS: readonly Column[] = [
 /** Lists the members for the legacy command `nodes`, in the table layout of the original system of 2018. */
 export async function listNodes(client: Client): Promise<Reply> {
   const nodes = await client.nodes.list();
-  const rows = nodes.map(({ id, name, group, ip, role, raft, status }) => {
-    return [id, name, group, ip, roleName(role), raftRoleName(raft), status === STATUS.alive ? "alive" : "dead"];
+  const rows = nodes.map(({ id, name, group, ip, role, raftRole, status }) => {
+    return [id, name, group, ip, role, raftRole, status];
   });
-  return { data: nodes, text: formatTable(COLUMNS, rows, " ") };
+  return { data: nodes.map(originalNode), text: formatTable(COLUMNS, rows, " ") };
 }
 
 /** The members with role, status, replication lag, and version. */
 async function listMembers(client: Client): Promise<Reply> {
   const nodes = await client.nodes.list();
-  const leader = nodes.find(({ raft, status }) => raft === RAFT_ROLE.leader && status === STATUS.alive)?.id ?? null;
+  const leader = nodes.find(({ raftRole, status }) => raftRole === "leader" && status === "alive")?.id ?? null;
   return {
     data: nodes,
     hasStates: true,

@@ -1,5 +1,5 @@
 import { bytesText, countText, durationText, UNITS_MS } from "@dister/model";
-import { type ClientStatus, type MemberStatus, type NodeProblem, STATUS } from "@dister/types/internal";
+import type { ClientStatus, MemberStatus, NodeProblem } from "@dister/types/internal";
 import { callersTable, ownersTable } from "../access/usage-table.ts";
 import type { ApplicationProblem } from "../session/applications.ts";
 import { type Column, formatTable, printable } from "../terminal/table.ts";
@@ -105,13 +105,13 @@ function upgradeFacts({ members, raft }: MemberStatus): [string, string][] {
   const newest = Math.max(...members.map(({ stateVersion }) => stateVersion));
   // A node that has not received the log yet does not know the active version.
   if (newest <= active || raft?.lastIndex === 0) return [];
-  const behind = members.filter(({ stateVersion, status }) => stateVersion < newest || status !== STATUS.alive);
+  const behind = members.filter(({ stateVersion, status }) => stateVersion < newest || status !== "alive");
   const next =
     behind.length === 0
       ? `\`dister upgrade finish\` raises it to ${newest}`
       : `version ${newest} needs the new release on ${behind.map(({ name }) => name).join(", ")}`;
   const removals = behind
-    .filter(({ status }) => status !== STATUS.alive)
+    .filter(({ status }) => status !== "alive")
     .map(({ id, name }) => `if ${name} is gone for good, run \`dister node rm ${id}\``);
   return [["upgrade", [`state version ${active}`, next, ...removals].join("; ")]];
 }

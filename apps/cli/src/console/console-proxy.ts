@@ -14,7 +14,7 @@ import https from "node:https";
 import type { AddressInfo } from "node:net";
 import { pipeline } from "node:stream";
 import { object, oneOf, parse, text } from "@dister/model/shape";
-import { LIMITS, SOCKET_PROTOCOL } from "@dister/types/internal";
+import { LIMITS, SOCKET_PATH, SOCKET_PROTOCOL } from "@dister/types/internal";
 import { WebSocket, WebSocketServer } from "ws";
 
 /** How the proxy reaches a node. */
@@ -82,7 +82,7 @@ function forwardRequest(options: RequestOptions, response: ServerResponse, { url
 
 /** @param calls - the lines that have followed the key in the first frame. */
 function forwardSocket(browser: WebSocket, calls: readonly string[], { url, agent, token }: Upstream): void {
-  const node = new WebSocket(new URL("/ws", url), SOCKET_PROTOCOL, { agent, perMessageDeflate: false });
+  const node = new WebSocket(new URL(SOCKET_PATH, url), SOCKET_PROTOCOL, { agent, perMessageDeflate: false });
   const waiting = [JSON.stringify({ id: 0, method: "AUTH", token }), ...calls];
   node.once("open", () => {
     for (const frame of waiting.splice(0)) node.send(frame);

@@ -34,7 +34,7 @@ export async function deletePrefix(
         : page.items.map(({ key }) => ({ op: "delete", key }) as const);
       const result = await repeatable(client.txn({ then }));
       changed += result.changed;
-      if (isLast) return { ...done({ logid: result.logid, changed }), text: `deleted ${countText(changed, "key")}` };
+      if (isLast) return { ...done({ logId: result.logId, changed }), text: `deleted ${countText(changed, "key")}` };
       progress.show(`deleted ${countText(changed, "key")}`);
       page = await client.kv.page(prefix);
     }

@@ -28,7 +28,7 @@ export async function runTransaction(
   }
   assertNoRepeatedKey(path, text);
   parseOrThrow(TxnSchema, read.value, "transaction");
-  const { ttl: ttlMs, ...lists } = read.value as OperationBody<"txn.run">;
+  const { ttlMs, ...lists } = read.value as OperationBody<"txn.run">;
   const decoded = Object.entries(lists).map(([name, steps]) => [name, steps?.map(decodedStep)]);
   const writes = [...(lists.then ?? []), ...(lists.else ?? [])].filter(({ op }) => !op.startsWith("get"));
   const result = await client.txn({ ...Object.fromEntries(decoded), ttlMs }, write).catch((error: unknown) => {

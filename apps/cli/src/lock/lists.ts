@@ -11,8 +11,8 @@ export async function listLocks(client: Client, prefix: string): Promise<Reply> 
 
 export async function listLeases(client: Client): Promise<Reply> {
   const data = await client.leases();
-  const rows = data.map(({ id, owner, ttl, left, keyCount, instanceCount }) => {
-    const times = left === null ? [null, null] : [formatDuration(ttl), durationText(left)];
+  const rows = data.map(({ id, owner, ttlMs, leftMs, keyCount, instanceCount }) => {
+    const times = leftMs === null ? [null, null] : [formatDuration(ttlMs), durationText(leftMs)];
     return [id, owner, ...times, keyCount, instanceCount];
   });
   return { data, text: simpleTable(["Id", "Owner", "TTL", "Left", "Keys", "Instances"], rows) ?? "no leases" };

@@ -1,5 +1,4 @@
 import type { BalanceOptions, Client } from "@dister/client";
-import { toApi } from "@dister/client";
 import { type BalanceCandidate, writtenAddress } from "@dister/types/internal";
 import { InvalidArgumentError } from "commander";
 import { withMetadata } from "../session/with-metadata.ts";
@@ -23,7 +22,7 @@ export async function balance(client: Client, name: string, request: BalanceRequ
       ? client.balance(name, { ...options, onMetadata })
       : client.balanceMany(name, count, { ...options, onMetadata }),
   );
-  return withMetadataText(indented(toApi(value)), metadata);
+  return withMetadataText(indented(value), metadata);
 }
 
 /** Chooses instances, and shows every candidate with its weight or the reason for its exclusion. */
@@ -40,7 +39,7 @@ export async function explainBalance(client: Client, name: string, request: Bala
     { title: "Effective", align: "right" },
     { title: `Result (${policy})` },
   ];
-  const reply = tableReply({ data: toApi(value), columns, rows: candidates.map(rowOf), below: draws, metadata });
+  const reply = tableReply({ data: value, columns, rows: candidates.map(rowOf), below: draws, metadata });
   // Without an eligible instance, the exit code is the same as without `--explain`.
   return { ...reply, exitCode: chosen.length === 0 ? EXIT.failed : EXIT.done };
 }

@@ -1,5 +1,4 @@
-import type { Client, InstanceChecks, ServiceChecks } from "@dister/client";
-import { toApi } from "@dister/client";
+import type { Client, InstanceChecks } from "@dister/client";
 import { NODE_CHECKS_SERVICE } from "@dister/model";
 import type { NodeId } from "@dister/types/internal";
 import type { Reply } from "../terminal/output.ts";
@@ -28,7 +27,7 @@ export async function checksTable(client: Client, name: string): Promise<Reply> 
   const instances = checks.instances.flatMap(perCheck);
   const names = instances.some(({ observers }) => observers.length > 0) ? await memberNames(client) : new Map();
   return tableReply({
-    data: apiFormat(checks),
+    data: checks,
     heading: titleText(checks.name, checks.type),
     columns: COLUMNS,
     rows: instances.flatMap((instance) => rowsOf(instance, names)),
@@ -64,14 +63,6 @@ function rowsOf(instance: InstanceChecks, names: ReadonlyMap<NodeId, string>): s
     const latency = latencyMs === null ? "-" : `${latencyMs.toFixed(2)} ms`;
     return [...facts, names.get(node) ?? node, state, latency, String(checks), output];
   });
-}
-
-/**
- * Converts check results to the format of the HTTP API. The list keeps the name `instances`, which `toApi` would rename as it
- * does for a service.
- */
-function apiFormat({ instances, ...service }: ServiceChecks): unknown {
-  return Object.assign({}, toApi(service), { instances: toApi(instances) });
 }
 
 /** Splits an instance into one entry for each of its `checks`, with the name of the check appended to the id. */

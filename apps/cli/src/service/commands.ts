@@ -125,7 +125,7 @@ function addAdd(service: Command, session: Session): void {
       const instances = [{ ...address, id, weight, meta, checks: checksOfFlags(flags), tags, intervalMs }];
       return session.write(async ({ client, write }) => {
         const old = id === undefined ? undefined : await addressOfInstance(client, name!, id);
-        const result = await client.services.registerInstances({ name: name!, instances }, write);
+        const result = await client.services.register({ name: name!, instances }, write);
         if (old !== undefined && old !== writtenAddress(address.host, address.port)) {
           session.io.stderr.write(`warning: this has replaced the instance with the same id at ${printable(old)}\n`);
         }

@@ -1,4 +1,4 @@
-import { redactNode } from "@dister/model";
+import { redactInstance } from "@dister/model";
 import { DisterError } from "@dister/types/internal";
 import type { Connection } from "../session/connection.ts";
 import type { Io } from "../terminal/io.ts";
@@ -31,6 +31,6 @@ export async function importConsulServices(
   const { servicesOfFile } = await import("@dister/consul");
   const { services, omitted } = servicesOfFile(await servicesIn(file), address);
   for (const line of omitted) stderr.write(`not imported: ${printable(line)}\n`);
-  if (!dryRun) await client.services.registerInstances(asDefinitions(services), write);
-  return indented(services.map((service) => ({ ...service, node: service.node.map(redactNode) })));
+  if (!dryRun) await client.services.register(asDefinitions(services), write);
+  return indented(services.map((service) => ({ ...service, instances: service.instances.map(redactInstance) })));
 }

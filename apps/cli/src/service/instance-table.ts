@@ -1,7 +1,6 @@
 import type { Client, Instance, InstanceChecks, Service } from "@dister/client";
-import { toApi } from "@dister/client";
 import { addressKey } from "@dister/model";
-import { instanceAddress, isInUse, writtenAddress } from "@dister/types/internal";
+import { instanceAddress, writtenAddress } from "@dister/types/internal";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
 import { tableReply } from "../terminal/table-reply.ts";
@@ -24,7 +23,7 @@ const COLUMNS: readonly Column[] = [
 export async function instanceTable(client: Client, name: string): Promise<Reply> {
   const { value: service, metadata } = await serviceNamed(client, name);
   return tableReply({
-    data: toApi(service),
+    data: service,
     heading: serviceText(service),
     columns: COLUMNS,
     rows: service.instances.map(rowOf),
@@ -36,10 +35,10 @@ export async function instanceTable(client: Client, name: string): Promise<Reply
  * Formats the state of an instance. It adds `(in use)` if the instance gets requests although it is not passing, or
  * `(last resort)` if it gets requests only when no other instance is available.
  */
-export function stateText(instance: Pick<Instance | InstanceChecks, "state" | "status" | "lastResort">): string {
+export function stateText(instance: Pick<Instance | InstanceChecks, "state" | "inUse" | "lastResort">): string {
   const { state, lastResort } = instance;
   if (lastResort) return `${state} (last resort)`;
-  return isInUse(instance) && state !== "passing" ? `${state} (in use)` : state;
+  return instance.inUse && state !== "passing" ? `${state} (in use)` : state;
 }
 
 /** The name of a service, with its type if it has one. */
@@ -49,7 +48,7 @@ export function titleText(name: string, type: string | undefined): string {
 
 /** A service in one line. */
 function serviceText({ name, type, instances }: Service): string {
-  const usable = instances.filter((one) => isInUse(one) && one.weight > 0);
+  const usable = instances.filter((one) => one.inUse && one.weight > 0);
   // Balancing counts an address once.
   const eligible = new Set(usable.map((one) => addressKey(one) || one)).size;
   const duplicates = usable.length - eligible;

@@ -10,7 +10,7 @@ import { servicesIn } from "./services.ts";
 
 /** Registers the instances of a file; other instances of these services remain. */
 export async function addInstances(client: Client, path: string | undefined, options: WriteOptions): Promise<Reply> {
-  return done(await client.services.registerInstances(await servicesIn(path), options));
+  return done(await client.services.register(await servicesIn(path), options));
 }
 
 /** Returns the address of an instance. It is undefined if there is none, or if the token may write the service but not read it. */

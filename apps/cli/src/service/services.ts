@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import type { Client, Service, ServiceDefinition, WriteOptions } from "@dister/client";
-import { toApi } from "@dister/client";
+import { fromOriginal, originalService } from "@dister/model";
 import { DisterError } from "@dister/types/internal";
 import { assertNoRepeatedKey } from "../kv/value.ts";
 import { type WithMetadata, withMetadata } from "../session/with-metadata.ts";
@@ -9,20 +9,23 @@ import { CommandError, usageError } from "../terminal/failure.ts";
 import { readJson } from "../terminal/json-text.ts";
 import { done, indented, type Reply, removed, withMetadataText } from "../terminal/output.ts";
 
-/** All services as one object by name. */
+/** All services as the legacy command `services` prints them. */
 export async function listServices(client: Client): Promise<Reply> {
   const { value: services, metadata } = await withMetadata((onMetadata) => client.services.list({ onMetadata }));
-  return withMetadataText(indented(byName(services)), metadata);
+  return withMetadataText(indented(byName(services, originalService)), metadata);
 }
 
-export async function getService(client: Client, name: string): Promise<Reply> {
+type View = (service: Service) => unknown;
+const asItIs: View = (service) => service;
+
+export async function getService(client: Client, name: string, view = asItIs): Promise<Reply> {
   const { value: service, metadata } = await serviceNamed(client, name);
-  return withMetadataText(indented(toApi(service)), metadata);
+  return withMetadataText(indented(view(service)), metadata);
 }
 
-/** Services by name, as in `GET /service`. */
-export function byName(services: readonly Service[]): Readonly<Record<string, unknown>> {
-  return Object.fromEntries(services.map((service) => [service.name, toApi(service)]));
+/** Services by name. */
+export function byName(services: readonly Service[], view = asItIs): Readonly<Record<string, unknown>> {
+  return Object.fromEntries(services.map((service) => [service.name, view(service)]));
 }
 
 /** Reads the service with this name. @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND` if there is none. */
@@ -34,7 +37,12 @@ export async function serviceNamed(client: Client, name: string): Promise<WithMe
 
 /** Registers the services of a file and removes their other instances. */
 export async function replaceServices(client: Client, path: string | undefined, options: WriteOptions): Promise<Reply> {
-  return done(await client.services.register(await servicesIn(path), options));
+  return done(await client.services.replace(await servicesIn(path), options));
+}
+
+/** As {@link replaceServices}, for the legacy command `addservice`, whose files have the words of 2018. */
+export async function replaceOriginal(client: Client, path: string | undefined, options: WriteOptions): Promise<Reply> {
+  return done(await client.services.replace(fromOriginal(await servicesIn(path)), options));
 }
 
 export async function removeServices(client: Client, names: readonly string[], options: WriteOptions): Promise<Reply> {
@@ -69,7 +77,7 @@ export async function servicesIn(path: string | undefined): Promise<ServiceDefin
 }
 
 /**
- * Casts services in the format of the HTTP API to the library's type. That is safe, because the library sends them unchanged, and
+ * Casts unvalidated services to the library's type. That is safe, because the library sends them unchanged, and
  * the node validates them.
  */
 export function asDefinitions(services: object): ServiceDefinition | readonly ServiceDefinition[] {

@@ -9,7 +9,7 @@ import {
   saveCredentials,
   useInvitation,
 } from "@dister/certificates";
-import { DisterError, isDisterError, ROLE, type RoleName, tokenIdOf } from "@dister/types/internal";
+import { DisterError, isDisterError, type RoleName, tokenIdOf } from "@dister/types/internal";
 import { TWO_SERVERS } from "../cluster/cluster.ts";
 import { exists, readText } from "../files/files.ts";
 import type { ServerAddress } from "../machine/config-changes.ts";
@@ -124,7 +124,7 @@ async function makeAdministrator(machine: Machine, service: Service): Promise<vo
   const { secret } = created;
   await machine.write(serverToken, secret);
   await using admin = service.connect(secret);
-  const servers = (await admin.nodes.list()).filter(({ role }) => role === ROLE.server);
+  const servers = (await admin.nodes.list()).filter(({ role }) => role === "server");
   if (servers.length === 2) machine.report(`warning: ${TWO_SERVERS}`);
 }
 

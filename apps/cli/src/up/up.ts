@@ -218,11 +218,7 @@ function started(
           `${command} --api ${at(2)} kv get greeting`,
           "taskkill /F /PID",
         ]
-      : [
-          `curl -H 'content-type: application/json' -d '{"greeting":"hello"}' ${at(1)}/kv`,
-          `curl '${at(2)}/kv?k=greeting'`,
-          "kill -9",
-        ];
+      : [`curl -X PUT -d hello ${at(1)}/api/v1/keys/greeting`, `curl ${at(2)}/api/v1/keys/greeting`, "kill -9"];
   const text = `
 ${table}
 

@@ -1,5 +1,5 @@
 import type { LockView, WatchEvent } from "@dister/client";
-import { type Member, ROLE, roleName } from "@dister/types/internal";
+import type { MemberView } from "@dister/types/internal";
 import type { ShowFlag } from "../kv/hidden.ts";
 import { pairText } from "../kv/kv.ts";
 import { stateText } from "../service/instance-table.ts";
@@ -36,6 +36,6 @@ function lockText(lock: LockView | null): string {
   return waiting === 0 ? state : `${state}, ${waiting} waiting`;
 }
 
-function memberText({ name, role, voter }: Member): string {
-  return `${name} (${role !== ROLE.server ? roleName(role) : voter ? "voter" : "learner"})`;
+function memberText({ name, role, voter }: MemberView): string {
+  return `${name} (${role !== "server" ? role : voter ? "voter" : "learner"})`;
 }

@@ -5,9 +5,9 @@ import { Capture } from "../../test/capture.ts";
 import { followEvents } from "./follow.ts";
 
 const put = (value: string): WatchEvent => {
-  return { type: "put", key: "a", value, createIndex: 1, modifyIndex: 1, version: 1, logid: 1 };
+  return { type: "put", key: "a", value, createIndex: 1, modifyIndex: 1, version: 1, logId: 1 };
 };
-const progress: WatchEvent = { type: "progress", logid: 1 };
+const progress: WatchEvent = { type: "progress", logId: 1 };
 
 /** Prints events; a number is a pause in milliseconds. */
 async function output(steps: readonly (WatchEvent | number)[], json = false): Promise<{ out: string; err: string }> {
@@ -32,7 +32,7 @@ test("a watch prints the time of changes, but not of the state before them", asy
     1_000,
     put("2"),
     progress,
-    { type: "compacted", logid: 2 },
+    { type: "compacted", logId: 2 },
     put("3"),
   ]);
   expect(out.split("\n")).toEqual([

@@ -1,5 +1,4 @@
 import type { WatchEvent, Watched, WatchOptions } from "@dister/client";
-import { toApi } from "@dister/client";
 import type { Clock, Timer } from "@dister/types/internal";
 import { type ShowFlag, shownRecord } from "../kv/hidden.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
@@ -57,7 +56,7 @@ export async function followEvents(
 /** Returns an event in the format of the HTTP API. */
 function apiEvent(event: WatchEvent, flag: ShowFlag): unknown {
   if (event.type === "put") return shownRecord(event, flag);
-  return "name" in event ? toApi(event) : event;
+  return event;
 }
 
 /** Reports the start and the end of an outage. The client retries by itself. */

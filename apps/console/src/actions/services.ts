@@ -1,7 +1,6 @@
 import type { Instance, Service } from "@dister/client";
 import { isSupervised } from "@dister/deploy/internal/browser";
 import { commandLine, countText, shellQuoted } from "@dister/model";
-import { isInUse } from "@dister/types/internal";
 import { client, denied, prefixes } from "../live/session.ts";
 import type { Action } from "./action.ts";
 
@@ -9,7 +8,7 @@ import type { Action } from "./action.ts";
 export function toggleDrain({ name, instances }: Service, { id, state }: Instance): Action {
   const isOut = state === "draining" || state === "maintenance";
   const [verb, mode] = isOut ? (["Resume", "active"] as const) : (["Drain", "draining"] as const);
-  const others = countText(instances.filter((one) => isInUse(one) && one.id !== id).length, "instance");
+  const others = countText(instances.filter((one) => one.inUse && one.id !== id).length, "instance");
   return {
     verb,
     title: `${verb} ${id}?`,
@@ -37,7 +36,7 @@ export function register(service?: Service): Action {
     fields: [{ label: "Definition", initial: JSON.stringify(example, null, 2), isMultiline: true }],
     command: ([json = ""]) => `printf %s ${shellQuoted(json.replace(/\n\s*/g, ""))} | dister service add /dev/stdin`,
     async run([json = ""]) {
-      const { changed } = await client.services.registerInstances(JSON.parse(json));
+      const { changed } = await client.services.register(JSON.parse(json));
       return `Registered ${countText(changed, "instance")}`;
     },
   };

@@ -50,7 +50,7 @@ export function useChanges(targets: readonly Watched[], onChange: () => void): v
     const start = await client.watch(smallestPart(target), { signal }).next();
     if (start.done) return;
     onChange();
-    for await (const { type } of client.watch(target, { signal, from: start.value.logid })) {
+    for await (const { type } of client.watch(target, { signal, from: start.value.logId })) {
       if (type !== "progress") return;
     }
   };

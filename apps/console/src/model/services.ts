@@ -1,5 +1,5 @@
 import type { Instance, Service } from "@dister/client";
-import { instanceAddress, isInUse, writtenAddress } from "@dister/types/internal";
+import { instanceAddress, writtenAddress } from "@dister/types/internal";
 
 /** The states of instances, most urgent first. */
 export const STATES = [
@@ -44,7 +44,7 @@ export function isDown({ instances }: ShownService): boolean {
 
 /** Returns true if a caller can choose an instance, or if the instance is about to be ready. */
 export function isUsable(instance: ShownInstance): boolean {
-  return instance.isStarting || (isInUse(instance) && instance.weight !== 0);
+  return instance.isStarting || (instance.inUse && instance.weight !== 0);
 }
 
 export function addressOf(instance: Instance): string {

@@ -1,5 +1,5 @@
 import type { NodeStatus, NodeView } from "@dister/client";
-import { type MemberStatus, ROLE } from "@dister/types/internal";
+import type { MemberStatus } from "@dister/types/internal";
 
 export type Leadership = MemberStatus["leaders"][number];
 
@@ -9,5 +9,5 @@ export type Status = NodeStatus & Partial<Omit<MemberStatus, keyof NodeStatus>>;
 export function roleOf({ id, voter, role }: NodeView, leader: string | null | undefined): string {
   if (id === leader) return "leader";
   if (voter) return "voter";
-  return role === ROLE.monitor ? "monitor" : "learner";
+  return role === "monitor" ? "monitor" : "learner";
 }

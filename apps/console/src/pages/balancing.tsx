@@ -1,6 +1,5 @@
 import { BALANCE_POLICIES, type BalancePolicy, type Service } from "@dister/client";
 import { numberText } from "@dister/model";
-import { isInUse } from "@dister/types/internal";
 import { useEffect } from "preact/hooks";
 import { route } from "../live/route.ts";
 import { client } from "../live/session.ts";
@@ -24,7 +23,7 @@ export function Balancing({ service: { name, instances } }: { service: Service }
   const explanation = useRead(() => client.explainBalance(name, options), [name, policy, key]);
   const states =
     instances.length <= FOLLOWED_INSTANCES_MAX &&
-    instances.map((one) => [one.id, one.state, isInUse(one), one.weight].join()).join();
+    instances.map((one) => [one.id, one.state, one.inUse, one.weight].join()).join();
   useEffect(() => {
     if (explanation.data || explanation.error) explanation.refresh();
   }, [states]);

@@ -1,6 +1,5 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
 import { countText, numberText } from "@dister/model";
-import { isInUse } from "@dister/types/internal";
 import { removeInstance, toggleDrain } from "../actions/services.ts";
 import type { InstanceEvent } from "../model/events.ts";
 import { visible } from "../model/format.ts";
@@ -60,7 +59,7 @@ export function InstanceCard({ service, instance, results, status, events }: Ins
         <Facts
           of={{
             Address: visible(instance.url ?? addressOf(instance)),
-            "In use": isInUse(instance) ? "yes" : instance.lastResort ? "as a last resort" : "no",
+            "In use": instance.inUse ? "yes" : instance.lastResort ? "as a last resort" : "no",
             "Last change": changes.length === 0 && since && <Ago time={since} />,
             Checks: instance.checks?.length === 0 && "none",
             Weight: instance.weight,

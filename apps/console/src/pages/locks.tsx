@@ -67,8 +67,8 @@ export function LocksPage() {
                 ["Owner", ({ owner = "" }) => visible(owner)],
                 ["Locks", ({ id }) => <Tags tags={locksOf(id)} />, "optional"],
                 ["Keys", ({ keys, keyCount }) => <Tags tags={keyTags(keys, keyCount)} />, "optional"],
-                ["Time left", ({ left }) => (left === null ? "" : durationText(left)), "number"],
-                ["TTL", ({ ttl }) => (ttl === 0 ? "none" : durationText(ttl)), "number"],
+                ["Time left", ({ leftMs }) => (leftMs === null ? "" : durationText(leftMs)), "number"],
+                ["TTL", ({ ttlMs }) => (ttlMs === 0 ? "none" : durationText(ttlMs)), "number"],
               ]}
             />
           )}

@@ -107,7 +107,7 @@ function Member({ member }: { member: NodeView }) {
         />
       </div>
       <div class="part row end">
-        {role === "voter" && status === 1 && <ActionButton action={transferLeadership(member)} />}
+        {role === "voter" && status === "alive" && <ActionButton action={transferLeadership(member)} />}
         <ActionButton action={removeMember(member)} />
       </div>
     </Card>

@@ -23,7 +23,8 @@ export function OverviewPage({ applications, problems, rollouts, services, statu
   const members = status.data?.members;
   const leader = members?.find(({ id }) => id === health.value?.leader);
   const summary = [
-    members && `${members.filter((one) => one.status === 1).length} of ${countText(members.length, "member")} alive`,
+    members &&
+      `${members.filter((one) => one.status === "alive").length} of ${countText(members.length, "member")} alive`,
     leader && `leader ${leader.name}`,
     services.data && countText(services.data.length, "service"),
   ];

@@ -1,7 +1,6 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
 import { countText, durationText, numberText } from "@dister/model";
 import { processOfService } from "@dister/model/deploys";
-import { isInUse } from "@dister/types/internal";
 import { useEffect, useRef } from "preact/hooks";
 import { register, removeService } from "../actions/services.ts";
 import { hrefWith, route } from "../live/route.ts";
@@ -222,7 +221,7 @@ function failingOutput(results: InstanceChecks | undefined): string {
 
 function summaryOf({ instances, slowStartMs, forgetMs, lastResort }: Service): string {
   const parts = [
-    `${numberText(instances.filter(isInUse).length)} of ${countText(instances.length, "instance")} in use`,
+    `${numberText(instances.filter(({ inUse }) => inUse).length)} of ${countText(instances.length, "instance")} in use`,
     slowStartMs && `slow start ${durationText(slowStartMs)}`,
     forgetMs && `critical instances are removed after ${durationText(forgetMs)}`,
     lastResort === false && "no last resort",

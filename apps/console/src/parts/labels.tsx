@@ -15,7 +15,7 @@ export function Badge({ state, text = state }: { state: string; text?: string })
 }
 
 export function MemberState({ status, mark }: NodeView) {
-  const problem = status === 0 ? "dead" : mark;
+  const problem = status === "dead" ? status : mark;
   return <Badge state={problem ? "critical" : "passing"} text={problem ?? "alive"} />;
 }
 

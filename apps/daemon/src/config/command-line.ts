@@ -1,6 +1,5 @@
-import { DisterError } from "@dister/types/internal";
+import { DisterError, nearest } from "@dister/types/internal";
 import { CONFIG_FLAGS, isBooleanFlag, nestedFlagAdvice } from "./config.ts";
-import { nearest } from "./nearest.ts";
 
 /** The commands for a stopped node or a backup, each with its flags. A flag is `true` if it takes a value. */
 const COMMANDS = {

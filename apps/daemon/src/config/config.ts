@@ -1,12 +1,11 @@
 import { readFileSync } from "node:fs";
 import { resolve, sep } from "node:path";
 import { parseDuration, repeatedKey, repeatedKeyText } from "@dister/model";
-import { DisterError, ROLE } from "@dister/types/internal";
+import { DisterError, nearest, ROLE } from "@dister/types/internal";
 import { CONFIG_DEFAULTS, type Config, ConfigSchema, firstProblem } from "@dister/types/internal/schemas";
 import { assertPrivatePath } from "@dister/types/internal/system";
 import { type ParseError, parse, printParseErrorCode } from "jsonc-parser";
 import { assertApiSecured, assertReachable, assertSecured, assertUsableIp } from "./listen-rules.ts";
-import { nearest } from "./nearest.ts";
 import { SECRET_KEYS } from "./secrets.ts";
 
 /** Sources of a configuration, in ascending order of precedence. */

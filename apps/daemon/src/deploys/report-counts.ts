@@ -12,7 +12,7 @@ export type ReportKeys = Pick<StateReader, "kv" | "kvHasMore">;
 
 export interface ReportingService {
   readonly name: string;
-  readonly node: readonly Pick<ServiceInstance, "lease">[];
+  readonly instances: readonly Pick<ServiceInstance, "lease">[];
 }
 
 interface Totals {
@@ -74,10 +74,10 @@ export class ReportCounts {
   }
 
   /** Returns the report of each instance that has one. A key counts only if it is attached to the lease of the instance. */
-  #reportsOf({ name, node }: ReportingService): KvRecord[] {
+  #reportsOf({ name, instances }: ReportingService): KvRecord[] {
     const { application } = processOfService(name);
     if (!this.#keys.kvHasMore({ prefix: deployKeys(application).reports, after: "" })) return [];
-    return node.flatMap(({ lease }) => {
+    return instances.flatMap(({ lease }) => {
       if (lease === undefined) return [];
       const record = this.#keys.kv(instanceReportKey(application, Number(lease)));
       return record?.lease === Number(lease) ? [record] : [];

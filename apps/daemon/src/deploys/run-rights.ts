@@ -196,7 +196,7 @@ export class RunRights implements ConfinedRights {
       const { name: service } = given;
       if (this.#runner.has("service:write", service)) continue;
       if (given.type !== undefined || hasSettings(given)) this.#assertWholeService(service);
-      for (const { id, lease } of given.node) {
+      for (const { id, lease } of given.instances) {
         const stored = state.instance({ service, id });
         const isFree = stored === undefined || isAbandoned(stored);
         if (!isFree) this.#assertOwn({ service, id }, stored, state);

@@ -37,7 +37,7 @@ async function someBackup(): Promise<Buffer> {
   ]);
   const facts = { group: "g", cluster: CLUSTER, node: NODE, version: "0", timeMs: 1, secrets: "none" } as const;
   const source = await store.snapshot();
-  const bytes = await buffer(backupStream(source, { ...facts, logid: store.appliedLogId(), keys: 1, services: 0 }, ""));
+  const bytes = await buffer(backupStream(source, { ...facts, logId: store.appliedLogId(), keys: 1, services: 0 }, ""));
   source.close();
   return bytes;
 }

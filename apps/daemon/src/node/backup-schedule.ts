@@ -119,7 +119,7 @@ export class BackupSchedule {
       await rename(draft, file);
       await fileSystem.background.syncDirectory(directory);
       this.#newestMs = timeMs;
-      logger.info("backup saved", { file, bytes, logId: head.logid, secrets: head.secrets });
+      logger.info("backup saved", { file, bytes, logId: head.logId, secrets: head.secrets });
     } finally {
       await rm(draft, { force: true });
     }

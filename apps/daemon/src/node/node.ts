@@ -107,7 +107,7 @@ export interface CreateNodeOptions extends ConfigInput {
  * @example
  * ```js
  * const node = await createNode({ SavePath: "data", Ports: { raft: 0, repl: 0, api: 0 } });
- * console.log(await (await fetch(`${node.url}/node`)).json());
+ * console.log(await (await fetch(`${node.url}/api/v1/members`)).json());
  * await node.stop();
  * ```
  */

@@ -67,7 +67,7 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
     });
     const { head, ...cluster } = restored;
     terminal.reply(
-      { ...cluster, logid: head.logid, keys: head.keys, services: head.services },
+      { ...cluster, logId: head.logId, keys: head.keys, services: head.services },
       restoredLines(restored),
     );
   }),

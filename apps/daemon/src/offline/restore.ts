@@ -198,8 +198,8 @@ async function fillState(
  * successful check, or immediately with `"start": "passing"`.
  */
 function uncheckedCommands(services: readonly Service[], requestId: string): Uint8Array[] {
-  const changes = services.flatMap(({ name: service, node }) =>
-    node.flatMap(({ id, definedIndex, health, checkStates }) =>
+  const changes = services.flatMap(({ name: service, instances }) =>
+    instances.flatMap(({ id, definedIndex, health, checkStates }) =>
       checkStates
         .filter(({ status }) => health !== "unknown" || status !== "unknown")
         .map(({ id: check }): StatusChange => ({ service, id, check, definedIndex, status: "unknown" })),

@@ -20,7 +20,7 @@ export function backupLines(file: string, { head, bytes, sha256 }: VerifiedBacku
     ["sha256", sha256],
     ["cluster", `${head.cluster}, group ${head.group}`],
     ["created", `${new Date(head.timeMs).toISOString()} by node ${head.node}, version ${head.version}`],
-    ["position", `log id ${head.logid}, index ${head.index}, term ${head.term}`],
+    ["position", `log id ${head.logId}, index ${head.index}, term ${head.term}`],
     ["data", `${countText(head.keys, "key")}, ${countText(head.services, "service")}`],
     ["passwords", PASSWORDS[head.secrets]],
     ...(head.stale === undefined ? [] : [["stale", staleBackupText(head.stale)] as const]),
@@ -29,7 +29,7 @@ export function backupLines(file: string, { head, bytes, sha256 }: VerifiedBacku
 
 export function restoredLines({ head, cluster, node, group, directory, passwords, start }: Restored): string[] {
   return [
-    `restored ${countText(head.keys, "key")} and ${countText(head.services, "service")} (log id ${head.logid}) to ${directory}`,
+    `restored ${countText(head.keys, "key")} and ${countText(head.services, "service")} (log id ${head.logId}) to ${directory}`,
     `This is the new cluster ${cluster} of the group ${group}, with node ${node} as its only member.`,
     `Its log ids start at ${start}. If the old cluster issued a higher log id, restore again with --above LOGID.`,
     ...(passwords === "omitted"

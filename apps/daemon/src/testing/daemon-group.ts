@@ -169,7 +169,7 @@ export class DaemonGroup {
 function healthOf(url: string): Promise<{ leader: string | null } | undefined> {
   return new Promise((resolve) => {
     const fail = (): void => resolve(undefined);
-    const request = get(`${url}/health`, { agent: false, timeout: REPLY_MS }, (response) => {
+    const request = get(`${url}/health/ready`, { agent: false, timeout: REPLY_MS }, (response) => {
       json(response).then(
         (body) => (response.statusCode === 200 ? resolve((body as { data: never }).data) : fail()),
         fail,

@@ -115,7 +115,7 @@ const BY_RESOURCE = {
           const lease = await newLease(writer);
           await writer.must(post("/lock", { name: "shop", lease }));
           const lock = () => admin.must<LockView>(get("/lock?name=shop"));
-          void writer.send(post("/lock?wait=600000", { name: "shop", ttl: 3_600_000 }), transport);
+          void writer.send(post("/lock?wait=600000", { name: "shop", ttlMs: 3_600_000 }), transport);
           await until(async () => (await lock()).waiting === 1);
           writer.leave();
           await until(async () => (await lock()).waiting === 0);
@@ -171,7 +171,7 @@ const BY_RESOURCE = {
       await keepUp(target, renew, { count: 4, atOnce: 2 });
     }),
     "reports that change the status of many instances": on("renewalBytes", async (target) => {
-      await target.writer.must(register(instances(1_000, () => ({ checks: [{ type: "ttl", ttl: 3_600_000 }] }))));
+      await target.writer.must(register(instances(1_000, () => ({ checks: [{ type: "ttl", ttlMs: 3_600_000 }] }))));
       const report = (round: number) =>
         post(
           "/service/report",

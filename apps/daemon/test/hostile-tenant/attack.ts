@@ -72,12 +72,12 @@ export function instances(count: number, fields: (at: number) => object = () => 
   return times(count, (at) => ({ id: `i${at}`, host: "127.0.0.1", port: 1, checks: [], ...fields(at) }));
 }
 
-export function register(node: readonly object[], name = "shop"): Request {
-  return post("/service", [{ name, node }]);
+export function register(instances: readonly object[], name = "shop"): Request {
+  return post("/service", [{ name, instances }]);
 }
 
-export async function newLease(attacker: Attacker, ttl = 3_600_000): Promise<number> {
-  return (await attacker.must<{ id: number }>(post("/lease", { ttl }))).id;
+export async function newLease(attacker: Attacker, ttlMs = 3_600_000): Promise<number> {
+  return (await attacker.must<{ id: number }>(post("/lease", { ttlMs }))).id;
 }
 
 /** What a refusal has: its code, or for Consul its status, and a part of its message. */

@@ -93,9 +93,9 @@ export class Attacker {
 
   /** Returns a read that waits for ten minutes. */
   async waitingRead(transport: Transport): Promise<Request> {
-    const { logid } = await this.must<{ logid: number }>(get("/watch?k=shop&wait=0"));
-    if (transport === "Consul") return get(`/v1/kv/shop?index=${logIdIndex(logid)}&wait=10m`);
-    return get(`/kv?k=shop&index=${logid}&wait=${LIMITS.watchWaitMsMax}`);
+    const { logId } = await this.must<{ logId: number }>(get("/watch?k=shop&wait=0"));
+    if (transport === "Consul") return get(`/v1/kv/shop?index=${logIdIndex(logId)}&wait=10m`);
+    return get(`/kv?k=shop&index=${logId}&wait=${LIMITS.watchWaitMsMax}`);
   }
 
   #sendHttp(request: Request, transport: Transport): Promise<Answer> {

@@ -91,8 +91,8 @@ export const CONSUL_ATTACKS = {
     ),
     "the most comparisons for a large service": async ({ writer, reader }) => {
       const tags = times(20, (at) => `t${at}`);
-      const node = times(2_000, (at) => ({ id: `i${at}`, host: "shop.invalid", tags, checks: [] }));
-      await writer.must(post("/service", [{ name: "shop", node }]));
+      const instances = times(2_000, (at) => ({ id: `i${at}`, host: "shop.invalid", tags, checks: [] }));
+      await writer.must(post("/service", [{ name: "shop", instances }]));
       await reader.must(filtered(times(90, () => "x in Service.Tags").join(" or ")), "Consul");
     },
   },

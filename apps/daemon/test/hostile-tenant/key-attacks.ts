@@ -18,7 +18,7 @@ export const KEY_ATTACKS = {
     "the longest key": largest(LIMITS.keyBytesMax, (size) => post("/kv", { [nameOf(size)]: "" })),
     "the longest name of a lock": largest(
       LIMITS.keyBytesMax,
-      (size) => post("/lock", { name: nameOf(size), ttl: 60_000 }),
+      (size) => post("/lock", { name: nameOf(size), ttlMs: 60_000 }),
       { transports: ["HTTP"] },
     ),
     "the longest key at Consul": largest(LIMITS.keyBytesMax, (size) => put(`/v1/kv/${nameOf(size)}`, "1"), CONSUL),

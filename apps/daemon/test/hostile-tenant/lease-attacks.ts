@@ -18,12 +18,12 @@ const HOUR_MS = 3_600_000;
 
 export const LEASE_ATTACKS = {
   leaseTtlMsMin: {
-    "the shortest lease": largest(LIMITS.leaseTtlMsMin, (ttl) => post("/lease", { ttl }), {
+    "the shortest lease": largest(LIMITS.leaseTtlMsMin, (ttlMs) => post("/lease", { ttlMs }), {
       beyond: LIMITS.leaseTtlMsMin - 1,
     }),
   },
   leaseTtlMsMax: {
-    "the longest lease": largest(LIMITS.leaseTtlMsMax, (ttl) => post("/lease", { ttl })),
+    "the longest lease": largest(LIMITS.leaseTtlMsMax, (ttlMs) => post("/lease", { ttlMs })),
     "the longest life of a key": largest(LIMITS.leaseTtlMsMax, (ttl) => post(`/kv?ttl=${ttl}`, { shop: "" })),
     "the longest session at Consul": largest(
       LIMITS.leaseTtlMsMax,
@@ -38,7 +38,7 @@ export const LEASE_ATTACKS = {
       while (leases.length < LIMITS.leasesPerWriteMax) {
         leases.push(...(await Promise.all(times(LIMITS.leasesPerWriteMax / 20, () => newLease(writer)))));
       }
-      await writer.must(register(instances(LIMITS.serviceNodesMax, (at) => ({ lease: leases[at] }))));
+      await writer.must(register(instances(LIMITS.serviceInstancesMax, (at) => ({ lease: leases[at] }))));
       expect(await writer.must(remove("/lease", leases))).toMatchObject({ changed: leases.length });
       expectRefusal(await writer.send(remove("/lease", [...leases, 1])), {
         code: "DISTER_ERR_INVALID",
@@ -61,7 +61,8 @@ export const LEASE_ATTACKS = {
   lockValueBytesMax: {
     "the longest value of a lock": (target) => {
       let locks = 0;
-      const lock = (size: number) => post("/lock", { name: `shop/${locks++}`, ttl: HOUR_MS, value: "x".repeat(size) });
+      const lock = (size: number) =>
+        post("/lock", { name: `shop/${locks++}`, ttlMs: HOUR_MS, value: "x".repeat(size) });
       return API_TRANSPORTS.reduce(
         (earlier, transport) =>
           earlier.then(() => largest(LIMITS.lockValueBytesMax, lock, { transports: [transport] })(target)),

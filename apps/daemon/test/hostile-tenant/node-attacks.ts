@@ -43,8 +43,8 @@ async function silentServer(): Promise<{ port: number; sockets: ReadonlySet<Sock
 /** Registers checks that hang, as often as the quota of the writer allows. @returns their connections. */
 async function hangingChecks({ writer }: Target, count: number): Promise<ReadonlySet<Socket>> {
   const { port, sockets } = await silentServer();
-  const interval = Math.ceil(60_000 / Math.floor(LIMITS.ownerProbesMax / count));
-  const check = { type: "web", url: `http://127.0.0.1:${port}/`, interval, timeout: 60_000 };
+  const intervalMs = Math.ceil(60_000 / Math.floor(LIMITS.ownerProbesMax / count));
+  const check = { type: "http", url: `http://127.0.0.1:${port}/`, intervalMs, timeoutMs: 60_000 };
   await writer.must(register(instances(count, () => ({ port, checks: [check] }))));
   return sockets;
 }

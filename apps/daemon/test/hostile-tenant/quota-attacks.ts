@@ -75,13 +75,13 @@ const BY_RESOURCE = {
       (round) =>
         post(
           "/service",
-          times(1_000, (at) => ({ name: `shop${round}-${at}`, slowstart: 1_000, node: [] })),
+          times(1_000, (at) => ({ name: `shop${round}-${at}`, slowStartMs: 1_000, instances: [] })),
         ),
       { count: 100, atOnce: 1 },
     ),
   },
   leases: {
-    "the most leases": fill(LIMITS.ownerLeasesMax, () => post("/lease", { ttl: HOUR_MS }), {
+    "the most leases": fill(LIMITS.ownerLeasesMax, () => post("/lease", { ttlMs: HOUR_MS }), {
       count: 2 * LIMITS.ownerLeasesMax,
       consul: put("/v1/session/create"),
     }),
@@ -106,7 +106,7 @@ const BY_RESOURCE = {
         times(100, (at) => ({ KV: { Verb: "lock", Key: `shop/${round}/${at}`, Session: session } }));
       await sendAll((round) => writer.send(put("/v1/txn", locking(round)), "Consul"), { count: 100, atOnce: 1 });
       await writer.must(put(`/v1/session/destroy/${session}`), "Consul");
-      expectRefusal(await writer.send(post("/lock", { name: "shop", ttl: HOUR_MS })), {
+      expectRefusal(await writer.send(post("/lock", { name: "shop", ttlMs: HOUR_MS })), {
         code: "DISTER_ERR_QUOTA",
         naming: LIMITS.ownerClaimsMax,
       });
@@ -151,7 +151,7 @@ const BY_RESOURCE = {
       LIMITS.ownerProbesMax,
       (at) =>
         register(
-          instances(100, () => ({ checks: [{ type: "tcp", interval: LIMITS.checkIntervalMsMin }] })),
+          instances(100, () => ({ checks: [{ type: "tcp", intervalMs: LIMITS.checkIntervalMsMin }] })),
           `shop${at}`,
         ),
       {
@@ -239,7 +239,8 @@ export const QUOTA_ATTACKS = {
   serviceCacheBytesMax: {
     "every kind of balancer for a quota full of instances": async (target) => {
       const isRestarted = await roundRobin(target);
-      const services = (round: number) => times(10, (at) => ({ name: `shop${round}-${at}`, node: instances(200) }));
+      const services = (round: number) =>
+        times(10, (at) => ({ name: `shop${round}-${at}`, instances: instances(200) }));
       await fill(LIMITS.ownerBytesMax, (round) => post("/service", services(round)), { count: 100, atOnce: 1 })(target);
       const names = Object.keys(await target.reader.must<object>(get("/service?prefix=shop"))).slice(1);
       const policies = ["priority", "round-robin", "hash&key=a", ...times(9, (at) => `first&prefer=t${at}`)];
@@ -262,22 +263,22 @@ export const QUOTA_ATTACKS = {
   },
   changesRetainedBytesMax: {
     "a service of large instances, registered again and again": async (target) => {
-      const { logid } = await target.writer.must<{ logid: number }>(register(instances(1)));
+      const { logId } = await target.writer.must<{ logId: number }>(register(instances(1)));
       const version = (at: number) => register(largeInstances.map((one) => ({ ...one, port: at + 1 })));
       await sendAll((at) => target.writer.send(version(at)), { count: 45, atOnce: 1 });
-      expect(await isCompacted(target, logid)).toBe(true);
+      expect(await isCompacted(target, logId)).toBe(true);
     },
   },
   changesRetainedMax: {
     "a watch that is not read while other keys overtake the history": async (target) => {
       const { writer, reader } = target;
-      const { logid } = await writer.must<{ logid: number }>(register(instances(1)));
+      const { logId } = await writer.must<{ logId: number }>(register(instances(1)));
       // More than the buffers of the connection hold.
       for (let at = 0; at < 5; at++) await writer.must(post("/kv", pairs(400, nameOf(8 * KIB), `shop/quiet/${at}/`)));
       const watch = await reader.connect("HTTP", reader.httpText(get("/watch?prefix=shop/quiet/")));
       await new Promise((resolve) => watch.once("readable", resolve));
       for (let round = 0; round < 2; round++) await writer.must(post("/kv", pairs(LIMITS.changesRetainedMax)));
-      expect(await isCompacted(target, logid)).toBe(true);
+      expect(await isCompacted(target, logId)).toBe(true);
       expect(await readUntil(watch, /"(progress|compacted)"/)).toBe('"progress"');
     },
   },

@@ -127,7 +127,7 @@ function work(node: TeamNode, lock: Lock): () => Promise<void> {
 const first = connect(optionsOf(nodes[0]!));
 await first.kv.set("bank/rate", "old");
 await first.kv.set("bank/rate", "new");
-await first.services.register({ name: "bank-web", instances: [{ host: "127.0.0.1", port: 80, checks: [] }] });
+await first.services.replace({ name: "bank-web", instances: [{ host: "127.0.0.1", port: 80, checks: [] }] });
 const lock = await first.lock("bank/leader", LOCK_OPTIONS);
 lock.signal.addEventListener("abort", () => failures.push(`the lock is lost: ${String(lock.signal.reason)}`));
 for (const node of nodes)

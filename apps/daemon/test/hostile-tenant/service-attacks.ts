@@ -17,14 +17,14 @@ import {
 import { API_TRANSPORTS, get, HTTP_TRANSPORTS, post, put, remove } from "./attacker.ts";
 
 const CONSUL = { transports: ["Consul"], status: 400 } as const;
-const TTL_CHECK = { type: "ttl", ttl: 3_600_000 };
+const TTL_CHECK = { type: "ttl", ttlMs: 3_600_000 };
 
 const withFields = (fields: object) => register(instances(1, () => fields));
 const atConsul = (fields: object) => put("/v1/agent/service/register", { Name: "shop", ...fields });
 const services = (count: number, node = instances(1)) =>
   post(
     "/service",
-    times(count, (at) => ({ name: `shop${at}`, node })),
+    times(count, (at) => ({ name: `shop${at}`, instances: node })),
   );
 const meta = (count: number, value = "x") => Object.fromEntries(times(count, (at) => [`m${at}`, value]));
 const tags = (count: number) => times(count, (at) => `t${at}`);
@@ -82,12 +82,12 @@ export const SERVICE_ATTACKS = {
   checkIntervalMsMin: {
     "the shortest life of a report": largest(
       LIMITS.checkIntervalMsMin,
-      (ttl) => withFields({ checks: [{ type: "ttl", ttl }] }),
+      (ttlMs) => withFields({ checks: [{ type: "ttl", ttlMs }] }),
       { beyond: LIMITS.checkIntervalMsMin - 1 },
     ),
   },
   checkIntervalMsMax: {
-    "the longest interval": largest(LIMITS.checkIntervalMsMax, (interval) => withFields({ interval })),
+    "the longest interval": largest(LIMITS.checkIntervalMsMax, (intervalMs) => withFields({ intervalMs })),
   },
   reportOutputCharsMax: {
     "the longest report": on(
@@ -130,22 +130,22 @@ export const SERVICE_ATTACKS = {
       ),
     ),
   },
-  serviceNodesPerWriteMax: {
+  instancesPerWriteMax: {
     "the most instances in a write": largest(
-      LIMITS.serviceNodesPerWriteMax,
+      LIMITS.instancesPerWriteMax,
       (count) => services(100, instances(Math.ceil(count / 100))),
       // A client node waits only 1.5 s for a server, and a slow one needs longer for this write.
       { transports: ["HTTP at the client node"], proof: get("/service?name=shop99") },
     ),
   },
-  serviceNodesMax: {
-    "one more instance of the largest service": on(instances(LIMITS.serviceNodesMax), async ({ writer }) => {
-      const refusal = { status: 400, naming: LIMITS.serviceNodesMax };
-      const another = post("/service/instance", [{ name: "shop", node: instances(1, () => ({ id: "more" })) }]);
+  serviceInstancesMax: {
+    "one more instance of the largest service": on(instances(LIMITS.serviceInstancesMax), async ({ writer }) => {
+      const refusal = { status: 400, naming: LIMITS.serviceInstancesMax };
+      const another = post("/service/instance", [{ name: "shop", instances: instances(1, () => ({ id: "more" })) }]);
       for (const transport of API_TRANSPORTS) expectRefusal(await writer.send(another, transport), refusal);
       expectRefusal(await writer.send(atConsul({}), "Consul"), refusal);
     }),
-    "every read of the largest service": on(instances(LIMITS.serviceNodesMax), async ({ reader, stranger }) => {
+    "every read of the largest service": on(instances(LIMITS.serviceInstancesMax), async ({ reader, stranger }) => {
       const balancing = ["priority", "round-robin", "first", "hash&key=a"].flatMap((policy) =>
         ["count=100", "explain=1"].map((more) => `/balance?name=shop&policy=${policy}&${more}`),
       );
@@ -159,7 +159,7 @@ export const SERVICE_ATTACKS = {
       }
     }),
     "lists of invalid instances": async ({ stranger, reader }) => {
-      const invalid = times(7 * LIMITS.serviceNodesMax, () => ({}));
+      const invalid = times(7 * LIMITS.serviceInstancesMax, () => ({}));
       for (const request of [
         remove("/service/instance", invalid),
         remove("/service", invalid),
@@ -167,7 +167,7 @@ export const SERVICE_ATTACKS = {
         post("/service/report", invalid),
         withFields({ tags: invalid }),
         withFields({ meta: meta(invalid.length, "\u0000") }),
-        register(times(LIMITS.serviceNodesMax, () => ({ id: 0, host: 0, port: "x", tags: 0, meta: 0, rise: "x" }))),
+        register(times(LIMITS.serviceInstancesMax, () => ({ id: 0, host: 0, port: "x", tags: 0, meta: 0, rise: "x" }))),
       ]) {
         for (const attacker of [stranger, reader]) {
           expectRefusal(await attacker.send(request), { code: "DISTER_ERR_INVALID" }, request.path);
@@ -178,7 +178,8 @@ export const SERVICE_ATTACKS = {
   serviceBytesMax: {
     "a service that grows by large instances": async ({ writer }) => {
       const large = (round: number) => instances(8, (at) => ({ id: `i${round}-${at}`, meta: meta(100, nameOf(KIB)) }));
-      const add = (round: number) => writer.send(post("/service/instance", [{ name: "shop", node: large(round) }]));
+      const add = (round: number) =>
+        writer.send(post("/service/instance", [{ name: "shop", instances: large(round) }]));
       expectRefusal(await flood(add, { count: 20, atOnce: 1 }), {
         code: "DISTER_ERR_TOO_LARGE",
         naming: LIMITS.serviceBytesMax,
@@ -200,7 +201,7 @@ export const SERVICE_ATTACKS = {
       await largest(LIMITS.balanceCountMax, (count) => get(`/balance?name=shop&count=${count}`))(target);
     }),
     "the most choices from the largest service, each with a new filter and order of tags": on(
-      instances(LIMITS.serviceNodesMax, (at) => ({ port: at + 1, tags: [`t${at % 100}`] })),
+      instances(LIMITS.serviceInstancesMax, (at) => ({ port: at + 1, tags: [`t${at % 100}`] })),
       ({ reader }) => {
         const path = `/balance?name=shop&count=${LIMITS.balanceCountMax}&policy=first`;
         return sendAll((at) => reader.send(get(`${path}&prefer=t${at}&tag=t${at % 100}`)), { count: 200 });

@@ -13,8 +13,8 @@ const token = (name: string, more: Partial<Token> = {}): Token => {
 };
 
 const instance = (id: string, more: Partial<InstanceConfig> = {}): InstanceConfig => {
-  const check = { interval: "2000", timeout: "2000", rise: "1", fall: "2" };
-  return { id, host: "127.0.0.1", port: "1", priority: "100", ...check, ...more };
+  const check = { intervalMs: "2000", timeoutMs: "2000", rise: "1", fall: "2" };
+  return { id, host: "127.0.0.1", port: "1", weight: "100", ...check, ...more };
 };
 
 /**
@@ -29,8 +29,8 @@ export const SAMPLES: {
   serviceSet: [
     {
       services: [
-        { name: "web", type: "tcp", lastResort: false, node: [instance("a"), instance("b"), instance("c")] },
-        { name: "gone", node: [] },
+        { name: "web", type: "tcp", lastResort: false, instances: [instance("a"), instance("b"), instance("c")] },
+        { name: "gone", instances: [] },
       ],
     },
   ],
@@ -67,9 +67,11 @@ export const SAMPLES: {
     },
   ],
   instanceSet: [
-    { services: [{ name: "db", type: "mysql", node: [instance("a", { pass: "password", lease: String(LEASE) })] }] },
+    {
+      services: [{ name: "db", type: "mysql", instances: [instance("a", { pass: "password", lease: String(LEASE) })] }],
+    },
     // The end of its lease leaves this instance absent.
-    { services: [{ name: "db", node: [instance("b", { installed: "true", lease: String(ENDED_LEASE) })] }] },
+    { services: [{ name: "db", instances: [instance("b", { installed: "true", lease: String(ENDED_LEASE) })] }] },
   ],
   serviceStatus: [
     { changes: [{ service: "web", id: "a", check: "1", definedIndex: 4, status: "passing", output: "ok" }] },

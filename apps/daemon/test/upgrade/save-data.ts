@@ -72,7 +72,7 @@ function addEntry(command: Command): LogEntry {
 
 async function backupOf(state: Store): Promise<AsyncIterable<Uint8Array>> {
   const origin = { group, cluster: clusterId, node: nodeId, version: VERSION, timeMs: WALL_MS };
-  const counts = { logid: state.appliedLogId(), keys: state.kvCount(), services: state.services().length };
+  const counts = { logId: state.appliedLogId(), keys: state.kvCount(), services: state.services().length };
   const facts = { ...origin, ...counts, secrets: "encrypted", salt: "0".repeat(32) } as const;
   return backupStream(await state.snapshot(), facts, SECRET);
 }

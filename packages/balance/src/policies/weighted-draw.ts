@@ -2,7 +2,7 @@ import { invalidArgument, type Rng } from "@dister/types/internal";
 import { PositionTree } from "./position-tree.ts";
 import { type Draw, type Entries, type Entry, formatNumber, type Strategy } from "./strategy.ts";
 
-/** Policy `priority`: random, with probability weight / sum of the weights. */
+/** Policy `weighted`: random, with probability weight / sum of the weights. */
 export class WeightedDraw<T> implements Strategy<T> {
   readonly #rng: Pick<Rng, "next">;
   #entries: Entries<T> = [];

@@ -10,7 +10,7 @@ export interface BalancedInstance extends BalancingState {
   readonly local?: string | undefined;
   readonly installed?: string | true | undefined;
   readonly lease?: string | number | undefined;
-  readonly priority: string | number;
+  readonly weight: string | number;
   readonly tags?: readonly string[] | undefined;
   readonly meta?: Readonly<Record<string, string>> | undefined;
   readonly start?: "critical" | "passing" | undefined;

@@ -10,14 +10,14 @@ const STATES = {
   "last resort": { health: "unreachable" },
   critical: {},
   draining: { health: "passing", mode: "draining" },
-  "without weight": { health: "passing", priority: 0 },
+  "without weight": { health: "passing", weight: 0 },
   "filtered out": { health: "passing", tags: [] },
   "local to another machine": { health: "passing", local: "192.0.2.1" },
 } as const satisfies Record<string, Partial<BalancedInstance>>;
 type State = keyof typeof STATES;
 
 function instanceOf(position: number, state: State): BalancedInstance {
-  const definition = { id: String(position), host: "db.invalid", port: position, priority: 1, tags: ["db"] };
+  const definition = { id: String(position), host: "db.invalid", port: position, weight: 1, tags: ["db"] };
   const critical = { mode: "active", health: "critical", sinceMs: 0 } as const;
   return { ...definition, ...critical, position, definedIndex: 1, ...STATES[state] };
 }

@@ -137,7 +137,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
     }
   }
 
-  /** @throws DisterError `DISTER_ERR_NO_HEALTHY_NODE` with the cause. */
+  /** @throws DisterError `DISTER_ERR_NO_HEALTHY_INSTANCE` with the cause. */
   pick(key?: string): T {
     const choice = this.#current().pick(key);
     if (choice === undefined) throw this.noneEligible();
@@ -164,7 +164,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
     }
     const reasons = [...counts.keys()].sort().map((reason) => `${counts.get(reason)} ${REASONS[reason] ?? reason}`);
     const reason = reasons.join(", ") || "none is registered";
-    return new DisterError("DISTER_ERR_NO_HEALTHY_NODE", { name: this.service.name, reason });
+    return new DisterError("DISTER_ERR_NO_HEALTHY_INSTANCE", { name: this.service.name, reason });
   }
 
   #current(): Balancer<Choice<T>> {
@@ -185,7 +185,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
   }
 
   #canBeChosen(instance: T): boolean {
-    return isHealthy(instance) && Number(instance.priority) > 0;
+    return isHealthy(instance) && Number(instance.weight) > 0;
   }
 
   #isReachable({ local }: T): boolean {
@@ -193,9 +193,9 @@ export class ServiceBalancer<T extends BalancedInstance> {
   }
 
   #evaluate(instance: T, { backSinceMs, ejected }: Measures): Choice<T> {
-    const { id, priority, tags } = instance;
+    const { id, weight, tags } = instance;
     const choice = {
-      weight: Number(priority),
+      weight: Number(weight),
       alive: true,
       excluded: this.#exclusion(instance) ?? (ejected?.has(id) ? "ejected" : undefined),
       healthySinceMs: backSinceMs?.get(id),

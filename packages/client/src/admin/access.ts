@@ -1,5 +1,5 @@
 import type { AccessRole, Amounts, OperationReply, OwnerUsage, Rule, TokenView } from "@dister/types/internal";
-import type { Caller, CallOptions, WriteOptions } from "../connection/caller.ts";
+import { type Caller, type CallOptions, itemsOf, WHOLE_LIST, type WriteOptions } from "../connection/caller.ts";
 import { assertOptions } from "../connection/settings.ts";
 import type { WriteResult } from "../kv/kv.ts";
 
@@ -79,21 +79,20 @@ export function accessClients(caller: Caller): { tokens: TokensClient; roles: Ro
       forServer: (options) => caller.call("token.forServer", {}, options),
       async create(token, options) {
         assertOptions(token, ["name", "rules", "roles", "ttlMs", "quota"]);
-        const { ttlMs: ttl, ...fields } = token;
-        return await caller.call("token.create", { body: { ...fields, ttl } }, options);
+        return await caller.call("token.create", { body: token }, options);
       },
-      list: (options) => caller.call("token.list", {}, options),
+      list: (options) => caller.call("token.list", WHOLE_LIST, options).then(itemsOf),
       self: (options) => caller.call("token.self", {}, options),
-      revoke: (body, options) => caller.call("token.revoke", { body }, options),
+      revoke: (id, options) => caller.call("token.revoke", { query: { id } }, options),
     },
     owners: {
-      list: (options) => caller.call("owner.list", {}, options),
-      remove: (body, options) => caller.call("owner.remove", { body }, options),
+      list: (options) => caller.call("owner.list", WHOLE_LIST, options).then(itemsOf),
+      remove: (query, options) => caller.call("owner.remove", { query }, options),
     },
     roles: {
-      list: (options) => caller.call("role.list", {}, options),
-      set: (body, options) => caller.call("role.set", { body }, options),
-      remove: (body, options) => caller.call("role.delete", { body }, options),
+      list: (options) => caller.call("role.list", WHOLE_LIST, options).then(itemsOf),
+      set: (body, options) => caller.call("role.set", { query: { name: body.name }, body }, options),
+      remove: (name, options) => caller.call("role.delete", { query: { name } }, options),
     },
   };
 }

@@ -1,9 +1,16 @@
 import type { NodeView, OperationReply, RoleName } from "@dister/types/internal";
-import { CALL_OPTIONS, type Caller, type CallOptions, type WriteOptions } from "../connection/caller.ts";
-import { MODE_OPTIONS, type ModeOptions, type ModeResult, modeWait } from "../services/services.ts";
+import {
+  CALL_OPTIONS,
+  type Caller,
+  type CallOptions,
+  itemsOf,
+  WHOLE_LIST,
+  type WriteOptions,
+} from "../connection/caller.ts";
+import { MODE_OPTIONS, type ModeOptions, type ModeResult, modeInput } from "../services/services.ts";
 
-/** A machine with its services. `GET /machine` in docs/reference/http-api.md describes the fields. */
-export type MachineView = OperationReply<"machine.list">[number];
+/** A machine with its services. docs/reference/http-api.md describes the fields. */
+export type MachineView = OperationReply<"machine.list">["items"][number];
 
 /** A join token with its id and its expiry. The cluster cannot return it again. */
 export type Invitation = OperationReply<"invitation.create">;
@@ -57,26 +64,36 @@ const INVITE_OPTIONS = ["role", "name", "services", "reusable", "ttlMs", ...CALL
 export function nodesClient(caller: Caller): NodesClient {
   return {
     machines: (options) =>
-      caller.call("machine.list", { query: { name: options?.name } }, options, ["name", ...CALL_OPTIONS]),
+      caller
+        .call("machine.list", { query: { name: options?.name, limit: 0 } }, options, ["name", ...CALL_OPTIONS])
+        .then(itemsOf),
     async drain(name, options = {}) {
-      const body = { name, mode: "draining", reason: options.reason } as const;
-      return caller.call("machine.setMode", { body, ...modeWait(options) }, options, ["reason", ...MODE_OPTIONS]);
+      const body = { mode: "draining", reason: options.reason } as const;
+      return caller.call("machine.setMode", { body, ...modeInput({ name }, options) }, options, [
+        "reason",
+        ...MODE_OPTIONS,
+      ]);
     },
     resume: async (name, options = {}) =>
-      caller.call("machine.setMode", { body: { name, mode: "active" }, ...modeWait(options) }, options, MODE_OPTIONS),
-    list: (options) => caller.call("member.list", {}, options),
+      caller.call(
+        "machine.setMode",
+        { body: { mode: "active" }, ...modeInput({ name }, options) },
+        options,
+        MODE_OPTIONS,
+      ),
+    list: (options) => caller.call("member.list", WHOLE_LIST, options).then(itemsOf),
     async leave(options) {
       await caller.call("machine.leave", { body: { dryRun: options?.dryRun } }, options, ["dryRun", ...CALL_OPTIONS]);
     },
     async add(addresses, options) {
-      await caller.call("member.add", { body: [addresses].flat() }, options);
+      await caller.call("member.add", { body: { addresses: [addresses].flat() } }, options);
     },
     async remove(names, options) {
-      await caller.call("member.remove", { body: [names].flat() }, options);
+      await caller.call("member.remove", { query: { name: names } }, options);
     },
     invite(options = {}) {
-      const { role, name, services = [], reusable, ttlMs: ttl } = options;
-      const body = { role, name, services: services.length > 0 ? [...services] : undefined, reusable, ttl };
+      const { role, name, services = [], reusable, ttlMs } = options;
+      const body = { role, name, services: services.length > 0 ? [...services] : undefined, reusable, ttlMs };
       return caller.call("invitation.create", { body }, options, INVITE_OPTIONS);
     },
     rotateAuthority: (options) => caller.call("certificate.rotate", {}, options),

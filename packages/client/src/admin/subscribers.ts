@@ -11,6 +11,8 @@ export async function listSubscribers(
   options?: CallOptions,
 ): Promise<SubscriberList> {
   const query =
-    "key" in followed ? { k: checkedName(followed.key, "key") } : { service: checkedName(followed.service, "service") };
+    "key" in followed
+      ? { key: checkedName(followed.key, "key") }
+      : { service: checkedName(followed.service, "service") };
   return caller.call("subscriber.list", { query }, options);
 }

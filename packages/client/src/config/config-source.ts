@@ -24,12 +24,12 @@ export interface ConfigDefinition<Output> {
 }
 
 /**
- * The value of a configuration key, including all changes up to `logid`. `logid` is absent if the cluster did not deliver the
+ * The value of a configuration key, including all changes up to `logId`. `logId` is absent if the cluster did not deliver the
  * current value in time at the start, so that a cached or initial value is used instead.
  */
 export interface ConfigState<Output> {
   readonly version: Version<Output>;
-  readonly logid?: LogId;
+  readonly logId?: LogId;
 }
 
 type History = OperationReply<"kv.history">;
@@ -79,7 +79,7 @@ export class ConfigSource<Output> {
     };
     const readHistory = () => this.#core.tasks.retry(() => this.#history({ signal }), signal, isRepeated);
     const recordOf = (event: WatchEvent) => (event.type === "put" ? decodeRecord(event, "") : undefined);
-    for await (const { entries, changes, logid } of followState(
+    for await (const { entries, changes, logId } of followState(
       this.#core,
       { key },
       { signal, isRepeated },
@@ -88,7 +88,7 @@ export class ConfigSource<Output> {
       const current = entries.get(key);
       if (changes === undefined) {
         // Search only the versions up to this state, because the watch will deliver the later ones.
-        const findEarlier = async () => this.#newestValid(await readHistory(), logIdIndex(logid));
+        const findEarlier = async () => this.#newestValid(await readHistory(), logIdIndex(logId));
         this.#version = await this.#resolve(current?.value, findEarlier);
       }
       // If the newest value is bad, the last good one of these changes applies.
@@ -96,7 +96,7 @@ export class ConfigSource<Output> {
       const version = this.#version!;
       this.#isFailing = false;
       this.#file?.save(version === this.definition.initial ? null : version.text);
-      yield { version, logid };
+      yield { version, logId };
     }
     throw signal.reason;
   }
@@ -183,14 +183,14 @@ export class ConfigSource<Output> {
    */
   async #read(options: CallOptions, isBrief: boolean): Promise<Value | undefined> {
     const { caller, settings } = this.#core;
-    const query = { k: this.definition.key, meta: "1", consistency: "local" } as const;
+    const query = { key: this.definition.key, consistency: "local" } as const;
     const retries = isBrief ? 2 * settings.urls.length - 1 : settings.retries;
-    const record = await caller.call("kv.record", { query, retries }, options).catch(ignoreMissingKey);
+    const record = await caller.call("kv.get", { query, retries }, options).catch(ignoreMissingKey);
     return record && decodeRecord(record, "").value;
   }
 
   #history(options: CallOptions, consistency?: "local"): Promise<History> {
-    const query = { k: this.definition.key, history: LIMITS.keyVersionsMax, consistency };
+    const query = { key: this.definition.key, limit: LIMITS.keyVersionsMax, consistency };
     return this.#core.caller.call("kv.history", { query, isBackground: true }, options);
   }
 }

@@ -94,7 +94,7 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
   }
 
   get stale(): boolean {
-    const isFollowing = this.#state.logid !== undefined && !this.#source.isFailing && !this.#scope.signal.aborted;
+    const isFollowing = this.#state.logId !== undefined && !this.#source.isFailing && !this.#scope.signal.aborted;
     return !isFollowing || this.#core.caller.state.status !== "connected";
   }
 
@@ -105,10 +105,10 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
   async update(change: (stored: Input) => Input, options: CallOptions = {}): Promise<void> {
     assertOptions(options, CALL_OPTIONS);
     const { platform, settings, tasks } = this.#core;
-    const logid = await this.#write(change, options);
-    if (logid <= (this.#state.logid ?? 0)) return;
+    const logId = await this.#write(change, options);
+    if (logId <= (this.#state.logId ?? 0)) return;
     const waiting = tasks.scope(this.#scope.signal);
-    this.#updates.set(waiting, logid);
+    this.#updates.set(waiting, logId);
     await sleep(platform.clock, options.timeoutMs ?? settings.timeoutMs, waiting.signal).finally(tasks.hold());
     this.#updates.delete(waiting);
     waiting.end();
@@ -128,7 +128,7 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
     const isChanged = state.version.text !== this.#state.version.text;
     // Keep the same output while the text stays the same.
     this.#state = isChanged ? state : { ...state, version: this.#state.version };
-    for (const [waiting, logid] of this.#updates) if (logid <= (state.logid ?? 0)) waiting.end();
+    for (const [waiting, logId] of this.#updates) if (logId <= (state.logId ?? 0)) waiting.end();
     if (isChanged) void this.#listeners.emit(this.value);
   }
 
@@ -141,7 +141,7 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
       const { text } = await parseVersion(schema, key, encodeJson(await change(stored as Input), key));
       const kept = { ifModifyIndex: record?.modifyIndex ?? 0, lease: record?.lease, flags: record?.flags };
       try {
-        return (await kv.set(key, text, { ...options, ...kept })).logid;
+        return (await kv.set(key, text, { ...options, ...kept })).logId;
       } catch (error) {
         if (!isDisterError(error, "DISTER_ERR_CONFLICT")) throw error;
       }

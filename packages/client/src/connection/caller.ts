@@ -1,6 +1,6 @@
 import { backoffMs, RequestNumbers } from "@dister/model";
 import {
-  type ApiReply,
+  type ApiSuccess,
   DisterError,
   type ErrorCode,
   LIMITS,
@@ -11,7 +11,6 @@ import {
   type ReplyMetadata,
   ROUTES,
 } from "@dister/types/internal";
-import { type RenameField, withRenamedField } from "./field-names.ts";
 import type { Download } from "./http-transport.ts";
 import { Listeners } from "./listeners.ts";
 import type { Platform } from "./platform.ts";
@@ -32,7 +31,7 @@ export interface CallOptions {
 export interface MetadataOptions extends CallOptions {
   /**
    * Receives the metadata of the reply, before the call resolves. If the value does not come from a connected member, the
-   * metadata contains `cached` or `stale`, with `ageMs` and `logid`.
+   * metadata contains `cached` or `stale`, with `ageMs` and `logId`.
    */
   readonly onMetadata?: (metadata: ReplyMetadata) => void;
 }
@@ -60,7 +59,7 @@ type WithBody<Name extends OperationName> = { readonly body: OperationBody<Name>
 export interface Schedule {
   /**
    * Milliseconds for which the node may delay its reply, on top of the time limit. Each attempt sends the remaining time as
-   * `wait`.
+   * `waitMs`.
    */
   readonly waitMs?: number | undefined;
   /** Overrides the client's `retries` for this call. */
@@ -69,8 +68,6 @@ export interface Schedule {
   readonly isBackground?: boolean;
   /** The command changes nothing, like a transaction that only reads, so its outcome is never reported as unknown. */
   readonly onlyReads?: boolean;
-  /** Renames the invalid field in an error of the node; by default, as the table `PARAMETERS` says. */
-  readonly renameField?: RenameField;
 }
 
 /** The state of a client's connection to the cluster, judged by its last attempt to call a node. */
@@ -106,23 +103,26 @@ interface Failures {
   rounds: number;
 }
 
-/** The type of `data` in the reply to an operation. Arrays are mutable, and a reply of bytes is a stream that is still unread. */
+/** The type of the reply to an operation. A reply of bytes is a stream that is still unread. */
 export type Result<Name extends OperationName> =
-  OperationReply<Name> extends Uint8Array
-    ? Download
-    : OperationReply<Name> extends readonly (infer Item)[]
-      ? Item[]
-      : OperationReply<Name>;
+  OperationReply<Name> extends Uint8Array ? Download : OperationReply<Name>;
+
+/** The input with which a list is read as a whole, at one moment. */
+export const WHOLE_LIST = { query: { limit: 0 } } as const;
+
+export function itemsOf<Item>({ items }: { readonly items: readonly Item[] }): Item[] {
+  return [...items];
+}
 
 /**
  * The `typeof` of `data` for the operations that do not return an object. The client checks only this type, and trusts the node
  * for the fields.
  */
 const SCALAR_REPLIES: Partial<Record<OperationName, string>> = {
-  "kv.get": "string",
-  "kv.raw": "string",
+  "kv.value": "string",
   "node.metrics": "string",
   "machine.leave": "null",
+  "check.report": "null",
   "member.add": "null",
   "member.remove": "null",
   "invitation.use": "null",
@@ -281,7 +281,7 @@ export class Caller {
       for (let elapsedMs = 0; ; ) {
         const wait = Math.max(0, Math.ceil((waitMs ?? 0) - elapsedMs));
         const limitMs = Math.min(wait + shareMs, (waitMs ?? 0) + timeoutMs - elapsedMs);
-        const sent = waitMs === undefined ? call : { ...call, query: { ...call.query, wait } };
+        const sent = waitMs === undefined ? call : { ...call, query: { ...call.query, waitMs: wait } };
         const outcome = await this.#attempt(sent, { limitMs, isWaiting: wait > 0, signal });
         if (!(outcome instanceof DisterError)) {
           options.onMetadata?.(replyMetadata(outcome));
@@ -299,7 +299,7 @@ export class Caller {
         // Check the time again, because the process may have been paused during the delay.
         if (!isLast && elapsedMs < lastStartMs) continue;
         if (maybeApplied && !schedule.onlyReads) throw unknownOutcome(call, outcome);
-        throw withRenamedField(outcome, schedule.renameField);
+        throw outcome;
       }
     } finally {
       release?.();
@@ -357,7 +357,7 @@ export class Caller {
         else resolve(closedError(sent));
       };
       const expire = (): void => {
-        const details = { what: ROUTES[call.name].routes[0], timeoutMs: Math.round(limitMs), sent: cancel() };
+        const details = { what: ROUTES[call.name].route, timeoutMs: Math.round(limitMs), sent: cancel() };
         onOutcome(new DisterError("DISTER_ERR_TIMEOUT", details));
       };
       const push =
@@ -410,35 +410,24 @@ export function isNodeFailure({ retryable, code }: DisterError): boolean {
 /** Returns the error of a call after an attempt that may have been applied. */
 function unknownOutcome({ name, requestId }: EncodedCall, cause: DisterError): DisterError {
   if (requestId !== undefined) return new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", { requestId }, { cause });
-  const { effect, routes } = ROUTES[name];
+  const { effect, route } = ROUTES[name];
   if (effect !== "once") return cause;
-  const message = `${routes[0]} may or may not have been applied: ${cause.message}`;
+  const message = `${route} may or may not have been applied: ${cause.message}`;
   return new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", {}, { cause, message });
 }
 
-function replyMetadata(reply: ApiReply & Partial<Record<"id" | "status" | "cluster", unknown>>): ReplyMetadata {
-  const {
-    id: _id,
-    status: _status,
-    cluster: _cluster,
-    result: _result,
-    message: _message,
-    data: _data,
-    logid,
-    ...metadata
-  } = reply;
-  // Pass on the log id only for cached and stale replies. Over a WebSocket every reply contains it, whereas HTTP puts it in a
-  // header.
-  return (reply.cached || reply.stale) && logid !== undefined ? { ...metadata, logid } : metadata;
+function replyMetadata(reply: ApiSuccess & Partial<Record<"id" | "status" | "cluster", unknown>>): ReplyMetadata {
+  const { id: _id, status: _status, cluster: _cluster, data: _data, logId, ...metadata } = reply;
+  return (reply.cached || reply.stale) && logId !== undefined ? { ...metadata, logId } : metadata;
 }
 
-function checkedData({ name, query }: EncodedCall, { data, encoding }: ApiReply): unknown {
+function checkedData({ name, query }: EncodedCall, { data, encoding }: ApiSuccess): unknown {
   // Only a reply with a bare value sets `encoding` at the top level. In other replies, each record carries its own.
-  if (encoding !== undefined) throw invalidValue(String(query?.["k"]), "bytes", "text; use getBytes or record");
+  if (encoding !== undefined) throw invalidValue(String(query?.["key"]), "bytes", "text; use getBytes or record");
   const got = data === null ? "null" : typeof data;
   const expected = SCALAR_REPLIES[name] ?? "object";
   if (got === expected) return data;
-  const reason = `invalid reply of ${ROUTES[name].routes[0]}: got ${got}, expected ${expected}`;
+  const reason = `invalid reply of ${ROUTES[name].route}: got ${got}, expected ${expected}`;
   throw new DisterError("DISTER_ERR_MESSAGE", { reason });
 }
 

@@ -33,14 +33,14 @@ function startCall(name: OperationName) {
 }
 
 test("a read goes past a silent node and a silent server", async () => {
-  const { clock, second, outcomes } = startCall("kv.get");
+  const { clock, second, outcomes } = startCall("kv.value");
   await clock.pass(5_000, 50);
   second.answer();
   expect(outcomes).toEqual([REPLY]);
 });
 
 test("a read returns to the local node if that wakes up before a server has answered", async () => {
-  const { clock, local, transport, outcomes } = startCall("kv.get");
+  const { clock, local, transport, outcomes } = startCall("kv.value");
   await clock.pass(3_000, 50);
   expect(transport.fallbackUrl).toBe("first");
   local.answer();
@@ -48,7 +48,7 @@ test("a read returns to the local node if that wakes up before a server has answ
 });
 
 test("a read fails with the error of the local node when all nodes are silent", async () => {
-  const { clock, outcomes } = startCall("kv.get");
+  const { clock, outcomes } = startCall("kv.value");
   await clock.pass(7_500, 50);
   expect(outcomes).toMatchObject([{ details: { peer: "local" } }]);
 });

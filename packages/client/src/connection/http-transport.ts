@@ -1,5 +1,5 @@
-import { DisterError, ROUTES } from "@dister/types/internal";
-import { type Attempt, type Cancel, decodeReply, type Outcome, parseJson, type Transport } from "./transport.ts";
+import { DisterError, type ReplyMetadata, requestTarget } from "@dister/types/internal";
+import { type Attempt, type Cancel, decodeError, type Outcome, parseJson, type Transport } from "./transport.ts";
 
 /** `data` of a reply that is a stream of bytes. */
 export interface Download {
@@ -7,6 +7,8 @@ export interface Download {
   /** The HTTP response, whose body has not been read yet. */
   readonly response: Response;
 }
+
+const BYTES_TYPE = "application/octet-stream";
 
 /** Sends each call as an HTTP request to the route of its operation. */
 export class HttpTransport implements Transport {
@@ -38,10 +40,10 @@ export class HttpTransport implements Transport {
 
   async #request({ call, url, token }: Attempt, signal: AbortSignal): Promise<Outcome> {
     const { name, query = {}, body, requestId } = call;
-    const [method, path] = ROUTES[name].routes[0].split(" ") as [string, string];
+    const { method, path } = requestTarget(name, query);
     // Call `fetch` as a plain function: browsers throw if it is called as a method of another object.
     const fetch = this.#fetches.get(url)!;
-    const response = await fetch(url + path + queryText(query), {
+    const response = await fetch(url + path, {
       method,
       headers: {
         accept: "application/json",
@@ -59,11 +61,35 @@ export class HttpTransport implements Transport {
       ...((method === "PUT" || method === "DELETE") && { keepalive: false }),
       credentials: "omit",
     });
-    if (name === "cluster.snapshot" && isStream(response)) {
-      return { result: 1, message: "ok", data: { url, response } satisfies Download };
-    }
-    return decodeReply(parseJson(await response.text())) ?? foreignReplyError(url, response.status);
+    if (name === "cluster.snapshot" && isStream(response)) return { data: { url, response } satisfies Download };
+    return (await decodeResponse(response, name === "kv.value")) ?? foreignReplyError(url, response.status);
   }
+}
+
+/** Returns undefined for a reply that is not from dister. */
+async function decodeResponse(response: Response, isBare: boolean): Promise<Outcome | undefined> {
+  const { ok, status, headers } = response;
+  // `response.text()` would drop a byte order mark from the start of a value.
+  const text = new TextDecoder("utf-8", { ignoreBOM: true }).decode(await response.arrayBuffer());
+  if (!ok) return decodeError(parseJson(text));
+  if (headers.get("x-dister-cluster") === null) return undefined;
+  if (status === 204) return { data: null };
+  const data = isBare ? text : parseJson(text);
+  return data === undefined ? undefined : { data, ...metadataOf(headers) };
+}
+
+function metadataOf(headers: Headers): ReplyMetadata {
+  const stale = headers.get("x-dister-stale");
+  const cached = headers.get("x-dister-cached");
+  const logId = headers.get("x-dister-logid");
+  const ageMs = Number(stale ?? cached ?? "unknown");
+  return {
+    ...(cached !== null && { cached: true }),
+    ...(stale !== null && { stale: true }),
+    ...(!Number.isNaN(ageMs) && { ageMs }),
+    ...(logId !== null && { logId: Number(logId) }),
+    ...(headers.get("content-type") === BYTES_TYPE && { encoding: "base64" }),
+  };
 }
 
 /** Converts an error thrown by `fetch` into a DisterError, which says whether the request may have been sent. */
@@ -97,14 +123,8 @@ export function isUnconnected(error: unknown): boolean {
   });
 }
 
-function queryText(query: NonNullable<Attempt["call"]["query"]>): string {
-  const pairs = Object.entries(query).filter(([, value]) => value !== undefined);
-  const text = pairs.map(([name, value]) => `${name}=${encodeURIComponent(value!)}`).join("&");
-  return text === "" ? "" : `?${text}`;
-}
-
 function isStream({ ok, headers, body }: Response): boolean {
-  return ok && body !== null && headers.get("content-type") === "application/octet-stream";
+  return ok && body !== null && headers.get("content-type") === BYTES_TYPE;
 }
 
 function foreignReplyError(url: string, status: number): DisterError {

@@ -91,7 +91,7 @@ export class Leases {
   async create(ttlMs: number, options: CallOptions, schedule: Schedule = {}): Promise<HeldLease> {
     const { platform, caller } = this.#parts;
     const sentMs = platform.clock.nowMs();
-    const { id } = await caller.call("lease.create", { body: { ttl: ttlMs }, ...schedule }, options);
+    const { id } = await caller.call("lease.create", { body: { ttlMs }, ...schedule }, options);
     return await this.add({ id, ttlMs, sentMs }, options);
   }
 
@@ -105,7 +105,7 @@ export class Leases {
     for (let count = 0; platform.clock.nowMs() - renewedMs > ttlMs / 2; count++) {
       if (count === RENEWALS) throw new DisterError("DISTER_ERR_TIMEOUT", { what: "a renewal", timeoutMs: ttlMs / 2 });
       renewedMs = platform.clock.nowMs();
-      await caller.call("lease.renew", { body: [id] }, options);
+      await caller.call("lease.renew", { query: { id } }, options);
     }
     if (this.#isClosed) throw closedError();
     const lease = new HeldLease(this.#parts, { id, ttlMs, sentMs: renewedMs }, () => this.#remove(lease));
@@ -124,7 +124,7 @@ export class Leases {
     for (const [ttl, { untilMs }] of this.#shared) if (nowMs >= untilMs) this.#shared.delete(ttl);
     const known = this.#shared.get(ttlMs);
     if (known !== undefined && ++known.useCount <= SHARED_USES_MAX) return known.id;
-    const { id } = await caller.call("lease.create", { body: { ttl: ttlMs } }, options);
+    const { id } = await caller.call("lease.create", { body: { ttlMs } }, options);
     this.#shared.set(ttlMs, { id, untilMs: nowMs + ttlMs * SHARED_PART, useCount: 1 });
     return id;
   }
@@ -149,10 +149,10 @@ export class Leases {
     const { caller, platform, settings, tasks } = this.#parts;
     for (const lease of leases) lease.end(reason);
     const ends = batches(leases).map(async (batch) => {
-      const input = { body: batch.map(({ id }) => id), retries: settings.urls.length };
+      const input = { query: { id: batch.map(({ id }) => id) }, retries: settings.urls.length };
       const expiredMs = platform.clock.nowMs() + Math.max(...batch.map(({ ttlMs }) => ttlMs));
       const repeat = async (signal: AbortSignal): Promise<void> => {
-        const end = () => caller.call("lease.end", { body: input.body, isBackground: true }, { signal });
+        const end = () => caller.call("lease.end", { query: input.query, isBackground: true }, { signal });
         await tasks.retry(end, signal, (error) => isRetryable(error) && platform.clock.nowMs() < expiredMs);
       };
       await caller
@@ -203,7 +203,7 @@ export class Leases {
     for (let held = leases; held.length > 0; held = held.filter(({ id }) => this.#held.has(id))) {
       const sentMs = platform.clock.nowMs();
       try {
-        await caller.call("lease.renew", { body: held.map(({ id }) => id), isBackground: true }, { timeoutMs });
+        await caller.call("lease.renewMany", { body: held.map(({ id }) => id), isBackground: true }, { timeoutMs });
         for (const lease of held) lease.renewed(sentMs);
         return;
       } catch (error) {
@@ -253,7 +253,7 @@ export class HeldLease implements Lease {
   async release(options: CallOptions = {}): Promise<void> {
     if (this.signal.aborted) return;
     this.end(RELEASED);
-    await this.#parts.caller.call("lease.end", { body: [this.id] }, options);
+    await this.#parts.caller.call("lease.end", { query: { id: this.id } }, options);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -298,6 +298,7 @@ export class HeldLease implements Lease {
 }
 
 function batches(leases: readonly HeldLease[]): HeldLease[][] {
-  const size = LIMITS.leasesPerWriteMax;
+  // Over HTTP, the ids of the leases that end must fit into a URL of 8 KiB, which is the limit of common proxies.
+  const size = Math.min(400, LIMITS.leasesPerWriteMax);
   return Array.from({ length: Math.ceil(leases.length / size) }, (_, at) => leases.slice(at * size, (at + 1) * size));
 }

@@ -7,7 +7,6 @@ import type { ClientRequest, IncomingMessage, RequestOptions } from "node:http";
  */
 export function lightFetch(request: (url: string, options: RequestOptions) => ClientRequest): typeof fetch {
   return async (url, { method, headers, body = "", signal } = {}) => {
-    // Without the length, Node.js would send the body of a DELETE in a form that no server reads.
     const allHeaders = { ...(headers as Record<string, string>), "content-length": Buffer.byteLength(body as string) };
     const reply = await new Promise<IncomingMessage>((resolve, reject) => {
       request(url as string, { method, headers: allHeaders, signal: signal ?? undefined })
@@ -27,10 +26,10 @@ function responseOf(reply: IncomingMessage): Response {
     status,
     ok: status >= 200 && status < 300,
     headers: { get: (name) => reply.headers[name]?.toString() ?? null },
-    async text() {
+    async arrayBuffer() {
       const chunks: Buffer[] = [];
       for await (const chunk of reply) chunks.push(chunk);
-      return Buffer.concat(chunks).toString();
+      return new Uint8Array(Buffer.concat(chunks)).buffer;
     },
     get body() {
       stream ??= streamOf(reply);

@@ -1,8 +1,24 @@
-import { DisterError, isDisterError, LIMITS, SOCKET_PROTOCOL, type Timer } from "@dister/types/internal";
+import {
+  type ApiSuccess,
+  DisterError,
+  isDisterError,
+  LIMITS,
+  SOCKET_PATH,
+  SOCKET_PROTOCOL,
+  type Timer,
+} from "@dister/types/internal";
 import { HttpTransport } from "./http-transport.ts";
 import type { Platform, Socket, SocketListener } from "./platform.ts";
 import type { Settings } from "./settings.ts";
-import { type Attempt, type Cancel, decodeReply, type EncodedCall, parseJson, type Transport } from "./transport.ts";
+import {
+  type Attempt,
+  type Cancel,
+  decodeError,
+  type EncodedCall,
+  type Outcome,
+  parseJson,
+  type Transport,
+} from "./transport.ts";
 
 /**
  * The longest frame in characters. It is a third of the limit in bytes, because a UTF-16 code unit takes at most three bytes in
@@ -162,7 +178,12 @@ class Connection {
         this.close(reason, cause);
       },
     };
-    this.#socket = platform.openSocket(`${url.replace(/^http/, "ws")}/ws`, SOCKET_PROTOCOL, listener, trustFile);
+    this.#socket = platform.openSocket(
+      `${url.replace(/^http/, "ws")}${SOCKET_PATH}`,
+      SOCKET_PROTOCOL,
+      listener,
+      trustFile,
+    );
   }
 
   get isClosed(): boolean {
@@ -273,9 +294,7 @@ class Connection {
       if (attempt?.onPush !== undefined && Array.isArray(message?.events)) attempt.onPush(message);
       else if (attempt !== undefined) {
         this.#sent.delete(id);
-        attempt.onOutcome(
-          decodeReply(message) ?? new DisterError("DISTER_ERR_MESSAGE", { reason: "the reply is not from dister" }),
-        );
+        attempt.onOutcome(decodeReply(message));
       }
     }
   }
@@ -285,6 +304,11 @@ class Connection {
 function encodeCall(id: number, { name, query, body, requestId }: EncodedCall): string {
   const head = JSON.stringify({ id, op: name, query, requestId });
   return body === undefined ? head : `${head.slice(0, -1)},"body":${body}}`;
+}
+
+function decodeReply(message: unknown): Outcome {
+  if ((message as { readonly status?: unknown }).status === 200) return message as ApiSuccess;
+  return decodeError(message) ?? new DisterError("DISTER_ERR_MESSAGE", { reason: "the reply is not from dister" });
 }
 
 function unreachable(peer: string, reason: string, sent: boolean, cause?: Error): DisterError {

@@ -109,20 +109,20 @@ class Subscription {
     }
   }
 
-  #push({ events, logid }: WatchBatch): void {
+  #push({ events, logId }: WatchBatch): void {
     // A batch without a log id is `compacted`, or the state that follows it. The subscription cannot continue then.
-    if (logid === undefined) return this.#end();
+    if (logId === undefined) return this.#end();
     if (this.#received === undefined) void Promise.resolve().then(() => this.#passOn());
     const changes = events[0]?.type === "progress" ? [] : events;
     this.#received = this.#received?.concat(changes) ?? changes;
-    this.#cursor = logid;
+    this.#cursor = logId;
   }
 
   #passOn(): void {
     const events = this.#received!;
     this.#received = undefined;
-    this.#passedOn = events.at(-1)?.logid ?? this.#passedOn;
-    this.#wake({ compacted: false, events, logid: this.#cursor, cluster: this.#query.cluster });
+    this.#passedOn = events.at(-1)?.logId ?? this.#passedOn;
+    this.#wake({ compacted: false, events, logId: this.#cursor, cluster: this.#query.cluster });
   }
 
   #end(): void {

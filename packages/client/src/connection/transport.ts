@@ -1,9 +1,16 @@
-import { type ApiReply, DisterError, ERRORS, type OperationName } from "@dister/types/internal";
+import {
+  type ApiError,
+  type ApiSuccess,
+  type CallParameters,
+  DisterError,
+  ERRORS,
+  type OperationName,
+} from "@dister/types/internal";
 
 /** A call as it is sent, the same for all attempts. */
 export interface EncodedCall {
   readonly name: OperationName;
-  readonly query: Readonly<Record<string, string | number | undefined>> | undefined;
+  readonly query: CallParameters | undefined;
   /** JSON text. */
   readonly body: string | undefined;
   readonly requestId: string | undefined;
@@ -25,7 +32,7 @@ export interface Attempt {
 }
 
 /** A successful reply, or an error. */
-export type Outcome = ApiReply | DisterError;
+export type Outcome = ApiSuccess | DisterError;
 
 /** Ends an attempt. Returns false if the call has certainly not been sent. */
 export type Cancel = () => boolean;
@@ -43,23 +50,18 @@ export interface Transport {
 
 /** An error that a node has sent. All other errors arise in the client. */
 export class ReplyError extends DisterError {
-  /** The field `data` of the error reply. It is null, except in the reply of a node that reports that it is not ready. */
-  readonly data: unknown;
-
   /** @internal */
-  constructor({ code, details, message, data }: ApiReply) {
-    const isKnown = typeof code === "string" && Object.hasOwn(ERRORS, code);
+  constructor({ code, details, detail: message }: ApiError) {
+    const isKnown = Object.hasOwn(ERRORS, code);
     const options = typeof message === "string" && message !== "" ? { message } : {};
     super(isKnown ? code : "DISTER_ERR_INTERNAL", details ?? {}, options);
-    this.data = data;
   }
 }
 
-/** Decodes a reply of a node; undefined for any other value. */
-export function decodeReply(value: unknown): Outcome | undefined {
-  const reply = value as ApiReply | null | undefined;
-  if (reply?.result === 1) return reply;
-  return reply?.result === 0 ? new ReplyError(reply) : undefined;
+/** Returns the error in a message of the WebSocket, or in the body of a failed request; undefined for any other value. */
+export function decodeError(value: unknown): ReplyError | undefined {
+  const { code } = Object(value);
+  return typeof code === "string" && code.startsWith("DISTER_") ? new ReplyError(value as ApiError) : undefined;
 }
 
 /** Returns undefined for text that is not valid JSON. */

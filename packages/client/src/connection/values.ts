@@ -9,7 +9,7 @@ import { invalid } from "./settings.ts";
 /** Text or bytes. A key returns the kind that was written. */
 export type Value = string | Uint8Array;
 
-/** A key with its value, indexes, version, and lease: the record of `GET /kv` in docs/reference/http-api.md, with bytes decoded. */
+/** A key with its value, indexes, version, and lease. docs/reference/http-api.md describes the fields. */
 export type KvRecord = Decoded<EncodedRecord>;
 
 export type Decoded<Encoded> = Omit<Encoded, "value" | "encoding"> & { readonly value: Value };

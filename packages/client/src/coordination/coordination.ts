@@ -107,7 +107,7 @@ export async function once<T>(
   assertNotNested(core, name);
   const { timeoutMs } = request;
   const key = name + DONE_SUFFIX;
-  const ttl = checkedTtl(options.retainMs ?? LIMITS.leaseTtlMsMax, "retainMs");
+  const ttlMs = checkedTtl(options.retainMs ?? LIMITS.leaseTtlMsMax, "retainMs");
   const deadlineMs = platform.clock.nowMs() + request.waitMs;
   const isRepeated = (error: unknown): boolean => isRetryable(error) && platform.clock.nowMs() < deadlineMs;
   const isDone = async (signal: AbortSignal): Promise<boolean> => {
@@ -117,12 +117,12 @@ export async function once<T>(
   };
   // The mark is written even after an abort or the loss of the lock, because the job has been done.
   const markDone = async (reserved: LogId): Promise<unknown> => {
-    const write = (query: { lease: LogId } | { ttl: number }) =>
-      caller.call("kv.set", { query, body: { [key]: settings.name } }, { timeoutMs });
-    const lease = await leases.shared(ttl, { timeoutMs }).catch(() => reserved);
+    const write = (query: { lease: LogId } | { ttlMs: number }) =>
+      caller.call("kv.setMany", { query, body: { [key]: settings.name } }, { timeoutMs });
+    const lease = await leases.shared(ttlMs, { timeoutMs }).catch(() => reserved);
     return await write({ lease }).catch((error: unknown) => {
       if (!isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND")) throw error;
-      return write({ ttl });
+      return write({ ttlMs });
     });
   };
   let hasStarted = false;
@@ -132,7 +132,7 @@ export async function once<T>(
       if (await isDone(holding.signal)) return { ran: false };
       // Reserve the lease for the mark before running the job. If the owner could not create a lease afterwards, the job would
       // run again and again.
-      const reserve = () => leases.shared(ttl, { signal: holding.signal, timeoutMs });
+      const reserve = () => leases.shared(ttlMs, { signal: holding.signal, timeoutMs });
       const reserved = await tasks.retry(reserve, holding.signal, isRepeated);
       lock.assertHeld();
       hasStarted = true;

@@ -98,7 +98,7 @@ export async function releaseLock(
     throw new DisterError("DISTER_ERR_CONFLICT", { reason: `lock '${name}' is not held with token ${token}` });
   }
   if (holder !== null)
-    await caller.call("lock.release", { body: [{ name, lease: holder.lease, token }] }, options, allowed);
+    await caller.call("lock.release", { query: { name, lease: holder.lease, token } }, options, allowed);
   return holder;
 }
 
@@ -178,7 +178,7 @@ class Claim {
    */
   async #claim(sentMs: number): Promise<{ readonly lease: LogId; readonly token?: LogId }> {
     const { caller, platform } = this.#core;
-    const { name, value, ttlMs: ttl, delayMs: delay, waitMs, timeoutMs } = this.#request;
+    const { name, value, ttlMs, delayMs, waitMs, timeoutMs } = this.#request;
     const late = new AbortController();
     let timer: Timer | undefined;
     const abortLater = (): void => {
@@ -188,7 +188,7 @@ class Claim {
     const unknown = this.#unknown;
     this.#unknown = undefined;
     try {
-      const input = { query: { keep: waitMs > 0 ? "1" : undefined }, body: { name, ttl, value, delay } } as const;
+      const input = { query: { name, keep: waitMs > 0 }, body: { ttlMs, value, delayMs } } as const;
       return await caller.call("lock.acquire", input, {
         signal: late.signal,
         timeoutMs,
@@ -210,9 +210,9 @@ class Claim {
   /** Waits for the lock, and returns the fencing token. The claim keeps its place in the queue as long as its lease lasts. */
   async #wait(lease: HeldLease): Promise<LogId> {
     const { caller, tasks } = this.#core;
-    const { name, value, delayMs: delay, timeoutMs } = this.#request;
+    const { name, value, delayMs, timeoutMs } = this.#request;
     const signal = AbortSignal.any([this.#signal, lease.signal]);
-    const input = { query: { keep: "1" }, body: { name, lease: lease.id, value, delay } } as const;
+    const input = { query: { name, keep: true }, body: { lease: lease.id, value, delayMs } } as const;
     const wait = () =>
       caller.call("lock.acquire", { ...input, waitMs: Math.min(this.leftMs, WAIT_MS) }, { signal, timeoutMs });
     for (;;) {

@@ -1,4 +1,4 @@
-import { type KvRecord as EncodedRecord, isDisterError, LIMITS, type OperationReply } from "@dister/types/internal";
+import { isDisterError, type OperationReply } from "@dister/types/internal";
 import {
   type Caller,
   METADATA_OPTIONS,
@@ -51,10 +51,10 @@ export interface KeyHistory {
 }
 
 /**
- * Result of a write. `logid`: the entry that was applied. `changed`: the number of changed keys, services, or instances.
+ * Result of a write. `logId`: the entry that was applied. `changed`: the number of changed keys, services, or instances.
  * `lease`: with `ttlMs`, the id of the new lease.
  */
-export type WriteResult = OperationReply<"kv.set">;
+export type WriteResult = OperationReply<"kv.setMany">;
 
 /** Conditions for all keys of a write. If one is false, nothing is written: `DISTER_ERR_CONFLICT`. */
 export interface Conditions extends WriteOptions {
@@ -153,8 +153,8 @@ export class Kv implements KvClient {
   }
 
   async get(key: string, options: ReadOptions = {}): Promise<string | undefined> {
-    const query = { k: this.#absolute(key), consistency: options.consistency };
-    return await this.#caller.call("kv.get", { query }, options, READ_OPTIONS).catch(ignoreMissingKey);
+    const query = { key: this.#absolute(key), consistency: options.consistency };
+    return await this.#caller.call("kv.value", { query }, options, READ_OPTIONS).catch(ignoreMissingKey);
   }
 
   async getBytes(key: string, options?: ReadOptions): Promise<Uint8Array | undefined> {
@@ -168,14 +168,14 @@ export class Kv implements KvClient {
   }
 
   async record(key: string, options: ReadOptions = {}): Promise<KvRecord | undefined> {
-    const query = { k: this.#absolute(key), consistency: options.consistency, meta: "1" } as const;
-    const record = await this.#caller.call("kv.record", { query }, options, READ_OPTIONS).catch(ignoreMissingKey);
+    const query = { key: this.#absolute(key), consistency: options.consistency } as const;
+    const record = await this.#caller.call("kv.get", { query }, options, READ_OPTIONS).catch(ignoreMissingKey);
     return record && decodeRecord(record, this.#namespace);
   }
 
   async history(key: string, options: ReadOptions & { readonly limit?: number } = {}): Promise<KeyHistory> {
-    const { limit = LIMITS.keyVersionsMax, consistency } = options;
-    const query = { k: this.#absolute(key), history: limit, consistency };
+    const { limit, consistency } = options;
+    const query = { key: this.#absolute(key), limit, consistency };
     const { current, versions } = await this.#caller.call("kv.history", { query }, options, HISTORY_OPTIONS);
     return {
       current: current && decodeRecord(current, this.#namespace),
@@ -200,13 +200,11 @@ export class Kv implements KvClient {
       after: options.after ? this.#absolute(options.after, "after") : undefined,
       separator: options.separator ? checkedName(options.separator, "separator") : undefined,
       contains: options.contains ? checkedName(options.contains, "contains") : undefined,
-      meta: "1",
       consistency: options.consistency,
     } as const;
     const { items, folders, next } = await this.#caller.call("kv.list", { query }, options, PAGE_OPTIONS);
     return {
-      // With `meta`, the items are complete records.
-      items: (items as readonly EncodedRecord[]).map((item) => decodeRecord(item, namespace)),
+      items: items.map((item) => decodeRecord(item, namespace)),
       ...(folders && { folders: folders.map((folder) => folder.slice(namespace.length)) }),
       next: next?.slice(namespace.length) ?? null,
     };
@@ -218,9 +216,19 @@ export class Kv implements KvClient {
     const isOne = typeof first === "string";
     const options = (isOne ? third : (second as SetOptions | undefined)) ?? {};
     const { body, encoding } = this.#encodePairs(isOne ? [[first, second as Value]] : entries(first));
-    const { ifVersion, ifModifyIndex, fence, ifAbsent, lease, ttlMs: ttl, flags, message } = options;
-    const query = { ifVersion, ifModifyIndex, fence, ifAbsent: flag(ifAbsent), lease, ttl, encoding, flags, message };
-    return await this.#caller.call("kv.set", { query, body }, options, SET_OPTIONS);
+    const { ifVersion, ifModifyIndex, fence, ifAbsent, lease, ttlMs, flags, message } = options;
+    const query = {
+      ifVersion,
+      ifModifyIndex,
+      fence,
+      ifAbsent: ifAbsent || undefined,
+      lease,
+      ttlMs,
+      encoding,
+      flags,
+      message,
+    };
+    return await this.#caller.call("kv.setMany", { query, body }, options, SET_OPTIONS);
   }
 
   async setJson(key: string, value: unknown, options?: SetOptions): Promise<WriteResult> {
@@ -228,14 +236,14 @@ export class Kv implements KvClient {
   }
 
   async increment(key: string, by = 1, options: WriteOptions = {}): Promise<OperationReply<"counter.add">> {
-    return await this.#caller.call("counter.add", { body: { key: this.#absolute(key), by } }, options);
+    return await this.#caller.call("counter.add", { query: { key: this.#absolute(key) }, body: { by } }, options);
   }
 
   async delete(keys: string | readonly string[], options: Conditions = {}): Promise<WriteResult> {
     const body = [keys].flat().map((key) => this.#absolute(key));
     const { ifVersion, ifModifyIndex, fence } = options;
     return await this.#caller.call(
-      "kv.delete",
+      "kv.deleteMany",
       { query: { ifVersion, ifModifyIndex, fence }, body },
       options,
       DELETE_OPTIONS,
@@ -277,10 +285,6 @@ export function absolutePrefix(prefix: string, namespace: string): string {
 
 export function ignoreMissingKey(error: unknown): undefined {
   if (!isDisterError(error, "DISTER_ERR_KEY_NOT_FOUND")) throw error;
-}
-
-function flag(isSet: boolean | undefined): "1" | undefined {
-  return isSet === true ? "1" : undefined;
 }
 
 function entries(pairs: Pairs<Value>): Iterable<readonly [string, Value]> {

@@ -68,7 +68,7 @@ export async function runTransaction(
   assertOptions(transaction, ["compare", "then", "else", "ttlMs"]);
   const { compare, then, else: otherwise, ttlMs } = transaction;
   const encode = (steps?: readonly Step[]) => steps?.map((step) => encodeStep(step, namespace));
-  const body = { compare: encode(compare), then: encode(then), else: encode(otherwise), ttl: ttlMs };
+  const body = { compare: encode(compare), then: encode(then), else: encode(otherwise), ttlMs };
   const onlyReads = ttlMs === undefined && [...(then ?? []), ...(otherwise ?? [])].every(({ op }) => op === "get");
   const reply = await caller.call("txn.run", { body: body as OperationBody<"txn.run">, onlyReads }, options);
   return { ...reply, results: reply.results.map((record) => record && decodeRecord(record, namespace)) };

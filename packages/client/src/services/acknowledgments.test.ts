@@ -10,7 +10,7 @@ import { Acknowledgments } from "./acknowledgments.ts";
 interface Sent {
   readonly query: object;
   readonly waitMs?: number;
-  reply(logid: number): void;
+  reply(logId: number): void;
   fail(): void;
 }
 
@@ -28,11 +28,11 @@ function start() {
   const call = (_name: string, input: Pick<Sent, "query">, options: { signal?: AbortSignal }) =>
     new Promise((resolve, reject) => {
       const fail = () => reject(new DisterError("DISTER_ERR_NO_LEADER"));
-      sent.push({ ...input, reply: (logid) => resolve({ logid }), fail });
+      sent.push({ ...input, reply: (logId) => resolve({ logId }), fail });
       options.signal?.addEventListener("abort", fail);
     });
   const caller = { call: call as Caller["call"], state: { status: "connected", url: "", error: undefined } } as const;
-  const position = { logid: 10, busy: [] as string[] };
+  const position = { logId: 10, busy: [] as string[] };
   const instances = new Set(["a"]);
   const acknowledgments = new Acknowledgments({ settings, platform, tasks, caller }, "web", { position, instances });
   const task = tasks.run((signal) => acknowledgments.run(signal));
@@ -48,8 +48,8 @@ function start() {
       acknowledgments.changed();
       await pass();
     },
-    reply: async (logid: number): Promise<void> => {
-      sent.at(-1)!.reply(logid);
+    reply: async (logId: number): Promise<void> => {
+      sent.at(-1)!.reply(logId);
       await pass();
     },
     /** Returns a function that reports whether the choice has been made. */
@@ -70,16 +70,16 @@ async function confirmed() {
 
 test("changes cost no acknowledgment until a drain requests one, which is sent when the table has it", async () => {
   const { sent, change, reply } = await confirmed();
-  for (let logid = 11; logid < 100; logid++) await change({ logid });
+  for (let logId = 11; logId < 100; logId++) await change({ logId });
   await reply(100);
   expect(sent).toHaveLength(2);
-  await change({ logid: 100 });
-  expect(sent.slice(2)).toMatchObject([{ query: { service: "web", logid: 100, busy: "" }, waitMs: 50_000 }]);
+  await change({ logId: 100 });
+  expect(sent.slice(2)).toMatchObject([{ query: { service: "web", logId: 100, busy: "" }, waitMs: 50_000 }]);
 });
 
 test("the end of the requests to a drained instance is sent at once", async () => {
   const { sent, change, reply } = await confirmed();
-  await change({ logid: 11, busy: ["a", "x".repeat(300)] });
+  await change({ logId: 11, busy: ["a", "x".repeat(300)] });
   await reply(11);
   await change({ busy: ["a"] });
   await change({ busy: ["a"] });
@@ -91,8 +91,8 @@ test("the position is sent again after an error, and after a restore", async () 
   const { sent, change, pass } = await confirmed();
   sent.at(-1)!.fail();
   await pass(100);
-  await change({ logid: 3 });
-  expect(sent.slice(2).map(({ query }) => query)).toMatchObject([{ logid: 10 }, { logid: 3 }]);
+  await change({ logId: 3 });
+  expect(sent.slice(2).map(({ query }) => query)).toMatchObject([{ logId: 10 }, { logId: 3 }]);
 });
 
 test.each(["start", "stall"])("after a %s, a choice waits until the table has the last drain", async (cause) => {
@@ -103,7 +103,7 @@ test.each(["start", "stall"])("after a %s, a choice waits until the table has th
   expect(sent.at(-1)).toMatchObject({ waitMs: 0 });
   await reply(20);
   expect(isChosen()).toBe(false);
-  await change({ logid: 20 });
+  await change({ logId: 20 });
   expect([isChosen(), choose()()]).toEqual([true, true]);
 });
 
@@ -115,7 +115,7 @@ test("after a stall in which the service was removed, a choice waits until the t
   await reply(0);
   expect(isChosen()).toBe(false);
   instances.clear();
-  await change({ logid: 20 });
+  await change({ logId: 20 });
   expect(isChosen()).toBe(true);
 });
 
@@ -136,7 +136,7 @@ test("a process that stops following leaves the drains", async () => {
   const { sent, task, pass } = await confirmed();
   const stopped = task.stop();
   await pass();
-  expect(sent.at(-1)).toMatchObject({ query: { leave: "1" } });
+  expect(sent.at(-1)).toMatchObject({ query: { leave: true } });
   sent.at(-1)!.fail();
   await stopped;
 });

@@ -5,8 +5,8 @@ import type { Scope } from "../connection/tasks.ts";
 /** How up to date this process's view of a service is. */
 export interface CallerPosition {
   /** The log id of the state from which the process chooses instances; 0 before the first state has arrived. */
-  readonly logid: LogId;
-  /** The ids of the instances that have been taken out of use as of `logid`, but still have open requests from this process. */
+  readonly logId: LogId;
+  /** The ids of the instances that have been taken out of use as of `logId`, but still have open requests from this process. */
   readonly busy: readonly string[];
 }
 
@@ -77,7 +77,7 @@ export class Acknowledgments {
         .catch(() => undefined);
     this.#confirmation?.abort();
     if (caller.state.status !== "connected") return;
-    const input = { query: { ...this.#position(), leave: "1" }, retries: 0 } as const;
+    const input = { query: { ...this.#position(), leave: true }, retries: 0 } as const;
     await caller.call("subscriber.acknowledge", input, { timeoutMs: CATCH_UP_MS }).catch(() => undefined);
   }
 
@@ -112,14 +112,14 @@ export class Acknowledgments {
     // Acknowledge again if the busy instances change, or if the log id goes down, as it can after the cluster is restored from a
     // backup.
     const isOutdated = (): boolean =>
-      table.position.logid < query.logid || (query.busy !== "" && this.#busy() !== query.busy);
+      table.position.logId < query.logId || (query.busy !== "" && this.#busy() !== query.busy);
     const reply = await this.#until(isOutdated, signal, (ended) =>
       caller.call("subscriber.acknowledge", input, { signal: ended }),
     );
     if (reply === undefined) return;
     // A service that does not exist has no log id.
     const isCurrent = (): boolean =>
-      reply.logid === 0 ? table.instances.size === 0 : table.position.logid >= reply.logid;
+      reply.logId === 0 ? table.instances.size === 0 : table.position.logId >= reply.logId;
     if (!isCurrent()) await this.#until(isCurrent, signal, (ended) => sleep(platform.clock, CATCH_UP_MS, ended));
     if (!isCurrent() || confirmation !== this.#confirmation) return;
     confirmation?.abort();
@@ -150,7 +150,7 @@ export class Acknowledgments {
 
   #position() {
     const { name, id: subscriber } = this.#parts.settings;
-    return { service: this.#service, name, subscriber, logid: this.#table.position.logid, busy: this.#busy() };
+    return { service: this.#service, name, subscriber, logId: this.#table.position.logId, busy: this.#busy() };
   }
 
   #busy(): string {

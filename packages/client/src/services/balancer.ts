@@ -52,7 +52,7 @@ export interface Balancer extends Disposable {
   /**
    * Returns an eligible instance. `lastResort` is set if the instance is unreachable or silent, and there is no other instance.
    * @param key - required for policy `hash`.
-   * @throws DisterError `DISTER_ERR_NO_HEALTHY_NODE` with the cause; `DISTER_ERR_SERVICE_NOT_FOUND` without any instance.
+   * @throws DisterError `DISTER_ERR_NO_HEALTHY_INSTANCE` with the cause; `DISTER_ERR_SERVICE_NOT_FOUND` without any instance.
    */
   pick(key?: string): Instance;
   /** Reports the result of a request to an instance, so that this process avoids it after failures, before its checks fail. */
@@ -173,7 +173,7 @@ export function selectionOf({ policy = "weighted", ...filters }: ChoiceOptions):
       `the option prefer needs the policy first, not ${policy}. To filter by tags with any policy, use the option tags`,
     );
   }
-  return { policy: policy === "weighted" ? "priority" : policy, ...checkedFilters(filters) };
+  return { policy, ...checkedFilters(filters) };
 }
 
 /**

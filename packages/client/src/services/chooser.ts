@@ -54,14 +54,14 @@ export class Chooser {
     this.#balancer = this.#create();
   }
 
-  /** @throws DisterError `DISTER_ERR_NO_HEALTHY_NODE` with the cause, `DISTER_ERR_SERVICE_NOT_FOUND`. */
+  /** @throws DisterError `DISTER_ERR_NO_HEALTHY_INSTANCE` with the cause, `DISTER_ERR_SERVICE_NOT_FOUND`. */
   pick(key?: string): FollowedInstance {
     const balancer = this.#current();
     if (balancer.count === 0) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: this.#table.name });
     const chosen = balancer.pick(key);
     if (balancer.size === 0 && !this.#usesLastResort) {
       const details = { name: this.#table.name, reason: "using unreachable or silent instances as a last resort" };
-      this.#core.tasks.report(new DisterError("DISTER_ERR_NO_HEALTHY_NODE", details));
+      this.#core.tasks.report(new DisterError("DISTER_ERR_NO_HEALTHY_INSTANCE", details));
     }
     this.#usesLastResort = balancer.size === 0;
     return chosen;

@@ -1,6 +1,6 @@
 import type { BalancedInstance } from "@dister/balance/internal";
 import type { WatchEvent } from "@dister/types/internal";
-import { fromApi, type Instance } from "./instances.ts";
+import type { Instance } from "./instances.ts";
 
 /** An instance in the form that the balancer needs. `shown` is the same instance in the form that the application gets. */
 export interface FollowedInstance extends BalancedInstance {
@@ -15,5 +15,5 @@ export type InstanceEvent = Extract<WatchEvent, { type: "instance" }>;
  */
 export function followed({ balancing, ...event }: InstanceEvent): FollowedInstance | null {
   const instance = event.lastResort ?? event.instance;
-  return instance && { ...instance, ...balancing!, shown: fromApi(instance) };
+  return instance && { ...instance, ...balancing!, shown: instance };
 }

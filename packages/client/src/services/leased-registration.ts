@@ -2,7 +2,6 @@ import { backoffMs } from "@dister/model";
 import {
   DisterError,
   isDisterError,
-  isInUse,
   isOwnMachine,
   LIMITS,
   type LogId,
@@ -20,7 +19,7 @@ import { closeServer } from "./close-server.ts";
 import type { CheckDefinition } from "./instances.ts";
 import { type BoundAddress, boundAddress, isServer, type ListeningServer, ownHost } from "./own-address.ts";
 import type { DrainLimits, OwnInstance, RegisterOptions, Registration, RegistrationState } from "./registration.ts";
-import { registrationInput, servicesClient } from "./services.ts";
+import { servicesClient } from "./services.ts";
 
 /** Milliseconds for which a start waits for the cluster; longer than most elections. */
 const START_MS = 2_000;
@@ -142,7 +141,7 @@ export class LeasedRegistration implements Registration {
       for await (const event of watch(this.#core, { service: this.#name }, { signal: scope.signal })) {
         const instance = event.type === "instance" ? event.instance : null;
         // Only the lease identifies the instance of this process, because its predecessor has the same id.
-        if (this.#lease !== undefined && instance?.lease === this.#lease.id && isInUse(instance)) return;
+        if (this.#lease !== undefined && instance?.lease === this.#lease.id && instance.inUse) return;
       }
       throw scope.signal.reason;
     } finally {
@@ -185,7 +184,7 @@ export class LeasedRegistration implements Registration {
       if (!isLost && !this.#mayNeedAgent(error)) throw error;
       // End the lease, so that a late registration has no effect. Then still wait below, because callers may have requests open
       // here.
-      await caller.call("lease.end", { body: [lease.id] }, call);
+      await caller.call("lease.end", { query: { id: lease.id } }, call);
       lease.lost();
     }
     const change = { name: this.#name, id: this.#instance!.id, mode: "draining", lease: lease.id } as const;
@@ -339,13 +338,11 @@ export class LeasedRegistration implements Registration {
     const details = this.#details;
     const draining = this.#phase !== "serving" || undefined;
     const instance = { ...this.#instance, ...details, tags, local, installed, checks: this.#checks, lease, draining };
-    const input = registrationInput({ name: this.#name, instances: [instance] });
-    const renameField = (field: string) => optionName(input.renameField(field), this.#options);
     const ifLease = this.#lastWrite?.lease ?? (draining && lease);
     const { caller } = this.#core;
     const wasFallingBack = caller.isFallingBack;
     await caller
-      .call("instance.set", { query: { ifLease }, body: input.body, renameField }, options)
+      .call("instance.set", { query: { name: this.#name, id: this.#instance!.id, ifLease }, body: instance }, options)
       .finally(() => (this.#lacksAgent ||= wasFallingBack || caller.isFallingBack));
     this.#lacksAgent = wasFallingBack || caller.isFallingBack;
     if (lease !== this.#lease?.id) return;
@@ -369,13 +366,6 @@ export class LeasedRegistration implements Registration {
       beforeExit: () => closeCore(core),
     });
   }
-}
-
-/** Converts the path of a field in the definition that `register` has built to the option from which the field came. */
-function optionName(field: string, { check }: RegisterOptions): string {
-  const option = field.replace(/^0\.(?:instances\.0\.)?/, "");
-  if (typeof check === "string") return option.replace(/^checks\.0\.url/, "check");
-  return option.replace(Array.isArray(check) ? /^checks/ : /^checks\.0/, "check");
 }
 
 function isTaken(error: unknown): boolean {

@@ -46,7 +46,7 @@ export class ServiceTables {
 /**
  * A client's local copy of a service's instances, with the open requests from this process to each instance.
  *
- * The table is *loading* until its watch delivers the first list of instances (`#logid` is undefined). From then on it keeps its
+ * The table is *loading* until its watch delivers the first list of instances (`#logId` is undefined). From then on it keeps its
  * instances, also during an outage. It is *closed* for good after it has been unused for a while, or when the client closes.
  */
 export class ServiceTable {
@@ -77,7 +77,7 @@ export class ServiceTable {
   #slowStartMs = 0;
   #recoveries: RecoveryTimes | undefined;
   /** The log id up to which the instances are known. Undefined until the initial list of instances has arrived completely. */
-  #logid: LogId | undefined;
+  #logId: LogId | undefined;
   /** The latest error of the watch, which explains why the instances are unknown. */
   #lastError: unknown;
   #userCount = 0;
@@ -118,7 +118,7 @@ export class ServiceTable {
    * to which it still has open requests (`busy`). If `busy` is empty, drains up to that log id need not wait for this process.
    */
   get position(): CallerPosition {
-    return { logid: this.#logid ?? 0, busy: [...this.#requests.keys()].filter((id) => !this.#isInUse(id)) };
+    return { logId: this.#logId ?? 0, busy: [...this.#requests.keys()].filter((id) => !this.#isInUse(id)) };
   }
 
   acquire(): void {
@@ -149,7 +149,7 @@ export class ServiceTable {
   /** @throws DisterError as {@link Chooser.pick}, also while the instances are unknown; `DISTER_ERR_CLOSED`. */
   pick(selection: Selection, key?: string): FollowedInstance {
     if (this.#isClosed) throw closedError();
-    if (this.#logid === undefined) throw this.#unknownError();
+    if (this.#logId === undefined) throw this.#unknownError();
     return this.#chooser(selection).pick(key);
   }
 
@@ -188,7 +188,7 @@ export class ServiceTable {
 
   #pending(): Promise<unknown> | undefined {
     if (!this.#waited.signal.aborted) return this.#whenWaited;
-    return this.#logid === undefined || this.#isClosed ? undefined : this.#acknowledgments.confirmed();
+    return this.#logId === undefined || this.#isClosed ? undefined : this.#acknowledgments.confirmed();
   }
 
   #chooser(selection: Selection, key = selectionKey(selection)): Chooser {
@@ -207,10 +207,10 @@ export class ServiceTable {
     };
     const options = { signal, isRepeated, keepsLastResorts: true };
     const states = followState(this.#core, { service: this.name }, options, (event) => event);
-    for await (const { entries, changes, logid } of states) {
+    for await (const { entries, changes, logId } of states) {
       if (changes === undefined) this.#load([...entries.values()]);
       else this.#apply(changes);
-      this.#logid = logid;
+      this.#logId = logId;
       this.#waited.abort();
       if (changes?.length !== 0) for (const observer of this.observers) observer();
       this.#acknowledgments.changed();
@@ -221,14 +221,14 @@ export class ServiceTable {
     const instances = events.flatMap((event) => (event.type === "instance" && followed(event)) || []);
     this.#instances = new Map(instances.map((instance) => [instance.id, instance]));
     this.#nextPosition = (instances.at(-1)?.position ?? -1) + 1;
-    this.#setSlowStart(events.find((event) => event.type === "settings")?.settings?.slowstart ?? 0);
+    this.#setSlowStart(events.find((event) => event.type === "settings")?.settings?.slowStartMs ?? 0);
     this.#recoveries?.update(instances);
     this.#startRecoveries();
   }
 
   #apply(events: readonly WatchEvent[]): void {
     for (const event of events) {
-      if (event.type === "settings") this.#setSlowStart(event.settings?.slowstart ?? 0);
+      if (event.type === "settings") this.#setSlowStart(event.settings?.slowStartMs ?? 0);
       else if (event.type === "instance") this.#change(event);
     }
     this.#startRecoveries();
@@ -269,7 +269,7 @@ export class ServiceTable {
     while (!signal.aborted) {
       await sleep(this.#core.platform.clock, IDLE_CHECK_MS, signal);
       // Drop empty tables early, because any host name in a URL opens a table.
-      const isEmpty = this.#logid !== undefined && this.#instances.size === 0;
+      const isEmpty = this.#logId !== undefined && this.#instances.size === 0;
       if (this.#userCount === 0 && this.#requests.size === 0 && this.#idleMs >= (isEmpty ? IDLE_CHECK_MS : IDLE_MS))
         return;
       this.#idleMs += IDLE_CHECK_MS;
@@ -285,6 +285,6 @@ export class ServiceTable {
     const cause = this.#lastError;
     const text = cause instanceof Error ? cause.message : `no node has answered in ${this.#core.settings.timeoutMs} ms`;
     const details = { name: this.name, reason: `its instances are not known yet: ${text}` };
-    return new DisterError("DISTER_ERR_NO_HEALTHY_NODE", details, { cause });
+    return new DisterError("DISTER_ERR_NO_HEALTHY_INSTANCE", details, { cause });
   }
 }

@@ -1,14 +1,9 @@
 import { compareText } from "@dister/model";
 import { grantedNames, grantedPrefixes } from "@dister/model/deploys";
-import {
-  type InstanceMode,
-  isDisterError,
-  LIMITS,
-  type OperationBody,
-  type OperationReply,
-} from "@dister/types/internal";
+import { type InstanceMode, isDisterError, LIMITS, type OperationReply } from "@dister/types/internal";
 import {
   type Caller,
+  itemsOf,
   METADATA_OPTIONS,
   type MetadataOptions,
   WRITE_OPTIONS,
@@ -16,14 +11,7 @@ import {
 } from "../connection/caller.ts";
 import { checkedInteger, checkedName } from "../connection/settings.ts";
 import { READ_OPTIONS, type ReadOptions, type WriteResult } from "../kv/kv.ts";
-import {
-  fieldAsWritten,
-  fromApi,
-  type Service,
-  type ServiceChecks,
-  type ServiceDefinition,
-  toApi,
-} from "./instances.ts";
+import type { Service, ServiceChecks, ServiceDefinition } from "./instances.ts";
 
 /** Identifies an instance. */
 export interface InstanceName {
@@ -62,9 +50,9 @@ export const MODE_OPTIONS = ["waitMs", "minWaitMs", ...WRITE_OPTIONS] as const;
  * Returns the call parameters that make a node delay its reply to a mode change, such as a drain, until the callers of the
  * instances have acknowledged the change.
  */
-export function modeWait({ waitMs = 0, minWaitMs }: ModeOptions) {
+export function modeInput<Names extends object>(names: Names, { waitMs = 0, minWaitMs }: ModeOptions) {
   const wait = checkedInteger("waitMs", waitMs, 0, LIMITS.propagationWaitMsMax) || undefined;
-  return { query: { minWait: minWaitMs }, waitMs: wait };
+  return { query: { ...names, minWaitMs }, waitMs: wait };
 }
 
 /**
@@ -73,16 +61,12 @@ export function modeWait({ waitMs = 0, minWaitMs }: ModeOptions) {
  */
 export type ModeResult = OperationReply<"instance.setMode">;
 
-/** Status report of an application; `status` is 1 (alive) by default. */
-export interface ServiceReport {
-  readonly name: string;
-  /** Identifies the instance by id, or by its registered host and port. */
-  readonly id?: string;
-  readonly host?: string;
-  readonly port?: number;
+/** What an application says about one of its instances. */
+export interface ServiceReport extends InstanceName {
   /** Id of the check; required if the instance has several of type `ttl`. */
   readonly check?: string;
-  readonly status?: 0 | 1 | "warning";
+  /** Default: `passing`. With `warning`, the instance stays in use. */
+  readonly status?: "passing" | "warning" | "critical";
   /** Reason for the status, up to 256 characters. */
   readonly output?: string;
 }
@@ -96,29 +80,24 @@ export interface ServicesClient {
   /** Returns one service, or undefined if it does not exist. */
   get(name: string, options?: ReadOptions): Promise<Service | undefined>;
   /**
-   * Registers or replaces services atomically. An unchanged instance keeps its state; a new one has its `start` status
-   * until its first check result.
+   * Registers instances atomically, and creates their services. Other instances remain, and so do the settings that a definition
+   * leaves out. An unchanged instance keeps its state; a new one has its `start` status until its first check result. An instance
+   * without `host` and `url` requires an `id`.
    */
   register(services: ServiceDefinition | readonly ServiceDefinition[], options?: WriteOptions): Promise<WriteResult>;
-  /**
-   * Like {@link register}, but only for the given instances: the other instances of the services remain, and so do
-   * `lastResort`, `slowStartMs`, and `forgetMs` unless they are set. Here an instance without `host` and `url` requires an `id`.
-   */
-  registerInstances(
-    services: ServiceDefinition | readonly ServiceDefinition[],
-    options?: WriteOptions,
-  ): Promise<WriteResult>;
+  /** Like {@link register}, but removes the instances and the settings that a definition leaves out. */
+  replace(services: ServiceDefinition | readonly ServiceDefinition[], options?: WriteOptions): Promise<WriteResult>;
   /**
    * Removes instances atomically; missing instances are ignored. A service is removed with its last instance, unless it has
    * settings of its own, such as `lastResort`.
    */
   removeInstances(instances: InstanceName | readonly InstanceName[], options?: WriteOptions): Promise<WriteResult>;
   /**
-   * Sets the mode of instances atomically, for example to `draining`. Unless the change has a `lease`, an instance keeps that
+   * Sets the mode of an instance, for example to `draining`. Unless the change has a `lease`, an instance keeps that
    * mode when it is registered again.
    * @throws DisterError `DISTER_ERR_INSTANCE_NOT_FOUND`.
    */
-  setMode(changes: InstanceModeChange | readonly InstanceModeChange[], options?: ModeOptions): Promise<ModeResult>;
+  setMode(change: InstanceModeChange, options?: ModeOptions): Promise<ModeResult>;
   /**
    * Returns the check results of each instance that the leader has received.
    * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`.
@@ -128,7 +107,7 @@ export interface ServicesClient {
    * Reports the status of an instance with a `ttl` check. A report is valid for the `ttlMs` of the instance, so repeat it
    * several times within this time.
    */
-  report(report: ServiceReport | readonly ServiceReport[], options?: WriteOptions): Promise<void>;
+  report(report: ServiceReport, options?: WriteOptions): Promise<void>;
   /** Removes services by name, atomically; missing services are ignored. */
   remove(names: string | readonly string[], options?: WriteOptions): Promise<WriteResult>;
 }
@@ -136,9 +115,8 @@ export interface ServicesClient {
 export function servicesClient(caller: Caller): ServicesClient {
   return {
     async list(options = {}) {
-      const query = { prefix: options.prefix || undefined, consistency: options.consistency };
-      const services = await caller.call("service.all", { query }, options, ["prefix", ...READ_OPTIONS]);
-      return Object.values(services).map(fromApi);
+      const query = { prefix: options.prefix || undefined, limit: 0, consistency: options.consistency };
+      return await caller.call("service.list", { query }, options, ["prefix", ...READ_OPTIONS]).then(itemsOf);
     },
     async listReadable(options = {}) {
       const { rules } = await caller.call("token.self", {}, options, READ_OPTIONS);
@@ -152,35 +130,24 @@ export function servicesClient(caller: Caller): ServicesClient {
     async get(name, options = {}) {
       const query = { name: checkedName(name), consistency: options.consistency };
       try {
-        return fromApi(await caller.call("service.get", { query }, options, READ_OPTIONS));
+        return await caller.call("service.get", { query }, options, READ_OPTIONS);
       } catch (error) {
         if (isDisterError(error, "DISTER_ERR_SERVICE_NOT_FOUND")) return undefined;
         throw error;
       }
     },
-    register: (services, options) => caller.call("service.set", registrationInput(services), options),
-    registerInstances: (services, options) => caller.call("instance.set", registrationInput(services), options),
-    removeInstances: (instances, options) => caller.call("instance.delete", { body: [instances].flat() }, options),
-    async setMode(changes, options = {}) {
-      return caller.call("instance.setMode", { body: [changes].flat(), ...modeWait(options) }, options, MODE_OPTIONS);
+    register: (services, options) => caller.call("service.setMany", { body: [services].flat() }, options),
+    replace: (services, options) =>
+      caller.call("service.setMany", { query: { replace: true }, body: [services].flat() }, options),
+    removeInstances: (instances, options) => caller.call("instance.deleteMany", { body: [instances].flat() }, options),
+    async setMode({ name, id, ...body }, options = {}) {
+      return caller.call("instance.setMode", { body, ...modeInput({ name, id }, options) }, options, MODE_OPTIONS);
     },
-    async checks(name, options) {
-      return fromApi(
-        await caller.call("check.list", { query: { name: checkedName(name) } }, options, METADATA_OPTIONS),
-      );
+    checks: async (name, options) =>
+      caller.call("check.list", { query: { name: checkedName(name) } }, options, METADATA_OPTIONS),
+    async report({ name, id, ...body }, options) {
+      await caller.call("check.report", { query: { name, id }, body }, options);
     },
-    async report(reports, options) {
-      await caller.call("check.report", { body: [reports].flat() }, options);
-    },
-    remove: (names, options) => caller.call("service.delete", { body: [names].flat() }, options),
-  };
-}
-
-/** Returns the input of a call that registers services or instances. */
-export function registrationInput(services: ServiceDefinition | readonly ServiceDefinition[]) {
-  const definitions = [services].flat();
-  return {
-    body: toApi(definitions) as OperationBody<"service.set">,
-    renameField: (field: string) => fieldAsWritten(field, definitions),
+    remove: (name, options) => caller.call("service.delete", { query: { name } }, options),
   };
 }

@@ -1,7 +1,6 @@
 import type * as api from "@dister/types/internal";
 import { DisterError } from "@dister/types/internal";
 import { type Decoded, decodeRecord, type KvRecord } from "../connection/values.ts";
-import { fromApi, type ServiceEvent } from "../services/instances.ts";
 
 /** The things that can be watched within a namespace. */
 export type WatchedName =
@@ -20,7 +19,7 @@ export type Watched =
   | { readonly members: true };
 
 /**
- * An event from a watch of `Target`, by default of any target. `logid` is the log id of the change. `GET /watch` in
+ * An event from a watch of `Target`, by default of any target. `logId` is the log id of the change.
  * docs/reference/http-api.md lists the fields.
  */
 export type WatchEvent<Target extends Watched = Watched> = ApiEvent<"progress" | "compacted"> | WatchChange<Target>;
@@ -32,7 +31,7 @@ export type WatchChange<Target extends Watched> = Target extends { readonly lock
     ? ApiEvent<"members">
     : Target extends WatchedName
       ? KeyEvent
-      : ServiceEvent;
+      : ApiEvent<"settings" | "instance">;
 
 type KeyEvent = WithPrevious<Decoded<ApiEvent<"put">>> | WithPrevious<ApiEvent<"delete" | "expire">>;
 type WithPrevious<Event> = Omit<Event, "previous"> & { readonly previous?: KvRecord | null };
@@ -56,12 +55,8 @@ export function decodeEvent(event: api.WatchEvent, namespace: string): WatchEven
     case "record":
     case "machine":
       throw new DisterError("DISTER_ERR_MESSAGE", { reason: "an event that only client nodes request" });
-    case "members":
-    case "progress":
-    case "compacted":
-      return event;
     default:
-      return fromApi(event);
+      return event;
   }
 }
 

@@ -15,12 +15,12 @@ export interface WatchedState<Event> {
    */
   readonly entries: ReadonlyMap<string, Event>;
   /**
-   * The events since the previous state, in order; empty if only `logid` has advanced. Undefined for the first state, and if
+   * The events since the previous state, in order; empty if only `logId` has advanced. Undefined for the first state, and if
    * changes were missed: `entries` is then a new map.
    */
   readonly changes: readonly Event[] | undefined;
   /** The state includes all changes up to this log id. */
-  readonly logid: api.LogId;
+  readonly logId: api.LogId;
 }
 
 /**
@@ -39,7 +39,7 @@ export async function* followState<Event>(
   let entries = new Map<string, Event>();
   let changes: Event[] | undefined;
   try {
-    for await (const { events, logid } of openWatch(core, watchTarget(watched, ""), { ...options, signal })) {
+    for await (const { events, logId } of openWatch(core, watchTarget(watched, ""), { ...options, signal })) {
       signal.throwIfAborted();
       for (const event of events) {
         if (event.type === "compacted") {
@@ -55,8 +55,8 @@ export async function* followState<Event>(
         }
       }
       // A batch without a log id is only a part of the state, so wait for the rest.
-      if (logid === undefined) continue;
-      yield { entries, changes, logid };
+      if (logId === undefined) continue;
+      yield { entries, changes, logId };
       changes = [];
     }
   } catch (error) {

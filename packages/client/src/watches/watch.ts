@@ -116,7 +116,7 @@ class WatchSource implements Watches {
   }
 
   state(watched: WatchQuery, after?: string): Promise<WatchState> {
-    const input = { query: { ...watchParameters(watched), after }, waitMs: 0, isBackground: true };
+    const input = { query: { ...watchParameters(watched), after }, isBackground: true };
     return this.#repeat(() => this.#core.caller.call("watch.state", input, { signal: this.#signal }));
   }
 

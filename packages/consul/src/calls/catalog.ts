@@ -115,7 +115,7 @@ export class Catalog {
     const key = nodeKey(name);
     // If a service has only one instance, the index has already matched that instance.
     const has = ({ service, instance }: Entry): boolean =>
-      service.node.length === 1 || this.#keysOf(service.name, instance).includes(key);
+      service.instances.length === 1 || this.#keysOf(service.name, instance).includes(key);
     const services = this.#index
       .get(key)
       .filter((one) => one.name !== NODE_CHECKS_SERVICE && (visible?.has(one.name) ?? true));
@@ -194,7 +194,7 @@ export class Catalog {
  * installed instances that are not running.
  */
 export function entriesOf(service: Service): Entry[] {
-  return service.node.filter(isAdvertised).map((instance) => ({ service, instance }));
+  return service.instances.filter(isAdvertised).map((instance) => ({ service, instance }));
 }
 
 /** Returns the matching instances of some services lazily, because collecting 10,000 at once would block the event loop. */

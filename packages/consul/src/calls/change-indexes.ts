@@ -71,7 +71,7 @@ export class ChangeIndexes {
     const own = Math.min(service[field], shown.get(service.name) ?? service[field]);
     if (own >= this.last.nodes) return own;
     const { nodes } = catalog;
-    return service.node.reduce((index, one) => Math.max(index, this.#node(nodes.nodeOf(one))), own);
+    return service.instances.reduce((index, one) => Math.max(index, this.#node(nodes.nodeOf(one))), own);
   }
 
   /**

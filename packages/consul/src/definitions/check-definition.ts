@@ -33,7 +33,7 @@ const FORGET_MS_MIN = 60_000;
 const UNSUPPORTED = ["UDP", "H2PING", "DockerContainerID", "AliasService", "AliasNode", "OSService"];
 
 const TARGETS: Readonly<Record<string, (fields: Fields) => CheckInput>> = {
-  HTTP: webTarget,
+  HTTP: httpTarget,
   TCP: (fields) => ({ type: "tcp", ...addressOf(fields, "TCP"), ...tlsOf(fields, "TCPUseTLS") }),
   GRPC: (fields) => ({ type: "grpc", ...addressOf(fields, "GRPC"), ...tlsOf(fields, "GRPCUseTLS") }),
   TTL: (fields) => ({ type: "ttl", ttl: fields.durationMs("TTL") }),
@@ -104,14 +104,14 @@ function timingOf(fields: Fields) {
   if ((fields.number("FailuresBeforeWarning") || fall) !== fall)
     throw unsupported(fields.pathOf("FailuresBeforeWarning"));
   return {
-    interval: Math.max(intervalMs, INTERVAL_MS_MIN),
-    timeout: fields.durationMs("Timeout") || TIMEOUT_MS,
+    intervalMs: Math.max(intervalMs, INTERVAL_MS_MIN),
+    timeoutMs: fields.durationMs("Timeout") || TIMEOUT_MS,
     rise: fields.number("SuccessBeforePassing") || 1,
     fall,
   };
 }
 
-function webTarget(fields: Fields): CheckInput {
+function httpTarget(fields: Fields): CheckInput {
   const url = fields.text("HTTP")!;
   const lines = fields.entries("Header").flatMap(([name, given]) => {
     // Drop the header `Connection`, because each check request uses a connection of its own.
@@ -124,7 +124,7 @@ function webTarget(fields: Fields): CheckInput {
   // dister verifies the certificate against the header `Host`, so `TLSServerName` becomes that header.
   if (serverName !== undefined) lines.unshift(`Host: ${serverName}`);
   return {
-    type: "web",
+    type: "http",
     url,
     expect: "2xx",
     method: fields.text("Method"),

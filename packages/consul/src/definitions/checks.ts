@@ -1,5 +1,5 @@
 import { CATALOG_META, passesOwnChecks, reportedNote } from "@dister/model";
-import type { InstanceConfig, Service, ServiceInstance, ServiceNode } from "@dister/types/internal";
+import type { InstanceConfig, InstanceSpec, Service, ServiceInstance } from "@dister/types/internal";
 import { defaultCheckId, serviceIdOf, serviceNameOf, unescapedId } from "../base/ids.ts";
 
 /** The statuses of a check, from best to worst. */
@@ -43,7 +43,7 @@ const FAILED_NODE_CHECK = { ...FAILED_SERF_CHECK, name: "Node checks", output: "
 /** The id of the maintenance check of a node, and the prefix of the id of the maintenance check of a service. */
 export const MAINTENANCE_ID = Object.freeze({ node: "_node_maintenance", service: "_service_maintenance:" });
 
-const TYPES: Readonly<Record<string, string>> = { web: "http", custom: "script" };
+const TYPES: Readonly<Record<string, string>> = { custom: "script" };
 
 /** Returns the health of an instance as a Consul status. It ignores whether the instance is draining or in maintenance. */
 export function statusOf(instance: ServiceInstance): CheckStatus {
@@ -112,7 +112,7 @@ export function maintenanceCheck(serviceId: string | undefined, reason = ""): Ch
 }
 
 /** Checks from `catalog/register`, which keep their status until the next registration. */
-export function fixedChecksOf({ meta = {} }: ServiceNode): CheckState[] {
+export function fixedChecksOf({ meta = {} }: InstanceSpec): CheckState[] {
   return Object.entries(meta).flatMap(([field, text]) => {
     const read = field.startsWith(CATALOG_META.fixedCheck) ? metaJson(text) : undefined;
     if (!Array.isArray(read) || read.length !== 5 || !STATUSES.includes(read[2])) return [];

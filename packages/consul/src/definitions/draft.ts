@@ -5,11 +5,11 @@ import {
   escapedId,
   NODE_CHECKS_SERVICE,
   nodeInstanceId,
-  redactNode,
+  redactInstance,
 } from "@dister/model";
 
-import { DisterError, LIMITS, type ServiceConfig, type ServiceInstance } from "@dister/types/internal";
-import { firstProblem, ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { DisterError, LIMITS, type ServiceInstance, type ServiceSpec } from "@dister/types/internal";
+import { firstProblem, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import { Fields } from "../base/fields.ts";
 import { foldedName, instanceIdOf } from "../base/ids.ts";
@@ -52,7 +52,7 @@ export class Draft {
     const id = instanceIdOf(fields.text("ID") ?? name, node.name);
     const port = fields.number("Port") || undefined;
     const { passing, warning } = weightsIn(fields);
-    const draft = new Draft(storedName(name), { id, host, port, tags: fields.texts("Tags"), priority: passing });
+    const draft = new Draft(storedName(name), { id, host, port, tags: fields.texts("Tags"), weight: passing });
     const tagged = fields.entries("TaggedAddresses").map(([tag, value]) => {
       const address = new Fields(value, fields.pathOf("TaggedAddresses"));
       return [tag, { Address: address.text("Address") ?? "", Port: address.number("Port") ?? 0 }] as const;
@@ -82,7 +82,7 @@ export class Draft {
     draft.#describe(node, fields.entries("NodeMeta"), fields.entries("TaggedAddresses"));
     draft.meta.set(CATALOG_META.nodeId, fields.text("ID"));
     draft.meta.delete(CATALOG_META.node);
-    return draft.validated().node[0]!.meta ?? {};
+    return draft.validated().instances[0]!.meta ?? {};
   }
 
   static ofEntry({ service, instance }: Entry, host = instance.host): Draft {
@@ -106,14 +106,14 @@ export class Draft {
    * a check now goes to another address.
    */
   keepChecks(instance: ServiceInstance): void {
-    const { checks, start, forget } = redactNode(instance);
+    const { checks, start, forgetMs } = redactInstance(instance);
     if (checks === undefined)
       throw unsupported("Changing an instance without a list of `checks`", "use `dister service add`");
     for (const [at, id] of checkIdsOf({ instance }).map(escapedId).entries())
       this.#checks.set(id, { ...checks[at]!, id });
     for (const check of fixedChecksOf(instance)) this.#fixed.set(check.id, check);
     this.#startsCritical = checks.length > 0 && start !== "passing";
-    this.#forgetMs = forget === undefined ? undefined : Number(forget);
+    this.#forgetMs = forgetMs === undefined ? undefined : Number(forgetMs);
   }
 
   /** Adds checks, or replaces those with the same ids. */
@@ -146,7 +146,7 @@ export class Draft {
    * Returns the validated definition: the service with this one instance.
    * @throws DisterError `DISTER_ERR_INVALID`, with the names that the fields have in dister.
    */
-  validated(): ServiceConfig {
+  validated(): ServiceSpec {
     const checks = [...this.#checks.values()];
     const fixed = [...this.#fixed.values()];
     if (checks.length > 0 && fixed.length > 0) throw unsupported("Mixing checks of the agent and of the catalog");
@@ -159,13 +159,13 @@ export class Draft {
       meta: defined(Object.fromEntries([...this.meta, ...fixedChecksMeta(fixed)])),
       checks: checks.map(defined),
       start: isCritical ? "critical" : "passing",
-      forget: checks.length > 0 && !isNode ? this.#forgetMs : undefined,
+      forgetMs: checks.length > 0 && !isNode ? this.#forgetMs : undefined,
     });
-    const service = { name: this.service, node: [instance] };
-    const read = ServiceConfigSchema.safeParse(service);
+    const service = { name: this.service, instances: [instance] };
+    const read = ServiceSpecSchema.safeParse(service);
     if (read.success) return read.data;
     const problem = firstProblem(read.error, service, "service");
-    throw new DisterError("DISTER_ERR_INVALID", { ...problem, field: problem.field.replace("node.0.", "") });
+    throw new DisterError("DISTER_ERR_INVALID", { ...problem, field: problem.field.replace("instances.0.", "") });
   }
 
   #describe(

@@ -1,5 +1,5 @@
 import { CATALOG_META, type CatalogNode, NODE_CHECKS_SERVICE } from "@dister/model";
-import { type DirectoryContent, DisterError, isDisterError, type ServiceConfig } from "@dister/types/internal";
+import { type DirectoryContent, DisterError, isDisterError, type ServiceSpec } from "@dister/types/internal";
 import { InstancesSchema, parseServices } from "@dister/types/internal/schemas";
 import { Fields } from "../base/fields.ts";
 import { instanceIdOf } from "../base/ids.ts";
@@ -15,7 +15,7 @@ interface CheckOwner {
    */
   readonly id?: string;
   /** Returns the definition with these additional checks. @throws DisterError if the result is invalid. */
-  readonly withChecks: (checks: readonly CheckDefinition[]) => ServiceConfig;
+  readonly withChecks: (checks: readonly CheckDefinition[]) => ServiceSpec;
 }
 
 interface ServiceFile {
@@ -60,7 +60,7 @@ interface Instance {
   readonly target: CheckOwner;
   readonly files: Set<string>;
   readonly checks: CheckDefinition[];
-  service: ServiceConfig;
+  service: ServiceSpec;
 }
 
 /** Joins the instances and the checks of several files. */
@@ -76,7 +76,7 @@ class Instances {
   addTargets({ name, targets }: ServiceFile): void {
     for (const target of targets) {
       const service = target.withChecks([]);
-      const id = target.id ?? `${service.node[0]!.id} of ${service.name}`;
+      const id = target.id ?? `${service.instances[0]!.id} of ${service.name}`;
       const [other] = this.#byId.get(id)?.files ?? [];
       if (other !== undefined) throw invalid("id", id, `an id that is not in ${other} already`);
       this.#byId.set(id, { target, files: new Set([name]), checks: [], service });
@@ -100,7 +100,8 @@ class Instances {
 }
 
 function fileOf(name: string, json: unknown, node: CatalogNode): ServiceFile {
-  const isOwnFormat = Array.isArray(json) || Array.isArray((json as { node?: unknown } | null)?.node);
+  // With `node`, the file has the words of 2018. It gets an error, and does not pass for settings of Consul.
+  const isOwnFormat = Array.isArray(json) || (isObject(json) && ("instances" in json || Array.isArray(json["node"])));
   if (isOwnFormat) return { name, targets: ownTargets([json].flat(), node), checks: [], omitted: [] };
   const root = new Fields(json);
   const targets = [...root.objects("service"), ...root.objects("services")].map((fields) => {
@@ -124,7 +125,7 @@ function fileOf(name: string, json: unknown, node: CatalogNode): ServiceFile {
 }
 
 function consulTarget(id: string, newDraft: () => Draft, own: readonly CheckDefinition[]): CheckOwner {
-  const withChecks = (checks: readonly CheckDefinition[]): ServiceConfig => {
+  const withChecks = (checks: readonly CheckDefinition[]): ServiceSpec => {
     const draft = newDraft();
     draft.setChecks([...own, ...checks]);
     return draft.validated();
@@ -139,14 +140,14 @@ function consulTarget(id: string, newDraft: () => Draft, own: readonly CheckDefi
 function ownTargets(given: readonly unknown[], { name, address }: CatalogNode): CheckOwner[] {
   const withHost = (one: unknown) => (isObject(one) && !("url" in one) ? { host: address, ...one } : one);
   const withHosts = given.map((one) =>
-    isObject(one) && Array.isArray(one["node"]) ? { ...one, node: one["node"].map(withHost) } : one,
+    isObject(one) && Array.isArray(one["instances"]) ? { ...one, instances: one["instances"].map(withHost) } : one,
   );
   return parseServices(InstancesSchema, withHosts).flatMap((service) => {
     if (service.name === NODE_CHECKS_SERVICE) throw invalid("name", service.name, "a name that is not reserved");
-    return service.node.map((instance) => {
+    return service.instances.map((instance) => {
       const id = instanceIdOf(instance.id, name);
       const meta = { ...instance.meta, [CATALOG_META.node]: name };
-      return { withChecks: () => ({ ...service, node: [{ ...instance, id, meta }] }) };
+      return { withChecks: () => ({ ...service, instances: [{ ...instance, id, meta }] }) };
     });
   });
 }

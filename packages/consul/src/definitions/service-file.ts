@@ -1,5 +1,5 @@
 import { isLoopback } from "@dister/model";
-import { DisterError, isDisterError, type ServiceConfig, writtenAddress } from "@dister/types/internal";
+import { DisterError, isDisterError, type ServiceSpec, writtenAddress } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
 import { Fields } from "../base/fields.ts";
 import { type CheckDefinition, type CheckInput, checkDefinitionOf, checksIn } from "./check-definition.ts";
@@ -7,7 +7,7 @@ import { Draft } from "./draft.ts";
 
 export interface ImportedServices {
   /** The imported services, each with one instance. */
-  readonly services: readonly ServiceConfig[];
+  readonly services: readonly ServiceSpec[];
   /** The paths of the fields that were left out because dister has no equivalent. Some are followed by a reason. */
   readonly omitted: readonly string[];
 }

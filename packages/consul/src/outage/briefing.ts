@@ -85,7 +85,7 @@ export function hasRight({ prefixes, exactRules }: Rights, right: Right, name = 
  * @param entry - the instance to which the check belongs.
  */
 export function listedCheck(shown: ListedCheck["shown"], entry: Entry | undefined): ListedCheck {
-  const ttl = entry?.instance.checks?.[checkIdsOf(entry).indexOf(shown.CheckID)]?.ttl;
+  const ttl = entry?.instance.checks?.[checkIdsOf(entry).indexOf(shown.CheckID)]?.ttlMs;
   return { shown, scope: entry?.service.name ?? NODE_CHECKS_SERVICE, ttlMs: Number(ttl) || undefined };
 }
 

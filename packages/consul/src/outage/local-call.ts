@@ -210,7 +210,7 @@ export class LocalCall {
     const service = draft.validated();
     for (const need of registrationNeeds([service])) if (need.right !== "lease") this.#require(need.right, need.name);
     const checkStates = draft.given.map(({ status }) => ({ status, output: "" }));
-    const instance = { ...service.node[0], health: "passing", mode: "active", checkStates, definedIndex: 0 };
+    const instance = { ...service.instances[0], health: "passing", mode: "active", checkStates, definedIndex: 0 };
     return { service: { name: service.name, definedIndex: 0, modifyIndex: 0 }, instance } as unknown as Entry;
   }
 

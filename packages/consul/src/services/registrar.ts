@@ -1,5 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
-import { CATALOG_META, definitionOf, memberMachine, NODE_CHECKS_SERVICE, nodeNameOf, redactNode } from "@dister/model";
+import {
+  CATALOG_META,
+  definitionOf,
+  memberMachine,
+  NODE_CHECKS_SERVICE,
+  nodeNameOf,
+  redactInstance,
+} from "@dister/model";
 import {
   type BackendCall,
   DisterError,
@@ -9,8 +16,8 @@ import {
   machineNeeds,
   type Permission,
   registrationNeeds,
-  type ServiceConfig,
   type ServiceInstance,
+  type ServiceSpec,
   withoutLoopback,
 } from "@dister/types/internal";
 import type { ServiceReport } from "@dister/types/internal/schemas";
@@ -19,8 +26,6 @@ import type { Lookup } from "../calls/catalog.ts";
 import type { ConsulCall, RouteParts } from "../calls/route.ts";
 import { allCheckIdsOf, type CheckStatus, type Entry } from "../definitions/checks.ts";
 import { Draft } from "../definitions/draft.ts";
-
-const REPORTED_STATUS = { passing: 1, warning: "warning", critical: 0 } as const;
 
 /** What `catalog/register` does to a node. There is no command if the node stays as it is. */
 export interface NodeChange {
@@ -109,8 +114,8 @@ export class Registrar {
     await access.require(writeNeeds([entry]));
     const { [CATALOG_META.reason]: old = "", ...others } = instance.meta ?? {};
     if (reason !== undefined && oneLine(reason) !== old) {
-      const node = [{ ...definitionOf(instance), meta: { ...others, [CATALOG_META.reason]: oneLine(reason) } }];
-      await access.write({ type: "instanceSet", services: [{ name: service.name, type: service.type, node }] });
+      const instances = [{ ...definitionOf(instance), meta: { ...others, [CATALOG_META.reason]: oneLine(reason) } }];
+      await access.write({ type: "instanceSet", services: [{ name: service.name, type: service.type, instances }] });
     }
     const mode = reason === undefined ? "active" : "maintenance";
     await access.write({ type: "instanceMode", changes: [{ ...nameOf(entry), mode }] });
@@ -131,19 +136,19 @@ export class Registrar {
     });
   }
 
-  #isStored({ name: service, node: [given] }: ServiceConfig): boolean {
+  #isStored({ name: service, instances: [given] }: ServiceSpec): boolean {
     const old = this.stored({ service, id: given!.id });
     // Compare the checking member too. A node that has rejoined under its name has a new id, and must take over its loopback
     // checks.
     const member = old?.member && (given!.member ?? this.#parts.backend.self);
-    const stored = old === undefined ? [] : [definitionOf(old), redactNode(definitionOf(old))];
+    const stored = old === undefined ? [] : [definitionOf(old), redactInstance(definitionOf(old))];
     return stored.some((one) => isDeepStrictEqual(one, { ...given, ...(member && { member }) }));
   }
 
   /** Returns the other instances on a draft's node that use the draft's id, or the id of one of its new checks. */
   #displacedBy(access: BackendCall, draft: Draft) {
     const { catalog } = this.#parts;
-    const instance = draft.validated().node[0]!;
+    const instance = draft.validated().instances[0]!;
     const old = this.stored(draft);
     const node = nodeNameOf(instance);
     const isWritable = ({ service }: Entry): boolean => access.allows({ right: "service:write", name: service.name });
@@ -181,7 +186,7 @@ export function reportOf(
   { service: name, id }: InstanceName,
   { check, status, output }: { check: string; status: CheckStatus; output: string },
 ): ServiceReport {
-  return { name, id, check, status: REPORTED_STATUS[status], output: oneLine(output) };
+  return { name, id, check, status, output: oneLine(output) };
 }
 
 export function writeNeeds(entries: readonly Entry[]): Permission[] {

@@ -32,7 +32,7 @@ export function oneService(
     right: "service:read",
     targets: [...services, { type: "members" }, { type: "machines" }],
     sources: () => [service(), catalog.nodes],
-    isSmall: (isCached) => (service()?.node.length ?? 0) <= FEW_INSTANCES && isCached(),
+    isSmall: (isCached) => (service()?.instances.length ?? 0) <= FEW_INSTANCES && isCached(),
     index: (visible) => {
       const stored = catalog.storedName(name);
       // Try the lowercase name too, because a deleted service no longer has a stored name.

@@ -199,10 +199,10 @@ export class BakeJudge {
       { key: keys.trial, modifyIndex: 0 },
     ];
     try {
-      const { succeeded, logid } = await this.#parts.client.txn({ compare, then });
+      const { succeeded, logId } = await this.#parts.client.txn({ compare, then });
       if (succeeded && hasNotices) this.#unconfirmed = undefined;
       if (succeeded) this.#announce(write);
-      return succeeded ? logIdIndex(logid) : undefined;
+      return succeeded ? logIdIndex(logId) : undefined;
     } catch (error) {
       if (hasNotices) this.#unconfirmed = write;
       this.see(this.#now);

@@ -179,13 +179,19 @@ export class Reporter {
   }
 }
 
+const MISSING = [
+  "DISTER_ERR_SERVICE_NOT_FOUND",
+  "DISTER_ERR_INSTANCE_NOT_FOUND",
+  "DISTER_ERR_LEASE_NOT_FOUND",
+] as const;
+
 /**
- * Whether an error says that the lease has expired, or that an operator has removed the service. If the service has other instances,
- * the cluster refuses the id in the report of the health.
+ * Whether an error says that the lease has expired, or that an operator has removed the service. If the instance is absent,
+ * the cluster refuses its id in the report of the health.
  */
 function isRemoval(error: unknown): boolean {
-  if (isDisterError(error, "DISTER_ERR_INVALID")) return error.details["field"] === "0.id";
-  return isDisterError(error, "DISTER_ERR_SERVICE_NOT_FOUND") || isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND");
+  if (isDisterError(error, "DISTER_ERR_INVALID")) return error.details["field"] === "id";
+  return MISSING.some((code) => isDisterError(error, code));
 }
 
 /** Whether repeating the call soon would only meet the same error. */

@@ -19,7 +19,7 @@ export interface Situation {
 
 /** The result of the check named `processes`. */
 export interface Health {
-  readonly status: 0 | 1 | "warning";
+  readonly status: "passing" | "warning" | "critical";
   readonly output: string;
 }
 
@@ -85,17 +85,17 @@ export function healthOf(
 ): Health {
   if (isHealthy && refusal !== undefined) return { status: "warning", output: "it serves an outdated version" };
   if (isBusy) return { status: "warning", output: "all its processes are busy" };
-  if (isHealthy) return { status: 1, output: "a process passes its check" };
+  if (isHealthy) return { status: "passing", output: "a process passes its check" };
   // Nothing is wrong with an idle instance, but callers must not be sent to its port.
   if (target !== undefined && count === 0 && !isFetching && refusal === undefined)
-    return { status: hasPort ? 0 : 1, output: "it has no process to run" };
+    return { status: hasPort ? "critical" : "passing", output: "it has no process to run" };
   const failing = processes.find(({ state }) => state === "failing");
-  if (failing !== undefined) return { status: 0, output: `no process passes its check: ${failing.output}` };
+  if (failing !== undefined) return { status: "critical", output: `no process passes its check: ${failing.output}` };
   const reason = processes.find(({ lastEnd }) => lastEnd)?.lastEnd?.reason;
-  if (reason !== undefined) return { status: 0, output: `no process is running; the last one ${reason}` };
+  if (reason !== undefined) return { status: "critical", output: `no process is running; the last one ${reason}` };
   const isWaiting = processes.length === 0;
   return {
-    status: 0,
+    status: "critical",
     output: (isWaiting && (isFetching ? START_NOTES.fetching : refusal?.reason)) || START_NOTES.starting,
   };
 }

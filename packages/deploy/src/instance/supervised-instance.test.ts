@@ -259,7 +259,7 @@ test("the watch of the cluster's verdict is repeated after an error, and ends wi
 });
 
 test.for([
-  ["the end of its lease", new DisterError("DISTER_ERR_INVALID", { field: "0.id" }), "registers again"],
+  ["the end of its lease", new DisterError("DISTER_ERR_INVALID", { field: "id" }), "registers again"],
   ["any other refusal", DENIED, "no right"],
 ] as const)("a fresh machine outlives %s between its registration and its first health", async ([, error, line]) => {
   const { site, open, health, refused, logged } = await ready();

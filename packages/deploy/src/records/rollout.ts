@@ -131,7 +131,7 @@ const CHANGES = object<Changes>({
 const STAGE = object<Stage>({
   step: oneOf(...STEPS, "stop", "release"),
   size: matching(/^\d{1,6}%?$/),
-  instances: optional(list(text, LIMITS.serviceNodesMax)),
+  instances: optional(list(text, LIMITS.serviceInstancesMax)),
 });
 
 const ROLLOUT = object<Rollout>({

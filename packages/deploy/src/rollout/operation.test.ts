@@ -78,8 +78,8 @@ test("a call waits through an outage for two minutes, says so once, and pauses l
 
 test("a write is repeated under one request id and without the signal, and the next write has another id", async () => {
   const { context, clock, txn } = operation({ signal: new AbortController().signal });
-  txn.mockRejectedValueOnce(UNKNOWN).mockResolvedValueOnce({ succeeded: true, logid: 7 });
-  txn.mockResolvedValueOnce({ succeeded: false, logid: 8 });
+  txn.mockRejectedValueOnce(UNKNOWN).mockResolvedValueOnce({ succeeded: true, logId: 7 });
+  txn.mockResolvedValueOnce({ succeeded: false, logId: 8 });
   const first = context.write([], []);
   await clock.pass(300, 100);
   expect([await first, await context.write([], [])]).toEqual([7, undefined]);

@@ -130,8 +130,8 @@ export class Context {
         throw error;
       });
     try {
-      const { succeeded, logid } = await this.persist(attempt);
-      return succeeded ? logid : undefined;
+      const { succeeded, logId } = await this.persist(attempt);
+      return succeeded ? logId : undefined;
     } catch (error) {
       if (!mayBeApplied) throw error;
       const message = `the cluster did not confirm the change of ${this.service}, so it may or may not be stored`;

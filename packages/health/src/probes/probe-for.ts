@@ -24,20 +24,20 @@ export interface ProbeSettings extends ProbeComponents, Pick<ProbeOptions, "allo
  * @param settings - replacements for the defaults.
  * @throws DisterError `DISTER_ERR_INVALID` with the name of a required field that the instance does not have.
  */
-export function probeFor(type: ProbedType, node: Omit<Check, "id" | "type">, settings: ProbeSettings = {}): Probe {
+export function probeFor(type: ProbedType, check: Omit<Check, "id" | "type">, settings: ProbeSettings = {}): Probe {
   const { allow, secureContext, custom = "off", isTrusted = false, ...components } = settings;
-  const timeoutMs = Number(node.timeout);
-  const required = (field: TextField): string => requiredField(type, field, node[field]);
-  const common = { timeoutMs, allow, secureContext, verify: node.verify };
-  const tls = node.tls === "true" || node.tls;
+  const timeoutMs = Number(check.timeoutMs);
+  const required = (field: TextField): string => requiredField(type, field, check[field]);
+  const common = { timeoutMs, allow, secureContext, verify: check.verify };
+  const tls = check.tls === "true" || check.tls;
   const address = () => ({ host: required("host"), port: Number(required("port")), tls, ...common });
-  const login = () => ({ ...address(), user: required("user"), pass: node.pass, database: nonEmpty(node.database) });
+  const login = () => ({ ...address(), user: required("user"), pass: check.pass, database: nonEmpty(check.database) });
   switch (type) {
     case "tcp":
       return run(address(), tcpProbe, components);
-    case "web": {
-      const { method, headers, body, expect, contains, equals } = node;
-      const request = { url: required("url"), method, headers, body, redirects: Number(node.redirects ?? 0) };
+    case "http": {
+      const { method, headers, body, expect, contains, equals } = check;
+      const request = { url: required("url"), method, headers, body, redirects: Number(check.redirects ?? 0) };
       const options = { ...request, expect, contains, equals, ...common };
       return run(options, webProbe, components);
     }
@@ -46,12 +46,12 @@ export function probeFor(type: ProbedType, node: Omit<Check, "id" | "type">, set
     case "pgsql":
       return run(login(), pgsqlProbe, components);
     case "redis":
-      return run({ ...address(), user: nonEmpty(node.user), pass: nonEmpty(node.pass) }, redisProbe, components);
+      return run({ ...address(), user: nonEmpty(check.user), pass: nonEmpty(check.pass) }, redisProbe, components);
     case "grpc":
-      return run({ ...address(), service: node.service }, grpcProbe, components);
+      return run({ ...address(), service: check.service }, grpcProbe, components);
     case "custom":
       return run(
-        { script: required("script"), allowed: isTrusted ? "any" : custom, isTrusted, result: node.result, timeoutMs },
+        { script: required("script"), allowed: isTrusted ? "any" : custom, isTrusted, result: check.result, timeoutMs },
         customProbe,
         components,
       );

@@ -3,7 +3,7 @@ import type { AllowAddress } from "./address-guard.ts";
 
 export type Header = readonly [name: string, value: string];
 
-/** One request of a `web` check. */
+/** One request of an `http` check. */
 export interface WebRequest {
   readonly url: URL;
   readonly method: string;

@@ -1,8 +1,8 @@
 import { connect, type Socket } from "node:net";
 import { createSecureContext } from "node:tls";
 import { until } from "@dister/testing/internal";
-import type { ServiceNode } from "@dister/types/internal";
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import type { InstanceSpec } from "@dister/types/internal";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ProbeResult } from "../../src/index.ts";
 import { type ProbedType, type ProbeSettings, probeFor } from "../../src/internal.ts";
@@ -14,8 +14,8 @@ import { LOGIN, mariadb, nginx, postgres, redis } from "./recipes.ts";
 const WRONG = "wr0ng";
 
 function probe(type: ProbedType, fields: Record<string, unknown>, settings?: ProbeSettings): Promise<ProbeResult> {
-  const node: ServiceNode = ServiceConfigSchema.parse({ name: "s", type, node: [{ timeout: 20_000, ...fields }] })
-    .node[0]!;
+  const node: InstanceSpec = ServiceSpecSchema.parse({ name: "s", type, instances: [{ timeout: 20_000, ...fields }] })
+    .instances[0]!;
   return probeFor(type, node, settings)();
 }
 
@@ -89,7 +89,7 @@ const kinds: Kind[] = [
     ],
   },
   {
-    type: "web",
+    type: "http",
     name: "nginx",
     recipe: nginx,
     fields: (port) => ({ url: `http://${host}:${port}/fine`, contains: "is well" }),

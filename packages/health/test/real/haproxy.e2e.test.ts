@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import { until } from "@dister/testing/internal";
-import { NO_LOGGER, type ServiceNode, STATUS, type Status } from "@dister/types/internal";
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { type InstanceSpec, NO_LOGGER, STATUS, type Status } from "@dister/types/internal";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { systemClock, systemRng } from "@dister/types/internal/system";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CheckScheduler, type CheckTarget, type StatusDecision } from "../../src/index.ts";
@@ -47,7 +47,7 @@ class Application {
 
 interface Target extends CheckTarget {
   readonly type: ProbedType;
-  readonly node: ServiceNode;
+  readonly node: InstanceSpec;
 }
 
 /** Checks of the proxy by a scheduler. Its decisions immediately become the current status. */
@@ -58,9 +58,13 @@ class Watch {
 
   constructor(port: number) {
     const target = (type: ProbedType, fields: object): Target => {
-      const { node } = ServiceConfigSchema.parse({ name: "s", type, node: [{ timeout: TIMEOUT_MS, ...fields }] });
+      const { instances } = ServiceSpecSchema.parse({
+        name: "s",
+        type,
+        instances: [{ timeout: TIMEOUT_MS, ...fields }],
+      });
       const pace = { intervalMs: 100, timeoutMs: TIMEOUT_MS, rise: 1, fall: 2 };
-      return { key: type, definedIndex: 1, ...pace, status: dead, type, node: node[0]! };
+      return { key: type, definedIndex: 1, ...pace, status: dead, type, node: instances[0]! };
     };
     this.#targets = [
       target("web", { url: `http://127.0.0.1:${port}/`, contains: "well" }),

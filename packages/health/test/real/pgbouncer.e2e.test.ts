@@ -1,4 +1,4 @@
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ProbeResult } from "../../src/index.ts";
 import { probeFor } from "../../src/internal.ts";
@@ -8,8 +8,8 @@ import { LOGIN, pgbouncer, postgres } from "./recipes.ts";
 const isThere = [postgres, pgbouncer(0)].every((recipe) => installed(recipe) !== undefined);
 
 function probe(port: number, fields: object = {}): Promise<ProbeResult> {
-  const node = [{ host: "127.0.0.1", port, ...LOGIN, timeout: 20_000, ...fields }];
-  return probeFor("pgsql", ServiceConfigSchema.parse({ name: "s", type: "pgsql", node }).node[0]!)();
+  const instances = [{ host: "127.0.0.1", port, ...LOGIN, timeoutMs: 20_000, ...fields }];
+  return probeFor("pgsql", ServiceSpecSchema.parse({ name: "s", type: "pgsql", instances }).instances[0]!)();
 }
 
 describe("pgsql through a real PgBouncer", () => {

@@ -3,13 +3,13 @@
 
 import {
   type Backend,
+  type InstanceSpec,
   instanceAddress,
   type Member,
   type PublicMachine,
   ROLE,
   type Service,
   type ServiceInstance,
-  type ServiceNode,
 } from "@dister/types/internal";
 
 /** The service for Consul's checks without a `ServiceID`. It has one instance for each node with such checks. */
@@ -78,19 +78,19 @@ export function nodeInstanceId(name: string): string {
  * Returns the name of the Consul node at which an instance was registered. For an instance that was not registered through the
  * Consul API, it returns the instance's host.
  */
-export function nodeNameOf(instance: ServiceNode): string {
+export function nodeNameOf(instance: InstanceSpec): string {
   return instance.meta?.[CATALOG_META.node] ?? instanceAddress(instance).host ?? "";
 }
 
 /** Returns the application's own metadata, without the entries that store Consul-only fields. */
-export function publicMeta(record: Pick<ServiceNode, "meta"> | undefined): Record<string, string> {
+export function publicMeta(record: Pick<InstanceSpec, "meta"> | undefined): Record<string, string> {
   const entries = Object.entries(record?.meta ?? {});
   return Object.fromEntries(entries.filter(([name]) => !name.startsWith(CATALOG_META.prefix)));
 }
 
-export function weightsOf({ priority, meta }: ServiceNode): { passing: number; warning: number } {
+export function weightsOf({ weight, meta }: InstanceSpec): { passing: number; warning: number } {
   const warning = meta?.[CATALOG_META.warningWeight] ?? "";
-  return { passing: Number(priority), warning: Number(/^\d{1,7}$/.test(warning) ? warning : priority) };
+  return { passing: Number(weight), warning: Number(/^\d{1,7}$/.test(warning) ? warning : weight) };
 }
 
 /** The nodes of Consul's catalog at one moment: the members and the machines. Names are case-insensitive. */
@@ -121,7 +121,7 @@ export class CatalogNodes {
     for (const machine of machines) this.#add({ name: machine.name, address: machine.address, machine });
     for (const member of members)
       this.#add({ ...this.get(member.name), name: member.name, address: member.address.host, member });
-    for (const instance of service?.node ?? []) {
+    for (const instance of service?.instances ?? []) {
       const node = this.get(nodeNameOf(instance));
       // Node checks from the agent of another machine are ignored, so that one machine cannot make another look unhealthy.
       const isOwn = instance.agent === undefined || instance.agent === node?.machine?.agent;
@@ -138,15 +138,15 @@ export class CatalogNodes {
   }
 
   /** Returns the node of an instance. If that node is not in the catalog, it makes one up with the address of the instance. */
-  nodeOf(instance: ServiceNode): CatalogNode {
+  nodeOf(instance: InstanceSpec): CatalogNode {
     return this.get(nodeNameOf(instance)) ?? impliedBy(instance);
   }
 
   /** Builds the service {@link SERVERS_SERVICE}. As in Consul, each server is listed with its Raft port. */
   servers(): Service {
-    const node = this.#members.filter(({ role }) => role === ROLE.server).map(serverInstance);
-    const indexes = { definedIndex: 1, modifyIndex: 1, nextPosition: node.length };
-    return { name: SERVERS_SERVICE, node, ...indexes };
+    const instances = this.#members.filter(({ role }) => role === ROLE.server).map(serverInstance);
+    const indexes = { definedIndex: 1, modifyIndex: 1, nextPosition: instances.length };
+    return { name: SERVERS_SERVICE, instances, ...indexes };
   }
 
   #add(node: CatalogNode): void {
@@ -159,12 +159,12 @@ function serverInstance({ name, address }: Member, position: number): ServiceIns
     id: `${SERVERS_SERVICE}@${name}`,
     host: address.host,
     port: String(address.ports.raft),
-    priority: "1",
+    weight: "1",
     meta: { [CATALOG_META.node]: name, [CATALOG_META.nodeAddress]: "true" },
     checks: [],
     checkStates: [],
-    interval: "0",
-    timeout: "0",
+    intervalMs: "0",
+    timeoutMs: "0",
     rise: "0",
     fall: "0",
     health: "passing",
@@ -176,6 +176,6 @@ function serverInstance({ name, address }: Member, position: number): ServiceIns
   };
 }
 
-function impliedBy(instance: ServiceNode): CatalogNode {
+function impliedBy(instance: InstanceSpec): CatalogNode {
   return { name: nodeNameOf(instance), address: instanceAddress(instance).host ?? "" };
 }

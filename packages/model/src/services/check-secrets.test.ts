@@ -1,32 +1,32 @@
-import { REDACTED, type ServiceNode } from "@dister/types/internal";
-import { ServiceNodeSchema } from "@dister/types/internal/schemas";
+import { type InstanceSpec, REDACTED } from "@dister/types/internal";
+import { InstanceSpecSchema } from "@dister/types/internal/schemas";
 import { describe, expect, it } from "vitest";
-import { redactNode } from "./check-secrets.ts";
+import { redactInstance } from "./check-secrets.ts";
 
 const node = (more: object = {}): unknown => ({ host: "h", port: 1, ...more });
 
 describe("a redacted instance", () => {
-  const secret: ServiceNode = ServiceNodeSchema.parse(node({ user: "u", pass: "hunter2" }));
+  const secret: InstanceSpec = InstanceSpecSchema.parse(node({ user: "u", pass: "hunter2" }));
 
-  it("redactNode returns a copy with stars instead of the password", () => {
-    expect(redactNode(secret)).toEqual({ ...secret, pass: REDACTED });
+  it("redactInstance returns a copy with stars instead of the password", () => {
+    expect(redactInstance(secret)).toEqual({ ...secret, pass: REDACTED });
     expect(secret.pass).toBe("hunter2");
-    expect(redactNode(ServiceNodeSchema.parse(node()))).not.toHaveProperty("pass");
+    expect(redactInstance(InstanceSpecSchema.parse(node()))).not.toHaveProperty("pass");
   });
 
   it("a redacted instance can be registered again: applying replaces the stars with the stored secret (X11)", () => {
-    expect(ServiceNodeSchema.parse(redactNode(secret))).toEqual({ ...secret, pass: REDACTED });
+    expect(InstanceSpecSchema.parse(redactInstance(secret))).toEqual({ ...secret, pass: REDACTED });
   });
 
-  it("redactNode hides the secrets in a list of checks, which client nodes must not receive", () => {
-    const listed = ServiceNodeSchema.parse({ checks: [{ type: "redis", pass: "p" }] });
-    expect(redactNode(listed).checks).toEqual([{ type: "redis", pass: REDACTED }]);
+  it("redactInstance hides the secrets in a list of checks, which client nodes must not receive", () => {
+    const listed = InstanceSpecSchema.parse({ checks: [{ type: "redis", pass: "p" }] });
+    expect(redactInstance(listed).checks).toEqual([{ type: "redis", pass: REDACTED }]);
   });
 
-  it("redactNode hides the headers of a check, which can contain a key (X11)", () => {
-    const node = ServiceNodeSchema.parse({ url: "http://h/", headers: "authorization: Bearer s3cret" });
-    const shown = redactNode(node);
+  it("redactInstance hides the headers of a check, which can contain a key (X11)", () => {
+    const node = InstanceSpecSchema.parse({ url: "http://h/", headers: "authorization: Bearer s3cret" });
+    const shown = redactInstance(node);
     expect(shown.headers).toBe(REDACTED);
-    expect(ServiceNodeSchema.parse(shown)).toEqual(shown);
+    expect(InstanceSpecSchema.parse(shown)).toEqual(shown);
   });
 });

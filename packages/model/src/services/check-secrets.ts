@@ -1,17 +1,17 @@
-import { REDACTED, type ServiceNode, type ServiceType } from "@dister/types/internal";
+import { type InstanceSpec, REDACTED, type ServiceType } from "@dister/types/internal";
 
 /**
  * The fields of an instance or a check that may contain a secret. Replies, events, backups, and log lines never include these
  * secrets.
  */
-export const SECRET_NODE_FIELDS = Object.freeze(["pass", "headers", "body", "url"] as const);
+export const SECRET_CHECK_FIELDS = Object.freeze(["pass", "headers", "body", "url"] as const);
 
 /**
  * Splits the value of a field into its public start and its secret rest; undefined if it contains no secret. In a URL, the query
  * and the fragment are secret.
  */
 export function splitSecret(field: string, value: unknown): { start: string; secret: string } | undefined {
-  if (typeof value !== "string" || !SECRET_NODE_FIELDS.some((one) => one === field)) return undefined;
+  if (typeof value !== "string" || !SECRET_CHECK_FIELDS.some((one) => one === field)) return undefined;
   if (field !== "url") return { start: "", secret: value };
   const at = value.search(/[?#]/) + 1;
   return at === 0 ? undefined : { start: value.slice(0, at), secret: value.slice(at) };
@@ -32,20 +32,20 @@ export function isRedacted(field: string, value: unknown): boolean {
  * Identifies the target that receives the secrets of a check. A registration with `******` keeps the stored secret only if the
  * target is unchanged. A loopback address is a different target on each member and agent.
  */
-export function secretAudience(type: ServiceType, node: Partial<ServiceNode>): string {
-  const { host, port, url, user, script, tls, verify, method, member, agent } = node;
+export function secretAudience(type: ServiceType, instance: Partial<InstanceSpec>): string {
+  const { host, port, url, user, script, tls, verify, method, member, agent } = instance;
   return JSON.stringify([type, host, port, redactField("url", url), user, script, tls, verify, method, member, agent]);
 }
 
 /** Copies the definition of an instance without its secrets. */
-export function redactNode<T extends ServiceNode>(node: T): T {
-  const shown = redacted(node);
-  return node.checks === undefined ? shown : { ...shown, checks: node.checks.map(redacted) };
+export function redactInstance<T extends InstanceSpec>(instance: T): T {
+  const shown = redacted(instance);
+  return instance.checks === undefined ? shown : { ...shown, checks: instance.checks.map(redacted) };
 }
 
 function redacted<T extends object>(fields: T): T {
   const shown = { ...fields } as Record<string, unknown>;
-  for (const field of SECRET_NODE_FIELDS)
+  for (const field of SECRET_CHECK_FIELDS)
     if (shown[field] !== undefined) shown[field] = redactField(field, shown[field]);
   return shown as T;
 }

@@ -3,7 +3,7 @@
 import type { OperationReply } from "@dister/types/internal";
 import { NODE_CHECKS_SERVICE } from "./catalog.ts";
 
-type MachineView = OperationReply<"machine.list">[number];
+type MachineView = OperationReply<"machine.list">["items"][number];
 
 /** Returns a text such as `web 1/2` for each service: one of its two instances on the machine is in use. */
 export function machineServices(services: MachineView["services"]): string[] {

@@ -2,6 +2,7 @@
 
 import {
   type AgentClaim,
+  type InstanceSpec,
   instanceAddress,
   type Lease,
   type Machine,
@@ -9,7 +10,6 @@ import {
   nodeTokenName,
   type PublicMachine,
   type ServiceInstance,
-  type ServiceNode,
 } from "@dister/types/internal";
 import { CATALOG_META } from "./catalog.ts";
 import { AWAY_FORGET_MS, passesOwnChecks } from "./service.ts";
@@ -41,7 +41,7 @@ export function machineChecksResult(checks: ServiceInstance | null | undefined):
 }
 
 /** Whether an instance belongs to the agent of a machine. */
-export function isOfAgent({ agent }: Pick<ServiceNode, "agent">, machine: Machine | undefined): boolean {
+export function isOfAgent({ agent }: Pick<InstanceSpec, "agent">, machine: Machine | undefined): boolean {
   return agent !== undefined && agent === machine?.agent;
 }
 
@@ -49,7 +49,7 @@ export function isOfAgent({ agent }: Pick<ServiceNode, "agent">, machine: Machin
  * Returns the key that ties an instance to machines: the instance is on each machine whose {@link machineKeys} include it. There
  * may be several, because nodes can share an address.
  */
-export function machineKeyOf(instance: ServiceNode): string {
+export function machineKeyOf(instance: InstanceSpec): string {
   const { agent, member, local, meta } = instance;
   const node = meta?.[CATALOG_META.node];
   if (agent !== undefined) return `agent ${agent}`;

@@ -1,12 +1,12 @@
 import type { ChangeEvent, Service } from "@dister/types/internal";
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";
 import { ServiceIndex } from "./service-index.ts";
 
 const COUNT = 2_000;
 
 function serviceAt(name: string, host: string, definedIndex = 1): Service {
-  const config = ServiceConfigSchema.parse({ name, type: "tcp", node: [{ id: "i", host, port: 1 }] });
+  const config = ServiceSpecSchema.parse({ name, type: "tcp", instances: [{ id: "i", host, port: 1 }] });
   const times = { statusChangedAtMs: 0, sinceMs: 0 };
   const state = {
     ...times,
@@ -16,10 +16,10 @@ function serviceAt(name: string, host: string, definedIndex = 1): Service {
     position: 0,
     checkStates: [],
   } as const;
-  const node = config.node.map((instance) => ({ ...instance, ...state }));
+  const instances = config.instances.map((instance) => ({ ...instance, ...state }));
   return {
     ...config,
-    node,
+    instances,
     definedIndex,
     modifyIndex: definedIndex,
     nextPosition: 1,
@@ -47,7 +47,7 @@ function restored() {
     const previous = services.get(name) ?? null;
     if (service === null) services.delete(name);
     else services.set(name, service);
-    const instances = [{ id: "i", instance: service?.node[0] ?? null, previous: previous?.node[0] ?? null }];
+    const instances = [{ id: "i", instance: service?.instances[0] ?? null, previous: previous?.instances[0] ?? null }];
     on.change({ type: "service", logId: 2, name, service, previous, instances });
   };
   return { index, change };

@@ -56,8 +56,8 @@ export class ServiceIndex {
 
   #load(): void {
     this.#ids.clear();
-    for (const { name, node } of this.#state.services()) {
-      for (const instance of node) this.#add(name, instance);
+    for (const { name, instances } of this.#state.services()) {
+      for (const instance of instances) this.#add(name, instance);
     }
   }
 

@@ -57,13 +57,13 @@ export class ServiceState {
 
 function withInstances(record: ServiceRecord, blocks: readonly (readonly ServiceInstance[])[]): Service {
   // Skip the lazy getter for a small service, which most services are: an object with a getter is larger and slower.
-  if (blocks.length === 1) return { ...record, node: blocks[0]! };
-  let node: readonly ServiceInstance[] | undefined;
+  if (blocks.length === 1) return { ...record, instances: blocks[0]! };
+  let joined: readonly ServiceInstance[] | undefined;
   return {
     ...record,
-    get node() {
-      node ??= joinBlocks(blocks);
-      return node;
+    get instances() {
+      joined ??= joinBlocks(blocks);
+      return joined;
     },
   };
 }

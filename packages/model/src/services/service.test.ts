@@ -1,20 +1,14 @@
-import {
-  INSTANCE_MODES,
-  REDACTED,
-  type Service,
-  type ServiceConfig,
-  type ServiceInstance,
-} from "@dister/types/internal";
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { INSTANCE_MODES, REDACTED, type Service, type ServiceInstance, type ServiceSpec } from "@dister/types/internal";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { describe, expect, it } from "vitest";
 import { secretAudience } from "./check-secrets.ts";
-import { nodeIdentity, stateOf, usability, viewService } from "./service.ts";
+import { checksIdentity, stateOf, usability, viewService } from "./service.ts";
 
 const NOW_MS = 1_790_000_000_000;
 
 /** A service with the given state. */
-function stored(config: ServiceConfig, found: Partial<ServiceInstance> = {}): Service {
-  const node = config.node.map(
+function stored(config: ServiceSpec, found: Partial<ServiceInstance> = {}): Service {
+  const instances = config.instances.map(
     (instance): ServiceInstance => ({
       ...instance,
       health: "unreachable",
@@ -31,7 +25,7 @@ function stored(config: ServiceConfig, found: Partial<ServiceInstance> = {}): Se
   );
   return {
     ...config,
-    node,
+    instances,
     definedIndex: 7,
     modifyIndex: 9,
     nextPosition: 1,
@@ -40,12 +34,12 @@ function stored(config: ServiceConfig, found: Partial<ServiceInstance> = {}): Se
   };
 }
 
-const FULL = ServiceConfigSchema.parse({
+const FULL = ServiceSpecSchema.parse({
   name: "shop",
-  type: "web",
+  type: "http",
   lastResort: true,
-  slowstart: 5_000,
-  node: [
+  slowStartMs: 5_000,
+  instances: [
     {
       id: "one",
       tags: ["blue", "eu"],
@@ -56,9 +50,9 @@ const FULL = ServiceConfigSchema.parse({
       method: "options",
       expect: "200-299",
       contains: "ok",
-      priority: 5,
-      interval: 1_000,
-      timeout: 500,
+      weight: 5,
+      intervalMs: 1_000,
+      timeoutMs: 500,
       rise: 2,
       fall: 3,
       jitter: 20,
@@ -80,7 +74,7 @@ describe("a service in a reply", () => {
     ];
     for (const found of kinds) {
       const reply: unknown = JSON.parse(JSON.stringify(viewService(stored(FULL, found))));
-      const again = ServiceConfigSchema.parse(reply);
+      const again = ServiceSpecSchema.parse(reply);
       expect(again).toStrictEqual(FULL);
     }
   });
@@ -90,20 +84,20 @@ describe("a service in a reply", () => {
   });
 
   it("a service in a reply has stars instead of secrets, which are valid in a registration (X11)", () => {
-    const node = [{ url: "http://h/", pass: "hunter2", headers: "authorization: Bearer s3cret" }];
-    const config = ServiceConfigSchema.parse({ name: "s", type: "web", node });
+    const instances = [{ url: "http://h/", pass: "hunter2", headers: "authorization: Bearer s3cret" }];
+    const config = ServiceSpecSchema.parse({ name: "s", type: "http", instances });
     const text = JSON.stringify(viewService(stored(config)));
     expect(text).not.toMatch(/hunter2|s3cret/);
-    const [again] = ServiceConfigSchema.parse(JSON.parse(text)).node;
+    const [again] = ServiceSpecSchema.parse(JSON.parse(text)).instances;
     expect(again).toMatchObject({ pass: REDACTED, headers: REDACTED, url: "http://h/" });
   });
 
   it("a service in a reply has the state of its instances and no internal fields", () => {
-    const config = ServiceConfigSchema.parse({ name: "s", type: "tcp", node: [{ host: "h", port: 1 }] });
+    const config = ServiceSpecSchema.parse({ name: "s", type: "tcp", instances: [{ host: "h", port: 1 }] });
     const shown = viewService(stored(config));
-    const numbers = { port: 1, priority: 100, interval: 2_000, timeout: 2_000, rise: 1, fall: 2 };
-    expect(shown.node[0]).toEqual({
-      ...config.node[0],
+    const numbers = { port: 1, weight: 100, intervalMs: 2_000, timeoutMs: 2_000, rise: 1, fall: 2 };
+    expect(shown.instances[0]).toEqual({
+      ...config.instances[0],
       ...numbers,
       status: 0,
       lastResort: true,
@@ -112,7 +106,10 @@ describe("a service in a reply", () => {
     });
     expect(Object.keys(shown).sort()).toEqual(["name", "node", "type"]);
     const calm = viewService(stored(config, { health: "unknown", statusChangedAtMs: 0, sinceMs: 0 }));
-    expect(calm).toEqual({ ...config, node: [{ ...config.node[0], ...numbers, status: 0, state: "unknown" }] });
+    expect(calm).toEqual({
+      ...config,
+      instances: [{ ...config.instances[0], ...numbers, status: 0, state: "unknown" }],
+    });
   });
 });
 
@@ -138,17 +135,17 @@ describe.each([
 });
 
 describe("the identity of an instance", () => {
-  const [instance] = FULL.node as [ServiceInstance];
+  const [instance] = FULL.instances as [ServiceInstance];
 
   it("the identity of an instance does not depend on names, check settings, state, or the order of fields", () => {
-    const others = { id: "x", tags: ["x"], meta: {}, start: "critical" as const, priority: "1" };
-    const checks = { interval: "1", timeout: "1", rise: "1", fall: "1", jitter: "1" };
-    const found = stored(FULL).node[0]!;
+    const others = { id: "x", tags: ["x"], meta: {}, start: "critical" as const, weight: "1" };
+    const checks = { intervalMs: "1", timeoutMs: "1", rise: "1", fall: "1", jitter: "1" };
+    const found = stored(FULL).instances[0]!;
     for (const same of [{ ...instance, ...others, ...checks }, found]) {
-      expect(nodeIdentity({ type: "web" }, same)).toBe(nodeIdentity({ type: "web" }, instance));
+      expect(checksIdentity({ type: "http" }, same)).toBe(checksIdentity({ type: "http" }, instance));
     }
     const backwards = Object.fromEntries(Object.entries(instance).reverse()) as typeof instance;
-    expect(nodeIdentity({ type: "web" }, backwards)).toBe(nodeIdentity({ type: "web" }, instance));
+    expect(checksIdentity({ type: "http" }, backwards)).toBe(checksIdentity({ type: "http" }, instance));
   });
 
   it.each([
@@ -167,20 +164,20 @@ describe("the identity of an instance", () => {
     "script",
     "ttl",
   ])("the identity of an instance includes its %s", (field) => {
-    expect(nodeIdentity({ type: "web" }, { ...instance, [field]: "another" })).not.toBe(
-      nodeIdentity({ type: "web" }, instance),
+    expect(checksIdentity({ type: "http" }, { ...instance, [field]: "another" })).not.toBe(
+      checksIdentity({ type: "http" }, instance),
     );
   });
 
   it("the identity of an instance distinguishes values from names and supports a field named __proto__", () => {
-    const odd = (json: string) => nodeIdentity({ type: "web" }, JSON.parse(json));
+    const odd = (json: string) => checksIdentity({ type: "http" }, JSON.parse(json));
     expect(odd(`{"host":"a,port"}`)).not.toBe(odd(`{"host":"a","port":""}`));
     expect(odd(`{"__proto__":"x"}`)).not.toBe(odd("{}"));
   });
 });
 
 it("the audience of a secret depends exactly on type, host, port, url, user, script, tls, verify, method, and member (X11)", () => {
-  const [instance] = FULL.node as [ServiceInstance];
+  const [instance] = FULL.instances as [ServiceInstance];
   const audience = secretAudience("web", instance);
   expect(secretAudience("tcp", instance)).not.toBe(audience);
   for (const field of ["host", "port", "url", "user", "script", "tls", "verify", "method", "member"]) {
@@ -191,7 +188,7 @@ it("the audience of a secret depends exactly on type, host, port, url, user, scr
       expect(secretAudience("web", changed as ServiceInstance), `${field} ${value}`).not.toBe(audience);
     }
   }
-  expect(secretAudience("web", { ...instance, pass: "p", headers: "h", database: "d", priority: "1" })).toBe(audience);
+  expect(secretAudience("web", { ...instance, pass: "p", headers: "h", database: "d", weight: "1" })).toBe(audience);
 });
 
 it.each([
@@ -201,5 +198,5 @@ it.each([
   [0, "lastResort"],
   [null, "lastResort"],
 ])("with lastResort: %j, the invalid field of a service is %s", (lastResort, field) => {
-  expect(ServiceConfigSchema.safeParse({ name: "s", lastResort, node: [] }).error?.issues[0]?.path[0]).toBe(field);
+  expect(ServiceSpecSchema.safeParse({ name: "s", lastResort, instances: [] }).error?.issues[0]?.path[0]).toBe(field);
 });

@@ -7,21 +7,21 @@ import {
   type InstanceConfig,
   type InstanceMode,
   type InstanceName,
+  type InstanceSpec,
   type InstanceState,
   type InstanceView,
   type LeaseDependency,
   NUMBER_FIELDS,
   type Service,
-  type ServiceConfig,
   type ServiceInstance,
-  type ServiceNode,
   type ServiceRecord,
+  type ServiceSpec,
   type ServiceView,
   type SettingsView,
   type WithNumbers,
   writtenAddress,
 } from "@dister/types/internal";
-import { redactField, redactNode } from "./check-secrets.ts";
+import { redactField, redactInstance } from "./check-secrets.ts";
 
 /** Returns a key for an instance that is unique across all services, because the name of a service contains no slash. */
 export function instanceKey({ service, id }: InstanceName): string {
@@ -72,9 +72,9 @@ export function isAbsent({ installed, expired, lease }: Installable): boolean {
  * service has only such instances, and no settings.
  */
 export function listed(service: Service | undefined): Service | undefined {
-  if (!service?.node.some(({ expired }) => expired)) return service;
-  const node = service.node.filter(({ expired }) => !expired);
-  return node.length > 0 || hasSettings(service) ? { ...service, node } : undefined;
+  if (!service?.instances.some(({ expired }) => expired)) return service;
+  const instances = service.instances.filter(({ expired }) => !expired);
+  return instances.length > 0 || hasSettings(service) ? { ...service, instances } : undefined;
 }
 
 /**
@@ -177,16 +177,16 @@ export function isDependencyMet({ check }: LeaseDependency, instance: ServiceIns
 }
 
 /**
- * Whether an instance is to be removed, because it has been critical for as long as the setting `forget` allows. An instance in
+ * Whether an instance is to be removed, because it has been critical for as long as the setting `forgetMs` allows. An instance in
  * maintenance is never removed, and one that an operator has drained stays for at least {@link MODE_KEPT_MS}.
  * `nowMs` is the log time, in milliseconds since the cluster was bootstrapped.
  */
 export function isForgotten(
   instance: ServiceInstance,
-  { forget: ofService }: Pick<Service, "forget">,
+  { forgetMs: ofService }: Pick<Service, "forgetMs">,
   nowMs: number,
 ): boolean {
-  const { checkStates, mode, statusChangedAtMs, away, machineDrained, forget: own } = instance;
+  const { checkStates, mode, statusChangedAtMs, away, machineDrained, forgetMs: own } = instance;
   // A drained machine is expected back, with its instances.
   if (away && machineDrained) return false;
   // If only the agent is away, the program may be healthy and will not register again, so keep the instance longer.
@@ -201,7 +201,7 @@ export function isForgotten(
  * Whether {@link isForgotten}, {@link isLastResortOver}, or {@link isExpiredForGood} will become true for an instance if nothing but
  * the time changes.
  */
-export function hasDeadline(instance: ServiceInstance, service: Pick<Service, "forget">): boolean {
+export function hasDeadline(instance: ServiceInstance, service: Pick<Service, "forgetMs">): boolean {
   if (instance.expired || instance.lastResortUntilMs !== undefined) return true;
   return isForgotten(instance, service, Number.POSITIVE_INFINITY);
 }
@@ -235,13 +235,13 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     author: _author,
     checks,
     installed,
-    ...node
-  } = redactNode(instance);
+    ...definition
+  } = redactInstance(instance);
   // `Object.assign` is faster than a spread with further fields, which matters in a listing of thousands of instances.
   return Object.assign(
-    withNumbers(node),
+    withNumbers(definition),
     checks && { checks: checks.map((check) => withNumbers({ ...check })) },
-    { status: isHealthy(instance) ? 1 : 0, state: stateOf(instance) } as const,
+    { inUse: isHealthy(instance), state: stateOf(instance) },
     {
       ...(sinceMs !== 0 && { since: new Date(sinceMs).toISOString() }),
       ...(installed !== undefined && { installed: true as const }),
@@ -252,8 +252,8 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
 }
 
 export function viewService(service: Service): ServiceView {
-  const { node, ...record } = service;
-  return Object.assign(viewSettings(record), { node: node.map(viewInstance) });
+  const { instances, ...record } = service;
+  return Object.assign(viewSettings(record), { instances: instances.map(viewInstance) });
 }
 
 export function viewSettings(record: ServiceRecord): SettingsView {
@@ -275,13 +275,13 @@ function withNumbers<T extends object>(definition: T): WithNumbers<T> {
   return shown as WithNumbers<T>;
 }
 
-const TIMING_FIELDS: ReadonlySet<string> = new Set(["interval", "timeout", "rise", "fall", "jitter"]);
+const TIMING_FIELDS: ReadonlySet<string> = new Set(["intervalMs", "timeoutMs", "rise", "fall", "jitter"]);
 
 /**
  * Returns a string that identifies what the checks of an instance test, ignoring timing and the order of fields. Check results
  * stay valid as long as it does not change.
  */
-export function nodeIdentity(service: Pick<ServiceConfig, "type">, instance: ServiceNode): string {
+export function checksIdentity(service: Pick<ServiceSpec, "type">, instance: InstanceSpec): string {
   const targets = checksOf(service, instance).map((check) =>
     Object.entries(check)
       .filter(([field, value]) => !TIMING_FIELDS.has(field) && value !== undefined)

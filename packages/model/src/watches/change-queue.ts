@@ -2,7 +2,7 @@ import type { ClusterId, KvRecord, LogId, WatchChanges, WatchEvent } from "@dist
 
 /** Where a watch continues. */
 export interface Cursor {
-  readonly logid: LogId;
+  readonly logId: LogId;
   readonly cluster: ClusterId | undefined;
 }
 
@@ -92,14 +92,14 @@ export class ChangeQueue {
    * Waits until the queue has received all changes up to a log id, and returns the queued events without removing them. Returns
    * undefined if changes were lost, or exceed the memory budget.
    */
-  async through(logid: LogId): Promise<WatchEvent[] | undefined> {
-    while (this.#cursor.logid < logid && !this.#isEnded) {
+  async through(logId: LogId): Promise<WatchEvent[] | undefined> {
+    while (this.#cursor.logId < logId && !this.#isEnded) {
       const cursor = this.#cursor;
       const changes = await this.#poll(cursor, true);
       if (!changes.compacted && !this.#add(changes)) return undefined;
       // If the immediate request made no progress, wait for the open request. It needs no history, because it receives changes as
       // they happen.
-      if (this.#cursor.logid === cursor.logid) await this.#request();
+      if (this.#cursor.logId === cursor.logId) await this.#request();
     }
     if (this.#failure !== undefined) throw this.#failure.error;
     if (this.#isEnded) return undefined;
@@ -136,14 +136,14 @@ export class ChangeQueue {
    */
   #add(received: WatchChanges): boolean {
     if (this.#isEnded) return false;
-    const changes = changesAfter(received, this.#cursor.logid);
+    const changes = changesAfter(received, this.#cursor.logId);
     const isTaken = this.#isAwaited && this.#queued.length === 0;
     const bytes = isTaken || changes.compacted ? 0 : changes.events.reduce((sum, event) => sum + eventBytes(event), 0);
     if (bytes > 0 && !this.#room.take(bytes)) return false;
     const last = this.#queued.at(-1)?.changes;
     if (last?.compacted === false && last.events.length === 0) this.#queued.pop();
     this.#queued.push({ changes, bytes });
-    this.#cursor = { logid: changes.logid, cluster: changes.cluster };
+    this.#cursor = { logId: changes.logId, cluster: changes.cluster };
     this.#isEnded = changes.compacted;
     return true;
   }
@@ -153,9 +153,9 @@ export class ChangeQueue {
  * Keeps only the events after the log id `from`. A reply can contain earlier events if its request started at an earlier log id.
  */
 export function changesAfter(changes: WatchChanges, from: LogId): WatchChanges {
-  if (changes.compacted || (changes.events[0]?.logid ?? changes.logid) > from) return changes;
-  const events = changes.events.filter(({ logid }) => logid > from);
-  return { ...changes, events, logid: Math.max(from, changes.logid) };
+  if (changes.compacted || (changes.events[0]?.logId ?? changes.logId) > from) return changes;
+  const events = changes.events.filter(({ logId }) => logId > from);
+  return { ...changes, events, logId: Math.max(from, changes.logId) };
 }
 
 /** Length of the value and the message of a record. */

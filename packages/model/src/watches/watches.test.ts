@@ -3,14 +3,14 @@ import { describe, expect, it } from "vitest";
 import { queueRoom } from "./change-queue.ts";
 import { follow, type Watches } from "./watches.ts";
 
-const put = (key: string, value: string, logid: number): WatchEvent => ({
+const put = (key: string, value: string, logId: number): WatchEvent => ({
   type: "put",
   key,
   value,
   createIndex: 1,
   modifyIndex: 1,
   version: 1,
-  logid,
+  logId,
 });
 
 const ALL_KEYS = { target: { type: "prefix", name: "" }, previous: false } as const;
@@ -19,14 +19,14 @@ const ALL_KEYS = { target: { type: "prefix", name: "" }, previous: false } as co
 function manualSource(room = queueRoom(10_000)) {
   const polls: (PromiseWithResolvers<WatchChanges> & { from: number; signal: AbortSignal })[] = [];
   const open = (signal: AbortSignal): Watches => ({
-    state: async () => ({ events: [], logid: 1, next: null, cluster: "A" }),
+    state: async () => ({ events: [], logId: 1, next: null, cluster: "A" }),
     changes(_query, from) {
       polls.push({ ...Promise.withResolvers<WatchChanges>(), from, signal });
       return polls.at(-1)!.promise;
     },
   });
-  const answer = async (logid: number, ...events: WatchEvent[]): Promise<void> => {
-    polls.at(-1)!.resolve({ compacted: false, events, logid, cluster: "A" });
+  const answer = async (logId: number, ...events: WatchEvent[]): Promise<void> => {
+    polls.at(-1)!.resolve({ compacted: false, events, logId, cluster: "A" });
     await polls.at(-1)!.promise;
   };
   return { polls, answer, batches: follow(open, ALL_KEYS, { room }) };
@@ -41,8 +41,8 @@ describe("follow", () => {
     await answer(30);
     await answer(40);
     expect(polls.map(({ from }) => from)).toEqual([1, 10, 20, 30, 40]);
-    expect((await batches.next()).value).toMatchObject({ events: [{ key: "a" }], logid: 20 });
-    expect((await batches.next()).value).toMatchObject({ events: [{ type: "progress" }], logid: 40 });
+    expect((await batches.next()).value).toMatchObject({ events: [{ key: "a" }], logId: 20 });
+    expect((await batches.next()).value).toMatchObject({ events: [{ type: "progress" }], logId: 40 });
     await batches.return(undefined as never);
     expect(polls.at(-1)!.signal.aborted).toBe(true);
   });
@@ -74,9 +74,9 @@ describe("follow", () => {
     const watches: Watches = {
       changes: () => new Promise(() => undefined),
       async state(_query, after) {
-        if (after === undefined) return { events: [put("a", cluster, 100)], logid: 100, next: "a", cluster };
+        if (after === undefined) return { events: [put("a", cluster, 100)], logId: 100, next: "a", cluster };
         cluster = "B";
-        return { events: [put("b", cluster, 100)], logid: 100, next: null, cluster };
+        return { events: [put("b", cluster, 100)], logId: 100, next: null, cluster };
       },
     };
     const received: string[] = [];

@@ -65,15 +65,15 @@ export async function* follow(
     if (signal?.aborted) end();
     signal?.addEventListener("abort", end);
     const run = new WatchRun(open(ended.signal), query, room);
-    let logid: LogId;
+    let logId: LogId;
     try {
-      logid = yield* run.batches(start);
+      logId = yield* run.batches(start);
     } finally {
       signal?.removeEventListener("abort", end);
       run.close();
       end();
     }
-    yield { events: [{ type: "compacted", logid }] };
+    yield { events: [{ type: "compacted", logId }] };
   }
 }
 
@@ -97,15 +97,15 @@ class WatchRun {
 
   /** Yields the batches of this run. Returns the log id at which changes were found to be missing. */
   async *batches(from: LogId | undefined): AsyncGenerator<WatchBatch, LogId> {
-    if (from !== undefined) this.#start({ logid: from, cluster: this.#query.cluster });
+    if (from !== undefined) this.#start({ logId: from, cluster: this.#query.cluster });
     const lostAt = from === undefined ? yield* this.#state() : undefined;
     if (lostAt !== undefined) return lostAt;
     for (;;) {
       const changes = await this.#queue!.next();
-      if (changes.compacted) return changes.logid;
-      const { logid, cluster } = changes;
+      if (changes.compacted) return changes.logId;
+      const { logId, cluster } = changes;
       const events = this.#query.previous ? changes.events : withoutPrevious(changes.events);
-      yield { events: events.length > 0 ? events : [{ type: "progress", logid }], logid, cluster };
+      yield { events: events.length > 0 ? events : [{ type: "progress", logId }], logId, cluster };
     }
   }
 
@@ -119,27 +119,27 @@ class WatchRun {
    * has to keep a snapshot.
    */
   async *#state(): AsyncGenerator<WatchBatch, LogId | undefined> {
-    let { events, next, logid, cluster } = await this.#watches.state(this.#query);
+    let { events, next, logId, cluster } = await this.#watches.state(this.#query);
     this.#isPaging = next !== null;
-    const queue = this.#start({ logid, cluster });
+    const queue = this.#start({ logId, cluster });
     for (;;) {
       if (events.length > 0) yield { events };
       if (next === null) break;
       const part = await this.#watches.state(this.#query, next);
-      const changes = part.cluster === cluster ? await queue.through(part.logid) : undefined;
-      if (changes === undefined) return part.logid;
-      events = rewind(part, next, changes).map((event) => ({ ...event, logid }));
+      const changes = part.cluster === cluster ? await queue.through(part.logId) : undefined;
+      if (changes === undefined) return part.logId;
+      events = rewind(part, next, changes).map((event) => ({ ...event, logId }));
       next = part.next;
       this.#isPaging = next !== null;
     }
-    yield { events: [{ type: "progress", logid }], logid, cluster };
+    yield { events: [{ type: "progress", logId }], logId, cluster };
     return undefined;
   }
 
   #start(start: Cursor): ChangeQueue {
-    const poll = ({ logid, cluster }: Cursor, isImmediate: boolean): Promise<WatchChanges> => {
+    const poll = ({ logId, cluster }: Cursor, isImmediate: boolean): Promise<WatchChanges> => {
       const query = { ...this.#query, cluster, previous: this.#query.previous || this.#isPaging };
-      return this.#watches.changes(query, logid, isImmediate ? 0 : this.#isPaging ? STATE_WAIT_MS : PROGRESS_MS);
+      return this.#watches.changes(query, logId, isImmediate ? 0 : this.#isPaging ? STATE_WAIT_MS : PROGRESS_MS);
     };
     this.#queue = new ChangeQueue(poll, start, this.#room);
     return this.#queue;
@@ -169,14 +169,14 @@ function identity(event: WatchEvent): string {
 /** Returns the event that described a key, service, or instance before a change; null if it did not exist then. */
 function stateBefore(change: WatchEvent): WatchEvent | null {
   if (!("previous" in change) || !change.previous) return null;
-  const { logid } = change;
-  if (change.type === "settings") return { type: "settings", name: change.name, settings: change.previous, logid };
+  const { logId } = change;
+  if (change.type === "settings") return { type: "settings", name: change.name, settings: change.previous, logId };
   if (change.type === "record") {
     const { previous, ...event } = change;
     return { ...event, record: previous } as RecordEvent;
   }
-  if (change.type !== "instance") return { type: "put", ...change.previous, logid };
-  return { type: "instance", name: change.name, id: change.id, instance: change.previous, logid };
+  if (change.type !== "instance") return { type: "put", ...change.previous, logId };
+  return { type: "instance", name: change.name, id: change.id, instance: change.previous, logId };
 }
 
 /** Removes `previous` from events. It was requested only for {@link rewind}, and the consumer has not asked for it. */

@@ -194,7 +194,7 @@ export class CachedWatch<T extends Copy = Copy> {
     this.clear();
     this.#notify();
     if (run === undefined || !isAcknowledged) return;
-    const query = { ...this.#position(), leave: "1" };
+    const query = { ...this.#position(), leave: "true" };
     const more = { secret: this.secret, server: run.server };
     await this.#parts.forwarder.read("subscriber.acknowledge", query, more).catch(() => undefined);
   }
@@ -220,17 +220,17 @@ export class CachedWatch<T extends Copy = Copy> {
     }
   }
 
-  #receive(run: Run, { events, logid }: WatchBatch): void {
+  #receive(run: Run, { events, logId }: WatchBatch): void {
     if (events[0]?.type === "compacted") {
       this.#confirm();
       run.state = [];
-    } else if (run.state === undefined) this.#apply(events, logid!);
-    else if (logid === undefined) run.state = run.state.concat(events);
+    } else if (run.state === undefined) this.#apply(events, logId!);
+    else if (logId === undefined) run.state = run.state.concat(events);
     else {
       this.copy.load(run.state);
       run.state = undefined;
-      this.#logId = logid;
-      this.#changedLogId = logid;
+      this.#logId = logId;
+      this.#changedLogId = logId;
       this.#confirmedMs = this.#parts.heartbeat.confirmedMs;
       this.#canResume = true;
       this.#denial = undefined;
@@ -240,11 +240,11 @@ export class CachedWatch<T extends Copy = Copy> {
   }
 
   /** Applies the events that are newer than the copy. The long poll and a catch-up request can return the same changes. */
-  #apply(received: readonly WatchEvent[], logid: LogId): void {
-    const events = received.filter((event) => event.type !== "progress" && event.logid > this.#logId!);
-    this.#logId = Math.max(this.#logId!, logid);
+  #apply(received: readonly WatchEvent[], logId: LogId): void {
+    const events = received.filter((event) => event.type !== "progress" && event.logId > this.#logId!);
+    this.#logId = Math.max(this.#logId!, logId);
     if (events.length === 0) return;
-    this.#changedLogId = events.at(-1)!.logid;
+    this.#changedLogId = events.at(-1)!.logId;
     this.copy.apply(events);
     this.#options.onChanged();
   }
@@ -264,7 +264,7 @@ export class CachedWatch<T extends Copy = Copy> {
         this.#canResume = false;
         return this.connect();
       }
-      this.#apply(changes.events, changes.logid);
+      this.#apply(changes.events, changes.logId);
       this.#notify();
     };
     this.#guard(run, request());
@@ -278,18 +278,18 @@ export class CachedWatch<T extends Copy = Copy> {
       while (!signal.aborted && !hasNeeded()) await this.#until(ACKNOWLEDGE_MS, () => signal.aborted || hasNeeded());
       run.isListed = ms > 0;
       this.#notify();
-      const query = { ...this.#position(), wait: String(ms) };
+      const query = { ...this.#position(), waitMs: String(ms) };
       const reply = await this.#parts.forwarder.read("subscriber.acknowledge", query, {
         ...more,
         wait: { ms, signal },
       });
-      needed = replyData(reply).logid;
+      needed = replyData(reply).logId;
     }
   }
 
   #position() {
     const { name, subscriber } = this.#options.query;
-    return { service: this.#service!, name, subscriber, logid: String(this.#logId ?? 0) };
+    return { service: this.#service!, name, subscriber, logId: String(this.#logId ?? 0) };
   }
 
   #watches({ server }: Run, signal: AbortSignal): Watches {
@@ -297,7 +297,7 @@ export class CachedWatch<T extends Copy = Copy> {
     const more = { secret: this.secret, server, holdMs: REPLY_MS };
     return {
       changes: (query, from, ms) => {
-        const parameters = { ...watchParameters(query), from: String(from), wait: String(ms) };
+        const parameters = { ...watchParameters(query), from: String(from), waitMs: String(ms) };
         return forwarder.read("watch.changes", parameters, { ...more, wait: { ms, signal } }).then(replyData);
       },
       state: (query, after) => {

@@ -2,6 +2,7 @@ import type { ClientStatus, Finding, NodeProblem } from "@dister/types/internal"
 import type { Self } from "../cluster/identity/self.ts";
 import type { Accounts } from "../dispatch/accounts.ts";
 import type { Health } from "../features/admin/node-handlers.ts";
+import { viewNode } from "../features/admin/node-view.ts";
 import { clientProblemsOf, problemList } from "../features/problems/problem-list.ts";
 import { certificateExpires, type HostStats } from "../metrics/host-stats.ts";
 import type { Heartbeat } from "./heartbeat.ts";
@@ -54,7 +55,7 @@ export class ClientOperations {
     const { self, servers, heartbeat, cache, accounts } = this.#parts;
     const { connected } = servers;
     return {
-      node: self.info(),
+      node: viewNode(self.info()),
       cluster: servers.cluster || null,
       waitingFor: this.health().reason,
       nodeProblems: this.problems,

@@ -67,7 +67,7 @@ export class ClientReads implements ServiceReads {
   async kv(key: string, { auth }: AuthenticatedCall): Promise<Answer<KvRecord | undefined>> {
     const watch = this.#cache.key(auth.caller.secret, key);
     const answer = await this.#read(watch, "keys", ({ record }) => record);
-    return { ...answer, metadata: { cached: true, ageMs: watch!.ageMs, logid: answer.logId, ...answer.metadata } };
+    return { ...answer, metadata: { cached: true, ageMs: watch!.ageMs, logId: answer.logId, ...answer.metadata } };
   }
 
   services(_consistency: Consistency, { auth }: AuthenticatedCall): Promise<Answer<readonly Service[]>> {
@@ -99,7 +99,7 @@ export class ClientReads implements ServiceReads {
     if (!answer.metadata?.stale || kept?.logId === undefined || kept.logId <= answer.logId) return answer;
     const { copy, logId, changedLogId } = kept;
     this.answered(changedLogId, ["services"]);
-    return { value: read(copy), logId, metadata: { ...answer.metadata, logid: logId } };
+    return { value: read(copy), logId, metadata: { ...answer.metadata, logId } };
   }
 
   async #read<C extends Copy, T>(
@@ -123,6 +123,6 @@ export class ClientReads implements ServiceReads {
     // Record `changedLogId`, not `logId`. Otherwise every read would force the other watches to catch up, even if it showed no
     // change.
     this.answered(watch.changedLogId, [subject]);
-    return { value: read(watch.copy), logId, ...(isStale && { metadata: { stale: true, ageMs, logid: logId } }) };
+    return { value: read(watch.copy), logId, ...(isStale && { metadata: { stale: true, ageMs, logId } }) };
   }
 }

@@ -25,7 +25,7 @@ export class KeyCopy implements Copy {
     const last = events.at(-1);
     if (last === undefined) return;
     if (last.type === "put") {
-      const { type: _type, logid: _logid, ...record } = last;
+      const { type: _type, logId: _logid, ...record } = last;
       this.record = record;
     } else this.record = undefined;
     this.bytes = valueBytes(this.record);
@@ -69,7 +69,7 @@ export class ServicesCopy implements Copy {
     this.bytes = 0;
     this.#changeMachines(events);
     for (const ofService of byChange(events)) this.#change(ofService);
-    for (const listener of this.#resetListeners) listener(events[0]?.logid ?? 0);
+    for (const listener of this.#resetListeners) listener(events[0]?.logId ?? 0);
   }
 
   apply(events: readonly WatchEvent[]): void {
@@ -100,7 +100,7 @@ export class ServicesCopy implements Copy {
   }
 
   #change(events: readonly RecordEvent[]): ServiceChange {
-    const { name, logid: logId } = events[0]!;
+    const { name, logId } = events[0]!;
     const old = this.#services.get(name);
     const previous = old?.record ?? null;
     const service = events.findLast((event) => event.id === null)!.record;
@@ -122,5 +122,5 @@ export class ServicesCopy implements Copy {
 /** Groups the events by service and log id, so that each group is one change of one service. */
 function byChange(events: readonly WatchEvent[]): Iterable<RecordEvent[]> {
   const records = events.filter((event) => event.type === "record");
-  return Map.groupBy(records, ({ logid, name }) => `${logid} ${name}`).values();
+  return Map.groupBy(records, ({ logId, name }) => `${logId} ${name}`).values();
 }

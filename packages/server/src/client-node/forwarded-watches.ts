@@ -65,17 +65,17 @@ export class ForwardedWatches {
     if (open !== undefined && waitMs > 0 && open.from <= from && open.endMs <= endMs) {
       const changes = await open.request.join(signal);
       // Use the shared reply only if it covers this caller's position. Otherwise, send a new request below.
-      if (open.from === from || (!changes.compacted && changes.logid >= from)) return changesAfter(changes, from);
+      if (open.from === from || (!changes.compacted && changes.logId >= from)) return changesAfter(changes, from);
     }
     const ms = Math.min(waitMs, Math.max(0, Math.ceil(endMs - clock.nowMs())));
-    const position = { ...parameters, from: String(from), wait: String(ms) };
-    const request: Poll["request"] = new SharedRequest(
+    const position = { ...parameters, from: String(from), waitMs: String(ms) };
+    const request: Poll["request"] = new SharedRequest<WatchChanges>(
       async (ended) => {
         const changes = replyData(
           await forwarder.read("watch.changes", position, { secret, wait: { ms, signal: ended } }),
         );
         const last = changes.compacted ? undefined : changes.events.at(-1);
-        if (last !== undefined) reads.answered(last.logid, ["service" in parameters ? "services" : "keys"]);
+        if (last !== undefined) reads.answered(last.logId, ["service" in parameters ? "services" : "keys"]);
         return changes;
       },
       () => this.#polls.get(name)?.request === request && this.#polls.delete(name),

@@ -1,5 +1,6 @@
 import { RequestNumbers } from "@dister/model";
 import {
+  type ApiError,
   type Clock,
   DisterError,
   isDisterError,
@@ -28,7 +29,7 @@ const SINGLE_ATTEMPT_MS = 6_000;
 const NO_BODY = new Uint8Array(0);
 
 /** A request for a server. */
-interface Outgoing extends Pick<ApiRequest, "operation" | "route" | "query"> {
+interface Outgoing extends Pick<ApiRequest, "operation" | "query"> {
   readonly secret: string | undefined;
   readonly body?: Uint8Array;
   readonly requestId?: string | undefined;
@@ -87,9 +88,7 @@ export class Forwarder {
     query: { readonly [Field in keyof OperationQuery<Name>]: string },
     more: Pick<Outgoing, "secret" | "wait" | "holdMs" | "server">,
   ): Promise<Reply<OperationReply<Name>>> {
-    return this.send({ operation, route: ROUTES[operation].routes[0], query, ...more }) as Promise<
-      Reply<OperationReply<Name>>
-    >;
+    return this.send({ operation, query, ...more }) as Promise<Reply<OperationReply<Name>>>;
   }
 
   /**
@@ -155,7 +154,7 @@ export class Forwarder {
     // is decided after the failure, so that a client node does not have to parse every transaction that it forwards.
     return reply.catch((error: unknown) => {
       if (!isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME") || !isReadOnlyTxn(body)) throw error;
-      throw new DisterError("DISTER_ERR_TIMEOUT", { what: request.route, timeoutMs: holdMs });
+      throw new DisterError("DISTER_ERR_TIMEOUT", { what: ROUTES[request.operation].route, timeoutMs: holdMs });
     });
   }
 
@@ -164,7 +163,7 @@ export class Forwarder {
    * instead.
    */
   #unlessServerFailed(server: NodeId, reply: Reply, isOnce: boolean): Reply {
-    const error = reply.status < 500 ? undefined : replyError(reply);
+    const error = reply.status < 500 || reply.body.code === undefined ? undefined : replyError(reply.body);
     // For a membership change, "peer unreachable" can refer to the node that the request names. The server itself has not failed.
     if (error === undefined || (isOnce && error.code === "DISTER_ERR_PEER_UNREACHABLE")) return reply;
     if (this.#parts.servers.recordFailure(server, error) && classifyError(error) !== "final") throw error;
@@ -180,7 +179,7 @@ function readKey({ query }: Outgoing): string {
 }
 
 /**
- * Parses the body of a `POST /txn` request, and returns true if the transaction only reads keys.
+ * Parses the body of a transaction, and returns true if the transaction only reads keys.
  * @throws DisterError if the body is not a valid transaction. A server would reject it with the same error.
  */
 function isReadOnlyTxn(body: Uint8Array): boolean {
@@ -190,11 +189,11 @@ function isReadOnlyTxn(body: Uint8Array): boolean {
 
 /** Returns the data of a reply, or throws its error. */
 export function replyData<T>(reply: Reply<T>): T {
-  if (reply.body.result === 0) throw replyError(reply);
+  if (reply.body.code !== undefined) throw replyError(reply.body);
   return reply.body.data;
 }
 
-function replyError({ body: { code = "DISTER_ERR_INTERNAL", message, details } }: Reply): DisterError {
+function replyError({ code, detail: message, details }: ApiError): DisterError {
   // Report a stopping server as "no server". It has certainly not executed the request, so another server can.
   return new DisterError(code === "DISTER_ERR_STOPPED" ? "DISTER_ERR_NO_SERVER" : code, details, { message });
 }

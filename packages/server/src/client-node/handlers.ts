@@ -24,7 +24,7 @@ const STATUS_HOLD_MS = 1_200;
 /** Operations that neither return nor change keys. */
 const OF_SERVICES = /^(?:service|machine|balance|subscriber)\./;
 
-type CachedQuery = WaitingRead & { consistency?: Consistency; maxStale?: number; prefix?: string };
+type CachedQuery = WaitingRead & { consistency?: Consistency; maxStaleMs?: number; prefix?: string };
 
 interface ClientParts extends BalanceParts {
   readonly reads: ClientReads;
@@ -45,9 +45,9 @@ export function clientHandlers(parts: ClientParts) {
    * True if the cache should answer a read. Long polls are forwarded, because the cache cannot wait for a given state. So are
    * reads of a prefix while a server is available, because the token may lack the right to watch all services.
    */
-  const isCacheable = ({ consistency = "local", index, minIndex, maxStale, prefix }: CachedQuery): boolean => {
-    if (consistency !== "local" || (index ?? minIndex) !== undefined) return false;
-    return heartbeat.following === null || (!prefix && (maxStale === undefined || heartbeat.ageMs! <= maxStale));
+  const isCacheable = ({ consistency = "local", from, minLogId, maxStaleMs, prefix }: CachedQuery): boolean => {
+    if (consistency !== "local" || (from ?? minLogId) !== undefined) return false;
+    return heartbeat.following === null || (!prefix && (maxStaleMs === undefined || heartbeat.ageMs! <= maxStaleMs));
   };
   const cached =
     <Name extends OperationName>(handler: Handler<Name>): Handler<Name> =>
@@ -58,9 +58,9 @@ export function clientHandlers(parts: ClientParts) {
       return answer as ReturnType<Handler<Name>>;
     };
 
-  const readKey = async ({ k, maxStale }: OperationInput<"kv.get">["query"], call: Call) =>
-    found(call.accept(await reads.kv(k, call), maxStale), k);
-  const readValue = async ({ query }: Pick<OperationInput<"kv.get">, "query">, call: Call) =>
+  const readKey = async ({ key, maxStaleMs }: OperationInput<"kv.value">["query"], call: Call) =>
+    found(call.accept(await reads.kv(key, call), maxStaleMs), key);
+  const readValue = async ({ query }: Pick<OperationInput<"kv.value">, "query">, call: Call) =>
     replyWithValue(await readKey(query, call), call);
   const services = { ...serviceReadHandlers(reads), ...balanceHandlers(parts) };
   const watches = new ForwardedWatches(parts);
@@ -77,12 +77,10 @@ export function clientHandlers(parts: ClientParts) {
       operations.collected = nodeProblems;
       return { ...operations.view, members };
     },
-    "kv.get": cached<"kv.get">(readValue),
-    "kv.raw": cached<"kv.raw">(readValue),
-    "kv.record": cached<"kv.record">(({ query }, call) => readKey(query, call)),
+    "kv.value": cached<"kv.value">(readValue),
+    "kv.get": cached<"kv.get">(({ query }, call) => readKey(query, call)),
     "service.get": cached<"service.get">(services["service.get"]),
     "service.list": cached<"service.list">(services["service.list"]),
-    "service.all": cached<"service.all">(services["service.all"]),
     "balance.pick": cached<"balance.pick">(services["balance.pick"]),
     "balance.pickMany": cached<"balance.pickMany">(services["balance.pickMany"]),
     "balance.explain": cached<"balance.explain">(services["balance.explain"]),
@@ -107,19 +105,21 @@ async function clusterStatus({ forwarder, heartbeat }: ClientParts, call: Call) 
 function forwarding({ reads, forwarder, clock }: ClientParts) {
   const polls = new SharedReads<Reply>();
   return async (call: Call, sent?: unknown): Promise<unknown> => {
-    const { operation, route, query, caller } = call.request;
+    const { operation, query, caller } = call.request;
     const body = bodyBytes(sent, operationNamed(operation).body?.limits ?? SMALL_BODY);
-    const request = { operation, route, query, body, secret: caller.secret, requestId: call.requestId };
+    const request = { operation, query, body, secret: caller.secret, requestId: call.requestId };
     const endMs = clock.nowMs() + call.waitMs;
     const poll = async (signal: AbortSignal): Promise<Reply> => {
       const reply = await forwarder.send({ ...request, wait: { ms: Math.max(1, endMs - clock.nowMs()), signal } });
-      return { ...reply, body: { ...reply.body, data: share(reply.body.data) } };
+      return reply.body.code !== undefined
+        ? reply
+        : { ...reply, body: { ...reply.body, data: share(reply.body.data) } };
     };
     const wait = call.waitMs > 0 ? { ms: call.waitMs, signal: call.signal } : undefined;
     const reply = await (wait !== undefined && ROUTES[operation].effect === "read"
       ? polls.read(JSON.stringify([operation, query, caller.secret]), call.signal, poll)
       : forwarder.send({ ...request, wait }));
-    const { result: _result, message: _message, data, ...metadata } = reply.body;
+    const { data, ...metadata } = reply.body.code === undefined ? reply.body : { data: null };
     if (data instanceof Shared) {
       data.addReply();
       await call.turn();

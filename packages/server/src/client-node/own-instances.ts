@@ -3,7 +3,8 @@ import {
   instanceAddress,
   isDisterError,
   isOwnMachine,
-  type ServiceConfig,
+  type OperationName,
+  type ServiceSpec,
 } from "@dister/types/internal";
 import { operationNamed } from "@dister/types/internal/api";
 import type { HostNetwork } from "../cluster/discovery/host-network.ts";
@@ -14,6 +15,13 @@ import type { Agent } from "../features/agents/agent.ts";
 import { checkedLoopback } from "../features/health/loopback-checks.ts";
 
 const REFUSALS = ["DISTER_ERR_FORBIDDEN", "DISTER_ERR_CONFLICT"] as const;
+
+/** The operations that register instances. Each function turns the parsed services back into the body of its operation. */
+const REGISTRATIONS: Partial<Record<OperationName, (services: readonly ServiceSpec[]) => unknown>> = {
+  "service.setMany": (services) => services,
+  "service.set": ([service]) => service,
+  "instance.set": ([service]) => ({ type: service!.type, ...service!.instances[0] }),
+};
 
 interface OwnInstancesParts {
   readonly agent: Pick<Agent, "join">;
@@ -35,15 +43,17 @@ export async function withOwnAgent(
 ): Promise<unknown> {
   const { operation } = call.request;
   if (operation === "machine.leave") await assertNoCopy(agent);
-  if (operation !== "instance.set" && operation !== "service.set") return sent;
-  const { limits, parse } = operationNamed(operation).body!;
+  const asBody = REGISTRATIONS[operation];
+  if (asBody === undefined) return sent;
+  const { query, body } = operationNamed(operation);
+  const { limits, parse } = body!;
   await call.turn();
   const decoded = decodeBody(sent, limits);
   await call.turn();
-  const services = parse(decoded, {}) as readonly ServiceConfig[];
+  const services = parse(decoded, query.parse(call.request.query)) as readonly ServiceSpec[];
   await call.turn();
   const addresses = new Set([self.info().ip, ...network.interfaces().map(({ address }) => address)]);
-  const isOwn = (service: ServiceConfig, instance: InstanceConfig): boolean => {
+  const isOwn = (service: ServiceSpec, instance: InstanceConfig): boolean => {
     if ((instance.agent ?? instance.member) !== undefined) return false;
     const host = instance.local ?? instanceAddress(instance).host;
     return (
@@ -51,13 +61,17 @@ export async function withOwnAgent(
       checkedLoopback(service, instance, loopbackNames) !== undefined
     );
   };
-  if (!services.some((service) => service.node.some((instance) => isOwn(service, instance)))) return sent;
+  if (!services.some((service) => service.instances.some((instance) => isOwn(service, instance)))) return sent;
   try {
     const id = await agent.join();
-    return services.map((service) => ({
-      ...service,
-      node: service.node.map((instance) => (isOwn(service, instance) ? { ...instance, agent: id } : instance)),
-    }));
+    return asBody(
+      services.map((service) => ({
+        ...service,
+        instances: service.instances.map((instance) =>
+          isOwn(service, instance) ? { ...instance, agent: id } : instance,
+        ),
+      })),
+    );
   } catch (error) {
     if (REFUSALS.some((code) => isDisterError(error, code))) return sent;
     throw error;

@@ -74,13 +74,13 @@ class Bench {
   }
 
   put(key: string, value: string): LogId {
-    const logid = ++this.logId;
-    this.#history.push({ type: "put", key, value, version: 1, createIndex: 1, modifyIndex: logid, logid });
-    return logid;
+    const logId = ++this.logId;
+    this.#history.push({ type: "put", key, value, version: 1, createIndex: 1, modifyIndex: logId, logId });
+    return logId;
   }
 
   register(name: string, mode: "active" | "draining"): LogId {
-    const service = serviceOf({ name, node: [{ id: "a", host: "h", port: 1, checks: [] }] }, { mode });
+    const service = serviceOf({ name, instances: [{ id: "a", host: "h", port: 1, checks: [] }] }, { mode });
     const query = { target: serviceTarget(name), previous: false, records: true };
     this.#history.push(...serviceEvents(service, ++this.logId, query));
     return this.logId;
@@ -130,10 +130,10 @@ class Bench {
     const own = this.#history.filter(
       (event) => name === "*" || ("key" in event ? event.key : "name" in event && event.name) === name,
     );
-    const changed = own.at(-1)?.logid ?? 0;
-    const events = own.filter(({ logid }) => logid > Number(query["from"] ?? changed - 1));
-    const logid = operation === "subscriber.acknowledge" ? changed : this.logId;
-    const data = { compacted: false, events, logid, next: null, cluster: "K" };
+    const changed = own.at(-1)?.logId ?? 0;
+    const events = own.filter(({ logId }) => logId > Number(query["from"] ?? changed - 1));
+    const logId = operation === "subscriber.acknowledge" ? changed : this.logId;
+    const data = { compacted: false, events, logId, next: null, cluster: "K" };
     const reply: Reply = { status: 200, logId: undefined, body: { result: 1, message: "ok", data } };
     return reply as Reply<OperationReply<Name>>;
   };
@@ -198,7 +198,7 @@ describe("local reads of a client node", () => {
     const read = bench.service("web");
     await bench.pass(1);
     await bench.deliver();
-    expect(await read).toMatchObject({ value: { node: [{ mode: "draining" }] } });
+    expect(await read).toMatchObject({ value: { instances: [{ mode: "draining" }] } });
     expect(HEARTBEAT_SILENT_MS_MAX).toBeLessThan(LIMITS.subscriberAbsenceMsMax);
   });
 });
@@ -235,7 +235,7 @@ describe("local reads of a client node whose heartbeat has failed while a server
     bench.isFailing = false;
     await bench.pass(100);
     await bench.deliver();
-    expect(await read).toMatchObject({ value: { node: [{ mode: "draining" }] } });
+    expect(await read).toMatchObject({ value: { instances: [{ mode: "draining" }] } });
   });
 
   it("are answered as stale after a second without a working server, and from then on at once", async () => {

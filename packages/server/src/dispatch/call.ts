@@ -53,8 +53,6 @@ export class Call {
   logId: LogId | undefined;
   /** Additional fields of a successful reply, such as `stale`. */
   metadata: ReplyMetadata | undefined;
-  /** The value that is sent as `data` if the reply is an error. */
-  errorData: unknown;
   /** How long the request has asked to wait, for example for a change or a lock, in milliseconds. */
   waitMs = 0;
   /** The id with which the caller can safely retry this request, after validation. It is set only for writes. */
@@ -83,21 +81,21 @@ export class Call {
   }
 
   /** As {@link write}, but returns the usual reply of a write: its log id and the number of changes. */
-  async writeAndReply(command: Command): Promise<{ logid: LogId; changed: number }> {
-    const { logId: logid, changed } = await this.write(command);
-    return { logid, changed };
+  async writeAndReply(command: Command): Promise<{ logId: LogId; changed: number }> {
+    const { logId, changed } = await this.write(command);
+    return { logId, changed };
   }
 
   /**
    * Returns the value of a read, and marks the reply with its log id and age.
-   * @throws DisterError `DISTER_ERR_STALE` for an answer that is older than `maxStale` milliseconds.
+   * @throws DisterError `DISTER_ERR_STALE` for an answer that is older than `maxStaleMs` milliseconds.
    */
-  accept<T>({ value, logId, metadata }: Answer<T>, maxStale?: number): T {
+  accept<T>({ value, logId, metadata }: Answer<T>, maxStaleMs?: number): T {
     this.logId = logId;
     this.metadata = metadata;
-    if (maxStale === undefined || !(metadata?.stale || metadata?.cached)) return value;
+    if (maxStaleMs === undefined || !(metadata?.stale || metadata?.cached)) return value;
     const { ageMs = Number.POSITIVE_INFINITY } = metadata;
-    if (ageMs > maxStale) throw new DisterError("DISTER_ERR_STALE", { ageMs, allowed: maxStale });
+    if (ageMs > maxStaleMs) throw new DisterError("DISTER_ERR_STALE", { ageMs, allowed: maxStaleMs });
     return value;
   }
 

@@ -17,7 +17,7 @@ import { GENERATED_BYTES } from "./call-account.ts";
 import { Gathering } from "./gathering.ts";
 import { charsOf, isSmall } from "./json-chunks.ts";
 import { decodeUtf8, parseJson } from "./json-text.ts";
-import { type ApiRequest, CALLER_GONE, errorBody, type Reply } from "./request.ts";
+import { type ApiRequest, CALLER_GONE, type ErrorReply, errorBody, type Reply } from "./request.ts";
 import { type AccessControl, RequestAuth } from "./request-auth.ts";
 
 interface SharedParts {
@@ -84,7 +84,7 @@ export class Dispatcher {
       }
       if (call.auth.isReading) call.auth.confirm();
       reserve(request, data);
-      const body = { result: 1, message: "ok", data, ...call.metadata } as const;
+      const body = { data, ...call.metadata };
       reply = { status: 200, logId: call.logId, cluster: this.#parts.cluster(), body };
     } catch (error) {
       reply = this.#failure(call, error);
@@ -113,7 +113,7 @@ export class Dispatcher {
    * Returns the reply to a request that a transport has rejected, and records the rejection in the audit trail and the metrics.
    * @param route - method and route, from a fixed set.
    */
-  refuse(caller: Caller, route: string, error: unknown): Reply {
+  refuse(caller: Caller, route: string, error: unknown): ErrorReply {
     const known = this.#known(error, route);
     new RequestAuth(this.#parts.control, caller, route).end(known.code);
     this.#parts.metrics.request(route, known.httpStatus, 0);
@@ -129,7 +129,7 @@ export class Dispatcher {
     const { request, auth } = call;
     const { control, handlers, forward, scheduler } = this.#parts;
     const operation = operationNamed(request.operation);
-    const { effect } = ROUTES[request.operation];
+    const { effect, route } = ROUTES[request.operation];
     if (this.#isStopped) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
 
     // The usual path avoids `await`, because each one adds a tenth to the cost of a small read.
@@ -138,6 +138,9 @@ export class Dispatcher {
 
     let sent = effect === "read" ? undefined : request.body(operation.body?.limits ?? SMALL_BODY);
     if (sent instanceof Promise) sent = await sent;
+    // A body that was ignored could hold a condition, such as `dryRun`, without which the caller does not want the deletion.
+    if (sent !== undefined && route.startsWith("DELETE"))
+      throw new DisterError("DISTER_ERR_BODY", { reason: "DELETE takes none. Put the parameters into the query" });
     const query = parseOrThrow(compiled(operation.query), request.query, "query");
     if (effect === "command") call.requestId = parseRequestId(request);
     call.waitMs = Math.min(operation.waitMs?.(query) ?? 0, request.waitMsMax ?? Number.POSITIVE_INFINITY);
@@ -158,7 +161,7 @@ export class Dispatcher {
       // These calls are not commands, so the state machine does not check their rights again. They need the current rules now.
       const needsBarrier =
         (effect === "renewal" || effect === "once") && (!operation.worksAlone || control.authorizer.isOn);
-      if (request.operation === "lease.renew") await this.#renewals.join();
+      if (request.operation.startsWith("lease.renew")) await this.#renewals.join();
       if (needsBarrier) await control.authorizer.refresh();
       const authorizing = auth.require(needs);
       if (authorizing !== undefined) await authorizing;
@@ -174,7 +177,7 @@ export class Dispatcher {
   async #stream(call: Call, values: AsyncIterable<unknown>, startMs: number): Promise<void> {
     const { request, auth } = call;
     let isStarted = false;
-    let last: Reply = { status: 200, logId: undefined, body: { result: 1, message: "ok", data: null } };
+    let last: Reply = { status: 200, logId: undefined, body: { data: null } };
     try {
       for await (const value of values) {
         call.signal.throwIfAborted();
@@ -216,7 +219,7 @@ export class Dispatcher {
     this.#parts.metrics.request(route, status, (this.#parts.clock.nowMs() - startMs) / 1_000);
   }
 
-  #failure({ request, auth, logId, errorData, metadata }: Call, error: unknown): Reply {
+  #failure({ request, auth, logId, metadata }: Call, error: unknown): Reply {
     request.account.sent();
     const isGone = (!isDisterError(error) || error.code === "DISTER_ERR_STOPPED") && request.signal.aborted;
     let known = isGone ? abortError(request.signal) : this.#known(error, request.route);
@@ -234,7 +237,7 @@ export class Dispatcher {
     }
     // The cluster id is sent only with a log id. Without one, the caller may not have been authenticated.
     const source = logId === undefined ? {} : { cluster: this.#parts.cluster() };
-    return { status: known.httpStatus, logId, ...source, body: errorBody(known, errorData) };
+    return { status: known.httpStatus, logId, ...source, body: errorBody(known) };
   }
 
   /** Returns a `DisterError` unchanged. Any other error is logged, and replaced by an internal error that hides its message. */

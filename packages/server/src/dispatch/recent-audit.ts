@@ -7,7 +7,7 @@ const ENTRIES_MAX = 2_000;
 
 interface Entry extends Pick<AuditRecord, "wallMs"> {
   readonly fields: Omit<AuditView, "time" | "count">;
-  readonly logid: AuditRecord["logid"];
+  readonly logId: AuditRecord["logId"];
   readonly sequence: number;
   readonly count: number;
 }
@@ -23,16 +23,16 @@ export class RecentAudit {
   #size = 0;
 
   add(record: AuditRecord): void {
-    const { wallMs, token, tokenName = "", address, call, omitted = 0, grants, outcome, isRefused, logid } = record;
+    const { wallMs, token, tokenName = "", address, call, omitted = 0, grants, outcome, isRefused, logId } = record;
     // Copy the names, because a substring would keep the whole request body in memory.
     const names = record.names.map((name) => Buffer.from(name).toString());
     const fields = { token, address, call, names, omitted, ...(grants && { grants }), outcome };
     const listName = `${isRefused} ${tokenName}`;
     const list = this.#lists.get(listName) ?? [];
     this.#lists.set(listName, list);
-    const isRepeat = list.at(-1)?.logid === logid && isDeepStrictEqual(list.at(-1)?.fields, fields);
+    const isRepeat = list.at(-1)?.logId === logId && isDeepStrictEqual(list.at(-1)?.fields, fields);
     const count = isRepeat ? list.pop()!.count + 1 : 1;
-    list.push({ wallMs, fields, logid, sequence: this.#sequence++, count });
+    list.push({ wallMs, fields, logId, sequence: this.#sequence++, count });
     if (isRepeat) return;
     if (list.length > LIST_ENTRIES_MAX) list.shift();
     else if (this.#size < ENTRIES_MAX) this.#size++;

@@ -37,7 +37,7 @@ export interface AuditRecord {
   readonly outcome: "ok" | ErrorCode;
   /** True if access control has refused the call. */
   readonly isRefused: boolean;
-  readonly logid?: LogId;
+  readonly logId?: LogId;
 }
 
 /** The access control settings that all requests of a node share. */
@@ -157,7 +157,7 @@ export class RequestAuth {
    * Writes the audit record of the call. A denial is always recorded; other outcomes only if `isAudited` is set and the cluster
    * has tokens.
    */
-  end(outcome: AuditRecord["outcome"], logid?: LogId): void {
+  end(outcome: AuditRecord["outcome"], logId?: LogId): void {
     const { audit, authorizer, clock } = this.#control;
     const isRefused = DENIALS.has(outcome);
     if (audit === undefined || !(isRefused || (this.isAudited && authorizer.isOn))) return;
@@ -179,7 +179,7 @@ export class RequestAuth {
       ...(this.grants && { grants: this.grants }),
       outcome,
       isRefused,
-      ...(logid && { logid }),
+      ...(logId && { logId }),
     });
   }
 

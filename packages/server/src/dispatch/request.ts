@@ -1,4 +1,5 @@
 import {
+  type ApiError,
   type ApiReply,
   type BodyKey,
   type Caller,
@@ -27,6 +28,10 @@ export interface Reply<Data = unknown> extends ReplySource {
   readonly body: ApiReply<Data>;
 }
 
+export interface ErrorReply extends Reply {
+  readonly body: ApiError;
+}
+
 /**
  * A request as a transport passes it to the dispatcher. Nothing in it is validated.
  *
@@ -42,6 +47,7 @@ export interface ApiRequest {
   readonly route: Route;
   readonly caller: Caller;
   readonly account: CallAccount;
+  /** The parameters of the path and of the query. They are read only after the body has arrived. */
   readonly query: unknown;
   /** The request id that the caller has chosen, with which it can retry the request safely. */
   readonly requestId: unknown;
@@ -82,6 +88,6 @@ export interface ApiRequest {
 /** The abort reason when a caller is gone. All signals share this one object, because thousands of callers can leave at once. */
 export const CALLER_GONE = new DisterError("DISTER_ERR_CANCELED");
 
-export function errorBody({ message, code, details }: DisterError, data: unknown = null): ApiReply {
-  return { result: 0, message, data, code, ...(Object.keys(details).length > 0 && { details }) };
+export function errorBody({ message, code, details }: DisterError): ApiError {
+  return { code, detail: message, ...(Object.keys(details).length > 0 && { details }) };
 }

@@ -5,10 +5,10 @@ import { LeaderBench } from "../../test/leader-bench.ts";
 const TIMER_MS = 60_000;
 const DAY_MS = 86_400_000;
 
-const workers = (ids: readonly string[], more: object = {}, ttl = DAY_MS) => ({
+const workers = (ids: readonly string[], more: object = {}, ttlMs = DAY_MS) => ({
   name: "mailer",
   type: "ttl",
-  node: ids.map((id) => ({ id, host: id, ttl, start: "passing" })),
+  instances: ids.map((id) => ({ id, host: id, ttlMs, start: "passing" })),
   ...more,
 });
 const addLease = (bench: LeaderBench) => bench.write({ type: "leaseAdd", lease: { ttlMs: TIMER_MS } });
@@ -35,7 +35,7 @@ const TIMERS: Record<string, (bench: LeaderBench) => Promise<() => boolean>> = {
   },
   "a ttl check without any report": async (bench) => {
     await bench.register(workers(["a"], {}, TIMER_MS));
-    return () => bench.state.service("mailer")!.node[0]!.health === "silent";
+    return () => bench.state.service("mailer")!.instances[0]!.health === "silent";
   },
   "a ttl check after an unchanged report": async (bench) => {
     await bench.register(workers(["a"], {}, TIMER_MS));
@@ -43,12 +43,12 @@ const TIMERS: Record<string, (bench: LeaderBench) => Promise<() => boolean>> = {
     await bench.elect();
     await bench.pass(TIMER_MS / 2);
     await bench.report({ name: "mailer", id: "a" });
-    return () => bench.state.service("mailer")!.node[0]!.health === "silent";
+    return () => bench.state.service("mailer")!.instances[0]!.health === "silent";
   },
   "the removal of a critical instance": async (bench) => {
-    await bench.register(workers(["a"], { forget: TIMER_MS }));
+    await bench.register(workers(["a"], { forgetMs: TIMER_MS }));
     await bench.report({ name: "mailer", id: "a", status: 0 });
-    return () => bench.state.service("mailer")!.node.length === 0;
+    return () => bench.state.service("mailer")!.instances.length === 0;
   },
   "the time limit of a silent instance": async (bench) => {
     await bench.register(workers(["a"], {}));
@@ -58,7 +58,7 @@ const TIMERS: Record<string, (bench: LeaderBench) => Promise<() => boolean>> = {
       changes: [{ service: "mailer", id: "a", check: "1", definedIndex, status: "critical" }],
     });
     await bench.pass(120_000 - TIMER_MS);
-    return () => bench.state.service("mailer")!.node[0]!.health === "critical";
+    return () => bench.state.service("mailer")!.instances[0]!.health === "critical";
   },
 };
 

@@ -43,17 +43,17 @@ export class Reads {
 
   /**
    * Waits until a synchronous read of the state has the requested consistency. Returns no promise for the usual local read.
-   * @param maxStale - maximum age of the state for a local read, in milliseconds.
+   * @param maxStaleMs - maximum age of the state for a local read, in milliseconds.
    * @throws DisterError `DISTER_ERR_NOT_FORMED`, `DISTER_ERR_BEHIND`, `DISTER_ERR_STALE`, and as {@link Gateway.readBarrier}.
    */
-  ready(consistency: Consistency, maxStale = Number.POSITIVE_INFINITY): Promise<void> | undefined {
+  ready(consistency: Consistency, maxStaleMs = Number.POSITIVE_INFINITY): Promise<void> | undefined {
     const { gateway, raft } = this.#parts.member.services;
     if (consistency === "linearizable") return gateway.readBarrier();
     const { ageMs, isStale } = raft.freshness();
     if (isStale) return this.#readyIfStale();
-    if (ageMs <= maxStale) return undefined;
+    if (ageMs <= maxStaleMs) return undefined;
     return gateway.readBarrier(raft.staleMs).catch((cause: unknown) => {
-      const details = { ageMs: Math.ceil(raft.freshness().ageMs), allowed: maxStale };
+      const details = { ageMs: Math.ceil(raft.freshness().ageMs), allowed: maxStaleMs };
       throw new DisterError("DISTER_ERR_STALE", details, { cause });
     });
   }
@@ -110,7 +110,7 @@ export class Reads {
     if (consistency === "linearizable") return { value, logId };
     const { freshness } = member;
     if (!freshness.isStale) return { value, logId };
-    return { value, logId, metadata: { stale: true, ...knownAge(freshness), logid: logId } };
+    return { value, logId, metadata: { stale: true, ...knownAge(freshness), logId } };
   }
 }
 

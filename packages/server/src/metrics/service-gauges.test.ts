@@ -13,7 +13,8 @@ async function exported(
   const source = {
     services: () => services,
     checks: () => stats,
-    latenciesMs: ({ node }: Service) => new Map(latencyMs === undefined ? [] : node.map(({ id }) => [id, latencyMs])),
+    latenciesMs: ({ instances }: Service) =>
+      new Map(latencyMs === undefined ? [] : instances.map(({ id }) => [id, latencyMs])),
   };
   serviceGauges(registry, source);
   checkMetrics(registry, source);
@@ -22,7 +23,10 @@ async function exported(
 }
 
 function web(ids: readonly string[], name = "web"): Service {
-  return serviceOf({ name, type: "tcp", node: ids.map((id) => ({ id, host: "h", port: 1 })) }, { health: "passing" });
+  return serviceOf(
+    { name, type: "tcp", instances: ids.map((id) => ({ id, host: "h", port: 1 })) },
+    { health: "passing" },
+  );
 }
 const exportedValue = (text: string, series: string): string | undefined =>
   text
@@ -33,13 +37,13 @@ const exportedValue = (text: string, series: string): string | undefined =>
 describe("service metrics", () => {
   it("count the instances of each service in every state, including empty states", async () => {
     const service = web(["a", "b", "c", "d", "e", "f"]);
-    const node = service.node.map((one, at) => {
+    const instances = service.instances.map((one, at) => {
       if (at === 1) return { ...one, health: "critical" as const };
       if (at === 2) return { ...one, health: "unknown" as const };
       if (at === 3) return { ...one, mode: "draining" as const };
       return one;
     });
-    const text = await exported([{ ...service, node }, web(["a"], "db")]);
+    const text = await exported([{ ...service, instances }, web(["a"], "db")]);
     const count = (name: string, state: string) =>
       exportedValue(text, `dister_service_instances{service="${name}",state="${state}"}`);
     const states = ["passing", "critical", "unknown", "draining", "maintenance"];
@@ -50,7 +54,9 @@ describe("service metrics", () => {
   it("count absent instances", async () => {
     const service = web(["a", "b"]);
     const changes = [{ installed: "true" }, {}];
-    const text = await exported([{ ...service, node: service.node.map((one, at) => ({ ...one, ...changes[at] })) }]);
+    const text = await exported([
+      { ...service, instances: service.instances.map((one, at) => ({ ...one, ...changes[at] })) },
+    ]);
     expect(exportedValue(text, 'dister_service_instances{service="web",state="absent"}')).toBe("1");
   });
 

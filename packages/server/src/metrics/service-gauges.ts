@@ -64,9 +64,9 @@ export function serviceGauges(registry: Registry, source: ServiceMetricsSource):
     registers,
     collect() {
       this.reset();
-      for (const { name: service, node } of shown()) {
+      for (const { name: service, instances } of shown()) {
         const counts = { ...NO_INSTANCES };
-        for (const instance of node) counts[stateOf(instance)] += 1;
+        for (const instance of instances) counts[stateOf(instance)] += 1;
         for (const [state, count] of Object.entries(counts)) this.set({ service, state }, count);
       }
     },
@@ -104,7 +104,7 @@ export function latencyGauges(registry: Registry, source: ServiceMetricsSource):
       for (const service of source.services()) {
         // Omitted instances are only counted. Reading the latencies of ten thousand would block the event loop.
         const latenciesMs = shown < LIMITS.metricInstancesMax ? source.latenciesMs(service) : null;
-        for (const { id } of service.node) {
+        for (const { id } of service.instances) {
           const ms = latenciesMs?.get(id);
           if (shown === LIMITS.metricInstancesMax) omitted++;
           else if (ms !== undefined) {

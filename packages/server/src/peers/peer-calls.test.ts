@@ -80,10 +80,10 @@ it("each call between nodes rejects malformed requests of an allowed caller", as
 
 it("B15: replies to client nodes never include passwords of checks", async () => {
   const [server] = await cluster.bootstrap(1);
-  const node = { id: "db1", host: "127.0.0.1", port: "9", user: "u", pass: "hunter2", database: "d", interval: 100 };
-  await request(server!, "POST", "/service", [{ name: "db", type: "pgsql", node: [node] }]);
+  const node = { id: "db1", host: "127.0.0.1", port: "9", user: "u", pass: "hunter2", database: "d", intervalMs: 100 };
+  await request(server!, "POST", "/service", [{ name: "db", type: "pgsql", instances: [node] }]);
   await request(server!, "DELETE", "/service", ["db"]);
-  await request(server!, "POST", "/service", [{ name: "db", type: "pgsql", node: [node] }]);
+  await request(server!, "POST", "/service", [{ name: "db", type: "pgsql", instances: [node] }]);
   const client = await stranger(ROLE.client, server!);
   const answers = await Promise.all(METHODS.map((method) => outcomeOf(client, server!, method)));
   for (const [operation, query] of [
@@ -95,7 +95,7 @@ it("B15: replies to client nodes never include passwords of checks", async () =>
     ["cluster.status", {}],
     ["cluster.snapshot", {}],
   ] as const) {
-    const head = { id: 1, operation, route: ROUTES[operation].routes[0], query, minLogId: 0 };
+    const head = { id: 1, operation, route: ROUTES[operation].route, query, minLogId: 0 };
     const request = encodeForwarded(head, new Uint8Array(0));
     answers.push(await outcomeOf(client, server!, "client.request", request));
   }

@@ -25,7 +25,6 @@ import { type AgentCredentials, AgentSchema } from "../peers/agent-messages.ts";
 const ForwardedSchema = z.object({
   /** Identifies this attempt among those of its client node, so that it can be canceled. */
   id: z.int(),
-  route: z.string(),
   operation: z.string(),
   query: z.unknown(),
   secret: z.string().optional(),
@@ -150,14 +149,14 @@ export class ForwardedRequests {
 
   async #dispatch(head: Forwarded, { body, caller, account, gone }: Received): Promise<Uint8Array> {
     const { operation, query, requestId, attemptId, waitMsMax } = head;
-    const route = isOperationName(operation) && ROUTES[operation].routes.find((one) => one === head.route);
-    if (!route) throw new DisterError("DISTER_ERR_ROUTE", { method: "operation", path: operation.slice(0, 200) });
+    if (!isOperationName(operation))
+      throw new DisterError("DISTER_ERR_ROUTE", { method: "operation", path: operation.slice(0, 200) });
     const { dispatcher, applied } = this.#parts;
     let encoded!: Uint8Array;
     await applied(head.minLogId);
     await dispatcher.dispatch({
       operation,
-      route,
+      route: ROUTES[operation].route,
       query,
       requestId,
       attemptId,

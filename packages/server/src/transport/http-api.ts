@@ -3,6 +3,7 @@ import { DisterError, type Logger, writtenAddress } from "@dister/types/internal
 import type { Capacity } from "../dispatch/accounts.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import type { AccessControl } from "../dispatch/request-auth.ts";
+import { isOriginalUrl, originalError, originalExchange } from "../original/exchange.ts";
 import { identifyCaller } from "./caller.ts";
 import { ConsoleFiles } from "./console-files.ts";
 import { refuseConnection } from "./http-errors.ts";
@@ -99,10 +100,11 @@ export class HttpApi {
       const origin = allowedOrigin(request, this.#options);
       if (origin !== undefined && answerCors(response, origin)) return;
       if (match !== undefined) void this.#dispatcher.dispatch(new HttpExchange(this.#listener, response, match));
+      else if (isOriginalUrl(url)) void this.#dispatcher.dispatch(originalExchange(this.#listener, response));
       else if (!this.#console?.serve(response)) throw this.#router.notFound(method, url);
     } catch (error) {
       const reply = this.#dispatcher.refuse(identifyCaller(request), match?.route ?? `${method} unknown`, error);
-      sendError(this.#listener, response, reply);
+      sendError(this.#listener, response, reply, isOriginalUrl(url) ? originalError(reply.body) : undefined);
     }
   }
 }

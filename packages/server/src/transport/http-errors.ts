@@ -1,6 +1,5 @@
 import type { Socket } from "node:net";
-import { DisterError } from "@dister/types/internal";
-import type { ApiReply } from "@dister/types/internal/schemas";
+import { type ApiError, DisterError } from "@dister/types/internal";
 import { errorBody } from "../dispatch/request.ts";
 import { http } from "./node-http.ts";
 
@@ -15,9 +14,14 @@ export const REPLY_HEADERS = {
 
 export const JSON_REPLY_TYPE = "application/json; charset=utf-8";
 
-export function errorHeaders(status: number, { code, details }: ApiReply): Record<string, string> {
+/** Returns the body of an error (RFC 9457). Without a `type`, its title is the name of the status. */
+export function problemText(status: number, error: ApiError): string {
+  return JSON.stringify({ title: http.STATUS_CODES[status] ?? "Error", status, ...error });
+}
+
+export function errorHeaders(status: number, { code, details }: ApiError): Record<string, string> {
   return {
-    "content-type": JSON_REPLY_TYPE,
+    "content-type": "application/problem+json",
     ...(code === "DISTER_ERR_METHOD" && { allow: String(details?.["allowed"]) }),
     ...(status === 401 && { "www-authenticate": 'Bearer realm="dister"' }),
     ...((status === 503 || code === "DISTER_ERR_ACCOUNT") && { "retry-after": "1" }),
@@ -44,8 +48,8 @@ export function refuseConnection(error: Error & { code?: string }, socket: Socke
 }
 
 /** A complete HTTP response with `connection: close`, for connections without a parsed request. */
-export function rawError(status: number, body: ApiReply): string {
-  const text = JSON.stringify(body);
+export function rawError(status: number, body: ApiError): string {
+  const text = problemText(status, body);
   const headers = {
     ...REPLY_HEADERS,
     ...errorHeaders(status, body),

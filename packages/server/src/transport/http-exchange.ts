@@ -1,6 +1,7 @@
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from "node:http";
+import type { Readable } from "node:stream";
 import {
-  type ApiReply,
+  type ApiSuccess,
   type BodyKey,
   type Caller,
   DisterError,
@@ -13,10 +14,10 @@ import {
 import { type BodyLimits, operationNamed } from "@dister/types/internal/api";
 import type { CallAccount } from "../dispatch/call-account.ts";
 import { chunksOf, jsonChunks } from "../dispatch/json-chunks.ts";
-import type { ApiRequest, Reply, ReplySource } from "../dispatch/request.ts";
+import type { ApiRequest, ErrorReply, Reply, ReplySource } from "../dispatch/request.ts";
 import { type Chunk, Shared } from "../dispatch/shared.ts";
 import { identifyCaller } from "./caller.ts";
-import { errorHeaders, JSON_REPLY_TYPE, REPLY_HEADERS } from "./http-errors.ts";
+import { errorHeaders, JSON_REPLY_TYPE, problemText, REPLY_HEADERS } from "./http-errors.ts";
 import type { HttpListener } from "./http-listener.ts";
 import { reservePayload } from "./large-replies.ts";
 import { readBody } from "./request-bodies.ts";
@@ -32,19 +33,19 @@ const EVENT_HEADERS = { "content-type": "text/event-stream", "cache-control": "n
 /** A `WatchBatch`, whose events can be shared. */
 interface PushedBatch {
   readonly events: readonly WatchEvent[] | Shared<readonly WatchEvent[]>;
-  readonly logid?: LogId;
+  readonly logId?: LogId;
 }
 
 /** An HTTP request for an operation, and its response. */
 export class HttpExchange implements ApiRequest {
   readonly operation: OperationName;
   readonly route: Route;
-  readonly query: unknown;
+  query: unknown;
   readonly caller: Caller;
   readonly account: CallAccount;
-  readonly #listener: HttpListener;
+  protected readonly listener: HttpListener;
   readonly #request: IncomingMessage;
-  readonly #response: ServerResponse;
+  protected readonly response: ServerResponse;
   #bodyKey: BodyKey | undefined;
   #cachedBody: Uint8Array | undefined;
 
@@ -54,9 +55,9 @@ export class HttpExchange implements ApiRequest {
     this.query = query;
     this.caller = identifyCaller(response.req);
     this.account = listener.connections.accountOf(response.req);
-    this.#listener = listener;
+    this.listener = listener;
     this.#request = response.req;
-    this.#response = response;
+    this.response = response;
   }
 
   get requestId(): unknown {
@@ -74,12 +75,12 @@ export class HttpExchange implements ApiRequest {
   }
 
   get signal(): AbortSignal {
-    return this.#listener.signalOf(this.#request.socket);
+    return this.listener.signalOf(this.#request.socket);
   }
 
-  body(limits: BodyLimits): Promise<Buffer> | undefined {
+  body(limits: BodyLimits): Promise<Buffer | undefined> | undefined {
     const type = this.#request.headers["content-type"];
-    if (type === undefined && !hasBody(this.#request)) return undefined;
+    if (!hasBody(this.#request)) return undefined;
     // Require the JSON content type, because a form on a web page can send other types without a preflight request.
     if (limits.valuesMax !== undefined && !JSON_TYPE.test(type ?? "")) {
       const got = JSON.stringify((type ?? "nothing").slice(0, 200));
@@ -90,7 +91,7 @@ export class HttpExchange implements ApiRequest {
 
   reuseBody(key: BodyKey): boolean {
     this.#bodyKey = key;
-    this.#cachedBody = this.#listener.replies.cache.get(key);
+    this.#cachedBody = this.listener.replies.cache.get(key);
     return this.#cachedBody !== undefined;
   }
 
@@ -101,14 +102,14 @@ export class HttpExchange implements ApiRequest {
   }
 
   async push(value: unknown, source: ReplySource): Promise<void> {
-    const response = this.#response;
+    const response = this.response;
     const isBytes = value instanceof Uint8Array;
     if (!response.headersSent) {
       const headers = isBytes ? { "content-type": BYTES_TYPE } : { ...EVENT_HEADERS };
       response.writeHead(200, { ...REPLY_HEADERS, ...withSource(headers, source) });
       this.#request.resume();
     }
-    const { scheduler } = this.#listener;
+    const { scheduler } = this.listener;
     for (const chunk of isBytes ? [value] : eventChunks(value as PushedBatch)) {
       if (response.destroyed) return;
       if (!response.write(chunk)) await this.#drained();
@@ -118,7 +119,7 @@ export class HttpExchange implements ApiRequest {
   }
 
   async #drained(): Promise<void> {
-    const response = this.#response;
+    const response = this.response;
     if (response.destroyed) return;
     await new Promise<void>((resolve) => {
       const resume = (): void => resolve(void response.off("drain", resume).off("close", resume));
@@ -128,49 +129,58 @@ export class HttpExchange implements ApiRequest {
 
   send(reply: Reply): Promise<void> | undefined {
     this.#write(reply);
-    return this.account.isSending ? this.#listener.whenSent(this.#response) : undefined;
+    return this.account.isSending ? this.listener.whenSent(this.response) : undefined;
   }
 
   #write(reply: Reply): void {
-    const { bare, stream } = operationNamed(this.operation);
     const { status, body } = reply;
-    if (this.#response.headersSent) return this.#endStream(body, stream === "bytes");
-    if (status !== 200) return sendError(this.#listener, this.#response, reply);
-    const headers = withSource({ "content-type": bare ?? JSON_REPLY_TYPE }, reply);
+    if (this.response.headersSent) return this.#endStream(reply);
+    if (body.code !== undefined) return this.sendError({ ...reply, body });
+    const headers = withSource({}, reply);
+    // This header also tells a client that the reply is from dister.
+    headers["x-dister-cluster"] ??= "none";
     if (body.stale) headers["x-dister-stale"] = body.ageMs ?? "unknown";
+    if (body.cached) headers["x-dister-cached"] = body.ageMs;
     // These replies can contain new secrets, so they must not be cached.
     if (ROUTES[this.operation].effect === "once") headers["cache-control"] = "no-store";
-    const { data, encoding } = body;
-    const { replies } = this.#listener;
-    if (this.#cachedBody !== undefined) {
-      reservePayload(this.#cachedBody, this.account);
-      return this.#listener.send(this.#response, status, headers, this.#cachedBody);
-    }
-    const value: unknown = data instanceof Shared ? data.value : data;
-    if (bare === undefined || typeof value !== "string") {
-      const payload = replies.encode(bare === undefined ? body : data, this.account, this.#bodyKey);
-      return this.#listener.send(this.#response, status, headers, payload);
-    }
-    if (encoding !== undefined) headers["content-type"] = BYTES_TYPE;
-    const own = bareChunks(value, encoding);
-    const [bytes = ""] = data instanceof Shared ? data.chunks("bare", own) : own;
-    this.#listener.send(this.#response, status, headers, bytes);
+    const { content, mediaType } = this.#cachedBody === undefined ? this.contentOf(body) : {};
+    if (content === null) return this.listener.send(this.response, 204, headers, "");
+    headers["content-type"] = mediaType ?? JSON_REPLY_TYPE;
+    const payload = mediaType === undefined ? this.#json(content) : bareBytes(content, body.encoding);
+    this.listener.send(this.response, status, headers, payload);
   }
 
-  #endStream(last: ApiReply, isBytes: boolean): void {
-    if (last.result === 1) this.#response.end();
+  /** Returns what the body of a successful reply contains, with its media type unless that is JSON. */
+  protected contentOf({ data, encoding }: ApiSuccess): { content: unknown; mediaType?: string | undefined } {
+    return { content: data, mediaType: encoding === undefined ? operationNamed(this.operation).mediaType : BYTES_TYPE };
+  }
+
+  protected sendError(reply: ErrorReply): void {
+    sendError(this.listener, this.response, reply);
+  }
+
+  #json(content: unknown): Chunk | Readable {
+    if (this.#cachedBody === undefined) return this.listener.replies.encode(content, this.account, this.#bodyKey);
+    reservePayload(this.#cachedBody, this.account);
+    return this.#cachedBody;
+  }
+
+  #endStream({ status, body }: Reply): void {
+    if (body.code === undefined) this.response.end();
     // A byte stream cannot carry an error, so close the connection. The client detects that the end is missing.
-    else if (isBytes) this.#response.destroy();
-    else this.#response.end(`event: error\ndata: ${JSON.stringify(last)}\n\n`);
+    else if (operationNamed(this.operation).stream === "bytes") this.response.destroy();
+    else this.response.end(`event: error\ndata: ${problemText(status, body)}\n\n`);
   }
 }
 
-export function sendError(listener: HttpListener, response: ServerResponse, reply: Reply): void {
+/** @param json - a body that is sent as plain JSON, in place of the problem details. */
+export function sendError(listener: HttpListener, response: ServerResponse, reply: ErrorReply, json?: object): void {
   const { status, body } = reply;
   const headers = withSource(errorHeaders(status, body), reply);
   if ((!response.req.complete && hasBody(response.req)) || body.code === "DISTER_ERR_STOPPED")
     headers["connection"] = "close";
-  listener.send(response, status, headers, JSON.stringify(body));
+  if (json !== undefined) headers["content-type"] = JSON_REPLY_TYPE;
+  listener.send(response, status, headers, json === undefined ? problemText(status, body) : JSON.stringify(json));
 }
 
 /** Adds the log id and the cluster id of a reply to its headers, in place. */
@@ -184,24 +194,30 @@ function hasBody({ headers }: IncomingMessage): boolean {
   return headers["transfer-encoding"] !== undefined || (headers["content-length"] ?? "0") !== "0";
 }
 
-/** The bytes of a value without JSON around it. */
-function* bareChunks(value: string, encoding: ApiReply["encoding"]): Generator<Chunk, void> {
+/** Returns the bytes of a text, without JSON around it. */
+function bareBytes(text: unknown, encoding: ApiSuccess["encoding"]): Chunk {
+  const [bytes = ""] =
+    text instanceof Shared ? text.chunks("bare", bareChunks(text.value, encoding)) : bareChunks(String(text), encoding);
+  return bytes;
+}
+
+function* bareChunks(value: string, encoding: ApiSuccess["encoding"]): Generator<Chunk, void> {
   yield Buffer.from(value, encoding);
 }
 
-function eventChunks({ events, logid }: PushedBatch): Iterable<Chunk> {
-  if (!(events instanceof Shared)) return chunksOf(eventTexts(events, logid));
-  return events.chunks("events", chunksOf(eventTexts(events.value, logid)));
+function eventChunks({ events, logId }: PushedBatch): Iterable<Chunk> {
+  if (!(events instanceof Shared)) return chunksOf(eventTexts(events, logId));
+  return events.chunks("events", chunksOf(eventTexts(events.value, logId)));
 }
 
 /**
  * Yields server-sent events. Only the last event of a log entry gets an id, because clients resume after the last id that they
  * saw.
  */
-function* eventTexts(events: readonly WatchEvent[], logid: LogId | undefined): Generator<Chunk, void> {
+function* eventTexts(events: readonly WatchEvent[], logId: LogId | undefined): Generator<Chunk, void> {
   for (const [at, event] of events.entries()) {
-    const isEnd = logid !== undefined && events[at + 1]?.logid !== event.logid;
-    yield `${isEnd ? `id: ${event.logid}\n` : ""}data: `;
+    const isEnd = logId !== undefined && events[at + 1]?.logId !== event.logId;
+    yield `${isEnd ? `id: ${event.logId}\n` : ""}data: `;
     yield* jsonChunks(event);
     yield "\n\n";
   }

@@ -119,6 +119,7 @@ export class HttpListener {
     headers: OutgoingHttpHeaders,
     payload: string | Uint8Array | Readable,
   ): void {
+    if (status === 204) return void response.writeHead(status, { ...REPLY_HEADERS, ...headers }).end();
     if (!(payload instanceof Readable)) {
       response
         .writeHead(status, { ...REPLY_HEADERS, ...headers, "content-length": Buffer.byteLength(payload) })

@@ -52,7 +52,10 @@ export function allowedOrigin(
 export function answerCors(response: ServerResponse, origin: string): boolean {
   const { method, headers } = response.req;
   response.setHeader("access-control-allow-origin", origin);
-  response.setHeader("access-control-expose-headers", "x-dister-logid, x-dister-cluster, x-dister-stale");
+  response.setHeader(
+    "access-control-expose-headers",
+    "x-dister-logid, x-dister-cluster, x-dister-stale, x-dister-cached",
+  );
   response.setHeader("vary", "origin");
   if (method !== "OPTIONS" || headers["access-control-request-method"] === undefined) return false;
   response.writeHead(204, {

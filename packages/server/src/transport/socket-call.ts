@@ -79,15 +79,15 @@ export class SocketCall implements ApiRequest {
     await this.#output.whenWritable();
   }
 
-  send({ status, logId: logid, cluster, body }: Reply): Promise<void> | undefined {
+  send({ status, logId, cluster, body }: Reply): Promise<void> | undefined {
     return this.#controller?.signal.aborted
       ? undefined
       : this.#output.send(
           {
             id: this.#message.id,
             status,
-            logid,
-            cluster: logid === undefined ? undefined : cluster,
+            logId,
+            cluster: logId === undefined ? undefined : cluster,
             ...body,
           },
           this.account,

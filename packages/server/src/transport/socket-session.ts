@@ -7,6 +7,7 @@ import {
   type NodeResource,
   ROUTES,
   type Scheduler,
+  SOCKET_PATH,
   SOCKET_PROTOCOL,
 } from "@dister/types/internal";
 import { compiled, KEYS_BODY, type SocketMessage, SocketMessageSchema } from "@dister/types/internal/api";
@@ -25,7 +26,7 @@ const FREE_INPUT_BYTES = 16 * 1024;
 /** Extracts the id from a message that cannot be parsed, if the id is its first field. */
 const FIRST_ID = /^\{"id":(0|[1-9]\d{0,14}|"[\w .:-]{1,64}")[,}]/;
 /** The route under which metrics and the audit trail record messages that have no valid operation. */
-export const SOCKET_ROUTE = "GET /ws";
+export const SOCKET_ROUTE = `GET ${SOCKET_PATH}`;
 
 type CallId = SocketMessage["id"];
 
@@ -191,7 +192,7 @@ export class SocketSession {
       else if (message.method === "AUTH") {
         this.#caller = { ...this.#caller, secret: message.token || undefined };
         this.#account = UNKNOWN_CALLER;
-        this.#call({ id, method: "GET", path: "/token/self" }, text);
+        this.#call({ id, op: "token.self" }, text);
       } else this.#call(message, text);
     } catch (error) {
       const id = (json as { id?: unknown } | null)?.id;
@@ -260,7 +261,7 @@ export class SocketSession {
     const { op: operation, query = {} } = message;
     if (!isOperationName(operation))
       throw new DisterError("DISTER_ERR_ROUTE", { method: "operation", path: operation.slice(0, 200) });
-    return { operation, route: ROUTES[operation].routes[0], query: withNumbersAsText(query) };
+    return { operation, route: ROUTES[operation].route, query: withTexts(query) };
   }
 
   #refuse(id: CallId | null, error: unknown): void {
@@ -269,10 +270,17 @@ export class SocketSession {
   }
 }
 
-/** Converts the numbers in a query to strings, in place, because parameters are validated like those of a URL. */
-function withNumbersAsText(query: unknown): unknown {
+/** Converts the numbers and booleans in a query to strings, in place, because parameters are validated like those of a URL. */
+function withTexts(query: unknown): unknown {
   if (typeof query !== "object" || query === null) return query;
   const fields = query as Record<string, unknown>;
-  for (const name in fields) if (typeof fields[name] === "number") fields[name] = String(fields[name]);
+  for (const name in fields) {
+    const value = fields[name];
+    if (typeof value !== "string") fields[name] = Array.isArray(value) ? value.map(asText) : asText(value);
+  }
   return fields;
+}
+
+function asText(value: unknown): unknown {
+  return typeof value === "number" || typeof value === "boolean" ? String(value) : value;
 }

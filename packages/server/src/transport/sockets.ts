@@ -1,6 +1,14 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { type Clock, DisterError, LIMITS, type Logger, SOCKET_PROTOCOL, type Timer } from "@dister/types/internal";
+import {
+  type Clock,
+  DisterError,
+  LIMITS,
+  type Logger,
+  SOCKET_PATH,
+  SOCKET_PROTOCOL,
+  type Timer,
+} from "@dister/types/internal";
 import { type WebSocket, WebSocketServer } from "ws";
 import { identifyCaller } from "./caller.ts";
 import { rawError } from "./http-errors.ts";
@@ -24,7 +32,7 @@ interface SocketParts extends SocketSessionParts {
   readonly logger: Logger;
 }
 
-/** `/ws`: WebSockets with any number of calls and watches at the same time. */
+/** WebSockets with any number of calls and watches at the same time. */
 export class Sockets {
   readonly #parts: SocketParts;
   readonly #options: OriginOptions;
@@ -52,7 +60,8 @@ export class Sockets {
     try {
       const url = request.url ?? "";
       if (this.#isClosed) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
-      if (url !== "/ws") throw new DisterError("DISTER_ERR_ROUTE", { method: "upgrade of", path: url.slice(0, 200) });
+      if (url !== SOCKET_PATH)
+        throw new DisterError("DISTER_ERR_ROUTE", { method: "upgrade of", path: url.slice(0, 200) });
       allowedOrigin(request, this.#options);
     } catch (error) {
       const { status, body } = this.#parts.dispatcher.refuse(identifyCaller(request), SOCKET_ROUTE, error);

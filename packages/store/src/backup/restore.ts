@@ -87,9 +87,9 @@ export async function inspectBackup(file: AsyncIterable<Uint8Array>): Promise<Ve
     };
   });
   const { rows, appliedLogId } = reader!.finish();
-  const { keys, services, logid } = verified.head;
+  const { keys, services, logId } = verified.head;
   const count = ({ tag }: { tag: number }): number => rows.get(tag) ?? 0;
-  if (count(KEY_TABLE) !== keys || count(SERVICE_TABLE) !== services || appliedLogId !== logid) {
+  if (count(KEY_TABLE) !== keys || count(SERVICE_TABLE) !== services || appliedLogId !== logId) {
     throw snapshotError("the head has a different number of keys or services, or a different log id");
   }
   return verified;

@@ -92,8 +92,8 @@ function join(command: Join, context: Context): number {
   const hasOtherName = (state.machines.ofAgent(agent) ?? old) !== old;
   const reason = hasOtherName ? `another machine has the id ${agent}` : joinConflict(command, old, oldLease, caller);
   if (reason !== undefined) throw new Rejection("DISTER_ERR_CONFLICT", { reason });
-  if (old?.agent === undefined && state.machines.agentCount >= LIMITS.serviceNodesMax) {
-    throw busy("the table of machines", LIMITS.serviceNodesMax);
+  if (old?.agent === undefined && state.machines.agentCount >= LIMITS.serviceInstancesMax) {
+    throw busy("the table of machines", LIMITS.serviceInstancesMax);
   }
 
   const keepsLease = oldLease?.ttlMs === leaseMs && !oldLease.isInherited;
@@ -137,7 +137,7 @@ function moveInstances(context: Context, { agent, address, keepsAddress }: Join,
     const moves =
       instance.meta?.[CATALOG_META.nodeAddress] !== undefined || (!keepsAddress && instance[field] === from);
     return moves && !instance.expired
-      ? [{ name: name.service, node: [{ ...definitionOf(instance), [field]: address }] }]
+      ? [{ name: name.service, instances: [{ ...definitionOf(instance), [field]: address }] }]
       : [];
   });
   setInstances({ ...context, caller: undefined }, { services: moved });

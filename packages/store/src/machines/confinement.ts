@@ -8,7 +8,7 @@ import {
   type InstanceConfig,
   type InstanceName,
   nodeTokenName,
-  type ServiceConfig,
+  type ServiceSpec,
   type StampedCommand,
 } from "@dister/types/internal";
 import { type AccessState, getAccess } from "../access/table.ts";
@@ -56,7 +56,7 @@ function foreignTargets(state: State, node: string, command: Command): string[] 
     case "instanceSet":
       return command.services.flatMap((given) => [
         ...(command.type === "serviceSet" || changesSettings(state, given) ? wholeService(given.name) : []),
-        ...given.node.flatMap((one) => instance({ service: given.name, id: one.id }, one)),
+        ...given.instances.flatMap((one) => instance({ service: given.name, id: one.id }, one)),
       ]);
     case "serviceDelete":
       return command.names.flatMap(wholeService);
@@ -85,7 +85,7 @@ function namesOnly(node: string, service: string, { id, meta }: InstanceConfig):
   return [meta?.[CATALOG_META.node] ?? node, ...id.split("@").slice(1)].every((name) => name.toLowerCase() === node);
 }
 
-function changesSettings(state: State, { name, node: _instances, type, ...settings }: ServiceConfig): boolean {
+function changesSettings(state: State, { name, instances: _instances, type, ...settings }: ServiceSpec): boolean {
   const stored = state.services.get(name)?.record;
   // Setting the type of a service that had none does not count as a change, because it affects no existing instance.
   if (type !== undefined && type !== (stored?.type ?? type)) return true;

@@ -19,12 +19,12 @@ export function startCheckTimers({ state: { services, logTimeMs } }: Context): n
       if (record.type !== "ttl" && !instance.checks?.some(({ type }) => type === "ttl")) continue;
       const definitions = checksOf(record, instance);
       const checkStates = instance.checkStates.map((check, at) => {
-        const { type, ttl } = definitions[at] ?? {};
+        const { type, ttlMs } = definitions[at] ?? {};
         if (type !== "ttl" || check.status === "critical" || check.endsAtMs !== undefined) return check;
         started++;
         // Treat an invalid `ttl` as 0. Definitions are not validated when they are applied, and the deadline must still be
         // encodable.
-        return { ...check, endsAtMs: logTimeMs + (/^\d{1,15}$/.test(ttl ?? "") ? Number(ttl) : 0) };
+        return { ...check, endsAtMs: logTimeMs + (/^\d{1,15}$/.test(ttlMs ?? "") ? Number(ttlMs) : 0) };
       });
       replace(services, record.name, { ...instance, checkStates });
     }

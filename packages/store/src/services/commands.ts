@@ -6,7 +6,7 @@ import {
   LIMITS,
   type ModeChange,
   type ServiceCommand,
-  type ServiceConfig,
+  type ServiceSpec,
   type StatusChange,
 } from "@dister/types/internal";
 import { InvalidValue } from "../codec/bytes.ts";
@@ -22,7 +22,7 @@ import type { ServicesState } from "./services.ts";
 import { CHECK_OUTPUT } from "./table.ts";
 
 /** Instances in one command: enough for the results of one round of checks of the largest service. */
-const INSTANCES_MAX = LIMITS.serviceNodesMax;
+const INSTANCES_MAX = LIMITS.serviceInstancesMax;
 
 /** The JSON definition of an instance. It has no size limit of its own, because the size of the command is limited. */
 const DEFINITION = convert<InstanceConfig, string>(text(0, Number.MAX_SAFE_INTEGER), {
@@ -36,7 +36,7 @@ const DEFINITIONS = refine(list(DEFINITION, INSTANCES_MAX), (instances) => {
 });
 
 const SERVICES = list(
-  struct<ServiceConfig>({ ...SETTINGS, node: DEFINITIONS as Codec<InstanceConfig[]> }),
+  struct<ServiceSpec>({ ...SETTINGS, instances: DEFINITIONS as Codec<InstanceConfig[]> }),
   LIMITS.servicesPerWriteMax,
 );
 

@@ -23,8 +23,8 @@ export const SETTINGS: Fields<ServiceSettings> = {
   }),
   type: optional(NAME as Codec<ServiceType>),
   lastResort: optional(flag),
-  slowstart: NUMBER_TEXT,
-  forget: NUMBER_TEXT,
+  slowStartMs: NUMBER_TEXT,
+  forgetMs: NUMBER_TEXT,
 };
 
 /**

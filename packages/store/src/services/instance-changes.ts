@@ -1,12 +1,12 @@
 import {
+  checksIdentity,
   isAbsent,
   isInDoubt,
   isRedacted,
-  nodeIdentity,
   operatorModeOf,
   ownStatus,
   passesOwnChecks,
-  SECRET_NODE_FIELDS,
+  SECRET_CHECK_FIELDS,
   secretAudience,
 } from "@dister/model";
 import {
@@ -49,7 +49,7 @@ export function registered(
   );
   const wasAbsent = old !== undefined && isAbsent(old);
   const isSame =
-    old !== undefined && !wasAbsent && nodeIdentity(settings, config) === nodeIdentity({ type: oldType }, old);
+    old !== undefined && !wasAbsent && checksIdentity(settings, config) === checksIdentity({ type: oldType }, old);
   const isDrained = draining === true || (old?.operatorMode !== undefined && old.lease === config.lease);
   const fresh: ServiceInstance = {
     ...config,
@@ -83,9 +83,9 @@ function withHealthOf(
   fresh: ServiceInstance,
 ): ServiceInstance {
   const { health, sinceMs, lastResortUntilMs } = old;
-  // If an absent or critical instance registers again, restart its `forget` period, so that it has time to pass its checks.
+  // If an absent or critical instance registers again, restart its `forgetMs` period, so that it has time to pass its checks.
   const restartsForget =
-    isAbsent(old) || (ownStatus(old) === "critical" && (fresh.forget ?? settings.forget) !== undefined);
+    isAbsent(old) || (ownStatus(old) === "critical" && (fresh.forgetMs ?? settings.forgetMs) !== undefined);
   const statusChangedAtMs = restartsForget ? context.state.logTimeMs : old.statusChangedAtMs;
   const next = { ...fresh, health, sinceMs, statusChangedAtMs, ...(lastResortUntilMs && { lastResortUntilMs }) };
   if (isInDoubt(old) && !isSameAddress(old, fresh)) return afterEvent(context, settings, next, "timeUp");
@@ -214,7 +214,7 @@ function unknownCheck(id: string): CheckState {
  */
 export function withSecrets(given: InstanceConfig, { settings, old, oldType }: InstanceContext): InstanceConfig {
   const parts = [given, ...(given.checks ?? [])];
-  if (!parts.some((part) => SECRET_NODE_FIELDS.some((field) => isRedacted(field, part[field])))) return given;
+  if (!parts.some((part) => SECRET_CHECK_FIELDS.some((field) => isRedacted(field, part[field])))) return given;
   const audience = (check: Check, { member, agent }: InstanceConfig) =>
     secretAudience(check.type, { ...check, member, agent });
   const findStored = (check: Check): Check | undefined =>
@@ -223,7 +223,7 @@ export function withSecrets(given: InstanceConfig, { settings, old, oldType }: I
       (one) => one.id === check.id && audience(one, old) === audience(check, given) && hasNoOtherBody(check, one),
     );
   const secrets = checksOf(settings, given).map((check) => {
-    const entries = SECRET_NODE_FIELDS.filter((field) => isRedacted(field, check[field])).map((field) => {
+    const entries = SECRET_CHECK_FIELDS.filter((field) => isRedacted(field, check[field])).map((field) => {
       const stored = findStored(check)?.[field];
       if (stored !== undefined) return [field, stored] as const;
       const place = given.checks === undefined ? given.id : `${given.id}, check ${check.id}`;

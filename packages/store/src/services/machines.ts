@@ -1,5 +1,5 @@
 import { compareText, machineKeyOf, machineKeys } from "@dister/model";
-import type { LeaseId, Machine, ServiceNode } from "@dister/types/internal";
+import type { InstanceSpec, LeaseId, Machine } from "@dister/types/internal";
 import { type Tally, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 
@@ -60,7 +60,7 @@ export class Machines {
   }
 
   /** Whether an instance is on a drained machine. */
-  drains(instance: ServiceNode): boolean {
+  drains(instance: InstanceSpec): boolean {
     return this.#drained.size > 0 && this.#drained.has(machineKeyOf(instance));
   }
 

@@ -2,9 +2,9 @@ import { isAbsent, isInDoubt } from "@dister/model";
 import {
   type InstanceSetCommand,
   LIMITS,
-  type ServiceConfig,
   type ServiceInstance,
   type ServiceSettings,
+  type ServiceSpec,
 } from "@dister/types/internal";
 import { Rejection } from "../core/command.ts";
 import { Demand } from "../core/ledger.ts";
@@ -15,7 +15,7 @@ import { type Context, ServiceEdit } from "./service-edit.ts";
 import { countInstance, countService, type StoredService } from "./services.ts";
 
 /** Registers or replaces complete services. If a name occurs twice, the last definition wins. @returns the number of services. */
-export function setServices(context: Context, services: readonly ServiceConfig[]): number {
+export function setServices(context: Context, services: readonly ServiceSpec[]): number {
   const last = new Map(services.map((service) => [service.name, service]));
   register(context, last.values(), { replacesAll: true });
   return last.size;
@@ -25,11 +25,11 @@ export function setServices(context: Context, services: readonly ServiceConfig[]
 export function setInstances(context: Context, { services, ifLease }: Omit<InstanceSetCommand, "type">): number {
   if (ifLease !== undefined) for (const service of services) assertReplaceable(context, service, ifLease);
   register(context, services, { replacesAll: false });
-  return services.reduce((sum, { node }) => sum + node.length, 0);
+  return services.reduce((sum, { instances }) => sum + instances.length, 0);
 }
 
-function assertReplaceable({ state }: Context, { name, node }: ServiceConfig, ifLease: number): void {
-  for (const { id, lease, draining } of node) {
+function assertReplaceable({ state }: Context, { name, instances }: ServiceSpec, ifLease: number): void {
+  for (const { id, lease, draining } of instances) {
     const old = state.services.instance({ service: name, id });
     if (old === undefined || isAbsent(old) || old.lease === lease || old.lease === String(ifLease)) continue;
     // The old instance can be replaced if it has drained itself and is ending, or if its lease can no longer be renewed.
@@ -39,7 +39,7 @@ function assertReplaceable({ state }: Context, { name, node }: ServiceConfig, if
 }
 
 /** Checks all services before storing any, so that one rejection rejects the whole command. */
-function register(context: Context, services: Iterable<ServiceConfig>, options: { replacesAll: boolean }): void {
+function register(context: Context, services: Iterable<ServiceSpec>, options: { replacesAll: boolean }): void {
   const byName = new Map<string, Registration>();
   for (const given of services) {
     const registration = byName.get(given.name) ?? new Registration(context, given.name, options);
@@ -90,14 +90,14 @@ class Registration {
    * @throws Rejection if the type of the service would change, if a redacted secret has no stored value, if the instances are
    * too many or too large, or if settings alone misspell the name of a service.
    */
-  add({ node, ...given }: ServiceConfig): void {
+  add({ instances, ...given }: ServiceSpec): void {
     const { name, type = this.#settings.type } = given;
     if (type !== this.#settings.type && this.#usesType()) {
       throw invalid(`service ${name}, type`, String(type), `${this.#settings.type}, as registered`);
     }
-    if (node.length === 0) this.#assertSpelling(name);
+    if (instances.length === 0) this.#assertSpelling(name);
     const settings = { ...this.#settings, ...given };
-    for (const config of node) {
+    for (const config of instances) {
       const replaced = this.#replaced(config.id);
       const old = replaced?.instance ?? this.#old?.instances.get(config.id);
       const oldType = replaced === undefined ? this.#old?.record.type : this.#settings.type;
@@ -193,8 +193,8 @@ class Registration {
    */
   #assertLimits(): void {
     const field = `service ${this.#settings.name}`;
-    if (this.#count > LIMITS.serviceNodesMax) {
-      throw invalid(`${field}, node`, `${this.#count} instances`, `at most ${LIMITS.serviceNodesMax}`);
+    if (this.#count > LIMITS.serviceInstancesMax) {
+      throw invalid(`${field}, instances`, `${this.#count} instances`, `at most ${LIMITS.serviceInstancesMax}`);
     }
     if (this.#bytes > LIMITS.serviceBytesMax) {
       throw new Rejection("DISTER_ERR_TOO_LARGE", { field, bytes: this.#bytes, allowed: LIMITS.serviceBytesMax });
@@ -202,8 +202,8 @@ class Registration {
   }
 }
 
-function settingsOf({ name, type, lastResort, slowstart, forget }: ServiceSettings): ServiceSettings {
-  const entries = Object.entries({ type, lastResort, slowstart, forget });
+function settingsOf({ name, type, lastResort, slowStartMs, forgetMs }: ServiceSettings): ServiceSettings {
+  const entries = Object.entries({ type, lastResort, slowStartMs, forgetMs });
   return { name, ...Object.fromEntries(entries.filter(([, value]) => value !== undefined)) };
 }
 

@@ -28,7 +28,7 @@ const InvitationSchema = z
       .default([])
       .describe("The services of which the node can register instances."),
     reusable: z.boolean().default(false).describe("Any number of client nodes can use it."),
-    ttl: z
+    ttlMs: z
       .int()
       .min(1_000)
       .max(522 * WEEK_MS)
@@ -39,8 +39,8 @@ const InvitationSchema = z
     path: ["role"],
     error: "client for a reusable invitation",
   })
-  .refine(({ reusable, ttl = 0 }) => reusable || ttl <= WEEK_MS, {
-    path: ["ttl"],
+  .refine(({ reusable, ttlMs = 0 }) => reusable || ttlMs <= WEEK_MS, {
+    path: ["ttlMs"],
     error: "at most a week, unless the invitation is reusable",
   });
 
@@ -70,7 +70,7 @@ export const NODE_OPERATIONS = {
     summary: "Creates a join token",
     body: jsonBody(InvitationSchema),
     reply: z.object({
-      id: z.string().describe("For `DELETE /token`."),
+      id: z.string().describe("The id with which the token is revoked."),
       role: RoleNameSchema,
       expires: z.string().nullable(),
       token: z.string().describe("The token for `dister join`; only in this reply."),

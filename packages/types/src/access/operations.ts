@@ -1,10 +1,11 @@
 import * as z from "zod";
 import { each, only } from "../base/permission.ts";
-import { jsonBody, operation } from "../schema/operation.ts";
-import { count, listOf, WrittenSchema } from "../schema/reply.ts";
+import { jsonBody, operation, SMALL_BODY } from "../schema/operation.ts";
+import { PageQuerySchema } from "../schema/query.ts";
+import { count, listOf, pageOf, WrittenSchema } from "../schema/reply.ts";
 import { OwnerUsageSchema, QuotaSchema } from "./quota-schemas.ts";
 import type { AuditView } from "./records.ts";
-import { NewTokenSchema, RoleNamesSchema, RoleSchema, RuleSchema, TokenIdsSchema } from "./schemas.ts";
+import { NewTokenSchema, parseRole, RoleNamesSchema, RoleSchema, RuleSchema, TokenIdsSchema } from "./schemas.ts";
 
 const name = z.string();
 const rules = listOf(RuleSchema);
@@ -43,7 +44,6 @@ const AuditViewSchema: z.ZodType<AuditView> = z
 
 // The names are passed only so that they appear in the audit trail: the right `admin` cannot be limited to a prefix.
 const administersOne = ({ body }: { body: { name: string } }) => each("admin", [body.name]);
-const administersEach = ({ body }: { body: readonly string[] }) => each("admin", body);
 
 /** Tokens, roles, and the audit trail. */
 export const ACCESS_OPERATIONS = {
@@ -69,8 +69,9 @@ export const ACCESS_OPERATIONS = {
     needs: administersOne,
   }),
   "token.list": operation({
-    summary: "Returns the tokens",
-    reply: listOf(TokenViewSchema),
+    summary: "Returns a page of tokens",
+    query: PageQuerySchema,
+    reply: pageOf(TokenViewSchema),
     rights: "`admin`",
     needs: only("admin"),
   }),
@@ -87,35 +88,38 @@ export const ACCESS_OPERATIONS = {
     needs: () => [],
   }),
   "token.revoke": operation({
-    summary: "Revokes tokens",
-    body: jsonBody(TokenIdsSchema),
+    summary: "Revokes a token",
+    query: TokenIdsSchema,
     reply: WrittenSchema,
     rights: "`admin`",
-    needs: administersEach,
+    needs: ({ query }) => each("admin", query.id),
   }),
   "role.list": operation({
-    summary: "Returns the roles",
-    reply: listOf(z.object({ name, rules, quota }).meta({ id: "Role" })),
+    summary: "Returns a page of roles",
+    query: PageQuerySchema,
+    reply: pageOf(z.object({ name, rules, quota }).meta({ id: "Role" })),
     rights: "`admin`",
     needs: only("admin"),
   }),
   "role.set": operation({
     summary: "Creates or replaces a role",
-    body: jsonBody(RoleSchema),
+    query: z.strictObject({ name }),
+    body: { schema: RoleSchema, limits: SMALL_BODY, parse: parseRole },
     reply: WrittenSchema,
     rights: "`admin`",
     needs: administersOne,
   }),
   "role.delete": operation({
-    summary: "Removes roles",
-    body: jsonBody(RoleNamesSchema),
+    summary: "Removes a role",
+    query: RoleNamesSchema,
     reply: WrittenSchema,
     rights: "`admin`",
-    needs: administersEach,
+    needs: ({ query }) => each("admin", query.name),
   }),
   "audit.list": operation({
     summary: "Returns the newest audit records of this node",
-    reply: listOf(AuditViewSchema),
+    query: PageQuerySchema,
+    reply: pageOf(AuditViewSchema),
     rights: "`admin`",
     needs: only("admin"),
   }),

@@ -1,7 +1,8 @@
 import * as z from "zod";
 import { each, only } from "../base/permission.ts";
-import { jsonBody, operation } from "../schema/operation.ts";
-import { count, listOf } from "../schema/reply.ts";
+import { operation } from "../schema/operation.ts";
+import { booleanText, PageQuerySchema } from "../schema/query.ts";
+import { count, listOf, pageOf } from "../schema/reply.ts";
 import { OwnerUsageSchema } from "./quota-schemas.ts";
 import { TokenNameSchema } from "./schemas.ts";
 
@@ -11,20 +12,19 @@ const holdings = z.object({ count, first: listOf(z.string()).describe("The first
 export const OWNER_OPERATIONS = {
   "owner.list": operation({
     summary: "Returns the resources that each owner uses, starting with the owner closest to its limits",
-    reply: listOf(OwnerUsageSchema),
+    query: PageQuerySchema,
+    reply: pageOf(OwnerUsageSchema),
     rights: "`observe`",
     needs: only("observe"),
   }),
   "owner.remove": operation({
     summary: "Removes all that an owner holds",
-    body: jsonBody(
-      z.strictObject({
-        name: TokenNameSchema,
-        dryRun: z.boolean().default(false).describe("Only returns what the owner holds."),
-      }),
-    ),
+    query: z.strictObject({
+      name: TokenNameSchema,
+      dryRun: booleanText.describe("Only returns what the owner holds."),
+    }),
     reply: z.object({ keys: holdings, instances: holdings, locks: holdings, leases: count }),
     rights: "`admin`",
-    needs: ({ body }) => each("admin", [body.name]),
+    needs: ({ query }) => each("admin", [query.name]),
   }),
 };

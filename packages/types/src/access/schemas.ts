@@ -3,6 +3,9 @@ import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
 import { APPLICATION_RIGHTS, PREFIX_RIGHTS, RIGHTS } from "../base/permission.ts";
 import { chars } from "../schema/chars.ts";
+import { withPathName } from "../schema/operation.ts";
+import { parseOrThrow } from "../schema/problem.ts";
+import { several } from "../schema/query.ts";
 import { QuotaSchema } from "./quota-schemas.ts";
 import { ANONYMOUS, type Rule } from "./records.ts";
 
@@ -25,7 +28,6 @@ export const TokenNameSchema = chars(LIMITS.nameCharsMax).regex(/^[\w.:@-]+$/, {
 const name = TokenNameSchema;
 const list = <T extends z.ZodType>(one: T) => z.array(one).max(LIMITS.rulesMax);
 
-/** Body of `POST /token`. */
 export const NewTokenSchema = z
   .strictObject({
     name: name
@@ -34,22 +36,31 @@ export const NewTokenSchema = z
     rules: list(RuleSchema).default([]),
     roles: list(name).default([]),
     quota: QuotaSchema.exactOptional(),
-    ttl: z.int().min(1_000).max(TEN_YEARS_MS).optional().describe("Milliseconds until it expires; default: never."),
+    ttlMs: z.int().min(1_000).max(TEN_YEARS_MS).optional().describe("Milliseconds until it expires; default: never."),
   })
   .refine(({ rules, roles }) => rules.length + roles.length > 0, { path: ["rules"], error: "a rule, or a role" });
 
-/** Body of `DELETE /token`. An error does not quote the input, because a user may have sent the secret instead of the id. */
-export const TokenIdsSchema = list(z.string())
-  .min(1)
-  .refine((ids) => ids.every(isHexId), { error: "ids of tokens, 16 hexadecimal digits each" });
+/** An error does not quote the input, because a user may have sent the secret instead of the id. */
+export const TokenIdsSchema = z
+  .strictObject({ id: several(z.string().describe("Id of the token."), LIMITS.rulesMax) })
+  .refine(({ id }) => id.every(isHexId), { error: "ids of tokens, 16 hexadecimal digits each" });
 
-/** Body of `POST /role`. */
-export const RoleSchema = z
-  .strictObject({ name, rules: list(RuleSchema), quota: QuotaSchema.exactOptional() })
-  .refine((role) => role.name !== ANONYMOUS || !role.rules.includes("admin"), {
+export const RoleSchema = z.strictObject({
+  name: name.optional().describe("The same as in the path."),
+  rules: list(RuleSchema),
+  quota: QuotaSchema.exactOptional(),
+});
+
+const NamedRoleSchema = RoleSchema.extend({ name }).refine(
+  (role) => role.name !== ANONYMOUS || !role.rules.includes("admin"),
+  {
     path: ["rules"],
     error: `rules without admin for the role ${ANONYMOUS}`,
-  });
+  },
+);
 
-/** Body of `DELETE /role`. */
-export const RoleNamesSchema = list(name).min(1);
+export function parseRole(body: unknown, { name }: { readonly name: string }): z.output<typeof NamedRoleSchema> {
+  return parseOrThrow(NamedRoleSchema, withPathName(body, "name", name), "body");
+}
+
+export const RoleNamesSchema = z.strictObject({ name: several(name, LIMITS.rulesMax) });

@@ -5,36 +5,34 @@ import { each, only } from "../base/permission.ts";
 import { SnapshotQuerySchema } from "../cluster/backup-schema.ts";
 import { NamesSchema, TransferSchema } from "../cluster/schemas.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
-import { pollMs, WAITING_READ } from "../schema/query.ts";
-import { listOf } from "../schema/reply.ts";
+import { PageQuerySchema, pollMs, several, WAITING_READ } from "../schema/query.ts";
+import { pageOf } from "../schema/reply.ts";
 import { NodeViewSchema, StatusSchema } from "./status.ts";
-
-const operatesEach = ({ body }: { body: readonly string[] }) => each("operate", body);
 
 /** Members, the cluster, and the node itself. */
 export const ADMIN_OPERATIONS = {
   "member.list": operation({
-    summary: "Returns the members",
-    query: z.strictObject(WAITING_READ),
-    reply: listOf(NodeViewSchema),
+    summary: "Returns a page of members",
+    query: PageQuerySchema.extend(WAITING_READ),
+    reply: pageOf(NodeViewSchema),
     rights: "`observe`",
     needs: only("observe"),
     waitMs: pollMs,
   }),
   "member.add": operation({
     summary: "Adds members by address",
-    body: jsonBody(NamesSchema),
+    body: jsonBody(z.strictObject({ addresses: NamesSchema.describe("Each as `host` or `host:raftPort`.") })),
     reply: z.null(),
     rights: "`operate`",
-    needs: operatesEach,
+    needs: ({ body }) => each("operate", body.addresses),
     worksAlone: true,
   }),
   "member.remove": operation({
-    summary: "Removes members",
-    body: jsonBody(NamesSchema),
+    summary: "Removes a member, or another machine",
+    query: z.strictObject({ name: several(NamesSchema.element.describe("Its name, id, or address."), 1_000) }),
     reply: z.null(),
     rights: "`operate`",
-    needs: operatesEach,
+    needs: ({ query }) => each("operate", query.name),
   }),
   "cluster.transfer": operation({
     summary: "Transfers leadership",
@@ -85,13 +83,12 @@ export const ADMIN_OPERATIONS = {
     reply: z.string(),
     rights: "`observe`",
     needs: only("observe"),
-    bare: "text/plain; version=0.0.4; charset=utf-8",
+    mediaType: "text/plain; version=0.0.4; charset=utf-8",
   }),
   "node.openapi": operation({
     summary: "Returns this API as an OpenAPI 3.1 document",
     reply: z.looseObject({}).describe("An OpenAPI document."),
     rights: "none; the call needs no token",
     needs: "public",
-    bare: "application/json; charset=utf-8",
   }),
 };

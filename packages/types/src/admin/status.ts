@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { OwnerUsageSchema } from "../access/quota-schemas.ts";
-import { NodeInfoSchema } from "../cluster/schemas.ts";
+import { MemberSchema, NodeInfoSchema } from "../cluster/schemas.ts";
 import { count, listOf } from "../schema/reply.ts";
 import { SEVERITIES } from "./node-problems.ts";
 
@@ -8,8 +8,20 @@ const id = z.string();
 const time = z.string().describe("ISO 8601 in UTC.");
 const ms = z.number();
 
-/** A cluster member as API replies show it: the fields of {@link NodeInfoSchema}, plus the state of its replication. */
-export const NodeViewSchema = NodeInfoSchema.extend({
+const NodeSummarySchema = NodeInfoSchema.omit({ raft: true, logid: true, serviceid: true })
+  .extend({
+    status: z.enum(["alive", "dead"]).describe("`dead`: the node does not answer."),
+    role: MemberSchema.shape.role,
+    raftRole: z.enum(["follower", "candidate", "leader"]),
+    logId: count.describe("The last entry of its log."),
+    serviceLogId: count.describe("The last change of a service that it has applied."),
+  })
+  .meta({ id: "NodeSummary" });
+/** What a node says about itself, in replies. */
+export type NodeSummary = Readonly<z.output<typeof NodeSummarySchema>>;
+
+/** A cluster member as API replies show it, with the state of its replication. */
+export const NodeViewSchema = NodeSummarySchema.extend({
   voter: z.boolean().describe("Whether the member counts toward the majority."),
   lag: count.nullable().describe("Number of log entries that the member has not stored yet; null if unknown."),
   silentMs: ms
@@ -114,7 +126,7 @@ const NodeProblemSchema = z
 export type NodeProblem = Readonly<z.output<typeof NodeProblemSchema>>;
 
 const ofEveryNode = {
-  node: NodeInfoSchema,
+  node: NodeSummarySchema,
   cluster: id.nullable().describe("Id of the cluster; null without one."),
   waitingFor: z.string().nullable().describe("Why the node is not ready; null if it is."),
   nodeProblems: listOf(NodeProblemSchema).describe(
@@ -128,58 +140,60 @@ const ofEveryNode = {
   callers: listOf(AccountUseSchema).describe("For each resource of this node, its total and the ten largest callers."),
 };
 
-const MemberStatusSchema = z
-  .object({
-    ...ofEveryNode,
-    raft: RaftSchema.nullable().describe(
-      "Null without a cluster. Further fields include `reason`, `membership`, `leaderSilentMs`, and at the leader the `progress` of its peers.",
-    ),
-    leadership: LeadershipSchema.extend({ forMs: ms })
-      .meta({ id: "CurrentLeadership" })
-      .nullable()
-      .describe("Null without a leader."),
-    leaderless: z
-      .object({ since: time, forMs: ms, reason: z.string() })
-      .meta({ id: "Leaderless" })
-      .nullable()
-      .describe("Without a leader: since when, and why the last leader stepped down or failed."),
-    leaders: listOf(LeadershipSchema).describe(
-      "The last ten leaders since the start of this node, newest first; can include the current leader.",
-    ),
-    otherClusters: listOf(
-      z.object({ cluster: id, nodes: listOf(z.object({ id, name: z.string(), host: z.string(), raftPort: count })) }),
-    ).describe("Other clusters of the same group that were seen in the last 30 seconds."),
-    ageMs: ms.nullable().describe("Maximum age of the applied state; null until a leader has confirmed it."),
-    durableIndex: count.describe("The last applied entry that is durable in the database."),
-    keys: count.describe("Number of keys."),
-    owners: listOf(OwnerUsageSchema).describe("The five owners that are closest to their limits."),
-    clients: listOf(z.object({ id, name: z.string(), ip: z.string(), version: z.string() })).describe(
-      "Client nodes that follow this member.",
-    ),
-    disk: z
-      .object({ directory: z.string(), logBytes: count, stateBytes: count, freeBytes: count, totalBytes: count })
-      .meta({ id: "DiskUse" })
-      .nullable()
-      .describe("The size of the data, and the space of its file system; null if unavailable."),
-  })
-  .meta({ id: "MemberStatus" });
+const MemberStatusSchema = z.object({
+  ...ofEveryNode,
+  raft: RaftSchema.nullable().describe(
+    "Null without a cluster. Further fields include `reason`, `membership`, `leaderSilentMs`, and at the leader the `progress` of its peers.",
+  ),
+  leadership: LeadershipSchema.extend({ forMs: ms })
+    .meta({ id: "CurrentLeadership" })
+    .nullable()
+    .describe("Null without a leader."),
+  leaderless: z
+    .object({ since: time, forMs: ms, reason: z.string() })
+    .meta({ id: "Leaderless" })
+    .nullable()
+    .describe("Without a leader: since when, and why the last leader stepped down or failed."),
+  leaders: listOf(LeadershipSchema).describe(
+    "The last ten leaders since the start of this node, newest first; can include the current leader.",
+  ),
+  otherClusters: listOf(
+    z.object({ cluster: id, nodes: listOf(z.object({ id, name: z.string(), host: z.string(), raftPort: count })) }),
+  ).describe("Other clusters of the same group that were seen in the last 30 seconds."),
+  ageMs: ms.nullable().describe("Maximum age of the applied state; null until a leader has confirmed it."),
+  durableIndex: count.describe("The last applied entry that is durable in the database."),
+  keys: count.describe("Number of keys."),
+  owners: listOf(OwnerUsageSchema).describe("The five owners that are closest to their limits."),
+  clients: listOf(z.object({ id, name: z.string(), ip: z.string(), version: z.string() })).describe(
+    "Client nodes that follow this member.",
+  ),
+  disk: z
+    .object({ directory: z.string(), logBytes: count, stateBytes: count, freeBytes: count, totalBytes: count })
+    .meta({ id: "DiskUse" })
+    .nullable()
+    .describe("The size of the data, and the space of its file system; null if unavailable."),
+});
 /** Status of a server or monitor. */
 export type MemberStatus = z.output<typeof MemberStatusSchema>;
 
-const ClientStatusSchema = z
-  .object({
-    ...ofEveryNode,
-    raft: z.null(),
-    client: z.object({
-      following: id.nullable().describe("Id of its server."),
-      leader: id.nullable(),
-      ageMs: ms.nullable(),
-      servers: listOf(NodeInfoSchema.pick({ id: true, name: true, ip: true, ports: true })),
-      cache: z.object({ watches: count, keys: count, bytes: count, bytesMax: count }),
-    }),
-  })
-  .meta({ id: "ClientStatus" });
+const ClientStatusSchema = z.object({
+  ...ofEveryNode,
+  raft: z.null(),
+  client: z.object({
+    following: id.nullable().describe("Id of its server."),
+    leader: id.nullable(),
+    ageMs: ms.nullable(),
+    servers: listOf(NodeInfoSchema.pick({ id: true, name: true, ip: true, ports: true })),
+    cache: z.object({ watches: count, keys: count, bytes: count, bytesMax: count }),
+  }),
+});
 /** Status of a client node. */
 export type ClientStatus = z.output<typeof ClientStatusSchema>;
 
-export const StatusSchema = z.union([MemberStatusSchema, ClientStatusSchema]);
+/** One object for both kinds of nodes, because generated clients handle a union badly. */
+export const StatusSchema = MemberStatusSchema.partial()
+  .extend({ ...ofEveryNode, raft: MemberStatusSchema.shape.raft, client: ClientStatusSchema.shape.client.optional() })
+  .meta({
+    id: "Status",
+    description: "Only a client node has `client`, and only a member has the other optional fields.",
+  }) as z.ZodType<MemberStatus | ClientStatus>;

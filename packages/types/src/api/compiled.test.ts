@@ -5,7 +5,7 @@ import { OPERATIONS } from "./operations.ts";
 import { RequestIdSchema, SocketMessageSchema } from "./socket.ts";
 
 const VALUES = [undefined, null, "", "0", "1", "20000", "local", "a:1", "/kv", "GET", "AUTH", "\0", 1, -1, [], {}];
-const STARTS = [{}, { k: "a" }, { key: "a" }, { name: "a" }, { id: "1" }, { id: 1, op: "kv.get" }];
+const STARTS = [{}, { k: "a" }, { key: "a" }, { name: "a" }, { id: "1" }, { id: 1, op: "kv.value" }];
 
 /** Objects with each value in each field of a schema, and in unknown ones. */
 function* inputsOf(schema: z.ZodType): Generator {
@@ -35,7 +35,7 @@ test("a compiled schema accepts the same queries and messages, with the same res
 });
 
 test("the schemas of frequent calls can be compiled, once", () => {
-  for (const schema of [SocketMessageSchema, OPERATIONS["kv.get"].query, OPERATIONS["kv.set"].query]) {
+  for (const schema of [SocketMessageSchema, OPERATIONS["kv.value"].query, OPERATIONS["kv.setMany"].query]) {
     expect(compiled(schema)).not.toBe(schema);
     expect(compiled(schema)).toBe(compiled(schema));
   }

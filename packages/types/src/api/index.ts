@@ -3,6 +3,6 @@
 export { type BodyLimits, KEYS_BODY, SMALL_BODY } from "../schema/operation.ts";
 export { pollMs, type WaitingRead } from "../schema/query.ts";
 export { compiled } from "./compiled.ts";
-export { EnvelopeSchema, ErrorReplySchema } from "./envelope.ts";
 export { type AnyOperation, OPERATIONS, operationNamed } from "./operations.ts";
+export { ProblemDetailsSchema } from "./problem-details.ts";
 export { RequestIdSchema, type SocketMessage, SocketMessageSchema } from "./socket.ts";

@@ -42,16 +42,16 @@ export type OperationInput<Name extends OperationName> = {
   readonly body: ReturnType<DeclaredBody<Name>["parse"]>;
 };
 
-/** The query parameters that a client sends. A number may be given where the schema expects its text. */
-export type OperationQuery<Name extends OperationName> = WithNumberTexts<z.input<Declared<Name>["query"]>>;
-type WithNumberTexts<Query> = {
-  readonly [Field in keyof Query]: string extends Query[Field] ? Query[Field] | number : Query[Field];
+/** The parameters that a client sends. A number or a boolean may be given where the schema expects its text. */
+export type OperationQuery<Name extends OperationName> = BeforeText<z.input<Declared<Name>["query"]>>;
+type BeforeText<Query> = {
+  readonly [Field in keyof Query]: string extends Query[Field] ? Query[Field] | number | boolean : Query[Field];
 };
 
 /** The body that a client sends; undefined for none. */
 export type OperationBody<Name extends OperationName> = Frozen<z.input<DeclaredBody<Name>["schema"]>>;
 
-/** The type of the field `data` in an operation's successful reply. For an operation that streams, it is the type of each value. */
+/** The type of an operation's successful reply. For an operation that streams, it is the type of each value. */
 export type OperationReply<Name extends OperationName> = Readonly<z.output<Declared<Name>["reply"]>>;
 
 type Frozen<T> = T extends object ? { readonly [Field in keyof T]: Frozen<T[Field]> } : T;

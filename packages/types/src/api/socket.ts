@@ -14,7 +14,7 @@ const id = z.union([z.int().min(0), z.string().min(1).max(64)], {
 const body = z.unknown().optional();
 const requestId = z.string().optional().describe("Same as the header `Idempotency-Key`.");
 
-/** A message of a client on `/ws`. */
+/** A message of a client on the WebSocket. */
 export const SocketMessageSchema = z.discriminatedUnion(
   "method",
   [

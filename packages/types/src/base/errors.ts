@@ -53,7 +53,7 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_RULES_CHANGED: unavailable(503, "access rules changed during the request"),
 
   // Table: Data
-  DISTER_ERR_KEY_NOT_FOUND: decided(404, "data not found"),
+  DISTER_ERR_KEY_NOT_FOUND: decided(404, "no key named '{key}'"),
   DISTER_ERR_TOO_MANY_KEYS: rejected(400, "too large data size, need a key, a prefix or a page to search"),
   DISTER_ERR_CONFLICT: decided(409, "condition not met: {reason}"),
   DISTER_ERR_ERASED: decided(
@@ -70,7 +70,7 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_SERVICE_NOT_FOUND: decided(404, "no service named '{name}'"),
   DISTER_ERR_INSTANCE_NOT_FOUND: decided(404, "service '{name}' has no instance '{id}'"),
   DISTER_ERR_MACHINE_NOT_FOUND: decided(404, "the cluster has no record of a machine '{name}': see dister node ls"),
-  DISTER_ERR_NO_HEALTHY_NODE: decided(503, "service '{name}' has no eligible instance: {reason}"),
+  DISTER_ERR_NO_HEALTHY_INSTANCE: decided(503, "service '{name}' has no eligible instance: {reason}"),
 
   // Table: Deploys
   DISTER_ERR_COMMIT_UNRESOLVED: rejected(400, "the release does not name exactly one commit"),
@@ -95,7 +95,7 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_BEHIND: misdirected(503, "this node is behind the cluster: {reason}. Try again, or use another node"),
   DISTER_ERR_STALE: unavailable(
     503,
-    "the data of this node is {ageMs} ms old, but the request allows at most {allowed} ms. Use another node, or raise maxStale",
+    "the data of this node is {ageMs} ms old, but the request allows at most {allowed} ms. Use another node, or raise maxStaleMs",
   ),
   DISTER_ERR_TIMEOUT: interrupted(504, "{what} took longer than {timeoutMs} ms"),
   DISTER_ERR_BUSY: unavailable(503, "{what} is at its limit of {limit}"),

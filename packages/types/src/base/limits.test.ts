@@ -41,7 +41,7 @@ describe("the limits", () => {
 
   it("a page is not larger than a listing, and a write of services allows at least one full service", () => {
     expect(LIMITS.pageKeysMax).toBeLessThanOrEqual(LIMITS.keysListedMax);
-    expect(LIMITS.serviceNodesMax).toBeLessThanOrEqual(LIMITS.serviceNodesPerWriteMax);
+    expect(LIMITS.serviceInstancesMax).toBeLessThanOrEqual(LIMITS.instancesPerWriteMax);
     expect(LIMITS.checkIntervalMsMin).toBeLessThan(LIMITS.checkIntervalMsMax);
   });
 

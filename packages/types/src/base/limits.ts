@@ -117,7 +117,7 @@ export const LIMITS = Object.freeze({
    * Number of instances, and of checks, in one registration. Validating and applying each block the event loop for 10 to 30 µs
    * per instance. Beyond the limit, the error is `DISTER_ERR_INVALID`.
    */
-  serviceNodesPerWriteMax: 10_000,
+  instancesPerWriteMax: 10_000,
   /**
    * Length of the name of a service, token, role, node, or group, in characters. Beyond the limit, the error is
    * `DISTER_ERR_INVALID`.
@@ -276,7 +276,7 @@ export const LIMITS = Object.freeze({
   /** Number of claims for one lock: its holder and those that wait. Beyond the limit, the error is `DISTER_ERR_BUSY`. */
   claimsPerLockMax: 1_000,
   /** Number of instances of one service. Beyond the limit, the error is `DISTER_ERR_INVALID`. */
-  serviceNodesMax: 10_000,
+  serviceInstancesMax: 10_000,
   /**
    * Size of all instance definitions of one service, as JSON in UTF-8. The service must fit into one message. Beyond the limit,
    * the error is `DISTER_ERR_TOO_LARGE`.

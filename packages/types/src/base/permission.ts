@@ -22,14 +22,14 @@ export type Permission =
    * @param isPrefix - true if `name` is a prefix, so that a right for exactly this name is not enough.
    * @param or - another right that is also sufficient.
    * @param instance - the id of the instance that the call changes, for calls that write no command, so that the state machine
-   * cannot check who owns the instance. Null if the call identifies the instance by its address.
+   * cannot check who owns the instance.
    */
   | {
       readonly right: Right;
       readonly name?: string;
       readonly isPrefix?: boolean;
       readonly or?: Right;
-      readonly instance?: string | null;
+      readonly instance?: string;
     }
   /** Ownership of a lease; without an id, the right to create one. */
   | { readonly right: "lease"; readonly id?: LogId };

@@ -14,7 +14,7 @@ export interface ReplyMetadata {
    */
   readonly ageMs?: number;
   /** With `cached` or `stale`: the value includes all changes up to this log id. */
-  readonly logid?: number;
+  readonly logId?: number;
   /** For keys: the value is bytes in base64. */
   readonly encoding?: "base64";
 }
@@ -31,14 +31,20 @@ export interface Propagation {
   readonly omitted?: number;
 }
 
-/** Every reply of the HTTP API. */
-export interface ApiReply<T = unknown> extends ReplyMetadata {
-  /** 1: success; 0: failure, with the reason in `message`. */
-  readonly result: 0 | 1;
-  readonly message: string;
-  readonly data: T;
-  /** Only if `result` is 0: a code of the error catalog. */
-  readonly code?: ErrorCode;
-  /** With `code`: the variable parts of the message. */
+/** An error as a node sends it: the fields of RFC 9457 that vary, with the code. */
+export interface ApiError {
+  readonly code: ErrorCode;
+  /** The message, for people. */
+  readonly detail: string;
+  /** The variable parts of the message. */
   readonly details?: ErrorDetails;
 }
+
+/** A successful reply. Over HTTP, `data` is the body, and the other fields are headers. */
+export interface ApiSuccess<T = unknown> extends ReplyMetadata {
+  readonly data: T;
+  readonly code?: undefined;
+}
+
+/** A reply, whatever its transport. */
+export type ApiReply<T = unknown> = ApiSuccess<T> | ApiError;

@@ -10,96 +10,94 @@
  */
 export type Effect = "read" | "command" | "renewal" | "once";
 
-/** Method and path. A final `*` is the parameter `k`: `/kv/color` means `/kv?k=color`. */
+/** Method and path. A name in braces is a parameter. */
 export type Route = `${"GET" | "POST" | "PUT" | "DELETE"} /${string}`;
 
-const effect =
-  (effect: Effect) =>
-  (...routes: readonly [Route, ...Route[]]) => ({ effect, routes });
+const effect = (effect: Effect) => (route: Route) => ({ effect, route });
 const read = effect("read");
 const command = effect("command");
 const renewal = effect("renewal");
 const once = effect("once");
 
 /**
- * The names of all operations, with what a client needs to send them. `OPERATIONS` of `@dister/types/internal/api` has their schemas and
- * rights. Of several operations with one route, the first whose `when` is true gets the request.
+ * The route table: the names of all operations, with what a client needs to send them. `OPERATIONS` of
+ * `@dister/types/internal/api` has their schemas and rights.
  */
 export const ROUTES = Object.freeze({
-  "kv.history": read("GET /kv"),
-  "kv.raw": read("GET /kv/*"),
-  "kv.record": read("GET /kv", "GET /kv/*"),
-  "kv.get": read("GET /kv", "GET /kv/*"),
-  "kv.list": read("GET /kv"),
-  "kv.all": read("GET /kv"),
-  "kv.set": command("POST /kv", "PUT /kv"),
-  "kv.delete": command("DELETE /kv"),
-  "kv.purge": command("POST /purge"),
-  "key.put": command("PUT /kv/*"),
-  "key.delete": command("DELETE /kv/*"),
-  "counter.add": command("POST /counter"),
-  "txn.run": command("POST /txn"),
+  "kv.list": read("GET /api/v1/keys"),
+  "kv.setMany": command("POST /api/v1/keys"),
+  "kv.get": read("GET /api/v1/keys/{key}"),
+  "kv.set": command("PUT /api/v1/keys/{key}"),
+  "kv.delete": command("DELETE /api/v1/keys/{key}"),
+  "kv.value": read("GET /api/v1/values/{key}"),
+  "kv.history": read("GET /api/v1/history/{key}"),
+  "kv.deleteMany": command("POST /api/v1/batch/delete-keys"),
+  "kv.purge": command("POST /api/v1/batch/purge-keys"),
+  "counter.add": command("POST /api/v1/counters/{key}"),
+  "txn.run": command("POST /api/v1/transactions"),
 
-  "watch.changes": read("GET /watch"),
-  "watch.state": read("GET /watch"),
-  "watch.follow": read("GET /watch"),
-  "subscriber.list": read("GET /follower"),
-  "subscriber.acknowledge": read("GET /follower/acknowledge"),
+  "watch.follow": read("GET /api/v1/watch"),
+  "watch.state": read("GET /api/v1/watch/state"),
+  "watch.changes": read("GET /api/v1/watch/changes"),
+  "subscriber.list": read("GET /api/v1/subscribers"),
+  "subscriber.acknowledge": read("POST /api/v1/subscribers/acknowledge"),
 
-  "lease.get": read("GET /lease"),
-  "lease.list": read("GET /lease"),
-  "lease.create": command("POST /lease"),
-  "lease.renew": renewal("POST /lease/renew"),
-  "lease.end": command("DELETE /lease"),
-  "lock.get": read("GET /lock"),
-  "lock.list": read("GET /lock"),
-  "lock.acquire": command("POST /lock"),
-  "lock.release": command("DELETE /lock"),
+  "lease.list": read("GET /api/v1/leases"),
+  "lease.create": command("POST /api/v1/leases"),
+  "lease.get": read("GET /api/v1/leases/{id}"),
+  "lease.end": command("DELETE /api/v1/leases/{id}"),
+  "lease.renew": renewal("POST /api/v1/leases/{id}/renew"),
+  "lease.renewMany": renewal("POST /api/v1/batch/renew-leases"),
+  "lock.list": read("GET /api/v1/locks"),
+  "lock.get": read("GET /api/v1/locks/{name}"),
+  "lock.acquire": command("PUT /api/v1/locks/{name}"),
+  "lock.release": command("DELETE /api/v1/locks/{name}"),
 
-  "service.targets": read("GET /service"),
-  "service.get": read("GET /service"),
-  "service.list": read("GET /service"),
-  "service.all": read("GET /service"),
-  "service.set": command("POST /service", "PUT /service"),
-  "service.delete": command("DELETE /service"),
-  "instance.set": command("POST /service/instance", "PUT /service/instance"),
-  "instance.delete": command("DELETE /service/instance"),
-  "instance.setMode": command("POST /service/mode"),
-  "check.list": read("GET /service/checks"),
-  "check.report": renewal("POST /service/report"),
-  "balance.explain": read("GET /balance"),
-  "balance.pickMany": read("GET /balance"),
-  "balance.pick": read("GET /balance"),
+  "service.list": read("GET /api/v1/services"),
+  "service.setMany": command("POST /api/v1/services"),
+  "service.get": read("GET /api/v1/services/{name}"),
+  "service.set": command("PUT /api/v1/services/{name}"),
+  "service.delete": command("DELETE /api/v1/services/{name}"),
+  "instance.set": command("PUT /api/v1/services/{name}/instances/{id}"),
+  "instance.delete": command("DELETE /api/v1/services/{name}/instances/{id}"),
+  "instance.setMode": command("PUT /api/v1/services/{name}/instances/{id}/mode"),
+  "instance.deleteMany": command("POST /api/v1/batch/delete-instances"),
+  "check.report": renewal("POST /api/v1/services/{name}/instances/{id}/report"),
+  "check.list": read("GET /api/v1/services/{name}/checks"),
+  "balance.pick": read("GET /api/v1/services/{name}/balance"),
+  "balance.pickMany": read("GET /api/v1/services/{name}/balance/many"),
+  "balance.explain": read("GET /api/v1/services/{name}/balance/explain"),
+  "service.targets": read("GET /api/v1/prometheus/targets"),
 
-  "token.bootstrap": once("POST /token/bootstrap"),
-  "token.forServer": once("POST /token/server"),
-  "token.create": once("POST /token"),
-  "token.list": read("GET /token"),
-  "token.self": read("GET /token/self"),
-  "token.revoke": command("DELETE /token"),
-  "role.list": read("GET /role"),
-  "role.set": command("POST /role"),
-  "role.delete": command("DELETE /role"),
-  "audit.list": read("GET /audit"),
-  "owner.list": read("GET /owner"),
-  "owner.remove": once("DELETE /owner"),
-  "invitation.create": once("POST /invitation"),
-  "invitation.use": once("POST /invitation/use"),
-  "certificate.issue": read("GET /certificate"),
-  "certificate.rotate": once("POST /certificate/rotate"),
+  "token.list": read("GET /api/v1/tokens"),
+  "token.create": once("POST /api/v1/tokens"),
+  "token.self": read("GET /api/v1/tokens/self"),
+  "token.revoke": command("DELETE /api/v1/tokens/{id}"),
+  "token.bootstrap": once("POST /api/v1/tokens/bootstrap"),
+  "token.forServer": once("POST /api/v1/tokens/server"),
+  "role.list": read("GET /api/v1/roles"),
+  "role.set": command("PUT /api/v1/roles/{name}"),
+  "role.delete": command("DELETE /api/v1/roles/{name}"),
+  "audit.list": read("GET /api/v1/audit"),
+  "owner.list": read("GET /api/v1/owners"),
+  "owner.remove": once("DELETE /api/v1/owners/{name}"),
+  "invitation.create": once("POST /api/v1/invitations"),
+  "invitation.use": once("POST /api/v1/invitations/use"),
+  "certificate.issue": read("POST /api/v1/certificates"),
+  "certificate.rotate": once("POST /api/v1/certificates/rotate"),
 
-  "machine.list": read("GET /machine"),
-  "machine.setMode": command("POST /machine/mode"),
-  "machine.leave": once("POST /machine/leave"),
-  "member.list": read("GET /node"),
-  "member.add": once("POST /node"),
-  "member.remove": once("DELETE /node"),
-  "cluster.transfer": once("POST /cluster/transfer"),
-  "cluster.upgrade": once("POST /cluster/upgrade"),
-  "cluster.status": read("GET /cluster/status"),
-  "cluster.snapshot": read("GET /cluster/snapshot"),
+  "machine.list": read("GET /api/v1/machines"),
+  "machine.setMode": command("PUT /api/v1/machines/{name}/mode"),
+  "machine.leave": once("POST /api/v1/machines/leave"),
+  "member.list": read("GET /api/v1/members"),
+  "member.add": once("POST /api/v1/members"),
+  "member.remove": once("DELETE /api/v1/members/{name}"),
+  "cluster.status": read("GET /api/v1/cluster/status"),
+  "cluster.transfer": once("POST /api/v1/cluster/transfer"),
+  "cluster.upgrade": once("POST /api/v1/cluster/upgrade"),
+  "cluster.snapshot": read("GET /api/v1/cluster/snapshot"),
   "node.live": read("GET /health/live"),
-  "node.ready": read("GET /health", "GET /health/ready"),
+  "node.ready": read("GET /health/ready"),
   "node.metrics": read("GET /metrics"),
   "node.openapi": read("GET /openapi.json"),
 });
@@ -109,14 +107,35 @@ export function isOperationName(name: string): name is OperationName {
   return Object.hasOwn(ROUTES, name);
 }
 
-/** The WebSocket subprotocol of `/ws`, in which a frame contains any number of messages, one per line. */
+export const SOCKET_PATH = "/api/v1/ws";
+/** The WebSocket subprotocol in which a frame contains any number of messages, one per line. */
 export const SOCKET_PROTOCOL = "dister.1";
 
-/** The operations of each route, in the order in which they are tried. */
-export function operationsByRoute(): Map<Route, OperationName[]> {
-  const byRoute = new Map<Route, OperationName[]>();
-  for (const name of Object.keys(ROUTES) as OperationName[]) {
-    for (const route of ROUTES[name].routes) byRoute.set(route, [...(byRoute.get(route) ?? []), name]);
-  }
-  return byRoute;
+/** Takes the place of a name in a path while the query has that name: `/api/v1/keys/-?key=..`. */
+export const NAME_IN_QUERY = "-";
+
+/** The parameters of a call, both those of its path and those of its query. */
+export type CallParameters = Readonly<
+  Record<string, string | number | boolean | readonly (string | number)[] | undefined>
+>;
+
+/** A name that no URL parser or proxy changes. They resolve `.` and `..`, and some decode `%2F` first. */
+const PLAIN_NAME = /^\w[\w.:@-]*$/;
+
+/** Returns the method of an operation, and its path with the query. Only a single plain name goes into the path. */
+export function requestTarget(name: OperationName, parameters: CallParameters = {}): { method: string; path: string } {
+  const [method, template] = ROUTES[name].route.split(" ") as [string, string];
+  const unused = new Map(Object.entries(parameters).map(([field, value]) => [field, [value ?? []].flat().map(String)]));
+  const path = template.replace(/\{(\w+)\}/g, (_, field: string) => {
+    const [first, ...others] = unused.get(field) ?? [];
+    // Without a name in the query, the dash would itself be the name. A node refuses an empty name.
+    if (first === undefined) unused.set(field, [""]);
+    if (first === undefined || others.length > 0 || !PLAIN_NAME.test(first)) return NAME_IN_QUERY;
+    unused.delete(field);
+    return first;
+  });
+  const pairs = [...unused].flatMap(([field, values]) =>
+    values.map((value) => `${field}=${encodeURIComponent(value)}`),
+  );
+  return { method, path: pairs.length === 0 ? path : `${path}?${pairs.join("&")}` };
 }

@@ -19,7 +19,7 @@ export const BackupHeadSchema = z
     timeMs: count.describe("When the backup was started, in milliseconds since 1970 by that node's clock."),
     index: count.describe("Log index of the state."),
     term: count.describe("Term of the entry at the index."),
-    logid: count.describe("Log id of the entry at the index."),
+    logId: count.describe("Log id of the entry at the index."),
     keys: count,
     services: count,
     membership: z.looseObject({ members: z.array(z.unknown()) }).describe("Membership as of the index, as in the log."),

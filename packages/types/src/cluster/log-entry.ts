@@ -38,7 +38,7 @@ export interface LogPosition {
 /** The position before the first entry. */
 export const LOG_START: LogPosition = Object.freeze({ index: 0, term: 0 });
 
-/** Returns `entry.index * 10000 + entry.r`, the number by which the HTTP API names the entry as `logid`. */
+/** Returns `entry.index * 10000 + entry.r`, the number by which the HTTP API names the entry as `logId`. */
 export function entryLogId(entry: LogEntry): LogId {
   return logIdOf(entry.index, entry.r);
 }

@@ -54,10 +54,10 @@ const MembershipSchema = z.unknown().transform((value, context): Membership => {
 /** A proposal to bootstrap a cluster. */
 export const BootstrapProposalSchema = z.object({ clusterId: hexId, membership: MembershipSchema });
 
-/** Body of `POST /node` and `DELETE /node`. */
+/** Names, ids, or addresses of nodes. */
 export const NamesSchema = z.array(z.string().min(1).max(255)).min(1).max(1_000);
 
-/** Body of `POST /cluster/transfer`; optional. */
+/** The optional body of a transfer of leadership. */
 export const TransferSchema = z
   .strictObject({ to: z.string().min(1).max(255).nullish().describe("Id of the voter to become the leader.") })
   .meta({ id: "Transfer" })
@@ -67,7 +67,7 @@ export const TransferSchema = z
 export const MemberSchema = z.object({
   id: z.string(),
   name: z.string(),
-  role: NodeInfoSchema.shape.role,
+  role: z.enum(["server", "client", "monitor"]),
   voter: z.boolean(),
   address: z.object({ host: z.string(), ports: NodeInfoSchema.shape.ports }),
 });

@@ -213,7 +213,7 @@ const DnsSchema = z.strictObject({
   addressesMax: z
     .int()
     .min(0)
-    .max(LIMITS.serviceNodesMax)
+    .max(LIMITS.serviceInstancesMax)
     .default(0)
     .describe(
       "Most addresses in an answer; 0: all. With 1, the weights also hold for programs whose resolver sorts addresses, as glibc does.",

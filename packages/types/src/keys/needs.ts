@@ -12,7 +12,7 @@ export const KEY_WRITE_RIGHTS =
  */
 export function keyWriteNeeds(keys: readonly string[], query: KvWriteQuery): Permission[] {
   const { ifVersion, ifModifyIndex, ifAbsent, fence, lease } = query;
-  const compared = (ifVersion ?? ifModifyIndex ?? ifAbsent) === undefined ? [] : keys;
+  const compared = (ifVersion ?? ifModifyIndex) === undefined && !ifAbsent ? [] : keys;
   return [...each("kv:write", keys), ...each("kv:read", compared.concat(fence?.lock ?? [])), ...leaseNeeds(lease)];
 }
 

@@ -2,7 +2,7 @@ import * as z from "zod";
 import { DisterError } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
 import { parseOrThrow } from "../schema/problem.ts";
-import { ConsistencySchema, integerText, maxStale, pageLimit, WAITING_READ } from "../schema/query.ts";
+import { after, ConsistencySchema, integerText, maxStaleMs, WAITING_READ } from "../schema/query.ts";
 
 const encoder = new TextEncoder();
 /**
@@ -59,7 +59,7 @@ export const MessageSchema = z
 /** A value of bytes. */
 export const Base64ValueSchema = z.string().refine(isBase64Value, { error: BASE64_VALUE });
 
-/** Body of `POST /kv`. */
+/** Keys with their values. */
 export const KvPairsSchema = z
   .record(KeySchema, ValueSchema)
   .refine(
@@ -93,44 +93,49 @@ export function parsePairs(
   });
 }
 
-/** Body of `DELETE /kv`. */
+/** A list of keys. */
 export const KvDeleteSchema = z.array(KeySchema).min(1).max(LIMITS.keysPerWriteMax);
 
-/** Query of `GET /kv`. */
-export const KvQuerySchema = z.strictObject({
-  k: z.string().optional().describe("The key to read."),
-  prefix: z.string().optional().describe("Only keys with this prefix."),
-  limit: pageLimit.describe("Keys in one page; default: 1,000. A page also ends at about 1 MiB."),
-  after: z.string().optional().describe("Only keys after this one: the last key of the previous page."),
-  separator: z
-    .string()
-    .min(1)
-    .max(16)
-    .optional()
-    .describe("Groups keys with this text after the prefix into `folders`. A folder counts as one key."),
-  contains: z
-    .string()
-    .min(1)
-    .max(LIMITS.keyBytesMax)
-    .optional()
-    .describe(
-      "Only keys whose name contains this text, ignoring case. A page may be empty and still have a `next`, because it examines 10,000 keys. Not with `separator`.",
-    ),
-  history: integerText(1, LIMITS.keyVersionsMax)
-    .optional()
-    .describe("With `k`: number of earlier versions to return, also of a deleted key."),
-  meta: z.enum(["0", "1"]).optional().describe("1: include createIndex, modifyIndex, and version."),
-  consistency: ConsistencySchema.default("linearizable"),
-  ...WAITING_READ,
-  maxStale,
-});
+const KEY_READ = { consistency: ConsistencySchema.default("linearizable"), ...WAITING_READ, maxStaleMs };
 
-/** Query of a read of one key: `GET /kv?k=<key>` and `GET /kv/<key>`. */
-export const KeyQuerySchema = KvQuerySchema.omit({
-  prefix: true,
-  limit: true,
-  after: true,
-  history: true,
-  separator: true,
-  contains: true,
-}).required({ k: true });
+/** The parameters of a page of keys. */
+export const KeysQuerySchema = z
+  .strictObject({
+    prefix: z.string().optional().describe("Only keys with this prefix."),
+    limit: integerText(1, LIMITS.pageKeysMax)
+      .optional()
+      .describe("Keys in one page; default: 1,000. A page also ends at about 1 MiB."),
+    after,
+    separator: z
+      .string()
+      .min(1)
+      .max(16)
+      .optional()
+      .describe("Groups keys with this text after the prefix into `folders`. A folder counts as one key."),
+    contains: z
+      .string()
+      .min(1)
+      .max(LIMITS.keyBytesMax)
+      .optional()
+      .describe(
+        "Only keys whose name contains this text, ignoring case. A page may be empty and still have a `next`, because it examines 10,000 keys. Not with `separator`.",
+      ),
+    ...KEY_READ,
+  })
+  .refine(({ separator, contains }) => !(separator && contains), {
+    path: ["contains"],
+    error: "no value with separator",
+  });
+
+/** What users of Consul and Kubernetes ask for with a parameter, and find here at a route of its own. */
+const OTHER_ROUTES = new Map([
+  ["raw", "a known field. GET /api/v1/values/{key} returns the bare value"],
+  ["watch", "a known field. GET /api/v1/watch?key={key} follows a key"],
+  ["recurse", "a known field. GET /api/v1/keys?prefix={prefix} lists keys"],
+]);
+
+/** The parameters of a read of one key. */
+export const KeyQuerySchema = z.strictObject(
+  { key: z.string().describe("The key."), ...KEY_READ },
+  { error: (issue) => (issue.code === "unrecognized_keys" ? OTHER_ROUTES.get(issue.keys[0]!) : undefined) },
+);

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { NEW_LEASE } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
-import { integerText } from "../schema/query.ts";
+import { booleanText, integerText } from "../schema/query.ts";
 import type { Comparison, TxnCommand, TxnOperation } from "./commands.ts";
 import {
   BASE64_VALUE,
@@ -122,17 +122,17 @@ type TxnStep = z.output<typeof OperationSchema>;
 
 const list = <T extends z.ZodType>(one: T) => z.array(one).max(LIMITS.txnOperationsMax).default([]);
 
-/** Body of `POST /txn`. */
+/** A transaction. */
 export const TxnSchema = z
   .strictObject({
     compare: list(ComparisonSchema).describe("Conditions on the state before the transaction."),
     then: list(OperationSchema).describe("Operations if all conditions are true."),
     else: list(OperationSchema).describe("Operations otherwise."),
-    ttl: TtlSchema.optional().describe(
+    ttlMs: TtlSchema.optional().describe(
       "Creates a lease for all keys that `then` writes without a lease, with a TTL of this many milliseconds.",
     ),
   })
-  .transform(({ compare, then, else: otherwise, ttl: ttlMs }): TxnCommand => {
+  .transform(({ compare, then, else: otherwise, ttlMs }): TxnCommand => {
     const lease = ttlMs === undefined ? undefined : NEW_LEASE;
     return {
       type: "txn",
@@ -150,11 +150,11 @@ function operationOf({ op: type, ...fields }: TxnStep, newLease: number | undefi
 
 const FENCE = "the name of a lock, a colon, and its token from 1";
 
-/** The query parameters of `POST /kv` and `DELETE /kv`. They are conditions that every key in the request's body must meet. */
+/** The conditions that every key of a write must meet. */
 export const KvConditionsSchema = z.strictObject({
   ifVersion: integerText(0).optional().describe("Only if the key has this version."),
   ifModifyIndex: integerText(0).optional().describe("Only if the key was last written by this log entry."),
-  ifAbsent: z.literal("1").optional().describe("1: only if the key does not exist."),
+  ifAbsent: booleanText.describe("Only if the key does not exist."),
   fence: z
     .string()
     .regex(/^.+:\d{1,16}$/, { error: FENCE })
@@ -169,9 +169,9 @@ export const KvConditionsSchema = z.strictObject({
 });
 export type KvConditions = z.output<typeof KvConditionsSchema>;
 
-/** Query of `POST /kv`. */
+/** The parameters of a write of keys. */
 export const KvWriteQuerySchema = KvConditionsSchema.extend({
-  ttl: integerText(LIMITS.leaseTtlMsMin, LIMITS.leaseTtlMsMax)
+  ttlMs: integerText(LIMITS.leaseTtlMsMin, LIMITS.leaseTtlMsMax)
     .optional()
     .describe(
       "Creates a lease that deletes the keys this many milliseconds after its last renewal. The lease ends when its last key is deleted or overwritten.",

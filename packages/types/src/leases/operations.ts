@@ -1,13 +1,20 @@
 import * as z from "zod";
 import type { LeaseId } from "../base/ids.ts";
+import { LIMITS } from "../base/limits.ts";
 import { allBelow, each, leaseNeeds, only, type Permission } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
-import { integerText } from "../schema/query.ts";
-import { count, listOf, logid, WrittenSchema } from "../schema/reply.ts";
+import { integerText, PageQuerySchema, several } from "../schema/query.ts";
+import { count, listOf, logId, pageOf, WrittenSchema } from "../schema/reply.ts";
 import { fencingToken, LeaseDetailsSchema, LeaseViewSchema, LockViewSchema } from "./replies.ts";
-import { LeaseIdsSchema, LeaseSchema, LockQuerySchema, LockSchema, LockWaitSchema, UnlockSchema } from "./schemas.ts";
+import { LeaseIdsSchema, LeaseSchema, LockSchema, LockWaitSchema, UnlockSchema } from "./schemas.ts";
 
-const ownsLeases = ({ body }: { body: readonly LeaseId[] }) => body.flatMap(leaseNeeds);
+const id = integerText(1).describe("Id of the lease.");
+const OWNER_RIGHTS = "the token name that has created the lease, or `admin`";
+const ofOneLease = {
+  query: z.strictObject({ id }),
+  rights: OWNER_RIGHTS,
+  needs: ({ query }: { query: { id: LeaseId } }) => leaseNeeds(query.id),
+};
 
 function lockNeeds({ name, lease }: { name: string; lease?: LeaseId | undefined }): Permission[] {
   return [{ right: "kv:write", name }, ...leaseNeeds(lease)];
@@ -15,53 +22,47 @@ function lockNeeds({ name, lease }: { name: string; lease?: LeaseId | undefined 
 
 /** Leases and locks. */
 export const LEASE_OPERATIONS = {
-  "lease.get": operation({
-    summary: "Returns a lease, given `id`",
-    when: ({ id }) => id !== undefined,
-    query: z.strictObject({ id: integerText(1) }),
-    reply: LeaseDetailsSchema,
-    rights: "the token name that has created the lease, or `admin`",
-    needs: ({ query }) => leaseNeeds(query.id),
-  }),
+  "lease.get": operation({ ...ofOneLease, summary: "Returns a lease", reply: LeaseDetailsSchema }),
   "lease.list": operation({
-    summary: "Returns all leases",
-    reply: listOf(LeaseDetailsSchema),
+    summary: "Returns a page of leases",
+    query: PageQuerySchema,
+    reply: pageOf(LeaseDetailsSchema),
     rights: "`observe`",
     needs: only("observe"),
   }),
   "lease.create": operation({
     summary: "Creates a lease",
     body: jsonBody(LeaseSchema),
-    reply: LeaseViewSchema.extend({ logid }),
+    reply: LeaseViewSchema.extend({ logId }),
     rights: "`kv:write` or `service:write` with any prefix",
     needs: () => [{ right: "lease" }],
   }),
-  "lease.renew": operation({
-    summary: "Renews leases",
+  "lease.renew": operation({ ...ofOneLease, summary: "Renews a lease", reply: LeaseViewSchema }),
+  "lease.renewMany": operation({
+    summary: "Renews several leases",
     body: jsonBody(LeaseIdsSchema),
-    reply: listOf(LeaseViewSchema),
-    rights: "the token name that has created the lease, or `admin`",
-    needs: ownsLeases,
+    reply: z.object({ items: listOf(LeaseViewSchema) }),
+    rights: OWNER_RIGHTS,
+    needs: ({ body }) => body.flatMap(leaseNeeds),
   }),
   "lease.end": operation({
-    summary: "Ends leases",
-    body: jsonBody(LeaseIdsSchema),
+    summary: "Ends a lease",
+    query: z.strictObject({ id: several(id, LIMITS.leasesPerWriteMax) }),
     reply: WrittenSchema,
-    rights: "the token name that has created the lease, or `admin`",
-    needs: ownsLeases,
+    rights: OWNER_RIGHTS,
+    needs: ({ query }) => query.id.flatMap(leaseNeeds),
   }),
   "lock.get": operation({
-    summary: "Returns a lock, given `name`",
-    when: ({ name }) => name !== undefined,
-    query: LockQuerySchema.required({ name: true }),
+    summary: "Returns a lock",
+    query: z.strictObject({ name: z.string().describe("Name of the lock.") }),
     reply: LockViewSchema,
     rights: "`kv:read` for the lock",
     needs: ({ query }) => each("kv:read", [query.name]),
   }),
   "lock.list": operation({
-    summary: "Returns the locks that are in use",
-    query: LockQuerySchema.omit({ name: true }),
-    reply: listOf(LockViewSchema),
+    summary: "Returns a page of the locks that are in use",
+    query: PageQuerySchema.extend({ prefix: z.string().optional().describe("Only locks with this prefix.") }),
+    reply: pageOf(LockViewSchema),
     rights: "`kv:read` for the prefix",
     needs: ({ query }) => allBelow("kv:read", query.prefix),
   }),
@@ -69,16 +70,16 @@ export const LEASE_OPERATIONS = {
     summary: "Acquires a lock",
     query: LockWaitSchema,
     body: jsonBody(LockSchema),
-    reply: z.object({ name: z.string(), lease: count, token: fencingToken, logid }),
+    reply: z.object({ name: z.string(), lease: count, token: fencingToken, logId }),
     rights: "`kv:write` for the lock; `admin` for the lease of another token name",
-    needs: ({ body }) => lockNeeds(body),
-    waitMs: ({ wait }) => wait,
+    needs: ({ query: { name }, body: { lease } }) => lockNeeds({ name, lease }),
+    waitMs: ({ waitMs }) => waitMs,
   }),
   "lock.release": operation({
-    summary: "Releases locks",
-    body: jsonBody(UnlockSchema),
+    summary: "Releases a lock",
+    query: UnlockSchema,
     reply: WrittenSchema,
     rights: "`kv:write` for the lock; `admin` for the lease of another token name",
-    needs: ({ body }) => body.flatMap(lockNeeds),
+    needs: ({ query }) => lockNeeds(query),
   }),
 };

@@ -4,12 +4,12 @@ import { count, listOf } from "../schema/reply.ts";
 export const LeaseViewSchema = z
   .object({
     id: count,
-    ttl: count.describe("Milliseconds; 0 for a session of the Consul API without a TTL."),
+    ttlMs: count.describe("Milliseconds; 0 for a session of the Consul API without a TTL."),
     owner: z.string().exactOptional().describe("Name of the token that created it."),
   })
   .meta({ id: "Lease" });
 export const LeaseDetailsSchema = LeaseViewSchema.extend({
-  left: count.nullable().describe("Milliseconds until it expires without a renewal; null without a TTL."),
+  leftMs: count.nullable().describe("Milliseconds until it expires without a renewal; null without a TTL."),
   keyCount: count.describe("Number of keys that end with it."),
   instanceCount: count.describe("Number of instances that end with it."),
   keys: listOf(z.string()).describe("The keys of the lease that the caller is allowed to read, sorted."),

@@ -2,7 +2,8 @@ import * as z from "zod";
 import { LIMITS } from "../base/limits.ts";
 import { machineNeeds, only } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
-import { count, listOf } from "../schema/reply.ts";
+import { PageQuerySchema } from "../schema/query.ts";
+import { count, listOf, pageOf } from "../schema/reply.ts";
 import { text } from "../services/instance-schema.ts";
 import { ModeWrittenSchema } from "../services/replies.ts";
 import { WaitQuerySchema } from "../services/schemas.ts";
@@ -41,16 +42,18 @@ const MachineViewSchema = z
 
 export const MACHINE_OPERATIONS = {
   "machine.list": operation({
-    summary: "Returns the machines with their services",
-    query: z.strictObject({ name: name.optional().describe("Only this machine.") }),
-    reply: listOf(MachineViewSchema),
+    summary: "Returns a page of machines with their services",
+    query: PageQuerySchema.extend({ name: name.optional().describe("Only this machine.") }),
+    reply: pageOf(MachineViewSchema),
     rights: "`observe`; with `name`, `agent` for that machine is enough",
     needs: ({ query }) => (query.name === undefined ? only("observe")() : machineNeeds(query.name, "observe")),
   }),
   "machine.leave": operation({
     summary: "Removes the node whose token the caller has",
     body: jsonBody(
-      z.strictObject({ dryRun: z.boolean().default(false).describe("Only checks whether the node can leave.") }),
+      z
+        .strictObject({ dryRun: z.boolean().default(false).describe("Only checks whether the node can leave.") })
+        .prefault({}),
     ),
     reply: z.null(),
     rights: "the token that a node got from `dister join`",
@@ -58,10 +61,9 @@ export const MACHINE_OPERATIONS = {
   }),
   "machine.setMode": operation({
     summary: "Takes a machine with all its instances out of use, or puts it back",
-    query: WaitQuerySchema,
+    query: WaitQuerySchema.extend({ name }),
     body: jsonBody(
       z.strictObject({
-        name,
         mode,
         reason: text(LIMITS.reportOutputCharsMax)
           .regex(/^\P{Cc}*$/u, { error: "one line" })
@@ -70,7 +72,7 @@ export const MACHINE_OPERATIONS = {
     ),
     reply: ModeWrittenSchema,
     rights: "`operate`, or `agent` for the machine",
-    needs: ({ body }) => machineNeeds(body.name),
-    waitMs: ({ wait }) => wait,
+    needs: ({ query }) => machineNeeds(query.name),
+    waitMs: ({ waitMs }) => waitMs,
   }),
 };

@@ -3,6 +3,7 @@ import * as z from "zod";
 /** A schema in JSON Schema 2020-12. */
 export interface JsonSchema {
   readonly anyOf?: readonly JsonSchema[];
+  readonly items?: JsonSchema;
   readonly type?: string;
   readonly description?: string;
   readonly properties?: Readonly<Record<string, JsonSchema>>;

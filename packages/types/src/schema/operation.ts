@@ -1,7 +1,8 @@
 import type { z } from "zod";
+import { DisterError } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
 import type { Permission } from "../base/permission.ts";
-import { parseOrThrow } from "./problem.ts";
+import { parseOrThrow, shown } from "./problem.ts";
 import { NoQuerySchema } from "./query.ts";
 
 /** Limits of a request body. */
@@ -33,19 +34,31 @@ export function jsonBody<Schema extends z.ZodType>(
   return { schema, limits, parse: (body) => parseOrThrow(schema, body, "body") };
 }
 
+/**
+ * Returns the body of a `PUT` with the name from its path. The body may repeat that name, so that a reply can be written back.
+ * @throws DisterError `DISTER_ERR_BODY` unless the body is an object; `DISTER_ERR_INVALID` if it has another name.
+ */
+export function withPathName(body: unknown, field: string, name: string): Record<string, unknown> {
+  if (typeof body !== "object" || body === null || Array.isArray(body))
+    throw new DisterError("DISTER_ERR_BODY", { reason: "it is not a JSON object" });
+  const named = body as Record<string, unknown>;
+  named[field] ??= name;
+  if (named[field] === name) return named;
+  throw new DisterError("DISTER_ERR_INVALID", {
+    field,
+    got: shown(named[field]),
+    allowed: `${shown(name)}, as in the path`,
+  });
+}
+
 /** An operation of the API. Its name, route, and effect are in {@link ROUTES}. */
 export interface Operation<Query extends z.ZodType, Sent extends z.ZodType, Parsed, Reply extends z.ZodType> {
   /** A description of the operation in one line. */
   readonly summary: string;
-  /**
-   * Whether a request with these unvalidated parameters is meant for this operation. The last operation of a route needs no
-   * `when`.
-   */
-  readonly when?: (query: Readonly<Record<string, unknown>>) => boolean;
-  /** Parameters, each as text. */
+  /** The parameters of the path and of the query, each as text. */
   readonly query: Query;
   readonly body?: Body<Sent, Parsed, z.output<Query>>;
-  /** `data` of a successful reply. New versions can add fields. */
+  /** A successful reply; null for none. New versions can add fields. */
   readonly reply: Reply;
   /** The permissions that an authenticated caller needs. `public` means that not even a token is needed. */
   readonly needs: "public" | ((input: { query: z.output<Query>; body: Parsed }) => readonly Permission[]);
@@ -53,8 +66,8 @@ export interface Operation<Query extends z.ZodType, Sent extends z.ZodType, Pars
   readonly rights: string;
   /** Milliseconds for which the node can hold the request on purpose. */
   readonly waitMs?: (query: z.output<Query>) => number;
-  /** If set, the HTTP reply is the bare data with this media type, without the JSON envelope. Base64 data is sent as its bytes. */
-  readonly bare?: string;
+  /** The media type of a reply that is a text, and not JSON. Base64 data is sent as its bytes. */
+  readonly mediaType?: string;
   /** The reply is a stream of values of `reply`. */
   readonly stream?: "events" | "bytes";
   /**

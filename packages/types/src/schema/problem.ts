@@ -1,9 +1,10 @@
 import type { z } from "zod";
 import { DisterError } from "../base/errors.ts";
+import { nearest } from "../base/nearest.ts";
 
 /** A validation error, with the placeholders of the error catalog. */
 export interface Problem {
-  /** Path of the field, for example `0.node.2.port`; the name of the input if the error concerns all of it. */
+  /** Path of the field, for example `0.instances.2.port`; the name of the input if the error concerns all of it. */
   readonly field: string;
   readonly got: string;
   readonly allowed: string;
@@ -12,11 +13,12 @@ export interface Problem {
 /** Fields with secrets, including common misspellings. */
 const SECRET = /pass|pwd|secret|token|headers|(?<=\.)body$|\bauth|cred|api.?key/i;
 /** Matches the path of a check. A string given in place of a check may be its JSON, which can contain secrets. */
-const WHOLE_CHECK = /\.checks(?:\.\d+)?$/;
+const WHOLE_CHECK = /(?:^|\.)checks(?:\.\d+)?$/;
 /** The value of a key, which can be an environment with passwords. */
 const KEY_VALUE = /(?:^|\.)value\b/;
 /** The text after `NAME=`, for an environment that was sent in the wrong field. */
 const AFTER_VARIABLE = /(?<=[A-Z\d]=).+/s;
+const KNOWN_FIELD = "a known field";
 const SHOWN_CHARS_MAX = 80;
 export const FIELD_CHARS_MAX = 200;
 
@@ -63,7 +65,7 @@ export function valueAt(input: unknown, path: readonly PropertyKey[]): unknown {
 
 /** Zod reports `Invalid input: expected string, received number`; this returns the expected part. */
 function allowedBy(issue: z.core.$ZodIssue): string {
-  if (issue.code === "unrecognized_keys") return "a known field";
+  if (issue.code === "unrecognized_keys") return issue.message.startsWith(KNOWN_FIELD) ? issue.message : KNOWN_FIELD;
   const message = issue.code === "invalid_key" ? issue.issues[0]?.message : undefined;
   return (message ?? issue.message)
     .replace(/^(?:Invalid|Too)[a-z ]*: expected /, "")
@@ -71,10 +73,22 @@ function allowedBy(issue: z.core.$ZodIssue): string {
     .replace(/^record$/, "object");
 }
 
+/** For the option `error` of a parse: names the known field that is nearest to an unknown one, or else all known fields. */
+export function suggestField(issue: z.core.$ZodRawIssue): string | undefined {
+  if (issue.code !== "unrecognized_keys") return undefined;
+  const known = Object.keys((issue.inst as z.ZodObject).shape);
+  const given = issue.keys[0]!.slice(0, SHOWN_CHARS_MAX).toLowerCase();
+  const close = known.find((name) => given.length > 2 && name.toLowerCase().includes(given)) ?? nearest(given, known);
+  if (close !== undefined) return `${KNOWN_FIELD}, such as ${close}`;
+  return known.length === 0 ? `${KNOWN_FIELD}, of which there is none` : `${KNOWN_FIELD}: ${known.join(", ")}`;
+}
+
 /** Returns the first validation error with the received value; values of secret fields are redacted. */
 export function firstProblem(error: z.ZodError, input: unknown, whole: string): Problem {
   const issue = error.issues[0]!;
-  const path = issue.code === "unrecognized_keys" ? [...issue.path, issue.keys[0]!] : issue.path;
+  const full = issue.code === "unrecognized_keys" ? [...issue.path, issue.keys[0]!] : issue.path;
+  // A single name is validated as a list of one, whose position the caller has not sent.
+  const path = full.at(-1) === 0 && !Array.isArray(valueAt(input, full.slice(0, -1))) ? full.slice(0, -1) : full;
   const field = path.length === 0 ? whole : path.map(String).join(".");
   // For an invalid field name, show the name itself and not its value.
   const came = issue.code === "invalid_key" ? String(path.at(-1)) : valueAt(input, path);
@@ -91,5 +105,8 @@ export function firstProblem(error: z.ZodError, input: unknown, whole: string): 
 export function parseOrThrow<S extends z.ZodType>(schema: S, input: unknown, whole: string): z.output<S> {
   const read = schema.safeParse(input);
   if (read.success) return read.data;
-  throw new DisterError("DISTER_ERR_INVALID", { ...firstProblem(read.error, input, whole) });
+  // Options slow down every parse, so the suggestion comes from a second one.
+  const isUnknown = read.error.issues[0]!.code === "unrecognized_keys";
+  const error = isUnknown ? schema.safeParse(input, { error: suggestField }).error! : read.error;
+  throw new DisterError("DISTER_ERR_INVALID", { ...firstProblem(error, input, whole) });
 }

@@ -13,23 +13,44 @@ export function integerText(min: number, max: number = Number.MAX_SAFE_INTEGER) 
     .transform(Number);
 }
 
+/** A boolean in a query. */
+export const booleanText = z
+  .stringbool({ truthy: ["true", "1"], falsy: ["false", "0"], error: "true or false" })
+  .meta({ type: "boolean" })
+  .optional();
+
+/** A name in a path, which a query can give several times instead. The handler always gets a list. */
+export function several<Name extends z.ZodType>(name: Name, max: number) {
+  type Given = string | readonly (string | number)[];
+  const names = z.array(name).min(1).max(max);
+  return z.preprocess<unknown, typeof names, Given>((given) => [given].flat(), names);
+}
+
 /** Query of an endpoint without parameters. */
 export const NoQuerySchema = z.strictObject({});
 
-export const pageLimit = integerText(1, LIMITS.pageKeysMax).optional();
+export const after = z.string().optional().describe("Continues a list: `next` of the previous page.");
+
+/** The parameters of a list that can also be read as a whole. */
+export const PAGE = {
+  limit: integerText(0, LIMITS.pageKeysMax).optional().describe("Items in one page; default: 1,000. 0: all of them."),
+  after,
+};
+export const PageQuerySchema = z.strictObject(PAGE);
+export type PageQuery = z.output<typeof PageQuerySchema>;
 
 /** Longest wait of a poll. */
 export const waitText = integerText(0, LIMITS.watchWaitMsMax);
 
 /** The query parameters that make a read wait, either for the next change or until the node has applied a given log id. */
 export const WAITING_READ = {
-  index: integerText(0)
+  from: integerText(0)
     .optional()
     .describe("Waits for a change after this log id, `x-dister-logid` of an earlier reply."),
-  wait: waitText.optional().describe("With `index`: milliseconds to wait, default 60,000."),
-  minIndex: integerText(0).optional().describe("Waits until the state includes this log id."),
+  waitMs: waitText.optional().describe("With `from`: milliseconds to wait, default 60,000."),
+  minLogId: integerText(0).optional().describe("Waits until the state includes this log id."),
 };
-export const maxStale = integerText(0)
+export const maxStaleMs = integerText(0)
   .optional()
   .describe("Maximum age in milliseconds of the state that answers a local read.");
 
@@ -37,8 +58,8 @@ export const maxStale = integerText(0)
 export type WaitingRead = z.output<z.ZodObject<typeof WAITING_READ>>;
 
 /** Milliseconds for which a read waits for a change. */
-export function pollMs({ index, wait = 60_000 }: WaitingRead): number {
-  return index === undefined ? 0 : wait;
+export function pollMs({ from, waitMs = 60_000 }: WaitingRead): number {
+  return from === undefined ? 0 : waitMs;
 }
 
 /** `linearizable` includes every acknowledged write, `local` what this node has applied. */

@@ -1,17 +1,22 @@
 import * as z from "zod";
 
 export const count = z.int().min(0);
-export const logid = count.describe("Log id of the state or the write.");
-export const next = z.string().nullable().describe("The next page starts `after` this name; null on the last one.");
+export const logId = count.describe("Log id of the state or the write.");
+export const next = z.string().nullable().describe("The next page starts `after` this cursor; null on the last one.");
 
 /** Reply to a write. */
 export const WrittenSchema = z
   .object({
-    logid,
+    logId,
     changed: count.describe("Number of changed keys, services, or instances."),
-    lease: count.exactOptional().describe("With `ttl`: id of the new lease."),
+    lease: count.exactOptional().describe("With `ttlMs`: id of the new lease."),
   })
   .meta({ id: "WriteResult" });
+
+/** One page of a list. */
+export function pageOf<Item extends z.ZodType>(item: Item) {
+  return z.object({ items: listOf(item), next });
+}
 
 /** A list in a reply. */
 export function listOf<Item extends z.ZodType>(item: Item): z.ZodType<readonly z.output<Item>[]> {

@@ -9,7 +9,7 @@ export { FlagsSchema, type KvConditions, type KvWriteQuery, TxnSchema } from "..
 export type { LockRequest } from "../leases/schemas.ts";
 export { type JsonSchema, jsonSchemaOf } from "../schema/json-schema.ts";
 export { firstProblem, parseOrThrow } from "../schema/problem.ts";
-export { ServiceNodeSchema } from "../services/instance-schema.ts";
+export { InstanceSpecSchema } from "../services/instance-schema.ts";
 export {
   BalanceQuerySchema,
   InstancesSchema,
@@ -18,4 +18,4 @@ export {
   ServicesSchema,
 } from "../services/schemas.ts";
 export { parseServices } from "../services/service-problem.ts";
-export { ServiceConfigSchema } from "../services/service-schema.ts";
+export { ServiceSpecSchema } from "../services/service-schema.ts";

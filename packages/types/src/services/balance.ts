@@ -1,9 +1,9 @@
 import type { InstanceView } from "./records.ts";
 
-/** The balancing policies, by their names in the HTTP API. `@dister/balance` implements them. */
-export const BALANCE_POLICIES = Object.freeze(["priority", "round-robin", "hash", "first"] as const);
+/** The balancing policies. `@dister/balance` implements them. */
+export const BALANCE_POLICIES = Object.freeze(["weighted", "round-robin", "hash", "first"] as const);
 /**
- * How a candidate is chosen: `priority` at random by weight, `round-robin` in turns by weight, `hash` by a key, and `first` in
+ * How a candidate is chosen: `weighted` at random by weight, `round-robin` in turns by weight, `hash` by a key, and `first` in
  * a fixed order.
  */
 export type BalancePolicy = (typeof BALANCE_POLICIES)[number];
@@ -15,7 +15,6 @@ export interface BalanceCandidate {
   /** Host name or address; null if the instance has none. */
   readonly host: string | null;
   readonly port: number | null;
-  /** The instance's `priority`. */
   readonly weight: number;
   /**
    * The weight that balancing uses. It is reduced while a recovered instance warms up (slow start), and is 0 for an excluded
@@ -30,7 +29,7 @@ export interface BalanceCandidate {
   readonly summary: string;
 }
 
-/** A choice among the instances of a service, with its reasons: the reply of `GET /balance?explain=1`. */
+/** A choice among the instances of a service, with its reasons. */
 export interface BalanceExplanation {
   readonly policy: string;
   /** The chosen instances in order, without passwords; empty when none is eligible. */

@@ -1,21 +1,21 @@
 /** What the definition of a check must and may contain. */
 interface CheckType {
   /** The fields without which the check cannot run. */
-  readonly needs: readonly ("host" | "port" | "user" | "url" | "script" | "ttl")[];
+  readonly needs: readonly ("host" | "port" | "user" | "url" | "script" | "ttlMs")[];
   /** Whether the check accepts the field `tls`. */
   readonly tls: boolean;
 }
 
-/** The types of checks, by their names in the HTTP API. `probeFor` of `@dister/health` runs them. */
+/** The types of checks. `probeFor` of `@dister/health` runs them. */
 export const CHECK_TYPES = {
   tcp: { needs: ["host", "port"], tls: true },
-  web: { needs: ["url"], tls: false },
+  http: { needs: ["url"], tls: false },
   mysql: { needs: ["host", "port", "user"], tls: true },
   pgsql: { needs: ["host", "port", "user"], tls: true },
   redis: { needs: ["host", "port"], tls: true },
   grpc: { needs: ["host", "port"], tls: true },
   custom: { needs: ["script"], tls: false },
-  ttl: { needs: ["host", "ttl"], tls: false },
+  ttl: { needs: ["host", "ttlMs"], tls: false },
 } as const satisfies Record<string, CheckType>;
 
 /** The type of a check, or of a service whose instances all have this check. */

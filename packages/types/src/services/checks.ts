@@ -1,4 +1,3 @@
-import type { Status } from "../cluster/node-info.ts";
 import type { ServiceType } from "./check-types.ts";
 import type { CheckStatus, InstanceState, Writers } from "./records.ts";
 
@@ -29,12 +28,12 @@ export interface CheckResults {
   readonly observers: readonly ObserverChecks[];
 }
 
-/** An instance with its check results: an element of the reply of `GET /service/checks`. */
+/** An instance with its check results. */
 export interface InstanceChecks extends Writers {
   readonly id: string;
   readonly state: InstanceState;
-  /** 1: active and not critical. */
-  readonly status: Status;
+  /** Whether the instance gets requests, and not only as a last resort. */
+  readonly inUse: boolean;
   /** Time of the last status change by checks, ISO 8601; absent before the first result. */
   readonly since?: string;
   /** Present if the instance does not pass, but callers get it while no other instance is available. */

@@ -1,11 +1,11 @@
 import type { LeaseId } from "../base/ids.ts";
 import type { CheckStatus, InstanceMode } from "./records.ts";
-import type { ServiceConfig } from "./service-schema.ts";
+import type { ServiceSpec } from "./service-schema.ts";
 
 /** Registers or replaces complete services atomically. */
 export interface ServiceSetCommand {
   readonly type: "serviceSet";
-  readonly services: readonly ServiceConfig[];
+  readonly services: readonly ServiceSpec[];
 }
 
 /** Removes services by name, atomically; missing services are ignored. */
@@ -18,7 +18,7 @@ export interface ServiceDeleteCommand {
 export interface InstanceSetCommand {
   readonly type: "instanceSet";
   /** Missing services are created; the type of a service cannot change while instances use it. */
-  readonly services: readonly ServiceConfig[];
+  readonly services: readonly ServiceSpec[];
   /**
    * If set, the command fails when another process uses one of the instances: the stored instance has neither this lease nor the
    * lease in its new definition.
@@ -34,7 +34,7 @@ export interface InstanceName {
 
 /**
  * Removes instances atomically; missing instances are ignored. A service is removed with its last instance, unless it has
- * settings of its own, such as `forget`.
+ * settings of its own, such as `forgetMs`.
  */
 export interface InstanceDeleteCommand {
   readonly type: "instanceDelete";
@@ -79,7 +79,7 @@ export interface StatusChange extends InstanceName {
 /**
  * Changes the status of checks in order.
  *
- * With an empty list it also cleans up: it removes instances that have been critical for longer than their `forget` and machines
+ * With an empty list it also cleans up: it removes instances that have been critical for longer than their `forgetMs` and machines
  * that have been away for too long, and stops using silent instances as a last resort once their time is over.
  */
 export interface ServiceStatusCommand {

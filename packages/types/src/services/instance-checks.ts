@@ -1,8 +1,8 @@
 import type { ServiceType } from "./check-types.ts";
-import type { CheckConfig, ServiceNode } from "./instance-schema.ts";
+import type { CheckConfig, InstanceSpec } from "./instance-schema.ts";
 
-/** A check with all defaults. Its target is `url` for `web`, `script` for `custom`, none for `ttl`, otherwise `host` and `port`. */
-export type Check = CheckConfig & Pick<ServiceNode, "interval" | "timeout" | "rise" | "fall"> & { id: string };
+/** A check with all defaults. Its target is `url` for `http`, `script` for `custom`, none for `ttl`, otherwise `host` and `port`. */
+export type Check = CheckConfig & Pick<InstanceSpec, "intervalMs" | "timeoutMs" | "rise" | "fall"> & { id: string };
 
 /** The fields that hold the state of an instance, as opposed to its definition. */
 export const INSTANCE_STATE_FIELDS = Object.freeze([
@@ -32,8 +32,8 @@ const OWN_FIELDS: ReadonlySet<string> = new Set([
   "start",
   "lease",
   "draining",
-  "priority",
-  "forget",
+  "weight",
+  "forgetMs",
   "member",
   "agent",
   "checks",
@@ -50,10 +50,10 @@ interface Typed {
  * Returns the checks of an instance, including their secrets: its `checks`, or else one check of its service's type. Fields that
  * a check leaves out default to the instance's fields.
  */
-export function checksOf({ type }: Typed, instance: ServiceNode): Check[] {
+export function checksOf({ type }: Typed, instance: InstanceSpec): Check[] {
   const checks = instance.checks ?? (type === undefined ? [] : [{ type }]);
   if (checks.length === 0) return [];
-  const fields = Object.keys(instance).filter((field) => !OWN_FIELDS.has(field)) as (keyof ServiceNode)[];
+  const fields = Object.keys(instance).filter((field) => !OWN_FIELDS.has(field)) as (keyof InstanceSpec)[];
   return checks.map((check, at) => {
     // Copy with a plain loop for speed, because this runs for thousands of instances while one command is applied.
     const defaults: Record<string, unknown> = Object.setPrototypeOf({ id: String(at + 1) }, null);

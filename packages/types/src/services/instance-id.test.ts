@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest";
 import { LIMITS } from "../base/limits.ts";
 import type { ServiceType } from "./check-types.ts";
 import { instanceAddress, instanceIds } from "./instance-id.ts";
-import { ServiceConfigSchema } from "./service-schema.ts";
+import { ServiceSpecSchema } from "./service-schema.ts";
 
-const read = (type: ServiceType, node: object[]) => ServiceConfigSchema.safeParse({ name: "s", type, node });
-const ids = (type: ServiceType, ...node: object[]) => read(type, node).data?.node.map(({ id }) => id);
+const read = (type: ServiceType, instances: object[]) => ServiceSpecSchema.safeParse({ name: "s", type, instances });
+const ids = (type: ServiceType, ...node: object[]) => read(type, node).data?.instances.map(({ id }) => id);
 const problem = (type: ServiceType, ...node: object[]) => {
   const { error } = read(type, node);
   return error?.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; ");
@@ -23,13 +23,13 @@ describe("the id of an instance", () => {
     expect(
       ids("tcp", { host: "10.0.0.1", port: 80 }, { host: "::1", port: "80" }, { host: "DB.local", port: " 7 " }),
     ).toEqual(["10.0.0.1:80", "[::1]:80", "DB.local:7"]);
-    expect(ids("ttl", { host: "worker", ttl: 1_000 }, { host: "fe80::1", ttl: 1_000 })).toEqual([
+    expect(ids("ttl", { host: "worker", ttlMs: 1_000 }, { host: "fe80::1", ttlMs: 1_000 })).toEqual([
       "worker",
       "[fe80::1]",
     ]);
   });
 
-  it("the default id of a web check is the address in its URL, with the default port", () => {
+  it("the default id of an http check is the address in its URL, with the default port", () => {
     const urls = ["http://a/x", "https://b/", "http://c:8080/", "http://[::1]/", "http://A.b:80/?q#f", "https://é/"];
     expect(ids("web", ...urls.map((url) => ({ url })))).toEqual([
       "a:80",
@@ -75,7 +75,7 @@ describe("the id of an instance", () => {
     ];
     const once = read("tcp", node).data!;
     expect(read("tcp", node).data).toEqual(once);
-    expect(ServiceConfigSchema.parse(once)).toEqual(once);
+    expect(ServiceSpecSchema.parse(once)).toEqual(once);
   });
 
   it("a repeated id is rejected with the name of the field", () => {
@@ -120,8 +120,8 @@ describe("the id of an instance", () => {
   });
 
   it("as many instances as a service can have get distinct ids for the same address", () => {
-    const twins = new Array<object>(LIMITS.serviceNodesMax).fill({ host: "h", port: "1" });
-    expect(new Set(instanceIds(twins)).size).toBe(LIMITS.serviceNodesMax);
+    const twins = new Array<object>(LIMITS.serviceInstancesMax).fill({ host: "h", port: "1" });
+    expect(new Set(instanceIds(twins)).size).toBe(LIMITS.serviceInstancesMax);
   });
 });
 

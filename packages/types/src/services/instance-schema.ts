@@ -3,9 +3,9 @@ import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
 import { chars } from "../schema/chars.ts";
 import { CHECK_TYPE_NAMES } from "./check-types.ts";
+import { URL_CHARS_MAX, withLoginAsHeader } from "./http-check.ts";
+import { HTTP_CHECK_FIELDS } from "./http-check-schema.ts";
 import { HOST_NAME, instanceAddress, writtenAddress } from "./instance-id.ts";
-import { URL_CHARS_MAX, withLoginAsHeader } from "./web-check.ts";
-import { WEB_CHECK_FIELDS } from "./web-check-schema.ts";
 
 /** A number that is documented as an integer. The schemas that use it refuse a fraction themselves, with their own message. */
 const integer = z.number().meta({ type: "integer" });
@@ -96,13 +96,13 @@ const MAY_BE_EMPTY = ["host", "port", "url", "script"] as const;
  */
 const FIELDS_MAX = 100;
 
-function withoutEmpty(node: unknown, context: z.RefinementCtx): unknown {
-  if (typeof node !== "object" || node === null || Array.isArray(node)) return node;
-  if (Object.keys(node).length > FIELDS_MAX) {
+function withoutEmpty(instance: unknown, context: z.RefinementCtx): unknown {
+  if (typeof instance !== "object" || instance === null || Array.isArray(instance)) return instance;
+  if (Object.keys(instance).length > FIELDS_MAX) {
     context.addIssue("only known fields");
-    return node;
+    return instance;
   }
-  const { meta } = node as { meta?: unknown };
+  const { meta } = instance as { meta?: unknown };
   const names = typeof meta === "object" && meta !== null ? Object.keys(meta) : [];
   // Check these cases here, because the schema would silently drop a field named `__proto__`, and would validate any number of
   // names.
@@ -111,7 +111,7 @@ function withoutEmpty(node: unknown, context: z.RefinementCtx): unknown {
   } else if (names.length > LIMITS.instanceMetaMax) {
     context.addIssue({ code: "custom", path: ["meta"], message: `at most ${LIMITS.instanceMetaMax} names` });
   }
-  const entries = Object.entries(node).filter(
+  const entries = Object.entries(instance).filter(
     ([field, value]) =>
       !(value === "" && MAY_BE_EMPTY.some((one) => one === field)) && !(field === "tls" && value === false),
   );
@@ -153,7 +153,7 @@ export const TARGET_FIELDS = {
   user: sentText(255)
     .optional()
     .describe(
-      "User for checks with a login: `mysql`, `pgsql` (required), and `redis`. A `web` check takes a login in `headers`.",
+      "User for checks with a login: `mysql`, `pgsql` (required), and `redis`. An `http` check takes a login in `headers`.",
     ),
   pass: sentText(1_024)
     .optional()
@@ -181,29 +181,29 @@ export const TARGET_FIELDS = {
   url: webUrl
     .optional()
     .describe(
-      "Required for a `web` check: an http or https URL, or a path at `host` and `port`. Its query is never returned; `?******` keeps the stored one. User and password become one of the `headers`.",
+      "Required for an `http` check: an http or https URL, or a path at `host` and `port`. Its query is never returned; `?******` keeps the stored one. User and password become one of the `headers`.",
     ),
-  ...WEB_CHECK_FIELDS,
+  ...HTTP_CHECK_FIELDS,
   body: text(LIMITS.checkBodyCharsMax)
     .optional()
-    .describe("Request body of a `web` check; never returned. `******` keeps the stored one."),
-  redirects: numeric("a count", 0, 10).optional().describe("Redirects that a `web` check follows; default: 0."),
+    .describe("Request body of an `http` check; never returned. `******` keeps the stored one."),
+  redirects: numeric("a count", 0, 10).optional().describe("Redirects that an `http` check follows; default: 0."),
   service: sentText(255).optional().describe("Service name in a `grpc` check; default: the server as a whole."),
   script: text(1_024).optional().describe("Command of a `custom` check, which requires it."),
   result: z
     .literal("exit-code")
     .optional()
     .describe("The exit code of a `custom` check decides instead of its output: 0 is passing, 1 a warning."),
-  ttl: numeric("milliseconds", LIMITS.checkIntervalMsMin, LIMITS.checkIntervalMsMax)
+  ttlMs: numeric("milliseconds", LIMITS.checkIntervalMsMin, LIMITS.checkIntervalMsMax)
     .optional()
-    .describe("Milliseconds for which a report of a `ttl` instance is valid. That type requires `ttl` and `host`."),
+    .describe("Milliseconds for which a report of a `ttl` instance is valid. That type requires `ttlMs` and `host`."),
 };
 
 const TIMING_FIELDS = {
-  interval: numeric("milliseconds", LIMITS.checkIntervalMsMin, LIMITS.checkIntervalMsMax).describe(
+  intervalMs: numeric("milliseconds", LIMITS.checkIntervalMsMin, LIMITS.checkIntervalMsMax).describe(
     "Milliseconds between two checks. Default for an instance: 2,000.",
   ),
-  timeout: numeric("milliseconds", 10, 60_000).describe(
+  timeoutMs: numeric("milliseconds", 10, 60_000).describe(
     "Timeout of a check in milliseconds. Default for an instance: 2,000.",
   ),
   rise: numeric("a count", 1, 100).describe(
@@ -283,15 +283,15 @@ export const InstanceFieldsSchema = z
       .literal(true)
       .optional()
       .describe("The holder of `lease` drains the instance. Ends with a registration under another lease."),
-    priority: numeric("a weight", 0, 1_000_000)
+    weight: numeric("a weight", 0, 1_000_000)
       .default("100")
       .describe("Weight for balancing; 0 is never chosen. Default: 100."),
-    interval: TIMING_FIELDS.interval.default("2000"),
-    timeout: TIMING_FIELDS.timeout.default("2000"),
+    intervalMs: TIMING_FIELDS.intervalMs.default("2000"),
+    timeoutMs: TIMING_FIELDS.timeoutMs.default("2000"),
     rise: TIMING_FIELDS.rise.default("1"),
     fall: TIMING_FIELDS.fall.default("2"),
     jitter: TIMING_FIELDS.jitter.optional(),
-    forget: forgetTime.describe("Milliseconds as critical after which it is removed; default: as its service."),
+    forgetMs: forgetTime.describe("Milliseconds as critical after which it is removed; default: as its service."),
     checks: z
       .array(CheckSchema)
       .max(LIMITS.instanceChecksMax)
@@ -303,10 +303,7 @@ export const InstanceFieldsSchema = z
       .enum(["critical", "passing"], { error: "critical or passing" })
       .optional()
       .describe("Status before the first check result; default: critical, and passing without checks."),
-    status: z
-      .union([z.literal(0), z.literal(1), z.literal("0"), z.literal("1")], { error: "0 or 1" })
-      .optional()
-      .describe("1: active and not critical. Set by checks and modes, ignored in a registration."),
+    inUse: z.boolean().optional().describe("Set by checks and modes; ignored in a registration."),
     state: z
       .unknown()
       .transform(() => undefined)
@@ -327,10 +324,10 @@ export const InstanceFieldsSchema = z
       .optional()
       .meta({ type: "string", description: "Time of the last status change; ignored in a registration." }),
   })
-  .transform(({ status: _status, state: _state, lastResort: _lastResort, since: _since, ...node }) =>
-    withAddress(node),
+  .transform(({ inUse: _inUse, state: _state, lastResort: _lastResort, since: _since, ...instance }) =>
+    withAddress(instance),
   );
 
 /** An instance of a service as stored, with numbers as text. */
-export const ServiceNodeSchema = ignoringEmpty(InstanceFieldsSchema).meta({ id: "InstanceDefinition" });
-export type ServiceNode = z.infer<typeof ServiceNodeSchema>;
+export const InstanceSpecSchema = ignoringEmpty(InstanceFieldsSchema).meta({ id: "InstanceDefinition" });
+export type InstanceSpec = z.infer<typeof InstanceSpecSchema>;

@@ -1,9 +1,10 @@
 import * as z from "zod";
 import { LIMITS } from "../base/limits.ts";
-import { allBelow, each, leaseNeeds, type Permission } from "../base/permission.ts";
-import { jsonBody, operation } from "../schema/operation.ts";
-import { integerText, pollMs } from "../schema/query.ts";
-import { count, listOf, next, WrittenSchema } from "../schema/reply.ts";
+import { allBelow, each, leaseNeeds } from "../base/permission.ts";
+import { jsonBody, operation, withPathName } from "../schema/operation.ts";
+import { booleanText, integerText, pollMs, several } from "../schema/query.ts";
+import { listOf, pageOf, WrittenSchema } from "../schema/reply.ts";
+import { InstanceFieldsSchema } from "./instance-schema.ts";
 import { registrationNeeds } from "./registration-needs.ts";
 import {
   BalanceExplanationSchema,
@@ -13,138 +14,180 @@ import {
   ServiceViewSchema,
 } from "./replies.ts";
 import {
+  BalanceManyQuerySchema,
   BalanceQuerySchema,
   ChecksQuerySchema,
   InstanceNamesSchema,
+  InstancePathSchema,
   InstancesSchema,
-  ModeChangesSchema,
+  instanceId,
+  ModeSchema,
+  ReportSchema,
   ServiceListSchema,
-  ServiceNamesSchema,
   ServiceQuerySchema,
-  ServiceReportsSchema,
+  ServicesQuerySchema,
   ServicesSchema,
+  serviceName,
+  TargetsQuerySchema,
   WaitQuerySchema,
 } from "./schemas.ts";
 import { parseServices } from "./service-problem.ts";
-import type { ServiceConfig } from "./service-schema.ts";
+import { type ServiceSpec, ServiceSpecSchema } from "./service-schema.ts";
 
 /** The limits for a body with services. They allow 15 fields per instance on average. */
-const SERVICES_BODY = { bytesMax: LIMITS.httpBodyBytesMax, valuesMax: 15 * LIMITS.serviceNodesPerWriteMax };
+const SERVICES_BODY = { bytesMax: LIMITS.httpBodyBytesMax, valuesMax: 15 * LIMITS.instancesPerWriteMax };
 
-/** A list of services, with errors that name the service and the instance. */
-function registration(schema: z.ZodType<ServiceConfig[]>) {
-  return {
-    body: { schema: ServiceListSchema, limits: SERVICES_BODY, parse: (body: unknown) => parseServices(schema, body) },
-    reply: WrittenSchema,
-    rights:
-      "`service:write` for each service; `checks` for a check that runs a script, writes, or connects to loopback or to another address than that of its instance; `admin` for the lease of another token name",
-    needs: ({ body }: { body: ServiceConfig[] }) => registrationNeeds(body),
-  };
+/** The JSON values of one instance with its checks, tags, and metadata. */
+const INSTANCE_VALUES_MAX = 5_000;
+
+const name = serviceName.describe("Name of the service.");
+const replace = booleanText.describe("Removes the instances and the settings of a service that the body leaves out.");
+const SERVICE_FIELDS = ServiceSpecSchema.in.shape;
+
+const registers = {
+  reply: WrittenSchema,
+  rights:
+    "`service:write` for each service; `checks` for a check that runs a script, writes, or connects to loopback or to another address than that of its instance; `admin` for the lease of another token name",
+  needs: ({ body }: { body: ServiceSpec[] }) => registrationNeeds(body),
+};
+const readsNamed = {
+  rights: "`service:read` for the service",
+  needs: ({ query }: { query: { name: string } }) => each("service:read", [query.name]),
+};
+
+type Replacing = { readonly replace?: boolean | undefined };
+
+function parseList(body: unknown, { replace }: Replacing, added?: RegExp): ServiceSpec[] {
+  return parseServices(replace ? ServicesSchema : InstancesSchema, body, added);
 }
 
-const writesNamed = ({ body }: { body: readonly { name: string }[] }) =>
-  body.map(({ name }): Permission => ({ right: "service:write", name }));
-const readsNamed = ({ query }: { query: { name: string } }) => each("service:read", [query.name]);
+function parseService(body: unknown, query: Replacing & { readonly name: string }): ServiceSpec[] {
+  return parseList([withPathName(body, "name", query.name)], query, /^0\.?/);
+}
 
-type ServiceQuery = z.output<typeof ServiceQuerySchema>;
-const readsMany = {
-  query: ServiceQuerySchema,
-  rights: "`service:read` for the prefix",
-  needs: ({ query }: { query: ServiceQuery }) => allBelow("service:read", query.prefix),
-  waitMs: pollMs,
-};
-const chooses = { query: BalanceQuerySchema, rights: "`service:read` for the service", needs: readsNamed };
+function parseInstance(body: unknown, { name, id }: Readonly<Record<"name" | "id", string>>): ServiceSpec[] {
+  const { type, ...instance } = withPathName(body, "id", id);
+  return parseList(
+    [{ name, ...(type !== undefined && { type }), instances: [instance] }],
+    {},
+    /^0\.(?:instances\.0\.?)?/,
+  );
+}
 
 /** Services, instances, checks, and balancing. */
 export const SERVICE_OPERATIONS = {
+  "service.list": operation({
+    summary: "Returns a page of services, which ends early at about 1,000 instances",
+    query: ServicesQuerySchema,
+    reply: pageOf(ServiceViewSchema),
+    rights: "`service:read` for the prefix",
+    needs: ({ query }) => allBelow("service:read", query.prefix),
+    waitMs: pollMs,
+  }),
+  "service.get": operation({
+    ...readsNamed,
+    summary: "Returns a service with its instances",
+    query: ServiceQuerySchema,
+    reply: ServiceViewSchema,
+    waitMs: pollMs,
+  }),
   "service.targets": operation({
-    ...readsMany,
-    summary: "Returns instances as targets for Prometheus, given `format`",
-    when: ({ format }) => format !== undefined,
-    rights: "`service:read` for the service or the prefix",
-    needs: ({ query }) => (query.name ? each("service:read", [query.name]) : allBelow("service:read", query.prefix)),
+    summary: "Returns instances in the format of Prometheus's HTTP service discovery",
+    query: TargetsQuerySchema,
     reply: listOf(
       z
         .object({ targets: listOf(z.string()), labels: z.record(z.string(), z.string()) })
         .meta({ id: "PrometheusTargets" }),
     ),
-    bare: "application/json; charset=utf-8",
+    rights: "`service:read` for the service or the prefix",
+    needs: ({ query }) => (query.name ? each("service:read", [query.name]) : allBelow("service:read", query.prefix)),
   }),
-  "service.get": operation({
-    ...readsMany,
-    summary: "Returns a service, given `name`",
-    when: ({ name }) => Boolean(name),
-    rights: "`service:read` for the service",
-    needs: ({ query }) => each("service:read", [query.name ?? ""]),
-    reply: ServiceViewSchema,
+  "service.set": operation({
+    ...registers,
+    summary: "Changes the settings of a service, and registers the given instances",
+    query: z.strictObject({ name, replace }),
+    body: { schema: z.strictObject(SERVICE_FIELDS).partial(), limits: SERVICES_BODY, parse: parseService },
   }),
-  "service.list": operation({
-    ...readsMany,
-    summary: "Returns a page of services, given `limit` or `after`",
-    when: ({ limit, after }) => (limit ?? after) !== undefined,
-    reply: z.object({ items: listOf(ServiceViewSchema), next }),
+  "service.setMany": operation({
+    ...registers,
+    summary: "Registers the instances and settings of several services atomically",
+    query: z.strictObject({ replace }),
+    body: { schema: ServiceListSchema, limits: SERVICES_BODY, parse: parseList },
   }),
-  "service.all": operation({
-    ...readsMany,
-    summary: "Returns services by name",
-    reply: z.record(z.string(), ServiceViewSchema),
-  }),
-  "service.set": operation({ ...registration(ServicesSchema), summary: "Registers or replaces services" }),
   "service.delete": operation({
-    summary: "Removes services",
-    body: jsonBody(ServiceNamesSchema, SERVICES_BODY),
+    summary: "Removes a service with its instances",
+    query: z.strictObject({ name: several(name, LIMITS.servicesPerWriteMax) }),
     reply: WrittenSchema,
-    rights: "`service:write` for each service",
-    needs: ({ body }) => each("service:write", body),
+    rights: "`service:write` for the service",
+    needs: ({ query }) => each("service:write", query.name),
   }),
   "instance.set": operation({
-    ...registration(InstancesSchema),
-    summary: "Adds or replaces instances",
+    ...registers,
+    summary: "Registers or replaces one instance. The first one creates the service",
     query: z.strictObject({
-      ifLease: integerText(1).optional().describe("Replace only instances that have this lease, or their new one."),
+      name,
+      id: instanceId.describe("Id of the instance."),
+      ifLease: integerText(1).optional().describe("Replaces only an instance that has this lease, or its new one."),
     }),
+    body: {
+      schema: InstanceFieldsSchema.in.extend({ type: SERVICE_FIELDS.type }),
+      limits: { ...SERVICES_BODY, valuesMax: INSTANCE_VALUES_MAX },
+      parse: parseInstance,
+    },
   }),
   "instance.delete": operation({
-    summary: "Removes instances",
+    summary: "Removes an instance",
+    query: InstancePathSchema,
+    reply: WrittenSchema,
+    rights: "`service:write` for the service",
+    needs: ({ query }) => each("service:write", [query.name]),
+  }),
+  "instance.deleteMany": operation({
+    summary: "Removes instances of several services atomically",
     body: jsonBody(InstanceNamesSchema, SERVICES_BODY),
     reply: WrittenSchema,
     rights: "`service:write` for each service",
-    needs: writesNamed,
+    needs: ({ body }) => body.map(({ name }) => ({ right: "service:write", name })),
   }),
   "instance.setMode": operation({
-    summary: "Takes instances out of use, or puts them back",
-    query: WaitQuerySchema,
-    body: jsonBody(ModeChangesSchema, SERVICES_BODY),
+    summary: "Takes an instance out of use, or puts it back",
+    query: InstancePathSchema.extend(WaitQuerySchema.shape),
+    body: jsonBody(ModeSchema),
     reply: ModeWrittenSchema,
-    rights: "`service:write` for each service; `admin` for the lease of another token name",
-    needs: (input) => [...writesNamed(input), ...input.body.flatMap(({ lease }) => leaseNeeds(lease))],
-    waitMs: ({ wait }) => wait,
+    rights: "`service:write` for the service; `admin` for the lease of another token name",
+    needs: ({ query, body }) => [...each("service:write", [query.name]), ...leaseNeeds(body.lease)],
+    waitMs: ({ waitMs }) => waitMs,
   }),
   "check.list": operation({
-    summary: "Returns check results",
+    ...readsNamed,
+    summary: "Returns the check results of a service",
     query: ChecksQuerySchema,
     reply: ServiceChecksSchema,
-    rights: "`service:read` for the service",
-    needs: readsNamed,
   }),
   "check.report": operation({
-    summary: "Reports the status of instances",
-    body: jsonBody(ServiceReportsSchema, SERVICES_BODY),
-    reply: z.object({ taken: count.describe("Number of reports.") }),
-    rights: "`service:write` for each service",
-    needs: ({ body }) => body.map(({ name, id = null }) => ({ right: "service:write", name, instance: id })),
+    summary: "Reports the status of an instance for its `ttl` check",
+    query: InstancePathSchema,
+    body: jsonBody(ReportSchema.prefault({})),
+    reply: z.null(),
+    rights: "`service:write` for the service",
+    needs: ({ query: { name, id } }) => id.map((instance) => ({ right: "service:write", name, instance })),
   }),
-  "balance.explain": operation({
-    ...chooses,
-    summary: "Chooses instances and returns the reasons, given `explain=1`",
-    when: ({ explain }) => explain === "1",
-    reply: BalanceExplanationSchema,
+  "balance.pick": operation({
+    ...readsNamed,
+    summary: "Chooses an instance",
+    query: BalanceQuerySchema,
+    reply: InstanceViewSchema,
   }),
   "balance.pickMany": operation({
-    ...chooses,
-    summary: "Chooses distinct instances, given `count`",
-    when: (query) => query["count"] !== undefined,
-    reply: listOf(InstanceViewSchema),
+    ...readsNamed,
+    summary: "Chooses distinct instances",
+    query: BalanceManyQuerySchema,
+    reply: z.object({ items: listOf(InstanceViewSchema) }),
   }),
-  "balance.pick": operation({ ...chooses, summary: "Chooses an instance", reply: InstanceViewSchema }),
+  "balance.explain": operation({
+    ...readsNamed,
+    summary: "Chooses instances, and returns the reasons",
+    query: BalanceManyQuerySchema,
+    reply: BalanceExplanationSchema,
+  }),
 };

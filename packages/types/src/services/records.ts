@@ -1,6 +1,5 @@
-import type { Status } from "../cluster/node-info.ts";
 import type { CheckConfig } from "./instance-schema.ts";
-import type { InstanceConfig, ServiceConfig } from "./service-schema.ts";
+import type { InstanceConfig, ServiceSpec } from "./service-schema.ts";
 
 /** Modes of an instance; only `active` instances can be chosen. */
 export const INSTANCE_MODES = Object.freeze(["active", "draining", "maintenance"] as const);
@@ -61,7 +60,7 @@ export interface CheckState {
 }
 
 /**
- * The names of the tokens that wrote a service or an instance. Check results do not change them, and only `GET /service/checks`
+ * The names of the tokens that wrote a service or an instance. Check results do not change them, and only the list of checks
  * returns them.
  */
 export interface Writers {
@@ -92,7 +91,7 @@ export interface ServiceInstance extends Readonly<Omit<InstanceConfig, "draining
    */
   readonly definedIndex: number;
   /**
-   * Log time of the last status change by checks; 0 for none. If the service has `forget`, registering a critical instance
+   * Log time of the last status change by checks; 0 for none. If the service has `forgetMs`, registering a critical instance
    * again counts as a change.
    */
   readonly statusChangedAtMs: number;
@@ -129,7 +128,7 @@ export interface ServiceInstance extends Readonly<Omit<InstanceConfig, "draining
 }
 
 /** What a registration defines for a service as a whole. */
-export type ServiceSettings = Omit<ServiceConfig, "node">;
+export type ServiceSettings = Omit<ServiceSpec, "instances">;
 
 /** A service in the state machine, without its instances, which are records of their own. */
 export interface ServiceRecord extends ServiceSettings, Writers {
@@ -143,7 +142,7 @@ export interface ServiceRecord extends ServiceSettings, Writers {
 
 /** A service with its instances, sorted by position. */
 export interface Service extends ServiceRecord {
-  readonly node: readonly ServiceInstance[];
+  readonly instances: readonly ServiceInstance[];
 }
 
 /** An instance after and before a change; null where it does not exist. */
@@ -161,8 +160,8 @@ export type BalancingState = Pick<
 
 /** The numeric fields of a service's definition. They are stored as text, but API replies show them as numbers. */
 export const NUMBER_FIELDS = Object.freeze([
-  ...(["port", "priority", "interval", "timeout", "rise", "fall", "jitter", "ttl", "lease"] as const),
-  ...(["redirects", "slowstart", "forget"] as const),
+  ...(["port", "weight", "intervalMs", "timeoutMs", "rise", "fall", "jitter", "ttlMs", "lease"] as const),
+  ...(["redirects", "slowStartMs", "forgetMs"] as const),
 ]);
 
 /** Converts the type of a stored definition to its form in API replies, in which the numeric fields are numbers instead of text. */
@@ -177,8 +176,8 @@ export interface InstanceView extends WithNumbers<Omit<InstanceConfig, "checks" 
   /** Present if the instance stays listed, in the state `absent`, after its lease has ended. */
   readonly installed?: true;
   readonly checks?: readonly WithNumbers<CheckConfig>[];
-  /** 1: active and not critical. */
-  readonly status: Status;
+  /** Whether the instance gets requests, and not only as a last resort. */
+  readonly inUse: boolean;
   readonly state: InstanceState;
   /** Present if the instance does not pass, but may still work. Callers get it only if no other instance is available. */
   readonly lastResort?: true;
@@ -189,12 +188,7 @@ export interface InstanceView extends WithNumbers<Omit<InstanceConfig, "checks" 
 /** The settings of a service in replies. */
 export interface SettingsView extends WithNumbers<ServiceSettings> {}
 
-/** A service as API replies show it. The field `node` lists its instances. */
+/** A service as API replies show it. */
 export interface ServiceView extends SettingsView {
-  readonly node: readonly InstanceView[];
-}
-
-/** Whether an instance in a reply gets requests, and not only as a last resort. */
-export function isInUse({ status }: { readonly status: Status }): boolean {
-  return status === 1;
+  readonly instances: readonly InstanceView[];
 }

@@ -1,26 +1,24 @@
 import { expect, test } from "vitest";
 import { registrationNeeds } from "./registration-needs.ts";
-import { ServiceConfigSchema } from "./service-schema.ts";
+import { ServiceSpecSchema } from "./service-schema.ts";
 
 const CONNECTING = ["tcp", "web", "mysql", "pgsql", "redis", "grpc"];
 
 /** Each way to define a check of an instance's own address. */
 function definitionsFor(host: string): object[] {
   const url = `http://${host.includes(":") ? `[${host.replace(/%.*/, "")}]` : host}:8080/`;
-  const fieldsOf = (type: string) => (type === "web" ? { url } : { user: "u" });
+  const fieldsOf = (type: string) => (type === "http" ? { url } : { user: "u" });
   return [
-    { type: "web", node: [{ url }] },
+    { type: "http", instances: [{ url }] },
     ...CONNECTING.flatMap((type) => [
-      { type, node: [{ host, port: 8080, ...fieldsOf(type) }] },
-      { node: [{ host, port: 8080, checks: [{ type, ...fieldsOf(type) }] }] },
+      { type, instances: [{ host, port: 8080, ...fieldsOf(type) }] },
+      { instances: [{ host, port: 8080, checks: [{ type, ...fieldsOf(type) }] }] },
     ]),
   ];
 }
 
 const needsChecks = (definition: object): boolean =>
-  registrationNeeds([ServiceConfigSchema.parse({ name: "web", ...definition })]).some(
-    ({ right }) => right === "checks",
-  );
+  registrationNeeds([ServiceSpecSchema.parse({ name: "web", ...definition })]).some(({ right }) => right === "checks");
 
 test.each([
   ...["127.0.0.1", "127.9.9.9", "127.1", "2130706433", "0x7f.1", "0177.0.0.1", "0.0.0.0", "0", "127.0.0.1."],
@@ -39,10 +37,10 @@ test.each(["192.0.2.1", "2001:db8::1", "web.invalid", "localhost.invalid"])(
 );
 
 test("a loopback address without a probe does not need it", () => {
-  expect(needsChecks({ type: "ttl", node: [{ host: "127.0.0.1", ttl: 1_000 }] })).toBe(false);
+  expect(needsChecks({ type: "ttl", instances: [{ host: "127.0.0.1", ttlMs: 1_000 }] })).toBe(false);
 });
 
 test("a check with a method that writes needs it", () => {
-  const needs = (method: string) => needsChecks({ type: "web", node: [{ url: "http://web.invalid/", method }] });
+  const needs = (method: string) => needsChecks({ type: "http", instances: [{ url: "http://web.invalid/", method }] });
   expect(["get", "HEAD", "OPTIONS", "post", "DELETE"].map(needs)).toEqual([false, false, false, true, true]);
 });

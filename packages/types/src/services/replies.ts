@@ -10,7 +10,7 @@ import {
   type ServiceView,
   type SettingsView,
 } from "./records.ts";
-import { ServiceConfigSchema } from "./service-schema.ts";
+import { ServiceSpecSchema } from "./service-schema.ts";
 
 const checkState = z.enum(["passing", "warning", "critical", "unknown"]);
 const instanceState = z.enum([...checkState.options, "draining", "maintenance", "absent"]).meta({
@@ -18,6 +18,7 @@ const instanceState = z.enum([...checkState.options, "draining", "maintenance", 
   description:
     "Checks make an instance `passing`, `warning`, or `critical`, and it is `unknown` until their first result. An operator sets `draining` and `maintenance`. An instance that is `installed` and has no lease is `absent`, whatever its mode.",
 });
+const inUse = z.boolean().describe("The instance gets requests, and not only as a last resort.");
 const flag = z.literal(true).optional();
 
 /**
@@ -45,7 +46,7 @@ export const InstanceViewSchema = z
     id: z.string().describe("Identifies the instance within its service."),
     checks: listOf(CheckViewSchema).optional(),
     installed: flag.describe("The instance stays listed when its lease ends."),
-    status: z.literal([0, 1]).describe("1: active and not critical."),
+    inUse,
     state: instanceState,
     lastResort: flag.describe("The instance does not pass, and is used only if no other instance is available."),
     since: z
@@ -60,17 +61,17 @@ export const InstanceViewSchema = z
     description: "An instance in a reply: its definition, with numbers as numbers, and its state.",
   }) as z.ZodType as z.ZodType<InstanceView>;
 
-const { node: _node, ...settingsFields } = ServiceConfigSchema.in.shape;
+const { instances: _instances, ...settingsFields } = ServiceSpecSchema.in.shape;
 const settings = z.object(withNumbers(settingsFields));
 
 export const SettingsViewSchema = settings.meta({ id: "ServiceSettings" }) as z.ZodType as z.ZodType<SettingsView>;
 
 export const ServiceViewSchema = settings
-  .extend({ node: listOf(InstanceViewSchema) })
+  .extend({ instances: listOf(InstanceViewSchema) })
   .meta({ id: "Service" }) as z.ZodType as z.ZodType<ServiceView>;
 
 /**
- * The reply to a change of mode, such as a drain. If the request had `wait`, `propagation` counts the nodes and callers that have
+ * The reply to a change of mode, such as a drain. If the request had `waitMs`, `propagation` counts the nodes and callers that have
  * acknowledged the change, and names those that have not.
  */
 export const ModeWrittenSchema = WrittenSchema.extend({
@@ -115,7 +116,7 @@ export const ServiceChecksSchema: z.ZodType<ServiceChecks> = z.object({
       id: name,
       state: instanceState,
       since: z.string().exactOptional().describe("Time of the last status change by checks."),
-      status: z.literal([0, 1]),
+      inUse,
       lastResort: z.literal(true).exactOptional().describe("Callers get the instance if no instance passes."),
       machineChecks: z
         .enum(MACHINE_CHECK_RESULTS)

@@ -1,4 +1,4 @@
-import type { ServiceConfig } from "./service-schema.ts";
+import type { ServiceSpec } from "./service-schema.ts";
 
 /** An instance that service files define. */
 export interface FileInstance {
@@ -8,7 +8,7 @@ export interface FileInstance {
    * The definition of the service, with only this instance in its list. Checks that belong to no service are collected in a
    * special instance that stands for the node, and that contains only those checks.
    */
-  readonly service: ServiceConfig;
+  readonly service: ServiceSpec;
 }
 
 /** What the service files of an agent define. */

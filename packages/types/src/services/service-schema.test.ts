@@ -1,25 +1,25 @@
 import { describe, expect, it } from "vitest";
-import { ServiceNodeSchema } from "./instance-schema.ts";
+import { InstanceSpecSchema } from "./instance-schema.ts";
 import { ServicesSchema } from "./schemas.ts";
 import { parseServices } from "./service-problem.ts";
-import { ServiceConfigSchema } from "./service-schema.ts";
+import { ServiceSpecSchema } from "./service-schema.ts";
 
 const node = (more: object = {}): unknown => ({ host: "h", port: 1, ...more });
-const reads = (more: object): boolean => ServiceNodeSchema.safeParse(node(more)).success;
+const reads = (more: object): boolean => InstanceSpecSchema.safeParse(node(more)).success;
 
 describe("the definition of a service", () => {
   it("a service stores numbers as text and fills in defaults", () => {
-    expect(ServiceConfigSchema.parse({ name: "db", type: "TCP", node: [node({ port: 5432, rise: "3" })] })).toEqual({
+    expect(ServiceSpecSchema.parse({ name: "db", type: "TCP", instances: [node({ port: 5432, rise: "3" })] })).toEqual({
       name: "db",
       type: "tcp",
-      node: [
+      instances: [
         {
           id: "h:5432",
           host: "h",
           port: "5432",
-          priority: "100",
-          interval: "2000",
-          timeout: "2000",
+          weight: "100",
+          intervalMs: "2000",
+          timeoutMs: "2000",
           rise: "3",
           fall: "2",
         },
@@ -28,29 +28,33 @@ describe("the definition of a service", () => {
   });
 
   it("a service is unchanged when it is parsed again, for example from a reply", () => {
-    const once = ServiceConfigSchema.parse({ name: "w", type: "web", node: [{ url: "https://h/x?y=1", priority: 0 }] });
-    expect(ServiceConfigSchema.parse(once)).toEqual(once);
+    const once = ServiceSpecSchema.parse({
+      name: "w",
+      type: "http",
+      instances: [{ url: "https://h/x?y=1", weight: 0 }],
+    });
+    expect(ServiceSpecSchema.parse(once)).toEqual(once);
   });
 
   it.each([
     ["user", { user: "me", pass: "secret" }],
     ["contains", { method: "head", contains: "ok" }],
     ["equals", { method: "HEAD", equals: "ok" }],
-  ])("a web check that could never pass is rejected with its field %s", (field, more) => {
-    const read = ServiceConfigSchema.safeParse({ name: "w", type: "web", node: [{ url: "http://h/", ...more }] });
-    expect(read.error?.issues.map(({ path }) => path)).toEqual([["node", 0, field]]);
+  ])("an http check that could never pass is rejected with its field %s", (field, more) => {
+    const read = ServiceSpecSchema.safeParse({ name: "w", type: "http", instances: [{ url: "http://h/", ...more }] });
+    expect(read.error?.issues.map(({ path }) => path)).toEqual([["instances", 0, field]]);
   });
 
   it.each(["db", "a.b", "A_1", "x:y", "a-b", "__proto__", "constructor"])("the service name %s is valid", (name) => {
-    expect(ServiceConfigSchema.safeParse({ name, type: "tcp", node: [node()] }).success).toBe(true);
+    expect(ServiceSpecSchema.safeParse({ name, type: "tcp", instances: [node()] }).success).toBe(true);
   });
 
   it.each(["", " ", "a/b", "a b", "*", "a\n", "n".repeat(129)])("the service name %j is rejected", (name) => {
-    expect(ServiceConfigSchema.safeParse({ name, type: "tcp", node: [node()] }).success).toBe(false);
+    expect(ServiceSpecSchema.safeParse({ name, type: "tcp", instances: [node()] }).success).toBe(false);
   });
 
   it.each(["a b", ".a", "", "é", "__proto__"])("the meta name %j is rejected with its path", (name) => {
-    const read = ServiceNodeSchema.safeParse(node({ meta: JSON.parse(`{${JSON.stringify(name)}:"x"}`) }));
+    const read = InstanceSpecSchema.safeParse(node({ meta: JSON.parse(`{${JSON.stringify(name)}:"x"}`) }));
     expect(read.error?.issues[0]?.path).toEqual(["meta", name]);
   });
 
@@ -62,8 +66,8 @@ describe("the definition of a service", () => {
     expect(reads({ host })).toBe(false);
   });
 
-  it.each([100, "100", " 100 ", 86_400_000])("the interval %j is valid", (interval) => {
-    expect(reads({ interval })).toBe(true);
+  it.each([100, "100", " 100 ", 86_400_000])("the interval %j is valid", (intervalMs) => {
+    expect(reads({ intervalMs })).toBe(true);
   });
 
   it.each([
@@ -86,33 +90,33 @@ describe("the definition of a service", () => {
     null,
     [],
     {},
-  ])("the interval %j is rejected (X13)", (interval) => {
-    expect(reads({ interval })).toBe(false);
+  ])("the interval %j is rejected (X13)", (intervalMs) => {
+    expect(reads({ intervalMs })).toBe(false);
   });
 
   it.each(["http://h/", "https://h:8443/x", "http://[::1]:80/"])("the url %s is valid", (url) => {
-    expect(ServiceNodeSchema.safeParse({ url }).success).toBe(true);
+    expect(InstanceSpecSchema.safeParse({ url }).success).toBe(true);
   });
 
   it.each(["h", "//h/", "ftp://h/", "file:///etc/passwd", "gopher://h/", "javascript:alert(1)", "ftp://u:p@h/"])(
     "the url %j is rejected (X9)",
     (url) => {
-      expect(ServiceNodeSchema.safeParse({ url }).success).toBe(false);
+      expect(InstanceSpecSchema.safeParse({ url }).success).toBe(false);
     },
   );
 
   it("the login in a url becomes a header, also in a list of checks", () => {
     const given = { url: "http://u:p%40%C3%A4@h/up", headers: "x: 1" };
     const stored = { url: "http://h/up", headers: "Authorization: Basic dTpwQMOk\nx: 1" };
-    expect(ServiceNodeSchema.parse(given)).toMatchObject(stored);
-    expect(ServiceNodeSchema.parse({ checks: [{ type: "web", ...given }] }).checks).toMatchObject([stored]);
-    expect(ServiceNodeSchema.safeParse({ ...given, headers: "******" }).success).toBe(false);
+    expect(InstanceSpecSchema.parse(given)).toMatchObject(stored);
+    expect(InstanceSpecSchema.parse({ checks: [{ type: "http", ...given }] }).checks).toMatchObject([stored]);
+    expect(InstanceSpecSchema.safeParse({ ...given, headers: "******" }).success).toBe(false);
   });
 });
 
 describe("the type of a service", () => {
   const reads = (type: string, fields: object): string => {
-    const read = ServiceConfigSchema.safeParse({ name: "s", type, node: [fields] });
+    const read = ServiceSpecSchema.safeParse({ name: "s", type, instances: [fields] });
     return read.success ? "" : read.error.issues.map(({ path }) => path.join(".")).join();
   };
 
@@ -122,7 +126,7 @@ describe("the type of a service", () => {
     ["redis", { host: "h", port: 6379, pass: "p" }],
     ["grpc", { host: "h", port: 50_051, service: "shop.Cart" }],
     ["custom", { script: "/usr/local/bin/check --all" }],
-    ["ttl", { host: "worker-1", ttl: 30_000 }],
+    ["ttl", { host: "worker-1", ttlMs: 30_000 }],
     ["web", { url: "http://h/", method: "head", headers: "a: b\nc: d", expect: "200-299,401", equals: "" }],
   ])("the type %s is valid", (type, fields) => {
     expect(reads(type, fields)).toBe("");
@@ -136,7 +140,7 @@ describe("the type of a service", () => {
     ["custom", {}, "node.0.script"],
     ["ttl", { host: "h" }, "node.0.ttl"],
     ["web", { url: "" }, "node.0.url"],
-    ["ttl", { host: "h", ttl: 99 }, "node.0.ttl"],
+    ["ttl", { host: "h", ttlMs: 99 }, "node.0.ttl"],
     ["ftp", { host: "h", port: 1 }, "type"],
     ["web", { url: "http://h/", method: "CONNECT" }, "node.0.method"],
     ["web", { url: "http://h/", headers: "transfer-encoding: chunked" }, "node.0.headers"],
@@ -164,13 +168,13 @@ describe("the type of a service", () => {
     [false, undefined],
   ])("tls %j is stored as text", (tls, kept) => {
     const node = { host: "h", port: 1, tls };
-    expect(ServiceConfigSchema.parse({ name: "s", type: "redis", node: [node] }).node[0]!.tls).toBe(kept);
+    expect(ServiceSpecSchema.parse({ name: "s", type: "redis", instances: [node] }).instances[0]!.tls).toBe(kept);
   });
 });
 
 describe("a registration with very many errors is refused for the first one", () => {
   const fields = (value: unknown) => Object.fromEntries(Array.from({ length: 140_000 }, (_, at) => [`f${at}`, value]));
-  const numbers = ["port", "rise", "fall", "interval", "timeout", "priority", "jitter", "forget", "ttl", "lease"];
+  const numbers = ["port", "rise", "fall", "intervalMs", "timeoutMs", "weight", "jitter", "forgetMs", "ttl", "lease"];
   const invalid = { id: " ", host: "/", url: "x", ...Object.fromEntries(numbers.map((name) => [name, "x"])) };
 
   it.each([
@@ -178,13 +182,13 @@ describe("a registration with very many errors is refused for the first one", ()
     ["invalid metadata", [node({ meta: fields("\u0000") })], /^invalid 0.node.0.meta .* at most 100 names$/],
     ["unknown fields", [node(fields(0))], /^invalid 0.node.0 .* only known fields$/],
   ])("%s", (_name, instances, message) => {
-    expect(() => parseServices(ServicesSchema, [{ name: "s", type: "tcp", node: instances }])).toThrow(message);
+    expect(() => parseServices(ServicesSchema, [{ name: "s", type: "tcp", instances }])).toThrow(message);
   });
 });
 
 it("the setting lastResort is refused on an instance, where only the mark of a reply is ignored", () => {
   const parse = (lastResort: boolean) =>
-    ServiceConfigSchema.safeParse({ name: "db", node: [{ host: "db.invalid", checks: [], lastResort }] });
+    ServiceSpecSchema.safeParse({ name: "db", instances: [{ host: "db.invalid", checks: [], lastResort }] });
   expect(parse(false).error?.message).toContain("set lastResort on the service");
-  expect(parse(true).data!.node[0]).not.toHaveProperty("lastResort");
+  expect(parse(true).data!.instances[0]).not.toHaveProperty("lastResort");
 });

@@ -5,9 +5,9 @@ import { type Check, checksOf } from "./instance-checks.ts";
 import { instanceIds, SERVICE_NAME } from "./instance-id.ts";
 import {
   forgetTime,
+  type InstanceSpec,
+  InstanceSpecSchema,
   numeric,
-  type ServiceNode,
-  ServiceNodeSchema,
   TARGET_FIELDS,
   text,
   typeName,
@@ -17,46 +17,47 @@ import { hasSettings } from "./service-settings.ts";
 
 type Reject = (path: (string | number)[], expected: string) => void;
 
-function validateChecks(type: ServiceType | undefined, node: ServiceNode, reject: Reject): void {
-  const unused = node.checks && Object.keys(TARGET_FIELDS).find((field) => field in node);
+function validateChecks(type: ServiceType | undefined, instance: InstanceSpec, reject: Reject): void {
+  const unused = instance.checks && Object.keys(TARGET_FIELDS).find((field) => field in instance);
   if (unused !== undefined) reject([unused], "no value next to checks: move it into a check");
-  if (node.checks === undefined && type !== "ttl" && node.ttl !== undefined)
-    reject(["ttl"], "no value unless the type is ttl");
-  if (node.draining && node.lease === undefined) reject(["draining"], "no value without a lease");
-  if (node.local !== undefined) validateLocal(type, node, reject);
-  checksOf({ type }, node).forEach((check, at, all) => {
-    const path = node.checks === undefined ? [] : ["checks", at];
+  if (instance.checks === undefined && type !== "ttl" && instance.ttlMs !== undefined)
+    reject(["ttlMs"], "no value unless the type is ttl");
+  if (instance.draining && instance.lease === undefined) reject(["draining"], "no value without a lease");
+  if (instance.local !== undefined) validateLocal(type, instance, reject);
+  checksOf({ type }, instance).forEach((check, at, all) => {
+    const path = instance.checks === undefined ? [] : ["checks", at];
     for (const field of CHECK_TYPES[check.type].needs) {
       if (!check[field]) reject([...path, field], `a value, required by type ${check.type}`);
     }
     if (check.url?.startsWith("/")) reject([...path, "url"], "a URL, or a path together with a valid host and port");
     if (check.tls !== undefined && !CHECK_TYPES[check.type].tls) {
       const types = CHECK_TYPE_NAMES.filter((name) => CHECK_TYPES[name].tls).join(", ");
-      reject([...path, "tls"], `for a service of type ${types}; a web check uses TLS with an https address`);
+      reject([...path, "tls"], `for a service of type ${types}; an http check uses TLS with an https address`);
     }
-    if (check.type === "web") validateWebCheck(check, (field, expected) => reject([...path, field], expected));
+    if (check.type === "http") validateHttpCheck(check, (field, expected) => reject([...path, field], expected));
     if (all.findIndex(({ id }) => id === check.id) < at) reject([...path, "id"], "a unique id");
   });
 }
 
 /** Validates a local instance: it must listen on loopback, and use only `ttl` checks, because other machines cannot reach it. */
-function validateLocal(type: ServiceType | undefined, node: ServiceNode, reject: Reject): void {
-  if (node.host === undefined || !isOwnMachine(node.host)) reject(["host"], "a loopback address, required by local");
-  if (checksOf({ type }, node).some((check) => check.type !== "ttl")) {
+function validateLocal(type: ServiceType | undefined, instance: InstanceSpec, reject: Reject): void {
+  if (instance.host === undefined || !isOwnMachine(instance.host))
+    reject(["host"], "a loopback address, required by local");
+  if (checksOf({ type }, instance).some((check) => check.type !== "ttl")) {
     reject(["local"], "no value unless all checks have the type ttl");
   }
 }
 
 /** Rejects fields with which the check could never pass. */
-function validateWebCheck(check: Check, reject: (field: string, expected: string) => void): void {
-  if (check.user) reject("user", "no value for type web: send a login in headers, as Authorization");
+function validateHttpCheck(check: Check, reject: (field: string, expected: string) => void): void {
+  if (check.user) reject("user", "no value for type http: send a login in headers, as Authorization");
   for (const field of ["contains", "equals"] as const) {
     if (check.method === "HEAD" && check[field]) reject(field, "no value with the method HEAD, which has no body");
   }
 }
 
-/** A registered service: `{name, type, node: [{…}]}`, where `node` lists its instances. Every instance has an id. */
-export const ServiceConfigSchema = z
+/** A registered service. Every instance has an id. */
+export const ServiceSpecSchema = z
   .strictObject({
     name: text(LIMITS.nameCharsMax)
       .regex(SERVICE_NAME, { error: "letters, digits and _ . : @ % -" })
@@ -70,43 +71,49 @@ export const ServiceConfigSchema = z
       .boolean({ error: "true or false" })
       .optional()
       .describe("Whether callers get an unreachable or silent instance while no instance passes; default: true."),
-    slowstart: numeric("milliseconds", 0, 3_600_000)
+    slowStartMs: numeric("milliseconds", 0, 3_600_000)
       .optional()
       .describe("Milliseconds in which the weight of a recovered instance grows to its full value; default: at once."),
-    forget: forgetTime.describe("Milliseconds after which a critical instance is removed; default: never."),
-    node: z
-      .array(ServiceNodeSchema)
-      .max(LIMITS.serviceNodesMax)
-      .describe("The instances. The list can be empty only with `lastResort`, `slowstart`, or `forget`."),
+    forgetMs: forgetTime.describe("Milliseconds after which a critical instance is removed; default: never."),
+    instances: z
+      .array(InstanceSpecSchema)
+      .max(LIMITS.serviceInstancesMax)
+      .default([])
+      .describe("The instances. The list can be empty only with `lastResort`, `slowStartMs`, or `forgetMs`."),
   })
   .superRefine((service, context) => {
-    if (service.type === undefined && service.node.some(({ checks }) => checks === undefined)) {
-      context.addIssue({ code: "custom", path: ["type"], message: "a type, unless all instances have checks" });
+    if (service.type === undefined && service.instances.some(({ checks }) => checks === undefined)) {
+      context.addIssue({
+        code: "custom",
+        path: ["type"],
+        message: 'a type, unless all instances have checks. "checks": [] means no check',
+      });
     }
-    if (service.node.length === 0 && !hasSettings(service)) {
-      context.addIssue({ code: "custom", path: ["node"], message: "an instance, or a setting such as lastResort" });
+    if (service.instances.length === 0 && !hasSettings(service)) {
+      context.addIssue({
+        code: "custom",
+        path: ["instances"],
+        message: "an instance, or a setting such as lastResort",
+      });
     }
     const ids = new Set<string>();
-    service.node.forEach((node, position) => {
-      validateChecks(service.type, node, (path, message) =>
-        context.addIssue({ code: "custom", path: ["node", position, ...path], message }),
+    service.instances.forEach((instance, position) => {
+      validateChecks(service.type, instance, (path, message) =>
+        context.addIssue({ code: "custom", path: ["instances", position, ...path], message }),
       );
-      if (node.id === undefined) return;
-      if (ids.has(node.id)) {
-        context.addIssue({ code: "custom", path: ["node", position, "id"], message: "a unique id" });
+      if (instance.id === undefined) return;
+      if (ids.has(instance.id)) {
+        context.addIssue({ code: "custom", path: ["instances", position, "id"], message: "a unique id" });
       }
-      ids.add(node.id);
+      ids.add(instance.id);
     });
   })
-  .transform(({ node, ...service }) => {
-    const ids = instanceIds(node);
-    return { ...service, node: node.map((one, position) => ({ ...one, id: ids[position]! })) };
+  .transform(({ instances, ...service }) => {
+    const ids = instanceIds(instances);
+    return { ...service, instances: instances.map((one, position) => ({ ...one, id: ids[position]! })) };
   })
   .meta({ id: "ServiceDefinition" });
-/**
- * The definition of a service, with its instances in `node`.
- * @see `POST /service` in docs/reference/http-api.md
- */
-export type ServiceConfig = z.infer<typeof ServiceConfigSchema>;
+/** The definition of a service, with its instances. */
+export type ServiceSpec = z.infer<typeof ServiceSpecSchema>;
 /** A registered instance, with its id. */
-export type InstanceConfig = ServiceConfig["node"][number];
+export type InstanceConfig = ServiceSpec["instances"][number];

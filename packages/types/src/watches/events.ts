@@ -1,5 +1,6 @@
 import type { ClusterId, LogId } from "../base/ids.ts";
 import type { Member } from "../cluster/membership.ts";
+import type { RoleName } from "../cluster/node-info.ts";
 import type { KvRecord } from "../keys/records.ts";
 import type { LockView } from "../leases/records.ts";
 import type { PublicMachine } from "../machines/records.ts";
@@ -70,7 +71,6 @@ export interface SubscriberView {
 
 /** The subscribers of a key or a service, collected from all members. */
 export interface SubscriberList {
-  /** The subscribers. The field has its name from the HTTP API. */
   readonly subscribers: readonly SubscriberView[];
   /** The number of subscribers left out because a member has more than `LIMITS.subscribersListedMax`. */
   readonly omitted: number;
@@ -78,20 +78,23 @@ export interface SubscriberList {
   readonly unreachable: readonly string[];
 }
 
-/** An event of a watch. `logid` is that of the change. */
+/** A member in an event. */
+export type MemberView = Omit<Member, "role"> & { readonly role: RoleName };
+
+/** An event of a watch. `logId` is that of the change. */
 export type WatchEvent =
-  | ({ readonly type: "put"; readonly logid: LogId; readonly previous?: KvRecord | null } & KvRecord)
+  | ({ readonly type: "put"; readonly logId: LogId; readonly previous?: KvRecord | null } & KvRecord)
   /** `expire`: the lease of the key has expired. */
   | {
       readonly type: "delete" | "expire";
-      readonly logid: LogId;
+      readonly logId: LogId;
       readonly key: string;
       readonly previous?: KvRecord | null;
     }
   /** A service was created, its settings have changed, or it was deleted (null). Its instances have events of their own. */
   | {
       readonly type: "settings";
-      readonly logid: LogId;
+      readonly logId: LogId;
       readonly name: string;
       readonly settings: SettingsView | null;
       readonly previous?: SettingsView | null;
@@ -99,7 +102,7 @@ export type WatchEvent =
   /** An instance was added, changed, or removed (null). `name` is the name of its service. */
   | {
       readonly type: "instance";
-      readonly logid: LogId;
+      readonly logId: LogId;
       readonly name: string;
       readonly id: string;
       readonly instance: InstanceView | null;
@@ -120,13 +123,13 @@ export type WatchEvent =
     }
   | RecordEvent
   /** In a watch of all services with `records`, for the DNS server of a client node. `machine` is its name in lower case. */
-  | { readonly type: "machine"; readonly logid: LogId; readonly machine: string; readonly record: PublicMachine | null }
-  | { readonly type: "lock"; readonly logid: LogId; readonly name: string; readonly lock: LockView | null }
-  | { readonly type: "members"; readonly logid: LogId; readonly members: readonly Member[] }
+  | { readonly type: "machine"; readonly logId: LogId; readonly machine: string; readonly record: PublicMachine | null }
+  | { readonly type: "lock"; readonly logId: LogId; readonly name: string; readonly lock: LockView | null }
+  | { readonly type: "members"; readonly logId: LogId; readonly members: readonly MemberView[] }
   /** All changes up to this log id have been sent. A watch can be resumed from here at any node. */
-  | { readonly type: "progress"; readonly logid: LogId }
+  | { readonly type: "progress"; readonly logId: LogId }
   /** Changes may be missing: discard everything. The current state follows, and then a `progress`. */
-  | { readonly type: "compacted"; readonly logid: LogId };
+  | { readonly type: "compacted"; readonly logId: LogId };
 
 /**
  * A service without its instances (`id` is null), or one instance, as a member stores it, but without secrets and writers. Every
@@ -136,7 +139,7 @@ export type RecordEvent = RecordChange<null, ServiceRecord> | RecordChange<strin
 
 interface RecordChange<Id, Stored> {
   readonly type: "record";
-  readonly logid: LogId;
+  readonly logId: LogId;
   /** The name of the service. */
   readonly name: string;
   readonly id: Id;
@@ -152,14 +155,14 @@ export function serviceTarget(name: string): WatchTarget {
   return name === "*" ? { type: "services" } : { type: "service", name };
 }
 
-/** Parameters of `GET /watch`. */
+/** Returns the parameters with which a watch is requested. */
 export function watchParameters(query: WatchQuery): Record<string, string> {
   const { target, previous, records, recent, cluster, name, subscriber } = query;
   return {
     ...targetParameters(target),
-    ...(previous && { previous: "1" }),
-    ...(records && { records: "1" }),
-    ...(recent && { recent: "1" }),
+    ...(previous && { previous: "true" }),
+    ...(records && { records: "true" }),
+    ...(recent && { recent: "true" }),
     ...(cluster && { cluster }),
     ...(name && { name }),
     ...(subscriber && { subscriber }),
@@ -168,12 +171,10 @@ export function watchParameters(query: WatchQuery): Record<string, string> {
 
 function targetParameters(target: WatchTarget): Record<string, string> {
   switch (target.type) {
-    case "key":
-      return { k: target.name };
     case "services":
       return { service: "*" };
     case "members":
-      return { members: "1" };
+      return { members: "true" };
     default:
       return { [target.type]: target.name };
   }
@@ -186,16 +187,16 @@ export type WatchChanges =
       /** In log order; the changes of a log entry are never split. */
       readonly events: readonly WatchEvent[];
       /** Where to continue: all changes up to this log id are included. */
-      readonly logid: LogId;
+      readonly logId: LogId;
       readonly cluster: ClusterId;
     }
   /** The history does not reach back far enough, a purge has erased a change, or the log id is not one of this cluster. */
-  | { readonly compacted: true; readonly logid: LogId; readonly cluster: ClusterId };
+  | { readonly compacted: true; readonly logId: LogId; readonly cluster: ClusterId };
 
 /** One page of the current state of what a watch covers, such as the keys with a prefix. */
 export interface WatchState {
   readonly events: readonly WatchEvent[];
-  readonly logid: LogId;
+  readonly logId: LogId;
   /** The key after which the next page starts; null for the last page. */
   readonly next: string | null;
   readonly cluster: ClusterId;
@@ -205,7 +206,7 @@ export interface WatchState {
 export interface WatchBatch {
   readonly events: readonly WatchEvent[];
   /** Log id from which the watch can be resumed after these events; absent while the current state is sent. */
-  readonly logid?: LogId;
-  /** The cluster of `logid`. */
+  readonly logId?: LogId;
+  /** The cluster of `logId`. */
   readonly cluster?: ClusterId;
 }

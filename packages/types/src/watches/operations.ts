@@ -4,20 +4,18 @@ import { MemberSchema } from "../cluster/schemas.ts";
 import { KeyRecordSchema } from "../keys/replies.ts";
 import { LockViewSchema } from "../leases/replies.ts";
 import { operation } from "../schema/operation.ts";
-import { count, listOf, logid, next } from "../schema/reply.ts";
+import { count, listOf, logId, next } from "../schema/reply.ts";
 import { HEALTH_STATES, INSTANCE_MODES, MACHINE_CHECK_RESULTS } from "../services/records.ts";
 import { InstanceViewSchema, SettingsViewSchema } from "../services/replies.ts";
 import type { WatchEvent, WatchQuery } from "./events.ts";
-import { WatchQuerySchema } from "./schemas.ts";
+import { ChangesQuerySchema, FollowQuerySchema, StateQuerySchema } from "./schemas.ts";
 
 const name = z.string();
-const previous = KeyRecordSchema.nullable()
-  .exactOptional()
-  .describe("With `previous=1`: the record before the change.");
+const previous = KeyRecordSchema.nullable().exactOptional().describe("With `previous`: the record before the change.");
 const cluster = z.string().describe("Id of the cluster that the log id belongs to.");
 const settings = SettingsViewSchema.nullable();
 const instance = InstanceViewSchema.nullable();
-const record = z.any().describe("With `records=1`. Its fields can change in any version.");
+const record = z.any().describe("With `records`. Its fields can change in any version.");
 const balancing = z.object({
   position: count,
   definedIndex: count,
@@ -28,21 +26,21 @@ const balancing = z.object({
 });
 const EventSchema: z.ZodType<WatchEvent> = z
   .discriminatedUnion("type", [
-    KeyRecordSchema.extend({ type: z.literal("put"), logid, previous }).meta({
+    KeyRecordSchema.extend({ type: z.literal("put"), logId, previous }).meta({
       id: "PutEvent",
       description: "A key was written.",
     }),
     z
-      .object({ type: z.enum(["delete", "expire"]), logid, key: name, previous })
+      .object({ type: z.enum(["delete", "expire"]), logId, key: name, previous })
       .meta({ id: "DeleteEvent", description: "A key was deleted. With `expire`, its lease has expired." }),
-    z.object({ type: z.literal("settings"), logid, name, settings, previous: settings.exactOptional() }).meta({
+    z.object({ type: z.literal("settings"), logId, name, settings, previous: settings.exactOptional() }).meta({
       id: "SettingsEvent",
       description: "A service is new, has other settings, or was deleted. After a deletion, `settings` is null.",
     }),
     z
       .object({
         type: z.literal("instance"),
-        logid,
+        logId,
         name,
         id: name,
         instance,
@@ -55,40 +53,39 @@ const EventSchema: z.ZodType<WatchEvent> = z
         lastResort: InstanceViewSchema.exactOptional().describe(
           "A removed instance that is still the last resort. Another event without this field ends that.",
         ),
-        time: z.string().exactOptional().describe("With `recent=1`: the time of the change."),
-        output: z.string().exactOptional().describe("With `recent=1`: the output of a failing check."),
+        time: z.string().exactOptional().describe("With `recent`: the time of the change."),
+        output: z.string().exactOptional().describe("With `recent`: the output of a failing check."),
       })
       .meta({
         id: "InstanceEvent",
         description: "An instance of the service `name` has changed. After a removal, `instance` is null.",
       }),
     z
-      .object({ type: z.literal("record"), logid, name, id: name.nullable(), record, previous: record.exactOptional() })
+      .object({ type: z.literal("record"), logId, name, id: name.nullable(), record, previous: record.exactOptional() })
       .meta({
         id: "RecordEvent",
         description:
-          "With `records=1`, which client nodes use, it replaces the events `settings` and `instance`. `id` is null for the service itself.",
+          "With `records`, which client nodes use, it replaces the events `settings` and `instance`. `id` is null for the service itself.",
       }),
-    z.object({ type: z.literal("machine"), logid, machine: name, record }).meta({ id: "MachineEvent" }),
-    z.object({ type: z.literal("lock"), logid, name, lock: LockViewSchema.nullable() }).meta({
+    z.object({ type: z.literal("machine"), logId, machine: name, record }).meta({ id: "MachineEvent" }),
+    z.object({ type: z.literal("lock"), logId, name, lock: LockViewSchema.nullable() }).meta({
       id: "LockEvent",
       description:
         "A lock has changed; `lock` is null if it is free. A state of more than 500 locks can lack those that change while it is sent, whose changes follow.",
     }),
     z
-      .object({ type: z.literal("members"), logid, members: listOf(MemberSchema) })
+      .object({ type: z.literal("members"), logId, members: listOf(MemberSchema) })
       .meta({ id: "MembersEvent", description: "Lists all members." }),
-    z.object({ type: z.enum(["progress", "compacted"]), logid }).meta({
+    z.object({ type: z.enum(["progress", "compacted"]), logId }).meta({
       id: "PositionEvent",
       description:
-        "`progress` comes at least every 10 seconds: all changes up to `logid` were sent. After `compacted`, changes may be missing: discard what you have. The current state follows, and then `progress`.",
+        "`progress` comes at least every 10 seconds: all changes up to `logId` were sent. After `compacted`, changes may be missing: discard what you have. The current state follows, and then `progress`.",
     }),
   ])
   .meta({ id: "Event" });
 const events = listOf(EventSchema);
 
 const watches = {
-  query: WatchQuerySchema,
   rights: "`kv:read` for keys and locks, `service:read` for services, `observe` for the members",
   needs: ({ query: { target } }: { query: WatchQuery }): Permission[] => {
     if (target.type === "members") return [{ right: "observe" }];
@@ -102,24 +99,27 @@ const watches = {
 export const WATCH_OPERATIONS = {
   "watch.changes": operation({
     ...watches,
-    summary: "Returns the next changes, given `wait` and `from`",
-    when: ({ wait, from }) => wait !== undefined && from !== undefined,
-    reply: z.union([
-      z.object({ compacted: z.literal(false), events, logid, cluster }).meta({ id: "WatchChanges" }),
-      z.object({ compacted: z.literal(true), logid, cluster }).meta({ id: "WatchCompacted" }),
-    ]),
-    waitMs: ({ wait = 0 }) => wait,
+    summary: "Waits for the next changes",
+    query: ChangesQuerySchema,
+    reply: z.object({
+      compacted: z.boolean().describe("Changes are missing, and `events` is empty. Read the state again."),
+      events,
+      logId,
+      cluster,
+    }),
+    waitMs: ({ waitMs }) => waitMs,
   }),
   "watch.state": operation({
     ...watches,
-    summary: "Returns a part of the current state as events, given `wait`",
-    when: ({ wait }) => wait !== undefined,
-    reply: z.object({ events, logid, next, cluster }),
+    summary: "Returns a page of the current state as events",
+    query: StateQuerySchema,
+    reply: z.object({ events, logId, next, cluster }),
   }),
   "watch.follow": operation({
     ...watches,
     summary: "Follows keys, services, locks, or the members",
-    reply: z.object({ events, logid: logid.exactOptional(), cluster: cluster.exactOptional() }),
+    query: FollowQuerySchema,
+    reply: z.object({ events, logId: logId.exactOptional(), cluster: cluster.exactOptional() }),
     stream: "events",
   }),
 };

@@ -2,8 +2,8 @@ import * as z from "zod";
 import { LIMITS } from "../base/limits.ts";
 import { each } from "../base/permission.ts";
 import { operation } from "../schema/operation.ts";
-import { integerText, waitText } from "../schema/query.ts";
-import { count, listOf, logid } from "../schema/reply.ts";
+import { booleanText, integerText, waitText } from "../schema/query.ts";
+import { count, listOf, logId } from "../schema/reply.ts";
 import type { SubscriberList } from "./events.ts";
 import { subscriberId, subscriberName } from "./schemas.ts";
 
@@ -34,13 +34,13 @@ export const SUBSCRIBER_OPERATIONS = {
     summary: "Returns the subscribers of a key or a service",
     query: z
       .strictObject({
-        k: z.string().min(1).max(LIMITS.keyBytesMax).optional().describe("A key."),
+        key: z.string().min(1).max(LIMITS.keyBytesMax).optional().describe("A key."),
         service: service.optional(),
       })
-      .transform(({ k, service }, context) => {
-        if (k !== undefined && service === undefined) return { type: "key", name: k } as const;
-        if (k === undefined && service !== undefined) return { type: "service", name: service } as const;
-        context.addIssue("exactly one of k, service");
+      .transform(({ key, service }, context) => {
+        if (key !== undefined && service === undefined) return { type: "key", name: key } as const;
+        if (key === undefined && service !== undefined) return { type: "service", name: service } as const;
+        context.addIssue("exactly one of key, service");
         return z.NEVER;
       }),
     reply: SubscriberListSchema,
@@ -53,18 +53,18 @@ export const SUBSCRIBER_OPERATIONS = {
       service: service.describe("Name of the service; `*`: all services."),
       name: subscriberName,
       subscriber: subscriberId,
-      logid: integerText(0).describe("The caller chooses by the state at this log id."),
+      logId: integerText(0).describe("The caller chooses by the state at this log id."),
       busy: z
         .string()
         .max(LIMITS.instanceIdCharsMax)
         .default("")
         .describe("Ids of the instances out of use to which it still has requests, separated by commas; `*`: any."),
-      wait: waitText.default(0).describe("Milliseconds to wait."),
-      leave: z.literal("1").optional().describe("1: drains no longer wait for this caller."),
+      waitMs: waitText.default(0).describe("Milliseconds to wait."),
+      leave: booleanText.describe("Drains no longer wait for this caller."),
     }),
-    reply: z.object({ logid: logid.describe("The caller has every change of the service from this log id on.") }),
+    reply: z.object({ logId: logId.describe("The caller has every change of the service from this log id on.") }),
     rights: "`service:read` for the service",
     needs: ({ query }) => each("service:read", [query.service === "*" ? "" : query.service]),
-    waitMs: ({ wait }) => wait,
+    waitMs: ({ waitMs }) => waitMs,
   }),
 };

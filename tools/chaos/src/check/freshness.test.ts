@@ -35,10 +35,10 @@ describe("the rule of freshness", () => {
     expect(found(read(9_000, { stale: true, ageMs: 3_000 }))).toEqual(["an answer is older than its ageMs"]);
   });
 
-  it("maxStale limits the age of marked and unmarked answers", () => {
-    expect(found(read(1_000, {}, { maxStale: 300 }))).toEqual(["an answer is older than maxStale"]);
-    expect(found(read(4_000, STALE, { maxStale: 3_000 }))).toEqual(["an answer is older than maxStale"]);
-    expect(found(read(3_000, STALE, { maxStale: 3_000 }))).toEqual([]);
+  it("maxStaleMs limits the age of marked and unmarked answers", () => {
+    expect(found(read(1_000, {}, { maxStaleMs: 300 }))).toEqual(["an answer is older than maxStaleMs"]);
+    expect(found(read(4_000, STALE, { maxStaleMs: 3_000 }))).toEqual(["an answer is older than maxStaleMs"]);
+    expect(found(read(3_000, STALE, { maxStaleMs: 3_000 }))).toEqual([]);
   });
 
   it("the state of a ready node is within the limit at the time of its reply, even if it marks its answers", () => {

@@ -13,7 +13,7 @@ export interface AcknowledgedWrite {
 export interface LocalRead {
   readonly node: number;
   readonly sentMs: number;
-  readonly maxStale?: number | undefined;
+  readonly maxStaleMs?: number | undefined;
   /** When a request was sent to which the same process replied, before this read, that it is ready. */
   readonly readyMs?: number | undefined;
   readonly result:
@@ -90,11 +90,11 @@ export function sumFreshness(all: readonly FreshnessCounts[]): FreshnessCounts {
   return { unmarked: sum("unmarked"), marked: sum("marked"), refused: sum("refused"), ready: sum("ready"), oldestMs };
 }
 
-function claims({ result, sentMs, readyMs, maxStale }: LocalRead): Claim[] {
+function claims({ result, sentMs, readyMs, maxStaleMs }: LocalRead): Claim[] {
   if (result.kind !== "answer") return [];
   const all = [
     { what: "an unmarked answer is too old", atMs: sentMs, ageMsMax: result.stale ? undefined : AGE_MS_MAX },
-    { what: "an answer is older than maxStale", atMs: sentMs, ageMsMax: maxStale },
+    { what: "an answer is older than maxStaleMs", atMs: sentMs, ageMsMax: maxStaleMs },
     { what: "an answer is older than its ageMs", atMs: sentMs, ageMsMax: result.ageMs },
     { what: "the state of a ready node is too old", atMs: readyMs, ageMsMax: AGE_MS_MAX },
   ];

@@ -38,7 +38,7 @@ export class RunningClients {
   async mark(name: string): Promise<void> {
     await this.#increasing(
       "log id",
-      async () => (await this.#client.kv.set(PREFIX + name, "", { timeoutMs: CATCH_UP_MS })).logid,
+      async () => (await this.#client.kv.set(PREFIX + name, "", { timeoutMs: CATCH_UP_MS })).logId,
     );
   }
 
@@ -74,7 +74,7 @@ export class RunningClients {
 
   async #write(client: Client, turn: number): Promise<void> {
     if (!this.#isWriting) return;
-    await this.#increasing("log id", async () => (await client.kv.set(PREFIX + (turn % KEYS), String(turn))).logid);
+    await this.#increasing("log id", async () => (await client.kv.set(PREFIX + (turn % KEYS), String(turn))).logId);
   }
 
   /** A call must return a higher number than all calls of its kind that ended before it started. */

@@ -12,7 +12,7 @@ interface Known extends Pick<KvRecord, "value" | "version"> {
 
 /** The result of a conditional write: undefined if a condition was false. */
 interface Written {
-  readonly logid: number | undefined;
+  readonly logId: number | undefined;
   /** The current record instead, if the call returns it. */
   readonly current?: KvRecord | null;
 }
@@ -60,9 +60,9 @@ export class CompareAndSetWorkload implements Workload {
     const input = { kind: "compareAndSet", key, from: textOf(known), value } as const;
     if (answer.code === "DISTER_ERR_CONFLICT") return this.#history.read(input, answer, "kept");
     if (answer.value === undefined) return this.#history.wrote(input, answer);
-    const { logid, current } = answer.value;
-    this.#history.read(input, answer, logid === undefined ? "kept" : "set");
-    if (logid !== undefined) this.#learn(key, { value, version: (known?.version ?? 0) + 1 });
+    const { logId, current } = answer.value;
+    this.#history.read(input, answer, logId === undefined ? "kept" : "set");
+    if (logId !== undefined) this.#learn(key, { value, version: (known?.version ?? 0) + 1 });
     // A transaction reads and compares at the same time, so each of both must fit.
     if (current === undefined) return;
     this.#history.read({ kind: "get", key }, answer, textOf(current));
@@ -123,8 +123,8 @@ function drawWrite(
     else: [{ op: "get", key }],
   } as const;
   return async (requestId) => {
-    const { succeeded, logid, results } = await client.txn(transaction, withId(requestId));
-    return succeeded ? { logid } : { logid: undefined, current: results[0]! };
+    const { succeeded, logId, results } = await client.txn(transaction, withId(requestId));
+    return succeeded ? { logId } : { logId: undefined, current: results[0]! };
   };
 }
 

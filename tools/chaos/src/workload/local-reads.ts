@@ -77,7 +77,7 @@ export class LocalReadWorkload implements Workload {
     // A refused write changes nothing, one with an unknown outcome may be applied at any later time.
     if (answer.outcome === "unknown") this.#newKey(session);
     if (answer.outcome !== "ok" || session.start !== this.#parts.startCount(session.node)) return;
-    this.#observe(session, answer, (answer.data as { logid: number }).logid);
+    this.#observe(session, answer, (answer.data as { logId: number }).logId);
     session.value = value;
   }
 

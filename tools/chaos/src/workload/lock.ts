@@ -168,7 +168,7 @@ function resultOf({
   code,
   value,
   endMs,
-}: SdkAnswer<{ logid: number }>): Omit<GuardedWrite, "lock" | "token" | "invokedAt"> {
+}: SdkAnswer<{ logId: number }>): Omit<GuardedWrite, "lock" | "token" | "invokedAt"> {
   const isRefused = code === "DISTER_ERR_CONFLICT";
-  return { completedAt: endMs, outcome: isRefused || outcome === "ok" ? outcome : "unknown", logId: value?.logid };
+  return { completedAt: endMs, outcome: isRefused || outcome === "ok" ? outcome : "unknown", logId: value?.logId };
 }

@@ -52,7 +52,7 @@ export class ProbeWorkload implements Workload {
     const { outcome, data } = await this.#client.call(node, { method: "POST", path: "/kv", body });
     if (outcome !== "ok") return;
     const atMs = performance.now();
-    this.#writes.push({ atMs, logId: (data as { logid: number }).logid });
+    this.#writes.push({ atMs, logId: (data as { logId: number }).logId });
     this.#progress.acknowledge(atMs, node);
   }
 
@@ -60,14 +60,14 @@ export class ProbeWorkload implements Workload {
   async #read(node: number, repeated?: string): Promise<void> {
     const { prefix, chance, startCount } = this.#parts;
     const start = startCount(node);
-    const maxStale = chance.one(MAX_STALE);
+    const maxStaleMs = chance.one(MAX_STALE);
     const freshUntilMs = repeated === undefined ? undefined : await this.#confirmState(node, repeated);
     const ready = await this.#readiness(node);
     // "Not found" is an answer as well.
     const key = repeated ?? `${prefix}${chance.is(0.8) ? "key" : "missing"}`;
-    const query = `k=${encodeURIComponent(key)}${maxStale === undefined ? "" : `&maxStale=${maxStale}`}`;
+    const query = `k=${encodeURIComponent(key)}${maxStaleMs === undefined ? "" : `&maxStaleMs=${maxStaleMs}`}`;
     const answer = await this.#client.call(node, { method: "GET", path: `/kv?consistency=local&${query}` });
-    const result = await this.#result(node, answer, maxStale);
+    const result = await this.#result(node, answer, maxStaleMs);
     const isBehind = answer.code === "DISTER_ERR_BEHIND";
     // On an overloaded machine, a node can change between ready and stale with every request. It may then refuse to say that a
     // key is missing, so a refusal only counts while the state cannot have become stale.
@@ -76,7 +76,7 @@ export class ProbeWorkload implements Workload {
     // A single failure proves nothing: between the requests, the process may have been paused, or not ready for a moment.
     const isInconclusive = answer.status === 0 || isBehind;
     if (isInconclusive && readyMs !== undefined && repeated === undefined) return this.#read(node, key);
-    this.#reads.push({ node, sentMs: answer.startMs, maxStale, readyMs, result });
+    this.#reads.push({ node, sentMs: answer.startMs, maxStaleMs, readyMs, result });
   }
 
   /**
@@ -89,12 +89,12 @@ export class ProbeWorkload implements Workload {
     return answer.outcome === "ok" || isAbsent(answer) ? answer.startMs + AGE_MS_MAX : Number.NEGATIVE_INFINITY;
   }
 
-  async #result(node: number, answer: Answer, maxStale: number | undefined): Promise<LocalRead["result"]> {
+  async #result(node: number, answer: Answer, maxStaleMs: number | undefined): Promise<LocalRead["result"]> {
     const { outcome, code, logId, stale = false, ageMs } = answer;
     if ((outcome === "ok" || isAbsent(answer)) && logId !== undefined) {
       return { kind: "answer", logId, stale, ageMs };
     }
-    if (code === "DISTER_ERR_STALE" && maxStale !== undefined) return { kind: "too stale" };
+    if (code === "DISTER_ERR_STALE" && maxStaleMs !== undefined) return { kind: "too stale" };
     const isStillReady = (await this.#readiness(node)).outcome === "ok";
     return { kind: "failure", reason: code ?? "no reply", isStillReady };
   }

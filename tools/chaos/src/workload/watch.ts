@@ -99,7 +99,7 @@ export class WatchWorkload implements Workload {
   async #send({ call, values }: Write): Promise<"known" | "unknown" | "refused"> {
     const { outcome, data } = await this.#client.call(this.#client.anyNode(), call);
     if (outcome !== "ok") return outcome;
-    const { logid: logId, changed } = data as { logid: number; changed: number };
+    const { logId, changed } = data as { logId: number; changed: number };
     // The deletion of a missing key is no change.
     if (changed > 0) for (const [key, value] of values) this.#changes.push({ logId, key, value });
     this.#lastLogId = Math.max(this.#lastLogId, logId);
@@ -172,7 +172,7 @@ export class WatchWorkload implements Workload {
 }
 
 function take(stream: Stream, event: WatchEvent): void {
-  const { logid: logId } = event;
+  const { logId } = event;
   if (event.type === "compacted") stream.cursor = undefined;
   else if (event.type === "progress") stream.cursor = logId;
   // Other changes of the same log id may follow.

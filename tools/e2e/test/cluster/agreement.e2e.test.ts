@@ -68,7 +68,7 @@ const CASES: Readonly<Record<string, Case>> = {
 
 test.each(Object.entries(CASES))("all answers agree for the service %s", async (name, { drained, ...one }) => {
   const instances = one.instances.map((given) => ({ host: "127.0.0.2", weight: 100, checks: [], ...given }));
-  for (const instance of instances) await node.client.services.registerInstances({ name, instances: [instance] });
+  for (const instance of instances) await node.client.services.register({ name, instances: [instance] });
   if (drained !== undefined) await dister(`service drain ${name} ${drained}`);
   const table = await dister(`service get ${name} --table`);
   expect(table.stdout).toContain(`${one.eligible[""]!.length} of ${instances.length} eligible`);
@@ -99,7 +99,7 @@ test("a preference finds the older of two roles at one address", async () => {
     ["ro", 1],
   ] as const) {
     const instance = { id, host: "127.0.0.2", port, tags: [id], checks: [] };
-    await node.client.services.registerInstances({ name, instances: [instance] });
+    await node.client.services.register({ name, instances: [instance] });
   }
   expect(await node.client.balance(name, { policy: "first", prefer: ["rw"] })).toMatchObject({ id: "rw" });
 });
@@ -115,7 +115,7 @@ test("instances that a script rejects get no requests, even if they are the majo
     intervalMs: 200,
     timeoutMs: 20_000,
   }));
-  await own.client.services.register({ name: "judged", type: "custom", instances });
+  await own.client.services.replace({ name: "judged", type: "custom", instances });
   const chosen = async () => (await own.client.balanceMany("judged", 3)).map(({ id }) => id).sort();
   await expect.poll(chosen).toEqual(["a", "b", "c"]);
   for (const id of ["a", "b"]) writeFileSync(`${script}.${id}`, "");

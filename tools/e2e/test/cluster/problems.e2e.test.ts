@@ -171,7 +171,7 @@ it.each([
     const second = await start("b", { Checks: wrong, Peers: peersOf(first) });
     const lead = () => expect.poll(() => dister(first, "leader", "transfer", "b")).toMatch(/^exit 0/);
     const target = { host: "127.0.0.1", port: first.ports.api, ...(type === "custom" && { script: "/bin/echo 1" }) };
-    await register(first, { name: "web", type, node: [{ ...target, interval: 100, fall: 1 }] });
+    await register(first, { name: "web", type, instances: [{ ...target, intervalMs: 100, fall: 1 }] });
     await expectMended(first);
     const resultAtSecond = async () => {
       const { data } = JSON.parse(await (await fetch(`${first.url}/service/checks?name=web`)).text());
@@ -197,7 +197,7 @@ it("machineAway: the problem ends when the node starts again, or with `node rm`"
   const server = await start("a");
   const startClient = () => start("c", { Role: "client", Peers: peersOf(server), Agent: { leaseMs: 4_000 } });
   const first = await startClient();
-  await register(first, { name: "web", node: [{ host: "127.0.0.1", port: 1, checks: [] }] });
+  await register(first, { name: "web", instances: [{ host: "127.0.0.1", port: 1, checks: [] }] });
   await first.stop();
   await expectProblem(server, "c: The machine at .* is away");
   const second = await startClient();
@@ -230,14 +230,18 @@ it("machineCheck: `service checks` shows the cause, and the instances return whe
 
 it("serviceDown: `service checks` shows the cause, and `service rm` removes a service without instances", async () => {
   const node = await start("a");
-  const web = (port: number) => ({ name: "web", type: "tcp", node: [{ host: "127.0.0.1", port, interval: 100 }] });
+  const web = (port: number) => ({
+    name: "web",
+    type: "tcp",
+    instances: [{ host: "127.0.0.1", port, intervalMs: 100 }],
+  });
   await register(node, web((await reservePort()).port));
   const problem = await expectProblem(node, "web is down");
   await expect.poll(() => follow(node, problem)).toContain("ECONNREFUSED");
   await register(node, web(node.ports.api));
   await expectMended(node);
 
-  await register(node, { name: "web", type: "tcp", lastResort: false, node: [] });
+  await register(node, { name: "web", type: "tcp", lastResort: false, instances: [] });
   await follow(node, await expectProblem(node, "web is down. Register"));
   await expectMended(node);
 });

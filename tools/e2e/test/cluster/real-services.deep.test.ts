@@ -8,7 +8,7 @@ import { installed, type Recipe, startServer } from "../../../../packages/health
 import { LOGIN, mariadb, nginx } from "../../../../packages/health/test/real/recipes.ts";
 import { Operator } from "./operator.ts";
 
-const CHECK = { interval: 500, fall: 2, timeout: 500 };
+const CHECK = { intervalMs: 500, fall: 2, timeoutMs: 500 };
 const BOUND_MS = CHECK.interval * CHECK.fall + CHECK.timeout;
 /** For a busy machine, where processes wait for a CPU. */
 const MARGIN_MS = 3_000;
@@ -49,17 +49,21 @@ test.skipIf(isMissing)("MariaDB and nginx are registered, killed, drained, and r
     return operator.type(node, "service", "add", join(cluster.directory, "services.json"));
   };
 
-  const web = (id: string, { port }: { port: number }, priority: number) => ({
+  const web = (id: string, { port }: { port: number }, weight: number) => ({
     id,
-    priority,
+    weight,
     url: `http://127.0.0.1:${port}/fine`,
     expect: "200-299",
     contains: "well",
     ...CHECK,
   });
   const definitions = [
-    { name: "shop-db", type: "mysql", node: [{ id: "db-1", host: "127.0.0.1", port: db.port, ...LOGIN, ...CHECK }] },
-    { name: "shop-web", type: "web", node: [web("web-1", big, 100), web("web-2", small, 50)] },
+    {
+      name: "shop-db",
+      type: "mysql",
+      instances: [{ id: "db-1", host: "127.0.0.1", port: db.port, ...LOGIN, ...CHECK }],
+    },
+    { name: "shop-web", type: "http", instances: [web("web-1", big, 100), web("web-2", small, 50)] },
   ];
   expect(await add(0, JSON.stringify(definitions))).toMatchObject({ code: 0 });
   await becomes("shop-db", "db-1 passing");

@@ -68,7 +68,11 @@ async function roll(step: Step): Promise<void> {
 }
 
 async function expectBackupKey(secret: string): Promise<void> {
-  const database = { name: "db", type: "mysql", node: [{ host: "127.0.0.1", port: 1, user: "u", pass: "hunter2" }] };
+  const database = {
+    name: "db",
+    type: "mysql",
+    instances: [{ host: "127.0.0.1", port: 1, user: "u", pass: "hunter2" }],
+  };
   expect(await api(cluster.url(0), "POST", "/service", [database])).toMatchObject({ status: 200 });
   dister("snapshot", "save", "backup", "--api", cluster.url(0));
   const argv = ["restore", "--from=backup", "--SavePath=restored", "--force", `--Secret=${secret}`, "--json"];

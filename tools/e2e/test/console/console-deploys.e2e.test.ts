@@ -135,7 +135,7 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
       const lease = await client.lease({ ttlMs: HOUR_MS });
       onTestFinished(() => lease.release());
       const checks = [{ id: "processes", type: "ttl", ttlMs: HOUR_MS }] as const;
-      await client.services.register({
+      await client.services.replace({
         name,
         instances: [{ id: "s1", host: "127.0.0.1", port: 3000, checks, lease: lease.id }],
       });

@@ -159,7 +159,7 @@ async function registerServices(client, port) {
       ],
     })),
   });
-  await client.services.register([
+  await client.services.replace([
     service("checkout", "v2.4", [200, 200, 503, 200]),
     service("search", "v1.9", [200, 429, 200]),
     service("storefront", "v7.0", [200, 200, 200]),

@@ -122,7 +122,7 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
       checks,
       ...more,
     }));
-    await services.register({ name: "blog", instances: instances.map((one) => ({ ...one, installed: true })) });
+    await services.replace({ name: "blog", instances: instances.map((one) => ({ ...one, installed: true })) });
     onTestFinished(async () => void (await services.remove("blog")));
     await services.report(["vm1", "vm2"].map((id) => ({ name: "blog", id })));
     const report = (lease: number, processes: object[], problems: object[] = []) =>
@@ -329,7 +329,7 @@ describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
   }
 
   test("renders a bounded part of 10,000 instances", async () => {
-    await client.services.register({ name: "big", instances: numbers.map((n) => ({ id: `i-${n}`, checks: [] })) });
+    await client.services.replace({ name: "big", instances: numbers.map((n) => ({ id: `i-${n}`, checks: [] })) });
     await open(cluster.url(0), "#/services/big");
     await see("i-0000");
     await scrollTo("i-9999");
@@ -347,7 +347,7 @@ describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
       client.services.report({ name, id: "one", check: "alive", status, output });
     for (const name of names) {
       const spare = name === "zulu" ? [] : [{ ...instance("two"), checks: [] }];
-      await client.services.register({
+      await client.services.replace({
         name,
         lastResort: false,
         instances: [{ ...instance("one"), checks }, ...spare],
@@ -392,7 +392,7 @@ describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
   });
 
   test("shows the cached services of a client node without a server", async () => {
-    await client.services.register({ name: "cached", instances: [{ id: "one", checks: [] }] });
+    await client.services.replace({ name: "cached", instances: [{ id: "one", checks: [] }] });
     await cluster.start(1);
     await open(cluster.url(1), "#/services");
     await see("cached");

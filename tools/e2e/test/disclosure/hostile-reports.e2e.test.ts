@@ -276,10 +276,10 @@ async function publish(parts: typeof BASE, mark: string): Promise<boolean> {
     { lease: lease.id },
   );
   const meta = { mark, note };
-  const node = [
-    { id: "vm1", ...fields, meta, lease: lease.id, checks: [{ id: "processes", type: "ttl", ttl: 3_600_000 }] },
+  const instances = [
+    { id: "vm1", ...fields, meta, lease: lease.id, checks: [{ id: "processes", type: "ttl", ttlMs: 3_600_000 }] },
   ];
-  const { status } = await api(url, "POST", "/service", [{ name: "shop", node }], headers);
+  const { status } = await api(url, "POST", "/service", [{ name: "shop", instances }], headers);
   const reported = await api(url, "POST", "/service/report", [{ name: "shop", id: "vm1", status: 1, output }], headers);
   expect([200, 400]).toEqual(expect.arrayContaining([status, reported.status]));
   return status === 200;
@@ -338,7 +338,7 @@ test.each(["-Kx", "$(id)", "`id`", "a;b", "a&b", "*", "{a,b}", "a'b"])(
       { host: "127.0.0.1", checks: [{ type: "tcp", host, port: 1 }] },
     ];
     for (const instance of instances) {
-      const reply = await api(url, "POST", "/service", [{ name: "shop", type: "web", node: [instance] }], headers);
+      const reply = await api(url, "POST", "/service", [{ name: "shop", type: "web", instances: [instance] }], headers);
       expect(reply.message).toMatch(/expected .*a host/);
     }
     for (const [path, body] of [

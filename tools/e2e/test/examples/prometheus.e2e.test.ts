@@ -155,9 +155,9 @@ describe.skipIf(!hasPromtool)("the relabelling of the guide, as promtool does it
     sd = `${url}?format=prometheus-sd`;
     const at = (port: number) => ({ host: "127.0.0.1", port });
     const services = [
-      { name: "shop", type: "web", node: [{ url: "https://127.0.0.1:8443/health?key=s3cret" }] },
-      { name: "search-1", type: "tcp", node: [at(7001), at(7002)] },
-      { name: "db", type: "pgsql", node: [{ ...at(5432), user: "check" }] },
+      { name: "shop", type: "http", instances: [{ url: "https://127.0.0.1:8443/health?key=s3cret" }] },
+      { name: "search-1", type: "tcp", instances: [at(7001), at(7002)] },
+      { name: "db", type: "pgsql", instances: [{ ...at(5432), user: "check" }] },
     ];
     const headers = { "content-type": "application/json" };
     const reply = await fetch(url, { method: "POST", headers, body: JSON.stringify(services) });
@@ -202,7 +202,7 @@ describe.skipIf(!hasPromtool)("the relabelling of the guide, as promtool does it
         () => "http://127.0.0.1:9100/metrics is 127.0.0.1:9100",
       ),
       "Scrape databases through the exporter on their machine:": ["http://127.0.0.1:9187/metrics is 127.0.0.1:9187"],
-      "Probe the URLs of `web` checks, without their query, through a blackbox exporter:": [
+      "Probe the URLs of `http` checks, without their query, through a blackbox exporter:": [
         "http://127.0.0.1:9115/probe?target=https://127.0.0.1:8443/health is https://127.0.0.1:8443/health",
       ],
     });

@@ -33,7 +33,7 @@ for (const transport of ["http", "websocket"] as const) {
     it("watches only the instances that change, with their previous values", async () => {
       const service = `watched-${name}`;
       const instance = (id: string, weight = 1) => ({ id, host: "a.invalid", ttlMs: 86_400_000, weight });
-      const register = (...instances: object[]) => client.services.register({ name: service, type: "ttl", instances });
+      const register = (...instances: object[]) => client.services.replace({ name: service, type: "ttl", instances });
       await register(instance("a"), instance("b"));
       const events = client.watch({ service }, { previous: true });
       const expectNext = async (event: object) => expect((await events.next()).value).toMatchObject(event);
@@ -171,7 +171,7 @@ it("a tag with commas and spaces is one tag for the policy first, for filters, a
   const { url } = nodes[0]!;
   const client = connect({ urls: url });
   const tags = ["a", "a, b", "a%2C b"];
-  await client.services.register({
+  await client.services.replace({
     name: "tagged",
     instances: tags.map((tag, at) => ({ host: "127.0.0.1", port: at + 1, tags: [tag], checks: [] })),
   });
@@ -187,7 +187,7 @@ it("the settings of a service outlive its last instance, until it is removed by 
   const { services } = client;
   const name = "settings";
   const instances = [{ id: "a", host: "127.0.0.1", port: 1, ttlMs: 600_000 }];
-  await services.register({
+  await services.replace({
     name,
     type: "tcp",
     slowStartMs: 1_000,
@@ -197,8 +197,8 @@ it("the settings of a service outlive its last instance, until it is removed by 
   const empty = await services.get(name);
   expect(empty).toEqual({ name, type: "tcp", slowStartMs: 1_000, instances: [] });
   expect((await fetch(`${nodes[0]!.url}/balance?name=${name}`)).status).toBe(503);
-  await services.register(empty!);
-  await services.registerInstances({ name, type: "ttl", instances });
+  await services.replace(empty!);
+  await services.register({ name, type: "ttl", instances });
   expect(await services.get(name)).toMatchObject({ type: "ttl", slowStartMs: 1_000, instances });
   await services.remove(name);
   expect(await services.get(name)).toBeUndefined();

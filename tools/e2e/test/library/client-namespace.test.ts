@@ -47,7 +47,7 @@ test("a transaction compares, changes, and returns only relative names", async (
 
 test("events have relative names, also beside a watch of the same target outside", async () => {
   const view = nested("watch");
-  const { logid: from } = await client.kv.set({ "watch/eu/a": "1", "watch/a": "outside" });
+  const { logId: from } = await client.kv.set({ "watch/eu/a": "1", "watch/a": "outside" });
   const options = { from, previous: true };
   const inside = view.watch({ prefix: "" }, options);
   const outside = client.watch({ prefix: "watch/eu/" }, options);

@@ -24,9 +24,9 @@ const READS: Record<string, (key: string) => Promise<Value | undefined>> = {
   "history, earlier": async (key) => (await client.kv.history(key)).versions[0]?.value,
   watch: async (key) => (await firstPut(client.watch({ key }))).value,
   "watch, previous": async (key) => {
-    const { logid } = await client.kv.set("elsewhere", "");
+    const { logId } = await client.kv.set("elsewhere", "");
     await client.kv.set(key, "next");
-    return (await firstPut(client.watch({ key }, { from: logid, previous: true }))).previous?.value;
+    return (await firstPut(client.watch({ key }, { from: logId, previous: true }))).previous?.value;
   },
   txn: async (key) => (await client.txn({ then: [{ op: "get", key }] })).results[0]?.value,
 };

@@ -36,8 +36,8 @@ const WRONG_FIELDS: Record<(typeof FIELDS)[keyof typeof FIELDS], [parent: string
 
 test.each(Object.values(FIELDS))("an error names the field %s of a service", async (name) => {
   const [parent, definition] = WRONG_FIELDS[name];
-  expect(await refusedField(client.services.register(definition))).toBe(`${parent}.${name}`);
-  expect(await refusedField(client.services.registerInstances([definition]))).toBe(`${parent}.${name}`);
+  expect(await refusedField(client.services.replace(definition))).toBe(`${parent}.${name}`);
+  expect(await refusedField(client.services.register([definition]))).toBe(`${parent}.${name}`);
 });
 
 const LONG = "x".repeat(2_000);
@@ -81,16 +81,16 @@ test.each([
 });
 
 test.each([
-  ["0.instances.0.priority", instance({ priority: -1 })],
-  ["0.instances.0.meta.priority", instance({ meta: { priority: 1 } })],
+  ["0.instances.0.priority", instance({ weight: -1 })],
+  ["0.instances.0.meta.priority", instance({ meta: { weight: 1 } })],
   ["0.instances.0.meta.a.node", instance({ meta: { "a.node": 1 } })],
-  ["0.node.0.ttl", service({ type: "ttl", instances: undefined, node: [ADDRESS] })],
+  ["0.node.0.ttl", service({ type: "ttl", instances: undefined, instances: [ADDRESS] })],
 ])("%s keeps its name, because the application has written it", async (field, definition) => {
-  expect(await refusedField(client.services.register(definition))).toBe(field);
+  expect(await refusedField(client.services.replace(definition))).toBe(field);
 });
 
 test("a renamed error is still a reply, and keeps the names of the service and the instance", async () => {
-  const call = client.services.register(instance({ id: "a.priority.b", weight: -1 }));
+  const call = client.services.replace(instance({ id: "a.priority.b", weight: -1 }));
   await expect(call).rejects.toBeInstanceOf(ReplyError);
   await expect(call).rejects.toThrow(
     'invalid 0.instances.0.weight (service "node", instance "a.priority.b"): got -1, expected a weight',

@@ -22,10 +22,10 @@ afterAll(async () => {
   await Backend.closeAll();
 });
 
-const TTL = { type: "ttl", ttl: 600_000 };
+const TTL = { type: "ttl", ttlMs: 600_000 };
 const register = (name: string, more: object) =>
   request(follower, "POST", "/service/instance", [
-    { name, node: [{ id: "a", host: "127.0.0.1", interval: 100, fall: 1, ...more }] },
+    { name, instances: [{ id: "a", host: "127.0.0.1", intervalMs: 100, fall: 1, ...more }] },
   ]);
 const stateOf = async (name: string) => (await client.services.get(name))?.instances[0]?.state;
 const becomes = (name: string, state: string) => until(async () => (await stateOf(name)) === state, state);
@@ -73,7 +73,7 @@ it.each([
   ["0.checks", { checks: Array(9).fill(TTL) }],
   ["0.checks", { checks: '[{"pass":"hunter2"}]' }],
   ["node.0.pass", { pass: "hunter2", checks: [] }],
-  ["checks.0.headers", { checks: [{ type: "web", url: "http://a.invalid", headers: "hunter2" }] }],
+  ["checks.0.headers", { checks: [{ type: "http", url: "http://a.invalid", headers: "hunter2" }] }],
 ])("a registration with an invalid %s is rejected without showing secrets", async (field, more) => {
   const { status, body } = await register("invalid", more);
   expect([status, body.message]).toEqual([400, expect.stringContaining(field)]);
@@ -85,13 +85,13 @@ it("secrets of checks remain on the members, and stars keep them only for the sa
   await ready(clientNode);
   const checks = (pass: string, headers: string) => [
     { type: "redis", pass },
-    { type: "web", url: "http://127.0.0.1:1/", headers },
+    { type: "http", url: "http://127.0.0.1:1/", headers },
   ];
   await register("secret", { port: 1, checks: checks("hunter2", "key: hunter2") });
   await becomes("secret", "critical");
   const stars = checks(REDACTED, REDACTED);
   expect((await register("secret", { port: 1, checks: stars })).status).toBe(200);
-  expect(follower.state.service("secret")!.node[0]!.checks).toEqual(checks("hunter2", "key: hunter2"));
+  expect(follower.state.service("secret")!.instances[0]!.checks).toEqual(checks("hunter2", "key: hunter2"));
   expect((await register("secret", { port: 2, checks: stars })).body.message).toContain("check 1, pass");
 
   const watch = "/watch?service=secret&wait=0&from=0&previous=1";
@@ -133,6 +133,6 @@ it.each([
 ])("status 429 is %s with expect %s", async (state, statuses) => {
   const backend = await Backend.open();
   backend.status = 429;
-  await register(state, { checks: [{ type: "web", url: `http://127.0.0.1:${backend.port}/`, expect: statuses }] });
+  await register(state, { checks: [{ type: "http", url: `http://127.0.0.1:${backend.port}/`, expect: statuses }] });
   await becomes(state, state);
 });

@@ -2,7 +2,7 @@ import { encodeCommand, openStore } from "@dister/store";
 import { SeededRng } from "@dister/testing";
 import { sampleOf } from "@dister/testing/internal";
 import { type Command, ENTRY_KIND, isDisterError, NO_LOGGER, type WatchEvent } from "@dister/types/internal";
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, onTestFinished, test } from "vitest";
 
 import { FakeService } from "../../../../packages/client/test/fake-service.ts";
@@ -65,16 +65,16 @@ async function open() {
 function anyCommand({ state }: Awaited<ReturnType<typeof open>>, rng: SeededRng): Command {
   const any = <T>(...values: T[]): T => values[Math.floor(rng.next() * values.length)]!;
   const registered = (ids: string[], settings: object) => {
-    const node = ids.map((id) => ({
+    const instances = ids.map((id) => ({
       id,
       host: "h",
       port: any(1, ...[1, 2, 3].map(() => 2 + IDS.indexOf(id))),
-      priority: any(0, 30, 100, 100, 100),
+      weight: any(0, 30, 100, 100, 100),
       tags: any(["v1"], ["v2"], ["v1", "v2"]),
       meta: { zone: any("1", "1", "2") },
       start: any("critical", "critical", "passing"),
     }));
-    return [ServiceConfigSchema.parse({ name: NAME, type: "tcp", node, ...settings })];
+    return [ServiceSpecSchema.parse({ name: NAME, type: "tcp", instances, ...settings })];
   };
   const results = (ids: string[], status: "passing" | "critical"): Command => ({
     type: "serviceStatus",
@@ -86,11 +86,11 @@ function anyCommand({ state }: Awaited<ReturnType<typeof open>>, rng: SeededRng)
   const id = any(...IDS);
   const order = any(IDS, IDS.toReversed(), IDS.slice(1));
   if (state.service(NAME) === undefined)
-    return { type: "serviceSet", services: registered(IDS, { slowstart: 20_000 }) };
+    return { type: "serviceSet", services: registered(IDS, { slowStartMs: 20_000 }) };
   return any<Command>(
-    { type: "serviceSet", services: registered(order, any({}, { slowstart: 20_000 }, { slowstart: 20_000 })) },
+    { type: "serviceSet", services: registered(order, any({}, { slowStartMs: 20_000 }, { slowStartMs: 20_000 })) },
     { type: "instanceSet", services: registered([id], {}) },
-    { type: "instanceSet", services: registered([], { slowstart: any(10_000, 30_000) }) },
+    { type: "instanceSet", services: registered([], { slowStartMs: any(10_000, 30_000) }) },
     any<Command>(
       { type: "instanceDelete", instances: [{ service: NAME, id }] },
       { type: "serviceDelete", names: [NAME] },
@@ -115,7 +115,7 @@ test.each(sampleOf([1, 2, 3]))(
       await watched.pass(1_000 * (1 + Math.floor(random.next() * 4)));
       await apply(anyCommand(scenario, random));
       const service = state.service(NAME);
-      if (service === undefined || service.node.length === 0) continue;
+      if (service === undefined || service.instances.length === 0) continue;
       for (const [at, { policy, ...filters }] of SELECTIONS.entries()) {
         const atNode = balancers.of(service, { policy: policy === "weighted" ? "priority" : policy, ...filters });
         const expected = sweep((key) => atNode.pick(key));
@@ -136,8 +136,13 @@ test.each(sampleOf([1, 2, 3]))(
 
 test("a client that starts during a slow start gives the new instance its share", async () => {
   const { state, watched, rng, apply, sweep } = await open();
-  const node = IDS.slice(0, 2).map((id, at) => ({ id, host: "h", port: at + 1, start: at ? "critical" : "passing" }));
-  const services = [ServiceConfigSchema.parse({ name: NAME, type: "tcp", slowstart: 10_000, node })];
+  const instances = IDS.slice(0, 2).map((id, at) => ({
+    id,
+    host: "h",
+    port: at + 1,
+    start: at ? "critical" : "passing",
+  }));
+  const services = [ServiceSpecSchema.parse({ name: NAME, type: "tcp", slowStartMs: 10_000, instances })];
   await apply({ type: "serviceSet", services });
   await apply({
     type: "serviceStatus",
@@ -158,7 +163,7 @@ test.each([true, false])(
     const balancer = await watched.connect().balancer(NAME);
     await apply({ type: "leaseAdd", lease: { ttlMs: 15_000 } });
     const lease = state.appliedLogId();
-    const services = [ServiceConfigSchema.parse({ name: NAME, node: [{ id: "a", host: "h", checks: [], lease }] })];
+    const services = [ServiceSpecSchema.parse({ name: NAME, instances: [{ id: "a", host: "h", checks: [], lease }] })];
     await apply({ type: "instanceSet", services });
     await apply({ type: "leaseEnd", leases: [lease], isExpiry });
     expect(sweep(() => balancer.pick())).toBe(isExpiry ? "a".repeat(PICKS) : "no service named 'orders'");

@@ -58,7 +58,7 @@ let prefixCount = 0;
 
 async function put(key: string, value: string): Promise<number> {
   const response = await fetch(`${member.url}/kv/${key}`, { method: "PUT", body: value });
-  return ((await response.json()) as { data: { logid: number } }).data.logid;
+  return ((await response.json()) as { data: { logId: number } }).data.logId;
 }
 
 /** Waits until a node has a number of open requests besides this one. */
@@ -120,16 +120,16 @@ describe.each([
       };
       // More than the buffers of a connection hold.
       const keys = Array.from({ length: 30 }, (_, at) => `${prefix}${at + 10}`);
-      let logid = 0;
-      for (const key of keys) logid = await put(key, "v".repeat(LARGE_CHARS));
+      let logId = 0;
+      for (const key of keys) logId = await put(key, "v".repeat(LARGE_CHARS));
       const events = open(url(), prefix);
       await events.next();
       await put(keys.at(-1)!, "during the state");
       await writeOthers();
       const state = await takeUntil(events, ({ type }) => type === "progress");
-      expect(state.map((event) => [event.type, event.logid, "version" in event && event.version])).toEqual([
-        ...keys.slice(1).map(() => ["put", logid, 1]),
-        ["progress", logid, false],
+      expect(state.map((event) => [event.type, event.logId, "version" in event && event.version])).toEqual([
+        ...keys.slice(1).map(() => ["put", logId, 1]),
+        ["progress", logId, false],
       ]);
       await writeOthers();
       await put(keys[0]!, "later");

@@ -44,8 +44,8 @@ it("ending an owner shows first, then removes what its revoked token has left, a
   for (const [name, token] of Object.entries({ shop, bank })) {
     const post = (path: string, body: unknown) => request(follower, "POST", path, body, bearer(token));
     await post("/kv", Object.fromEntries(Array.from({ length: 2_500 }, (_, at) => [`${1_000 + at}/${name}`, ""])));
-    await post("/lock", { name, ttl: 60_000 });
-    await post("/service", [{ name, type: "ttl", node: [{ id: "a", host: "127.0.0.1", ttl: 60_000 }] }]);
+    await post("/lock", { name, ttlMs: 60_000 });
+    await post("/service", [{ name, type: "ttl", instances: [{ id: "a", host: "127.0.0.1", ttlMs: 60_000 }] }]);
   }
   await admin.tokens.revoke([shop.id]);
   const ofShop = follower.state.usage("shop");
@@ -67,7 +67,7 @@ it("ending an owner shows first, then removes what its revoked token has left, a
 
 it("callers without a token are an owner that can renew its leases", async () => {
   await admin.roles.set({ name: "anonymous", rules: ["kv:write"], quota: { leases: 1 } });
-  const create = () => request<{ id: number }>(follower, "POST", "/lease", { ttl: 60_000 });
+  const create = () => request<{ id: number }>(follower, "POST", "/lease", { ttlMs: 60_000 });
   const first = await create();
   const second = await create();
   expect([second.status, (await request(follower, "POST", "/lease/renew", [first.body.data.id])).status]).toEqual([

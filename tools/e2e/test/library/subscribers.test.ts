@@ -12,7 +12,7 @@ const list = async (query: string) => (await asRoot<SubscriberList>("GET", `/fol
 
 async function setMode(name: string, mode: string, wait: number) {
   const path = `/service/mode?wait=${wait}&minWait=0`;
-  return (await asRoot<{ logid: number; propagation: Propagation }>("POST", path, [{ name, id: "a", mode }])).body.data;
+  return (await asRoot<{ logId: number; propagation: Propagation }>("POST", path, [{ name, id: "a", mode }])).body.data;
 }
 
 it.each(["websocket", "http"] as const)("the library follows under its name, over %s", async (transport) => {
@@ -27,7 +27,7 @@ it.each(["websocket", "http"] as const)("the library follows under its name, ove
 
 it.each(["websocket", "http"] as const)("a drain waits for the request of a fetch, over %s", async (transport) => {
   const name = `called-${transport}`;
-  await asRoot("POST", "/service", [{ name, node: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] }]);
+  await asRoot("POST", "/service", [{ name, instances: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] }]);
   const library = connect({ urls: [client.url], token: reader.secret, name: "checkout", transport });
   const sent = Promise.withResolvers<void>();
   const response = Promise.withResolvers<Response>();

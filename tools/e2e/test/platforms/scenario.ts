@@ -116,8 +116,8 @@ async function killScriptOfCheck(): Promise<void> {
   const [port, mark] = [portOf(0) + 9, resolve("checked")];
   const code = `net.createServer().listen(${port}, "127.0.0.1", () => { fs.writeFileSync(process.argv[1], ""); console.log("x".repeat(2000)); })`;
   const script = JSON.stringify([process.execPath, "-e", code, mark]);
-  const instance = { host: "127.0.0.1", port, script, interval: 3_600_000, timeout: 60_000 };
-  writeFileSync("service.json", JSON.stringify({ name: "job", type: "custom", node: [instance] }));
+  const instance = { host: "127.0.0.1", port, script, intervalMs: 3_600_000, timeoutMs: 60_000 };
+  writeFileSync("service.json", JSON.stringify({ name: "job", type: "custom", instances: [instance] }));
   await dister(0, "service", "add", "service.json");
   await waitFor(async () => existsSync(mark) && !(await isOpen(port)));
   await dister(0, "service", "rm", "job");

@@ -9,7 +9,7 @@ export async function typed(): Promise<unknown[]> {
   const text: string | undefined = await same.kv.get("a");
   const tokens: readonly TokenView[] = await client.tokens.list();
   // @ts-expect-error Types that come from schemas are not `any`.
-  const wrong: string = (await client.kv.set("a", "b")).logid;
+  const wrong: string = (await client.kv.set("a", "b")).logId;
   // @ts-expect-error Nor are those of the configuration.
   await startTestNode({ Role: "leader" });
   return [text, tokens, wrong];

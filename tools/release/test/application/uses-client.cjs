@@ -4,8 +4,8 @@ const assert = process.getBuiltinModule("node:assert/strict");
 
 module.exports = async function usesClient(client, { connect, DisterError, ERRORS, isDisterError }) {
   const key = `key-${Math.random()}`;
-  const { logid } = await client.kv.set(key, "text");
-  assert.equal(typeof logid, "number");
+  const { logId } = await client.kv.set(key, "text");
+  assert.equal(typeof logId, "number");
   for await (const event of client.watch({ key })) {
     assert.equal(event.value, "text");
     break;

@@ -72,10 +72,10 @@ export class Services implements Workload {
   }
 
   #eligible(): { id: string; weight: number }[] {
-    const instances = this.#world.cluster.history.state.service(SERVICE)?.node ?? [];
+    const instances = this.#world.cluster.history.state.service(SERVICE)?.instances ?? [];
     return instances
       .filter(({ mode, expired }) => mode === "active" && !expired)
-      .map(({ id, priority }) => ({ id, weight: Number(priority) }));
+      .map(({ id, weight }) => ({ id, weight: Number(weight) }));
   }
 
   #changed({ instances, isExpiry }: ServiceChange): void {
@@ -94,13 +94,13 @@ export class Services implements Workload {
     const instance = { id: `i${port}`, host: "127.0.2.1", port, weight: random.pick([1, 2, 5]), checks: [] };
     const add = async (): Promise<unknown> => {
       if (random.chance(this.#permanentShare))
-        return client.services.registerInstances({ name: SERVICE, instances: [instance] });
+        return client.services.register({ name: SERVICE, instances: [instance] });
       // This lease is not renewed.
       const { lease } = await client.txn({
         then: [{ op: "put", key: `lease/${port}`, value: "" }],
         ttlMs: random.pick([2_000, 8_000]),
       });
-      return client.services.registerInstances({ name: SERVICE, instances: [{ ...instance, lease }] });
+      return client.services.register({ name: SERVICE, instances: [{ ...instance, lease }] });
     };
     await application.await("a registration", "time-limits", add());
   }

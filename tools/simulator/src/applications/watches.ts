@@ -121,8 +121,8 @@ class Watcher {
     const state = this.#state.splice(0);
     if (event.type === "compacted") return undefined;
     if (event.type !== "progress") return "the state is incomplete";
-    this.continueAfter(event.logid);
-    const expected = [...this.#cursor!.history.keysAt(event.logid)].filter(([key]) => key.startsWith(this.#prefix));
+    this.continueAfter(event.logId);
+    const expected = [...this.#cursor!.history.keysAt(event.logId)].filter(([key]) => key.startsWith(this.#prefix));
     const got = new Map(state.map(({ key, value }) => [key, value]));
     if (got.size === state.length && isDeepStrictEqual(got, new Map(expected))) return undefined;
     return `the state is ${JSON.stringify([...got])}, expected ${JSON.stringify(expected)}`;
@@ -139,14 +139,14 @@ class Watcher {
       // No run has as many changes as a node retains.
       return cursor.history === cluster.history ? "no change is lost" : undefined;
     }
-    if (cluster.historyOf(event.logid) !== cursor.history) return "it is from another cluster";
-    if (event.logid < cursor.logId) return `it follows ${cursor.logId}`;
-    cursor.logId = event.logid;
-    const expected = next && { logid: next.logId, key: next.key, value: next.record?.value };
+    if (cluster.historyOf(event.logId) !== cursor.history) return "it is from another cluster";
+    if (event.logId < cursor.logId) return `it follows ${cursor.logId}`;
+    cursor.logId = event.logId;
+    const expected = next && { logId: next.logId, key: next.key, value: next.record?.value };
     if (event.type === "progress")
-      return next && next.logId <= event.logid ? `${JSON.stringify(expected)} is missing` : undefined;
+      return next && next.logId <= event.logId ? `${JSON.stringify(expected)} is missing` : undefined;
     const got = {
-      logid: event.logid,
+      logId: event.logId,
       key: "key" in event && event.key,
       value: "value" in event ? event.value : undefined,
     };

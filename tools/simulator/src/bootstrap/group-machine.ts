@@ -141,7 +141,7 @@ export class GroupMachine {
     return new Promise((resolve) => {
       void dispatcher.dispatch({
         operation,
-        route: ROUTES[operation].routes[0],
+        route: ROUTES[operation].route,
         query: {},
         requestId: undefined,
         withoutStreams: {},

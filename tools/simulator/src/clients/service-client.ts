@@ -6,7 +6,7 @@ import {
   NEW_LEASE,
   REDACTED,
   type Service,
-  type ServiceConfig,
+  type ServiceSpec,
 } from "@dister/types/internal";
 import type { Cluster } from "../simulation/cluster.ts";
 import type { Random } from "../simulation/random.ts";
@@ -14,7 +14,7 @@ import { call } from "./call.ts";
 
 const NAMES = ["web", "db"];
 const IDS = ["1", "2", "3", "4", "5"];
-const CHECKS = { priority: "100", interval: "2000", timeout: "2000", rise: "1", fall: "2" };
+const CHECKS = { weight: "100", intervalMs: "2000", timeoutMs: "2000", rise: "1", fall: "2" };
 
 /**
  * Registers services, reports results of their checks, and sets modes of instances. Records no history: the invariants
@@ -54,7 +54,7 @@ export class ServiceClient {
   }
 
   #command(services: readonly Service[]): Command {
-    if (services.some(({ node }) => node.some(({ health }) => health === "unreachable")))
+    if (services.some(({ instances }) => instances.some(({ health }) => health === "unreachable")))
       this.#cluster.simulation.coverage.reached("instance unreachable");
     const name = this.#random.pick(NAMES);
     if (this.#random.chance(0.35)) return this.#leaseCommand();
@@ -100,20 +100,20 @@ export class ServiceClient {
   #statusChange(services: readonly Service[]): Command {
     const status = this.#random.chance(0.5) ? "passing" : this.#random.chance(0.9) ? "critical" : "unknown";
     const isAffected = (): boolean => this.#random.chance(0.7);
-    const changes = services.flatMap(({ name: service, node }) =>
-      node
+    const changes = services.flatMap(({ name: service, instances }) =>
+      instances
         .filter(isAffected)
         .map(({ id, definedIndex }) => ({ service, id, check: "1", definedIndex, status }) as const),
     );
     return { type: "serviceStatus", changes };
   }
 
-  #service(name: string, ids: readonly string[]): ServiceConfig {
-    const node = ids.map((id): InstanceConfig => {
+  #service(name: string, ids: readonly string[]): ServiceSpec {
+    const instances = ids.map((id): InstanceConfig => {
       const pass = this.#random.chance(0.1) ? { pass: REDACTED } : {};
       return { id, host: this.#random.chance(0.9) ? "h" : "g", port: id, ...pass, ...CHECKS };
     });
-    return { name, type: "tcp", node };
+    return { name, type: "tcp", instances };
   }
 
   #someIds(): string[] {

@@ -24,7 +24,7 @@ export async function start(instance: Instance, operator: Client): Promise<void>
     machine.running!.node.agent.reload();
   } else {
     const instances = [{ id, host: machine.address, port, checks }];
-    await (way === "operator" ? operator : client).services.registerInstances({ name: SERVICE, instances });
+    await (way === "operator" ? operator : client).services.register({ name: SERVICE, instances });
   }
   const report = async (): Promise<void> => {
     while (instance.program === program) {
@@ -55,7 +55,7 @@ export async function remove(instance: Instance, operator: Client): Promise<void
 const CHECKS: Readonly<Record<Instance["check"], CheckDefinition[]>> = {
   tcp: [{ type: "tcp", intervalMs: 2_000 }],
   script: [{ type: "custom", script: SCRIPT, intervalMs: 2_000 }],
-  ttl: [{ type: "ttl", ttlMs: TTL_MS }],
+  ttlMs: [{ type: "ttl", ttlMs: TTL_MS }],
   none: [],
 };
 
@@ -63,7 +63,7 @@ function forConsul({ machine, port, check }: Instance): object {
   const checks = {
     tcp: [{ tcp: `${machine.address}:${port}`, interval: "2s" }],
     script: [{ args: [SCRIPT], interval: "2s" }],
-    ttl: [{ ttl: `${TTL_MS}ms` }],
+    ttlMs: [{ ttlMs: `${TTL_MS}ms` }],
     none: [],
   };
   return { name: SERVICE, id: String(port), port, checks: checks[check] };

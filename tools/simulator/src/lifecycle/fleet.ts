@@ -10,7 +10,7 @@ import {
   type RoleName,
   type Token,
 } from "@dister/types/internal";
-import { parseOrThrow, ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { parseOrThrow, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import type { GroupConfig, GroupMachine } from "../bootstrap/group-machine.ts";
 import { GroupNetwork } from "../bootstrap/group-network.ts";
 import type { Random } from "../simulation/random.ts";
@@ -191,6 +191,6 @@ const serviceFile: ServiceFiles = ({ name, address }) => {
     checks: [],
     meta: { [CATALOG_META.node]: name },
   };
-  const service = parseOrThrow(ServiceConfigSchema, { name: SERVICE, node: [instance] }, "service");
+  const service = parseOrThrow(ServiceSpecSchema, { name: SERVICE, instances: [instance] }, "service");
   return { instances: [{ files: ["web.json"], service }], errors: new Map(), omitted: new Map() };
 };

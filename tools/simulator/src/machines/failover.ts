@@ -15,7 +15,7 @@ export async function failOver(world: World, machine: AgentMachine): Promise<voi
   const survivor = world.simulation.random(`${host.name} survivor`).pick(IDS.slice(1));
   const checks = [{ type: "ttl", ttlMs: TTL_MS } as const];
   const instances = IDS.map((id, at) => ({ id, host: machine.address, port: 5_432 + at, checks }));
-  await client.services.registerInstances({ name: SERVICE, instances });
+  await client.services.register({ name: SERVICE, instances });
   const balancer = await client.balancer(SERVICE, { policy: "first" });
   for (const reporting of [IDS, [survivor]]) {
     for (let passedMs = 0; passedMs < 4 * TTL_MS; passedMs += REPORT_MS) {

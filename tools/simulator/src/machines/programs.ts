@@ -29,8 +29,7 @@ export async function runInstance({ service: name, machine, port, kind, ttlMs }:
   const checks = kind === "reporting" ? [{ type: "ttl", ttlMs } as const] : kind.startsWith("checked") ? [probe] : [];
   machine.listening.add(port);
   if (kind.endsWith("library")) return void (await client.register(name, { port }, { id, ttlMs, check: checks }));
-  const register = () =>
-    client.services.registerInstances({ name, instances: [{ id, host: machine.address, port, checks }] });
+  const register = () => client.services.register({ name, instances: [{ id, host: machine.address, port, checks }] });
   while ((await register().catch(ignore)) === undefined) await host.sleep(1_000);
   while (kind === "reporting") {
     void client.services.report({ name, id }, { timeoutMs: ttlMs }).catch(ignore);
@@ -74,7 +73,7 @@ async function resolve({ running }: AgentMachine, service: string): Promise<stri
 /** Undefined for an error that says nothing about the service, because the caller cannot reach its agent. */
 export function noInstance(error: unknown): [] | undefined {
   const isAnswer =
-    isDisterError(error, "DISTER_ERR_NO_HEALTHY_NODE") || isDisterError(error, "DISTER_ERR_SERVICE_NOT_FOUND");
+    isDisterError(error, "DISTER_ERR_NO_HEALTHY_INSTANCE") || isDisterError(error, "DISTER_ERR_SERVICE_NOT_FOUND");
   return isAnswer && !error.message.includes("not known yet") ? [] : ignore(error);
 }
 

@@ -34,7 +34,7 @@ export async function afterCrash(crashed: Store, log: readonly LogEntry[]): Prom
 
 export async function saveBackup(store: Store, timeMs: number): Promise<Backup> {
   const source = { group: "sim", cluster: "00000000000000C1", node: "0000000000000001", version: "0", timeMs };
-  const content = { logid: store.appliedLogId(), keys: store.kvCount(), services: 0, secrets: "none" } as const;
+  const content = { logId: store.appliedLogId(), keys: store.kvCount(), services: 0, secrets: "none" } as const;
   const parts: Uint8Array[] = [];
   for await (const part of backupStream(await store.snapshot(), { ...source, ...content })) parts.push(part);
   return { parts, timeMs };

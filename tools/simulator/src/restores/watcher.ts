@@ -27,14 +27,14 @@ export class Watcher {
 
   /** Receives the next batch. @returns the log id up to which it is current; undefined while it receives the state. */
   async receive(): Promise<LogId | undefined> {
-    const { events, logid } = (await this.#batches.next()).value;
+    const { events, logId } = (await this.#batches.next()).value;
     for (const event of events) this.#apply(event);
-    return logid;
+    return logId;
   }
 
   #apply(event: WatchEvent): void {
     if (event.type === "compacted") {
-      if (!this.isReplaced) throw new Violation("history-survives-restarts", `compacted at ${event.logid}`);
+      if (!this.isReplaced) throw new Violation("history-survives-restarts", `compacted at ${event.logId}`);
       this.isReplaced = false;
       this.values.clear();
     } else if (event.type === "delete") this.values.delete(event.key);
@@ -59,19 +59,19 @@ export function allKeys(state: StateReader): KvRecord[] {
 function watchesOf(members: Members): Watches {
   return {
     async state() {
-      const logid = members.leader().appliedLogId();
-      const events = allKeys(members.leader()).map((record): WatchEvent => ({ type: "put", ...record, logid }));
-      return { events, logid, next: null, cluster: CLUSTER };
+      const logId = members.leader().appliedLogId();
+      const events = allKeys(members.leader()).map((record): WatchEvent => ({ type: "put", ...record, logId }));
+      return { events, logId, next: null, cluster: CLUSTER };
     },
     async changes(_query, from) {
       const changes = members.any().changesSince(from, 5);
-      if (changes.compacted) return { compacted: true, logid: changes.oldestLogId, cluster: CLUSTER };
+      if (changes.compacted) return { compacted: true, logId: changes.oldestLogId, cluster: CLUSTER };
       const events = changes.events
         .filter((event) => event.type === "kv")
-        .map(({ key, record, logId: logid }): WatchEvent => {
-          return record === null ? { type: "delete", key, logid } : { type: "put", ...record, logid };
+        .map(({ key, record, logId }): WatchEvent => {
+          return record === null ? { type: "delete", key, logId } : { type: "put", ...record, logId };
         });
-      return { compacted: false, events, logid: changes.throughLogId, cluster: CLUSTER };
+      return { compacted: false, events, logId: changes.throughLogId, cluster: CLUSTER };
     },
   };
 }

@@ -44,5 +44,5 @@ test("the head of a backup that waits for a checkpoint includes the writes of th
     inspectBackup(backups.stream("local", { logId: undefined })),
     write(3),
   ]);
-  expect(backup.head).toMatchObject({ keys: 2, logid: 30_000 });
+  expect(backup.head).toMatchObject({ keys: 2, logId: 30_000 });
 });

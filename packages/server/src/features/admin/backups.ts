@@ -1,4 +1,4 @@
-import { SECRET_NODE_FIELDS, splitSecret } from "@dister/model";
+import { SECRET_CHECK_FIELDS, splitSecret } from "@dister/model";
 import { type BackupFacts, backupStream } from "@dister/store/internal";
 import {
   type Check,
@@ -60,12 +60,12 @@ export class Backups {
     try {
       source = await state.snapshot(() => {
         const services = state.services();
-        const counts = { logid: state.appliedLogId(), keys: state.kvCount(), services: services.length };
+        const counts = { logId: state.appliedLogId(), keys: state.kvCount(), services: services.length };
         facts = { ...counts, ...this.#facts(services.some(hasSecrets)), ...this.#missing(consistency) };
       });
-      call.logId = facts.logid;
+      call.logId = facts.logId;
       yield* backupStream(source, facts, this.#secret);
-      logger.info("backup sent", { logId: facts.logid });
+      logger.info("backup sent", { logId: facts.logId });
     } catch (error) {
       logger.warn("backup aborted", { logId: call.logId, error });
       throw error;
@@ -85,7 +85,7 @@ export class Backups {
     return { stale: { ...knownAge(freshness), unappliedEntries: status!.lastIndex - status!.appliedIndex } };
   }
 
-  #facts(withSecrets: boolean): Omit<BackupFacts, "logid" | "keys" | "services"> {
+  #facts(withSecrets: boolean): Omit<BackupFacts, "logId" | "keys" | "services"> {
     const { self, member, clock, rng } = this.#parts;
     const { group, cluster, id: node, version } = self.info();
     const members = member.status?.membership.members ?? [];
@@ -97,9 +97,9 @@ export class Backups {
   }
 }
 
-function hasSecrets({ node }: Service): boolean {
+function hasSecrets({ instances }: Service): boolean {
   // This avoids `checksOf`, which takes 20 ms for 10,000 instances.
-  const isSecret = (fields: Pick<Check, (typeof SECRET_NODE_FIELDS)[number]>) =>
-    SECRET_NODE_FIELDS.some((field) => splitSecret(field, fields[field]) !== undefined);
-  return node.some((instance) => isSecret(instance) || instance.checks?.some(isSecret));
+  const isSecret = (fields: Pick<Check, (typeof SECRET_CHECK_FIELDS)[number]>) =>
+    SECRET_CHECK_FIELDS.some((field) => splitSecret(field, fields[field]) !== undefined);
+  return instances.some((instance) => isSecret(instance) || instance.checks?.some(isSecret));
 }

@@ -3,6 +3,7 @@ import type { Discovery } from "../../cluster/discovery/discovery.ts";
 import { parsePeerAddress } from "../../cluster/discovery/peer-address.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Handlers } from "../../dispatch/call.ts";
+import { sortedPageOf } from "../../dispatch/page.ts";
 import type { Gateway } from "../../gateway/gateway.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
@@ -30,15 +31,20 @@ export function adminHandlers(parts: AdminParts): Handlers<"member" | "cluster">
   return {
     "member.list": async ({ query }, call) => {
       await watches.beforeRead({ type: "members" }, query, call);
-      return call.accept(reads.answer(await membersReport(parts), "local"));
+      return call.accept(
+        reads.answer(
+          sortedPageOf(await membersReport(parts), query, ({ id }) => id),
+          "local",
+        ),
+      );
     },
     "member.add": async ({ body }) => {
-      await addMembers(body, parts);
+      await addMembers(body.addresses, parts);
       return null;
     },
-    "member.remove": async ({ body }, call) => {
+    "member.remove": async ({ query }, call) => {
       const { gateway } = parts.member.services;
-      call.logId = await peers.atLeader("members.remove", body);
+      call.logId = await peers.atLeader("members.remove", query.name);
       // A node that has removed itself may never apply the entry.
       await gateway.applied(logIdIndex(call.logId), REMOVAL_APPLIED_MS).catch(() => undefined);
       return null;

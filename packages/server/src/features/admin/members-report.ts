@@ -16,6 +16,7 @@ import type { Self } from "../../cluster/identity/self.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { LeaderView } from "../../peers/member-messages.ts";
 import type { Peers } from "../../peers/peers.ts";
+import { viewNode } from "./node-view.ts";
 
 /** A member that does not respond within this time is shown as dead, with its last known data. */
 const CALL_MS = 300;
@@ -44,7 +45,7 @@ export async function membersReport(parts: MembersReportParts): Promise<NodeView
   const status = state.status === null ? null : state.services.raft.status();
   const members = status?.membership.members ?? [];
   if (status === null || members.length === 0) {
-    return [{ ...self.info(), voter: false, lag: null, silentMs: null, mark: null }];
+    return [{ ...viewNode(self.info()), voter: false, lag: null, silentMs: null, mark: null }];
   }
   const [infos, view] = await Promise.all([
     Promise.all(members.map((member) => infoOf(member, parts))),
@@ -62,9 +63,9 @@ export async function membersReport(parts: MembersReportParts): Promise<NodeView
     const stored = known?.match ?? (isAlive(info) ? logIdIndex(info.logid) : null);
     const silentMs = id === status.leader ? status.leaderSilentMs : (known?.silentMs ?? null);
     return {
-      ...info,
+      ...viewNode(info),
       // A monitor that was restarted as a server is shown as a monitor until the leader has changed its role.
-      ...(role === ROLE.monitor && { role }),
+      ...(role === ROLE.monitor && { role: "monitor" as const }),
       voter,
       lag: stored === null ? null : Math.max(0, lastIndex - stored),
       silentMs: silentMs === null ? null : Math.round(silentMs),

@@ -27,12 +27,10 @@ export function nodeHandlers({ health, metrics, self }: NodeParts): Handlers<"no
   let document: Record<string, unknown> | undefined;
   return {
     "node.live": () => ({ live: true }),
-    "node.ready": (_input, call) => {
+    "node.ready": () => {
       const { leader, reason, code } = health();
-      const data = { live: true, ready: reason === null, leader, reason } as const;
-      if (reason === null) return data;
-      call.errorData = data;
-      throw new DisterError(code, {}, { message: reason });
+      if (reason !== null) throw new DisterError(code, { ready: false, leader }, { message: reason });
+      return { live: true, ready: true, leader, reason };
     },
     "node.metrics": () => metrics.text(),
     "node.openapi": () => {

@@ -1,45 +1,73 @@
 import { isDeepStrictEqual } from "node:util";
 import { compareText } from "@dister/model";
-import { invariant, type OperationName, operationsByRoute, ROUTES } from "@dister/types/internal";
-import {
-  type AnyOperation,
-  EnvelopeSchema,
-  ErrorReplySchema,
-  operationNamed,
-  RequestIdSchema,
-} from "@dister/types/internal/api";
+import { invariant, type OperationName, ROUTES } from "@dister/types/internal";
+import { type AnyOperation, operationNamed, ProblemDetailsSchema, RequestIdSchema } from "@dister/types/internal/api";
 import { type JsonSchema, jsonSchemaOf } from "@dister/types/internal/schemas";
 
 const ERROR = { $ref: "#/components/responses/Error" };
-const REQUEST_ID = { $ref: "#/components/parameters/RequestId" };
+const IDEMPOTENCY_KEY = { $ref: "#/components/parameters/IdempotencyKey" };
 const STREAM_TYPES = { events: "text/event-stream", bytes: "application/octet-stream" };
 const TEXT = { type: "string" };
 const BYTES = { type: "string", format: "binary" };
-const LOG_ID_HEADER = {
-  description: "In replies to reads: the state includes everything up to this log id.",
-  schema: { type: "integer", format: "int64" },
+const INTEGER = { type: "integer", format: "int64" };
+const HEADERS = {
+  "x-dister-logid": { description: "The state includes everything up to this log id.", schema: INTEGER },
+  "x-dister-stale": {
+    description: "Recent changes may be missing. The age of the data in milliseconds, or `unknown`.",
+    schema: TEXT,
+  },
+  "x-dister-cached": {
+    description: "The key is from the cache of a client node, and this many milliseconds old.",
+    schema: INTEGER,
+  },
 };
-const READ_HEADERS = { "x-dister-logid": { $ref: "#/components/headers/LogId" } };
+const READ_HEADERS = Object.fromEntries(
+  Object.keys(HEADERS).map((name) => [name, { $ref: `#/components/headers/${name}` }]),
+);
+const SEVERAL = "To name several, put `-` into the path, and repeat this parameter in the query.";
+
+/** The sections of the document, with the first words of the names of their operations. */
+const TAGS = [
+  { name: "keys", description: "Keys, counters, and transactions", subjects: ["kv", "counter", "txn"] },
+  { name: "watches", description: "Watches and their subscribers", subjects: ["watch", "subscriber"] },
+  { name: "leases", description: "Leases and locks", subjects: ["lease", "lock"] },
+  {
+    name: "services",
+    description: "Services, checks, and balancing",
+    subjects: ["service", "instance", "check", "balance"],
+  },
+  {
+    name: "access",
+    description: "Access control",
+    subjects: ["token", "role", "audit", "owner", "invitation", "certificate"],
+  },
+  {
+    name: "cluster",
+    description: "Machines, members, and the node",
+    subjects: ["machine", "member", "cluster", "node"],
+  },
+];
 
 type Schema = AnyOperation["reply"];
 
-/** Creates the OpenAPI 3.1 document from the table of operations. Operations with the same route are merged into one. */
+/** Creates the OpenAPI 3.1 document from the table of operations. */
 export function openApiDocument(version: string): Record<string, unknown> {
   const describer = new Describer();
   const paths: Record<string, Record<string, object>> = {};
-  for (const [route, names] of operationsByRoute()) {
-    const [method, path] = route.replace("*", "{k}").split(" ") as [string, string];
-    paths[path] = { ...paths[path], [method.toLowerCase()]: describer.route(method, path, names) };
+  for (const name of Object.keys(ROUTES) as OperationName[]) {
+    const [method, path] = ROUTES[name].route.split(" ") as [string, string];
+    paths[path] = { ...paths[path], [method.toLowerCase()]: describer.operation(name) };
   }
   const error = {
     description: "An error",
-    content: { "application/json": { schema: describer.schema(ErrorReplySchema) } },
+    content: { "application/problem+json": { schema: describer.schema(ProblemDetailsSchema) } },
   };
   const requestId = {
     name: "Idempotency-Key",
     in: "header",
     schema: describer.schema(RequestIdSchema),
-    description: "Within 15 minutes, a repeated write with the same id has no effect and returns the first reply.",
+    description:
+      "Within 15 minutes, a repeated write with the same key has no effect and returns the first reply. Another write with that key is refused.",
   };
   const document = {
     openapi: "3.1.1",
@@ -47,12 +75,13 @@ export function openApiDocument(version: string): Record<string, unknown> {
     servers: [{ url: "/" }],
     // No token is necessary until the cluster has one.
     security: [{ token: [] }, {}],
+    tags: TAGS.map(({ name, description }) => ({ name, description })),
     paths,
     components: {
       schemas: Object.fromEntries([...describer.named].sort(([a], [b]) => compareText(a, b))),
-      headers: { LogId: LOG_ID_HEADER },
+      headers: HEADERS,
       responses: { Error: error },
-      parameters: { RequestId: requestId },
+      parameters: { IdempotencyKey: requestId },
       securitySchemes: { token: { type: "http", scheme: "bearer" } },
     },
   };
@@ -61,37 +90,24 @@ export function openApiDocument(version: string): Record<string, unknown> {
 
 /**
  * Describes routes, and collects their schemas under the names that generators give to types. A schema with an `id` has that name.
- * Other names come from the operation: `lock.acquire` has `LockAcquireBody` and `LockAcquireReply`, with `LockAcquireData` in it.
- * If a route has several operations, the union of their replies is named after the route, such as `GetLockReply`.
+ * Other names come from the operation: `lock.acquire` has `LockAcquireBody` and `LockAcquireReply`.
  */
 class Describer {
   /** The content of `components.schemas`. */
   readonly named = new Map<string, object>();
 
-  route(method: string, path: string, names: readonly OperationName[]): object {
-    const operations = names.map(operationNamed);
-    const { summary, needs, body } = operations.at(-1)!;
-    const words = path
-      .replace("{k}", "key")
-      .split(/\W+/)
-      .filter((word) => word !== "");
-    const operationId = method.toLowerCase() + words.map(pascalCase).join("");
-    const { effect } = ROUTES[names[0]!];
-    const success = {
-      description: "Success",
-      ...(effect === "read" && { headers: READ_HEADERS }),
-      content: this.#replies(operationId, names),
-    };
+  operation(name: OperationName): object {
+    const { summary, rights, needs, body } = operationNamed(name);
     return {
-      operationId,
-      summary: names.length === 1 ? summary : `${summary}, or as the parameters select`,
-      description: names.map((name) => `- \`${name}\`: ${operationNamed(name).summary}`).join("\n"),
-      "x-operations": names.map(describeOperation),
-      tags: [words[0]],
+      operationId: name.replace(/\.\w+/, (verb) => pascalCase(verb.slice(1))),
+      summary,
+      description: `Rights: ${rights}.`,
+      "x-operation": name,
+      tags: [TAGS.find(({ subjects }) => subjects.includes(name.split(".")[0]!))!.name],
       ...(needs === "public" && { security: [] }),
-      parameters: [...this.#parameters(operations, path), ...(effect === "command" ? [REQUEST_ID] : [])],
-      ...(body !== undefined && { requestBody: this.#body(names.at(-1)!, body) }),
-      responses: { 200: success, "4XX": ERROR, "5XX": ERROR },
+      parameters: [...this.#parameters(name), ...(ROUTES[name].effect === "command" ? [IDEMPOTENCY_KEY] : [])],
+      ...(body !== undefined && { requestBody: this.#body(name, body) }),
+      responses: { ...this.#success(name), "4XX": ERROR, "5XX": ERROR },
     };
   }
 
@@ -109,17 +125,19 @@ class Describer {
     return { $ref: `#/components/schemas/${name}` };
   }
 
-  /** Lists the parameters of a route. A parameter is required if all operations of the route require it. */
-  #parameters(operations: readonly AnyOperation[], path: string): object[] {
-    const queries = operations.map(({ query }) => this.schema(query));
-    const properties = new Map(queries.flatMap((query) => Object.entries(query.properties ?? {})));
-    return [...properties].map(([name, { description, ...schema }]) => ({
-      name,
-      in: path.includes(`{${name}}`) ? "path" : "query",
-      required: queries.every(({ required }) => required?.includes(name)),
-      schema,
-      ...(description !== undefined && { description }),
-    }));
+  #parameters(operation: OperationName): object[] {
+    const { properties = {}, required = [] } = this.schema(operationNamed(operation).query);
+    return Object.entries(properties).map(([name, declared]) => {
+      const isInPath = ROUTES[operation].route.includes(`{${name}}`);
+      const { description, ...schema } = declared.items ?? declared;
+      return {
+        name,
+        in: isInPath ? "path" : "query",
+        required: isInPath || required.includes(name),
+        schema,
+        description: declared.items ? `${description ?? ""} ${SEVERAL}`.trim() : description,
+      };
+    });
   }
 
   #body(name: OperationName, { schema, limits }: NonNullable<AnyOperation["body"]>): object {
@@ -133,28 +151,15 @@ class Describer {
     return { required: !schema.safeParse(undefined).success, content };
   }
 
-  #replies(operationId: string, names: readonly OperationName[]): object {
-    const content: Record<string, object> = {};
-    const anyOf: object[] = [];
-    for (const name of names) {
-      const { reply } = operationNamed(name);
-      const type = bareTypeOf(name);
-      const replyName = `${pascalCase(name)}Reply`;
-      if (type === undefined) anyOf.push(this.#component(replyName, this.#envelope(name)));
-      else if (type === "application/json") anyOf.push(this.#component(replyName, this.schema(reply)));
-      else Object.assign(content, this.#rawContent(type));
-    }
-    if (anyOf.length === 0) return content;
-    const schema = anyOf.length === 1 ? anyOf[0] : this.#component(`${pascalCase(operationId)}Reply`, { anyOf });
-    return { "application/json": { schema }, ...content };
-  }
-
-  /** Describes the successful reply of an operation, with its `data`. */
-  #envelope(name: OperationName): object {
-    const schema = this.schema(operationNamed(name).reply);
-    const needsName = schema.type === "object" || schema.anyOf !== undefined;
-    const data = needsName ? this.#component(`${pascalCase(name)}Data`, schema) : schema;
-    return { allOf: [this.schema(EnvelopeSchema), { type: "object", properties: { data }, required: ["data"] }] };
+  #success(name: OperationName): object {
+    const { reply, stream, mediaType } = operationNamed(name);
+    const success = { description: "Success", ...(ROUTES[name].effect === "read" && { headers: READ_HEADERS }) };
+    const rawType = stream === undefined ? mediaType?.split(";", 1)[0] : STREAM_TYPES[stream];
+    if (rawType !== undefined) return { 200: { ...success, content: this.#rawContent(rawType) } };
+    const described = this.schema(reply);
+    if (described.type === "null") return { 204: success };
+    const schema = "$ref" in described ? described : this.#component(`${pascalCase(name)}Reply`, described);
+    return { 200: { ...success, content: { "application/json": { schema } } } };
   }
 
   /** Describes a body or a reply that is not JSON. */
@@ -162,25 +167,6 @@ class Describer {
     const schema = type === STREAM_TYPES.bytes ? this.#component("Bytes", BYTES) : this.#component("Text", TEXT);
     return { [type]: { schema } };
   }
-}
-
-/** Describes one of the operations of a route, which OpenAPI itself cannot tell apart. `reply` is the name of a schema. */
-function describeOperation(name: OperationName): object {
-  const { summary, rights } = operationNamed(name);
-  const mediaType = bareTypeOf(name) ?? "application/json";
-  return {
-    name,
-    summary,
-    rights,
-    mediaType,
-    ...(mediaType === "application/json" && { reply: `${pascalCase(name)}Reply` }),
-  };
-}
-
-/** Returns the media type of a reply that has no envelope, and undefined for any other reply. */
-function bareTypeOf(name: OperationName): string | undefined {
-  const { bare, stream } = operationNamed(name);
-  return stream === undefined ? bare?.split(";", 1)[0] : STREAM_TYPES[stream];
 }
 
 /** Converts a name such as `balance.pickMany` to `BalancePickMany`. */

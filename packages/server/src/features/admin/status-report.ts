@@ -17,6 +17,7 @@ import type { ClientNodes } from "../client-nodes/client-nodes.ts";
 import type { LeaderHistory, Leadership, Timestamp } from "./leader-history.ts";
 import { leaderlessReason } from "./leaderless.ts";
 import { type MembersReportParts, membersReport } from "./members-report.ts";
+import { viewNode } from "./node-view.ts";
 
 const OWNERS_MAX = 5;
 
@@ -43,7 +44,7 @@ export async function statusReport(parts: StatusReportParts): Promise<MemberStat
     parts.problems.list(),
   ]);
   return {
-    node: self.info(),
+    node: viewNode(self.info()),
     cluster: identity.current.clusterId || null,
     waitingFor: waitingFor(member, isUp),
     nodeProblems,

@@ -7,7 +7,7 @@ import {
   nodeInstanceId,
   nodeOfToken,
   previousAddress,
-  redactNode,
+  redactInstance,
 } from "@dister/model";
 import {
   type AgentClaim,
@@ -26,7 +26,7 @@ import {
   ROLE,
   type ServiceInstance,
 } from "@dister/types/internal";
-import { parseOrThrow, ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { parseOrThrow, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { type NameRecords, renameObstacle } from "../../cluster/membership/renaming.ts";
 import type { Writes } from "../../dispatch/call.ts";
 import { type AccessControl, RequestAuth } from "../../dispatch/request-auth.ts";
@@ -129,7 +129,7 @@ export class AgentServer {
     await reads.ready("linearizable");
     const auth = await this.#authorize(request, from);
     const { lease, address } = this.#ownMachine(request, from);
-    await atAnyLeader(this.#parts, "lease.renew", [lease!]);
+    await atAnyLeader(this.#parts, "lease.renewMany", [lease!]);
     for (;;) {
       if (this.#isStopped) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
       const { version, checks } = agents.checksOf(id);
@@ -338,11 +338,11 @@ function checksInstance(
   const node = {
     checks: [],
     start: "passing",
-    ...(old && redactNode(definitionOf(old))),
+    ...(old && redactInstance(definitionOf(old))),
     id: nodeInstanceId(name),
     host: address,
     agent,
     meta: { ...old?.meta, [CATALOG_META.node]: name },
   };
-  return parseOrThrow(ServiceConfigSchema, { name: NODE_CHECKS_SERVICE, node: [node] }, "node").node[0]!;
+  return parseOrThrow(ServiceSpecSchema, { name: NODE_CHECKS_SERVICE, instances: [node] }, "node").instances[0]!;
 }

@@ -4,7 +4,7 @@ import { CallAccount } from "../../dispatch/call-account.ts";
 import type { Dispatcher } from "../../dispatch/dispatcher.ts";
 
 /** Runs an operation of the API with the token of the agent. @throws DisterError if the reply is an error. */
-export type AgentWrite = (operation: "instance.set" | "instance.delete", body: unknown) => Promise<void>;
+export type AgentWrite = (operation: "service.setMany" | "instance.deleteMany", body: unknown) => Promise<void>;
 
 /**
  * Returns the function with which this node's agent registers and removes instances. Its writes are handled like API requests
@@ -20,7 +20,7 @@ export function agentWrite(
     const result = Promise.withResolvers<void>();
     void dispatcher().dispatch({
       operation,
-      route: ROUTES[operation].routes[0],
+      route: ROUTES[operation].route,
       query: {},
       requestId: undefined,
       withoutStreams: {},
@@ -28,8 +28,10 @@ export function agentWrite(
       account: new CallAccount(accounts, connection, 0),
       signal: new AbortController().signal,
       body: () => Buffer.from(JSON.stringify(body)),
-      send: ({ body: { code, message, details } }) =>
-        code === undefined ? result.resolve() : result.reject(new DisterError(code, details, { message })),
+      send: ({ body }) =>
+        body.code === undefined
+          ? result.resolve()
+          : result.reject(new DisterError(body.code, body.details, { message: body.detail })),
     });
     return result.promise;
   };

@@ -1,6 +1,6 @@
 import { createHmac } from "node:crypto";
 import { CATALOG_META, instanceKey, NODE_CHECKS_SERVICE } from "@dister/model";
-import type { FileInstance, InstanceConfig, ServiceConfig } from "@dister/types/internal";
+import type { FileInstance, InstanceConfig, ServiceSpec } from "@dister/types/internal";
 import * as z from "zod";
 import type { AgentInstances } from "../../peers/agent-messages.ts";
 
@@ -11,7 +11,7 @@ export type Change = {
   /** The files that define the instance now, and those that defined it before. */
   readonly files: readonly string[];
   isDone?: true;
-} & ({ readonly set: ServiceConfig } | { readonly remove: { readonly name: string; readonly id: string } });
+} & ({ readonly set: ServiceSpec } | { readonly remove: { readonly name: string; readonly id: string } });
 
 /**
  * The mark that is stored in an instance's `CATALOG_META.file`. It records which files defined the instance, so that the agent
@@ -25,8 +25,8 @@ const MarkSchema = z.object({
 });
 type Mark = z.output<typeof MarkSchema>;
 
-export function keyOf({ name, node }: ServiceConfig): string {
-  return instanceKey({ service: name, id: node[0]!.id });
+export function keyOf({ name, instances }: ServiceSpec): string {
+  return instanceKey({ service: name, id: instances[0]!.id });
 }
 
 /**
@@ -48,7 +48,7 @@ export function changesOf(
   const changes: Change[] = [];
   for (const { service, files } of instances) {
     const key = keyOf(service);
-    const given = service.node[0]!;
+    const given = service.instances[0]!;
     const old = stored.get(key)?.mark;
     stored.delete(key);
     const digest = createHmac("sha256", secret)
@@ -59,12 +59,12 @@ export function changesOf(
     const isNode = service.name === NODE_CHECKS_SERVICE;
     const mark = JSON.stringify({ digest, files, checks: isNode ? given.checks?.map(({ id }) => id) : undefined });
     const instance = isNode ? withChecks(node, old, given) : { ...given, agent: node.agent };
-    const set = { ...service, node: [{ ...instance, meta: { ...instance.meta, [CATALOG_META.file]: mark } }] };
+    const set = { ...service, instances: [{ ...instance, meta: { ...instance.meta, [CATALOG_META.file]: mark } }] };
     changes.push({ key, files: [...files, ...(old?.files ?? [])], set });
   }
   for (const [key, { name, id, mark }] of stored) {
     const rest = name === NODE_CHECKS_SERVICE ? withChecks(node, mark) : undefined;
-    const change = rest?.checks?.length ? { set: { name, node: [rest] } } : { remove: { name, id } };
+    const change = rest?.checks?.length ? { set: { name, instances: [rest] } } : { remove: { name, id } };
     changes.push({ key, files: mark.files, ...change });
   }
   return changes;

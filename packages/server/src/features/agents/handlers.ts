@@ -8,7 +8,6 @@ import {
   type Member,
   type NodeId,
   type OperationReply,
-  type RoleName,
   roleName,
   type ServiceInstance,
   type StateReader,
@@ -16,6 +15,7 @@ import {
 } from "@dister/types/internal";
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
+import { pageOf } from "../../dispatch/page.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { withPropagation } from "../services/handlers.ts";
 import type { PropagationTracker } from "../watches/propagation.ts";
@@ -33,7 +33,7 @@ interface MachineParts {
   readonly propagation: Pick<PropagationTracker, "waitUntilAcknowledged">;
 }
 
-type MachineView = OperationReply<"machine.list">[number];
+type MachineView = OperationReply<"machine.list">["items"][number];
 type KnownMachine = Omit<MachineView, "services"> & { readonly keys: readonly string[] };
 
 /** An instance, with the name of its service and the number of instances that the service has in use. */
@@ -49,20 +49,21 @@ export function machineHandlers(parts: MachineParts): Omit<Handlers<"machine">, 
     "machine.list": async ({ query }, call) => {
       await reads.ready("local");
       const known = (await knownMachines(parts)).filter(({ name }) => isSameName(name, query.name ?? name));
+      const { items, next } = pageOf(known, query, ({ name, address }) => `${name} ${address}`);
       const byKey = await instancesByKey(state, call);
       const policy = call.auth.confirm();
       const isReadable = ({ service }: Placed) => policy.allows({ right: "service:read", name: service }, state);
       const views: MachineView[] = [];
-      for (const { keys, ...machine } of known) {
+      for (const { keys, ...machine } of items) {
         views.push({
           ...machine,
           services: servicesOf(keys.flatMap((key) => byKey.get(key) ?? []).filter(isReadable)),
         });
         if (call.isBusy) await call.turn();
       }
-      return call.accept(reads.answer(views, "local"));
+      return call.accept(reads.answer({ items: views, next }, "local"));
     },
-    "machine.setMode": async ({ query, body: { name, mode, reason } }, call) => {
+    "machine.setMode": async ({ query: { name, minWaitMs }, body: { mode, reason } }, call) => {
       if (mode !== "active") assertOneMachine(name, parts);
       const found = members().find((member) => isSameName(member.name, name));
       const member = found && (await resolvedMachine(found, parts));
@@ -79,7 +80,7 @@ export function machineHandlers(parts: MachineParts): Omit<Handlers<"machine">, 
       const changes = machineKeys({ name, aliases: [], ...state.machine(name), ...member })
         .flatMap((key) => byKey.get(key) ?? [])
         .map(({ service, instance }) => ({ service, id: instance.id, mode }));
-      return withPropagation(parts.propagation, call, { written, changes, minWaitMs: query.minWait });
+      return withPropagation(parts.propagation, call, { written, changes, minWaitMs });
     },
   };
 }
@@ -101,7 +102,7 @@ async function knownMachines(parts: MachineParts): Promise<KnownMachine[]> {
     const name = nodeOfToken(token);
     if (name === undefined) continue;
     const owner = token.name;
-    const role = roleName(token.node!.role) as RoleName;
+    const role = roleName(token.node!.role);
     byName.set(name, { name, address: "", role, state: "away", mode: "active", owner, keys: [] });
   }
   for (const machine of state.machines()) byName.set(machine.name.toLowerCase(), knownMachine(machine));
@@ -119,7 +120,7 @@ async function knownMachines(parts: MachineParts): Promise<KnownMachine[]> {
       ...byName.get(name.toLowerCase()),
       name,
       address,
-      role: roleName(role) as RoleName,
+      role: roleName(role),
       state: id === self || transport.isUp(id) ? "alive" : "away",
       keys: machineKeys({ ...(!isAgentElsewhere && record), name, aliases }),
     });
@@ -155,9 +156,9 @@ async function resolvedMachine(member: Member, { network }: MachineParts) {
 /** Groups all instances by `machineKeyOf`. */
 async function instancesByKey(state: StateReader, call: Call): Promise<Map<string, Placed[]>> {
   const byKey = new Map<string, Placed[]>();
-  for (const { name: service, node } of state.services()) {
-    const inUseCount = node.filter(isHealthy).length;
-    for (const instance of node) {
+  for (const { name: service, instances } of state.services()) {
+    const inUseCount = instances.filter(isHealthy).length;
+    for (const instance of instances) {
       const key = machineKeyOf(instance);
       if (!byKey.has(key)) byKey.set(key, []);
       byKey.get(key)!.push({ service, instance, inUseCount });

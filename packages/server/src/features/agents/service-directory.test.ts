@@ -5,9 +5,9 @@ import {
   type FileInstance,
   type InstanceConfig,
   NO_LOGGER,
-  type ServiceConfig,
+  type ServiceSpec,
 } from "@dister/types/internal";
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";
 import type { AssignedCheck } from "../../peers/agent-messages.ts";
 import { ServiceDirectory } from "./service-directory.ts";
@@ -16,8 +16,8 @@ const AGENT = "0123456789ABCDEF";
 /** Nothing here waits for a timer or for I/O. */
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-function serviceOf(name: string, fields: object = {}): ServiceConfig {
-  return ServiceConfigSchema.parse({ name, node: [{ id: "n", host: "n.invalid", checks: [], ...fields }] });
+function serviceOf(name: string, fields: object = {}): ServiceSpec {
+  return ServiceSpecSchema.parse({ name, instances: [{ id: "n", host: "n.invalid", checks: [], ...fields }] });
 }
 
 const inFile = (file: string, name: string, fields?: object): FileInstance => ({
@@ -25,7 +25,7 @@ const inFile = (file: string, name: string, fields?: object): FileInstance => ({
   service: serviceOf(name, fields),
 });
 const withScript = (script: string) => ({ checks: [{ id: "c", type: "custom", script }] });
-const withTtl = (id: string) => ({ checks: [{ id, type: "ttl", ttl: 1_000 }] });
+const withTtl = (id: string) => ({ checks: [{ id, type: "ttl", ttlMs: 1_000 }] });
 
 /** A directory, and a cluster with one instance in each service. */
 class Machine {
@@ -35,7 +35,7 @@ class Machine {
   cluster = "first";
   failure: DisterError | undefined;
   readonly stored = new Map([
-    [NODE_CHECKS_SERVICE, serviceOf(NODE_CHECKS_SERVICE, { agent: AGENT, ...withTtl("api") }).node[0]!],
+    [NODE_CHECKS_SERVICE, serviceOf(NODE_CHECKS_SERVICE, { agent: AGENT, ...withTtl("api") }).instances[0]!],
   ]);
   readonly clock = new ManualClock();
   readonly warnings: unknown[] = [];
@@ -58,7 +58,7 @@ class Machine {
         node: this.stored.get(NODE_CHECKS_SERVICE)!,
         marks: this.#marks(),
       }),
-      write: async (_operation, body) => this.#write(body as { name: string; node?: InstanceConfig[] }[]),
+      write: async (_operation, body) => this.#write(body as { name: string; instances?: InstanceConfig[] }[]),
       signal: new AbortController().signal,
       clock: this.clock,
       logger: { ...NO_LOGGER, warn },
@@ -88,21 +88,21 @@ class Machine {
     });
   }
 
-  #write(services: readonly { name: string; node?: InstanceConfig[] }[]): void {
+  #write(services: readonly { name: string; instances?: InstanceConfig[] }[]): void {
     if (this.failure !== undefined) throw this.failure;
     if (services.some(({ name }) => name === "denied"))
       throw new DisterError("DISTER_ERR_DENIED", {}, { message: "no" });
-    for (const { name, node } of services) {
-      this.#writes.push(`${node === undefined ? "remove" : "set"} ${name}`);
-      if (node === undefined) this.stored.delete(name);
-      else this.stored.set(name, node[0]!);
+    for (const { name, instances } of services) {
+      this.#writes.push(`${instances === undefined ? "remove" : "set"} ${name}`);
+      if (instances === undefined) this.stored.delete(name);
+      else this.stored.set(name, instances[0]!);
     }
   }
 }
 
 test("an agent writes only the difference from its files, also after its restart, and everything after a restore", async () => {
   const machine = new Machine();
-  machine.stored.set("api", serviceOf("api", { agent: AGENT }).node[0]!);
+  machine.stored.set("api", serviceOf("api", { agent: AGENT }).instances[0]!);
   machine.instances = [inFile("a", "same"), inFile("a", "changed"), inFile("b", "gone")];
   expect(await machine.start()).toEqual(["set same", "set changed", "set gone"]);
   expect(machine.stored.get("same")!.agent).toBe(AGENT);

@@ -8,7 +8,7 @@ import {
   type LogFields,
   type Logger,
   type Rng,
-  type ServiceConfig,
+  type ServiceSpec,
 } from "@dister/types/internal";
 import type { AgentCredentials, AgentInstances, AssignedCheck } from "../../peers/agent-messages.ts";
 import { instanceKeyOf } from "../health/instances.ts";
@@ -182,13 +182,13 @@ export class ServiceDirectory {
           file,
           due,
           write(
-            "instance.set",
+            "service.setMany",
             due.map(({ set }) => set),
           ),
         );
     }
     for (const change of removals) {
-      if (isDue(change)) await attempt(change.files[0]!, [change], write("instance.delete", [change.remove]));
+      if (isDue(change)) await attempt(change.files[0]!, [change], write("instance.deleteMany", [change.remove]));
     }
     return [sets.filter(({ isDone }) => isDone).length, removals.filter(({ isDone }) => isDone).length];
   }
@@ -205,6 +205,6 @@ function isRefusal(error: unknown): boolean {
   return !isDisterError(error) || !error.retryable || ["DISTER_ERR_STATE_FULL", "DISTER_ERR_BUSY"].includes(error.code);
 }
 
-function scriptsOf(service: ServiceConfig): string[] {
-  return checksOf(service, service.node[0]!).flatMap(({ script }) => script ?? []);
+function scriptsOf(service: ServiceSpec): string[] {
+  return checksOf(service, service.instances[0]!).flatMap(({ script }) => script ?? []);
 }

@@ -196,8 +196,8 @@ function targetOf(known: AssignedCheck): AssignedTarget {
   return {
     key,
     definedIndex: instance.definedIndex,
-    intervalMs: Number(definition.interval),
-    timeoutMs: Number(definition.timeout),
+    intervalMs: Number(definition.intervalMs),
+    timeoutMs: Number(definition.timeoutMs),
     rise: Number(definition.rise),
     fall: Number(definition.fall),
     jitter: definition.jitter === undefined ? undefined : Number(definition.jitter) / 100,

@@ -15,9 +15,12 @@ export function healthHandlers(parts: ReportParts): Handlers<"check"> {
       await parts.reads.ready("linearizable");
       return atAnyLeader(parts, "health.checks", { name });
     },
-    "check.report": async ({ body }, call) => {
-      call.logId = await sendReports(parts, body);
-      return { taken: body.length };
+    "check.report": async ({ query, body }, call) => {
+      call.logId = await sendReports(
+        parts,
+        query.id.map((id) => ({ name: query.name, id, ...body })),
+      );
+      return null;
     },
   };
 }

@@ -24,8 +24,8 @@ class Bench {
   aggregator: HealthAggregator;
 
   constructor(ids: readonly string[] = ["1", "2"]) {
-    const node = ids.map((id) => ({ id, host: "h", port: 1 }));
-    this.service = serviceOf({ name: "web", type: "tcp", node }, { health: "passing" });
+    const instances = ids.map((id) => ({ id, host: "h", port: 1 }));
+    this.service = serviceOf({ name: "web", type: "tcp", instances }, { health: "passing" });
     this.instances.load([this.service]);
     this.aggregator = this.lead();
   }
@@ -71,14 +71,14 @@ class Bench {
   async #write(command: Command) {
     if (command.type !== "serviceStatus") throw new Error(command.type);
     this.writes.push(command.changes);
-    const node = this.service.node.map((one) => {
+    const instances = this.service.instances.map((one) => {
       const change = command.changes.find(({ id }) => id === one.id);
       return change === undefined
         ? one
         : withState(one, { health: change.status, statusChangedAtMs: this.clock.wallMs() });
     });
-    const change = changeOf(this.service, { ...this.service, node });
-    this.service = { ...this.service, node };
+    const change = changeOf(this.service, { ...this.service, instances });
+    this.service = { ...this.service, instances };
     for (const key of this.instances.update(change)) this.aggregator.schedule(key);
     return { requestId: "r", logId: 1, changed: command.changes.length };
   }
@@ -212,7 +212,7 @@ describe("HealthAggregator with three observers", () => {
     bench.aggregator.record("B", [bench.vote("1", 1)]);
     bench.silentMs.delete("B");
     await bench.pass(2_200);
-    expect(bench.service.node[0]!.health).toBe("passing");
+    expect(bench.service.instances[0]!.health).toBe("passing");
   });
 
   it("a stopped aggregator writes nothing", async () => {
@@ -246,7 +246,7 @@ describe("HealthAggregator with another member that checks loopback addresses", 
     bench.silentMs.delete("B");
     bench.aggregator.record("B", [bench.vote("1", 1)]);
     await bench.pass(6_000);
-    expect(bench.service.node[0]!.health).toBe("passing");
+    expect(bench.service.instances[0]!.health).toBe("passing");
   });
 
   it("instances are critical after the removal of the checking member", async () => {
@@ -285,7 +285,7 @@ describe("HealthAggregator with a critical instance", () => {
     const put = (health: Health): void => {
       bench.service = {
         ...bench.service,
-        node: bench.service.node.map((one) => withState(one, { health })),
+        instances: bench.service.instances.map((one) => withState(one, { health })),
       };
       bench.instances.load([bench.service]);
     };

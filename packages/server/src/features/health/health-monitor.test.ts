@@ -18,8 +18,8 @@ import { HealthMonitor, type HealthOptions } from "./health-monitor.ts";
 
 /** A service with one instance that counts as passing, on a loopback port without a listener. */
 function passingService(): Service {
-  const node = [{ id: "a", host: "127.0.0.1", port: 1, interval: 100, timeout: 100, fall: 1 }];
-  return serviceOf({ name: "gone", type: "tcp", node }, { health: "passing", definedIndex: 5 });
+  const instances = [{ id: "a", host: "127.0.0.1", port: 1, intervalMs: 100, timeoutMs: 100, fall: 1 }];
+  return serviceOf({ name: "gone", type: "tcp", instances }, { health: "passing", definedIndex: 5 });
 }
 
 let stop = (): void => {};
@@ -33,7 +33,7 @@ class Bench extends OneService {
   apply(): void {
     this.put({
       ...this.service,
-      node: this.service.node.map((one) => withState(one, { health: "critical", statusChangedAtMs: 1 })),
+      instances: this.service.instances.map((one) => withState(one, { health: "critical", statusChangedAtMs: 1 })),
     });
   }
 
@@ -88,7 +88,7 @@ describe("HealthMonitor", () => {
       bench.apply();
       return done;
     });
-    await eventually(() => expect(bench.service.node[0]!.health).toBe("critical"));
+    await eventually(() => expect(bench.service.instances[0]!.health).toBe("critical"));
     await new Promise((resolve) => setTimeout(resolve, 250));
     expect(bench.written).toEqual([REFUSED]);
   });
@@ -103,8 +103,8 @@ describe("HealthMonitor", () => {
   it("a decision about a replaced definition is not written again", async () => {
     const bench = new Bench(passingService());
     bench.monitor(async () => {
-      const node = bench.service.node.map((one) => ({ ...one, definedIndex: 6, interval: "60000" }));
-      bench.put({ ...bench.service, node, definedIndex: 6 });
+      const instances = bench.service.instances.map((one) => ({ ...one, definedIndex: 6, intervalMs: "60000" }));
+      bench.put({ ...bench.service, instances, definedIndex: 6 });
       throw new Error("unknown outcome");
     });
     await eventually(() => expect(bench.written).toHaveLength(1));
@@ -120,10 +120,10 @@ describe("HealthMonitor", () => {
   });
 
   const withScript = (status: 0 | 1): Bench => {
-    const node = [{ id: "a", script: "/usr/bin/printf 1", interval: 100, fall: 1, rise: 1 }];
+    const instances = [{ id: "a", script: "/usr/bin/printf 1", intervalMs: 100, fall: 1, rise: 1 }];
     return new Bench(
       serviceOf(
-        { name: "gone", type: "custom", node },
+        { name: "gone", type: "custom", instances },
         { health: status === 1 ? "passing" : "critical", definedIndex: 5 },
       ),
     );

@@ -14,9 +14,7 @@ import {
   type Service,
   type ServiceChange,
   type ServiceChecks,
-  type ServiceInstance,
   type StateReader,
-  writtenAddress,
 } from "@dister/types/internal";
 import type { ServiceReport } from "@dister/types/internal/schemas";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
@@ -30,9 +28,6 @@ import { meanLatencyMs, type ObserverReport } from "./observer-reports.ts";
 import { isRanked, isSamePool, type ObserverPool, observersOf, poolOf } from "./observers.ts";
 import { ReportSender } from "./report-sender.ts";
 import { TtlChecks } from "./ttl-checks.ts";
-
-/** The status of a check for each status that an application can report. */
-const REPORTED = Object.freeze({ 1: "passing", warning: "warning", 0: "critical" } as const);
 
 /** Settings for the health checks of services. */
 export interface HealthOptions extends CheckerOptions {
@@ -149,16 +144,16 @@ export class HealthMonitor {
 
   /**
    * Handles `health.report`: records reports of applications about themselves, and resolves when they have been applied.
-   * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`, or `DISTER_ERR_INVALID` if a report names no check of type `ttl`. In both
-   * cases, no report is recorded. Otherwise as {@link TtlChecks.report}.
+   * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`, `DISTER_ERR_INSTANCE_NOT_FOUND`, or `DISTER_ERR_INVALID` if a report names
+   * no check of type `ttl`. Then no report is recorded. Otherwise as {@link TtlChecks.report}.
    */
   async report(reports: readonly ServiceReport[]): Promise<void> {
     const ttlChecks = this.#ttlChecks;
     if (ttlChecks === null || this.#ledTerm() !== this.#term) throw new DisterError("DISTER_ERR_NO_LEADER");
-    const checks = reports.map((report, position) => this.#reportedCheck(report, position));
+    const checks = reports.map((report) => this.#reportedCheck(report));
     await Promise.all(
       reports.map((report, position) => {
-        const status = REPORTED[report.status];
+        const { status } = report;
         const output = reportedOutput(status, report.output);
         return ttlChecks.report(checks[position]!, {
           status,
@@ -177,7 +172,7 @@ export class HealthMonitor {
     const aggregator = this.#aggregator;
     const latenciesMs = new Map<string, number>();
     if (aggregator === null) return latenciesMs;
-    for (const { id } of service.node) {
+    for (const { id } of service.instances) {
       const known = this.#instances
         .get(instanceKey({ service: service.name, id }))
         ?.checks.find(({ type }) => type !== "ttl");
@@ -191,11 +186,11 @@ export class HealthMonitor {
    * On the leader, returns the latest check results for each instance of a service.
    * @throws DisterError `DISTER_ERR_NOT_LEADER`.
    */
-  checksOf({ name, type, node }: Service): ServiceChecks {
+  checksOf({ name, type, instances }: Service): ServiceChecks {
     const aggregator = this.#leader();
-    const checks = node.map((instance): InstanceChecks => {
+    const checks = instances.map((instance): InstanceChecks => {
       const known = this.#instances.get(instanceKey({ service: name, id: instance.id }));
-      const { id, state, status, since, lastResort } = viewInstance(instance);
+      const { id, state, inUse, since, lastResort } = viewInstance(instance);
       const results =
         known?.checks.map((check) =>
           check.type === "ttl" ? this.#reportedResults(check) : resultsOf(check, aggregator, this.#parts.state),
@@ -207,7 +202,7 @@ export class HealthMonitor {
       return {
         id,
         state,
-        status,
+        inUse,
         ...(since === undefined ? {} : { since }),
         ...(lastResort && { lastResort }),
         ...(machineChecks && { machineChecks }),
@@ -340,31 +335,27 @@ export class HealthMonitor {
     });
   }
 
-  #reportedCheck({ name, id, host, port, check }: ServiceReport, position: number): KnownCheck {
-    const service = this.#parts.state.service(name);
-    if (service === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
-    const hasAddress = (one: ServiceInstance): boolean =>
-      (one.local ?? one.host) === host && (one.port ?? "") === (port ?? "");
-    // The default id of an instance is its address.
-    const byId = this.#parts.state.instance({ service: name, id: id ?? writtenAddress(host ?? "", port ?? null) });
-    const found = id !== undefined || (byId && hasAddress(byId)) ? byId : service.node.find(hasAddress);
-    const checks = (found && this.#instances.get(instanceKey({ service: name, id: found.id }))?.checks) ?? [];
+  #reportedCheck({ name, id, check }: ServiceReport): KnownCheck {
+    const { state } = this.#parts;
+    const found = state.instance({ service: name, id });
+    if (found === undefined && state.service(name) === undefined)
+      throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
+    if (found === undefined) throw new DisterError("DISTER_ERR_INSTANCE_NOT_FOUND", { name, id });
+    const checks = this.#instances.get(instanceKey({ service: name, id }))?.checks ?? [];
     const reported = checks.filter(({ type }) => type === "ttl");
     const named = reported.filter(({ definition }) => check === undefined || definition.id === check);
     if (named.length === 1) return named[0]!;
     if (reported.length > 0) {
       const allowed = `one of ${reported.map(({ definition }) => definition.id).join(", ")}`;
-      throw new DisterError("DISTER_ERR_INVALID", { field: `${position}.check`, got: check ?? "nothing", allowed });
+      throw new DisterError("DISTER_ERR_INVALID", { field: "check", got: check ?? "nothing", allowed });
     }
-    const field = `${position}.${id === undefined ? "host" : "id"}`;
-    const kind = found && isAbsent(found) ? "an absent instance" : `an instance of type ${checks[0]?.type ?? "none"}`;
-    const got = found === undefined ? `no instance of ${name}` : kind;
+    const got = isAbsent(found) ? "an absent instance" : `an instance of type ${checks[0]?.type ?? "none"}`;
     const allowed = "an instance with a check of type ttl, as registered";
     throw new DisterError(
       "DISTER_ERR_INVALID",
-      { field, got, allowed },
+      { field: "id", got, allowed },
       {
-        message: `cannot accept the report (${field}): it matches ${got}. Reports are only for registered instances with a check of type ttl`,
+        message: `cannot accept the report: ${id} is ${got}. Reports are only for registered instances with a check of type ttl`,
       },
     );
   }

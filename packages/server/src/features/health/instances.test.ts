@@ -6,14 +6,14 @@ import { Instances, type KnownCheck } from "./instances.ts";
 
 /** A service with instances on these ports, which are also their ids. */
 function web(ports: readonly number[], definedIndex: number, name = "web"): Service {
-  const node = ports.map((port) => ({ id: String(port), host: "h", port }));
-  return { ...serviceOf({ name, type: "tcp", node }, { definedIndex, modifyIndex: definedIndex }), definedIndex };
+  const instances = ports.map((port) => ({ id: String(port), host: "h", port }));
+  return { ...serviceOf({ name, type: "tcp", instances }, { definedIndex, modifyIndex: definedIndex }), definedIndex };
 }
 
 function withResult(service: Service, id: string, result: Partial<ServiceInstance>): Service {
   return {
     ...service,
-    node: service.node.map((one) => (one.id === id ? { ...one, ...result } : one)),
+    instances: service.instances.map((one) => (one.id === id ? { ...one, ...result } : one)),
   };
 }
 
@@ -29,7 +29,7 @@ describe("Instances", () => {
     expect(update(null, first)).toEqual(["web/1", "web/2", "web/3"]);
     const second = withResult(first, "2", { health: "passing", statusChangedAtMs: 9 });
     expect(update(first, second)).toEqual(["web/2"]);
-    expect(instances.get("web/2")!.instance).toBe(second.node[1]);
+    expect(instances.get("web/2")!.instance).toBe(second.instances[1]);
     const third = web([3, 4], 6);
     expect(update(second, third)).toEqual(["web/3", "web/4", "web/1", "web/2"]);
     expect(sorted(instances).map(({ key }) => key)).toEqual(["web/3", "web/4"]);
@@ -55,7 +55,7 @@ describe("Instances", () => {
           services.set(name, web(ports.length === 0 ? [1] : ports, index, name));
         } else if (kind === 2) services.delete(name);
         else {
-          const { id } = old.node[below(old.node.length)]!;
+          const { id } = old.instances[below(old.instances.length)]!;
           const health = HEALTH_STATES[below(HEALTH_STATES.length)]!;
           services.set(name, withResult(old, id, { health, statusChangedAtMs: clock.wallMs() }));
         }
@@ -89,7 +89,7 @@ describe("KnownInstance.changedMs", () => {
     clock.advance(1_000);
     instances.update(changeOf(null, withResult(passing, "1", { mode: "draining" })));
     expect(instances.get("web/1")!.changedMs).toBe(1_000);
-    instances.update(changeOf(null, { ...withResult(passing, "1", { priority: "7" }), definedIndex: 6 }));
+    instances.update(changeOf(null, { ...withResult(passing, "1", { weight: "7" }), definedIndex: 6 }));
     expect(instances.get("web/1")!.changedMs).toBe(1_000);
   });
 

@@ -52,7 +52,7 @@ export class Instances {
     const before = this.#byKey;
     this.#byKey = new Map();
     for (const service of services) {
-      for (const instance of service.node) {
+      for (const instance of service.instances) {
         const known = before.get(instanceKey({ service: service.name, id: instance.id }));
         this.#put(service, instance, known, this.#estimateChangeMs(instance));
       }

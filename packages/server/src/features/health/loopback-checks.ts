@@ -25,14 +25,14 @@ export function withCheckingMember(
 ): Command {
   if (command.type !== "serviceSet" && command.type !== "instanceSet") return command;
   const services = command.services.map((service) => {
-    const node = service.node.map(({ member: given, ...instance }): InstanceConfig => {
+    const instances = service.instances.map(({ member: given, ...instance }): InstanceConfig => {
       const host = checkedLoopback(service, instance, loopbackNames);
       if (host === undefined || instance.agent !== undefined) return instance;
       const checking = given ?? member;
       if (checking === undefined) throw invalidAddress(`service ${service.name}, instance ${instance.id}`, host);
       return { ...instance, member: checking };
     });
-    return { ...service, node };
+    return { ...service, instances };
   });
   return { ...command, services };
 }
@@ -51,7 +51,7 @@ export function checkedLoopback(
 /** Returns the host that a check contacts. For a script, this is the host of its instance; for a `ttl` check, undefined. */
 function checkedHost({ type, host, url }: Check): string | undefined {
   if (type === "ttl") return undefined;
-  return type === "web" ? (instanceAddress({ url }).host ?? undefined) : host;
+  return type === "http" ? (instanceAddress({ url }).host ?? undefined) : host;
 }
 
 function invalidAddress(field: string, got: string): DisterError {

@@ -5,8 +5,8 @@ import type { KnownInstance } from "./instances.ts";
 import { majorityDecision, meanLatencyMs, type ObserverReport, ObserverReports } from "./observer-reports.ts";
 
 function known(definedIndex = 5): KnownInstance {
-  const node = [{ id: "a", host: "h", port: 1 }];
-  const [instance] = serviceOf({ name: "web", type: "tcp", node }, { definedIndex }).node;
+  const instances = [{ id: "a", host: "h", port: 1 }];
+  const [instance] = serviceOf({ name: "web", type: "tcp", instances }, { definedIndex }).instances;
   return { key: "web/a", service: "web", checks: [], instance: instance!, changedMs: 0 };
 }
 function vote(status: Status | null, more: Partial<ObserverReport> = {}): ObserverReport {

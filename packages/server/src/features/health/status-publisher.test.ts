@@ -35,8 +35,8 @@ class Bench {
   publisher: StatusPublisher;
 
   constructor(ids: readonly string[], found: Partial<ServiceInstance> = {}) {
-    const node = ids.map((id, at) => ({ id, host: "h", port: (at % 65_535) + 1 }));
-    this.service = serviceOf({ name: "web", type: "tcp", node }, found);
+    const instances = ids.map((id, at) => ({ id, host: "h", port: (at % 65_535) + 1 }));
+    this.service = serviceOf({ name: "web", type: "tcp", instances }, found);
     this.instances.load([this.service]);
     this.publisher = this.publish();
   }
@@ -68,7 +68,7 @@ class Bench {
   }
 
   status(id: string): Status | null {
-    const { health } = this.service.node.find((one) => one.id === id)!;
+    const { health } = this.service.instances.find((one) => one.id === id)!;
     return health === "unknown" ? null : health === "passing" ? 1 : 0;
   }
 
@@ -89,7 +89,7 @@ class Bench {
   #apply(changes: readonly StatusChange[]): void {
     const byId = new Map(changes.map((change) => [change.id, change]));
     const statusChangedAtMs = this.clock.wallMs();
-    const node = this.service.node.map((one): ServiceInstance => {
+    const instances = this.service.instances.map((one): ServiceInstance => {
       const change = byId.get(one.id);
       if (change === undefined || change.definedIndex !== one.definedIndex) return one;
       const status = change.status === "critical" ? 0 : 1;
@@ -99,7 +99,7 @@ class Bench {
         this.published.push({ atMs: this.clock.nowMs(), id: one.id, status });
       return withState(one, { health: change.status, statusChangedAtMs, sinceMs: statusChangedAtMs });
     });
-    for (const key of this.put({ ...this.service, node })) this.publisher.schedule(key);
+    for (const key of this.put({ ...this.service, instances })) this.publisher.schedule(key);
   }
 
   put(service: Service): Iterable<string> {
@@ -137,7 +137,7 @@ describe("StatusPublisher", () => {
     bench.find("a", 1);
     await bench.pass(30);
     expect(bench.status("a")).toBe(1);
-    bench.put({ ...bench.service, definedIndex: 9, node: [{ ...bench.service.node[0]!, definedIndex: 9 }] });
+    bench.put({ ...bench.service, definedIndex: 9, instances: [{ ...bench.service.instances[0]!, definedIndex: 9 }] });
     bench.find("a", 0);
     await bench.pass(130);
     expect(bench.writes.at(-1)).toEqual([
@@ -241,17 +241,17 @@ describe("StatusPublisher", () => {
   });
 
   it("changes beyond the maximum of one write are published in several writes", { tags: "slow" }, async () => {
-    const ids = Array.from({ length: LIMITS.serviceNodesMax + 2_500 }, (_, n) => `i${n}`);
-    const bench = new Bench(ids.slice(0, LIMITS.serviceNodesMax));
-    const all = ids.slice(0, LIMITS.serviceNodesMax);
+    const ids = Array.from({ length: LIMITS.serviceInstancesMax + 2_500 }, (_, n) => `i${n}`);
+    const bench = new Bench(ids.slice(0, LIMITS.serviceInstancesMax));
+    const all = ids.slice(0, LIMITS.serviceInstancesMax);
     const more = serviceOf({
       name: "more",
       type: "tcp",
-      node: ids.slice(LIMITS.serviceNodesMax).map((id) => ({ id, host: "h", port: 1 })),
+      instances: ids.slice(LIMITS.serviceInstancesMax).map((id) => ({ id, host: "h", port: 1 })),
     });
     bench.instances.update(changeOf(null, more));
     for (const id of all) bench.find(id, 1);
-    for (const { id } of more.node) {
+    for (const { id } of more.instances) {
       bench.found.set(instanceKey({ service: "more", id }), 0);
       bench.publisher.schedule(instanceKey({ service: "more", id }));
     }

@@ -35,10 +35,13 @@ class Bench {
 
   /** Four instances. The first is passing, and the others have the given health. */
   service(health: Health): Service {
-    const node = [1, 2, 3, 4].map((port) => ({ id: String(port), host: "h", port }));
-    const made = serviceOf({ name: "web", type: "tcp", node }, { health: "passing" });
+    const instances = [1, 2, 3, 4].map((port) => ({ id: String(port), host: "h", port }));
+    const made = serviceOf({ name: "web", type: "tcp", instances }, { health: "passing" });
     const limit = health === "silent" && { lastResortUntilMs: this.clock.nowMs() + 1_001 + LIMIT_MS };
-    return { ...made, node: made.node.map((one, at) => (at === 0 ? one : withState(one, { health, ...limit }))) };
+    return {
+      ...made,
+      instances: made.instances.map((one, at) => (at === 0 ? one : withState(one, { health, ...limit }))),
+    };
   }
 
   pass(ms: number): Promise<void> {
@@ -79,9 +82,11 @@ describe("TimeLimits", () => {
 
   it("instances that are critical for too long are removed, with retries", async () => {
     const bench = new Bench();
-    const service = { ...bench.service("critical"), forget: "60000" };
+    const service = { ...bench.service("critical"), forgetMs: "60000" };
     const sinceMs = bench.clock.nowMs() + 1_000;
-    bench.services = [{ ...service, node: service.node.map((one) => ({ ...one, statusChangedAtMs: sinceMs })) }];
+    bench.services = [
+      { ...service, instances: service.instances.map((one) => ({ ...one, statusChangedAtMs: sinceMs })) },
+    ];
     bench.fails = 1;
     const watch = bench.watch();
     await bench.pass(59_000);
@@ -103,14 +108,14 @@ describe("TimeLimits", () => {
     const watch = bench.watch();
     const unreadable: Service = {
       ...passing,
-      forget: "60000",
+      forgetMs: "60000",
       get node(): never {
         throw new Error("the list of all instances was read");
       },
     };
-    const record = { ...passing, forget: "60000" };
+    const record = { ...passing, forgetMs: "60000" };
     const change = { type: "service", logId: 1, name: "web", service: record, previous: record } as const;
-    const instance = { ...passing.node[1]!, statusChangedAtMs: bench.clock.nowMs() + 1_000 };
+    const instance = { ...passing.instances[1]!, statusChangedAtMs: bench.clock.nowMs() + 1_000 };
     watch.serviceChanged("web", unreadable, { ...change, instances: [{ id: "2", instance, previous: null }] });
     await bench.pass(60_500);
     expect(bench.written).toEqual([END]);
@@ -125,7 +130,7 @@ describe("TimeLimits", () => {
   it("removes an instance without a lease when its mode is no longer kept", async () => {
     const bench = new Bench();
     const kept = { expired: true, mode: "maintenance", modeKeptUntilMs: bench.clock.nowMs() + LIMIT_MS } as const;
-    bench.services = [serviceOf({ name: "web", type: "tcp", node: [{ host: "h", port: 1 }] }, kept)];
+    bench.services = [serviceOf({ name: "web", type: "tcp", instances: [{ host: "h", port: 1 }] }, kept)];
     bench.watch();
     await bench.pass(LIMIT_MS / 2);
     expect(bench.written).toEqual([]);

@@ -64,9 +64,9 @@ export class TimeLimits {
   }
 
   #updateDeadlines(service: Service, change: ServiceChange | undefined): void {
-    // A new `forget` of the service affects all its instances.
-    const isPartial = change !== undefined && change.service?.forget === change.previous?.forget;
-    const changed = isPartial ? change.instances : service.node.map((instance) => ({ id: instance.id, instance }));
+    // A new `forgetMs` of the service affects all its instances.
+    const isPartial = change !== undefined && change.service?.forgetMs === change.previous?.forgetMs;
+    const changed = isPartial ? change.instances : service.instances.map((instance) => ({ id: instance.id, instance }));
     const known = isPartial ? this.#withDeadline.get(service.name)?.instances : undefined;
     const instances = known ?? new Map<string, ServiceInstance>();
     for (const { id, instance } of changed) {

@@ -6,10 +6,10 @@ const WORKER = { name: "mailer", id: "m" };
 
 async function open() {
   const bench = await LeaderBench.open();
-  const register = (ttl: number) =>
-    bench.register({ name: "mailer", type: "ttl", node: [{ id: "m", host: "m", ttl, rise: 3, fall: 3 }] });
+  const register = (ttlMs: number) =>
+    bench.register({ name: "mailer", type: "ttl", instances: [{ id: "m", host: "m", ttlMs, rise: 3, fall: 3 }] });
   await register(TTL_MS);
-  return { bench, register, check: () => bench.state.service("mailer")!.node[0]!.checkStates[0]! };
+  return { bench, register, check: () => bench.state.service("mailer")!.instances[0]!.checkStates[0]! };
 }
 
 test("each report is in the state when it is acknowledged, despite rise, fall, and damping", async () => {

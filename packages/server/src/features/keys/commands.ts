@@ -7,14 +7,7 @@ import type { KvConditions, KvWriteQuery } from "@dister/types/internal/schemas"
  */
 export function setCommand(pairs: readonly (readonly [string, string])[], query: KvWriteQuery): Command {
   if (Object.keys(query).length === 0) return { type: "kvSet", pairs };
-  const {
-    ttl: ttlMs,
-    lease = ttlMs === undefined ? undefined : NEW_LEASE,
-    encoding,
-    flags,
-    message,
-    ...conditions
-  } = query;
+  const { ttlMs, lease = ttlMs === undefined ? undefined : NEW_LEASE, encoding, flags, message, ...conditions } = query;
   const attributes = {
     ...(lease === undefined ? {} : { lease }),
     ...(encoding && { encoding }),
@@ -37,7 +30,7 @@ function comparisons(
   keys: readonly { readonly key: string }[],
   { ifVersion, ifModifyIndex, ifAbsent, fence }: KvConditions,
 ): Comparison[] {
-  const numbers = { version: ifAbsent === undefined ? ifVersion : 0, modifyIndex: ifModifyIndex } as const;
+  const numbers = { version: ifAbsent ? 0 : ifVersion, modifyIndex: ifModifyIndex } as const;
   const ofKeys = keys.flatMap(({ key: name }) =>
     (["version", "modifyIndex"] as const).flatMap((field): Comparison[] => {
       const to = numbers[field];

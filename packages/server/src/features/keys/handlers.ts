@@ -31,33 +31,33 @@ interface KeyParts {
 
 interface ReadQuery extends WaitingRead {
   readonly consistency: Consistency;
-  readonly maxStale?: number | undefined;
+  readonly maxStaleMs?: number | undefined;
 }
 
-type KeyQuery = ReadQuery & { readonly k: string };
+type KeyQuery = ReadQuery & { readonly key: string };
 
-export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" | "key" | "counter" | "txn"> {
+export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" | "counter" | "txn"> {
   const read = async <T>(target: WatchTarget, query: ReadQuery, call: Call, take: () => T): Promise<T> => {
     const waiting = watches.beforeRead(target, query, call);
     if (waiting !== undefined) await waiting;
-    await reads.ready(query.consistency, query.maxStale);
+    await reads.ready(query.consistency, query.maxStaleMs);
     // Long polls always take a turn. One change can wake thousands of them, and all would see an idle node before the first has
     // run.
-    if (query.index !== undefined || call.isBusy) await call.turn();
-    return call.accept(reads.answer(take(), query.consistency), query.maxStale);
+    if (query.from !== undefined || call.isBusy) await call.turn();
+    return call.accept(reads.answer(take(), query.consistency), query.maxStaleMs);
   };
   const readKey = async (query: KeyQuery, call: Call) =>
-    found(await read({ type: "key", name: query.k }, query, call, () => state.kv(query.k)), query.k);
+    found(await read({ type: "key", name: query.key }, query, call, () => state.kv(query.key)), query.key);
   const polled = new WeakValues<Shared<unknown>>();
   /** Lets long polls with the same large result send the same bytes. @param version - returns values that identify the result. */
-  const shared = <T>(value: T, { index }: ReadQuery, version: () => unknown[]): T | Shared<unknown> => {
-    if (index === undefined || isSmall(value)) return value;
+  const shared = <T>(value: T, { from }: ReadQuery, version: () => unknown[]): T | Shared<unknown> => {
+    if (from === undefined || isSmall(value)) return value;
     const name = JSON.stringify(version());
     return (polled.get(name) ?? polled.set(name, new Shared(value, charsOf(value)))).addReply();
   };
   const readValue = async ({ query }: { query: KeyQuery }, call: Call) => {
     const record = await readKey(query, call);
-    return shared(replyWithValue(record, call), query, () => ["value", query.k, record.modifyIndex]);
+    return shared(replyWithValue(record, call), query, () => ["value", query.key, record.modifyIndex]);
   };
   const readKeys = (page: KvPageQuery, query: ReadQuery, call: Call) =>
     read({ type: "prefix", name: page.prefix }, query, call, () => readPage(state, page));
@@ -71,64 +71,58 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
   };
 
   const write = async (command: Command, call: Call) => {
-    const { logId: logid, changed, failed } = await call.write(command);
+    const { logId, changed, failed } = await call.write(command);
     if (failed !== undefined) throw conflict((command as TxnCommand).compare[failed]!, state);
-    return "ttlMs" in command ? { logid, changed, lease: logid } : { logid, changed };
+    return "ttlMs" in command ? { logId, changed, lease: logId } : { logId, changed };
   };
 
   return {
-    "kv.get": readValue,
-    "kv.raw": readValue,
-    "kv.record": async ({ query }, call) => {
+    "kv.value": readValue,
+    "kv.get": async ({ query }, call) => {
       const record = await readKey(query, call);
-      return shared(record, query, () => ["record", query.k, record.modifyIndex]);
+      return shared(record, query, () => ["record", query.key, record.modifyIndex]);
     },
     "kv.history": ({ query }, call) =>
-      read({ type: "key", name: query.k }, query, call, () => ({
-        current: state.kv(query.k) ?? null,
+      read({ type: "key", name: query.key }, query, call, () => ({
+        current: state.kv(query.key) ?? null,
         versions: state
-          .kvVersions(query.k)
-          .slice(-(query.history ?? LIMITS.keyVersionsMax))
+          .kvVersions(query.key)
+          .slice(-(query.limit ?? LIMITS.keyVersionsMax))
           .reverse()
           .map(viewVersion),
       })),
     "kv.list": async ({ query }, call) => {
-      const { prefix = "", after = "", limit = LIMITS.pageKeysMax, separator, contains, meta } = query;
+      const { prefix = "", after = "", limit = LIMITS.pageKeysMax, separator, contains } = query;
       const page = { prefix, after, limit, separator, contains };
       const result = await readKeys(page, query, call);
-      return shared(viewPage(result, page, meta === "1"), query, () => [page, meta, ...pageVersion(result)]);
+      return shared(viewPage(result, page), query, () => [page, ...pageVersion(result)]);
     },
-    "kv.all": async ({ query }, call) => {
-      const { records, more } = await readKeys({ prefix: "", after: "", limit: LIMITS.keysListedMax }, query, call);
-      if (more) throw new DisterError("DISTER_ERR_TOO_MANY_KEYS");
-      return Object.fromEntries(records.map(({ key, value }) => [key, value]));
-    },
-    "kv.set": ({ query, body }, call) => write(setCommand(body, query), call),
-    "kv.delete": ({ query, body }, call) => write(deleteCommand(body, query), call),
+    "kv.setMany": ({ query, body }, call) => write(setCommand(body, query), call),
+    "kv.deleteMany": ({ query, body }, call) => write(deleteCommand(body, query), call),
     "kv.purge": ({ body: keys }, call) => write({ type: "kvPurge", keys }, call),
 
-    "key.put": ({ query: { k: key, ...query }, body }, call) => {
+    "kv.set": ({ query: { key, ...query }, body }, call) => {
       const bytes = asBuffer(body);
       if (isUtf8(bytes) && !bytes.includes(0)) return write(setCommand([[key, bytes.toString()]], query), call);
       return write(setCommand([[key, bytes.toString("base64")]], { ...query, encoding: "base64" }), call);
     },
-    "key.delete": ({ query: { k: key, ...query } }, call) => write(deleteCommand([key], query), call),
+    "kv.delete": ({ query: { key, ...query } }, call) => write(deleteCommand([key], query), call),
 
-    "counter.add": async ({ body }, call) => {
-      const { logId: logid, changed, records } = await call.write({ type: "kvAdd", ...body });
+    "counter.add": async ({ query, body }, call) => {
+      const { logId, changed, records } = await call.write({ type: "kvAdd", ...query, ...body });
       // A reused request id returns the outcome of its first write, which may not have been a counter at all.
       const value = Number(records?.[0]?.value);
-      if (Number.isSafeInteger(value)) return { logid, changed, value };
+      if (Number.isSafeInteger(value)) return { logId, changed, value };
       throw new DisterError("DISTER_ERR_CONFLICT", { reason: "the request id was used for another write" });
     },
 
     "txn.run": async ({ body: command }, call) => {
       const outcome = await (onlyReads(command) ? readTxn(command, call) : call.write(command));
-      const { logId: logid, changed, failed, records = [] } = outcome;
+      const { logId, changed, failed, records = [] } = outcome;
       const ran = failed === undefined ? command.then : command.else;
       call.auth.changed = ran.filter(({ type }) => type !== "get").map(operationName);
-      const lease = failed === undefined && command.ttlMs !== undefined ? { lease: logid } : {};
-      return { succeeded: failed === undefined, logid, changed, ...lease, results: records };
+      const lease = failed === undefined && command.ttlMs !== undefined ? { lease: logId } : {};
+      return { succeeded: failed === undefined, logId, changed, ...lease, results: records };
     },
   };
 }
@@ -149,12 +143,9 @@ function viewVersion({ untilMs, ...version }: KeyVersion) {
   return { ...version, until: new Date(untilMs).toISOString() };
 }
 
-function viewPage({ records, more, examined }: KvPage, query: KvPageQuery, withMetadata: boolean) {
+function viewPage({ records, more, examined }: KvPage, query: KvPageQuery) {
   const next = more ? (examined ?? records.at(-1)!.key) : null;
-  const own = records.filter(({ key }) => folderOf(key, query) === undefined);
-  const items = withMetadata
-    ? own
-    : own.map(({ key, value, encoding }) => ({ key, value, ...(encoding && { encoding }) }));
+  const items = records.filter(({ key }) => folderOf(key, query) === undefined);
   if (query.separator === undefined) return { items, next };
   return { items, folders: records.flatMap(({ key }) => folderOf(key, query) ?? []), next };
 }

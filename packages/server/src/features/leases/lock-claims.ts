@@ -24,7 +24,7 @@ interface AcquiredLock {
   readonly lease: LeaseId;
   /** Fencing token: higher than that of every earlier holder. */
   readonly token: LogId;
-  readonly logid: LogId;
+  readonly logId: LogId;
 }
 
 interface LockClaimsParts {
@@ -50,7 +50,7 @@ export class LockClaims {
    * @throws DisterError `DISTER_ERR_LOCK_HELD` if the wait times out, `DISTER_ERR_LEASE_NOT_FOUND`.
    */
   async acquire(request: LockRequest, call: Call, isKept: boolean): Promise<AcquiredLock> {
-    const { name, ttl, value, delay: delayMs } = request;
+    const { name, ttlMs, value, delayMs } = request;
     const deadlineMs = this.#parts.clock.nowMs() + call.waitMs;
     const claim = {
       type: "lock",
@@ -60,16 +60,16 @@ export class LockClaims {
       delayMs,
       waits: call.waitMs > 0 || isKept,
     } as const;
-    const ttlMs = ttl === undefined ? {} : { ttlMs: ttl };
+    const newLease = ttlMs === undefined ? {} : { ttlMs };
     const written = (await this.#isClaimed(request, call))
       ? undefined
-      : await call.write({ type: "txn", compare: [], then: [claim], else: [], ...ttlMs });
+      : await call.write({ type: "txn", compare: [], then: [claim], else: [], ...newLease });
     // Only one change means that the lease was created but the claim was refused. That lease has already ended.
-    if (ttl !== undefined && written?.changed === 1) throw new DisterError("DISTER_ERR_LOCK_HELD", { name });
+    if (ttlMs !== undefined && written?.changed === 1) throw new DisterError("DISTER_ERR_LOCK_HELD", { name });
     const lease = request.lease ?? written!.logId;
-    const token = await this.#wait({ name, lease, ttl }, deadlineMs, call).catch(async (error: unknown) => {
+    const token = await this.#wait({ name, lease, ttlMs }, deadlineMs, call).catch(async (error: unknown) => {
       // A caller that has disconnected keeps its claim if it has its own lease or request id. It can continue at another node.
-      const isAbandoned = ttl !== undefined && call.request.requestId === undefined;
+      const isAbandoned = ttlMs !== undefined && call.request.requestId === undefined;
       const isOver = call.signal.aborted ? isAbandoned : isDisterError(error, "DISTER_ERR_LOCK_HELD") && !isKept;
       const granted = isOver ? await this.#giveUp(name, lease) : undefined;
       if (granted === undefined) throw error;
@@ -77,20 +77,20 @@ export class LockClaims {
     });
     // The caller left just as the lock was granted. Without any request id it cannot come back, so end the lease to free the
     // lock.
-    if (call.signal.aborted && ttl !== undefined && call.requestId === undefined) {
+    if (call.signal.aborted && ttlMs !== undefined && call.requestId === undefined) {
       await this.#parts.writes.write({ type: "leaseEnd", leases: [lease], isExpiry: false });
     }
-    return { lease, token, logid: this.#parts.state.appliedLogId() };
+    return { lease, token, logId: this.#parts.state.appliedLogId() };
   }
 
   /**
    * True if the request's lease already holds or waits for the lock, with the same value and delay. A caller that only repeats
    * its request to keep waiting then needs no new log entry.
    */
-  async #isClaimed({ name, lease, value, delay }: LockRequest, call: Call): Promise<boolean> {
+  async #isClaimed({ name, lease, value, delayMs }: LockRequest, call: Call): Promise<boolean> {
     const { state, reads } = this.#parts;
     const hasClaim = (): boolean =>
-      state.lock(name)?.claims.some((one) => one.lease === lease && one.value === value && one.delayMs === delay) ??
+      state.lock(name)?.claims.some((one) => one.lease === lease && one.value === value && one.delayMs === delayMs) ??
       false;
     if (!hasClaim()) return false;
     await reads.ready("linearizable");
@@ -99,7 +99,7 @@ export class LockClaims {
   }
 
   async #wait(
-    { name, lease, ttl }: { name: string; lease: LeaseId; ttl: number | undefined },
+    { name, lease, ttlMs }: { name: string; lease: LeaseId; ttlMs: number | undefined },
     deadlineMs: number,
     call: Call,
   ): Promise<LogId> {
@@ -115,11 +115,11 @@ export class LockClaims {
       await watches.changes(
         query,
         logId,
-        Math.min(leftMs, (ttl ?? Number.POSITIVE_INFINITY) / RENEWALS, CHECK_MS),
+        Math.min(leftMs, (ttlMs ?? Number.POSITIVE_INFINITY) / RENEWALS, CHECK_MS),
         call.signal,
       );
       call.auth.confirm();
-      if (ttl !== undefined) await member.services.leases.renew([lease]);
+      if (ttlMs !== undefined) await member.services.leases.renew([lease]);
     }
   }
 

@@ -1,6 +1,7 @@
 import { fullestOwners, instanceKey } from "@dister/model";
 import { LIMITS, type StateReader } from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
+import { pageOf } from "../../dispatch/page.ts";
 import type { Reads } from "../../gateway/reads.ts";
 
 /** Maximum number of names of each kind (keys, instances, locks) in the reply of `owner.remove`. */
@@ -32,11 +33,11 @@ export function ownerHandlers({
   }
 
   return {
-    "owner.list": async () => {
+    "owner.list": async ({ query }) => {
       await reads.ready("linearizable");
-      return fullestOwners(state);
+      return pageOf(fullestOwners(state), query);
     },
-    "owner.remove": async ({ body: { name: owner, dryRun } }, call) => {
+    "owner.remove": async ({ query: { name: owner, dryRun } }, call) => {
       if (dryRun) call.auth.changed = ["(dry run)"];
       const held = { ...holdingsOf(state, owner), keys: summary([]) };
       for await (const keys of keysOf(owner, call)) {
@@ -53,8 +54,8 @@ export function ownerHandlers({
 function holdingsOf(state: StateReader, owner: string) {
   const instances = state
     .services()
-    .flatMap(({ name: service, node }) =>
-      node.filter((one) => one.owner === owner).map(({ id }) => instanceKey({ service, id })),
+    .flatMap(({ name: service, instances }) =>
+      instances.filter((one) => one.owner === owner).map(({ id }) => instanceKey({ service, id })),
     );
   const locks = state
     .locks()

@@ -54,7 +54,7 @@ export function clusterProblems(facts: ClusterFacts): Finding[] {
     ...members.flatMap((member) => replicationProblems(member, facts)),
     ...sameNameProblems(members.filter(({ id }) => isUp(id))),
     ...awayProblems(facts),
-    ...(services.find(({ name }) => name === NODE_CHECKS_SERVICE)?.node.flatMap(machineCheckProblems) ?? []),
+    ...(services.find(({ name }) => name === NODE_CHECKS_SERVICE)?.instances.flatMap(machineCheckProblems) ?? []),
     ...stateProblems(facts),
     ...owners.flatMap(quotaProblems),
     ...worstServiceProblems(services),
@@ -135,9 +135,9 @@ function worstServiceProblems(services: readonly Service[]): Finding[] {
 }
 
 function storedServiceProblems(stored: Service): Finding[] {
-  const instances = listed(stored)?.node.map((instance) => ({
+  const instances = listed(stored)?.instances.map((instance) => ({
     state: stateOf(instance),
-    isUsable: isHealthy(instance) && Number(instance.priority) > 0,
+    isUsable: isHealthy(instance) && Number(instance.weight) > 0,
     lastResort: isLastResort(instance),
   }));
   return instances === undefined ? [] : serviceProblems(stored.name, instances);

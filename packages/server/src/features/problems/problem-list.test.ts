@@ -26,9 +26,12 @@ const typesOf = (problems: Iterable<{ type: string }>): string => Array.from(pro
 const using = (used: number) => ({
   owners: [{ owner: "o", used: byResource(() => used), quota: byResource(() => 10) }],
 });
-const web = (state: Parameters<typeof serviceOf>[1], priority = 1) => ({
+const web = (state: Parameters<typeof serviceOf>[1], weight = 1) => ({
   services: [
-    serviceOf({ name: "web", type: "tcp", node: [{ host: "h", port: 1, priority }] }, { health: "passing", ...state }),
+    serviceOf(
+      { name: "web", type: "tcp", instances: [{ host: "h", port: 1, weight }] },
+      { health: "passing", ...state },
+    ),
   ],
 });
 
@@ -43,8 +46,8 @@ const MACHINE = {
 } as const;
 const away = (fields: Partial<PublicMachine> = {}) => ({ machines: [{ ...MACHINE, awaySinceMs: 1, ...fields }] });
 const diskCheck = (state: Parameters<typeof serviceOf>[1]) => {
-  const node = [{ host: "h", port: 1, meta: { "consul.node": "web1" }, checks: [{ id: "disk", type: "tcp" }] }];
-  return { services: [serviceOf({ name: "consul.checks", node }, state)] };
+  const instances = [{ host: "h", port: 1, meta: { "consul.node": "web1" }, checks: [{ id: "disk", type: "tcp" }] }];
+  return { services: [serviceOf({ name: "consul.checks", instances }, state)] };
 };
 
 test.each<[string, Partial<ClusterFacts>, string]>([

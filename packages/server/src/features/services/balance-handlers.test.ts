@@ -7,12 +7,12 @@ import type { Call, Handlers } from "../../dispatch/call.ts";
 import { balanceHandlers } from "./balance-handlers.ts";
 import type { ServiceReads } from "./service-reads.ts";
 
-const node = ["a", "b", "c"].map((id, at) => ({ id, host: "h", port: at + 1 }));
+const instances = ["a", "b", "c"].map((id, at) => ({ id, host: "h", port: at + 1 }));
 const alive = { health: "passing" } as const;
 
 /** The handlers with a controllable service. */
 class Bench {
-  service: Service | undefined = serviceOf({ name: "db", type: "tcp", node }, alive);
+  service: Service | undefined = serviceOf({ name: "db", type: "tcp", instances }, alive);
   readonly #handlers: Handlers<"balance">;
 
   constructor() {
@@ -26,9 +26,9 @@ class Bench {
   }
 
   change(id: string, to: Partial<ServiceInstance>): void {
-    const { node, modifyIndex, ...service } = this.service!;
-    const changed = node.map((instance) => (instance.id === id ? { ...instance, ...to } : instance));
-    this.service = { ...service, node: changed, modifyIndex: modifyIndex + 1 };
+    const { instances, modifyIndex, ...service } = this.service!;
+    const changed = instances.map((instance) => (instance.id === id ? { ...instance, ...to } : instance));
+    this.service = { ...service, instances: changed, modifyIndex: modifyIndex + 1 };
   }
 
   async get(text: string, caller?: Partial<Caller>): Promise<{ data: unknown }> {
@@ -42,7 +42,7 @@ class Bench {
 it("GET /balance explanations mark last resorts, except those with weight 0", async () => {
   const bench = new Bench();
   bench.change("a", { health: "unreachable" });
-  bench.change("b", { health: "unreachable", priority: "0" });
+  bench.change("b", { health: "unreachable", weight: "0" });
   bench.change("c", { health: "critical" });
   const { candidates } = (await bench.get("policy=round-robin&explain=1")).data as {
     candidates: { summary: string }[];

@@ -30,7 +30,7 @@ export function balanceHandlers({ reads, network, rng, clock }: BalanceParts): H
   reads.onServiceChanged((name, service, change) => balancers.changed(name, service, change));
 
   const choose = async <T>(
-    { name, policy, tag: tags, meta, prefer }: BalanceQuery,
+    { name, policy, tags, meta, prefer }: BalanceQuery,
     call: Call,
     use: (balancer: ServiceBalancer<ServiceInstance>) => T,
   ): Promise<T> => {
@@ -48,7 +48,7 @@ export function balanceHandlers({ reads, network, rng, clock }: BalanceParts): H
   return {
     "balance.pick": ({ query }, call) => choose(query, call, (balancer) => viewInstance(balancer.pick(query.key))),
     "balance.pickMany": ({ query }, call) =>
-      choose(query, call, (balancer) => balancer.pickMany(query.count ?? 1, query.key).map(viewInstance)),
+      choose(query, call, (balancer) => ({ items: balancer.pickMany(query.count, query.key).map(viewInstance) })),
     "balance.explain": ({ query }, call) =>
       choose(query, call, (balancer) => shown(balancer.explain(query.count, query.key))),
   };

@@ -1,4 +1,10 @@
-import { type OperationReply, type ServiceConfig, type StateReader, withoutLoopback } from "@dister/types/internal";
+import {
+  type OperationInput,
+  type OperationReply,
+  type ServiceSpec,
+  type StateReader,
+  withoutLoopback,
+} from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import type { ModeChanges, PropagationTracker } from "../watches/propagation.ts";
@@ -12,21 +18,26 @@ interface ServiceParts extends BalanceParts {
 }
 
 export function serviceHandlers(parts: ServiceParts): Handlers<"service" | "instance" | "balance"> {
-  const permitted = (services: readonly ServiceConfig[], { auth }: Call) =>
+  const permitted = (services: readonly ServiceSpec[], { auth }: Call) =>
     auth.confirm().allows({ right: "checks" }, parts.state) ? services : services.map(withoutLoopback);
+  const register = ({ query, body }: OperationInput<"service.setMany">, call: Call) =>
+    call.writeAndReply({ type: query.replace ? "serviceSet" : "instanceSet", services: permitted(body, call) });
   return {
     ...serviceReadHandlers(parts.reads, parts.watches),
     ...balanceHandlers(parts),
-    "service.set": ({ body }, call) => call.writeAndReply({ type: "serviceSet", services: permitted(body, call) }),
-    "service.delete": ({ body }, call) => call.writeAndReply({ type: "serviceDelete", names: body }),
-    "instance.set": ({ query, body }, call) =>
-      call.writeAndReply({ type: "instanceSet", services: permitted(body, call), ...query }),
-    "instance.delete": ({ body }, call) =>
+    "service.set": register,
+    "service.setMany": register,
+    "service.delete": ({ query }, call) => call.writeAndReply({ type: "serviceDelete", names: query.name }),
+    "instance.set": ({ query: { ifLease }, body }, call) =>
+      call.writeAndReply({ type: "instanceSet", services: permitted(body, call), ifLease }),
+    "instance.delete": ({ query }, call) =>
+      call.writeAndReply({ type: "instanceDelete", instances: query.id.map((id) => ({ service: query.name, id })) }),
+    "instance.deleteMany": ({ body }, call) =>
       call.writeAndReply({ type: "instanceDelete", instances: body.map(({ name, id }) => ({ service: name, id })) }),
     "instance.setMode": async ({ query, body }, call) => {
-      const changes = body.map(({ name, ...change }) => ({ service: name, ...change }));
+      const changes = query.id.map((id) => ({ service: query.name, id, ...body }));
       const written = await call.writeAndReply({ type: "instanceMode", changes });
-      return withPropagation(parts.propagation, call, { written, changes, minWaitMs: query.minWait });
+      return withPropagation(parts.propagation, call, { written, changes, minWaitMs: query.minWaitMs });
     },
   };
 }
@@ -44,5 +55,5 @@ export async function withPropagation(
 ): Promise<ModeReply> {
   if (waitMs === 0) return written;
   const options = { waitMs, minWaitMs, signal };
-  return { ...written, propagation: await tracker.waitUntilAcknowledged({ logId: written.logid, changes }, options) };
+  return { ...written, propagation: await tracker.waitUntilAcknowledged({ logId: written.logId, changes }, options) };
 }

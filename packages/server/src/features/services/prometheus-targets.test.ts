@@ -6,8 +6,8 @@ import { prometheusTargets, type TargetGroup } from "./prometheus-targets.ts";
 
 const groupsOf = (services: readonly Service[]): TargetGroup[] => [...prometheusTargets(services)];
 
-function service(name: string, type: string, node: readonly object[]): Service {
-  return serviceOf({ name, type, node }, { health: "critical" });
+function service(name: string, type: string, instances: readonly object[]): Service {
+  return serviceOf({ name, type, instances }, { health: "critical" });
 }
 
 const addresses = (services: readonly Service[]): string[] => groupsOf(services).flatMap(({ targets }) => targets);
@@ -17,17 +17,20 @@ describe("Prometheus targets", () => {
     const meta = { "zone/a": "eu", v: "1" };
     const web = service("web", "tcp", [
       { host: "10.0.0.1", port: 80 },
-      { id: "two", host: "10.0.0.2", port: 80, priority: 7, tags: ["x", "y"], meta },
+      { id: "two", host: "10.0.0.2", port: 80, weight: 7, tags: ["x", "y"], meta },
     ]);
     const alive = {
       ...web,
-      node: [
-        { ...web.node[0]!, health: "passing" as const },
-        { ...web.node[1]!, health: "unreachable" as const },
+      instances: [
+        { ...web.instances[0]!, health: "passing" as const },
+        { ...web.instances[1]!, health: "unreachable" as const },
       ],
     };
     const db = service("db", "pgsql", [{ host: "db", port: 5432, user: "u" }]);
-    const drained = { ...db, node: [{ ...db.node[0]!, health: "passing" as const, mode: "draining" as const }] };
+    const drained = {
+      ...db,
+      instances: [{ ...db.instances[0]!, health: "passing" as const, mode: "draining" as const }],
+    };
     expect(groupsOf([alive, drained])).toEqual([
       {
         targets: ["10.0.0.1:80"],
@@ -88,13 +91,13 @@ describe("Prometheus targets", () => {
 
   it("omit instances without an address and include those without a port", () => {
     const custom = service("c", "custom", [{ script: "/check" }, { script: "/check", port: 9 }]);
-    expect(addresses([custom, service("t", "ttl", [{ host: "worker", ttl: 1_000 }])])).toEqual(["worker"]);
+    expect(addresses([custom, service("t", "ttl", [{ host: "worker", ttlMs: 1_000 }])])).toEqual(["worker"]);
     expect(addresses([])).toEqual([]);
   });
 
   it("have IPv6 addresses in brackets", () => {
     expect(addresses([service("s", "tcp", [{ host: "::1", port: 80 }])])).toEqual(["[::1]:80"]);
-    expect(addresses([service("s", "ttl", [{ host: "::1", ttl: 1_000 }])])).toEqual(["[::1]"]);
+    expect(addresses([service("s", "ttl", [{ host: "::1", ttlMs: 1_000 }])])).toEqual(["[::1]"]);
   });
 
   it("include an address once per registration", () => {
@@ -125,7 +128,7 @@ describe("Prometheus targets", () => {
     const url = "http://10.0.0.5:8080/up?key=k";
     const instance = { id: "site-1", url, tags: ["eu", "v2"], meta: { rack: "r1" } };
     const site = service("site", "web", [instance]);
-    const targets = groupsOf([{ ...site, node: [{ ...site.node[0]!, health: "passing" }] }]);
+    const targets = groupsOf([{ ...site, instances: [{ ...site.instances[0]!, health: "passing" }] }]);
     expect(docs).toContain(`# ${JSON.stringify(targets)}\n`);
     const labels = Object.keys(targets[0]!.labels).map((label) => label.replace(/_meta_rack$/, "_meta_<name>"));
     const [, section = ""] = docs.split("#### For Prometheus\n");

@@ -21,7 +21,7 @@ export interface TargetGroup {
  */
 export function* prometheusTargets(services: readonly Service[]): Generator<TargetGroup> {
   for (const service of services) {
-    for (const instance of service.node) {
+    for (const instance of service.instances) {
       const { host, port } = instanceAddress(instance);
       if (host === null || !isAdvertised(instance)) continue;
       yield { targets: [writtenAddress(host, port)], labels: labelsOf(service, instance) };
@@ -30,7 +30,7 @@ export function* prometheusTargets(services: readonly Service[]): Generator<Targ
 }
 
 function labelsOf({ name, type }: Service, instance: ServiceInstance): Record<string, string> {
-  const { id, status, state, priority, tags, meta } = viewInstance(instance);
+  const { id, inUse, state, weight, tags, meta } = viewInstance(instance);
   const checks = checksOf({ type }, instance);
   const checkUrl = checks.find(({ url }) => url !== undefined)?.url;
   const labels: Record<string, string> = {
@@ -38,8 +38,8 @@ function labelsOf({ name, type }: Service, instance: ServiceInstance): Record<st
     __meta_dister_type: checks[0]?.type ?? "",
     __meta_dister_id: id,
     __meta_dister_state: state,
-    __meta_dister_status: String(status),
-    __meta_dister_priority: String(priority),
+    __meta_dister_in_use: String(inUse),
+    __meta_dister_weight: String(weight),
   };
   // A comma at both ends lets `.*,blue,.*` match a tag at any position.
   if (tags !== undefined && tags.length > 0) labels["__meta_dister_tags"] = `,${joinTags(tags)},`;

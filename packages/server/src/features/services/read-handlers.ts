@@ -7,7 +7,8 @@ import {
   type ServiceView,
 } from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
-import { type Lazy, LazyFields } from "../../dispatch/json-chunks.ts";
+import type { Lazy } from "../../dispatch/json-chunks.ts";
+import { type Page, pageOf } from "../../dispatch/page.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import { prometheusTargets } from "./prometheus-targets.ts";
 import { foundService, type ServiceReads } from "./service-reads.ts";
@@ -15,8 +16,8 @@ import { foundService, type ServiceReads } from "./service-reads.ts";
 /** Services with up to this many instances are converted at once, in less than 0.1 ms. */
 const FEW_INSTANCES = 50;
 
-type ServiceQuery = OperationInput<"service.all">["query"];
-type ServiceRead = "service.targets" | "service.get" | "service.list" | "service.all";
+type ServiceQuery = OperationInput<"service.list">["query"];
+type ServiceRead = "service.targets" | "service.get" | "service.list";
 
 /** Returns the handlers that read services. @param watches - absent on a client node, which forwards long polls. */
 export function serviceReadHandlers(
@@ -25,15 +26,15 @@ export function serviceReadHandlers(
 ): Pick<Handlers, ServiceRead> {
   const readOne = async (name: string, query: ServiceQuery, call: Call) => {
     await watches?.beforeRead({ type: "service", name }, query, call);
-    const answer = await reads.service(name, query.consistency, call, query.maxStale);
-    const service = listed(call.accept(answer, query.maxStale));
-    if (query.index !== undefined) await call.turn();
+    const answer = await reads.service(name, query.consistency, call, query.maxStaleMs);
+    const service = listed(call.accept(answer, query.maxStaleMs));
+    if (query.from !== undefined) await call.turn();
     return { ...answer, value: service, stored: answer.value };
   };
   const readAll = async (query: ServiceQuery, call: Call): Promise<readonly Service[]> => {
     await watches?.beforeRead({ type: "services" }, query, call);
-    const services = call.accept(await reads.services(query.consistency, call, query.maxStale), query.maxStale);
-    if (query.index !== undefined) await call.turn();
+    const services = call.accept(await reads.services(query.consistency, call, query.maxStaleMs), query.maxStaleMs);
+    if (query.from !== undefined) await call.turn();
     return services
       .filter(({ name }) => name.startsWith(query.prefix ?? ""))
       .flatMap((service) => listed(service) ?? [])
@@ -42,22 +43,15 @@ export function serviceReadHandlers(
 
   return {
     "service.get": async ({ query }, call) => {
-      const { name = "" } = query;
+      const { name } = query;
       const answer = await readOne(name, query, call);
       const service = foundService(name, answer);
-      return call.cached([name, query.passing, query.tag], [answer.stored], () => lazyView(filtered(service, query)));
+      return call.cached([name, query.passing, query.tags], [answer.stored], () => lazyView(filtered(service, query)));
     },
     "service.list": async ({ query }, call) => {
-      const { after = "", limit = LIMITS.pageKeysMax } = query;
-      const { items, next } = firstPage(
-        (await readAll(query, call)).filter(({ name }) => name > after),
-        limit,
-      );
+      const page = pageOf(await readAll(query, call), query, ({ name }) => name);
+      const { items, next } = query.limit === 0 ? page : shortened(page);
       return { items: mapLazily(items, lazyView), next };
-    },
-    "service.all": async ({ query }, call) => {
-      const services = await readAll(query, call);
-      return new LazyFields(mapLazily(services, (service) => [service.name, lazyView(service)]));
     },
     "service.targets": async ({ query }, call) => {
       if (!query.name) return prometheusTargets(await readAll(query, call));
@@ -68,27 +62,26 @@ export function serviceReadHandlers(
   };
 }
 
-function filtered(service: Service, { passing, tag }: ServiceQuery): Service {
-  if (passing === undefined && tag === undefined) return service;
+function filtered(service: Service, { passing, tags = [] }: ServiceQuery): Service {
+  if (!passing && tags.length === 0) return service;
   const isChosen = (instance: ServiceInstance): boolean =>
-    (passing === undefined || isHealthy(instance)) && (tag === undefined || instance.tags?.includes(tag) === true);
-  return { ...service, node: service.node.filter(isChosen) };
+    (!passing || isHealthy(instance)) && tags.every((tag) => instance.tags?.includes(tag));
+  return { ...service, instances: service.instances.filter(isChosen) };
 }
 
-/** Returns the first page of services. A page ends at `limit` services, or when it reaches the limit of instances. */
-function firstPage(services: readonly Service[], limit: number): { items: readonly Service[]; next: string | null } {
-  let instances = 0;
-  const full = services.findIndex(({ node }, at) => {
-    instances += node.length;
-    return at + 1 === limit || instances >= LIMITS.pageInstancesMax;
-  });
-  const items = full < 0 ? services : services.slice(0, full + 1);
-  return { items, next: items.length < services.length ? items.at(-1)!.name : null };
+/** Ends a page at the service with which it reaches the limit of instances. */
+function shortened(page: Page<Service>): Page<Service> {
+  let count = 0;
+  for (const [at, { name, instances }] of page.items.slice(0, -1).entries()) {
+    count += instances.length;
+    if (count >= LIMITS.pageInstancesMax) return { items: page.items.slice(0, at + 1), next: name };
+  }
+  return page;
 }
 
 /** Returns the API view of a service. A long list of instances is converted lazily, while it is encoded. */
 function lazyView(service: Service): Lazy<ServiceView> {
-  if (service.node.length <= FEW_INSTANCES) return viewService(service);
-  const { node, ...record } = service;
-  return { ...viewSettings(record), node: mapLazily(node, viewInstance) };
+  if (service.instances.length <= FEW_INSTANCES) return viewService(service);
+  const { instances, ...record } = service;
+  return { ...viewSettings(record), instances: mapLazily(instances, viewInstance) };
 }

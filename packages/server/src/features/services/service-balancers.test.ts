@@ -7,8 +7,8 @@ import { ServiceBalancers } from "./service-balancers.ts";
 
 /** A service with passing instances on these ports. */
 function service(ports: readonly number[], modifyIndex = 1): Service {
-  const node = ports.map((port) => ({ host: "h", port }));
-  return serviceOf({ name: "s", type: "tcp", node }, { health: "passing", modifyIndex });
+  const instances = ports.map((port) => ({ host: "h", port }));
+  return serviceOf({ name: "s", type: "tcp", instances }, { health: "passing", modifyIndex });
 }
 
 it("round-robin continues after a change of the service and restarts after its deletion", () => {
@@ -21,9 +21,9 @@ it("round-robin continues after a change of the service and restarts after its d
 });
 
 describe("slow start", () => {
-  const node = [1, 2].map((port) => ({ host: "h", port }));
+  const instances = [1, 2].map((port) => ({ host: "h", port }));
   const alive = { health: "passing" } as const;
-  const old = serviceOf({ name: "s", type: "tcp", node, slowstart: 10_000 }, { ...alive, statusChangedAtMs: 1 });
+  const old = serviceOf({ name: "s", type: "tcp", instances, slowStartMs: 10_000 }, { ...alive, statusChangedAtMs: 1 });
 
   /** Balancers of a node and a service whose first instance changes. */
   class Bench {
@@ -35,16 +35,16 @@ describe("slow start", () => {
     update(first: Partial<ServiceInstance>): void {
       const { statusChangedAtMs: sinceMs } = first;
       const changed = sinceMs === undefined ? first : { ...first, sinceMs };
-      const node = [{ ...this.#service.node[0]!, ...changed }, old.node[1]!];
-      this.#service = { ...this.#service, node, modifyIndex: this.#service.modifyIndex + 1 };
+      const instances = [{ ...this.#service.instances[0]!, ...changed }, old.instances[1]!];
+      this.#service = { ...this.#service, instances, modifyIndex: this.#service.modifyIndex + 1 };
       this.#balancers.changed("s", this.#service);
     }
 
     /** Registers the service again in reverse order. */
     reverse(): void {
       const modifyIndex = this.#service.modifyIndex + 1;
-      const node = [...this.#service.node].reverse();
-      this.#service = { ...this.#service, node, modifyIndex, definedIndex: modifyIndex };
+      const instances = [...this.#service.instances].reverse();
+      this.#service = { ...this.#service, instances, modifyIndex, definedIndex: modifyIndex };
       this.#balancers.changed("s", this.#service);
     }
 
@@ -144,8 +144,8 @@ describe("slow start", () => {
 
 it("policy first prefers instances by the requested tag order", () => {
   const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
-  const node = ["x", "y"].map((tag, at) => ({ host: "h", port: at + 1, tags: [tag] }));
-  const of = serviceOf({ name: "s", type: "tcp", node }, { health: "passing" });
+  const instances = ["x", "y"].map((tag, at) => ({ host: "h", port: at + 1, tags: [tag] }));
+  const of = serviceOf({ name: "s", type: "tcp", instances }, { health: "passing" });
   const first = (prefer: string[]) => balancers.of(of, { policy: "first", prefer }).pick().id;
   expect([first(["y", "x"]), first(["x"]), first(["y"]), first(["none"])]).toEqual(["h:2", "h:1", "h:2", "h:1"]);
 });
@@ -190,7 +190,10 @@ describe("beyond their memory, the least recently used balancers are removed", (
   it("with large instances that changes have replaced", () => {
     const { balancers, use, kept } = withTwoBalancers();
     const small = service([1], 2);
-    const large = { ...service([1]), node: [{ ...small.node[0]!, meta: { large: "x".repeat(1024 * 1024) } }] };
+    const large = {
+      ...service([1]),
+      instances: [{ ...small.instances[0]!, meta: { large: "x".repeat(1024 * 1024) } }],
+    };
     for (let at = 0; at < 60; at++) {
       const before = named(`s${at}`, large);
       const after = named(`s${at}`, small);
@@ -207,7 +210,7 @@ describe("a balancer that follows changes", () => {
   const anyInstance = fc.record({
     id: fc.constantFrom(..."abcdef".split("")),
     port: fc.constantFrom("1", "2", "3"),
-    priority: fc.constantFrom("0", "1", "5"),
+    weight: fc.constantFrom("0", "1", "5"),
     status: fc.constantFrom(STATUS.dead, STATUS.alive, STATUS.alive),
   });
   const anyStep = fc.record({
@@ -219,11 +222,14 @@ describe("a balancer that follows changes", () => {
   function after(old: Service, given: Partial<ServiceInstance>, does: string): Service {
     const next = { ...old, modifyIndex: old.modifyIndex + 1, nextPosition: old.nextPosition + 1 };
     if (does === "reverse")
-      return { ...next, node: old.node.toReversed().map((one, position) => ({ ...one, position })) };
-    const others = old.node.filter(({ id }) => id !== given.id);
-    const position = old.node.find(({ id }) => id === given.id)?.position ?? old.nextPosition;
-    const added = { ...base.node[0]!, ...given, position, definedIndex: next.modifyIndex };
-    return { ...next, node: does === "remove" ? others : [...others, added].sort((a, b) => a.position - b.position) };
+      return { ...next, instances: old.instances.toReversed().map((one, position) => ({ ...one, position })) };
+    const others = old.instances.filter(({ id }) => id !== given.id);
+    const position = old.instances.find(({ id }) => id === given.id)?.position ?? old.nextPosition;
+    const added = { ...base.instances[0]!, ...given, position, definedIndex: next.modifyIndex };
+    return {
+      ...next,
+      instances: does === "remove" ? others : [...others, added].sort((a, b) => a.position - b.position),
+    };
   }
 
   it("has the same candidates as a new one, also with duplicates and in a new order", () => {
@@ -250,7 +256,7 @@ describe("a balancer that follows changes", () => {
     const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
     const request = { policy: "priority" } as const;
     balancers.of(base, request);
-    const next = after(base, { ...base.node[0]!, id: "new", port: "2" }, "set");
+    const next = after(base, { ...base.instances[0]!, id: "new", port: "2" }, "set");
     const unlisted = Object.defineProperty({ ...next }, "node", { get: () => expect.fail("read all instances") });
     balancers.changed("s", unlisted, changeOf(base, next));
     expect(balancers.of(unlisted, request).size).toBe(2);
@@ -267,33 +273,36 @@ describe("instances at one address", () => {
 
   it("have one eligible instance: the one that was registered last", () => {
     const node = ["a", "b", "c"].map((id) => ({ id, host: "h", port: 1 }));
-    const service = serviceOf({ name: "s", type: "tcp", node: [...node, { id: "d", host: "h", port: 2 }] }, alive);
+    const service = serviceOf({ name: "s", type: "tcp", instances: [...node, { id: "d", host: "h", port: 2 }] }, alive);
     expect(ids(service)).toEqual(["a", "d"]);
-    const restarted = service.node.map((one) => (one.id === "b" ? { ...one, definedIndex: 9 } : one));
-    expect(ids({ ...service, node: restarted })).toEqual(["b", "d"]);
+    const restarted = service.instances.map((one) => (one.id === "b" ? { ...one, definedIndex: 9 } : one));
+    expect(ids({ ...service, instances: restarted })).toEqual(["b", "d"]);
   });
 
   it("replace an ineligible one", () => {
-    const node = ["a", "b", "c", "d"].map((id) => ({ id, host: "h", port: 1, priority: id === "a" ? 0 : 1 }));
-    const service = serviceOf({ name: "s", type: "tcp", node }, alive);
-    const [a, b, c, d] = service.node as [ServiceInstance, ServiceInstance, ServiceInstance, ServiceInstance];
+    const instances = ["a", "b", "c", "d"].map((id) => ({ id, host: "h", port: 1, weight: id === "a" ? 0 : 1 }));
+    const service = serviceOf({ name: "s", type: "tcp", instances }, alive);
+    const [a, b, c, d] = service.instances as [ServiceInstance, ServiceInstance, ServiceInstance, ServiceInstance];
     const changed = {
       ...service,
-      node: [a, { ...b, health: "critical" as const }, { ...c, mode: "draining" as const }, d],
+      instances: [a, { ...b, health: "critical" as const }, { ...c, mode: "draining" as const }, d],
     };
     expect(candidatesOf(changed).map(({ excluded }) => excluded)).toEqual(["weight 0", "critical", "draining", null]);
   });
 
   it("are each eligible by their own tags", () => {
-    const node = ["v2", "v1"].map((id) => ({ id, host: "h", port: 1, tags: [id] }));
-    const service = serviceOf({ name: "s", type: "tcp", node }, alive);
+    const instances = ["v2", "v1"].map((id) => ({ id, host: "h", port: 1, tags: [id] }));
+    const service = serviceOf({ name: "s", type: "tcp", instances }, alive);
     expect([ids(service, ["v2"]), ids(service, ["v1"])]).toEqual([["v2"], ["v1"]]);
   });
 
   it("are all eligible if they have different check URLs or no port", () => {
-    const urls = serviceOf({ name: "s", type: "web", node: [{ url: "http://h/a" }, { url: "http://h/b" }] }, alive);
+    const urls = serviceOf(
+      { name: "s", type: "http", instances: [{ url: "http://h/a" }, { url: "http://h/b" }] },
+      alive,
+    );
     expect(ids(urls)).toHaveLength(2);
-    const workers = ["a", "b"].map((id) => ({ id, host: "h", ttl: 1_000 }));
-    expect(ids(serviceOf({ name: "s", type: "ttl", node: workers }, alive))).toHaveLength(2);
+    const workers = ["a", "b"].map((id) => ({ id, host: "h", ttlMs: 1_000 }));
+    expect(ids(serviceOf({ name: "s", type: "ttl", instances: workers }, alive))).toHaveLength(2);
   });
 });

@@ -38,7 +38,7 @@ export class ServiceBalancers {
         return last;
       }
       const balancer = isValid ? last : this.#create(service, selection, machine);
-      balancer.update(service.node, measures);
+      balancer.update(service.instances, measures);
       return balancer;
     });
   }
@@ -60,7 +60,7 @@ export class ServiceBalancers {
       for (const { id, instance } of change.instances) times.set(id, instance);
       this.#recoveries.set(name, { times, modifyIndex: change.service.modifyIndex });
     } else if (service.modifyIndex > modifyIndex) {
-      times.update(service.node);
+      times.update(service.instances);
       this.#recoveries.set(name, { times, modifyIndex: service.modifyIndex });
     }
   }
@@ -79,6 +79,6 @@ function variantOf(selection: Selection, machine: string | undefined): string {
   return machine === undefined ? selectionKey(selection) : `${machine} ${selectionKey(selection)}`;
 }
 
-function slowStartMs({ slowstart }: Service): number {
-  return Number(slowstart ?? 0);
+function slowStartMs({ slowStartMs }: Service): number {
+  return Number(slowStartMs ?? 0);
 }

@@ -18,19 +18,24 @@ export type ServiceListener = (name: string, service: Service | null, change?: S
 /** Reads of services, on a member or a client node. */
 export interface ServiceReads {
   /** Returns all services, sorted by name. */
-  services(consistency: Consistency, call: Call, maxStale?: number): Promise<Answer<readonly Service[]>>;
-  service(name: string, consistency: Consistency, call: Call, maxStale?: number): Promise<Answer<Service | undefined>>;
+  services(consistency: Consistency, call: Call, maxStaleMs?: number): Promise<Answer<readonly Service[]>>;
+  service(
+    name: string,
+    consistency: Consistency,
+    call: Call,
+    maxStaleMs?: number,
+  ): Promise<Answer<Service | undefined>>;
   onServiceChanged(listener: ServiceListener): void;
 }
 
 export function memberServiceReads(state: StateReader, reads: Reads): ServiceReads {
   return {
-    async services(consistency, _call, maxStale) {
-      await reads.ready(consistency, maxStale);
+    async services(consistency, _call, maxStaleMs) {
+      await reads.ready(consistency, maxStaleMs);
       return reads.answer(state.services(), consistency);
     },
-    async service(name, consistency, _call, maxStale) {
-      await reads.ready(consistency, maxStale);
+    async service(name, consistency, _call, maxStaleMs) {
+      await reads.ready(consistency, maxStaleMs);
       return reads.answer(state.service(name), consistency);
     },
     onServiceChanged(listener) {

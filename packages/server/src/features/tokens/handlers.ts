@@ -13,6 +13,7 @@ import {
   type TokenView,
 } from "@dister/types/internal";
 import type { Handlers, Writes } from "../../dispatch/call.ts";
+import { pageOf, sortedPageOf } from "../../dispatch/page.ts";
 import { describeCaller } from "../../dispatch/policy.ts";
 import type { RecentAudit } from "../../dispatch/recent-audit.ts";
 import type { RequestAuth } from "../../dispatch/request-auth.ts";
@@ -75,15 +76,19 @@ export function tokenHandlers({
       call.logId = (await writes.write({ type: "tokenAdd", token, isFirst: false })).logId;
       return { ...viewToken(token), secret };
     },
-    "token.create": async ({ body: { ttl, ...settings } }, call) => {
+    "token.create": async ({ body: { ttlMs, ...settings } }, call) => {
       if (call.auth.caller.secret === undefined)
         throw forbidden("the cluster has no tokens yet: run `dister token bootstrap` first");
-      const { token, secret } = newToken(rng, { ...settings, expiresMs: ttl === undefined ? 0 : clock.wallMs() + ttl });
+      const { token, secret } = newToken(rng, {
+        ...settings,
+        expiresMs: ttlMs === undefined ? 0 : clock.wallMs() + ttlMs,
+      });
       recordToken(call.auth, token);
       await call.write({ type: "tokenAdd", token, isFirst: false });
       return { ...viewToken(token), secret };
     },
-    "token.list": async () => [...(await currentAccess()).tokens.values()].map(viewToken),
+    "token.list": async ({ query }) =>
+      sortedPageOf([...(await currentAccess()).tokens.values()].map(viewToken), query, ({ id }) => id),
     "token.self": (_input, call) => {
       const { token, rules } = call.auth.confirm();
       const name = token?.name ?? ANONYMOUS;
@@ -92,17 +97,17 @@ export function tokenHandlers({
         reads.answer({ id: token?.id ?? null, name, rules, usage, memberHost: memberHost(members()) }, "local"),
       );
     },
-    "token.revoke": ({ body }, call) => call.writeAndReply({ type: "tokenDelete", ids: body }),
+    "token.revoke": ({ query }, call) => call.writeAndReply({ type: "tokenDelete", ids: query.id }),
 
-    "role.list": async () => [...(await currentAccess()).roles.values()],
+    "role.list": async ({ query }) => sortedPageOf((await currentAccess()).roles.values(), query, ({ name }) => name),
     "role.set": ({ body }, call) => {
       const { name: _name, ...grants } = body;
       call.auth.grants = grants;
       return call.writeAndReply({ type: "roleSet", role: body });
     },
-    "role.delete": ({ body }, call) => call.writeAndReply({ type: "roleDelete", names: body }),
+    "role.delete": ({ query }, call) => call.writeAndReply({ type: "roleDelete", names: query.name }),
 
-    "audit.list": () => recentAudit.newestFirst(),
+    "audit.list": ({ query }) => pageOf(recentAudit.newestFirst(), query),
   };
 }
 

@@ -64,13 +64,13 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
   };
 
   return {
-    "invitation.create": async ({ body: { role, ttl, ...invitation } }, call) => {
+    "invitation.create": async ({ body: { role, ttlMs, ...invitation } }, call) => {
       if (call.auth.caller.secret === undefined)
         throw forbidden("the cluster has no tokens yet: run `dister token bootstrap` first");
       const authority = fingerprintOf(authorityOf(state).cert);
       await removeInvitations((token) => isExpired(token, clock.wallMs()));
       const { name, reusable } = invitation;
-      const expiresMs = reusable && ttl === undefined ? 0 : clock.wallMs() + (ttl ?? INVITATION_MS);
+      const expiresMs = reusable && ttlMs === undefined ? 0 : clock.wallMs() + (ttlMs ?? INVITATION_MS);
       const { token, secret } = newToken(rng, {
         name: `invitation:${role}`,
         rules: [],

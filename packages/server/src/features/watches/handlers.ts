@@ -32,9 +32,9 @@ export function watchHandlers(
     "watch.changes": async ({ query }, call) => {
       const subscriber = open(query, call);
       try {
-        subscriber?.sent(query.from ?? 0);
-        const changes = await watchesOf(call, call.signal).changes(query, query.from ?? 0, call.waitMs);
-        return changes.compacted ? changes : { ...changes, events: shared(changes.events) };
+        subscriber?.sent(query.from);
+        const changes = await watchesOf(call, call.signal).changes(query, query.from, call.waitMs);
+        return { ...changes, events: changes.compacted ? [] : shared(changes.events) };
       } finally {
         subscriber?.end();
       }
@@ -47,8 +47,8 @@ export function watchHandlers(
       try {
         subscriber?.sent(options.from ?? 0);
         for await (const batch of follow((signal) => watchesOf(call, signal), query, options)) {
-          yield batch.logid === undefined ? batch : { ...batch, events: shared(batch.events) };
-          subscriber?.sent(batch.logid ?? 0);
+          yield batch.logId === undefined ? batch : { ...batch, events: shared(batch.events) };
+          subscriber?.sent(batch.logId ?? 0);
         }
       } finally {
         subscriber?.end();
@@ -64,10 +64,10 @@ export function subscriberHandlers(parts: {
 }): Handlers<"subscriber"> {
   return {
     "subscriber.list": ({ query }) => parts.propagation.list(query),
-    "subscriber.acknowledge": async ({ query: { service, name, subscriber, logid, busy, leave } }, call) => {
+    "subscriber.acknowledge": async ({ query: { service, name, subscriber, logId, busy, leave } }, call) => {
       await parts.reads.ready("local");
       const query = { target: serviceTarget(service), name, subscriber };
-      return { logid: await parts.subscribers.acknowledge(query, leave ? undefined : { logid, busy }, call) };
+      return { logId: await parts.subscribers.acknowledge(query, leave ? undefined : { logId, busy }, call) };
     },
   };
 }

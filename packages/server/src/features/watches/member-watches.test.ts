@@ -13,7 +13,7 @@ import {
   type WatchQuery,
   type WatchState,
 } from "@dister/types/internal";
-import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { MemberState } from "../../cluster/member-state.ts";
 import { MemberWatches } from "./member-watches.ts";
@@ -74,13 +74,13 @@ test("a waiting watch is not compacted by any number of changes of other keys", 
   const changes = watches.changes(QUIET, 0, 1_000);
   for (let count = 0; count < 2; count++) await write(busyKeys(LIMITS.changesRetainedMax));
   clock.advance(1_000);
-  expect(await changes).toEqual({ compacted: false, events: [], logid: state.appliedLogId(), cluster: "C" });
+  expect(await changes).toEqual({ compacted: false, events: [], logId: state.appliedLogId(), cluster: "C" });
 });
 
 test("a watch finds a change that follows thousands of changes of other keys", async () => {
   const { state, write, watches } = await open();
   for (const keys of [busyKeys(2_000), busyKeys(2_000), ["quiet"]]) await write(keys);
-  expect(await watches.changes(QUIET, 0, 0)).toMatchObject({ events: [{ key: "quiet" }], logid: state.appliedLogId() });
+  expect(await watches.changes(QUIET, 0, 0)).toMatchObject({ events: [{ key: "quiet" }], logId: state.appliedLogId() });
 });
 
 test("a watch of recent changes skips those that are compacted, or older than one reply", async () => {
@@ -95,7 +95,7 @@ test("a watch of recent changes skips those that are compacted, or older than on
 
 test("recent changes of instances have their time, and the output of a failing check", async () => {
   const { state, apply, watches } = await open();
-  const services = [ServiceConfigSchema.parse({ name: "a", type: "tcp", node: [{ id: "1", host: "h", port: 1 }] })];
+  const services = [ServiceSpecSchema.parse({ name: "a", type: "tcp", instances: [{ id: "1", host: "h", port: 1 }] })];
   const instance = { service: "a", id: "1" };
   await apply({ type: "serviceSet", services });
   const { definedIndex } = state.instance(instance)!;
@@ -125,17 +125,17 @@ test("a watch gets the settings of a service only when they change", async () =>
   const { apply, watches } = await open();
   await apply({ type: "serviceSet", services: [serviceConfig("a", ["1"], 1)] });
   await apply({ type: "instanceSet", services: [serviceConfig("a", ["2"], 1)] });
-  await apply({ type: "serviceSet", services: [{ ...serviceConfig("a", ["1", "2"], 1), slowstart: "5000" }] });
+  await apply({ type: "serviceSet", services: [{ ...serviceConfig("a", ["1", "2"], 1), slowStartMs: "5000" }] });
   await apply({ type: "serviceDelete", names: ["a"] });
   expect(await watches.changes({ target: { type: "services" }, previous: true }, 0, 0)).toMatchObject({
     events: [
       { type: "settings", settings: { name: "a", type: "tcp" }, previous: null },
       { type: "instance", id: "1" },
       { type: "instance", id: "2" },
-      { type: "settings", settings: { slowstart: 5_000 }, previous: { name: "a" } },
+      { type: "settings", settings: { slowStartMs: 5_000 }, previous: { name: "a" } },
       { type: "instance", id: "1", instance: null },
       { type: "instance", id: "2", instance: null },
-      { type: "settings", settings: null, previous: { slowstart: 5_000 } },
+      { type: "settings", settings: null, previous: { slowStartMs: 5_000 } },
     ],
   });
 });
@@ -177,7 +177,7 @@ test.each<[string, WatchQuery]>([
     const existing = names.filter((_, at) => at % 4 > 0);
     await write(existing);
     for (const name of existing) await apply({ type: "serviceSet", services: [serviceConfig(name, ["1"], 1)] });
-    const logid = state.appliedLogId();
+    const logId = state.appliedLogId();
     const expected: WatchEvent[] = [];
     for (let after: string | null | undefined; after !== null; ) {
       const part: WatchState = await source(new AbortController().signal).state(query, after);
@@ -195,13 +195,13 @@ test.each<[string, WatchQuery]>([
       await apply({ type: "serviceSet", services: some().map((name) => serviceConfig(name, [`${port % 2}`], port)) });
       await apply({ type: "serviceDelete", names: some() });
     }
-    expect(received).toEqual([...expected, { type: "progress", logid }]);
+    expect(received).toEqual([...expected, { type: "progress", logId }]);
 
     const changes: WatchEvent[] = [];
-    for (let at = logid; at < state.appliedLogId(); ) {
+    for (let at = logId; at < state.appliedLogId(); ) {
       const found = await watches.changes(query, at, 0);
       changes.push(...(found.compacted ? [] : found.events));
-      at = found.logid;
+      at = found.logId;
     }
     const later: WatchEvent[] = [];
     while (later.length < changes.length)
@@ -231,7 +231,7 @@ test("a watch keeps changes for a busy consumer only within its room, and releas
 });
 
 function serviceConfig(name: string, ids: readonly string[], port: number) {
-  return ServiceConfigSchema.parse({ name, type: "tcp", node: ids.map((id) => ({ id, host: "h", port })) });
+  return ServiceSpecSchema.parse({ name, type: "tcp", instances: ids.map((id) => ({ id, host: "h", port })) });
 }
 
 /** A member with a key with an earlier version that sorts between the busy keys. */

@@ -53,7 +53,7 @@ type Turns = Pick<Call, "isBusy" | "turn">;
 /** The changes of a target up to a log id. */
 interface Found {
   readonly changes: readonly WatchedEvent[];
-  readonly logid: LogId;
+  readonly logId: LogId;
 }
 
 interface MemberWatchesParts {
@@ -91,13 +91,11 @@ export class MemberWatches {
     };
   }
 
-  /** Waits until a read can proceed: until `minIndex` is applied and, for a long poll, until the target changes after `index`. */
-  beforeRead(target: WatchTarget, { index, minIndex }: WaitingRead, call: Call): Promise<unknown> | undefined {
-    const applied = minIndex === undefined ? undefined : this.#parts.reads.applied(minIndex);
-    if (index === undefined) return applied;
-    return Promise.resolve(applied).then(() =>
-      this.#wait({ target, previous: false }, index, call.waitMs, call.signal),
-    );
+  /** Waits until a read can proceed: until `minLogId` is applied and, for a long poll, until the target changes after `index`. */
+  beforeRead(target: WatchTarget, { from, minLogId }: WaitingRead, call: Call): Promise<unknown> | undefined {
+    const applied = minLogId === undefined ? undefined : this.#parts.reads.applied(minLogId);
+    if (from === undefined) return applied;
+    return Promise.resolve(applied).then(() => this.#wait({ target, previous: false }, from, call.waitMs, call.signal));
   }
 
   /**
@@ -110,9 +108,9 @@ export class MemberWatches {
     if (position !== state.appliedLogId() && scheduler.isBusy) await scheduler.next();
     const found = position === undefined ? undefined : this.#since(query, position);
     const { cluster } = self;
-    if (found === undefined) return { compacted: true, logid: state.appliedLogId(), cluster };
+    if (found === undefined) return { compacted: true, logId: state.appliedLogId(), cluster };
     // Return the log id even without events. An invisible change produces none, but a drain may wait for its log id.
-    return { compacted: false, events: this.#events(query, found.changes), logid: found.logid, cluster };
+    return { compacted: false, events: this.#events(query, found.changes), logId: found.logId, cluster };
   }
 
   /**
@@ -131,8 +129,8 @@ export class MemberWatches {
     if (found === undefined) return undefined;
     if (found.changes.length > 0) return found.changes[0]!.logId - 1;
     // The target has not changed up to this log id, so it does not matter whether the history still has that part.
-    const woken = waitMs === 0 ? found.logid : await this.#waiting.next(waitTargets(query), waitMs, signal);
-    const unchanged = Math.max(found.logid, woken);
+    const woken = waitMs === 0 ? found.logId : await this.#waiting.next(waitTargets(query), waitMs, signal);
+    const unchanged = Math.max(found.logId, woken);
     // If nothing has changed, first confirm that this node is current. A stale node may have missed a change.
     const confirming = unchanged < state.appliedLogId() ? undefined : reads.current();
     if (confirming !== undefined) await confirming;
@@ -146,17 +144,17 @@ export class MemberWatches {
     await reads.ready("linearizable");
     if (call.isBusy) await call.turn();
     if (target.type === "prefix") {
-      const logid = state.appliedLogId();
+      const logId = state.appliedLogId();
       const { records, more } = readPage(state, { prefix: target.name, after: after ?? "", limit: PAGE_KEYS });
       return {
-        events: records.map((record) => putEvent(record, logid)),
-        logid,
+        events: records.map((record) => putEvent(record, logId)),
+        logId,
         next: more ? records.at(-1)!.key : null,
       };
     }
     if (target.type === "services") return this.#services(query, after ?? "");
     if (target.type === "locks") return this.#locks(target.name, after ?? "");
-    return { events: this.#current(target, query), logid: state.appliedLogId(), next: null };
+    return { events: this.#current(target, query), logId: state.appliedLogId(), next: null };
   }
 
   /** Ends all waits. */
@@ -176,12 +174,12 @@ export class MemberWatches {
     let instances = 0;
     for (const service of state.services()) {
       if (compareText(service.name, after) <= 0) continue;
-      if (instances >= PAGE_INSTANCES) return { events, logid: logId, next: after };
+      if (instances >= PAGE_INSTANCES) return { events, logId, next: after };
       events.push(...serviceEvents(service, logId, query));
-      instances += service.node.length || 1;
+      instances += service.instances.length || 1;
       after = service.name;
     }
-    return { events, logid: logId, next: null };
+    return { events, logId, next: null };
   }
 
   /** Returns the page of the locks with a prefix that follows a name. */
@@ -192,7 +190,7 @@ export class MemberWatches {
     const part = rest.slice(0, PAGE_KEYS);
     return {
       events: part.map((lock) => watchEventOf({ type: "lock", logId, name: lock.name, lock })),
-      logid: logId,
+      logId,
       next: rest.length > part.length ? part.at(-1)!.name : null,
     };
   }
@@ -234,10 +232,10 @@ export class MemberWatches {
   #since(query: WatchQuery, from: LogId): Found | undefined {
     const { state } = this.#parts;
     const changes: WatchedEvent[] = [];
-    let logid = query.recent ? this.#recentStart(query, from) : from;
+    let logId = query.recent ? this.#recentStart(query, from) : from;
     let chars = 0;
     for (;;) {
-      const start = logid;
+      const start = logId;
       const searched = state.changesSince(start, SEARCHED_MAX, (key) => isWatchedKey(query.target, key));
       if (searched.compacted) return undefined;
       const intact = searched.events.filter((event) => !isErased(event, query, state));
@@ -245,14 +243,14 @@ export class MemberWatches {
       // can skip it.
       if (intact.length < searched.events.length && !query.recent) return undefined;
       for (const event of intact) {
-        if (chars > CHARS_MAX && event.logId > logid) return { changes, logid };
-        logid = event.logId;
+        if (chars > CHARS_MAX && event.logId > logId) return { changes, logId };
+        logId = event.logId;
         if (!isWatched(query, event)) continue;
         changes.push(event);
         chars += charsOf(event, query);
       }
-      logid = searched.throughLogId;
-      if (changes.length > 0 || logid === start) return { changes, logid };
+      logId = searched.throughLogId;
+      if (changes.length > 0 || logId === start) return { changes, logId };
     }
   }
 

@@ -92,7 +92,7 @@ class Bench {
   /** Sends an acknowledgment that waits; without a log id, the caller leaves. */
   acknowledge(
     at: string,
-    logid: number | undefined,
+    logId: number | undefined,
     { busy = "", token = "team", subscriber = "1", service = "web" } = {},
   ) {
     const { call, connection } = callOf(token);
@@ -101,7 +101,7 @@ class Bench {
       .get(at)!
       .subscribers.acknowledge(
         { target: serviceTarget(service), name: "shop", subscriber },
-        logid ? { logid, busy } : undefined,
+        logId ? { logId, busy } : undefined,
         call,
       )
       .then((needed) => replies.push(needed));
@@ -167,11 +167,11 @@ describe("a drain", () => {
     ["never acknowledges", BEFORE, ""],
   ])(
     "stops waiting for a token that %s, even under new ids, but still waits for others",
-    async (_name, logid, busy) => {
+    async (_name, logId, busy) => {
       const bench = new Bench();
       const attacked = async () => {
         const startMs = bench.clock.nowMs();
-        bench.acknowledge("B", logid, { busy, token: "reader", subscriber: String(startMs) });
+        bench.acknowledge("B", logId, { busy, token: "reader", subscriber: String(startMs) });
         bench.nodes
           .get("B")!
           .subscribers.open({ target: WEB, name: "shop", subscriber: String(startMs) }, callOf("reader").call);

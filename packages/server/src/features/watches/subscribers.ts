@@ -40,7 +40,7 @@ export interface SubscriberQuery {
  * has open requests.
  */
 interface Acknowledgment {
-  readonly logid: LogId;
+  readonly logId: LogId;
   readonly busy: string;
 }
 
@@ -155,7 +155,7 @@ export class Subscribers {
         const position = this.#acknowledgment(subscriber);
         if (position === undefined) continue;
         const { key, wake } = subscriber;
-        const isBehind = position.logid < needed;
+        const isBehind = position.logId < needed;
         if (isBehind) wake?.(needed);
         if (wake !== undefined && !isBehind && absent.has(key)) moved.push(key);
         const isOverdue = (isBehind || position.busy.split(",").includes("*")) && this.#isOverdue(subscriber, waitedMs);
@@ -180,7 +180,7 @@ export class Subscribers {
         const position = this.#acknowledgment(subscriber);
         // A subscriber that owes an acknowledgment may be stalled, so count only what it has acknowledged, not what it was sent.
         const isDue = position !== undefined && wake === undefined;
-        const logId = Math.max(isDue ? 0 : sentLogId, position?.logid ?? 0);
+        const logId = Math.max(isDue ? 0 : sentLogId, position?.logId ?? 0);
         const behind = Math.max(0, changedIndex - logIdIndex(logId));
         yield [key, { name, token, address, connected: openCount > 0, acknowledges: position !== undefined, behind }];
       }

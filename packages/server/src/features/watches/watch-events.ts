@@ -4,7 +4,7 @@ import {
   isReservedKey,
   listed,
   prefixIncludes,
-  redactNode,
+  redactInstance,
   skipsReservedKeys,
   stateOf,
   viewInstance,
@@ -27,6 +27,7 @@ import type {
   WatchTarget,
   Writers,
 } from "@dister/types/internal";
+import { roleName } from "@dister/types/internal";
 
 export type WatchedEvent = Exclude<ChangeEvent, { type: "lease" | "gap" }>;
 
@@ -81,32 +82,32 @@ export function watchEventsOf(event: WatchedEvent, query: WatchQuery): WatchEven
 }
 
 /** Returns the events that describe a service in the initial state of a watch. */
-export function serviceEvents(service: Service, logid: LogId, query: WatchQuery): WatchEvent[] {
-  const { node, ...record } = service;
+export function serviceEvents(service: Service, logId: LogId, query: WatchQuery): WatchEvent[] {
+  const { instances: node, ...record } = service;
   const { name } = record;
   if (query.records) {
     const instances = node.map((instance) => ({ id: instance.id, instance, previous: null }));
-    return recordEvents({ name, logId: logid, service: record, previous: null, instances }, false);
+    return recordEvents({ name, logId, service: record, previous: null, instances }, false);
   }
-  const instances = showsLastResorts(query) ? node : listed(service)?.node;
+  const instances = showsLastResorts(query) ? node : listed(service)?.instances;
   if (instances === undefined) return [];
   return [
-    { type: "settings", name, settings: viewSettings(record), logid },
-    ...instances.map((one): WatchEvent => ({ type: "instance", name, id: one.id, ...shown(one, query), logid })),
+    { type: "settings", name, settings: viewSettings(record), logId },
+    ...instances.map((one): WatchEvent => ({ type: "instance", name, id: one.id, ...shown(one, query), logId })),
   ];
 }
 
 /** The record of the service, and those of its changed instances. */
 function recordEvents(change: Omit<ServiceChange, "type">, withPrevious: boolean): RecordEvent[] {
-  const { name, logId: logid } = change;
+  const { name, logId } = change;
   const event = <Id, T extends Writers>(id: Id, record: T | null, previous: T | null) => {
     const more = withPrevious && { previous: withoutWriters(previous) };
-    return { type: "record", name, id, record: withoutWriters(record), ...more, logid } as const;
+    return { type: "record", name, id, record: withoutWriters(record), ...more, logId } as const;
   };
   return [
     event(null, change.service, change.previous),
     ...change.instances.map(({ id, instance, previous }) =>
-      event(id, instance && redactNode(instance), withPrevious ? previous && redactNode(previous) : null),
+      event(id, instance && redactInstance(instance), withPrevious ? previous && redactInstance(previous) : null),
     ),
   ];
 }
@@ -119,7 +120,7 @@ function withoutWriters<T extends Writers>(record: T | null) {
 
 /** Returns an event for each instance whose change is visible to the watch. */
 function instanceEvents(change: ServiceChange, query: WatchQuery): WatchEvent[] {
-  const { name, logId: logid, instances, isExpiry } = change;
+  const { name, logId, instances, isExpiry } = change;
   return instances.flatMap(({ id, instance, previous }): WatchEvent[] => {
     const after = shown(instance, query);
     const before = shown(previous, query);
@@ -127,7 +128,7 @@ function instanceEvents(change: ServiceChange, query: WatchQuery): WatchEvent[] 
     const hasExpired = isExpiry && (instance === null || isAbsent(instance));
     const more = { ...(query.previous && { previous: before.instance }), ...(hasExpired && EXPIRED) };
     return [
-      { type: "instance", name, id, ...after, ...more, ...(query.recent && circumstances(change, instance)), logid },
+      { type: "instance", name, id, ...after, ...more, ...(query.recent && circumstances(change, instance)), logId },
     ];
   });
 }
@@ -159,35 +160,39 @@ function settingsEvents(change: ServiceChange, withPrevious: boolean): WatchEven
   const settings = change.service && viewSettings(change.service);
   const previous = change.previous && viewSettings(change.previous);
   if (isDeepStrictEqual(settings, previous)) return [];
-  return [{ type: "settings", name: change.name, settings, ...(withPrevious && { previous }), logid: change.logId }];
+  return [{ type: "settings", name: change.name, settings, ...(withPrevious && { previous }), logId: change.logId }];
 }
 
 /** Converts a change of the state into the event that the API sends. */
 export function watchEventOf(event: Exclude<WatchedEvent, ServiceChange>, withPrevious = false): WatchEvent {
-  const { logId: logid } = event;
+  const { logId } = event;
   switch (event.type) {
     case "kv": {
       const { key, record, previous } = event;
       const more = withPrevious ? { previous } : {};
-      if (record !== null) return putEvent(record, logid, more);
-      return { type: event.isExpiry ? "expire" : "delete", key, ...more, logid };
+      if (record !== null) return putEvent(record, logId, more);
+      return { type: event.isExpiry ? "expire" : "delete", key, ...more, logId };
     }
     case "lock":
-      return { type: "lock", name: event.name, lock: event.lock && viewLock(event.lock), logid };
+      return { type: "lock", name: event.name, lock: event.lock && viewLock(event.lock), logId };
     case "members":
-      return { type: "members", members: event.membership.members, logid };
+      return {
+        type: "members",
+        members: event.membership.members.map((one) => ({ ...one, role: roleName(one.role) })),
+        logId,
+      };
     case "machine":
       return machineEvent(event);
   }
 }
 
-function machineEvent({ machine, previous, logId: logid }: MachineChange): WatchEvent {
+function machineEvent({ machine, previous, logId }: MachineChange): WatchEvent {
   const { owner: _owner, place: _place, ...record } = (machine ?? previous)!;
-  return { type: "machine", machine: record.name.toLowerCase(), record: machine && record, logid };
+  return { type: "machine", machine: record.name.toLowerCase(), record: machine && record, logId };
 }
 
-export function putEvent(record: KvRecord, logid: LogId, more: { previous?: KvRecord | null } = {}): WatchEvent {
-  return { type: "put", ...record, ...more, logid };
+export function putEvent(record: KvRecord, logId: LogId, more: { previous?: KvRecord | null } = {}): WatchEvent {
+  return { type: "put", ...record, ...more, logId };
 }
 
 export function viewLock({ name, claims }: Lock): LockView {

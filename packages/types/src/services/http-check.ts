@@ -27,7 +27,7 @@ export function withLoginAsHeader(check: Record<string, unknown>): Record<string
 }
 
 /**
- * Parses the headers of a `web` check, one `name: value` per line; returns undefined if the text is invalid or has a
+ * Parses the headers of an `http` check, one `name: value` per line; returns undefined if the text is invalid or has a
  * header that checks cannot send.
  */
 export function parseCheckHeaders(text: string): [name: string, value: string][] | undefined {
@@ -46,7 +46,7 @@ export function parseCheckHeaders(text: string): [name: string, value: string][]
 }
 
 /**
- * Parses the expected statuses of a `web` check, for example `200,300-399`, into inclusive ranges; undefined if
+ * Parses the expected statuses of an `http` check, for example `200,300-399`, into inclusive ranges; undefined if
  * invalid.
  */
 export function parseExpectedStatus(text: string): [first: number, last: number][] | undefined {

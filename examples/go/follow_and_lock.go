@@ -11,25 +11,27 @@ import (
 	"time"
 )
 
-func post(path, body string) (data struct{ Lease, Token int }) {
-	reply, err := http.Post(os.Args[1]+path, "application/json", strings.NewReader(body))
+func call(method, path, body string) (data struct{ Lease, Token int }) {
+	request, _ := http.NewRequest(method, os.Args[1]+"/api/v1"+path, strings.NewReader(body))
+	request.Header.Set("content-type", "application/json")
+	reply, err := http.DefaultClient.Do(request)
 	if err != nil || reply.StatusCode != 200 {
 		panic(fmt.Sprint(reply, err))
 	}
-	json.NewDecoder(reply.Body).Decode(&struct{ Data any }{&data})
+	json.NewDecoder(reply.Body).Decode(&data)
 	return data
 }
 
 func main() {
-	post("/kv", `{"color":"blue"}`)
-	lock := post("/lock?wait=60000", `{"name":"painter","ttl":10000}`)
+	call("PUT", "/keys/color", "blue")
+	lock := call("PUT", "/locks/painter?waitMs=60000", `{"ttlMs":10000}`)
 	go func() {
 		for ; ; time.Sleep(3 * time.Second) {
-			post("/lease/renew", fmt.Sprintf("[%d]", lock.Lease))
+			call("POST", fmt.Sprintf("/leases/%d/renew", lock.Lease), "")
 		}
 	}()
-	stream, _ := http.Get(os.Args[1] + "/watch?k=color")
-	post(fmt.Sprintf("/kv?fence=painter:%d", lock.Token), `{"color":"red"}`) // Fails if the lock was lost.
+	stream, _ := http.Get(os.Args[1] + "/api/v1/watch?key=color")
+	call("PUT", fmt.Sprintf("/keys/color?fence=painter:%d", lock.Token), "red") // Fails if the lock was lost.
 	event := struct{ Type, Value string }{}
 	for lines := bufio.NewScanner(stream.Body); event.Value != "red" && lines.Scan(); {
 		field, data, _ := strings.Cut(lines.Text(), ": ")

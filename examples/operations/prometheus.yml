@@ -16,7 +16,7 @@ scrape_configs:
   # Registered services, from the node on this machine, which can be a client node.
   - job_name: services
     http_sd_configs:
-      - url: http://127.0.0.1:4168/service?format=prometheus-sd
+      - url: http://127.0.0.1:4168/api/v1/prometheus/targets
         refresh_interval: 15s
     relabel_configs:
       # Scrape only HTTP services. Keep critical instances, so that `up == 0` raises an alert.

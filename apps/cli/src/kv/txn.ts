@@ -45,7 +45,7 @@ export async function runTransaction(
   return { ...indented({ ...result, results }), exitCode: result.succeeded ? EXIT.done : EXIT.conflict };
 }
 
-/** Decodes a base64 value in one comparison or operation of a transaction file, which has the format of `POST /txn`. */
+/** Decodes a base64 value in one comparison or operation of a transaction file, which has the format of `POST /api/v1/transactions`. */
 function decodedStep(step: Readonly<Record<string, unknown>>): object {
   const { encoding, ...fields } = step;
   return encoding === undefined ? step : { ...fields, value: decodedValue(step, "transaction") };

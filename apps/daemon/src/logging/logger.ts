@@ -28,7 +28,7 @@ export interface LoggerOptions {
 
 const FILES = { bytesMax: 20_000_000, filesMax: 10 };
 /**
- * Maximum number of audit lines in ten seconds for one kind of read, such as `GET /certificate`, per token name. Further calls
+ * Maximum number of audit lines in ten seconds for one kind of read, such as `POST /api/v1/certificates`, per token name. Further calls
  * are only counted.
  */
 const READ_LINES_MAX = 5;

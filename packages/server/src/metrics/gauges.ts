@@ -190,7 +190,7 @@ export function hostGauges(registry: Registry, source: MetricsSource): void {
   gauge(registry, "dister_requests_open", "Requests of the API that wait, run, or stream, including watches.", () =>
     source.openRequests(),
   );
-  gauge(registry, "dister_ready", "1 if this node is ready, as in `GET /health`.", () =>
+  gauge(registry, "dister_ready", "1 if this node is ready, as in `GET /health/ready`.", () =>
     source.notReady() === undefined ? 1 : 0,
   );
   gauge(

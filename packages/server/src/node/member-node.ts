@@ -273,7 +273,7 @@ export class MemberNode {
     for (const { id } of reachable) this.#peers.call(id, "cluster.others", [...nodes]).catch(() => undefined);
   }
 
-  /** The problems that this node knows without asking other nodes. `GET /cluster/status` lists those of all nodes. */
+  /** The problems that this node knows without asking other nodes. `GET /api/v1/cluster/status` lists those of all nodes. */
   get problems(): NodeProblem[] {
     return this.#problems.known;
   }

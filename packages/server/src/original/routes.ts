@@ -70,6 +70,7 @@ function readKeys(key: unknown): OriginalCall {
   if (key !== undefined) return call({ operation: "kv.value", query: { key }, data: unchanged });
   return call({
     operation: "kv.list",
+    query: { limit: String(LIMITS.keysListedMax) },
     data({ items, next }) {
       if (next !== null) throw new DisterError("DISTER_ERR_TOO_MANY_KEYS");
       return Object.fromEntries(items.map(({ key, value }) => [key, value]));

@@ -92,7 +92,7 @@ export const LIMITS = Object.freeze({
   /** Number of instances in one page of services. The page ends with the service that reaches this number. */
   pageInstancesMax: 1_000,
   /**
-   * Number of comparisons in one `POST /txn`, and number of operations in each of its branches. Beyond the limit, the error is
+   * Number of comparisons in one `POST /api/v1/transactions`, and number of operations in each of its branches. Beyond the limit, the error is
    * `DISTER_ERR_INVALID`.
    */
   txnOperationsMax: 1_000,
@@ -151,7 +151,7 @@ export const LIMITS = Object.freeze({
    */
   reportOutputCharsMax: 256,
   /**
-   * Number of instances that one `GET /balance` chooses. It is small because with policy `hash`, each choice scans all instances.
+   * Number of instances that one `GET /api/v1/services/{name}/balance` chooses. It is small because with policy `hash`, each choice scans all instances.
    * Beyond the limit, the error is `DISTER_ERR_INVALID`.
    */
   balanceCountMax: 100,

@@ -41,7 +41,7 @@ export const BackupHeadSchema = z
   .refine(({ secrets, salt }) => (secrets === "encrypted") === (salt !== undefined));
 export type BackupHead = z.output<typeof BackupHeadSchema>;
 
-/** Query of `GET /cluster/snapshot`. */
+/** Query of `GET /api/v1/cluster/snapshot`. */
 export const SnapshotQuerySchema = z.strictObject({
   consistency: ConsistencySchema.default("linearizable"),
 });

@@ -1,8 +1,7 @@
 // A section for each route of the OpenAPI document, and one for each schema that these sections link to.
 
-import { isDeepStrictEqual } from "node:util";
 import { fieldRow, fieldRows, referredName, type Schema, typeOf } from "./json-schema.ts";
-import { blocks, code, linkTo, prose, table, tableBeyond } from "./markdown.ts";
+import { blocks, code, prose, table, tableBeyond } from "./markdown.ts";
 import type { Regions } from "./regions.ts";
 
 export interface OpenApiDocument {
@@ -12,13 +11,16 @@ export interface OpenApiDocument {
 
 type Schemas = Readonly<Record<string, Schema>>;
 
+type Content = Readonly<Record<string, { readonly schema: Schema }>>;
+
 interface Route {
+  readonly "x-operation": string;
+  readonly summary: string;
+  /** The rights. */
+  readonly description: string;
   readonly parameters: readonly (Parameter | { readonly $ref: string })[];
-  readonly requestBody?: {
-    readonly required: boolean;
-    readonly content: Readonly<Record<string, { readonly schema: Schema }>>;
-  };
-  readonly "x-operations": readonly Operation[];
+  readonly requestBody?: { readonly required: boolean; readonly content: Content };
+  readonly responses: { readonly 200?: { readonly content: Content } };
 }
 
 interface Parameter {
@@ -28,72 +30,46 @@ interface Parameter {
   readonly schema: Schema;
 }
 
-interface Operation {
-  readonly name: string;
-  readonly summary: string;
-  readonly rights: string;
-  readonly mediaType: string;
-  /** The name of the schema of a JSON reply. */
-  readonly reply?: string;
-}
-
 const COLUMNS = ["type", "required", "meaning"];
 const FIELD_HEADER = ["field", ...COLUMNS];
 
 /** The schemas that get no section: those of a single operation, and those that the introduction of the page explains. */
-const UNLISTED = /(Body|Data|Reply)$|^(Bytes|Text|ErrorCode)$/;
+const UNLISTED = /(Body|Reply)$|^(Bytes|Text|ErrorCode)$/;
 
 /** Schemas that repeat many fields of another schema. */
 const SIMILAR: Readonly<Record<string, string>> = {
   Check: "InstanceDefinition",
   CheckDefinition: "InstanceDefinition",
-  ClientStatus: "MemberStatus",
   Instance: "InstanceDefinition",
-  KeyItem: "KeyRecord",
   KeyVersion: "KeyRecord",
-  NodeInfo: "Node",
+  NodeSummary: "Node",
+  InstanceSetBody: "InstanceDefinition",
   PutEvent: "KeyRecord",
 };
+
+const isUnlisted = (name: string): boolean => UNLISTED.test(name) && !(name in SIMILAR);
 
 export function httpRegions({ paths, components: { schemas } }: OpenApiDocument): Regions {
   const routes = Object.entries(paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, route]) => ({ heading: `${method.toUpperCase()} ${path}`, route })),
   );
-  const sections = routes.map(({ heading, route }) => {
-    const first = routes.find((other) => isDeepStrictEqual(other.route["x-operations"], route["x-operations"]))!;
-    const text = first.route === route ? describeRoute(route, schemas) : `The same as ${linkTo(first.heading)}.`;
-    return [heading, blocks(`### ${code(heading)}`, text)] as const;
-  });
-  const listed = Object.keys(schemas).filter((name) => !UNLISTED.test(name));
+  const sections = routes.map(
+    ({ heading, route }) => [heading, blocks(`### ${code(heading)}`, describeRoute(route, schemas))] as const,
+  );
+  const listed = Object.keys(schemas).filter((name) => !isUnlisted(name));
   return new Map([...sections, ["schemas", blocks(...listed.map((name) => schemaSection(name, schemas)))]]);
 }
 
 function describeRoute(route: Route, schemas: Schemas): string {
-  const operations = route["x-operations"];
   const parameters = route.parameters
     .filter((parameter) => "name" in parameter)
     .map(({ name, schema, description, required }) => fieldRow(name, { ...schema, description }, required));
-  const replies = operations.map((operation) => {
-    const label = operations.length === 1 ? "Reply" : `Reply of ${code(operation.name)}`;
-    return `**${label}:** ${describeReply(operation, schemas)}`;
-  });
   return blocks(
-    describeOperations(operations),
+    `${prose(route.summary)} (operation ${code(route["x-operation"])}).`,
+    prose(route.description).replace("Rights:", "**Rights:**"),
     table(["parameter", ...COLUMNS], parameters),
     describeBody(route, schemas),
-    ...replies,
-  );
-}
-
-function describeOperations(operations: readonly Operation[]): string {
-  if (operations.length === 1) {
-    const { name, summary, rights } = operations[0]!;
-    return blocks(`${prose(summary)} (operation ${code(name)}).`, `**Rights:** ${prose(rights)}.`);
-  }
-  const rows = operations.map(({ name, summary, rights }) => [code(name), prose(summary), prose(rights)]);
-  return blocks(
-    "The parameters select the first of these operations that fits:",
-    table(["operation", "what it does", "rights"], rows),
+    `**Reply:** ${describeReply(route, schemas)}`,
   );
 }
 
@@ -104,16 +80,16 @@ function describeBody({ requestBody }: Route, schemas: Schemas): string {
   return `**${label}:** ${json === undefined ? "text or bytes." : describeValue(json.schema, schemas)}`;
 }
 
-function describeReply({ reply, mediaType }: Operation, schemas: Schemas): string {
-  if (reply === undefined) return `${code(mediaType)}.`;
-  const schema = schemas[reply]!;
-  const data = schema.allOf?.at(-1)?.properties?.["data"];
-  return data === undefined ? `without the envelope, ${describeValue(schema, schemas)}` : describeValue(data, schemas);
+function describeReply({ responses }: Route, schemas: Schemas): string {
+  const [first] = Object.entries(responses[200]?.content ?? {});
+  if (first === undefined) return "status 204, without a body.";
+  const [mediaType, { schema }] = first;
+  return mediaType === "application/json" ? describeValue(schema, schemas) : `${code(mediaType)}.`;
 }
 
 function describeValue(schema: Schema, schemas: Schemas): string {
   const name = referredName(schema.$ref ?? "");
-  if (UNLISTED.test(name)) return describeValue(schemas[name]!, schemas);
+  if (isUnlisted(name)) return describeValue(schemas[name]!, schemas);
   return blocks(`${typeOf(schema)}.`, table(FIELD_HEADER, fieldRows(schema)));
 }
 

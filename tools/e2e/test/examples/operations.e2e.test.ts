@@ -202,12 +202,12 @@ describe.skipIf(!isInstalled("haproxy"))("haproxy.cfg", () => {
 
     const ask = async (): Promise<number> => {
       const init = { method: "POST", headers: { "content-type": "application/json" }, body: '{"a":"1"}' };
-      return (await fetch(`http://127.0.0.1:${front}/kv`, init).catch(() => null))?.status ?? 0;
+      return (await fetch(`http://127.0.0.1:${front}/api/v1/keys`, init).catch(() => null))?.status ?? 0;
     };
     // The proxy believes in all three until its first checks are over.
     for (let inRow = 0; inRow < 30; ) inRow = (await ask()) === 200 ? inRow + 1 : 0;
     // The name of a web page that had its address changed to that of the proxy.
-    const rebound = get({ port: front, path: "/kv", headers: { host: "page.invalid" } });
+    const rebound = get({ port: front, path: "/api/v1/keys", headers: { host: "page.invalid" } });
     const [response] = (await once(rebound, "response")) as [IncomingMessage];
     expect(response.resume().statusCode).toBe(403);
   });

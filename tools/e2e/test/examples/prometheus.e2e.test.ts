@@ -151,7 +151,7 @@ describe.skipIf(!hasPromtool)("the relabelling of the guide, as promtool does it
   let sd: string;
   beforeAll(async () => {
     node = await startTestNode();
-    const url = `${node.url}/service`;
+    const url = `${node.url}/api/v1/services`;
     sd = `${url}?format=prometheus-sd`;
     const at = (port: number) => ({ host: "127.0.0.1", port });
     const services = [
@@ -161,7 +161,7 @@ describe.skipIf(!hasPromtool)("the relabelling of the guide, as promtool does it
     ];
     const headers = { "content-type": "application/json" };
     const reply = await fetch(url, { method: "POST", headers, body: JSON.stringify(services) });
-    expect(await reply.json()).toMatchObject({ result: 1 });
+    expect(await reply.json()).toMatchObject({ logId: expect.any(Number) });
   });
   afterAll(() => node?.stop());
 

@@ -43,6 +43,17 @@ test("a program with the generated client compiles strictly, without a cast, a v
   expect(unchecked).toEqual([]);
 });
 
+test("no reply is a union, which a program would have to narrow", () => {
+  const { paths, components } = JSON.parse(readFileSync(DOCUMENT, "utf8"));
+  const routes = Object.values<object>(paths).flatMap((methods) => Object.values(methods));
+  for (const { operationId, responses } of routes) {
+    const contents = Object.values<{ schema: { $ref: string } }>(responses[200]?.content ?? {});
+    expect(contents, operationId).toHaveLength(responses[204] ? 0 : 1);
+    for (const { schema } of contents)
+      expect(components.schemas[schema.$ref.split("/").at(-1)!].type, operationId).toMatch(/^(object|array|string)$/);
+  }
+});
+
 test("the program uses the keys, services, balancing, and locks of a node", async () => {
   await using node = await startTestNode();
   const script = `import { main } from "./program.mts"; console.log(JSON.stringify(await main("${node.url}")));`;

@@ -32,7 +32,7 @@ export interface StatusReportParts extends MembersReportParts {
   readonly accounts: Pick<Accounts, "report">;
 }
 
-/** Returns the content of `GET /cluster/status`. */
+/** Returns the content of `GET /api/v1/cluster/status`. */
 export async function statusReport(parts: StatusReportParts): Promise<MemberStatus> {
   const { self, state, identity, transport, clock, host, member } = parts;
   const { status } = member;

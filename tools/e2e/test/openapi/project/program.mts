@@ -10,54 +10,57 @@ export async function main(baseUrl: string) {
   return { keys: await keys(api), services: await services(api), balance: await balance(api), lock: await lock(api) };
 }
 
-async function replyOf<Reply>(call: Promise<{ data?: Reply; error?: Schemas["ErrorReply"] }>): Promise<Reply> {
+async function replyOf<Reply>(call: Promise<{ data?: Reply; error?: Schemas["Problem"] }>): Promise<Reply> {
   const { data, error } = await call;
-  if (data === undefined) throw new Error(error?.message);
+  if (data === undefined) throw new Error(error?.detail);
   return data;
 }
 
 async function keys(api: Client<paths>) {
-  await replyOf(api.POST("/kv", { body: { "shop/color": "blue" } }));
-  const path = { k: "shop/size" };
+  await replyOf(api.POST("/api/v1/keys", { body: { "shop/color": "blue" } }));
+  const key = "shop/size";
+  const params = { path: { key } };
   // The body is the value itself, so it must not be encoded as JSON.
-  await replyOf(api.PUT("/kv/{k}", { params: { path }, body: "large", bodySerializer: (value) => value }));
+  await replyOf(api.PUT("/api/v1/keys/{key}", { params, body: "large", bodySerializer: (value) => value }));
 
-  const { data: page } = await replyOf(api.GET("/kv", { params: { query: { prefix: "shop/" } } }));
-  if (typeof page === "string" || !("items" in page) || typeof page.items === "string") throw new Error("not a page");
+  const page = await replyOf(api.GET("/api/v1/keys", { params: { query: { prefix: "shop/" } } }));
   const values: string[] = page.items.map(({ value }) => value);
 
+  const { version } = await replyOf(api.GET("/api/v1/keys/{key}", { params }));
   await replyOf(
-    api.POST("/txn", { body: { compare: [{ key: path.k, version: 1 }], then: [{ op: "delete", key: path.k }] } }),
+    api.POST("/api/v1/transactions", { body: { compare: [{ key, version }], then: [{ op: "delete", key }] } }),
   );
-  const { error } = await api.GET("/kv/{k}", { params: { path } });
+  const { error } = await api.GET("/api/v1/keys/{key}", { params });
   return { values, afterDelete: error?.code };
 }
 
 async function services(api: Client<paths>) {
-  const node = [{ host: "127.0.0.1", port: 8080, priority: 5, checks: [] }];
-  await replyOf(api.POST("/service", { body: [{ name: "web", node }] }));
-  const reply = await replyOf(api.GET("/service", { params: { query: { limit: 10 } } }));
-  if (!("data" in reply && "items" in reply.data && Array.isArray(reply.data.items))) throw new Error("not a page");
-  const found: Schemas["Service"][] = reply.data.items;
+  const params = { path: { name: "web", id: "127.0.0.1:8080" } };
+  const body = { host: "127.0.0.1", port: 8080, weight: 5, checks: [] };
+  await replyOf(api.PUT("/api/v1/services/{name}/instances/{id}", { params, body }));
+  const { items } = await replyOf(api.GET("/api/v1/services", { params: { query: { limit: 10, passing: true } } }));
   // A service from a reply can be registered again.
-  await replyOf(api.POST("/service", { body: found }));
-  const weights: number[] = found.flatMap((service) => service.node.map(({ priority }) => priority));
+  await replyOf(api.POST("/api/v1/services", { body: items }));
+  const weights: number[] = items.flatMap(({ instances }) => instances.map(({ weight }) => weight));
   return { weights };
 }
 
 async function balance(api: Client<paths>): Promise<{ id: string; port: number | undefined }> {
-  const { data } = await replyOf(api.GET("/balance", { params: { query: { name: "web", policy: "round-robin" } } }));
-  if (!("id" in data)) throw new Error("not an instance");
-  return { id: data.id, port: data.port };
+  const { id, port } = await replyOf(
+    api.GET("/api/v1/services/{name}/balance", { params: { path: { name: "web" }, query: { policy: "round-robin" } } }),
+  );
+  return { id, port };
 }
 
 async function lock(api: Client<paths>) {
-  const body = { name: "backup", ttl: 600_000 };
-  const { name, lease, token } = (await replyOf(api.POST("/lock", { body }))).data;
-  const second = await api.POST("/lock", { body });
-  const write = () => api.POST("/kv", { params: { query: { fence: `${name}:${token}` } }, body: { last: "today" } });
-  await replyOf(api.POST("/lease/renew", { body: [lease] }));
+  const path = { name: "backup" };
+  const acquire = () => api.PUT("/api/v1/locks/{name}", { params: { path }, body: { ttlMs: 600_000 } });
+  const { name, lease, token } = await replyOf(acquire());
+  const second = await acquire();
+  const write = () =>
+    api.POST("/api/v1/keys", { params: { query: { fence: `${name}:${token}` } }, body: { last: "today" } });
+  await replyOf(api.POST("/api/v1/leases/{id}/renew", { params: { path: { id: lease } } }));
   await replyOf(write());
-  await replyOf(api.DELETE("/lock", { body: [{ name, lease }] }));
+  await replyOf(api.DELETE("/api/v1/locks/{name}", { params: { path, query: { lease } } }));
   return { second: second.error?.code, lateWrite: (await write()).error?.code };
 }

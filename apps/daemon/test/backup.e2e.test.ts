@@ -96,7 +96,7 @@ describe("a backup of three nodes", () => {
     expect(await api(cluster.url(2), "GET", "/kv?k=late")).toMatchObject({ status: 404 });
     // Request ids of the old cluster still prevent repeated writes.
     const again = await api(cluster.url(2), "POST", "/kv", { once: "2" }, { "idempotency-key": "only-once" });
-    expect(again.status).toBe(200);
+    expect(again.status).toBe(422);
     expect((await api(cluster.url(2), "GET", "/kv?k=once")).data).toBe("1");
     // The new cluster survives the loss of one node.
     await cluster.kill(0);

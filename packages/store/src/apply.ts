@@ -81,7 +81,7 @@ function decodeChecked(entry: LogEntry): DecodedEntry {
 
 /** Applies a command. If its request id was seen before, returns the stored outcome instead. */
 function applyCommand(state: State, stamped: StampedCommand, events: ChangeEvent[]): CommandOutcome {
-  const { command, wallMs, authorization } = stamped;
+  const { command, wallMs, authorization, fingerprint } = stamped;
   const { requests, appliedLogId: logId } = state;
   const requestId = storedRequestId(stamped.requestId, authorization);
   const request = parseRequestId(requestId);
@@ -115,6 +115,7 @@ function applyCommand(state: State, stamped: StampedCommand, events: ChangeEvent
     if (!(error instanceof Rejection)) throw error;
     outcome = { logId, changed: 0, error: outcomeError(error) };
   }
+  if (fingerprint !== undefined) outcome = { ...outcome, fingerprint };
   if (isAccepted) requests.add(request, outcome, { timeMs: state.logTimeMs, owner: caller });
   else requests.refuse(requestId, outcome);
   return outcome;

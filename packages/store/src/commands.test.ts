@@ -144,6 +144,14 @@ const refusal = (reason: string | RegExp) =>
   expect.objectContaining({ code: "DISTER_ERR_COMMAND", message: expect.stringMatching(reason) });
 
 describe("golden bytes of commands", () => {
+  test("the golden bytes of a fingerprint match in both directions", () => {
+    const bytes = bytesOf(`07 02 ${TIME} 02 7231 ac02 02 00`);
+    const command = { type: "kvDelete", keys: [] } as const;
+    const stamped = { requestId: "r1", timeMs: 86_400_000, wallMs: TIME_MS, fingerprint: 300, command };
+    expect(Buffer.from(encodeCommand(stamped))).toEqual(bytes);
+    expect(decodeCommand(bytes)).toEqual(stamped);
+  });
+
   for (const [name, hex, command] of GOLDEN) {
     test(`the golden bytes of ${name} match in both directions`, () => {
       const stamped = { requestId: "r1", timeMs: 86_400_000, wallMs: TIME_MS, command };

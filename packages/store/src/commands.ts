@@ -36,9 +36,9 @@ export const COMMANDS: CommandDefinitions<Command["type"], State> = {
 };
 
 //  byte 0     1         2          8           14
-// +---------+---------+----------+------------+------------+-----------------+-----+--------------------+
-// | VERSION | PRESENT | LOG TIME | WALL CLOCK | REQUEST ID | (AUTHORIZATION) | TAG | fields of the type |
-// +---------+---------+----------+------------+------------+-----------------+-----+--------------------+
+// +---------+---------+----------+------------+------------+-----------------+---------------+-----+--------------------+
+// | VERSION | PRESENT | LOG TIME | WALL CLOCK | REQUEST ID | (AUTHORIZATION) | (FINGERPRINT) | TAG | fields of the type |
+// +---------+---------+----------+------------+------------+-----------------+---------------+-----+--------------------+
 const VERSION = 7;
 const LOG_TIME_AT = 2;
 
@@ -47,6 +47,7 @@ export const STAMPED_COMMAND: Codec<StampedCommand> = struct<StampedCommand>({
   wallMs: time,
   requestId: chars(LIMITS.requestIdCharsMax),
   authorization: optional(struct<Authorization>({ token: text(0, TOKEN_ID_BYTES), rulesIndex: uint() })),
+  fingerprint: optional(uint()),
   command: union<Command>(COMMANDS),
 });
 
@@ -93,10 +94,10 @@ export type GivenCommand = Pick<StampedCommand, "command"> & Partial<StampedComm
  */
 export function encodeCommand(given: GivenCommand): Uint8Array {
   checkObject("the argument of encodeCommand", given);
-  const { requestId = randomUUID(), wallMs = Date.now(), timeMs = wallMs, authorization, command } = given;
+  const { requestId = randomUUID(), wallMs = Date.now(), timeMs = wallMs, authorization, fingerprint, command } = given;
   const out = new ByteWriter();
   out.byte(VERSION);
-  checkedEncode(out, STAMPED_COMMAND, { timeMs, wallMs, requestId, authorization, command });
+  checkedEncode(out, STAMPED_COMMAND, { timeMs, wallMs, requestId, authorization, fingerprint, command });
   const payload = out.finish();
   const allowed = LIMITS.entryPayloadBytesMax;
   if (payload.length <= allowed) return payload;

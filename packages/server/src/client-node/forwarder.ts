@@ -28,7 +28,7 @@ const SINGLE_ATTEMPT_MS = 6_000;
 const NO_BODY = new Uint8Array(0);
 
 /** A request for a server. */
-interface Outgoing extends Pick<ApiRequest, "operation" | "route" | "query"> {
+interface Outgoing extends Pick<ApiRequest, "operation" | "route" | "query" | "fingerprint"> {
   readonly secret: string | undefined;
   readonly body?: Uint8Array;
   readonly requestId?: string | undefined;

@@ -109,7 +109,8 @@ function forwarding({ reads, forwarder, clock }: ClientParts) {
   return async (call: Call, sent?: unknown): Promise<unknown> => {
     const { operation, route, query, caller } = call.request;
     const body = bodyBytes(sent, operationNamed(operation).body?.limits ?? SMALL_BODY);
-    const request = { operation, route, query, body, secret: caller.secret, requestId: call.requestId };
+    const { requestId, fingerprint } = call;
+    const request = { operation, route, query, body, secret: caller.secret, requestId, fingerprint };
     const endMs = clock.nowMs() + call.waitMs;
     const poll = async (signal: AbortSignal): Promise<Reply> => {
       const reply = await forwarder.send({ ...request, wait: { ms: Math.max(1, endMs - clock.nowMs()), signal } });

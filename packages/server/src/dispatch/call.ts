@@ -28,6 +28,7 @@ export interface WriteSource {
   /** The address of the caller. It determines which machine a loopback address in a check refers to. */
   readonly address: string;
   readonly requestId?: string | undefined;
+  readonly fingerprint?: number | undefined;
   readonly auth?: RequestAuth | undefined;
 }
 
@@ -59,6 +60,8 @@ export class Call {
   waitMs = 0;
   /** The id with which the caller can safely retry this request, after validation. It is set only for writes. */
   requestId: string | undefined;
+  /** Tells a retry from another request with the same id. */
+  fingerprint: number | undefined;
   readonly #parts: { readonly scheduler: Scheduler; readonly writes?: Writes };
 
   constructor(parts: { control: AccessControl; scheduler: Scheduler; writes?: Writes }, request: ApiRequest) {
@@ -76,8 +79,8 @@ export class Call {
   async write(command: Command): Promise<CommandOutcome> {
     const { writes } = this.#parts;
     invariant(writes !== undefined, "a client node forwards its writes");
-    const { auth, requestId } = this;
-    const outcome = await writes.write(command, { address: auth.caller.address, requestId, auth });
+    const { auth, requestId, fingerprint } = this;
+    const outcome = await writes.write(command, { address: auth.caller.address, requestId, fingerprint, auth });
     this.logId = outcome.logId;
     return outcome;
   }

@@ -14,6 +14,7 @@ import { parseOrThrow, ValueSchema } from "@dister/types/internal/schemas";
 import type { Metrics } from "../metrics/metrics.ts";
 import { Call, type Handlers, type Writes } from "./call.ts";
 import { GENERATED_BYTES } from "./call-account.ts";
+import { fingerprintOf, needsFingerprint } from "./fingerprint.ts";
 import { Gathering } from "./gathering.ts";
 import { charsOf, isSmall } from "./json-chunks.ts";
 import { decodeUtf8, parseJson } from "./json-text.ts";
@@ -31,7 +32,7 @@ interface SharedParts {
 }
 
 /**
- * A member has a handler for every operation. A client node forwards the operations that have none, without parsing their bodies.
+ * A member has a handler for every operation. A client node forwards the operations that have none, and leaves validation to a server.
  */
 export type DispatcherParts = SharedParts &
   (
@@ -145,11 +146,14 @@ export class Dispatcher {
     if (call.waitMs > 0 || operation.stream === "events") request.hold?.(call.waitMs);
 
     const handler = handlers[request.operation] as ((input: object, call: Call) => unknown) | undefined;
-    if (handler === undefined) return forward?.(call, sent);
+    const isCompared = needsFingerprint(call.requestId);
+    if (handler === undefined && !isCompared) return forward?.(call, sent);
     const isLarge = sent instanceof Uint8Array && sent.length > SMALL_BODY_BYTES;
     if (isLarge) await scheduler.next(request.account.caller);
     const decoded = operation.body && decodeBody(sent, operation.body.limits);
     if (isLarge) await scheduler.next(request.account.caller);
+    if (isCompared) call.fingerprint = request.fingerprint ?? fingerprintOf(request.operation, query, decoded);
+    if (handler === undefined) return forward?.(call, sent);
     const input = { query, body: operation.body?.parse(decoded, query) };
     if (isLarge) await scheduler.next(request.account.caller);
 

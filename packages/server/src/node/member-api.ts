@@ -207,12 +207,12 @@ function memberWrites(
       ? self
       : member.services.raft.membership.members.find((one) => one.address.host === address)?.id;
   return {
-    write(command, { address, requestId, auth } = { address: "" }) {
+    write(command, { address, requestId, fingerprint, auth } = { address: "" }) {
       const propose = (policy?: Policy): Promise<CommandOutcome> => {
         const confined = policy?.confined?.confine(command, state) ?? command;
         const checking = memberAt(address);
         const final = withCheckingMember(confined, checking, checking === self ? loopbackNames : []);
-        return member.services.gateway.write(final, requestId, policy?.authorization);
+        return member.services.gateway.write(final, requestId, policy?.authorization, fingerprint);
       };
       const write = (policy?: Policy): Promise<CommandOutcome> => {
         if (!policy?.confined?.dependsOnState(command)) return propose(policy);

@@ -30,6 +30,7 @@ const ForwardedSchema = z.object({
   query: z.unknown(),
   secret: z.string().optional(),
   requestId: z.unknown().optional(),
+  fingerprint: z.int().min(0).optional(),
   attemptId: z.string().optional(),
   waitMsMax: z.number().min(0).optional(),
   /** The server answers after it has applied this log id, so that the readers of a client node never see an older state. */
@@ -161,6 +162,7 @@ export class ForwardedRequests {
       query,
       requestId,
       attemptId,
+      fingerprint: head.fingerprint,
       waitMsMax,
       caller,
       account,

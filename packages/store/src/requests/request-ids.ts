@@ -183,8 +183,9 @@ export class RequestIds implements Rows<Session> {
       const session = this.#toChange(this.#sessions.get(id)!);
       this.#count(session, -outcomeBytes(outcome));
       this.#removeFromKeys(outcome);
+      const { records: _records, failed: _failed, ...kept } = outcome;
       // The outcome is replaced in place, so that all members keep the outcomes of a session in the same order.
-      this.#remember(session, number, { logId: outcome.logId, changed: outcome.changed, error: ERASED });
+      this.#remember(session, number, { ...kept, error: ERASED });
     }
   }
 

@@ -24,6 +24,7 @@ const OUTCOME = struct<CommandOutcome>({
   error: optional(struct<OutcomeError>({ code: TEXT as Codec<ErrorCode>, message: TEXT, details: DETAILS })),
   failed: optional(uint()),
   records: optional(list(nullable(KV_RECORD), LIMITS.keysPerWriteMax)),
+  fingerprint: optional(uint()),
 });
 
 export const REQUEST_TABLE: Table<StateHead & { readonly requests: RequestIds }, Session> = defineTable({

@@ -56,6 +56,10 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_KEY_NOT_FOUND: decided(404, "data not found"),
   DISTER_ERR_TOO_MANY_KEYS: rejected(400, "too large data size, need a key, a prefix or a page to search"),
   DISTER_ERR_CONFLICT: decided(409, "condition not met: {reason}"),
+  DISTER_ERR_IDEMPOTENCY_KEY_REUSED: decided(
+    422,
+    "the idempotency key {requestId} was already used for another operation or other arguments; nothing was written",
+  ),
   DISTER_ERR_ERASED: decided(
     410,
     "the write was applied, but a purge has erased the values that it returned; do not repeat the write",

@@ -38,6 +38,8 @@ export interface StampedCommand {
   readonly wallMs: number;
   /** Absent for commands of the cluster itself. */
   readonly authorization?: Authorization | undefined;
+  /** A hash of what the caller has sent, which is stored with the outcome. Absent if the request id is numbered. */
+  readonly fingerprint?: number | undefined;
   readonly command: Command;
 }
 
@@ -53,4 +55,6 @@ export interface CommandOutcome {
   readonly failed?: number;
   /** Results of the `get` operations of a transaction, in order; null for a missing key. */
   readonly records?: readonly (KvRecord | null)[];
+  /** The fingerprint of the command that was applied. A request with another one has reused the id, and is no retry. */
+  readonly fingerprint?: number;
 }

@@ -116,10 +116,7 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
 
     "counter.add": async ({ body }, call) => {
       const { logId: logid, changed, records } = await call.write({ type: "kvAdd", ...body });
-      // A reused request id returns the outcome of its first write, which may not have been a counter at all.
-      const value = Number(records?.[0]?.value);
-      if (Number.isSafeInteger(value)) return { logid, changed, value };
-      throw new DisterError("DISTER_ERR_CONFLICT", { reason: "the request id was used for another write" });
+      return { logid, changed, value: Number(records![0]!.value) };
     },
 
     "txn.run": async ({ body: command }, call) => {

@@ -29,7 +29,7 @@ const SINGLE_ATTEMPT_MS = 6_000;
 const NO_BODY = new Uint8Array(0);
 
 /** A request for a server. */
-interface Outgoing extends Pick<ApiRequest, "operation" | "query"> {
+interface Outgoing extends Pick<ApiRequest, "operation" | "query" | "fingerprint"> {
   readonly secret: string | undefined;
   readonly body?: Uint8Array;
   readonly requestId?: string | undefined;

@@ -65,9 +65,9 @@ class OriginalExchange extends HttpExchange {
   }
 
   override async body(ofOperation: BodyLimits): Promise<Buffer | undefined> {
-    if (this.#call.body === undefined) return super.body(ofOperation);
-    const { limits, convert } = this.#call.body;
-    const bytes = await super.body(limits);
+    const { limits = ofOperation, convert } = this.#call.body ?? {};
+    const bytes = (await super.body(limits)) ?? Buffer.alloc(0);
+    if (convert === undefined) return bytes;
     await this.listener.scheduler.next(this.account.caller);
     const { query = this.query, body } = convert(decodeBody(bytes, limits));
     this.query = query;

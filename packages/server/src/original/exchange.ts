@@ -14,6 +14,11 @@ import { ORIGINAL_ROUTES, type OriginalCall } from "./routes.ts";
 /** `/kv/` is left out, because `/kv/$KEY` with an empty variable must not act on all keys. */
 const ORIGINAL_URL = /^(\/kv(?!\/)|\/service|\/balance|\/node)\/?(?:\?(.*))?$/;
 
+const ORIGINAL_ERRORS: Partial<Record<ApiError["code"], object>> = {
+  DISTER_ERR_KEY_NOT_FOUND: { message: "data not found" },
+  DISTER_ERR_NO_HEALTHY_INSTANCE: { code: "DISTER_ERR_NO_HEALTHY_NODE" },
+};
+
 export function isOriginalUrl(url: string): boolean {
   return ORIGINAL_URL.test(url);
 }
@@ -44,12 +49,7 @@ export function originalExchange(listener: HttpListener, response: ServerRespons
 
 /** Returns the envelope of an error. */
 export function originalError({ code, detail, details }: ApiError): object {
-  const failure = {
-    result: 0,
-    message: code === "DISTER_ERR_KEY_NOT_FOUND" ? "data not found" : detail,
-    data: null,
-    code,
-  };
+  const failure = { result: 0, message: detail, data: null, code, ...ORIGINAL_ERRORS[code] };
   const own = details?.["field"];
   if (typeof own !== "string") return { ...failure, details };
   const field = originalPath(own);

@@ -6,13 +6,13 @@ export { type CustomChecks, type CustomProbeOptions, customProbe } from "./probe
 export type { DatabaseProbeOptions } from "./probes/database-probe.ts";
 export type { HostOptions } from "./probes/driver-socket.ts";
 export { type GrpcProbeOptions, grpcProbe } from "./probes/grpc-probe.ts";
+export { type HttpProbeOptions, httpProbe } from "./probes/http-probe.ts";
 export { mysqlProbe } from "./probes/mysql-probe.ts";
 export { pgsqlProbe } from "./probes/pgsql-probe.ts";
 export type { ProbeComponents, ProbeFailure, ProbeOptions, ProbeResult } from "./probes/probe.ts";
 export { type RedisProbeOptions, redisProbe } from "./probes/redis-probe.ts";
 export { sharedLookup } from "./probes/shared-lookup.ts";
 export { type TcpProbeOptions, tcpProbe } from "./probes/tcp-probe.ts";
-export { type WebProbeOptions, webProbe } from "./probes/web-probe.ts";
 export {
   CheckScheduler,
   type CheckSchedulerComponents,

@@ -2,6 +2,6 @@
 export { allowChecks } from "./probes/address-guard.ts";
 export { SCRIPT_OUTPUT_CHARS_MAX } from "./probes/custom-probe.ts";
 export { TARGET_BYTES_MAX } from "./probes/driver-socket.ts";
+export { ANSWER_BYTES_MAX, BODY_BYTES_MAX } from "./probes/http-probe.ts";
 export { OUTPUT_CHARS_MAX } from "./probes/probe.ts";
 export { type ProbedType, type ProbeSettings, probeFor } from "./probes/probe-for.ts";
-export { ANSWER_BYTES_MAX, BODY_BYTES_MAX } from "./probes/web-probe.ts";

@@ -54,7 +54,7 @@ describe.each(TYPES)("a check of the type %s", (type) => {
 });
 
 test.each([
-  ["web", "HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n"],
+  ["http", "HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n"],
   ["redis", "-LOADING\r\n"],
 ] as const)("an unhealthy reply to a check of the type %s is a rejection", async (type, reply) => {
   const { port } = await answering(reply);

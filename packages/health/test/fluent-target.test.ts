@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { grpcProbe, mysqlProbe, type ProbeResult, pgsqlProbe, webProbe } from "../src/index.ts";
+import { grpcProbe, httpProbe, mysqlProbe, type ProbeResult, pgsqlProbe } from "../src/index.ts";
 import { ANSWER_BYTES_MAX, BODY_BYTES_MAX, TARGET_BYTES_MAX } from "../src/internal.ts";
 import { listen } from "./servers.ts";
 
@@ -33,7 +33,7 @@ async function outcome(serve: (socket: Socket) => void, probe: (port: number) =>
 }
 
 describe("a web target", () => {
-  const probe = (port: number) => webProbe({ url: `http://${host}:${port}/`, timeoutMs });
+  const probe = (port: number) => httpProbe({ url: `http://${host}:${port}/`, timeoutMs });
   const tooMuch = [false, `more than ${ANSWER_BYTES_MAX} bytes`];
 
   test.each([

@@ -11,7 +11,7 @@ const PASS = "p4ssw0rd";
 const SECRETS = /p4ssw0rd|us3r|s3rver|127\.0\.0\.1/;
 
 function probe(type: ProbedType, { port, url }: TestServer, timeoutMs: number): Promise<ProbeResult> {
-  const fields = { host: "127.0.0.1", port, url, pass: PASS, ...(type !== "web" && { user: "us3r" }), timeoutMs };
+  const fields = { host: "127.0.0.1", port, url, pass: PASS, ...(type !== "http" && { user: "us3r" }), timeoutMs };
   return probeFor(type, ServiceSpecSchema.parse({ name: "s", type, instances: [fields] }).instances[0]!)();
 }
 
@@ -27,7 +27,7 @@ function endless(words: Buffer | string): (socket: Socket) => void {
   };
 }
 
-const types: ProbedType[] = ["web", "redis", "grpc", "mysql", "pgsql"];
+const types: ProbedType[] = ["http", "redis", "grpc", "mysql", "pgsql"];
 
 /** The first packet of a MySQL server that requests the password in clear text. */
 const CLEAR_PASSWORD = Buffer.concat([

@@ -28,8 +28,10 @@ describe("probeFor", () => {
   test("probeFor uses the URL and the timeout of a web instance", async () => {
     const server = await answering("HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n");
     const hanging = await listen(() => {});
-    expect(await probeFor("web", nodeOf("web", { url: server.url, timeoutMs: 30_000 }))()).toMatchObject({ ok: true });
-    expect(await probeFor("web", nodeOf("web", { url: hanging.url, timeoutMs: 50 }))()).toMatchObject({
+    expect(await probeFor("http", nodeOf("http", { url: server.url, timeoutMs: 30_000 }))()).toMatchObject({
+      ok: true,
+    });
+    expect(await probeFor("http", nodeOf("http", { url: hanging.url, timeoutMs: 50 }))()).toMatchObject({
       output: "timed out after 50 ms",
     });
   });
@@ -41,12 +43,12 @@ describe("probeFor", () => {
 
   test("probeFor refuses an instance without a required field and names the field", () => {
     // Without the address that an instance takes from its URL.
-    const { host: _host, port: _port, ...node } = nodeOf("web", { url: "http://127.0.0.1/" });
+    const { host: _host, port: _port, ...node } = nodeOf("http", { url: "http://127.0.0.1/" });
     expect(() => probeFor("tcp", node)).toThrow("invalid host: got nothing");
     expect(() => probeFor("tcp", { ...node, host: "a" })).toThrow("invalid port: got nothing");
     expect(() => probeFor("mysql", { ...node, host: "a", port: "1" })).toThrow("invalid user: got nothing");
     expect(() => probeFor("custom", node)).toThrow("invalid script: got nothing");
-    expect(() => probeFor("web", nodeOf("tcp", { host: "a", port: 1 }))).toThrow("invalid url: got nothing");
+    expect(() => probeFor("http", nodeOf("tcp", { host: "a", port: 1 }))).toThrow("invalid url: got nothing");
     expect(() => probeFor("ftp" as ProbedType, node)).toThrow("invalid type: got ftp");
   });
 });

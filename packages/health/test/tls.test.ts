@@ -94,10 +94,10 @@ test("a tcp check with TLS succeeds if the certificate is valid", async () => {
 });
 
 test("an http check accepts an unknown certificate only with verify off", async () => {
-  const { port } = await target("web", (socket) => socket.end("HTTP/1.1 200 OK\r\n\r\n"));
+  const { port } = await target("http", (socket) => socket.end("HTTP/1.1 200 OK\r\n\r\n"));
   const check = { url: `https://${host}:${port}/`, tls: false, user: undefined };
-  expect(await probe("web", check, {})).toMatchObject({ ok: false, output: NOT_TRUSTED });
-  expect(await probe("web", { ...check, verify: "off" }, {})).toMatchObject({ ok: true });
+  expect(await probe("http", check, {})).toMatchObject({ ok: false, output: NOT_TRUSTED });
+  expect(await probe("http", { ...check, verify: "off" }, {})).toMatchObject({ ok: true });
 });
 
 test("a grpc check with TLS succeeds with a server of the grpc-js package", async () => {

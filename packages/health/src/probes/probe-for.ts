@@ -1,12 +1,12 @@
 import { CHECK_TYPE_NAMES, type Check, DisterError, type ServiceType } from "@dister/types/internal";
 import { type CustomChecks, customProbe } from "./custom-probe.ts";
 import { grpcProbe } from "./grpc-probe.ts";
+import { httpProbe } from "./http-probe.ts";
 import { mysqlProbe } from "./mysql-probe.ts";
 import { pgsqlProbe } from "./pgsql-probe.ts";
 import type { Probe, ProbeComponents, ProbeOptions } from "./probe.ts";
 import { redisProbe } from "./redis-probe.ts";
 import { tcpProbe } from "./tcp-probe.ts";
-import { webProbe } from "./web-probe.ts";
 
 /** Types with a probe. For the type `ttl`, the application sends reports. */
 export type ProbedType = Exclude<ServiceType, "ttl">;
@@ -39,7 +39,7 @@ export function probeFor(type: ProbedType, check: Omit<Check, "id" | "type">, se
       const { method, headers, body, expect, contains, equals } = check;
       const request = { url: required("url"), method, headers, body, redirects: Number(check.redirects ?? 0) };
       const options = { ...request, expect, contains, equals, ...common };
-      return run(options, webProbe, components);
+      return run(options, httpProbe, components);
     }
     case "mysql":
       return run(login(), mysqlProbe, components);

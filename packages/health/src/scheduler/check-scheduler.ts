@@ -110,7 +110,7 @@ interface Run {
  *   clock: systemClock,
  *   rng: systemRng,
  *   logger: console,
- *   prober: ({ key, timeoutMs }, signal) => webProbe({ url: key, timeoutMs, signal }),
+ *   prober: ({ key, timeoutMs }, signal) => httpProbe({ url: key, timeoutMs, signal }),
  *   onState: (key) => console.log(key, scheduler.report(key).state),
  * });
  * const timing = { intervalMs: 2_000, timeoutMs: 1_000, rise: 1, fall: 2 };

@@ -14,7 +14,7 @@ import { LOGIN, mariadb, nginx, postgres, redis } from "./recipes.ts";
 const WRONG = "wr0ng";
 
 function probe(type: ProbedType, fields: Record<string, unknown>, settings?: ProbeSettings): Promise<ProbeResult> {
-  const node: InstanceSpec = ServiceSpecSchema.parse({ name: "s", type, instances: [{ timeout: 20_000, ...fields }] })
+  const node: InstanceSpec = ServiceSpecSchema.parse({ name: "s", type, instances: [{ timeoutMs: 20_000, ...fields }] })
     .instances[0]!;
   return probeFor(type, node, settings)();
 }
@@ -134,7 +134,7 @@ describe.each(kinds)("$type against a real $name", ({ type, recipe, fields, good
     test("a check of a paused server times out, and the resumed server is up", async () => {
       server.pause();
       const output = "timed out after 150 ms";
-      expect(await probe(type, { ...fields(server.port), timeout: 150 })).toMatchObject({ ok: false, output });
+      expect(await probe(type, { ...fields(server.port), timeoutMs: 150 })).toMatchObject({ ok: false, output });
       server.resume();
       expect(await probe(type, fields(server.port))).toMatchObject({ ok: true });
     });

@@ -61,13 +61,13 @@ class Watch {
       const { instances } = ServiceSpecSchema.parse({
         name: "s",
         type,
-        instances: [{ timeout: TIMEOUT_MS, ...fields }],
+        instances: [{ timeoutMs: TIMEOUT_MS, ...fields }],
       });
       const pace = { intervalMs: 100, timeoutMs: TIMEOUT_MS, rise: 1, fall: 2 };
       return { key: type, definedIndex: 1, ...pace, status: dead, type, node: instances[0]! };
     };
     this.#targets = [
-      target("web", { url: `http://127.0.0.1:${port}/`, contains: "well" }),
+      target("http", { url: `http://127.0.0.1:${port}/`, contains: "well" }),
       target("tcp", { host: "127.0.0.1", port }),
     ];
     this.#scheduler = new CheckScheduler<Target>({
@@ -131,9 +131,9 @@ describe.skipIf(isMissing)("web and tcp checks of a real HAProxy in front of two
   });
 
   test("web and tcp are up", async () => {
-    await watch.becomes("web", alive);
+    await watch.becomes("http", alive);
     await watch.becomes("tcp", alive);
-    expect(watch.statuses).toEqual({ web: [alive, "status 200"], tcp: [alive, "connected"] });
+    expect(watch.statuses).toEqual({ http: [alive, "status 200"], tcp: [alive, "connected"] });
   });
 
   test("nothing changes if one application stops, because the proxy uses the other one", async () => {
@@ -145,11 +145,11 @@ describe.skipIf(isMissing)("web and tcp checks of a real HAProxy in front of two
 
   test("without applications, web is down with the 503 of the proxy, and tcp is up", async () => {
     await two.stop();
-    await watch.becomes("web", dead);
+    await watch.becomes("http", dead);
     await watch.checks(5);
-    expect(watch.statuses).toEqual({ web: [dead, "status 503"], tcp: [alive, "connected"] });
+    expect(watch.statuses).toEqual({ http: [dead, "status 503"], tcp: [alive, "connected"] });
     await one.start();
-    await watch.becomes("web", alive);
+    await watch.becomes("http", alive);
     await two.start();
   });
 
@@ -162,19 +162,19 @@ describe.skipIf(isMissing)("web and tcp checks of a real HAProxy in front of two
 
   test("if the applications hang, web times out and is down, and tcp is up", async () => {
     for (const application of applications) application.serves = "never";
-    await watch.becomes("web", dead);
-    expect(watch.statuses).toEqual({ web: [dead, `timed out after ${TIMEOUT_MS} ms`], tcp: [alive, "connected"] });
+    await watch.becomes("http", dead);
+    expect(watch.statuses).toEqual({ http: [dead, `timed out after ${TIMEOUT_MS} ms`], tcp: [alive, "connected"] });
     for (const application of applications) application.serves = "at once";
-    await watch.becomes("web", alive);
+    await watch.becomes("http", alive);
   });
 
   test("web and tcp are down while the proxy is killed, and up after its restart", async () => {
     await proxy.kill();
-    await watch.becomes("web", dead);
+    await watch.becomes("http", dead);
     await watch.becomes("tcp", dead);
-    expect(watch.statuses).toEqual({ web: [dead, "connect ECONNREFUSED"], tcp: [dead, "connect ECONNREFUSED"] });
+    expect(watch.statuses).toEqual({ http: [dead, "connect ECONNREFUSED"], tcp: [dead, "connect ECONNREFUSED"] });
     await proxy.restart();
-    await watch.becomes("web", alive);
+    await watch.becomes("http", alive);
     await watch.becomes("tcp", alive);
   });
 });

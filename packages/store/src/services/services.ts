@@ -41,8 +41,8 @@ export function countInstance(tally: Tally, { instance, bytes }: Omit<StoredInst
  * Returns how many probes per minute an instance causes. An instance without `checks` has a single check of its service's type,
  * which is a `ttl` check, and needs no probes, if the field `ttl` is set.
  */
-function probesPerMinute({ checks, ttlMs, intervalMs: interval }: ServiceInstance): number {
-  const perMinute = (intervalMs = interval): number =>
+function probesPerMinute({ checks, ttlMs, intervalMs: ofInstance }: ServiceInstance): number {
+  const perMinute = (intervalMs = ofInstance): number =>
     Math.ceil(60_000 / Math.max(Number(intervalMs) || 0, LIMITS.checkIntervalMsMin));
   if (checks === undefined) return ttlMs === undefined ? perMinute() : 0;
   return checks.reduce((sum, check) => sum + (check.type === "ttl" ? 0 : perMinute(check.intervalMs)), 0);

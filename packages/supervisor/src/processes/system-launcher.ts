@@ -1,7 +1,7 @@
 // Runs the program of a supervisor as real processes: with their ports, their environment, and their checks.
 
 import { realpathSync, statSync } from "node:fs";
-import { type ProbeResult, tcpProbe, webProbe } from "@dister/health";
+import { httpProbe, type ProbeResult, tcpProbe } from "@dister/health";
 import { durationText, isSealed, RELEASE_VARIABLE } from "@dister/model";
 import { RUN_VARIABLE } from "@dister/model/deploys";
 import { sleep, writtenAddress } from "@dister/types/internal";
@@ -412,12 +412,12 @@ async function checkOnce(
   switch (check.type) {
     case "http": {
       const url = `http://${writtenAddress(HOST, port)}${check.path}`;
-      return resultOf(await webProbe({ url, headers: check.headers.join("\n"), expect: "2xx", timeoutMs, signal }));
+      return resultOf(await httpProbe({ url, headers: check.headers.join("\n"), expect: "2xx", timeoutMs, signal }));
     }
     case "reply": {
       if (hasRecentReply) return resultOf(await tcpProbe({ host: HOST, port, timeoutMs, signal }));
       const url = `http://${writtenAddress(HOST, port)}${ALIVE_PATH}`;
-      return signOfLife(await webProbe({ url, method: "HEAD", headers: check.headers.join("\n"), timeoutMs, signal }));
+      return signOfLife(await httpProbe({ url, method: "HEAD", headers: check.headers.join("\n"), timeoutMs, signal }));
     }
     case "tcp":
       return resultOf(await tcpProbe({ host: HOST, port, timeoutMs, signal }));

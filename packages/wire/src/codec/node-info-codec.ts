@@ -101,29 +101,14 @@ export function readNodeInfo(input: MessageReader): NodeInfo {
   const status = readUpTo(input, 1, "status") as Status;
   const role = readUpTo(input, 2, "role") as Role;
   const raft = readUpTo(input, 2, "raft role") as RaftRole;
-  const logId = input.u53();
+  const logid = input.u53();
   const serviceid = input.u53();
   const ports = { raft: input.u16(), repl: input.u16(), api: input.u16() };
   const cluster = readUpTo(input, 1, "cluster mark") === 1 ? readId(input) : "";
   const stateVersion = input.u8();
   if (stateVersion === 0) throw badMessage("state version 0 is unknown");
   const boot = readId(input);
-  return {
-    name,
-    group,
-    id,
-    ip,
-    status,
-    role,
-    raft,
-    logid: logId,
-    serviceid,
-    version,
-    ports,
-    cluster,
-    stateVersion,
-    boot,
-  };
+  return { name, group, id, ip, status, role, raft, logid, serviceid, version, ports, cluster, stateVersion, boot };
 }
 
 function readText(input: MessageReader): string {

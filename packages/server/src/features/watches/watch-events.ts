@@ -83,13 +83,13 @@ export function watchEventsOf(event: WatchedEvent, query: WatchQuery): WatchEven
 
 /** Returns the events that describe a service in the initial state of a watch. */
 export function serviceEvents(service: Service, logId: LogId, query: WatchQuery): WatchEvent[] {
-  const { instances: node, ...record } = service;
+  const { instances: stored, ...record } = service;
   const { name } = record;
   if (query.records) {
-    const instances = node.map((instance) => ({ id: instance.id, instance, previous: null }));
+    const instances = stored.map((instance) => ({ id: instance.id, instance, previous: null }));
     return recordEvents({ name, logId, service: record, previous: null, instances }, false);
   }
-  const instances = showsLastResorts(query) ? node : listed(service)?.instances;
+  const instances = showsLastResorts(query) ? stored : listed(service)?.instances;
   if (instances === undefined) return [];
   return [
     { type: "settings", name, settings: viewSettings(record), logId },

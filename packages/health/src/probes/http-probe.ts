@@ -4,6 +4,15 @@ import { type Clock, DisterError, parseCheckHeaders, parseExpectedStatus } from 
 import { systemClock } from "@dister/types/internal/system";
 import { allowAddress, guardedLookup } from "./address-guard.ts";
 import {
+  type HttpRequest,
+  hostHeaderOf,
+  isHttp,
+  REDIRECT_STATUSES,
+  redirected,
+  requestText,
+  withoutBrackets,
+} from "./http-request.ts";
+import {
   type Finish,
   failureOf,
   type ProbeComponents,
@@ -13,18 +22,9 @@ import {
   runProbe,
 } from "./probe.ts";
 import { type ResponseHandler, ResponseReader } from "./response-reader.ts";
-import {
-  hostHeaderOf,
-  isHttp,
-  REDIRECT_STATUSES,
-  redirected,
-  requestText,
-  type WebRequest,
-  withoutBrackets,
-} from "./web-request.ts";
 
-/** The request of {@link webProbe}, and the response that counts as healthy. By default, a GET must get the status 200. */
-export interface WebProbeOptions extends ProbeOptions {
+/** The request of {@link httpProbe}, and the response that counts as healthy. By default, a GET must get the status 200. */
+export interface HttpProbeOptions extends ProbeOptions {
   /** An http or https URL without user and password. */
   readonly url: string;
   /** Default: `GET`. */
@@ -69,17 +69,17 @@ const REST_IDLE_MS = 1_000;
  * @throws DisterError `DISTER_ERR_INVALID` for malformed `headers` or `expect`.
  * @example
  * ```js
- * const { ok, output } = await webProbe({ url: "http://127.0.0.1:8080/health", expect: "200-299", timeoutMs: 2_000 });
+ * const { ok, output } = await httpProbe({ url: "http://127.0.0.1:8080/health", expect: "200-299", timeoutMs: 2_000 });
  * ```
  */
-export async function webProbe(options: WebProbeOptions, components: ProbeComponents = {}): Promise<ProbeResult> {
+export async function httpProbe(options: HttpProbeOptions, components: ProbeComponents = {}): Promise<ProbeResult> {
   const expectation = expectationOf(options);
   const headers = read("headers", options.headers ?? "", parseCheckHeaders);
   const { method = "GET", body, redirects = 0, allow = allowAddress } = options;
   return runProbe(options, components, (finish) => {
     const closers: (() => void)[] = [];
     let isEnded = false;
-    const send = (request: WebRequest): void => {
+    const send = (request: HttpRequest): void => {
       const follow = (status: number, location: string): void => {
         const next = redirected(request, status, location);
         if (next === undefined) finish("rejected", `status ${status}, invalid location`);
@@ -108,7 +108,7 @@ export async function webProbe(options: WebProbeOptions, components: ProbeCompon
 }
 
 interface ExchangeParts {
-  readonly options: WebProbeOptions;
+  readonly options: HttpProbeOptions;
   readonly components: ProbeComponents;
   readonly expectation: Expectation;
   readonly finish: Finish;
@@ -120,7 +120,7 @@ interface ExchangeParts {
  * @returns a function that closes the connection.
  */
 function exchange(
-  request: WebRequest,
+  request: HttpRequest,
   { options, components, expectation, finish, follow }: ExchangeParts,
 ): () => void {
   const socket = open(request, options, components);
@@ -162,7 +162,7 @@ function exchange(
 }
 
 /** Opens the connection for a request. With https, the certificate must be valid for the name in the header `Host`. */
-function open(request: WebRequest, { secureContext, verify }: WebProbeOptions, components: ProbeComponents): Socket {
+function open(request: HttpRequest, { secureContext, verify }: HttpProbeOptions, components: ProbeComponents): Socket {
   const { url, allow } = request;
   const host = withoutBrackets(url.hostname);
   const lookup = guardedLookup(host, allow, components.lookup);
@@ -218,7 +218,7 @@ interface Expectation {
   readonly mismatch: (body: () => Buffer, complete: boolean) => string | undefined;
 }
 
-function expectationOf({ expect, contains, equals }: WebProbeOptions): Expectation {
+function expectationOf({ expect, contains, equals }: HttpProbeOptions): Expectation {
   const statuses = read("expect", expect ?? "200", parseExpectedStatus);
   const mismatch: Expectation["mismatch"] = (body, complete) => {
     // Compare bytes and not text, so that a binary body simply does not match.

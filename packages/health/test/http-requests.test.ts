@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, onTestFinished, test } from "vitest";
 import { type ProbeSettings, probeFor } from "../src/internal.ts";
-import { redirected } from "../src/probes/web-request.ts";
+import { redirected } from "../src/probes/http-request.ts";
 
 const REQUEST = { method: "POST", headers: "x-key: s3cret", body: "ä" };
 
@@ -27,7 +27,7 @@ async function target() {
 
 function probe(url: string, fields: object, settings?: ProbeSettings) {
   const instances = [{ url, timeoutMs: 60_000, redirects: 10, ...fields }];
-  return probeFor("web", ServiceSpecSchema.parse({ name: "s", type: "http", instances }).instances[0]!, settings)();
+  return probeFor("http", ServiceSpecSchema.parse({ name: "s", type: "http", instances }).instances[0]!, settings)();
 }
 
 test("an http check sends its method, its body, and the login of its URL", async () => {

@@ -4,7 +4,7 @@ import type { AllowAddress } from "./address-guard.ts";
 export type Header = readonly [name: string, value: string];
 
 /** One request of an `http` check. */
-export interface WebRequest {
+export interface HttpRequest {
   readonly url: URL;
   readonly method: string;
   /** The headers from the check's definition, without the default headers. */
@@ -21,11 +21,11 @@ const DEFAULT_HEADERS: readonly Header[] = [
 ];
 
 /** Returns the `Host` header to send. If the check defines several, the last counts. */
-export function hostHeaderOf({ url, headers }: WebRequest): Header {
+export function hostHeaderOf({ url, headers }: HttpRequest): Header {
   return headers.findLast(([name]) => name.toLowerCase() === "host") ?? ["Host", url.host];
 }
 
-export function requestText(request: WebRequest): string {
+export function requestText(request: HttpRequest): string {
   const { url, method, headers, body } = request;
   const hasLength = body !== undefined || !isSafeMethod(method);
   const length: Header[] = hasLength ? [["Content-Length", String(Buffer.byteLength(body ?? ""))]] : [];
@@ -39,7 +39,7 @@ export function requestText(request: WebRequest): string {
  * never sent to another server. Only a target on this machine may redirect to this machine, because checking this machine needs a
  * special right.
  */
-export function redirected(request: WebRequest, status: number, location: string): WebRequest | undefined {
+export function redirected(request: HttpRequest, status: number, location: string): HttpRequest | undefined {
   const url = URL.parse(location, request.url.href);
   if (url === null || !isHttp(url)) return undefined;
   const plain = { ...request, url, method: request.method === "HEAD" ? "HEAD" : "GET", body: undefined };

@@ -5,7 +5,7 @@ import { createSecureContext } from "node:tls";
 import { ManualClock } from "@dister/testing";
 import { until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { webProbe } from "../src/index.ts";
+import { httpProbe } from "../src/index.ts";
 import { BODY_BYTES_MAX, OUTPUT_CHARS_MAX } from "../src/internal.ts";
 import { CERTIFICATE, CERTIFICATE_KEY } from "./certificate.ts";
 import { answering, deadPort, listen } from "./servers.ts";
@@ -16,7 +16,7 @@ const answer = (status: string, body = "", ...headers: string[]): string =>
 
 test("an http check sends a plain GET with connection: close and accepts status 200", async () => {
   const server = await answering(answer("200 OK", "fine"));
-  expect(await webProbe({ url: `${server.url}health?full=1`, timeoutMs })).toMatchObject({
+  expect(await httpProbe({ url: `${server.url}health?full=1`, timeoutMs })).toMatchObject({
     ok: true,
     output: "status 200",
   });
@@ -28,7 +28,7 @@ test("an http check sends a plain GET with connection: close and accepts status 
 
 test("an http check reads a body without a length to the end of the connection", async () => {
   const server = await answering("HTTP/1.0 200 OK\r\n\r\nall of it");
-  expect(await webProbe({ url: server.url, timeoutMs })).toMatchObject({ ok: true, output: "status 200" });
+  expect(await httpProbe({ url: server.url, timeoutMs })).toMatchObject({ ok: true, output: "status 200" });
 });
 
 test.each(["201 Created", "204 No Content", "404 Not Found", "500 Internal Server Error", "503 Service Unavailable"])(
@@ -36,7 +36,7 @@ test.each(["201 Created", "204 No Content", "404 Not Found", "500 Internal Serve
   async (status) => {
     const server = await answering(answer(status));
     const code = Number.parseInt(status, 10);
-    const result = await webProbe({ url: server.url, timeoutMs });
+    const result = await httpProbe({ url: server.url, timeoutMs });
     expect(result).toMatchObject({ ok: false, status: code, output: `status ${code}` });
   },
 );
@@ -46,14 +46,14 @@ test.each([301, 302, 307, 308])(
   async (status) => {
     const other = await answering(answer("200 OK"));
     const server = await answering(answer(`${status} Moved`, "", `location: ${other.url}`));
-    expect(await webProbe({ url: server.url, timeoutMs })).toMatchObject({ ok: false, output: `status ${status}` });
+    expect(await httpProbe({ url: server.url, timeoutMs })).toMatchObject({ ok: false, output: `status ${status}` });
     expect(other.sockets).toHaveLength(0);
   },
 );
 
 test("an http check of a killed target fails, and succeeds after a restart", async () => {
   const server = await answering(answer("200 OK"));
-  const probe = () => webProbe({ url: server.url, timeoutMs });
+  const probe = () => httpProbe({ url: server.url, timeoutMs });
   expect((await probe()).ok).toBe(true);
   await server.close();
   expect(await probe()).toMatchObject({ ok: false, output: expect.stringMatching(/ECONN(REFUSED|RESET)/) });
@@ -76,7 +76,7 @@ describe("conditions of an http check", () => {
     ["500 Internal Server Error", { contains: "well" }, false],
   ])("status %s with %j is ok: %s", async (status, options, ok) => {
     const server = await answering(answer(status, "all is well\r\n"));
-    const result = await webProbe({ url: server.url, timeoutMs, ...options });
+    const result = await httpProbe({ url: server.url, timeoutMs, ...options });
     expect(result.ok).toBe(ok);
     expect(result.output).not.toContain("all is");
   });
@@ -84,21 +84,23 @@ describe("conditions of an http check", () => {
   test("contains applies to the evaluated part of a long body, and equals never matches a long body", async () => {
     const body = (at: number) => `${"x".repeat(at)}here${"y".repeat(2 * BODY_BYTES_MAX)}`;
     const read = await answering(answer("200 OK", body(BODY_BYTES_MAX - 4)));
-    expect(await webProbe({ url: read.url, timeoutMs, contains: "here" })).toMatchObject({ ok: true });
-    expect(await webProbe({ url: read.url, timeoutMs, equals: body(BODY_BYTES_MAX - 4) })).toMatchObject({ ok: false });
+    expect(await httpProbe({ url: read.url, timeoutMs, contains: "here" })).toMatchObject({ ok: true });
+    expect(await httpProbe({ url: read.url, timeoutMs, equals: body(BODY_BYTES_MAX - 4) })).toMatchObject({
+      ok: false,
+    });
     const beyond = await answering(answer("200 OK", body(BODY_BYTES_MAX - 3)));
-    expect(await webProbe({ url: beyond.url, timeoutMs, contains: "here" })).toMatchObject({ ok: false });
+    expect(await httpProbe({ url: beyond.url, timeoutMs, contains: "here" })).toMatchObject({ ok: false });
   });
 
   test("equals does not match a body that only starts with the text", async () => {
     const server = await answering(answer("200 OK", `fine${" ".repeat(BODY_BYTES_MAX)}and more`));
-    expect(await webProbe({ url: server.url, timeoutMs, equals: "fine" })).toMatchObject({ ok: false });
+    expect(await httpProbe({ url: server.url, timeoutMs, equals: "fine" })).toMatchObject({ ok: false });
   });
 
   test("method and headers are sent as configured", async () => {
     const server = await answering(answer("200 OK"));
     const options = { method: "HEAD", headers: "Host: shop.example\nx-key: k3y: 1\r\nUser-Agent: me" } as const;
-    expect(await webProbe({ url: server.url, timeoutMs, ...options })).toMatchObject({ ok: true });
+    expect(await httpProbe({ url: server.url, timeoutMs, ...options })).toMatchObject({ ok: true });
     const [line, ...headers] = server.received().split("\r\n");
     expect(line).toBe("HEAD / HTTP/1.1");
     expect(headers).toEqual(expect.arrayContaining(["Host: shop.example", "x-key: k3y: 1", "User-Agent: me"]));
@@ -112,7 +114,7 @@ describe("conditions of an http check", () => {
     ["expect", { expect: "20x" }],
     ["expect", { expect: "299-200" }],
   ])("an invalid option is refused with its name: %s", async (field, options) => {
-    await expect(webProbe({ url: "http://127.0.0.1:1/", timeoutMs, ...options })).rejects.toThrow(`${field}: got`);
+    await expect(httpProbe({ url: "http://127.0.0.1:1/", timeoutMs, ...options })).rejects.toThrow(`${field}: got`);
   });
 });
 
@@ -140,7 +142,7 @@ describe("slow web targets", () => {
   ])("an http check times out if the target %s", async (_what, serve) => {
     const server = await listen(serve);
     const clock = new ManualClock();
-    const probing = webProbe({ url: server.url, timeoutMs: 200 }, { clock });
+    const probing = httpProbe({ url: server.url, timeoutMs: 200 }, { clock });
     await until(() => server.received().endsWith("\r\n\r\n"));
     // A few more turns, so that the target can send some data.
     for (let turn = 0; turn < 10; turn++) await new Promise((resolve) => setImmediate(resolve));
@@ -165,14 +167,14 @@ describe("slow web targets", () => {
         socket.on("close", () => clearInterval(timer));
       });
     });
-    const result = await webProbe({ url: server.url, timeoutMs: 150 });
+    const result = await httpProbe({ url: server.url, timeoutMs: 150 });
     expect(result).toMatchObject({ ok: false, output: "timed out after 150 ms" });
   });
 
   test("an abort ends an http check immediately", async () => {
     const server = await listen(() => {});
     const controller = new AbortController();
-    const probing = webProbe({ url: server.url, timeoutMs, signal: controller.signal });
+    const probing = httpProbe({ url: server.url, timeoutMs, signal: controller.signal });
     await until(() => server.received() !== "");
     controller.abort();
     expect(await probing).toMatchObject({ ok: false, output: "aborted" });
@@ -188,16 +190,16 @@ describe("invalid HTTP responses", () => {
     ["switches protocols", "HTTP/1.1 101 Switching\r\nupgrade: x\r\nconnection: upgrade\r\n\r\n", "status 101"],
   ])("an http check fails if the target %s", async (_what, words, output) => {
     const server = await answering(words);
-    const result = await webProbe({ url: server.url, timeoutMs });
+    const result = await httpProbe({ url: server.url, timeoutMs });
     expect(result.ok).toBe(false);
     expect(result.output).toContain(output);
   });
 
   test("the output of an http check is one short line without data or the address of the target", async () => {
     const server = await answering(answer("500 s3cret\u0007", "s3cret", "x-reason: s3cret"));
-    const { output } = await webProbe({ url: `${server.url}s3cret?token=s3cret`, timeoutMs });
+    const { output } = await httpProbe({ url: `${server.url}s3cret?token=s3cret`, timeoutMs });
     expect(output).toBe("status 500");
-    const dead = await webProbe({ url: `http://127.0.0.1:${await deadPort()}/?token=s3cret`, timeoutMs });
+    const dead = await httpProbe({ url: `http://127.0.0.1:${await deadPort()}/?token=s3cret`, timeoutMs });
     expect(dead.output).not.toMatch(/s3cret|127\.0\.0\.1|[\r\n]/);
     expect(dead.output.length).toBeLessThanOrEqual(OUTPUT_CHARS_MAX);
   });
@@ -219,7 +221,7 @@ describe("HTTP responses with small violations", () => {
     ["more data than its length", "HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\nok\r\n"],
   ])("an http check accepts %s", async (_what, words) => {
     const server = await answering(words);
-    expect(await webProbe({ url: server.url, timeoutMs, equals: "ok" })).toMatchObject({ ok: true });
+    expect(await httpProbe({ url: server.url, timeoutMs, equals: "ok" })).toMatchObject({ ok: true });
   });
 });
 
@@ -237,7 +239,7 @@ describe("large pages", () => {
         socket.end(Buffer.alloc(bytes, "x"));
       });
     });
-    const result = await webProbe({ url: server.url, timeoutMs });
+    const result = await httpProbe({ url: server.url, timeoutMs });
     expect(result.output).toBe(`status ${status.slice(0, 3)}`);
     expect(await ended.promise).toBeUndefined();
     expect(server.sockets[0]!.bytesWritten).toBeGreaterThan(bytes);
@@ -255,7 +257,7 @@ test("an http check reads only a part of an endless body and succeeds", async ()
       more();
     });
   });
-  expect(await webProbe({ url: server.url, timeoutMs })).toMatchObject({ ok: true, output: "status 200" });
+  expect(await httpProbe({ url: server.url, timeoutMs })).toMatchObject({ ok: true, output: "status 200" });
   await until(() => server.sockets[0]?.destroyed === true);
   expect(server.sockets[0]!.bytesWritten).toBeGreaterThanOrEqual(BODY_BYTES_MAX);
 });
@@ -263,12 +265,12 @@ test("an http check reads only a part of an endless body and succeeds", async ()
 test.each(["file:///etc/passwd", "gopher://127.0.0.1/", "ftp://127.0.0.1/", "", "no address", "//127.0.0.1"])(
   "X9 an http check refuses the URL '%s'",
   async (url) => {
-    expect(await webProbe({ url, timeoutMs })).toMatchObject({ ok: false, output: "not an http or https address" });
+    expect(await httpProbe({ url, timeoutMs })).toMatchObject({ ok: false, output: "not an http or https address" });
   },
 );
 
 test("an http check refuses a URL with a password and does not repeat the password", async () => {
-  const result = await webProbe({ url: "http://me:s3cret@127.0.0.1/", timeoutMs });
+  const result = await httpProbe({ url: "http://me:s3cret@127.0.0.1/", timeoutMs });
   expect(result).toMatchObject({ ok: false, output: "an address with user or password" });
 });
 
@@ -282,14 +284,14 @@ test.each([
   "http://[fe80::1]/",
   "https://[fd00:ec2::254]/",
 ])("X9 an http check does not connect to %s", async (url) => {
-  expect(await webProbe({ url, timeoutMs })).toMatchObject({ ok: false, output: "address refused" });
+  expect(await httpProbe({ url, timeoutMs })).toMatchObject({ ok: false, output: "address refused" });
 });
 
 test("X9 an http check filters the address of the actual connection, every time", async () => {
   const server = await answering(answer("200 OK"));
   const answers = ["127.0.0.1", "169.254.169.254"];
   const lookup = async () => [{ address: answers.shift()!, family: 4 }];
-  const probe = () => webProbe({ url: `http://rebinding.example:${server.port}/`, timeoutMs }, { lookup });
+  const probe = () => httpProbe({ url: `http://rebinding.example:${server.port}/`, timeoutMs }, { lookup });
   expect(await probe()).toMatchObject({ ok: true });
   expect(await probe()).toMatchObject({ ok: false, output: "address refused" });
   expect(server.sockets).toHaveLength(1);
@@ -298,7 +300,7 @@ test("X9 an http check filters the address of the actual connection, every time"
 test("an http check removes the brackets of an IPv6 address", async () => {
   const addresses: string[] = [];
   const allow = (address: string): boolean => addresses.push(address) === 0;
-  await webProbe({ url: "http://[::1]:1/", timeoutMs, allow });
+  await httpProbe({ url: "http://[::1]:1/", timeoutMs, allow });
   expect(addresses).toEqual(["::1"]);
 });
 
@@ -322,17 +324,17 @@ describe("https", () => {
       if (before === undefined) delete process.env["NODE_TLS_REJECT_UNAUTHORIZED"];
       else process.env["NODE_TLS_REJECT_UNAUTHORIZED"] = before;
     });
-    expect(await webProbe({ url, timeoutMs })).toMatchObject({ ok: false, output: "DEPTH_ZERO_SELF_SIGNED_CERT" });
+    expect(await httpProbe({ url, timeoutMs })).toMatchObject({ ok: false, output: "DEPTH_ZERO_SELF_SIGNED_CERT" });
   });
 
   test("an http check accepts a trusted certificate only for its names", async () => {
     const url = await secureServer();
     const secureContext = createSecureContext({ ca: CERTIFICATE });
-    expect(await webProbe({ url, timeoutMs, secureContext })).toMatchObject({ ok: true });
+    expect(await httpProbe({ url, timeoutMs, secureContext })).toMatchObject({ ok: true });
     const named = { url, timeoutMs, secureContext, headers: "Host: other.invalid:8443" };
-    expect(await webProbe(named)).toMatchObject({ ok: false, output: "ERR_TLS_CERT_ALTNAME_INVALID" });
+    expect(await httpProbe(named)).toMatchObject({ ok: false, output: "ERR_TLS_CERT_ALTNAME_INVALID" });
     const elsewhere = { url: url.replace("127.0.0.1", "other.example"), timeoutMs, secureContext };
     const lookup = async () => [{ address: "127.0.0.1", family: 4 }];
-    expect(await webProbe(elsewhere, { lookup })).toMatchObject({ ok: false, output: "ERR_TLS_CERT_ALTNAME_INVALID" });
+    expect(await httpProbe(elsewhere, { lookup })).toMatchObject({ ok: false, output: "ERR_TLS_CERT_ALTNAME_INVALID" });
   });
 });

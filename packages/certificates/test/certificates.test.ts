@@ -30,12 +30,12 @@ const first = await firstAuthority(signer);
 const second = await nextAuthority(first, signer);
 
 /** Starts a server with a certificate of a CA, and records the tokens that it gets. */
-async function serverOf(authority: Authority, { client = false, reply = { result: 1, data: "ok" } as object } = {}) {
+async function serverOf(authority: Authority, { client = false, status = 200, reply = "ok" as unknown } = {}) {
   const tokens: unknown[] = [];
   const { cert } = await issueCredentials(authority, signer, { ...node, client });
   const server = createServer({ cert, key }, ({ headers }, response) => {
     tokens.push(headers.authorization);
-    response.end(JSON.stringify(reply));
+    response.writeHead(status).end(JSON.stringify(reply));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
@@ -79,7 +79,7 @@ describe("a request", () => {
   });
 
   test("goes on after a server without a leader, and ends at a refusal", async () => {
-    const failing = (code: string) => serverOf(first, { reply: { result: 0, code, message: code } });
+    const failing = (code: string) => serverOf(first, { status: 500, reply: { code, detail: code } });
     const working = await serverOf(first);
     expect(await ask(first, await failing("DISTER_ERR_NO_LEADER"), working)).toBe("ok");
     await expect(ask(first, await failing("DISTER_ERR_TOKEN"), working)).rejects.toThrow("DISTER_ERR_TOKEN");

@@ -18,7 +18,7 @@ test("a configuration returns to its initial value if a restore removes its key"
   );
   // The local read for a fallback gets no reply.
   const onlyWatches: typeof fetch = (url, init) =>
-    new Request(url).url.includes("/watch") ? fetch(url, init) : new Promise(() => {});
+    new Request(url).url.includes("/api/v1/watch") ? fetch(url, init) : new Promise(() => {});
   await using client = connect({ fetch: onlyWatches, urls: [node.url] });
   const config = await client.config("limit", ANY, { initial: 1 });
   expect(config.value).toBe(2);

@@ -93,7 +93,7 @@ describe("outages", () => {
     await pass(15_000);
     sockets[0]!.listener.closed("connection closed", false);
     await pass();
-    expect(calls("instance.setMode").map(({ query }) => query?.["wait"])).toEqual([20_000, 5_000]);
+    expect(calls("instance.setMode").map(({ query }) => query?.["waitMs"])).toEqual([20_000, 5_000]);
     calls("instance.setMode")[1]!.reply({ changed: 1 });
     await draining;
   });

@@ -37,17 +37,26 @@ describe("retries", () => {
   test.each(final.filter((code) => code !== "DISTER_ERR_KEY_NOT_FOUND"))(
     "%s is not retried, and its code and message are returned",
     async (code) => {
-      const node = await fakeNode({ code, message: "in the node's words", status: ERRORS[code].status });
+      const node = await fakeNode({ code, detail: "in the node's words", status: ERRORS[code].status });
       const error = await errorOf(fastClient(node.url).client.kv.get("a"));
       expect([error.code, error.message]).toEqual([code, "in the node's words"]);
       expect(node.requests).toHaveLength(1);
     },
   );
 
-  test.each(["DISTER_ERR_OF_THE_FUTURE", "toString", "__proto__", ""])(
+  test.each(["toString", "__proto__", ""])(
+    "an error with the code %j is not from dister, and is not retried",
+    async (code) => {
+      const node = await fakeNode({ code, status: 400 });
+      expect((await errorOf(fastClient(node.url).client.kv.set("a", "1"))).code).toBe("DISTER_ERR_MESSAGE");
+      expect(node.requests).toHaveLength(1);
+    },
+  );
+
+  test.each(["DISTER_ERR_OF_THE_FUTURE", "DISTER_"])(
     "the unknown code %j becomes an internal error with the message, and is not retried",
     async (code) => {
-      const node = await fakeNode({ code, message: "something new" });
+      const node = await fakeNode({ code, detail: "something new" });
       const error = await errorOf(fastClient(node.url).client.kv.set("a", "1"));
       expect([error.code, error.message]).toEqual(["DISTER_ERR_INTERNAL", "something new"]);
       expect(node.requests).toHaveLength(1);
@@ -61,7 +70,7 @@ describe("retries", () => {
   });
 
   test("delays double up to one second, then the call fails with the last error", async () => {
-    const node = await fakeNode({ code: "DISTER_ERR_NO_LEADER", message: "no leader" });
+    const node = await fakeNode({ code: "DISTER_ERR_NO_LEADER", detail: "no leader" });
     const { client, pausesMs } = fastClient(node.url, { retries: 7 });
     const error = await errorOf(client.kv.get("a"));
     expect([error.code, error.message]).toEqual(["DISTER_ERR_NO_LEADER", "no leader"]);
@@ -128,20 +137,20 @@ describe("effects", () => {
     const adding = errorOf(client.nodes.add("h:1"));
     await node.got(1);
     clock.advance(4_000);
-    expect((await adding).message).toContain("POST /node took longer than 4000 ms");
+    expect((await adding).message).toContain("POST /api/v1/members took longer than 4000 ms");
   });
 
   test("a report is repeated after a broken connection, without a request id", async () => {
-    const node = await fakeNode("disconnect", { data: { taken: 1 } });
+    const node = await fakeNode("disconnect", { data: null });
     await fastClient(node.url).client.services.report({ name: "worker", id: "w1" });
     expect(node.requests.map(({ headers }) => headers["idempotency-key"])).toEqual([undefined, undefined]);
   });
 
   test("an error of a node has its details, and differs from an error of the client", async () => {
-    const details = { field: "ttl", got: "1", allowed: "more" };
+    const details = { field: "ttlMs", got: "1", allowed: "more" };
     const { client } = fastClient((await fakeNode({ code: "DISTER_ERR_INVALID", status: 400, details })).url);
     const error = await errorOf(client.kv.set("a", "1"));
-    expect(error.details).toEqual({ ...details, field: "ttlMs" });
+    expect(error.details).toEqual(details);
     expect(error).toBeInstanceOf(ReplyError);
     expect(await errorOf(client.kv.set("", "1"))).not.toBeInstanceOf(ReplyError);
   });
@@ -164,7 +173,7 @@ describe("fail-over", () => {
     expect(await client.kv.get("a")).toBe("v");
     expect(await client.kv.get("b")).toBe("v");
     expect(pausesMs).toEqual([]);
-    expect(node.requests.map(({ url }) => url)).toEqual(["/kv?k=a", "/kv?k=b"]);
+    expect(node.requests.map(({ url }) => url)).toEqual(["/api/v1/values/a", "/api/v1/values/b"]);
   });
 
   test("a node that is unavailable is followed by the next one, with the same request id for a write", async () => {
@@ -214,14 +223,14 @@ describe("fail-over", () => {
   test("a reply with data of a wrong type is rejected", async () => {
     const node = await fakeNode({ data: 7 });
     const { client } = fastClient(node.url);
-    for (const call of [client.kv.get("a"), client.kv.page(), client.services.list(), client.status()]) {
+    for (const call of [client.kv.record("a"), client.kv.page(), client.services.list(), client.status()]) {
       expect((await errorOf(call)).code).toBe("DISTER_ERR_MESSAGE");
     }
   });
 
   test("a redirect is not followed: nodes never redirect, and a write must not reach another server", async () => {
     const target = await fakeNode({ data: write });
-    const node = await fakeNode({ raw: "", status: 307, location: `${target.url}/kv` });
+    const node = await fakeNode({ raw: "", status: 307, location: `${target.url}/api/v1/keys` });
     const error = await errorOf(fastClient(node.url, { retries: 1 }).client.kv.set("a", "1"));
     expect(error.code).toBe("DISTER_ERR_UNKNOWN_OUTCOME");
     expect(target.requests).toHaveLength(0);
@@ -236,7 +245,10 @@ describe("time limits", () => {
     await node.got(1);
     clock.advance(700);
     const error = await asking;
-    expect([error.code, error.message]).toEqual(["DISTER_ERR_TIMEOUT", "GET /kv took longer than 700 ms"]);
+    expect([error.code, error.message]).toEqual([
+      "DISTER_ERR_TIMEOUT",
+      "GET /api/v1/values/{key} took longer than 700 ms",
+    ]);
     expect(clock.pending).toBe(0);
   });
 
@@ -246,7 +258,7 @@ describe("time limits", () => {
       new Response(
         new ReadableStream({
           start(controller) {
-            controller.enqueue(new TextEncoder().encode('{"result":1,'));
+            controller.enqueue(new TextEncoder().encode("half of a val"));
             init!.signal!.addEventListener("abort", () => controller.error(init!.signal!.reason));
           },
         }),

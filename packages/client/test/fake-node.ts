@@ -5,6 +5,9 @@ import { reservePort } from "@dister/testing/internal";
 import { onTestFinished } from "vitest";
 import { type ClientOptions, connect, type Platform } from "../src/index.ts";
 
+/** By this header, a client knows that a successful reply is from dister. */
+export const NODE_HEADERS = { "x-dister-cluster": "0123456789ABCDEF" };
+
 /** A received request. */
 export interface ReceivedRequest {
   readonly method: string;
@@ -17,12 +20,11 @@ export interface ReceivedRequest {
 
 /** Reaction to a request: data, an error, raw bytes, a closed connection, or no reply. */
 export type Answer =
-  | { readonly data: unknown }
+  | { readonly data: unknown; readonly headers?: Readonly<Record<string, string>> }
   | {
       readonly code: string;
-      readonly message?: string;
+      readonly detail?: string;
       readonly status?: number;
-      readonly data?: unknown;
       readonly details?: object;
     }
   | { readonly raw: string; readonly status: number; readonly location?: string }
@@ -78,10 +80,13 @@ function respond(response: ServerResponse, answer: Answer): void {
     if (answer.location !== undefined) response.setHeader("location", answer.location);
     response.writeHead(answer.status).end(answer.raw);
   } else if ("code" in answer) {
-    const { code, message = `error ${code}`, status = 503, data = null, details } = answer;
-    response.writeHead(status).end(JSON.stringify({ result: 0, message, data, code, details }));
+    const { code, detail = `error ${code}`, status = 503, details } = answer;
+    response.writeHead(status, { "content-type": "application/problem+json" });
+    response.end(JSON.stringify({ title: "Error", status, code, detail, details }));
   } else {
-    response.writeHead(200).end(JSON.stringify({ result: 1, message: "ok", data: answer.data }));
+    const { data, headers } = answer;
+    response.writeHead(data === null ? 204 : 200, { ...NODE_HEADERS, ...headers });
+    response.end(typeof data === "string" ? data : JSON.stringify(data));
   }
 }
 

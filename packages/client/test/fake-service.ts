@@ -3,8 +3,9 @@ import { ManualClock, SeededRng } from "@dister/testing";
 import type { BalancingState, InstanceView, WatchEvent } from "@dister/types/internal";
 import { onTestFinished } from "vitest";
 import { type ClientOptions, connect, type Platform } from "../src/index.ts";
+import { NODE_HEADERS } from "./fake-node.ts";
 
-type Fields = Partial<Pick<InstanceView, "host" | "port" | "priority" | "tags" | "meta"> & BalancingState>;
+type Fields = Partial<Pick<InstanceView, "host" | "port" | "weight" | "tags" | "meta"> & BalancingState>;
 
 const CLUSTER = "0123456789abcdef";
 
@@ -43,9 +44,9 @@ export class FakeService {
     const passing = { mode: "active", health: "passing", sinceMs: 1, definedIndex: 1 } as const;
     const balancing: BalancingState = { ...passing, position: this.#positions.get(id)!, ...given };
     const timing = { intervalMs: 2_000, timeoutMs: 2_000, rise: 1, fall: 2 };
-    const status = balancing.health === "passing" ? 1 : 0;
-    const state = status === 1 ? "passing" : "critical";
-    const instance = { id, host, port, weight, tags, meta, ...timing, status, state } as const;
+    const inUse = balancing.health === "passing";
+    const state = inUse ? "passing" : "critical";
+    const instance = { id, host, port, weight, tags, meta, ...timing, inUse, state } as const;
     return this.publish({ type: "instance", name: this.name, id, instance, balancing, logId: 0 });
   }
 
@@ -93,16 +94,17 @@ export class FakeService {
     const { pathname, searchParams } = new URL(new Request(input).url);
     const from = Number(searchParams.get("from") ?? 0);
     this.busy = searchParams.get("busy") ?? this.busy;
-    const waits = Number(searchParams.get("wait")) > 0 && (pathname !== "/watch" || from === this.#logId);
-    if (waits) await this.#wait(init!.signal!, pathname === "/watch");
-    while (this.failure === "silent" && pathname === "/watch") await this.#wait(init!.signal!, true);
+    const isWatch = pathname.startsWith("/api/v1/watch/");
+    const waits = Number(searchParams.get("waitMs")) > 0 && (!isWatch || from === this.#logId);
+    if (waits) await this.#wait(init!.signal!, isWatch);
+    while (this.failure === "silent" && isWatch) await this.#wait(init!.signal!, true);
     if (typeof this.failure === "object") {
       const { status, code } = this.failure;
-      return Response.json({ result: 0, message: `error ${code}`, data: null, code }, { status });
+      return Response.json({ status, code, detail: `error ${code}` }, { status });
     }
     const isOwn = searchParams.get("service") === this.name;
-    const data = pathname !== "/watch" ? {} : from === 0 ? this.#current(isOwn) : this.#changes(from, isOwn);
-    return Response.json({ result: 1, message: "ok", data: { ...data, logId: this.#logId, cluster: CLUSTER } });
+    const data = !isWatch ? {} : pathname.endsWith("/state") ? this.#current(isOwn) : this.#changes(from, isOwn);
+    return Response.json({ ...data, logId: this.#logId, cluster: CLUSTER }, { headers: NODE_HEADERS });
   };
 
   #current(isOwn: boolean) {

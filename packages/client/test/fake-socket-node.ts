@@ -4,6 +4,7 @@ import type { AddressInfo } from "node:net";
 import { LIMITS } from "@dister/types/internal";
 import { onTestFinished } from "vitest";
 import { type WebSocket, WebSocketServer } from "ws";
+import { NODE_HEADERS } from "./fake-node.ts";
 
 /** A message of a client. */
 export interface Message {
@@ -19,7 +20,7 @@ export interface Message {
 /** Fields of the reply to a call; undefined for no reply. */
 export type Respond = (call: Message, socket: WebSocket) => object | undefined;
 
-export const ok = (data: unknown) => ({ status: 200, logId: 7, result: 1, message: "ok", data });
+export const ok = (data: unknown) => ({ status: 200, logId: 7, data });
 
 /**
  * Starts a node on 127.0.0.1 with the frame limit of a real one. The replies to a frame share a frame, in reverse order.
@@ -32,7 +33,7 @@ export async function fakeSocketNode(respond: Respond) {
   const httpRequests: string[] = [];
   const server = createServer((request, response) => {
     httpRequests.push(`${request.method} ${request.url}`);
-    request.resume().on("end", () => response.end(JSON.stringify({ result: 1, message: "ok", data: { changed: 1 } })));
+    request.resume().on("end", () => response.writeHead(200, NODE_HEADERS).end(JSON.stringify({ changed: 1 })));
   });
   const sockets = new WebSocketServer({ server, maxPayload: LIMITS.socketMessageBytesMax });
   sockets.on("connection", (socket, request) => {

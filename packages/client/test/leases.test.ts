@@ -37,7 +37,7 @@ describe("leases", () => {
     });
     const { signal } = await client.lease({ ttlMs: 9_000 });
     await pass(5_000);
-    calls("lease.renewMany")[0]!.reply([]);
+    calls("lease.renewMany")[0]!.reply({ items: [] });
     await pass(6_900);
     expect(signal.aborted).toBe(false);
     await pass(100);
@@ -118,7 +118,7 @@ describe("locks", () => {
     leaving.abort("gone");
     calls("lock.acquire")[0]!.reply({ lease: 7, token: 7 });
     await expect(locking).rejects.toBe("gone");
-    expect(calls("lease.end")).toMatchObject([{ body: [7] }]);
+    expect(calls("lease.end")).toMatchObject([{ query: { id: [7] } }]);
   });
 
   test("withLock returns while the cluster is down, and its lock is released when that is back", async () => {
@@ -132,7 +132,7 @@ describe("locks", () => {
     expect(isKeptAlive()).toBe(false);
     refusing.clear();
     await pass(1_000);
-    expect(calls("lease.end")).toMatchObject([{ body: [1] }]);
+    expect(calls("lease.end")).toMatchObject([{ query: { id: [1] } }]);
   });
 
   test("withLock rejects if the lock was lost while its function ran", async () => {
@@ -202,7 +202,7 @@ describe("once", () => {
 describe("close", () => {
   test("close ends locks, waits, and campaigns, each lock only after its work, and leaves nothing", async () => {
     const { client, calls, clock, sockets, isKeptAlive, warnings, pass } = scriptedClient((call) => {
-      if ((call.body as { name?: string } | undefined)?.name === "taken") queue(call);
+      if (call.query?.["name"] === "taken") queue(call);
       else grant(call);
     });
     const lock = await client.lock("held");
@@ -212,7 +212,7 @@ describe("close", () => {
     await pass(1_000);
     const closing = client.close();
     await pass(1_000);
-    const ended = () => calls("lease.end").flatMap(({ body }) => body);
+    const ended = () => calls("lease.end").flatMap(({ query }) => query?.["id"]);
     expect([campaign.isLeader, await waiting, ended()]).toMatchObject([false, { code: "DISTER_ERR_CLOSED" }, [7]]);
     work.resolve();
     await closing;

@@ -16,14 +16,14 @@ describe("kv", () => {
     expect(await client.kv.get("a")).toBe("1");
     expect(await client.kv.get("a", { consistency: "local" })).toBe("1");
     expect(node.requests.map(({ method, url }) => `${method} ${url}`)).toEqual([
-      "GET /kv?k=a",
-      "GET /kv?k=a&consistency=local",
+      "GET /api/v1/values/a",
+      "GET /api/v1/values/a?consistency=local",
     ]);
     expect(node.requests[0]!.headers["idempotency-key"]).toBeUndefined();
   });
 
   test("kv.get returns an empty value, and undefined for a missing key", async () => {
-    const missing = { code: "DISTER_ERR_KEY_NOT_FOUND", message: "data not found", status: 404 };
+    const missing = { code: "DISTER_ERR_KEY_NOT_FOUND", detail: "no key named 'a'", status: 404 };
     const { client } = await scenario({ data: "" }, missing);
     expect(await client.kv.get("a")).toBe("");
     expect(await client.kv.get("a")).toBeUndefined();
@@ -38,7 +38,7 @@ describe("kv", () => {
       await client.kv.set(new Map([[key, "v"]]));
       await client.kv.delete(key);
       const [get, set, setMap, remove] = node.requests;
-      expect(get!.query["k"]).toBe(key);
+      expect(get!.query["key"] ?? get!.url.slice("/api/v1/values/".length)).toBe(key);
       for (const { body } of [set!, setMap!]) expect(Object.entries(JSON.parse(body))).toEqual([[key, "v"]]);
       expect(JSON.parse(remove!.body)).toEqual([key]);
 
@@ -56,9 +56,9 @@ describe("kv", () => {
     expect(keys).toEqual(["a/1", "a/2"]);
     for await (const _record of client.kv.list()) break;
     expect(node.requests.map(({ query }) => query)).toEqual([
-      { prefix: "a/", meta: "1", consistency: "local" },
-      { prefix: "a/", after: "a/1", meta: "1", consistency: "local" },
-      { meta: "1" },
+      { prefix: "a/", consistency: "local" },
+      { prefix: "a/", after: "a/1", consistency: "local" },
+      {},
     ]);
   });
 
@@ -66,7 +66,7 @@ describe("kv", () => {
     const { node, client } = await scenario({ data: write });
     expect(await client.kv.set({ a: "1", b: "2" })).toEqual(write);
     const { method, url, body, headers } = node.requests[0]!;
-    expect([method, url, body]).toEqual(["POST", "/kv", '{"a":"1","b":"2"}']);
+    expect([method, url, body]).toEqual(["POST", "/api/v1/keys", '{"a":"1","b":"2"}']);
     expect(headers["content-type"]).toBe("application/json");
     expect(headers["idempotency-key"]).toMatch(/^[0-9a-f-]{36}~1~1$/);
     await client.kv.set("a", "1");
@@ -78,8 +78,8 @@ describe("kv", () => {
     await client.kv.delete(["a", "b"]);
     await client.kv.delete("c", { requestId: "mine" });
     expect(node.requests.map(({ method, url, body }) => [method, url, body])).toEqual([
-      ["DELETE", "/kv", '["a","b"]'],
-      ["DELETE", "/kv", '["c"]'],
+      ["POST", "/api/v1/batch/delete-keys", '["a","b"]'],
+      ["POST", "/api/v1/batch/delete-keys", '["c"]'],
     ]);
     expect(node.requests[1]!.headers["idempotency-key"]).toBe("mine");
   });
@@ -88,7 +88,7 @@ describe("kv", () => {
     const { node, client } = await scenario({ data: {} });
     await client.tokens.create({ name: "t", ttlMs: 5_000 });
     await expect(client.tokens.create(JSON.parse('{"name":"t","ttl":5000}'))).rejects.toThrow("unknown option ttl.");
-    expect(node.requests.map(({ body }) => body)).toEqual(['{"name":"t","ttl":5000}']);
+    expect(node.requests.map(({ body }) => body)).toEqual(['{"name":"t","ttlMs":5000}']);
   });
 
   test("invalid keys and values are rejected before a request is sent", async () => {
@@ -121,13 +121,12 @@ describe("kv", () => {
 });
 
 describe("services", () => {
-  const service = { name: "db", type: "tcp", instances: [{ host: "h", port: 1, status: 1 }] };
+  const service = { name: "db", type: "tcp", instances: [{ host: "h", port: 1, inUse: true }] };
 
   test("services.list returns all services, including one named __proto__", async () => {
-    const raw = `{"result":1,"message":"ok","data":{"db":${JSON.stringify(service)},"__proto__":{"name":"__proto__"}}}`;
-    const { node, client } = await scenario({ raw, status: 200 });
+    const { node, client } = await scenario({ data: { items: [service, { name: "__proto__" }], next: null } });
     expect((await client.services.list()).map(({ name }) => name)).toEqual(["db", "__proto__"]);
-    expect(node.requests[0]!.url).toBe("/service");
+    expect(node.requests[0]!.url).toBe("/api/v1/services?limit=0");
   });
 
   test("services.get returns one service, or undefined", async () => {
@@ -136,20 +135,19 @@ describe("services", () => {
     const read = await client.services.get("db", { consistency: "linearizable" });
     expect(read).toEqual({ name: "db", type: "tcp", instances: service.instances });
     expect(await client.services.get("db")).toBeUndefined();
-    expect(node.requests[0]!.query).toEqual({ name: "db", consistency: "linearizable" });
+    expect(node.requests[0]!.url).toBe("/api/v1/services/db?consistency=linearizable");
   });
 
-  test("services.register and services.remove send lists, also for one item", async () => {
+  test("services.replace sends a list, also for one item, and services.remove sends a name", async () => {
     const { node, client } = await scenario({ data: write });
     const definition = { name: "web", type: "http", instances: [{ url: "http://h/", weight: 5 }] } as const;
-    const given = { name: "web", type: "http", instances: [{ url: "http://h/", weight: 5 }] } as const;
-    await client.services.replace(given);
-    await client.services.replace([given, given]);
+    await client.services.replace(definition);
+    await client.services.replace([definition, definition]);
     await client.services.remove("web");
-    expect(node.requests.map(({ method, url, body }) => [method, url, JSON.parse(body)])).toEqual([
-      ["POST", "/service", [definition]],
-      ["POST", "/service", [definition, definition]],
-      ["DELETE", "/service", ["web"]],
+    expect(node.requests.map(({ method, url, body }) => [method, url, body && JSON.parse(body)])).toEqual([
+      ["POST", "/api/v1/services?replace=true", [definition]],
+      ["POST", "/api/v1/services?replace=true", [definition, definition]],
+      ["DELETE", "/api/v1/services/web", ""],
     ]);
     for (const { headers } of node.requests) expect(headers["idempotency-key"]).toBeDefined();
   });
@@ -162,12 +160,12 @@ describe("services", () => {
       totalWeight: 0,
       draws: ["No candidate was chosen."],
     };
-    const { node, client } = await scenario({ data: [service.instances[0]] }, { data: explanation });
+    const { node, client } = await scenario({ data: { items: [service.instances[0]] } }, { data: explanation });
     expect(await client.balanceMany("db", 2, { policy: "hash", key: "a b&c" })).toEqual([service.instances[0]]);
     expect(await client.explainBalance("db", { policy: "hash", key: "k", count: 3 })).toEqual(explanation);
     expect(node.requests.map(({ url }) => url)).toEqual([
-      "/balance?name=db&policy=hash&key=a%20b%26c&count=2",
-      "/balance?name=db&policy=hash&key=k&count=3&explain=1",
+      "/api/v1/services/db/balance/many?policy=hash&key=a%20b%26c&count=2",
+      "/api/v1/services/db/balance/explain?policy=hash&key=k&count=3",
     ]);
   });
 
@@ -175,20 +173,23 @@ describe("services", () => {
     const { node, client } = await scenario({ data: service.instances[0] });
     expect(await client.balance("db")).toEqual(service.instances[0]);
     await client.balance("db", { policy: "round-robin" });
-    expect(node.requests.map(({ url }) => url)).toEqual(["/balance?name=db", "/balance?name=db&policy=round-robin"]);
+    expect(node.requests.map(({ url }) => url)).toEqual([
+      "/api/v1/services/db/balance",
+      "/api/v1/services/db/balance?policy=round-robin",
+    ]);
   });
 });
 
 describe("nodes and the cluster", () => {
   test("nodes.list, nodes.add, and nodes.remove send members and addresses", async () => {
-    const { node, client } = await scenario({ data: [{ id: "A" }] }, { data: null });
+    const { node, client } = await scenario({ data: { items: [{ id: "A" }], next: null } }, { data: null });
     expect(await client.nodes.list()).toEqual([{ id: "A" }]);
     await client.nodes.add("h:1");
     await client.nodes.remove(["x", "y"]);
     expect(node.requests.map(({ method, url, body }) => [method, url, body])).toEqual([
-      ["GET", "/node", ""],
-      ["POST", "/node", '["h:1"]'],
-      ["DELETE", "/node", '["x","y"]'],
+      ["GET", "/api/v1/members?limit=0", ""],
+      ["POST", "/api/v1/members", '{"addresses":["h:1"]}'],
+      ["DELETE", "/api/v1/members/-?name=x&name=y", ""],
     ]);
   });
 
@@ -198,26 +199,29 @@ describe("nodes and the cluster", () => {
     expect(await client.transferLeadership()).toBe("B");
     expect(await client.transferLeadership("C")).toBe("B");
     expect(node.requests.map(({ method, url, body }) => [method, url, body])).toEqual([
-      ["GET", "/cluster/status", ""],
-      ["POST", "/cluster/transfer", "{}"],
-      ["POST", "/cluster/transfer", '{"to":"C"}'],
+      ["GET", "/api/v1/cluster/status", ""],
+      ["POST", "/api/v1/cluster/transfer", "{}"],
+      ["POST", "/api/v1/cluster/transfer", '{"to":"C"}'],
     ]);
   });
 
   test("health returns the state of a node that is not ready, without a retry", async () => {
     const ready = { live: true, ready: true, leader: "A", reason: null };
     const waiting = { live: true, ready: false, leader: null, reason: "no leader" };
-    const node = await fakeNode({ data: ready }, { code: "DISTER_ERR_NO_LEADER", data: waiting });
+    const node = await fakeNode(
+      { data: ready },
+      { code: "DISTER_ERR_NO_LEADER", detail: "no leader", details: { ready: false, leader: null } },
+    );
     const client = connect({ transport: "http", urls: node.url });
     expect(await client.health()).toEqual(ready);
     expect(await client.health()).toEqual(waiting);
-    expect(node.requests.map(({ url }) => url)).toEqual(["/health", "/health"]);
+    expect(node.requests.map(({ url }) => url)).toEqual(["/health/ready", "/health/ready"]);
   });
 
   test("a URL with a path keeps it, and its trailing slash is not doubled", async () => {
     const node = await fakeNode({ data: "v" });
     await connect({ transport: "http", urls: `${node.url}/dister/` }).kv.get("a");
-    expect(node.requests[0]!.url).toBe("/dister/kv?k=a");
+    expect(node.requests[0]!.url).toBe("/dister/api/v1/values/a");
   });
 });
 

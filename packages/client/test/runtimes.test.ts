@@ -1,6 +1,7 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import { isUnconnected, networkError } from "../src/connection/http-transport.ts";
 import { connect } from "../src/index.ts";
+import { NODE_HEADERS } from "./fake-node.ts";
 
 const REFUSED = { code: "ECONNREFUSED", syscall: "connect" };
 const RESET = { code: "ECONNRESET", syscall: "read" };
@@ -34,9 +35,9 @@ it.each([
 });
 
 it("tells fetch neither to cache a call, nor to reuse a connection for a write that Bun would repeat", async () => {
-  const fetch = vi.fn<typeof globalThis.fetch>(async () => Response.json({ result: 1, message: "ok", data: {} }));
+  const fetch = vi.fn<typeof globalThis.fetch>(async () => Response.json({}, { headers: NODE_HEADERS }));
   await using client = connect({ urls: "http://127.0.0.1:2", transport: "http", fetch });
-  await client.kv.delete("key");
+  await client.services.remove("web");
   expect(fetch.mock.lastCall?.[1]).toMatchObject({ method: "DELETE", cache: "no-store", keepalive: false });
 });
 

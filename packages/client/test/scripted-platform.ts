@@ -1,4 +1,5 @@
 import { ManualClock } from "@dister/testing";
+import { SOCKET_PATH } from "@dister/types/internal";
 import { type ClientOptions, connect, type Platform, type SocketListener } from "../src/index.ts";
 import type { Message } from "./fake-socket-node.ts";
 
@@ -40,8 +41,8 @@ export function scriptedClient(respond: (call: Received) => void = () => {}, opt
     const call: Received = {
       ...message,
       socket,
-      reply: (data) => send({ result: 1, message: "ok", data }),
-      fail: (code, details) => send({ result: 0, code, details }),
+      reply: (data) => send({ status: 200, data }),
+      fail: (code, details) => send({ status: 500, code, details }),
       push: (events, logId) => send({ events, logId, cluster: "A" }),
     };
     received.push(call);
@@ -50,7 +51,7 @@ export function scriptedClient(respond: (call: Received) => void = () => {}, opt
     else if (message.op !== undefined) respond(call);
   };
   const openSocket: Platform["openSocket"] = (address, _protocol, listener) => {
-    const socket = { url: address.replace("ws", "http").slice(0, -"/ws".length), listener, isClosed: false };
+    const socket = { url: address.replace("ws", "http").slice(0, -SOCKET_PATH.length), listener, isClosed: false };
     sockets.push(socket);
     queueMicrotask(() => {
       if (refusing.has(socket.url)) listener.closed("ECONNREFUSED", false);

@@ -1,6 +1,6 @@
 import { isDisterError, LIMITS } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
-import { connect, toApi } from "../src/index.ts";
+import { connect } from "../src/index.ts";
 import { type Answer, fakeNode } from "./fake-node.ts";
 
 const write = { logId: 120_345, changed: 1 };
@@ -20,9 +20,9 @@ describe("instances of services", () => {
     await client.services.register([web, web], { requestId: "mine" });
     expect(await client.services.removeInstances({ name: "web", id: "a" })).toEqual(write);
     expect(node.requests.map(({ method, url, body }) => [method, url, JSON.parse(body)])).toEqual([
-      ["POST", "/service/instance", [sent]],
-      ["POST", "/service/instance", [sent, sent]],
-      ["DELETE", "/service/instance", [{ name: "web", id: "a" }]],
+      ["POST", "/api/v1/services", [sent]],
+      ["POST", "/api/v1/services", [sent, sent]],
+      ["POST", "/api/v1/batch/delete-instances", [{ name: "web", id: "a" }]],
     ]);
     expect(node.requests[1]!.headers["idempotency-key"]).toBe("mine");
   });
@@ -32,7 +32,7 @@ describe("instances of services", () => {
       name: "db",
       type: "pgsql",
       lastResort: false,
-      instances: [{ id: "a", host: "h", port: 1, user: "u", pass: "******", status: 1, state: "critical" }],
+      instances: [{ id: "a", host: "h", port: 1, user: "u", pass: "******", inUse: true, state: "critical" }],
     };
     const { node, client } = await scenario({ data: shown }, { data: write });
     const read = await client.services.get("db");
@@ -45,10 +45,10 @@ describe("instances of services", () => {
     const { node, client } = await scenario({ data: write }, { data: { ...write, propagation } });
     const change = { name: "web", id: "a", mode: "draining" } as const;
     expect(await client.services.setMode(change)).toEqual(write);
-    expect(await client.services.setMode([change], { waitMs: 5_000 })).toEqual({ ...write, propagation });
+    expect(await client.services.setMode(change, { waitMs: 5_000 })).toEqual({ ...write, propagation });
     expect(node.requests.map(({ url, body }) => [url, JSON.parse(body)])).toEqual([
-      ["/service/mode", [change]],
-      ["/service/mode?wait=5000", [change]],
+      ["/api/v1/services/web/instances/a/mode", { mode: "draining" }],
+      ["/api/v1/services/web/instances/a/mode?waitMs=5000", { mode: "draining" }],
     ]);
   });
 
@@ -80,35 +80,29 @@ describe("instances of services", () => {
     const checks = { name: "web", type: "tcp", instances: [] };
     const { node, client } = await scenario({ data: checks });
     expect(await client.services.checks("web")).toEqual(checks);
-    expect(node.requests[0]!.url).toBe("/service/checks?name=web");
+    expect(node.requests[0]!.url).toBe("/api/v1/services/web/checks");
     await expect(client.services.checks("")).rejects.toThrow(/^invalid name: got ""/);
   });
 
-  test("report identifies an instance also by its id", async () => {
-    const { node, client } = await scenario({ data: { taken: 1 } });
-    await client.services.report({ name: "worker", id: "w1", status: 0 });
-    expect(JSON.parse(node.requests[0]!.body)).toEqual([{ name: "worker", id: "w1", status: 0 }]);
+  test("report identifies an instance by its id", async () => {
+    const { node, client } = await scenario({ data: null });
+    await client.services.report({ name: "worker", id: "w1", status: "critical" });
+    expect(node.requests).toMatchObject([
+      { url: "/api/v1/services/worker/instances/w1/report", body: '{"status":"critical"}' },
+    ]);
   });
 
   test("balanceMany sends tags in order and rejects an empty list", async () => {
-    const { node, client } = await scenario({ data: [] });
+    const { node, client } = await scenario({ data: { items: [] } });
     await client.balanceMany("web", 2, { policy: "first", prefer: ["blue", "a b"] });
-    expect(node.requests[0]!.url).toBe("/balance?name=web&policy=first&prefer=blue%2Ca%20b&count=2");
+    expect(node.requests[0]!.url).toBe("/api/v1/services/web/balance/many?policy=first&prefer=blue%2Ca%20b&count=2");
     await expect(client.balance("web", { policy: "first", prefer: [""] })).rejects.toThrow(/^invalid prefer: got ""/);
     expect(node.requests).toHaveLength(1);
   });
 });
 
 describe("the names of the library", () => {
-  const meta = { weight: "high", node: "a", type: "http" };
-  const sentInstance = {
-    id: "a",
-    weight: 5,
-    intervalMs: 500,
-    forgetMs: 60_000,
-    meta,
-    checks: [{ type: "http", timeout: 90 }],
-  };
+  const meta = { priority: "high", node: "a", type: "web" };
   const instance = {
     id: "a",
     weight: 5,
@@ -117,7 +111,6 @@ describe("the names of the library", () => {
     meta,
     checks: [{ type: "http", timeoutMs: 90 }],
   };
-  const sent = { name: "web", type: "http", slowStartMs: 9, lastResort: false, instances: [sentInstance] };
   const service = {
     name: "web",
     type: "http",
@@ -126,37 +119,39 @@ describe("the names of the library", () => {
     instances: [instance],
   };
 
-  test("a service is converted in both directions, except for its meta", async () => {
-    const { node, client } = await scenario({ data: sent }, { data: { web: sent } }, { data: write });
+  test("a service is unchanged in both directions", async () => {
+    const { node, client } = await scenario(
+      { data: service },
+      { data: { items: [service], next: null } },
+      { data: write },
+    );
     expect(await client.services.get("web")).toEqual(service);
     const listed = await client.services.list();
     expect(listed).toEqual([service]);
     await client.services.replace(listed);
-    expect(JSON.parse(node.requests[2]!.body)).toEqual([sent]);
+    expect(JSON.parse(node.requests[2]!.body)).toEqual([service]);
   });
 
-  test("chosen instances and the policy are converted", async () => {
-    const explanation = { policy: "priority", chosen: [sentInstance], candidates: [{ weight: 5 }] };
-    const { node, client } = await scenario({ data: sentInstance }, { data: [sentInstance] }, { data: explanation });
+  test("chosen instances and the policy are unchanged", async () => {
+    const explanation = { policy: "weighted", chosen: [instance], candidates: [{ weight: 5 }] };
+    const { node, client } = await scenario({ data: instance }, { data: { items: [instance] } }, { data: explanation });
     expect(await client.balance("web", { policy: "weighted" })).toEqual(instance);
-    expect(node.requests[0]!.url).toBe("/balance?name=web&policy=priority");
+    expect(node.requests[0]!.url).toBe("/api/v1/services/web/balance?policy=weighted");
     expect(await client.balanceMany("web", 2)).toEqual([instance]);
-    const explained = await client.explainBalance("web");
-    expect(explained).toEqual({ ...explanation, policy: "weighted", chosen: [instance] });
-    expect(toApi(explained)).toEqual(explanation);
+    expect(await client.explainBalance("web")).toEqual(explanation);
   });
 
   test("an observer in check results remains a node", async () => {
-    const results = (type: string) => ({ type, instances: [{ checks: [{ type, observers: [{ node: "n" }] }] }] });
-    const { client } = await scenario({ data: results("web") });
-    expect(await client.services.checks("web")).toEqual(results("http"));
+    const results = { type: "http", instances: [{ checks: [{ type: "http", observers: [{ node: "n" }] }] }] };
+    const { client } = await scenario({ data: results });
+    expect(await client.services.checks("web")).toEqual(results);
   });
 });
 
 describe("metadata of replies", () => {
   test("onMetadata is called before the value is returned", async () => {
-    const raw = '{"result":1,"message":"ok","data":{},"stale":true,"ageMs":1200,"logid":5}';
-    const { client } = await scenario({ raw, status: 200 }, { raw, status: 200 }, { data: {} });
+    const answer = { data: { items: [] }, headers: { "x-dister-stale": "1200", "x-dister-logid": "5" } };
+    const { client } = await scenario(answer, answer, { data: {} });
     const received: object[] = [];
     const onMetadata = (metadata: object): void => void received.push(metadata);
     const stale = { stale: true, ageMs: 1_200, logId: 5 };

@@ -7,7 +7,7 @@ import { deadUrl } from "./fake-node.ts";
 import { fakeSocketNode, ok, type Respond } from "./fake-socket-node.ts";
 
 const written = { logId: 7, changed: 1 };
-const echoKey: Respond = ({ query }) => ok(query?.["k"]);
+const echoKey: Respond = ({ query }) => ok(query?.["key"]);
 
 const sockets: Socket[] = [];
 /** A node that is paused: the system accepts connections, but nothing replies. */
@@ -40,9 +40,9 @@ describe("frames", () => {
     await using client = connect({ urls: `${node.url}/dister` });
     expect(await client.kv.get("app/a")).toBe("v");
     expect(await client.kv.set("app/a", "line\nbreak", { ttlMs: 5_000, requestId: "mine" })).toEqual(written);
-    expect(node.connections).toEqual([`/dister/ws ${SOCKET_PROTOCOL}`]);
+    expect(node.connections).toEqual([`/dister/api/v1/ws ${SOCKET_PROTOCOL}`]);
     expect(node.frames).toEqual([
-      [{ id: 1, op: "kv.value", query: { k: "app/a" } }],
+      [{ id: 1, op: "kv.value", query: { key: "app/a" } }],
       [{ id: 2, op: "kv.setMany", query: { ttlMs: 5_000 }, body: { "app/a": "line\nbreak" }, requestId: "mine" }],
     ]);
     expect(node.frames.flat().map((message) => Object.keys(message)[0])).toEqual(["id", "id"]);
@@ -73,7 +73,7 @@ describe("frames", () => {
     await using client = connect({ urls: node.url, retries: 0 });
     await client.kv.set("a", "€".repeat(LIMITS.socketMessageBytesMax / 3));
     await client.snapshot().catch(() => undefined);
-    expect(node.httpRequests).toEqual(["POST /kv", "GET /cluster/snapshot"]);
+    expect(node.httpRequests).toEqual(["POST /api/v1/keys", "GET /api/v1/cluster/snapshot"]);
     expect(node.frames).toEqual([]);
   });
 
@@ -165,10 +165,10 @@ describe("failures", () => {
   });
 
   test("an error has the code, message, and details of the reply", async () => {
-    const error = { code: "DISTER_ERR_CONFLICT", message: "not met", details: { reason: "a exists" } };
-    const node = await fakeSocketNode(() => ({ status: 409, result: 0, data: null, ...error }));
+    const error = { code: "DISTER_ERR_CONFLICT", details: { reason: "a exists" } };
+    const node = await fakeSocketNode(() => ({ status: 409, detail: "not met", ...error }));
     await using client = connect({ urls: node.url });
-    await expect(client.kv.set("a", "1")).rejects.toMatchObject(error);
+    await expect(client.kv.set("a", "1")).rejects.toMatchObject({ ...error, message: "not met" });
   });
 });
 

@@ -240,7 +240,7 @@ test("`?passing` omits an instance of the library while a check of its machine f
 
 test("a service file is translated, with a list of what is not", () => {
   const checks = [
-    { http: "http://localhost:80/health", intervalMs: "1m30s" },
+    { http: "http://localhost:80/health", interval: "1m30s" },
     { udp: "localhost:53", interval: "1s" },
   ];
   const file = {

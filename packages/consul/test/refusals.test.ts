@@ -30,7 +30,7 @@ test.each<[string, unknown, number, string]>([
   ["PUT txn", [{ KV: { Verb: "set", Key: "a" }, Node: { Verb: "get" } }], 400, "only KV operations"],
   [REGISTER, { Name: "a", ID: " ".repeat(301) }, 400, "invalid ID"],
   [REGISTER, { Name: "a", Check: { ID: "c", TTL: "1s" }, Checks: [{ ID: "c", TTL: "2s" }] }, 400, "the same CheckID"],
-  [REGISTER, { Name: "a", Check: { TTL: "48h" } }, 400, "invalid checks.0.ttl: got 172800000"],
+  [REGISTER, { Name: "a", Check: { TTL: "48h" } }, 400, "invalid checks.0.ttlMs: got 172800000"],
   [REGISTER, "{", 400, "not JSON"],
   [REGISTER, "", 400, "Missing service name"],
   [REGISTER, { Name: "a", port: "80" }, 400, 'invalid port: got "80", expected an integer'],

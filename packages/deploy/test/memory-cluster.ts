@@ -92,10 +92,12 @@ export class MemoryCluster {
         list: call(({ prefix }: { prefix: string }) =>
           [...names()].filter((name) => name.startsWith(prefix)).map(service),
         ),
-        report: call(({ name, id, status }: { name: string; id: string; status: 0 | 1 | "warning" }) => {
-          const isHeld = ["draining", "maintenance"].includes(this.instances.get(`${name}/${id}`)?.state ?? "");
-          if (!isHeld) change(name, id, { state: { 0: "critical", 1: "passing", warning: "warning" }[status] });
-        }),
+        report: call(
+          ({ name, id, status }: { name: string; id: string; status: "passing" | "warning" | "critical" }) => {
+            const isHeld = ["draining", "maintenance"].includes(this.instances.get(`${name}/${id}`)?.state ?? "");
+            if (!isHeld) change(name, id, { state: status });
+          },
+        ),
         setMode: call(({ name, id, mode }: { name: string; id: string; mode: string }) =>
           change(name, id, { state: mode === "active" ? "passing" : mode }),
         ),

@@ -1,16 +1,12 @@
 import { sampleOf, sampleSize, until } from "@dister/testing/internal";
-import {
-  newTokenSecret,
-  type OperationName,
-  operationsByRoute,
-  PREFIX_RIGHTS,
-  RIGHTS,
-  type Rule,
-} from "@dister/types/internal";
+import { newTokenSecret, type OperationName, PREFIX_RIGHTS, RIGHTS, ROUTES, type Rule } from "@dister/types/internal";
 import { OPERATIONS } from "@dister/types/internal/api";
 import { systemRng } from "@dister/types/internal/system";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
+import { isOriginalUrl } from "../src/original/exchange.ts";
+import { ORIGINAL_ROUTES } from "../src/original/routes.ts";
+import { Router } from "../src/transport/router.ts";
 import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
 import { Connection } from "./socket-connection.ts";
 
@@ -34,27 +30,34 @@ function keyRows(x: string, y: string, lease: number): Row[] {
   const read = `kv:read ${x}`;
   const write = `kv:write ${x}`;
   return [
-    ...["k", "meta=1&k", "history=2&k", "prefix", "separator=/&prefix", "contains=a&prefix", "index=1&wait=1&k"].map(
-      (name): Row => [`GET /kv?${name}=${x}`, [read]],
+    ...["keys/", "keys/-?key=", "values/", "history/", "values/-?from=1&waitMs=1&key="].map(
+      (path): Row => [`GET /api/v1/${path}${x}`, [read]],
     ),
-    ...["k", "prefix", "lock", "locks"].map((name): Row => [`GET /watch?${name}=${x}`, [read]]),
-    [`GET /kv?k=${x}&consistency=local`, [read]],
-    [`GET /watch?prefix=${x}&wait=0`, [read]],
-    [`GET /follower?k=${x}`, [read]],
-    [`GET /kv?after=${x}`, ["kv:read"]],
-    [`GET /kv/${x}`, [read]],
-    ["POST /kv", [write, `kv:write ${y}`], { [x]: "", [y]: "" }],
-    ["PUT /kv?ifAbsent=1", [write, read], { [x]: "" }],
-    [`POST /kv?fence=${y}:1`, [write, `kv:read ${y}`], { [x]: "" }],
-    [`POST /kv?lease=${lease}`, [write, "admin"], { [x]: "" }],
-    ["DELETE /kv", [write, `kv:write ${y}`], [x, y]],
-    [`PUT /kv/${x}`, [write], "v"],
-    [`DELETE /kv/${x}?ifVersion=0`, [write, read]],
-    ["POST /purge", [write], [x]],
-    ["POST /counter", [write, read], { key: x }],
-    ["POST /txn", [read, `kv:write ${y}`], { compare: [{ key: x, exists: true }], else: [{ op: "delete", key: y }] }],
+    ...["prefix", "separator=/&prefix", "contains=a&prefix"].map(
+      (name): Row => [`GET /api/v1/keys?${name}=${x}`, [read]],
+    ),
+    ...["key", "prefix", "lock", "locks"].map((name): Row => [`GET /api/v1/watch?${name}=${x}`, [read]]),
+    [`GET /api/v1/values/${x}?consistency=local`, [read]],
+    [`GET /api/v1/watch/state?prefix=${x}`, [read]],
+    [`GET /api/v1/subscribers?key=${x}`, [read]],
+    [`GET /api/v1/keys?after=${x}`, ["kv:read"]],
+    [`GET /api/v1/watch/changes?prefix=${x}&from=0&waitMs=0`, [read]],
+    ["POST /api/v1/keys", [write, `kv:write ${y}`], { [x]: "", [y]: "" }],
+    ["POST /api/v1/keys?ifAbsent=true", [write, read], { [x]: "" }],
+    [`POST /api/v1/keys?fence=${y}:1`, [write, `kv:read ${y}`], { [x]: "" }],
+    [`POST /api/v1/keys?lease=${lease}`, [write, "admin"], { [x]: "" }],
+    ["POST /api/v1/batch/delete-keys", [write, `kv:write ${y}`], [x, y]],
+    [`PUT /api/v1/keys/${x}`, [write], "v"],
+    [`DELETE /api/v1/keys/${x}?ifVersion=0`, [write, read]],
+    ["POST /api/v1/batch/purge-keys", [write], [x]],
+    [`POST /api/v1/counters/${x}`, [write, read], {}],
     [
-      "POST /txn",
+      "POST /api/v1/transactions",
+      [read, `kv:write ${y}`],
+      { compare: [{ key: x, exists: true }], else: [{ op: "delete", key: y }] },
+    ],
+    [
+      "POST /api/v1/transactions",
       [read, `kv:write ${y}`],
       {
         then: [
@@ -63,21 +66,22 @@ function keyRows(x: string, y: string, lease: number): Row[] {
         ],
       },
     ],
-    ["POST /txn", [write, "admin"], { then: [{ op: "put", key: x, value: "", lease }] }],
-    ["POST /txn", ["kv:write *|service:write *"], { ttlMs: 1_000 }],
-    ["POST /txn", ["kv:write *|service:write *"], {}],
-    ["POST /lease", ["kv:write *|service:write *"], { ttlMs: 1_000 }],
-    ["GET /lease", ["observe"]],
-    [`GET /lease?id=${lease}`, ["admin"]],
-    ["POST /lease/renew", ["admin"], [lease]],
-    ["DELETE /lease", ["admin"], [lease + 1e12]],
-    [`GET /lock?prefix=${x}`, [read]],
-    [`GET /lock?prefix=${y}&name=${x}`, [read]],
-    ["GET /lock", ["kv:read"]],
-    [`GET /lock?name=${x}`, [read]],
-    ["POST /lock", [write], { name: x, ttlMs: 1_000 }],
-    ["POST /lock", [write, "admin"], { name: x, lease }],
-    ["DELETE /lock", [write, "admin"], [{ name: x, lease }]],
+    ["POST /api/v1/transactions", [write, "admin"], { then: [{ op: "put", key: x, value: "", lease }] }],
+    ["POST /api/v1/transactions", ["kv:write *|service:write *"], { ttlMs: 1_000 }],
+    ["POST /api/v1/transactions", ["kv:write *|service:write *"], {}],
+    ["POST /api/v1/leases", ["kv:write *|service:write *"], { ttlMs: 1_000 }],
+    ["GET /api/v1/leases", ["observe"]],
+    [`GET /api/v1/leases/${lease}`, ["admin"]],
+    [`POST /api/v1/leases/${lease}/renew`, ["admin"]],
+    ["POST /api/v1/batch/renew-leases", ["admin"], [lease]],
+    [`DELETE /api/v1/leases/${lease + 1e12}`, ["admin"]],
+    [`GET /api/v1/locks?prefix=${x}`, [read]],
+    [`GET /api/v1/locks/-?name=${x}`, [read]],
+    ["GET /api/v1/locks", ["kv:read"]],
+    [`GET /api/v1/locks/${x}`, [read]],
+    [`PUT /api/v1/locks/${x}`, [write], { ttlMs: 1_000 }],
+    [`PUT /api/v1/locks/${x}`, [write, "admin"], { lease }],
+    [`DELETE /api/v1/locks/${x}?lease=${lease}`, [write, "admin"]],
   ];
 }
 
@@ -89,58 +93,139 @@ function serviceRows(x: string, y: string, lease: number): Row[] {
     type,
     instances: [{ host: "a.invalid", port: 1, ...more }],
   });
-  const reads = ["/service?name", "/service?prefix", "/service/checks?name", "/balance?name", "/watch?service"];
+  const reads = [
+    ...["", "/checks", "/balance", "/balance/many", "/balance/explain"].map((below) => `services/${x}${below}`),
+    ...["services?prefix", "prometheus/targets?prefix", "prometheus/targets?name", "watch?service"].map(
+      (path) => `${path}=${x}`,
+    ),
+  ];
+  const instancePath = `/api/v1/services/${x}/instances/${y}`;
   return [
-    ...reads.map((path): Row => [`GET ${path}=${x}`, [read]]),
-    [`GET /follower?service=${x}`, [read]],
-    [`GET /follower/acknowledge?service=${x}&name=a&subscriber=1&logid=0`, [read]],
-    ...["/service", "/service?name=", "/watch?service=*"].map((path): Row => [`GET ${path}`, ["service:read"]]),
-    ["POST /service", [write, `service:write ${y}2`], [service("tcp"), service("ttl", { ttlMs: 9_000 }, `${y}2`)]],
-    ["PUT /service", [write], [service("web", { url: "http://a.invalid:1/up" })]],
-    ["PUT /service", [write, "checks"], [service("web", { url: "http://a.invalid:2/up" })]],
-    ["PUT /service", [write, "checks"], [service("web", { host: "", url: "http://127.0.0.1:1/up" })]],
-    ["POST /service/instance", [write, "checks"], [service("custom", { script: "/bin/true" })]],
-    ["PUT /service", [write], [service("ttl", { checks: [{ type: "tcp" }] })]],
-    ["PUT /service", [write, "checks"], [service("ttl", { checks: [{ type: "tcp" }, { type: "tcp", port: 2 }] })]],
-    ["PUT /service", [write, "checks"], [service("ttl", { checks: [{ type: "custom", script: "/bin/true" }] })]],
-    ["PUT /service/instance", [write, "admin"], [service("tcp", { lease })]],
+    ...reads.map((path): Row => [`GET /api/v1/${path}`, [read]]),
+    [`GET /api/v1/subscribers?service=${x}`, [read]],
+    [`POST /api/v1/subscribers/acknowledge?service=${x}&name=a&subscriber=1&logId=0`, [read]],
+    ...["/api/v1/services", "/api/v1/prometheus/targets?name=", "/api/v1/watch?service=*"].map(
+      (path): Row => [`GET ${path}`, ["service:read"]],
+    ),
+    [
+      "POST /api/v1/services?replace=true",
+      [write, `service:write ${y}2`],
+      [service("tcp"), service("ttl", { ttlMs: 9_000 }, `${y}2`)],
+    ],
+    ["POST /api/v1/services?replace=true", [write], [service("http", { url: "http://a.invalid:1/up" })]],
+    ["POST /api/v1/services?replace=true", [write, "checks"], [service("http", { url: "http://a.invalid:2/up" })]],
+    [
+      "POST /api/v1/services?replace=true",
+      [write, "checks"],
+      [service("http", { host: "", url: "http://127.0.0.1:1/up" })],
+    ],
+    ["POST /api/v1/services", [write, "checks"], [service("custom", { script: "/bin/true" })]],
+    ["POST /api/v1/services?replace=true", [write], [service("ttl", { checks: [{ type: "tcp" }] })]],
+    [
+      "POST /api/v1/services?replace=true",
+      [write, "checks"],
+      [service("ttl", { checks: [{ type: "tcp" }, { type: "tcp", port: 2 }] })],
+    ],
+    [
+      "POST /api/v1/services?replace=true",
+      [write, "checks"],
+      [service("ttl", { checks: [{ type: "custom", script: "/bin/true" }] })],
+    ],
+    ["POST /api/v1/services", [write, "admin"], [service("tcp", { lease })]],
+    [`PUT /api/v1/services/${x}`, [write], { slowStartMs: 1_000 }],
+    [`PUT /api/v1/services/${x}`, [write, "checks"], service("custom", { script: "/bin/true" })],
+    [`PUT /api/v1/services/${x}?replace=true`, [write, "admin"], service("tcp", { lease })],
+    [`PUT ${instancePath}`, [write], { checks: [] }],
+    [`PUT ${instancePath}`, [write, "checks"], { type: "custom", script: "/bin/true" }],
+    [`PUT ${instancePath}`, [write, "admin"], { checks: [], lease }],
+    [`PUT ${instancePath}/mode`, [write, "admin"], { mode: "draining", lease }],
+    [`DELETE ${instancePath}`, [write]],
+    [`DELETE /api/v1/services/-?name=${x}&name=${y}`, [write, `service:write ${y}`]],
+    ["POST /api/v1/batch/delete-instances", [write], [{ name: x, id: y }]],
+    [`PUT /api/v1/services/${x}/instances/${y}/mode`, [write], { mode: "active" }],
+    [`POST /api/v1/services/${x}/instances/${y}/report`, [write], { status: "passing" }],
+  ];
+}
+
+/** Requests to the routes of 2018, which exist only over HTTP. */
+function originalRows(x: string, y: string, lease: number): Row[] {
+  const writesKeys = [`kv:write ${x}`, `kv:write ${y}`];
+  const write = `service:write ${x}`;
+  const service = (type: string, more: object = {}, name = x) => ({
+    name,
+    type,
+    node: [{ host: "a.invalid", port: 1, ...more }],
+  });
+  return [
+    [`GET /kv?k=${x}`, [`kv:read ${x}`]],
+    ["GET /kv", ["kv:read"]],
+    ["DELETE /kv", writesKeys, [x, y]],
+    ...["POST", "PUT"].flatMap((method): Row[] => [
+      [`${method} /kv`, writesKeys, { [x]: "", [y]: "" }],
+      [`${method} /service`, [write, `service:write ${y}2`], [service("tcp"), service("tcp", {}, `${y}2`)]],
+      [`${method} /service`, [write, "checks"], [service("web", { url: "http://a.invalid:2/up" })]],
+      [`${method} /service`, [write, "checks"], [service("custom", { script: "/bin/true" })]],
+      [`${method} /service`, [write, "admin"], [service("tcp", { lease })]],
+    ]),
+    [`GET /service?name=${x}`, [`service:read ${x}`]],
+    ["GET /service", ["service:read"]],
+    ["GET /service?name=", ["service:read"]],
     ["DELETE /service", [write, `service:write ${y}`], [x, y]],
-    ["DELETE /service/instance", [write], [{ name: x, id: y }]],
-    ["POST /service/mode", [write], [{ name: x, id: y, mode: "active" }]],
-    ["POST /service/report", [write], [{ name: x, id: y, status: 1 }]],
+    [`GET /balance?name=${x}`, [`service:read ${x}`]],
+    ["GET /node", ["observe"]],
+    ["POST /node", ["operate"], ["127.0.0.1:1"]],
+    ["DELETE /node", ["operate"], ["missing"]],
   ];
 }
 
 const OTHER_ROWS: readonly Row[] = [
-  ...["/metrics", "/cluster/status", "/node", "/machine", "/owner", "/watch?members=1"].map(
-    (path): Row => [`GET ${path}`, ["observe"]],
+  ...[
+    "/metrics",
+    "/api/v1/cluster/status",
+    "/api/v1/members",
+    "/api/v1/machines",
+    "/api/v1/owners",
+    "/api/v1/watch?members=true",
+  ].map((path): Row => [`GET ${path}`, ["observe"]]),
+  ["PUT /api/v1/machines/missing/mode", ["operate|agent missing"], { mode: "active" }],
+  ["POST /api/v1/cluster/upgrade", ["operate"]],
+  ["POST /api/v1/cluster/transfer", ["operate"], { to: "missing" }],
+  ["POST /api/v1/members", ["operate"], { addresses: ["127.0.0.1:1"] }],
+  ["DELETE /api/v1/members/missing", ["operate"]],
+  ...["/api/v1/cluster/snapshot", "/api/v1/tokens", "/api/v1/roles", "/api/v1/audit"].map(
+    (path): Row => [`GET ${path}`, ["admin"]],
   ),
-  ["POST /machine/mode", ["operate|agent missing"], { name: "missing", mode: "active" }],
-  ["POST /cluster/upgrade", ["operate"]],
-  ["POST /cluster/transfer", ["operate"], { to: "missing" }],
-  ["POST /node", ["operate"], ["127.0.0.1:1"]],
-  ["DELETE /node", ["operate"], ["missing"]],
-  ...["/cluster/snapshot", "/token", "/role", "/audit"].map((path): Row => [`GET ${path}`, ["admin"]]),
-  ["GET /token/self", []],
-  ["POST /token", ["admin"], { name: "more", rules: ["operate"] }],
-  ["DELETE /token", ["admin"], ["0000000000000000"]],
-  ["POST /role", ["admin"], { name: "more", rules: [] }],
-  ["DELETE /owner", ["admin"], { name: "missing" }],
-  ["DELETE /role", ["admin"], ["more"]],
-  ["POST /invitation", ["admin"], {}],
-  ["POST /certificate/rotate", ["admin"]],
+  ["GET /api/v1/tokens/self", []],
+  ["POST /api/v1/tokens", ["admin"], { name: "more", rules: ["operate"] }],
+  ["DELETE /api/v1/tokens/0000000000000000", ["admin"]],
+  ["PUT /api/v1/roles/more", ["admin"], { rules: [] }],
+  ["DELETE /api/v1/owners/missing", ["admin"]],
+  ["DELETE /api/v1/roles/more", ["admin"]],
+  ["POST /api/v1/invitations", ["admin"], {}],
+  ["POST /api/v1/certificates/rotate", ["admin"]],
   // No rule allows these.
-  ["POST /invitation/use", ["an-invitation"], { name: "n", role: "client", secret: newTokenSecret(systemRng) }],
-  ["POST /machine/leave", ["a-node"], {}],
-  ["POST /token/server", ["a-node"]],
-  ["GET /certificate?key=k", ["a-node"]],
+  ["POST /api/v1/invitations/use", ["an-invitation"], { name: "n", role: "client", secret: newTokenSecret(systemRng) }],
+  ["POST /api/v1/machines/leave", ["a-node"], {}],
+  ["POST /api/v1/tokens/server", ["a-node"]],
+  ["POST /api/v1/certificates?key=k", ["a-node"]],
 ];
 
-const rowsOf = (x: string, y: string, lease: number) => [
+const rowsOf = (x: string, y: string, lease: number, isSocket = false) => [
   ...keyRows(x, y, lease),
   ...serviceRows(x, y, lease),
   ...OTHER_ROWS,
+  ...(isSocket ? [] : originalRows(x, y, lease)),
 ];
+
+const router = new Router();
+
+/** Returns the route and the operation of a row. */
+function targetOf([call]: Row): { route: string; operation: OperationName } {
+  const [method, url] = call.split(" ") as [string, string];
+  if (!isOriginalUrl(url)) return router.find(method, url)!;
+  const route = call.split("?")[0]!;
+  return { route, operation: ORIGINAL_ROUTES.get(route)!.call(url.split("=")[1]).operation };
+}
 
 /** Sends all requests to a node, and returns their statuses. */
 async function send(rows: readonly Row[], url: string, isSocket: boolean, token?: TestToken): Promise<number[]> {
@@ -174,19 +259,16 @@ async function send(rows: readonly Row[], url: string, isSocket: boolean, token?
 
 const ways = [...nodes, client].flatMap(({ url }) => [false, true].map((isSocket) => [url, isSocket] as const));
 
-test("the table of this test has every route that is not public", () => {
-  const guarded = [...operationsByRoute()].filter(([, [name]]) => OPERATIONS[name!].needs !== "public");
-  const routes = rowsOf("*", "", 1).map(([call]) => call.split("?")[0]);
-  expect(new Set(routes)).toEqual(new Set(guarded.map(([route]) => route)));
+test("the table of this test has every route of both APIs that is not public", () => {
+  const guarded = (Object.keys(ROUTES) as OperationName[]).filter((name) => OPERATIONS[name].needs !== "public");
+  const routes = rowsOf("a", "b", 1).map((row) => targetOf(row).route);
+  expect(new Set(routes)).toEqual(new Set([...guarded.map((name) => ROUTES[name].route), ...ORIGINAL_ROUTES.keys()]));
 });
 
 test("the description of each route's rights names the rights that the table of this test has", () => {
-  const routes = new Map<string, readonly OperationName[]>(operationsByRoute());
-  for (const [call, needs] of rowsOf("*", "", 1)) {
-    const described = routes
-      .get(call.split("?")[0]!)!
-      .map((name) => OPERATIONS[name].rights)
-      .join();
+  for (const row of rowsOf("a", "b", 1)) {
+    const [call, needs] = row;
+    const described = OPERATIONS[targetOf(row).operation].rights;
     const words = needs.flatMap((need) => need.split(/[ |]/));
     for (const right of RIGHTS.filter((one) => words.includes(one))) expect(described, call).toContain(`\`${right}\``);
   }
@@ -194,8 +276,11 @@ test("the description of each route's rights names the rights that the table of 
 
 test("no request passes without a token, or with a wrong secret for a known id", async () => {
   const { id, secret } = await tokenWith(RIGHTS);
-  const rows = rowsOf("a", "b", 1);
+  const rows = rowsOf("a", "b", 1, true);
+  const original = originalRows("a", "b", 1);
   for (const token of [{ id, secret: `${secret.slice(0, -8)}AAAAAAAA` }, undefined]) {
+    for (const { url } of [nodes[0]!, client])
+      expect(await send(original, url, false, token)).toEqual(original.map(() => 401));
     // A socket without a valid token has one call at a time, and is closed after `LIMITS.socketAuthMsMax`.
     for (let from = 0; from < rows.length; from += 8) {
       const some = rows.slice(from, from + 8);
@@ -205,17 +290,17 @@ test("no request passes without a token, or with a wrong secret for a known id",
 });
 
 test("exactly the requests that the model allows pass, by HTTP and WebSocket, at every member and at a client node", async () => {
-  const lease = (await asRoot<{ id: number }>("POST", "/lease", { ttlMs: 3_600_000 })).body.data.id;
+  const lease = (await asRoot<{ id: number }>("POST", "/api/v1/leases", { ttlMs: 3_600_000 })).body.id;
   const name = fc.constantFrom("a", "ab", "abc", "b");
   const limited = fc.tuple(fc.constantFrom(...PREFIX_RIGHTS), name).map((parts) => parts.join(" ") as Rule);
   const rules = fc.array(fc.oneof(fc.constantFrom<Rule>(...RIGHTS), limited), { maxLength: 5 });
   let run = 0;
   const property = fc.asyncProperty(rules, rules, name, name, async (own, ofRole, x, y) => {
-    expect((await asRoot("POST", "/role", { name: "random", rules: ofRole })).status).toBe(200);
+    expect((await asRoot("PUT", "/api/v1/roles/random", { rules: ofRole })).status).toBe(200);
     const token = await tokenWith(own, { roles: ["random"] });
-    const rows = rowsOf(x, y, lease);
-    const allowed = rows.map(([, needs]) => isAllowed([...own, ...ofRole], needs));
     const way = ways[run++ % ways.length]!;
+    const rows = rowsOf(x, y, lease, way[1]);
+    const allowed = rows.map(([, needs]) => isAllowed([...own, ...ofRole], needs));
     let statuses: number[] = [];
     // On a busy machine a member may decide nothing: it is behind the changes of roles among these requests (503), or its read
     // barrier for the current rules takes too long (504). Any other answer to a forbidden request fails the test.

@@ -25,7 +25,7 @@ beforeAll(async () => {
   scenario = await securedCluster({ heapBytes: HEAP_BYTES });
   shop = await scenario.tokenWith(["kv:read", "kv:write"], { name: "shop" });
   bank = await scenario.tokenWith(["kv:read", "kv:write"], { name: "bank" });
-  for (const key of ["large", "large/a", "large/b"]) await scenario.asRoot("POST", "/kv", { [key]: LARGE });
+  for (const key of ["large", "large/a", "large/b"]) await scenario.asRoot("POST", "/api/v1/keys", { [key]: LARGE });
 });
 afterEach(async () => {
   for (const close of closers.splice(0)) close();
@@ -48,15 +48,17 @@ const head = (line: string, token: TestToken, more = ""): string =>
   `${line} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer ${token.secret}\r\n${more}\r\n`;
 
 async function webSocket({ url }: { url: string }, token?: TestToken): Promise<WebSocket> {
-  const socket = new WebSocket(`${url}/ws`, [SOCKET_PROTOCOL], { headers: token ? bearer(token) : {} });
+  const socket = new WebSocket(`${url}/api/v1/ws`, [SOCKET_PROTOCOL], { headers: token ? bearer(token) : {} });
   closers.push(() => socket.terminate());
   await once(socket, "open");
   return socket.on("error", () => undefined);
 }
 
 async function expectServed(node: TestNode | TestClient, token: TestToken): Promise<void> {
-  const created = await request<{ id: number }>(node, "POST", "/lease", { ttlMs: 60_000 }, bearer(token));
-  expect((await request(node, "POST", "/lease/renew", [created.body.data.id], bearer(token))).status).toBe(200);
+  const created = await request<{ id: number }>(node, "POST", "/api/v1/leases", { ttlMs: 60_000 }, bearer(token));
+  expect(
+    (await request(node, "POST", `/api/v1/leases/${created.body.id}/renew`, undefined, bearer(token))).status,
+  ).toBe(200);
   expect((await request(node, "GET", "/health/live")).status).toBe(200);
 }
 
@@ -75,7 +77,7 @@ describe.each([
         return started;
       };
       const watch = async ({ secret }: TestToken) =>
-        (await start({ operation: "watch.follow", query: { k: "quiet" }, secret })).received;
+        (await start({ operation: "watch.follow", query: { key: "quiet" }, secret })).received;
       let last = await watch(shop);
       while (last.status === 200) last = await watch(shop);
       expect(last).toMatchObject({ status: 429, code: "DISTER_ERR_ACCOUNT" });
@@ -102,24 +104,25 @@ describe.each([
 
   it("bodies that do not arrive leave room for renewals and for others", async () => {
     const node = nodeOf();
-    const { id } = (await request<{ id: number }>(node, "POST", "/lease", { ttlMs: 60_000 }, bearer(shop))).body.data;
-    await rawConnection(node, head("PUT /kv/slow", shop, "Content-Length: 300000\r\n"));
+    const { id } = (await request<{ id: number }>(node, "POST", "/api/v1/leases", { ttlMs: 60_000 }, bearer(shop)))
+      .body;
+    await rawConnection(node, head("PUT /api/v1/keys/slow", shop, "Content-Length: 300000\r\n"));
     await until(() => usedAt(node, "callBytes", "shop") > MIB);
-    const { body } = await request(node, "GET", "/kv?k=large", undefined, bearer(shop));
+    const { body } = await request(node, "GET", "/api/v1/values/large", undefined, bearer(shop));
     expect(body).toMatchObject({ details: { caller: "shop", resource: "callBytes", allowed: MIB } });
-    expect((await request(node, "POST", "/lease/renew", [id], bearer(shop))).status).toBe(200);
+    expect((await request(node, "POST", `/api/v1/leases/${id}/renew`, undefined, bearer(shop))).status).toBe(200);
     await expectServed(node, bank);
   });
 
   it.each([
-    ["HTTP", (node) => rawConnection(node, head("GET /kv?prefix=large/", shop).repeat(8))],
-    ["events", (node) => rawConnection(node, head("GET /watch?prefix=large", shop))],
+    ["HTTP", (node) => rawConnection(node, head("GET /api/v1/keys?prefix=large/", shop).repeat(8))],
+    ["events", (node) => rawConnection(node, head("GET /api/v1/watch?prefix=large", shop))],
     [
       "a WebSocket",
       async (node) => {
         const socket = await webSocket(node, shop);
         socket.pause();
-        for (let id = 0; id < 30; id++) socket.send(JSON.stringify({ id, op: "kv.value", query: { k: "large" } }));
+        for (let id = 0; id < 30; id++) socket.send(JSON.stringify({ id, op: "kv.value", query: { key: "large" } }));
       },
     ],
   ] satisfies [string, (node: { url: string }) => Promise<unknown>][])(
@@ -134,16 +137,16 @@ describe.each([
         return limited() > before;
       });
       expect(usedAt(node, "replyBytes", "shop")).toBeLessThanOrEqual(2 * MIB);
-      const { status, body } = await request(node, "GET", "/kv?k=large", undefined, bearer(bank));
-      expect([status, body.data === LARGE]).toEqual([200, true]);
+      const { status, body } = await request(node, "GET", "/api/v1/values/large", undefined, bearer(bank));
+      expect([status, body === LARGE]).toEqual([200, true]);
     },
   );
 
   it("a raw value that is not read stays in its account", async () => {
     const node = nodeOf();
-    await scenario.asRoot("POST", "/kv", { raw: "v".repeat(MIB) });
+    await scenario.asRoot("POST", "/api/v1/keys", { raw: "v".repeat(MIB) });
     // The first replies fill the buffers of the system.
-    await rawConnection(node, head("GET /kv/raw?raw=1", shop).repeat(10));
+    await rawConnection(node, head("GET /api/v1/values/raw", shop).repeat(10));
     await until(() => usedAt(node, "replyBytes", "shop") > MIB);
   });
 
@@ -166,7 +169,7 @@ describe.each([
   it("invented tokens get no accounts", async () => {
     const node = nodeOf();
     const invented = { id: "", secret: `${shop.secret.slice(0, -4)}AAAA` };
-    const socket = await rawConnection(node, head("PUT /kv/slow", invented, "Content-Length: 300000\r\n"));
+    const socket = await rawConnection(node, head("PUT /api/v1/keys/slow", invented, "Content-Length: 300000\r\n"));
     expect(String((await once(socket, "data"))[0])).toMatch(/^HTTP\/1\.1 401 /);
   });
 });
@@ -188,7 +191,7 @@ describe("a WebSocket", () => {
 
   it("is closed after a flood of pings", async () => {
     const upgrade = `Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: ${"A".repeat(22)}==\r\n`;
-    const socket = await rawConnection(scenario.nodes[0]!, head("GET /ws", bank, upgrade));
+    const socket = await rawConnection(scenario.nodes[0]!, head("GET /api/v1/ws", bank, upgrade));
     await once(socket, "data");
     const emptyPing = Buffer.from([0x89, 0x80, 0, 0, 0, 0]);
     socket.resume().write(Buffer.concat(Array.from({ length: 1_000 }, () => emptyPing)));
@@ -226,16 +229,16 @@ it("a WebSocket is not read beyond a window of unanswered calls", { tags: "slow"
 
 it("the status and the metrics show who uses what", async () => {
   const node = scenario.nodes[0]!;
-  await rawConnection(node, head("GET /watch?k=quiet", shop));
+  await rawConnection(node, head("GET /api/v1/watch?key=quiet", shop));
   await until(() => usedAt(node, "waitBytes", "shop") > 0);
   const { body } = await request<{ callers: object[] }>(
     node,
     "GET",
-    "/cluster/status",
+    "/api/v1/cluster/status",
     undefined,
     bearer(scenario.root),
   );
-  expect(body.data.callers).toContainEqual({
+  expect(body.callers).toContainEqual({
     caller: "shop",
     resource: "waitBytes",
     used: expect.any(Number),

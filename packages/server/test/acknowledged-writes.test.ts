@@ -36,20 +36,19 @@ describe.each([
     const name = `${late}-${transport}`;
     const call = async <T>(method: string, path: string, body?: unknown): Promise<T> => {
       const reply = await request<T>(nodeOf(), method, path, body);
-      expect([path, reply.status]).toEqual([path, 200]);
-      return reply.body.data;
+      expect([path, reply.status]).toEqual([path, path.endsWith("/report") ? 204 : 200]);
+      return reply.body;
     };
-    await call("POST", "/service", [{ name, type: "ttl", instances: [{ id: "a", host: "a", ttlMs: 600_000 }] }]);
-    for (const [status, state] of [
-      [1, "passing"],
-      [0, "critical"],
-    ]) {
-      await call("POST", "/service/report", [{ name, id: "a", status }]);
-      expect((await call<ServiceView>("GET", `/service?name=${name}`)).instances).toMatchObject([{ state }]);
+    await call("POST", "/api/v1/services?replace=true", [
+      { name, type: "ttl", instances: [{ id: "a", host: "a", ttlMs: 600_000 }] },
+    ]);
+    for (const state of ["passing", "critical"]) {
+      await call("POST", `/api/v1/services/${name}/instances/a/report`, { status: state });
+      expect((await call<ServiceView>("GET", `/api/v1/services/${name}`)).instances).toMatchObject([{ state }]);
     }
-    await call("POST", "/service/mode", [{ name, id: "a", mode: "draining" }]);
-    expect(await call("GET", `/service/checks?name=${name}`)).toMatchObject({ instances: [{ state: "draining" }] });
-    const { lease } = await call<{ lease: number }>("POST", "/kv?ttl=60000", { [name]: "1" });
+    await call("PUT", `/api/v1/services/${name}/instances/a/mode`, { mode: "draining" });
+    expect(await call("GET", `/api/v1/services/${name}/checks`)).toMatchObject({ instances: [{ state: "draining" }] });
+    const { lease } = await call<{ lease: number }>("POST", "/api/v1/keys?ttlMs=60000", { [name]: "1" });
     const shown = {
       id: lease,
       ttlMs: 60_000,
@@ -58,8 +57,8 @@ describe.each([
       instanceCount: 0,
       keys: [name],
     };
-    expect(await call("GET", `/lease?id=${lease}`)).toEqual(shown);
-    expect(await call("GET", "/lease")).toContainEqual(shown);
-    await call("POST", "/lease/renew", [lease]);
+    expect(await call("GET", `/api/v1/leases/${lease}`)).toEqual(shown);
+    expect((await call<{ items: object[] }>("GET", "/api/v1/leases")).items).toContainEqual(shown);
+    await call("POST", `/api/v1/leases/${lease}/renew`);
   });
 });

@@ -29,7 +29,7 @@ const statuses = (): string =>
     .join();
 const register = (node: { url: string }, definitions: object[], headers = {}) => {
   const list = definitions.map((one, at) => ({ id: `i${at}`, host: "127.0.0.1", port: 1, ...one }));
-  return request(node, "POST", "/service/instance", [{ name: "web", instances: list }], headers);
+  return request(node, "POST", "/api/v1/services", [{ name: "web", instances: list }], headers);
 };
 const checked = ({ port }: Backend) => ({ port, checks: [{ type: "http", url: "/", intervalMs: 100, fall: 1 }] });
 
@@ -70,7 +70,7 @@ it("an agent receives any number of checks, and stops those that were removed", 
   );
   await until(() => instances().length === 250 && instances().every(passesOwnChecks));
   expect(cluster.leader!.node.agents.own.stats().targets).toBe(0);
-  await request(agent, "DELETE", "/service", ["web"]);
+  await request(agent, "DELETE", "/api/v1/services/web");
   await until(() => agent.node.agent.stats().targets === 0);
 });
 
@@ -87,12 +87,8 @@ it("the name of an agent is taken during its lease, and then goes to a new one w
     "a member already has the name",
   );
   await first.stop();
-  await request(
-    server!,
-    "DELETE",
-    "/lease",
-    [...server!.state.leases()].map(({ id }) => id),
-  );
+  const leases = [...server!.state.leases()].map(({ id }) => `id=${id}`);
+  await request(server!, "DELETE", `/api/v1/leases/-?${leases.join("&")}`);
   const id = await second.node.agent.join();
   await until(() => server!.state.machine("web")?.agent === id);
   expect(server!.state.service("web")).toBeUndefined();
@@ -115,11 +111,12 @@ it.each([
 ])("a drained machine is renamed, and stays drained, when %s restarts under another name", async (_role, number) => {
   cluster = new MemoryCluster();
   const [server] = await cluster.bootstrap(3);
-  const machines = async () => (await request<{ name: string; mode: string }[]>(server!, "GET", "/machine")).body.data;
+  const machines = async () =>
+    (await request<{ items: { name: string; mode: string }[] }>(server!, "GET", "/api/v1/machines")).body.items;
   const old = number === 9 ? await startAgent(9, { name: "node9", leaseMs: 3_600_000 }) : cluster.nodes.get(3)!;
   const join = ({ node }: TestClient | TestNode) => ("agent" in node ? node.agent : node.agents.own).join();
   await join(old);
-  await request(server!, "POST", "/machine/mode", { name: `node${number}`, mode: "draining" });
+  await request(server!, "PUT", `/api/v1/machines/node${number}/mode`, { mode: "draining" });
   const before = await machines();
   expect(before).toContainEqual(expect.objectContaining({ name: `node${number}`, mode: "draining" }));
   await old.stop();
@@ -138,7 +135,9 @@ it("a copy of the data directory can neither join nor make the original leave", 
   await original.stop();
   const copy = await startAgent(9, { place: { directory: "another", boot: "" } });
   await expect(copy.node.agent.join()).rejects.toThrow("a copy of the data directory of client9");
-  expect((await request(copy, "POST", "/machine/leave", {})).body.message).toContain("a copy of the data directory");
+  expect((await request(copy, "POST", "/api/v1/machines/leave", {})).body.detail).toContain(
+    "a copy of the data directory",
+  );
 });
 
 it("a client node can neither read the checks of another agent, nor report on them, nor renew its lease", async () => {
@@ -188,12 +187,12 @@ it("a client node can neither read the checks of another agent, nor report on th
     checks: 1,
   };
   await send("agent.votes", { name: "evil", votes: [vote] });
-  expect(JSON.stringify((await request(server!, "GET", "/service/checks?name=web")).body)).not.toContain("forged");
+  expect(JSON.stringify((await request(server!, "GET", "/api/v1/services/web/checks")).body)).not.toContain("forged");
 
   // Nor can a registration move a stored password to it.
-  const [stored] = (await request<{ instances: object[] }>(server!, "GET", "/service?name=web")).body.data.instances;
+  const [stored] = (await request<{ instances: object[] }>(server!, "GET", "/api/v1/services/web")).body.instances;
   expect(
-    (await register(server!, [{ ...stored, agent: agentIdOf({ key: "other", name: "evil" }) }])).body.message,
+    (await register(server!, [{ ...stored, agent: agentIdOf({ key: "other", name: "evil" }) }])).body.detail,
   ).toContain("the actual value");
 });
 
@@ -210,7 +209,7 @@ it("with tokens, an agent needs the right for its name, and loses its lease with
   await expect((await startAgent(7, { name: "db1", token })).node.agent.join()).rejects.toThrow("'agent db1'");
   await register(await startAgent(8, { name: "web1", token, leaseMs: 1_000 }), [{ checks: [] }], bearer(root));
   await until(() => instances()[0]!.agent !== undefined && statuses() === "1");
-  expect((await asRoot("DELETE", "/token", [id])).status).toBe(200);
+  expect((await asRoot("DELETE", `/api/v1/tokens/${id}`)).status).toBe(200);
   await until(() => statuses() === "0");
 });
 
@@ -218,10 +217,10 @@ it("a client node stays drained when a server with its name is removed", async (
   cluster = new MemoryCluster({ ipOf: (number) => `127.0.0.${number}` });
   const [server] = await cluster.bootstrap(3);
   await (await startAgent(9, { leaseMs: 3_600_000 })).node.agent.join();
-  await request(server!, "POST", "/machine/mode", { name: "client9", mode: "draining" });
+  await request(server!, "PUT", "/api/v1/machines/client9/mode", { mode: "draining" });
   const misnamed = await cluster.start(4, { peers: [1], name: "client9" });
   await ready(misnamed);
-  expect((await request(server!, "DELETE", "/node", [misnamed.id])).status).toBe(200);
+  expect((await request(server!, "DELETE", `/api/v1/members/${misnamed.id}`)).status).toBe(204);
   expect(cluster.state.machine("client9")?.mode).toBe("draining");
 });
 
@@ -229,7 +228,7 @@ it("the refusal of a client node with the name of a member gives the client node
   cluster = new MemoryCluster({ ipOf: (number) => `127.0.0.${number}` });
   const [server] = await cluster.bootstrap(3);
   await startAgent(9, { name: "node1" });
-  const status = async () => JSON.stringify((await request(server!, "GET", "/cluster/status")).body);
+  const status = async () => JSON.stringify((await request(server!, "GET", "/api/v1/cluster/status")).body);
   await expect.poll(status).toContain("the client node at 127.0.0.9");
   expect(await status()).toContain('"title":"client node node1: ');
 });
@@ -239,10 +238,10 @@ it("a drain is refused while two running members on different machines have its 
   const [server] = await cluster.bootstrap(3);
   const clone = await cluster.start(4, { peers: [1], name: "node1" });
   await ready(clone);
-  const drain = () => request(server!, "POST", "/machine/mode", { name: "node1", mode: "draining" });
-  expect((await drain()).body.message).toContain("127.0.0.1 and 127.0.0.4");
+  const drain = () => request(server!, "PUT", "/api/v1/machines/node1/mode", { mode: "draining" });
+  expect((await drain()).body.detail).toContain("127.0.0.1 and 127.0.0.4");
   expect(cluster.state.machine("node1")).toBeUndefined();
-  const { data: listed } = (await request(server!, "GET", "/machine?name=node1")).body;
+  const { items: listed } = (await request<{ items: object[] }>(server!, "GET", "/api/v1/machines?name=node1")).body;
   expect(listed).toMatchObject([{ address: "127.0.0.1" }, { address: "127.0.0.4" }]);
   await clone.stop();
   await ready(await cluster.start(4, { name: "node4" }));
@@ -254,7 +253,7 @@ it("a drain follows the data of a client node to another name and address, but n
   let host = 10;
   cluster = new MemoryCluster({ ipOf: (number) => (number === 9 ? `10.0.0.${host}` : "127.0.0.1") });
   const [server] = await cluster.bootstrap(3);
-  const setMode = (name: string, mode: string) => request(server!, "POST", "/machine/mode", { name, mode });
+  const setMode = (name: string, mode: string) => request(server!, "PUT", `/api/v1/machines/${name}/mode`, { mode });
   const modeAfterStart = async (name: string) => {
     const client = await startAgent(9, { name });
     await client.node.agent.join();
@@ -277,11 +276,11 @@ it("a client node that would join again is removed only after it has stopped", {
   const [server] = await cluster.bootstrap(3);
   const client = await startAgent(9, { leaseMs: 3_000 });
   await client.node.agent.join();
-  const refused = await request(server!, "DELETE", "/node", ["node3", "client9"]);
-  expect([refused.status, refused.body.message]).toEqual([409, expect.stringContaining("Stop it")]);
+  const refused = await request(server!, "DELETE", "/api/v1/members/-?name=node3&name=client9");
+  expect([refused.status, refused.body.detail]).toEqual([409, expect.stringContaining("Stop it")]);
   expect(server!.node.status!.membership.members).toHaveLength(3);
   await client.stop();
   await until(() => cluster.state.machine("client9")!.lease === undefined);
-  expect((await request(server!, "DELETE", "/node", ["client9"])).status).toBe(200);
+  expect((await request(server!, "DELETE", "/api/v1/members/client9")).status).toBe(204);
   expect(cluster.state.machine("client9")).toBeUndefined();
 });

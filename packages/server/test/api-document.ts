@@ -1,9 +1,11 @@
 import { Ajv2020, type ValidateFunction } from "ajv/dist/2020.js";
 import { openApiDocument } from "../src/features/admin/openapi.ts";
+import { Router } from "../src/transport/router.ts";
 
 interface Operation {
   readonly operationId: string;
-  readonly requestBody?: object;
+  readonly requestBody?: { readonly content: object };
+  readonly responses: Readonly<Record<number, { readonly content?: object }>>;
 }
 
 export interface ApiDocument {
@@ -17,21 +19,24 @@ interface Call {
   readonly path: string;
   /** The body, or its JSON. */
   readonly sent?: unknown;
+  readonly status: number;
+  /** The media type of the reply, without parameters. */
+  readonly type: string | undefined;
   readonly received: unknown;
 }
 
-/** Does not allow fields that are not in the document, except next to `data`. */
+/** Does not allow fields that are not in the document. */
 function complete(_key: string, schema: unknown): unknown {
   const { properties, additionalProperties } = (schema ?? {}) as {
     properties?: object;
     additionalProperties?: unknown;
   };
   const isClosed = typeof properties === "object" && additionalProperties === undefined;
-  return isClosed && !("data" in properties || "result" in properties)
-    ? { ...(schema as object), additionalProperties: false }
-    : schema;
+  return isClosed ? { ...(schema as object), additionalProperties: false } : schema;
 }
 
+const JSON_TYPE = "application/json";
+const router = new Router();
 let loading: Promise<{ document: ApiDocument; ajv: Ajv2020 }> | undefined;
 
 async function load(): Promise<{ document: ApiDocument; ajv: Ajv2020 }> {
@@ -42,12 +47,11 @@ async function load(): Promise<{ document: ApiDocument; ajv: Ajv2020 }> {
 }
 
 /** @throws if the document does not have a successful call, or describes its body or reply in another way. */
-export async function assertDocumented({ method, path, sent, received }: Call): Promise<void> {
+export async function assertDocumented({ method, path, sent, status, type, received }: Call): Promise<void> {
   if (method === "HEAD") return;
   loading ??= load();
   const { document, ajv } = await loading;
-  const plain = path.split("?")[0]!.replace(/(.)\/$/, "$1");
-  const known = plain.startsWith("/kv/") ? "/kv/{k}" : plain;
+  const known = router.find(method, path)?.route.split(" ")[1] ?? path;
   const operation = document.paths[known]?.[method.toLowerCase()];
   if (operation === undefined) throw new Error(`${method} ${known} is not in /openapi.json`);
   const pointer = `api#/paths/${known.replaceAll("/", "~1")}/${method.toLowerCase()}`;
@@ -57,7 +61,10 @@ export async function assertDocumented({ method, path, sent, received }: Call): 
     const reasons = ajv.errorsText(validate.errors, { dataVar: part.split("/")[0]! });
     throw new Error(`/openapi.json describes ${method} ${path} differently: ${reasons}`);
   };
-  const body: unknown = typeof sent === "string" && operation.requestBody !== undefined ? JSON.parse(sent) : sent;
-  if (body !== undefined && known !== "/kv/{k}") assertValid("requestBody", body);
-  assertValid("responses/200", received);
+  if (sent !== undefined && JSON_TYPE in (operation.requestBody?.content ?? {}))
+    assertValid("requestBody", typeof sent === "string" ? JSON.parse(sent) : sent);
+  const response = operation.responses[status];
+  if (response === undefined || (type !== undefined && !(type in (response.content ?? {}))))
+    throw new Error(`/openapi.json has no reply to ${method} ${known} with status ${status} and type ${type}`);
+  if (type === JSON_TYPE) assertValid(`responses/${status}`, received);
 }

@@ -7,7 +7,8 @@ const { cluster, nodes, client, root, tokenWith } = await securedCluster();
 afterAll(() => cluster.close());
 // Each node lists only its own lines.
 const server = nodes[0]!;
-const listed = async () => (await request<AuditView[]>(server, "GET", "/audit", undefined, bearer(root))).body.data;
+const listed = async () =>
+  (await request<{ items: AuditView[] }>(server, "GET", "/api/v1/audit?limit=0", undefined, bearer(root))).body.items;
 
 const invented = Array.from({ length: 30 }, (_, at) => `shop/invented${at}`);
 const put = (key: string) => ({ op: "put", key, value: "" });
@@ -24,21 +25,21 @@ test.each([
   ],
 ])("the line of a transaction names its write before %s", async (_name, txn) => {
   for (const node of [server, client]) {
-    expect((await request(node, "POST", "/txn", txn, shop)).status).toBe(200);
+    expect((await request(node, "POST", "/api/v1/transactions", txn, shop)).status).toBe(200);
     expect(cluster.audit.at(-1)!.names[0]).toBe("shop/real");
   }
 });
 
 test("the line of a refusal names first what was refused", async () => {
-  await request(server, "DELETE", "/kv", [...invented, "bank/limit"], shop);
+  await request(server, "POST", "/api/v1/batch/delete-keys", [...invented, "bank/limit"], shop);
   expect(cluster.audit.at(-1)).toMatchObject({ outcome: "DISTER_ERR_DENIED", omitted: 11 });
   expect(cluster.audit.at(-1)!.names[0]).toBe("bank/limit");
 });
 
 test("the lines of roles and tokens have all their rules", async () => {
   const rules = [...invented.map((key) => `kv:read ${key}`), "operate"];
-  await request(server, "POST", "/role", { name: "wide", rules }, bearer(root));
-  await request(server, "POST", "/token", { name: "wide", rules: ["admin"], roles: ["wide"] }, bearer(root));
+  await request(server, "PUT", "/api/v1/roles/wide", { rules }, bearer(root));
+  await request(server, "POST", "/api/v1/tokens", { name: "wide", rules: ["admin"], roles: ["wide"] }, bearer(root));
   const lines = [{ grants: { rules: ["admin"], roles: ["wide"] } }, { grants: { rules } }];
   expect(cluster.audit.slice(-2).reverse()).toMatchObject(lines);
   expect((await listed()).slice(0, 2)).toMatchObject(lines);
@@ -46,11 +47,11 @@ test("the lines of roles and tokens have all their rules", async () => {
 
 test("neither refusals nor the transactions of a reader displace a write", { tags: "slow" }, async () => {
   const reader = bearer(await tokenWith(["kv:read"]));
-  expect((await request(server, "POST", "/kv", { "shop/kept": "" }, shop)).status).toBe(200);
+  expect((await request(server, "POST", "/api/v1/keys", { "shop/kept": "" }, shop)).status).toBe(200);
   for (let round = 0; round < 11; round++) {
     const flood = Array.from({ length: 50 }, () => [
-      request(server, "POST", "/txn", { then: [get("a")] }, reader),
-      request(server, "GET", "/node"),
+      request(server, "POST", "/api/v1/transactions", { then: [get("a")] }, reader),
+      request(server, "GET", "/api/v1/members"),
     ]);
     await Promise.all(flood.flat());
   }
@@ -60,10 +61,10 @@ test("neither refusals nor the transactions of a reader displace a write", { tag
 
 test("the writes and refusals of one token displace no line of another", { tags: "slow" }, async () => {
   const flooder = bearer(await tokenWith(["kv:write flood/"], { name: "flooder" }));
-  for (const key of ["shop/before", "bank/before"]) await request(server, "POST", "/kv", { [key]: "" }, shop);
+  for (const key of ["shop/before", "bank/before"]) await request(server, "POST", "/api/v1/keys", { [key]: "" }, shop);
   for (let round = 0; round < 11; round++) {
     const keys = Array.from({ length: 50 }, (_, at) => [`flood/${at}`, `denied/${at}`]).flat();
-    await Promise.all(keys.map((key) => request(server, "POST", "/kv", { [key]: "" }, flooder)));
+    await Promise.all(keys.map((key) => request(server, "POST", "/api/v1/keys", { [key]: "" }, flooder)));
   }
   expect((await listed()).flatMap(({ names }) => names)).toEqual(
     expect.arrayContaining(["shop/before", "bank/before"]),

@@ -18,8 +18,8 @@ async function expectOneCluster(...nodes: TestNode[]): Promise<void> {
   expect(new Set(nodes.map(clusterOf)).size).toBe(1);
   expect(clusterOf(nodes[0]!)).not.toBe("");
   const key = `by${nodes[0]!.number}`;
-  expect((await request(nodes[0]!, "POST", "/kv", { [key]: "1" })).status).toBe(200);
-  for (const node of nodes) expect((await request(node, "GET", `/kv?k=${key}`)).body).toMatchObject({ data: "1" });
+  expect((await request(nodes[0]!, "POST", "/api/v1/keys", { [key]: "1" })).status).toBe(200);
+  for (const node of nodes) expect((await request(node, "GET", `/api/v1/values/${key}`)).body).toBe("1");
 }
 
 describe("bootstrap", () => {
@@ -60,15 +60,15 @@ describe("bootstrap", () => {
     for (const node of nodes)
       await waitsFor(node, /^found 1 of the 2 other servers that MinNode requires: start the other servers/);
     for (const [method, path, body] of [
-      ["POST", "/kv", { k: "v" }],
-      ["GET", "/kv?k=k&consistency=local", undefined],
-      ["GET", "/service", undefined],
-      ["GET", "/balance?name=x", undefined],
-      ["DELETE", "/node", ["node1"]],
+      ["POST", "/api/v1/keys", { k: "v" }],
+      ["GET", "/api/v1/values/k?consistency=local", undefined],
+      ["GET", "/api/v1/services", undefined],
+      ["GET", "/api/v1/services/x/balance", undefined],
+      ["DELETE", "/api/v1/members/node1", undefined],
     ] as const) {
       const reply = await request(nodes[0]!, method, path, body);
       expect([path, reply.status, reply.body.code]).toEqual([path, 503, "DISTER_ERR_NOT_FORMED"]);
-      expect(reply.body.message).toBe(
+      expect(reply.body.detail).toBe(
         "this node is not part of a cluster: found 1 of the 2 other servers that MinNode requires: start the other servers, and list a running one in Peers",
       );
     }
@@ -97,8 +97,8 @@ describe("bootstrap", () => {
     await waitsFor(monitor, /only servers can bootstrap one$/);
     const server = await cluster.start(2, { minNode: 1 });
     await ready(monitor, server);
-    await request(monitor, "POST", "/kv", { seen: "1" });
-    expect((await request(monitor, "GET", "/kv?k=seen")).body.data).toBe("1");
+    await request(monitor, "POST", "/api/v1/keys", { seen: "1" });
+    expect((await request(monitor, "GET", "/api/v1/values/seen")).body).toBe("1");
     for (const node of [server, monitor]) expect(voters(node)).toEqual([server.id]);
   });
 });
@@ -176,13 +176,13 @@ describe("a node that was bootstrapped", () => {
   it("restarts without configured addresses", async () => {
     cluster = new MemoryCluster();
     const nodes = await cluster.bootstrap(3);
-    await request(nodes[0]!, "POST", "/kv", { before: "1" });
+    await request(nodes[0]!, "POST", "/api/v1/keys", { before: "1" });
     const identity = clusterOf(nodes[0]!);
     await Promise.all(nodes.map((node) => node.kill()));
     const back = await Promise.all([1, 2, 3].map((number) => cluster.start(number, { minNode: 3 })));
     await ready(...back);
     expect(back.map(clusterOf)).toEqual([identity, identity, identity]);
-    for (const node of back) expect((await request(node, "GET", "/kv?k=before")).body.data).toBe("1");
+    for (const node of back) expect((await request(node, "GET", "/api/v1/values/before")).body).toBe("1");
   });
 
   it("counts unreachable members towards the quorum (M10)", async () => {
@@ -204,7 +204,7 @@ describe("joining", () => {
     const initialMembers = await cluster.bootstrap(2);
     const follower = initialMembers.find((node) => node !== cluster.leader)!;
     const pairs = Object.fromEntries(Array.from({ length: 500 }, (_, i) => [`k${i}`, String(i)]));
-    for (let round = 0; round < 5; round++) await request(follower, "POST", "/kv", pairs);
+    for (let round = 0; round < 5; round++) await request(follower, "POST", "/api/v1/keys", pairs);
     const seen: boolean[] = [];
     const stop = follower.state.onChange(() => undefined);
     const joiner = await cluster.start(3, { minNode: 3, peers: [follower.number] });
@@ -215,7 +215,7 @@ describe("joining", () => {
     });
     stop();
     expect(seen).toEqual([false, true]);
-    expect((await request(joiner, "GET", "/kv?k=k499")).body.data).toBe("499");
+    expect((await request(joiner, "GET", "/api/v1/values/k499")).body).toBe("499");
     await expectOneCluster(...initialMembers, joiner);
   });
 
@@ -237,7 +237,7 @@ describe("joining", () => {
     const monitor = await cluster.start(2, { minNode: 1, role: 2, peers: [1] });
     await ready(monitor);
     await monitor.kill();
-    expect((await request(first!, "POST", "/kv", { alone: "1" })).status).toBe(200);
+    expect((await request(first!, "POST", "/api/v1/keys", { alone: "1" })).status).toBe(200);
   });
 
   it("does not happen if the node finds two clusters of its group", async () => {
@@ -246,7 +246,7 @@ describe("joining", () => {
     const second = await cluster.start(2, { minNode: 1 });
     await ready(first, second);
     expect(clusterOf(first)).not.toBe(clusterOf(second));
-    await request(first, "POST", "/node", ["127.0.0.1:10002"]);
+    await request(first, "POST", "/api/v1/members", { addresses: ["127.0.0.1:10002"] });
     const third = await cluster.start(3, { minNode: 1, peers: [1, 2] });
     await waitsFor(third, /^found 2 clusters of this group: keep one, and run `dister node reset`/);
     for (const node of [first, second]) expect(voters(node)).toEqual([node.id]);
@@ -261,7 +261,7 @@ describe("stopping", () => {
     const leader = cluster.leader!;
     const others = nodes.filter((node) => node !== leader);
     const writes = others.flatMap((node) =>
-      Array.from({ length: 10 }, (_, i) => request(node, "POST", "/kv", { [`stop${node.number}-${i}`]: "1" })),
+      Array.from({ length: 10 }, (_, i) => request(node, "POST", "/api/v1/keys", { [`stop${node.number}-${i}`]: "1" })),
     );
     await leader.stop();
     expect((await Promise.all(writes)).map(({ status }) => status)).toEqual(writes.map(() => 200));
@@ -272,7 +272,7 @@ describe("stopping", () => {
     cluster = new MemoryCluster();
     const node = await cluster.start(1, { minNode: 2, peers: [2] });
     await node.stop();
-    await expect(fetch(`${node.url}/health`)).rejects.toThrow();
+    await expect(fetch(`${node.url}/health/ready`)).rejects.toThrow();
     expect(clusterOf(node)).toBe("");
   });
 });

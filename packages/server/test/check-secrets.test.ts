@@ -23,7 +23,7 @@ await ready(client);
 
 const check = { url: `${base}/up?key=${SECRET}`, headers: `x-key: ${SECRET}`, expect: "302", intervalMs: 100 };
 const instances = [check, { id: "listed", host: "127.0.0.1", checks: [{ type: "http", ...check, expect: "200" }] }];
-await request(server, "POST", "/service", [{ name: "web", type: "http", instances }]);
+await request(server, "POST", "/api/v1/services?replace=true", [{ name: "web", type: "http", instances }]);
 await until(() => server.state.service("web")?.instances.every(({ health }) => health !== "unknown") === true);
 
 test("a probe sends its query, and follows no redirect", () => {
@@ -32,14 +32,20 @@ test("a probe sends its query, and follows no redirect", () => {
 
 test.each([
   ...[
-    "/service",
-    "/service?name=web",
-    "/service?prefix=w",
-    "/service?format=prometheus-sd",
-    "/service/checks?name=web",
+    "/api/v1/services",
+    "/api/v1/services/web",
+    "/api/v1/services?prefix=w",
+    "/api/v1/prometheus/targets",
+    "/api/v1/services/web/checks",
   ],
-  ...["/balance?name=web", "/balance?name=web&count=2", "/balance?name=web&explain=1", "/metrics"],
-  ...["/watch?service=web&wait=0", "/watch?service=web&from=0&wait=0"],
+  ...[
+    "/api/v1/services/web/balance",
+    "/api/v1/services/web/balance/many?count=2",
+    "/api/v1/services/web/balance/explain",
+    "/metrics",
+  ],
+  ...["/service", "/service?name=web", "/balance?name=web"],
+  ...["/api/v1/watch/state?service=web", "/api/v1/watch/changes?service=web&from=0&waitMs=0"],
 ])("GET %s has no secret of a check", async (path) => {
   for (const { url } of [server, client]) {
     const response = await fetch(url + path);
@@ -49,14 +55,14 @@ test.each([
 });
 
 test("a backup has no secret of a check", async () => {
-  const backup = await (await fetch(`${server.url}/cluster/snapshot`)).text();
+  const backup = await (await fetch(`${server.url}/api/v1/cluster/snapshot`)).text();
   expect([backup.includes(`${base}/up`), backup.includes(SECRET)]).toEqual([true, false]);
 });
 
 test.each([`ftp://a.invalid/?key=${SECRET}`, `http://u:${SECRET}?@a.invalid/`, `ftp://a.invalid/?a=@${SECRET}`])(
   "the error for the URL %s has no secret",
   async (url) => {
-    const { status, body } = await request(server, "POST", "/service", [
+    const { status, body } = await request(server, "POST", "/api/v1/services?replace=true", [
       { name: "a", type: "http", instances: [{ url }] },
     ]);
     expect([status, JSON.stringify(body).includes(SECRET)]).toEqual([400, false]);
@@ -64,10 +70,10 @@ test.each([`ftp://a.invalid/?key=${SECRET}`, `http://u:${SECRET}?@a.invalid/`, `
 );
 
 test("a registered reply keeps the stored query, but only for the same URL", async () => {
-  const shown = (await request<ServiceView>(server, "GET", "/service?name=web")).body.data;
+  const shown = (await request<ServiceView>(server, "GET", "/api/v1/services/web")).body;
   expect(shown.instances[0]!.url).toBe(`${base}/up?******`);
-  expect((await request(server, "POST", "/service", [shown])).status).toBe(200);
+  expect((await request(server, "POST", "/api/v1/services?replace=true", [shown])).status).toBe(200);
   expect(server.state.service("web")!.instances[0]!.url).toBe(check.url);
   const moved = { ...shown, instances: [{ id: shown.instances[0]!.id, url: `${base}/echo?******` }] };
-  expect((await request(server, "POST", "/service", [moved])).status).toBe(400);
+  expect((await request(server, "POST", "/api/v1/services?replace=true", [moved])).status).toBe(400);
 });

@@ -57,9 +57,9 @@ class Race {
       // One write in four goes through the client itself.
       const through = this.#rng.next() < 0.25 ? this.#client : this.#pick(this.#servers);
       const pairs = Object.fromEntries(KEYS.map((key) => [key, String(++this.#value)]));
-      const reply = await request<{ logId: number }>(through, "POST", "/kv", pairs).catch(() => undefined);
+      const reply = await request<{ logId: number }>(through, "POST", "/api/v1/keys", pairs).catch(() => undefined);
       if (reply?.status === 200) {
-        const { logId } = reply.body.data;
+        const { logId } = reply.body;
         if (through === this.#client) this.#floor = Math.max(this.#floor, logIdIndex(logId));
       }
       // A pause lets the cache fill.
@@ -71,12 +71,12 @@ class Race {
     while (!this.#over) {
       const key = this.#pick(KEYS);
       const least = this.#floor;
-      const path = `/kv?k=${key}&consistency=local&meta=1`;
+      const path = `/api/v1/keys/${key}?consistency=local`;
       const reply = await request<KvRecord>(this.#client, "GET", path).catch(() => undefined);
       if (reply?.status !== 200) continue;
-      const { cached } = reply.body;
-      const index = reply.body.data.modifyIndex;
-      if (cached === true) this.cached++;
+      const cached = reply.isCached;
+      const index = reply.body.modifyIndex;
+      if (cached) this.cached++;
       if (index < least) this.violations.push(`${key} was of ${index} (${cached ? "cached" : "asked"}) after ${least}`);
       this.#floor = Math.max(this.#floor, index);
     }
@@ -89,7 +89,7 @@ class Race {
 
 async function start(): Promise<{ servers: TestNode[]; client: TestClient }> {
   const servers = await cluster.bootstrap(3);
-  await request(servers[0]!, "POST", "/kv", Object.fromEntries(KEYS.map((key) => [key, "0"])));
+  await request(servers[0]!, "POST", "/api/v1/keys", Object.fromEntries(KEYS.map((key) => [key, "0"])));
   const client = await cluster.startClient(9, { peers: [1, 2, 3] });
   await until(() => client.node.notReady === undefined);
   return { servers, client };
@@ -149,11 +149,11 @@ it("without a server, a service that is older than a forwarded reply is still se
         start: "passing",
       },
     ];
-    return request(server!, "POST", "/service", [{ name, type: "redis", instances }]);
+    return request(server!, "POST", "/api/v1/services?replace=true", [{ name, type: "redis", instances }]);
   };
   const names = ["changed", "unchanged"];
   const statuses = (query = "") =>
-    Promise.all(names.map(async (name) => (await request(client, "GET", `/service?name=${name}${query}`)).status));
+    Promise.all(names.map(async (name) => (await request(client, "GET", `/api/v1/services/${name}${query}`)).status));
   for (const name of names) await register(name, 1);
   expect(await statuses()).toEqual([200, 200]);
   // From here on, the watches of the client node fail.
@@ -161,11 +161,14 @@ it("without a server, a service that is older than a forwarded reply is still se
     throw new DisterError("DISTER_ERR_NO_LEADER");
   };
   await register("changed", 2);
-  expect(await statuses("&consistency=linearizable")).toEqual([200, 200]);
+  expect(await statuses("?consistency=linearizable")).toEqual([200, 200]);
   await server!.stop();
   await until(() => client.node.notReady !== undefined);
   expect(await statuses()).toEqual([200, 200]);
-  expect((await request(client, "GET", "/balance?name=changed")).body).toMatchObject({ result: 1, stale: true });
+  expect(await request(client, "GET", "/api/v1/services/changed/balance")).toMatchObject({
+    status: 200,
+    isStale: true,
+  });
 });
 
 /** Injects a bug: the servers omit the changes of one key. */

@@ -1,5 +1,5 @@
 import { until } from "@dister/testing/internal";
-import { type KvRecord, type Service, STATUS } from "@dister/types/internal";
+import type { KvRecord, Service } from "@dister/types/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { MemoryCluster, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 
@@ -25,11 +25,14 @@ function viewOf(client: TestClient): TestClient["node"]["operations"]["view"] {
   return client.node.operations.view;
 }
 
-const local = (key: string): string => `/kv?k=${key}&consistency=local`;
+const local = (key: string): string => `/api/v1/values/${key}?consistency=local`;
 
 /** Waits until a local read has a value; null for a missing key. */
 async function hasValue(client: TestClient, key: string, value: string | null): Promise<void> {
-  await until(async () => (await request(client, "GET", local(key))).body.data === value);
+  await until(async () => {
+    const { status, body } = await request(client, "GET", local(key));
+    return (status === 404 ? null : body) === value;
+  });
 }
 
 describe("a client node", () => {
@@ -39,42 +42,50 @@ describe("a client node", () => {
     expect(viewOf(client).cluster).toBe(servers[0]!.node.components.identity.current.clusterId);
     const members = servers[0]!.node.status!.membership.members.map(({ id }) => id);
     expect(members).toEqual(servers.map(({ id }) => id));
-    await request(client, "POST", "/kv", { a: "1" });
+    await request(client, "POST", "/api/v1/keys", { a: "1" });
     expect(client.fileSystem.list("/dister.db")).toEqual(["identity.json"]);
   });
 
   it("supports all calls for keys and services like a server", async () => {
     const { servers, client } = await withClient();
-    const put = await request(client, "POST", "/kv", { "app/a": "1", "app/b": "2", other: "3" });
-    expect(put).toMatchObject({ status: 200, body: { data: { changed: 3 } } });
-    expect((await request(client, "GET", "/kv?k=app/a")).body).toEqual({ result: 1, message: "ok", data: "1" });
-    expect((await request(client, "GET", "/kv")).body.data).toEqual({ "app/a": "1", "app/b": "2", other: "3" });
-    const page = "/kv?prefix=app/&limit=1&meta=1";
+    const put = await request(client, "POST", "/api/v1/keys", { "app/a": "1", "app/b": "2", other: "3" });
+    expect(put).toMatchObject({ status: 200, body: { changed: 3 } });
+    expect((await request(client, "GET", "/api/v1/values/app/a")).body).toEqual("1");
+    expect((await request(client, "GET", "/api/v1/keys")).body).toMatchObject({
+      items: [
+        { key: "app/a", value: "1" },
+        { key: "app/b", value: "2" },
+        { key: "other", value: "3" },
+      ],
+    });
+    const page = "/api/v1/keys?prefix=app/&limit=1";
     expect((await request(client, "GET", page)).body).toEqual((await request(servers[0]!, "GET", page)).body);
-    expect((await request(client, "DELETE", "/kv", ["app/a"])).body.data).toMatchObject({ changed: 1 });
-    const gone = await request(client, "GET", "/kv?k=app/a");
+    expect((await request(client, "POST", "/api/v1/batch/delete-keys", ["app/a"])).body).toMatchObject({ changed: 1 });
+    const gone = await request(client, "GET", "/api/v1/values/app/a");
     expect(gone).toMatchObject({ status: 404, body: { code: "DISTER_ERR_KEY_NOT_FOUND" } });
 
     const db = { name: "db", type: "tcp", instances: [{ host: "127.0.0.5", port: "5432", pass: "secret" }] };
-    expect((await request(client, "POST", "/service", [db])).status).toBe(200);
-    const shown = await request<Service>(client, "GET", "/service?name=db");
-    const atServer = await request(servers[0]!, "GET", "/service?name=db&consistency=linearizable");
-    expect(shown.body.data).toEqual(atServer.body.data);
+    expect((await request(client, "POST", "/api/v1/services?replace=true", [db])).status).toBe(200);
+    const shown = await request<Service>(client, "GET", "/api/v1/services/db");
+    const atServer = await request(servers[0]!, "GET", "/api/v1/services/db?consistency=linearizable");
+    expect(shown.body).toEqual(atServer.body);
     expect(JSON.stringify(shown.body)).not.toContain("secret");
-    expect((await request(client, "GET", "/balance?name=db")).body.code).toBe("DISTER_ERR_NO_HEALTHY_INSTANCE");
-    expect((await request(client, "DELETE", "/service", ["db"])).body.data).toMatchObject({ changed: 1 });
-    expect((await request(client, "GET", "/service?name=db")).status).toBe(404);
-    expect((await request(client, "GET", "/service")).body.data).not.toHaveProperty("db");
+    expect((await request(client, "GET", "/api/v1/services/db/balance")).body.code).toBe(
+      "DISTER_ERR_NO_HEALTHY_INSTANCE",
+    );
+    expect((await request(client, "DELETE", "/api/v1/services/db")).body).toMatchObject({ changed: 1 });
+    expect((await request(client, "GET", "/api/v1/services/db")).status).toBe(404);
+    expect((await request(client, "GET", "/api/v1/services")).body).toEqual({ items: [], next: null });
   });
 
   it("returns the same errors as a server", async () => {
     const { servers, client } = await withClient();
     for (const [method, path, body] of [
-      ["POST", "/kv", { "": "1" }],
-      ["POST", "/service", [{ name: "x", type: "none", instances: [] }]],
-      ["DELETE", "/node", ["unknown"]],
-      ["GET", "/kv?limit=0", undefined],
-      ["POST", "/cluster/transfer", { to: "unknown" }],
+      ["POST", "/api/v1/keys", { "": "1" }],
+      ["POST", "/api/v1/services?replace=true", [{ name: "x", type: "none", instances: [] }]],
+      ["DELETE", "/api/v1/members/unknown", undefined],
+      ["GET", "/api/v1/keys?limit=0", undefined],
+      ["POST", "/api/v1/cluster/transfer", { to: "unknown" }],
     ] as const) {
       const [own, its] = await Promise.all([client, servers[0]!].map((node) => request(node, method, path, body)));
       expect([path, own!.status, own!.body]).toEqual([path, its!.status, its!.body]);
@@ -83,37 +94,39 @@ describe("a client node", () => {
 
   it("forwards cluster operations: members and leadership transfer", async () => {
     const { servers, client } = await withClient();
-    const listed = await request<{ id: string; role: number }[]>(client, "GET", "/node");
-    expect(listed.body.data.map(({ id }) => id)).toEqual(servers.map(({ id }) => id));
+    const listed = await request<{ items: { id: string }[] }>(client, "GET", "/api/v1/members");
+    expect(listed.body.items.map(({ id }) => id)).toEqual(servers.map(({ id }) => id));
     const to = servers.find((server) => server !== cluster.leader)!;
-    expect((await request(client, "POST", "/cluster/transfer", { to: to.id })).body.data).toEqual({ to: to.id });
+    expect((await request(client, "POST", "/api/v1/cluster/transfer", { to: to.id })).body).toEqual({ to: to.id });
     await until(() => cluster.leader === to);
     await until(() => viewOf(client).client.leader === to.id);
     const away = servers.find((server) => server !== to)!;
-    expect((await request(client, "DELETE", "/node", [away.id])).status).toBe(200);
-    const left = await request<unknown[]>(client, "GET", "/node");
-    expect(left.body.data).toHaveLength(2);
+    expect((await request(client, "DELETE", `/api/v1/members/${away.id}`)).status).toBe(204);
+    const left = await request<{ items: unknown[] }>(client, "GET", "/api/v1/members");
+    expect(left.body.items).toHaveLength(2);
   });
 
   it("forwards status reports of applications to the leader", async () => {
     const { servers, client } = await withClient();
-    const node = { host: "worker-1", intervalMs: 100, ttlMs: 60_000 };
-    await request(client, "POST", "/service", [{ name: "workers", type: "ttl", instances: [node] }]);
-    const report = (name: string) => request(client, "POST", "/service/report", [{ name, host: "worker-1" }]);
-    expect((await report("workers")).body).toMatchObject({ result: 1, data: { taken: 1 } });
+    const worker = { id: "a", host: "worker-1", intervalMs: 100, ttlMs: 60_000 };
+    await request(client, "POST", "/api/v1/services?replace=true", [
+      { name: "workers", type: "ttl", instances: [worker] },
+    ]);
+    const report = (name: string) => request(client, "POST", `/api/v1/services/${name}/instances/a/report`, {});
+    expect((await report("workers")).status).toBe(204);
     await until(() => servers.every(({ state }) => state.service("workers")?.instances[0]?.health === "passing"));
-    expect((await report("unknown")).body).toMatchObject({ result: 0, code: "DISTER_ERR_SERVICE_NOT_FOUND" });
+    expect((await report("unknown")).body).toMatchObject({ code: "DISTER_ERR_SERVICE_NOT_FOUND" });
   });
 
   it("is listed as a client of the server that it follows", async () => {
     const { servers, client } = await withClient();
     const followed = servers.find(({ id }) => id === viewOf(client).client.following)!;
-    const { body } = await request<{ clients: object[] }>(followed, "GET", "/cluster/status");
-    expect(body.data.clients).toEqual([{ id: client.id, name: "client9", ip: "127.0.0.1", version: "0.0.0" }]);
+    const { body } = await request<{ clients: object[] }>(followed, "GET", "/api/v1/cluster/status");
+    expect(body.clients).toEqual([{ id: client.id, name: "client9", ip: "127.0.0.1", version: "0.0.0" }]);
     await client.stop();
     await until(async () => {
-      const status = await request<{ clients: object[] }>(followed, "GET", "/cluster/status");
-      return status.body.data.clients.length === 0;
+      const status = await request<{ clients: object[] }>(followed, "GET", "/api/v1/cluster/status");
+      return status.body.clients.length === 0;
     });
   });
 });
@@ -131,7 +144,7 @@ describe("GET /metrics of a client node", () => {
 
   it("has the metrics of a server and its own, and counts cache hits", async () => {
     const { client, servers } = await withClient();
-    await request(client, "POST", "/kv", { a: "1" });
+    await request(client, "POST", "/api/v1/keys", { a: "1" });
     await until(async () => {
       await request(client, "GET", local("a"));
       return /^dister_client_cache_hits_total 1$/m.test(await client.node.metrics.text());
@@ -148,15 +161,15 @@ describe("GET /metrics of a client node", () => {
 describe("the cache of a client node", () => {
   it("serves only local reads, marked with age and log id", async () => {
     const { servers, client } = await withClient();
-    await request(servers[0]!, "POST", "/kv", { a: "1" });
-    const first = await request(client, "GET", "/kv?k=a");
-    expect(first.body).toEqual({ result: 1, message: "ok", data: "1" });
-    await until(async () => (await request(client, "GET", local("a"))).body.cached === true);
+    const written = await request<{ logId: number }>(servers[0]!, "POST", "/api/v1/keys", { a: "1" });
+    const first = await request(client, "GET", "/api/v1/values/a");
+    expect(first).toMatchObject({ body: "1", isCached: false, isStale: false });
+    await until(async () => (await request(client, "GET", local("a"))).isCached);
     const cached = await request(client, "GET", local("a"));
-    expect(cached.body).toMatchObject({ data: "1", cached: true });
-    expect(cached.body.ageMs).toBeGreaterThanOrEqual(0);
-    expect(String(cached.body.logId)).toBe(cached.headers.get("x-dister-logid"));
-    expect((await request(client, "GET", "/kv?k=a")).body.cached).toBeUndefined();
+    expect(cached.body).toBe("1");
+    expect(cached.headers.get("x-dister-cached")).toMatch(/^\d+$/);
+    expect(Number(cached.headers.get("x-dister-logid"))).toBeGreaterThanOrEqual(written.body.logId);
+    expect((await request(client, "GET", "/api/v1/values/a")).isCached).toBe(false);
   });
 
   it("follows changed keys and stores missing ones", async () => {
@@ -164,10 +177,10 @@ describe("the cache of a client node", () => {
     expect((await request(client, "GET", local("a"))).status).toBe(404);
     await until(() => viewOf(client).client.cache.keys === 1);
     for (const [i, server] of servers.entries()) {
-      await request(server, "POST", "/kv", { a: String(i) });
+      await request(server, "POST", "/api/v1/keys", { a: String(i) });
       await hasValue(client, "a", String(i));
     }
-    await request(servers[1]!, "DELETE", "/kv", ["a"]);
+    await request(servers[1]!, "POST", "/api/v1/batch/delete-keys", ["a"]);
     await hasValue(client, "a", null);
     expect((await request(client, "GET", local("a"))).status).toBe(404);
   });
@@ -175,16 +188,16 @@ describe("the cache of a client node", () => {
   it("includes a write of the client in its next local read", async () => {
     const { client } = await withClient();
     for (let i = 0; i < 30; i++) {
-      await request(client, "POST", "/kv", { a: String(i) });
-      expect((await request(client, "GET", local("a"))).body.data).toBe(String(i));
+      await request(client, "POST", "/api/v1/keys", { a: String(i) });
+      expect((await request(client, "GET", local("a"))).body).toBe(String(i));
     }
   });
 
   it("is disabled with 0 bytes", async () => {
     const { client } = await withClient({ cacheBytes: 0 });
-    await request(client, "POST", "/kv", { a: "1" });
+    await request(client, "POST", "/api/v1/keys", { a: "1" });
     for (let i = 0; i < 3; i++) {
-      expect((await request(client, "GET", local("a"))).body).toEqual({ result: 1, message: "ok", data: "1" });
+      expect(await request(client, "GET", local("a"))).toMatchObject({ body: "1", isCached: false, isStale: false });
     }
     expect(viewOf(client).client.cache).toMatchObject({ keys: 0, bytes: 0 });
   });
@@ -193,12 +206,12 @@ describe("the cache of a client node", () => {
 describe("a client node whose servers fail", () => {
   it("continues with the remaining servers without losing acknowledged writes", async () => {
     const { client } = await withClient();
-    await request(client, "POST", "/kv", { before: "1" });
+    await request(client, "POST", "/api/v1/keys", { before: "1" });
     await cluster.leader!.kill();
-    const reply = await request(client, "POST", "/kv", { after: "1" });
+    const reply = await request(client, "POST", "/api/v1/keys", { after: "1" });
     expect(reply.status).toBe(200);
-    expect((await request(client, "GET", "/kv?k=before")).body.data).toBe("1");
-    expect((await request(client, "GET", "/kv?k=after")).body.data).toBe("1");
+    expect((await request(client, "GET", "/api/v1/values/before")).body).toBe("1");
+    expect((await request(client, "GET", "/api/v1/values/after")).body).toBe("1");
   });
 
   it("retries a write with a lost reply on another server, and it is applied once (C2)", async () => {
@@ -207,10 +220,10 @@ describe("a client node whose servers fail", () => {
     await until(() => viewOf(client).client.leader === leader.id);
     // The leader applies the write, but its reply is lost.
     cluster.network.cut(leader.id, client.id);
-    const reply = await request(client, "POST", "/kv", { once: "1" });
-    expect(reply).toMatchObject({ status: 200, body: { data: { changed: 1 } } });
-    const read = await request<KvRecord>(client, "GET", "/kv?k=once&meta=1");
-    expect(read.body.data).toMatchObject({ value: "1", version: 1 });
+    const reply = await request(client, "POST", "/api/v1/keys", { once: "1" });
+    expect(reply).toMatchObject({ status: 200, body: { changed: 1 } });
+    const read = await request<KvRecord>(client, "GET", "/api/v1/keys/once");
+    expect(read.body).toMatchObject({ value: "1", version: 1 });
     cluster.network.heal(leader.id, client.id);
   });
 
@@ -218,13 +231,13 @@ describe("a client node whose servers fail", () => {
     const { servers, client } = await withClient({ holdMs: 1_000 });
     for (const server of servers) cluster.network.cut(server.id, client.id);
     const id = { "idempotency-key": "my-own" };
-    const unknown = await request(client, "POST", "/kv", { once: "1" }, id);
+    const unknown = await request(client, "POST", "/api/v1/keys", { once: "1" }, id);
     expect(unknown).toMatchObject({ status: 504, body: { code: "DISTER_ERR_UNKNOWN_OUTCOME" } });
     for (const server of servers) cluster.network.heal(server.id, client.id);
-    const again = await request(client, "POST", "/kv", { once: "1" }, id);
+    const again = await request(client, "POST", "/api/v1/keys", { once: "1" }, id);
     expect(again.status).toBe(200);
-    const read = await request<KvRecord>(servers[0]!, "GET", "/kv?k=once&meta=1");
-    expect(read.body.data).toMatchObject({ version: 1 });
+    const read = await request<KvRecord>(servers[0]!, "GET", "/api/v1/keys/once");
+    expect(read.body).toMatchObject({ version: 1 });
   });
 
   it.each([
@@ -233,40 +246,42 @@ describe("a client node whose servers fail", () => {
   ])("a transaction that %s and gets no reply fails with the error that fits it", async (_what, operation, code) => {
     const { servers, client } = await withClient({ holdMs: 1_000 });
     for (const server of servers) cluster.network.cut(server.id, client.id);
-    const reply = await request(client, "POST", "/txn", { else: [operation] });
+    const reply = await request(client, "POST", "/api/v1/transactions", { else: [operation] });
     expect(reply.body.code).toBe(code);
     for (const server of servers) cluster.network.heal(server.id, client.id);
   });
 
   it("follows another server from the same log id when its server fails", async () => {
     const { servers, client } = await withClient();
-    await request(client, "POST", "/kv", { a: "1" });
+    await request(client, "POST", "/api/v1/keys", { a: "1" });
     await hasValue(client, "a", "1");
     const followed = servers.find(({ id }) => id === viewOf(client).client.following)!;
     await followed.kill();
     await until(() => viewOf(client).client.following !== null && viewOf(client).client.following !== followed.id);
     const left = servers.find((server) => server !== followed)!;
-    expect((await request(left, "POST", "/kv", { a: "2" })).status).toBe(200);
+    expect((await request(left, "POST", "/api/v1/keys", { a: "2" })).status).toBe(200);
     await hasValue(client, "a", "2");
   });
 
-  it("gives the same answer for /kv/<key> as for /kv?k=<key> if no server is reachable", async () => {
+  it("gives the same answer for a key in the path as for a key in the query if no server is reachable", async () => {
     const { servers, client } = await withClient({ holdMs: 300 });
-    await request(client, "POST", "/kv", { a: "1" });
-    await until(async () => (await request(client, "GET", local("a"))).body.cached === true);
+    await request(client, "POST", "/api/v1/keys", { a: "1" });
+    await until(async () => (await request(client, "GET", local("a"))).isCached);
     for (const server of servers) await server.kill();
     await until(() => client.node.notReady !== undefined);
 
-    for (const path of [local("a"), "/kv/a?consistency=local"]) {
-      expect(await request(client, "GET", path), path).toMatchObject({ status: 200, body: { data: "1", stale: true } });
-      expect((await request(client, "GET", `${path}&meta=1`)).body, path).toMatchObject({
-        data: { value: "1" },
-        stale: true,
+    for (const end of ["a?consistency=local", "-?key=a&consistency=local"]) {
+      expect(await request(client, "GET", `/api/v1/values/${end}`), end).toMatchObject({
+        status: 200,
+        body: "1",
+        isStale: true,
+      });
+      expect(await request(client, "GET", `/api/v1/keys/${end}`), end).toMatchObject({
+        body: { value: "1" },
+        isStale: true,
       });
     }
-    const raw = await fetch(`${client.url}/kv/a?consistency=local&raw=1`);
-    expect([raw.status, raw.headers.has("x-dister-stale"), await raw.text()]).toEqual([200, true, "1"]);
-    for (const path of ["/kv?k=a", "/kv/a"]) {
+    for (const path of ["/api/v1/values/a", "/api/v1/values/-?key=a", "/api/v1/keys/a"]) {
       expect(await request(client, "GET", path), path).toMatchObject({
         status: 503,
         body: { code: "DISTER_ERR_NO_SERVER" },
@@ -279,41 +294,41 @@ describe("a client node whose servers fail", () => {
   }, async () => {
     const { servers, client } = await withClient({ holdMs: 300 });
     const db = { name: "db", type: "tcp", instances: [{ host: "127.0.0.1", port: String(new URL(client.url).port) }] };
-    await request(client, "POST", "/service", [db]);
-    await until(async () => (await request(client, "GET", "/balance?name=db")).status === 200);
-    await request(client, "GET", "/service");
+    await request(client, "POST", "/api/v1/services?replace=true", [db]);
+    await until(async () => (await request(client, "GET", "/api/v1/services/db/balance")).status === 200);
+    await request(client, "GET", "/api/v1/services");
     for (const server of servers) await server.kill();
     await until(() => client.node.notReady !== undefined);
 
-    const shown = await request<Service>(client, "GET", "/service?name=db");
+    const shown = await request<Service>(client, "GET", "/api/v1/services/db");
     expect(shown).toMatchObject({
       status: 200,
-      body: { stale: true, data: { instances: [{ status: STATUS.alive }] } },
+      body: { instances: [{ inUse: true }] },
     });
-    expect(shown.body.ageMs).toBeGreaterThanOrEqual(0);
-    expect((await request(client, "GET", "/balance?name=db")).body).toMatchObject({ stale: true });
-    expect((await request(client, "GET", "/service")).body).toMatchObject({ stale: true });
-    for (const call of ["/service?name=new", "/balance?name=new"]) {
+    expect(shown.headers.get("x-dister-stale")).toMatch(/^\d+$/);
+    expect((await request(client, "GET", "/api/v1/services/db/balance")).isStale).toBe(true);
+    expect((await request(client, "GET", "/api/v1/services")).isStale).toBe(true);
+    for (const call of ["/api/v1/services/new", "/api/v1/services/new/balance"]) {
       const unknown = await request(client, "GET", call);
       expect(unknown).toMatchObject({ status: 503, body: { code: "DISTER_ERR_BEHIND" } });
-      expect(unknown.body.message).toMatch(
+      expect(unknown.body.detail).toMatch(
         /it answered "no service named 'new'", but its data is stale\. Try again, or use another node$/,
       );
     }
-    const health = await request(client, "GET", "/health");
+    const health = await request(client, "GET", "/health/ready");
     expect(health).toMatchObject({ status: 503, body: { code: "DISTER_ERR_NO_SERVER" } });
-    expect(health.body.message).toMatch(/^not connected to a server .* the cache was last updated \d+ ms ago$/);
+    expect(health.body.detail).toMatch(/^not connected to a server .* the cache was last updated \d+ ms ago$/);
     const refusal = { status: 503, body: { code: "DISTER_ERR_NO_SERVER" } };
-    expect(await request(client, "POST", "/kv", { a: "1" })).toMatchObject(refusal);
-    expect(await request(client, "GET", "/kv?k=a")).toMatchObject(refusal);
-    expect(await request(client, "GET", "/service?consistency=linearizable")).toMatchObject(refusal);
-    expect(await request(client, "GET", "/node")).toMatchObject(refusal);
-    expect((await request(client, "GET", "/cluster/status")).status).toBe(200);
+    expect(await request(client, "POST", "/api/v1/keys", { a: "1" })).toMatchObject(refusal);
+    expect(await request(client, "GET", "/api/v1/values/a")).toMatchObject(refusal);
+    expect(await request(client, "GET", "/api/v1/services?consistency=linearizable")).toMatchObject(refusal);
+    expect(await request(client, "GET", "/api/v1/members")).toMatchObject(refusal);
+    expect((await request(client, "GET", "/api/v1/cluster/status")).status).toBe(200);
 
     await Promise.all(servers.map(({ number }) => cluster.start(number, { minNode: 3, peers: [1, 2, 3] })));
     await until(() => client.node.notReady === undefined);
-    expect((await request(client, "GET", "/service?name=db")).body.stale).toBeUndefined();
-    expect((await request(client, "POST", "/kv", { a: "1" })).status).toBe(200);
+    expect((await request(client, "GET", "/api/v1/services/db")).isStale).toBe(false);
+    expect((await request(client, "POST", "/api/v1/keys", { a: "1" })).status).toBe(200);
   });
 });
 
@@ -321,22 +336,25 @@ describe("a client node whose cluster was restored", () => {
   it("follows the new cluster and discards the data of the old one", { tags: "slow" }, async () => {
     const { servers, client } = await withClient();
     const service = (name: string) => ({ name, type: "tcp", instances: [{ host: "127.0.0.1", port: 9 }] });
-    for (const value of ["1", "2", "3"]) await request(client, "POST", "/kv", { a: value });
-    await request(client, "POST", "/service", [service("old")]);
-    expect((await request(client, "GET", local("a"))).body.data).toBe("3");
-    expect((await request(client, "GET", "/service?name=old")).status).toBe(200);
+    for (const value of ["1", "2", "3"]) await request(client, "POST", "/api/v1/keys", { a: value });
+    await request(client, "POST", "/api/v1/services?replace=true", [service("old")]);
+    expect((await request(client, "GET", local("a"))).body).toBe("3");
+    expect((await request(client, "GET", "/api/v1/services/old")).status).toBe(200);
 
     await Promise.all(servers.map((server) => server.kill()));
     const restored = await cluster.restoreEmpty(servers[1]!);
     await until(() => restored.node.notReady === undefined);
-    await request(restored, "POST", "/service", [service("new")]);
+    await request(restored, "POST", "/api/v1/services?replace=true", [service("new")]);
     await until(() => viewOf(client).cluster === restored.node.components.identity.current.clusterId);
     await until(() => client.node.notReady === undefined);
-    expect(await request(client, "GET", local("a"))).toMatchObject({ status: 404, body: { result: 0 } });
-    expect(Object.keys((await request<object>(client, "GET", "/service")).body.data)).toEqual(["new"]);
-    expect((await request(client, "GET", "/balance?name=old")).status).toBe(404);
-    expect((await request(client, "POST", "/kv", { a: "4" })).status).toBe(200);
-    expect((await request(client, "GET", local("a"))).body.data).toBe("4");
+    expect(await request(client, "GET", local("a"))).toMatchObject({
+      status: 404,
+      body: { code: "DISTER_ERR_KEY_NOT_FOUND" },
+    });
+    expect((await request(client, "GET", "/api/v1/services")).body).toMatchObject({ items: [{ name: "new" }] });
+    expect((await request(client, "GET", "/api/v1/services/old/balance")).status).toBe(404);
+    expect((await request(client, "POST", "/api/v1/keys", { a: "4" })).status).toBe(200);
+    expect((await request(client, "GET", local("a"))).body).toBe("4");
   });
 });
 
@@ -347,7 +365,7 @@ describe("a client node that meets two clusters of its group", () => {
     await until(() => [...cluster.nodes.values()].every(({ node }) => node.notReady === undefined));
     const client = await cluster.startClient(9, { peers: [1, 2], holdMs: 300 });
     await until(() => (client.node.notReady ?? "").includes("found 2 clusters of this group"));
-    expect((await request(client, "POST", "/kv", { a: "1" })).body.code).toBe("DISTER_ERR_NO_SERVER");
+    expect((await request(client, "POST", "/api/v1/keys", { a: "1" })).body.code).toBe("DISTER_ERR_NO_SERVER");
   });
 
   it("stays with its first cluster and says how to move if only the other is reachable", async () => {
@@ -356,10 +374,10 @@ describe("a client node that meets two clusters of its group", () => {
     await until(() => client.node.notReady === undefined);
     const second = await cluster.start(2, { minNode: 1 });
     await until(() => second.node.notReady === undefined);
-    expect((await request(client, "POST", "/kv", { a: "1" })).status).toBe(200);
+    expect((await request(client, "POST", "/api/v1/keys", { a: "1" })).status).toBe(200);
     await first.kill();
     await until(() => (client.node.notReady ?? "").includes("dister node reset"));
-    expect((await request(client, "POST", "/kv", { b: "1" })).body.code).toBe("DISTER_ERR_NO_SERVER");
+    expect((await request(client, "POST", "/api/v1/keys", { b: "1" })).body.code).toBe("DISTER_ERR_NO_SERVER");
     expect(second.state.kvCount()).toBe(0);
   });
 });

@@ -6,8 +6,8 @@ let cluster: MemoryCluster;
 afterEach(() => cluster.close());
 
 async function get(node: TestNode, key: string): Promise<unknown> {
-  const { body } = await request(node, "GET", `/kv?k=${encodeURIComponent(key)}`);
-  return body.data;
+  const { body } = await request(node, "GET", `/api/v1/values/${encodeURIComponent(key)}`);
+  return body;
 }
 
 describe("a cluster of three", () => {
@@ -15,7 +15,7 @@ describe("a cluster of three", () => {
     cluster = new MemoryCluster();
     const nodes = await cluster.bootstrap(3);
     for (const node of nodes) {
-      const reply = await request(node, "POST", "/kv", { [`from${node.number}`]: "v" });
+      const reply = await request(node, "POST", "/api/v1/keys", { [`from${node.number}`]: "v" });
       expect(reply.status).toBe(200);
     }
     for (const node of nodes) for (const other of nodes) expect(await get(node, `from${other.number}`)).toBe("v");
@@ -26,12 +26,12 @@ describe("a cluster of three", () => {
   it("continues after the loss of its leader without losing acknowledged writes", async () => {
     cluster = new MemoryCluster();
     const nodes = await cluster.bootstrap(3);
-    await request(nodes[0]!, "POST", "/kv", { before: "1" });
+    await request(nodes[0]!, "POST", "/api/v1/keys", { before: "1" });
     const old = cluster.leader!;
     await old.kill();
     const left = nodes.filter((node) => node !== old);
     const written = await Promise.all(
-      left.map((node) => request(node, "POST", "/kv", { [`after${node.number}`]: "2" })),
+      left.map((node) => request(node, "POST", "/api/v1/keys", { [`after${node.number}`]: "2" })),
     );
     expect(written.map(({ status }) => status)).toEqual([200, 200]);
     for (const node of left) expect(await get(node, "before")).toBe("1");
@@ -43,10 +43,10 @@ describe("a cluster of three", () => {
   it("adds a fourth server as a learner and promotes it to voter", async () => {
     cluster = new MemoryCluster();
     const nodes = await cluster.bootstrap(3);
-    await request(nodes[0]!, "POST", "/kv", { early: "1" });
+    await request(nodes[0]!, "POST", "/api/v1/keys", { early: "1" });
     const fourth = await cluster.start(4, { minNode: 2, peers: [2] });
     await until(() => fourth.node.status?.membership.members.find(({ id }) => id === fourth.id)?.voter === true);
     expect(await get(fourth, "early")).toBe("1");
-    expect((await request<unknown[]>(nodes[0]!, "GET", "/node")).body.data).toHaveLength(4);
+    expect((await request<{ items: unknown[] }>(nodes[0]!, "GET", "/api/v1/members")).body.items).toHaveLength(4);
   });
 });

@@ -27,10 +27,14 @@ function raw(url: URL, target: string, head: readonly string[] = [], method = "G
 }
 
 /** Sends a write like a browser and returns the reply. */
-async function write(url: URL, { host = url.host, origin }: { host?: string; origin: string }): Promise<unknown> {
+async function write(
+  url: URL,
+  path: string,
+  { host = url.host, origin }: { host?: string; origin: string },
+): Promise<unknown> {
   const body = '{"a":"b"}';
   const lines = [
-    "POST /kv HTTP/1.1",
+    `POST ${path} HTTP/1.1`,
     `Host: ${host}`,
     `Origin: ${origin}`,
     "Connection: close",
@@ -204,8 +208,8 @@ describe("X8: only the files of the console are served", () => {
   ])("%s: 404", async (_what, target) => {
     const reply = await raw(node.url, target);
     expect(reply.body).not.toContain(SECRET);
-    expect(JSON.parse(reply.body)).toMatchObject({ result: 0, code: "DISTER_ERR_ROUTE" });
-    expect([reply.status, reply.headers["content-type"]]).toEqual([404, "application/json; charset=utf-8"]);
+    expect(JSON.parse(reply.body)).toMatchObject({ code: "DISTER_ERR_ROUTE" });
+    expect([reply.status, reply.headers["content-type"]]).toEqual([404, "application/problem+json"]);
   });
 
   test.each([
@@ -233,7 +237,7 @@ describe("a missing console", () => {
         for (const target of ["/ui", "/ui/", "/ui/main.js"]) {
           const reply = await raw(other.url, target);
           expect(reply.status).toBe(404);
-          expect(JSON.parse(reply.body)).toMatchObject({ message: expect.stringContaining("not built") as string });
+          expect(JSON.parse(reply.body)).toMatchObject({ detail: expect.stringContaining("not built") as string });
         }
         expect((await raw(other.url, "/health/live")).status).toBe(200);
       } finally {
@@ -253,12 +257,12 @@ describe("a missing console", () => {
   });
 });
 
-describe("X7: origins", () => {
+describe.each(["/api/v1/keys", "/kv"])("X7: origins at %s", (path) => {
   test("the console can write to its own node", async () => {
-    const own = await write(node.url, { origin: `http://${node.url.host}` });
+    const own = await write(node.url, path, { origin: `http://${node.url.host}` });
     // This error of a node without a cluster shows that the origin was accepted.
     expect(own).toMatchObject({ code: "DISTER_ERR_NOT_FORMED" });
-    const named = await write(node.url, {
+    const named = await write(node.url, path, {
       host: `LOCALHOST:${node.url.port}`,
       origin: `http://localhost:${node.url.port}`,
     });
@@ -279,12 +283,14 @@ describe("X7: origins", () => {
       "http://127.0.0.1",
       `ftp://${host}`,
     ]) {
-      expect(await write(node.url, { origin }), origin).toMatchObject({ code: "DISTER_ERR_FORBIDDEN" });
+      expect(await write(node.url, path, { origin }), origin).toMatchObject({ code: "DISTER_ERR_FORBIDDEN" });
     }
   });
 
   test("a page whose name resolves to this machine is rejected, although origin and host match", async () => {
     const host = `evil.test:${node.url.port}`;
-    expect(await write(node.url, { host, origin: `http://${host}` })).toMatchObject({ code: "DISTER_ERR_FORBIDDEN" });
+    expect(await write(node.url, path, { host, origin: `http://${host}` })).toMatchObject({
+      code: "DISTER_ERR_FORBIDDEN",
+    });
   });
 });

@@ -15,7 +15,7 @@ import { tokenHandlers } from "../src/features/tokens/handlers.ts";
 
 type Json = string | number | boolean | null | readonly Json[] | { readonly [field: string]: Json };
 interface Input {
-  readonly query?: { readonly [field: string]: string };
+  readonly query?: { readonly [field: string]: string | readonly string[] };
   readonly body?: Json;
 }
 
@@ -39,10 +39,13 @@ const checks = [
 ];
 const instance = { id: "i", host: "h", port: 1, tags: ["t"], meta: { m: "v" }, lease: 1, weight: 1, forgetMs: 60_000 };
 const settings = { lastResort: false, slowStartMs: 1, forgetMs: 60_000 };
-const registrations = [
-  { body: [{ name: "s", ...settings, instances: [{ ...instance, ...timing, checks }] }] },
-  { body: [{ name: "s", type: "ttl", instances: [{ host: "h", ttlMs: 1_000, member: "A".repeat(16) }] }] },
+const checked = { ...instance, ...timing, checks };
+const reported = { host: "h", ttlMs: 1_000, member: "A".repeat(16) };
+const services: Record<string, Json>[] = [
+  { ...settings, instances: [checked] },
+  { type: "ttl", instances: [reported] },
 ];
+const { id, ...withoutId } = checked;
 const steps = [
   { op: "put", key: "k", value: "v", lease: 1, flags: "1" },
   { op: "put", key: "k", value: "AA==", encoding: "base64" },
@@ -65,25 +68,36 @@ const VALID: Partial<Record<OperationName, readonly Input[]>> = {
     { query: { lease: "1", encoding: "base64" }, body: { k: "AA==" } },
   ],
   "kv.purge": [{ body: ["k"] }],
-  "counter.add": [{ body: { key: "k", by: -1 } }],
+  "counter.add": [{ query: { key: "k" }, body: { by: -1 } }],
   "kv.deleteMany": [{ body: ["k"] }, { query: conditions, body: ["k"] }],
-  "kv.set": [{ query: { k: "k", ...conditions, lease: "1" }, body: "v" }],
-  "kv.delete": [{ query: { k: "k", ...conditions } }],
+  "kv.set": [{ query: { key: "k", ...conditions, lease: "1" }, body: "v" }],
+  "kv.delete": [{ query: { key: "k", ...conditions } }],
   "txn.run": [{ body: { compare, then: steps, else: steps, ttlMs: 1_000 } }],
   "lease.create": [{ body: { ttlMs: 1_000 } }],
-  "lease.end": [{ body: [1] }],
-  "lock.acquire": [{ body: { name: "l", ttlMs: 1_000, value: "v", delayMs: 1 } }, { body: { name: "l", lease: 1 } }],
-  "lock.release": [{ body: [{ name: "l", lease: 1 }] }],
-  "service.set": registrations,
-  "service.delete": [{ body: ["s"] }],
-  "service.setMany": registrations,
+  "lease.end": [{ query: { id: ["1"] } }],
+  "lock.acquire": [
+    { query: { name: "l" }, body: { ttlMs: 1_000, value: "v", delayMs: 1 } },
+    { query: { name: "l" }, body: { lease: 1 } },
+  ],
+  "lock.release": [{ query: { name: "l", lease: "1" } }, { query: { name: "l", lease: "1", token: "1" } }],
+  "service.set": [
+    ...services.map((body) => ({ query: { name: "s", replace: "true" }, body })),
+    { query: { name: "s" }, body: settings },
+  ],
+  "service.delete": [{ query: { name: ["s"] } }],
+  "service.setMany": [
+    ...services.map((service) => ({ body: [{ name: "s", ...service }] })),
+    { query: { replace: "true" }, body: [{ name: "s", ...services[1] }] },
+  ],
+  "instance.set": [{ query: { name: "s", id, ifLease: "1" }, body: withoutId }],
+  "instance.delete": [{ query: { name: "s", id: ["i"] } }],
   "instance.deleteMany": [{ body: [{ name: "s", id: "i" }] }],
-  "instance.setMode": [{ body: [{ name: "s", id: "i", mode: "draining" }] }],
-  "machine.setMode": [{ body: { name: "node1", mode: "draining", reason: "r" } }],
+  "instance.setMode": [{ query: { name: "s", id: ["i"] }, body: { mode: "draining" } }],
+  "machine.setMode": [{ query: { name: "node1" }, body: { mode: "draining", reason: "r" } }],
   "token.create": [{ body: { name: "t", rules: ["kv:read p"], roles: ["r"], ttlMs: 1_000, quota: { bytes: 1 } } }],
-  "token.revoke": [{ body: ["A".repeat(16)] }],
-  "role.set": [{ body: { name: "r", rules: ["kv:read p"], quota: { leases: 1 } } }],
-  "role.delete": [{ body: ["r"] }],
+  "token.revoke": [{ query: { id: ["A".repeat(16)] } }],
+  "role.set": [{ query: { name: "r" }, body: { rules: ["kv:read p"], quota: { leases: 1 } } }],
+  "role.delete": [{ query: { name: ["r"] } }],
 };
 
 const limits = [...new Set([0, 1, 255, 2 ** 32, 2 ** 53 - 1, ...Object.values(LIMITS)])];
@@ -123,7 +137,7 @@ async function commandOf(name: OperationName, { query = {}, body }: Input): Prom
     const parsed = parseOrThrow(operation.query, query, "query");
     input = {
       query: parsed,
-      body: operation.body?.parse(name === "kv.set" ? Buffer.from(body as string) : body, parsed),
+      body: operation.body?.parse(name === "kv.set" ? Buffer.from(body as string) : structuredClone(body), parsed),
     };
   } catch (error) {
     if (isDisterError(error)) return undefined;

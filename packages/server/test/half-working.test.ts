@@ -31,11 +31,11 @@ async function followerBehind(): Promise<TestNode> {
   await cluster.bootstrap(3);
   const leader = cluster.leader!;
   const follower = aFollower();
-  await request(follower, "POST", "/kv", { k: "old" });
-  await request(follower, "POST", "/service", web("old"));
+  await request(follower, "POST", "/api/v1/keys", { k: "old" });
+  await request(follower, "POST", "/api/v1/services?replace=true", web("old"));
   blockRepl(follower);
-  await request(leader, "POST", "/kv", { k: "new", added: "new" });
-  await request(leader, "POST", "/service", web("new"));
+  await request(leader, "POST", "/api/v1/keys", { k: "new", added: "new" });
+  await request(leader, "POST", "/api/v1/services?replace=true", web("new"));
   await until(() => follower.node.backend.freshness().isBehind, "a follower that is behind");
   return follower;
 }
@@ -48,16 +48,14 @@ const READS: Record<
   string,
   { query?: NonNullable<Sent["query"]>; is: "marked" | "refused" | "about the node" | "denied" }
 > = {
-  "kv.history": local({ k: "k", history: 1 }),
-  "kv.get": local({ k: "k", meta: 1 }),
-  "kv.value": local({ k: "k" }),
+  "kv.history": local({ key: "k", limit: 1 }),
+  "kv.get": local({ key: "k" }),
+  "kv.value": local({ key: "k" }),
   "kv.list": local({ prefix: "k" }),
-  "kv.all": local(),
-  "kv.raw": local({ k: "k", raw: 1 }),
-  "watch.changes": fails({ k: "unchanged", from: 0, wait: 0 }),
-  "watch.state": fails({ k: "k", wait: 0 }),
-  "watch.follow": fails({ k: "k" }),
-  "subscriber.list": { query: { k: "k" }, is: "about the node" },
+  "watch.changes": fails({ key: "unchanged", from: 0, waitMs: 0 }),
+  "watch.state": fails({ key: "k" }),
+  "watch.follow": fails({ key: "k" }),
+  "subscriber.list": { query: { key: "k" }, is: "about the node" },
   "subscriber.acknowledge": {
     query: { service: "web", name: "shop", subscriber: "1", logId: 0 },
     is: "about the node",
@@ -66,12 +64,11 @@ const READS: Record<
   "lease.list": fails(),
   "lock.get": fails({ name: "l" }),
   "lock.list": fails(),
-  "service.targets": fails({ name: "web", format: "prometheus-sd" }),
+  "service.targets": fails({ name: "web" }),
   "service.get": local({ name: "web" }),
   "service.list": local({ limit: 1 }),
-  "service.all": local(),
   "check.list": fails({ name: "web" }),
-  "balance.explain": { query: { name: "web", explain: 1 }, is: "marked" },
+  "balance.explain": { query: { name: "web" }, is: "marked" },
   "balance.pickMany": { query: { name: "web", count: 2 }, is: "marked" },
   "balance.pick": { query: { name: "web" }, is: "marked" },
   "token.list": fails(),
@@ -108,29 +105,29 @@ describe("a follower that gets heartbeats but no entries", () => {
 
   it("reports its age, keeps maxStaleMs, refuses to report a key as missing, and recovers", async () => {
     const follower = await followerBehind();
-    const { body } = await request(follower, "GET", "/kv?k=k&consistency=local");
-    expect(body).toMatchObject({ data: "old", stale: true });
-    expect(body.ageMs).toBeGreaterThan(400);
+    const { body, headers } = await request(follower, "GET", "/api/v1/values/k?consistency=local");
+    expect(body).toBe("old");
+    expect(Number(headers.get("x-dister-stale"))).toBeGreaterThan(400);
     const codeOf = async (path: string) => (await request(follower, "GET", path)).body.code;
-    expect(await codeOf("/kv?k=k&consistency=local&maxStaleMs=400")).toBe("DISTER_ERR_STALE");
-    expect(await codeOf("/service?name=web&maxStaleMs=400")).toBe("DISTER_ERR_STALE");
-    expect(await codeOf("/kv?k=added&consistency=local")).toBe("DISTER_ERR_BEHIND");
+    expect(await codeOf("/api/v1/values/k?consistency=local&maxStaleMs=400")).toBe("DISTER_ERR_STALE");
+    expect(await codeOf("/api/v1/services/web?maxStaleMs=400")).toBe("DISTER_ERR_STALE");
+    expect(await codeOf("/api/v1/values/added?consistency=local")).toBe("DISTER_ERR_BEHIND");
     const metrics = await (await fetch(`${follower.url}/metrics`)).text();
     expect(Number(/^dister_state_age_seconds (.*)$/m.exec(metrics)![1])).toBeGreaterThan(0.4);
 
     cluster.network.healAll();
     await ready(follower);
-    const current = await request(follower, "GET", "/kv?k=k&consistency=local&maxStaleMs=0");
-    expect(current.body).toEqual({ result: 1, message: "ok", data: "new" });
+    const current = await request(follower, "GET", "/api/v1/values/k?consistency=local&maxStaleMs=0");
+    expect(current).toMatchObject({ body: "new", isStale: false });
   });
 
   it("loses its client nodes to a server that is current", async () => {
     const follower = await followerBehind();
     const client = await cluster.startClient(9, { peers: [follower.number] });
     await ready(client);
-    const { body } = await request<{ client: { following: string } }>(client, "GET", "/cluster/status");
-    expect(body.data.client.following).not.toBe(follower.id);
-    expect((await request(client, "GET", "/balance?name=web")).body).toMatchObject({ data: { id: "new" } });
+    const { body } = await request<{ client: { following: string } }>(client, "GET", "/api/v1/cluster/status");
+    expect(body.client.following).not.toBe(follower.id);
+    expect((await request(client, "GET", "/api/v1/services/web/balance")).body).toMatchObject({ id: "new" });
   });
 
   it("serves no local reads in a cluster with tokens, which may have been revoked", async () => {
@@ -138,11 +135,11 @@ describe("a follower that gets heartbeats but no entries", () => {
     cluster = secured.cluster;
     const token = await secured.tokenWith(["kv:read"]);
     const follower = aFollower();
-    await request(follower, "POST", "/kv", { k: "secret" }, bearer(secured.root));
+    await request(follower, "POST", "/api/v1/keys", { k: "secret" }, bearer(secured.root));
     blockRepl(follower);
-    await secured.asRoot("DELETE", "/token", [token.id]);
+    await secured.asRoot("DELETE", `/api/v1/tokens/${token.id}`);
     await until(() => follower.node.backend.freshness().isBehind, "a follower that is behind");
-    const { body } = await request(follower, "GET", "/kv?k=k&consistency=local", undefined, bearer(token));
+    const { body } = await request(follower, "GET", "/api/v1/values/k?consistency=local", undefined, bearer(token));
     expect(body.code).toBe("DISTER_ERR_BEHIND");
   });
 });
@@ -153,7 +150,7 @@ it("a leader whose repl port is blocked steps down, although all writes go to fo
   const leader = cluster.leader!;
   const follower = aFollower();
   blockRepl(leader);
-  await until(async () => (await request(follower, "POST", "/kv", { k: "v" })).status === 200, "a write");
+  await until(async () => (await request(follower, "POST", "/api/v1/keys", { k: "v" })).status === 200, "a write");
   expect(cluster.leader).not.toBe(leader);
   await until(() => leader.node.notReady !== undefined, "a former leader that is not ready");
 });
@@ -164,7 +161,7 @@ it("an only server is not ready while its disk hangs", async () => {
   const thawed = Promise.withResolvers<void>();
   const append = node!.log.append.bind(node!.log);
   node!.log.append = (write) => append(write).then(() => thawed.promise);
-  void request(node!, "POST", "/kv", { k: "v" }).catch(() => undefined);
+  void request(node!, "POST", "/api/v1/keys", { k: "v" }).catch(() => undefined);
   await until(() => node!.node.notReady?.startsWith("log write stalled") === true, "a stalled log");
   thawed.resolve();
   await ready(node!);
@@ -176,7 +173,7 @@ describe("a node that restarts without a leader", () => {
     cluster = secured.cluster;
     const token = await secured.tokenWith(["kv:read"]);
     const follower = aFollower();
-    await request(follower, "POST", "/kv", { k: "secret" }, bearer(secured.root));
+    await request(follower, "POST", "/api/v1/keys", { k: "secret" }, bearer(secured.root));
     // The follower stores the revocation, but never receives its commit.
     const { lastIndex } = follower.node.status!;
     const append = follower.log.append.bind(follower.log);
@@ -184,14 +181,14 @@ describe("a node that restarts without a leader", () => {
       if (write.entries.length > 0) for (const { id } of secured.nodes) cluster.network.cut(id, follower.id);
       return append(write);
     };
-    await secured.asRoot("DELETE", "/token", [token.id]);
+    await secured.asRoot("DELETE", `/api/v1/tokens/${token.id}`);
     await until(() => follower.node.status!.durableIndex > lastIndex, "a stored revocation");
     for (const node of secured.nodes) await node.kill();
 
     const alone = await restart(follower);
     for (const [path, headers] of [
-      ["/kv?k=k&consistency=local", bearer(token)],
-      ["/cluster/snapshot?consistency=local", bearer(secured.root)],
+      ["/api/v1/values/k?consistency=local", bearer(token)],
+      ["/api/v1/cluster/snapshot?consistency=local", bearer(secured.root)],
     ] as const) {
       expect((await request(alone, "GET", path, undefined, headers)).body.code).toBe("DISTER_ERR_BEHIND");
     }
@@ -200,10 +197,10 @@ describe("a node that restarts without a leader", () => {
   it("saves a local backup with a note of what it can lack", async () => {
     cluster = new MemoryCluster();
     const nodes = await cluster.bootstrap(3);
-    await request(nodes[0]!, "POST", "/kv", { k: "v" });
+    await request(nodes[0]!, "POST", "/api/v1/keys", { k: "v" });
     for (const node of nodes) await node.kill();
     const alone = await restart(nodes[0]!);
-    const { head } = await inspectBackup((await fetch(`${alone.url}/cluster/snapshot?consistency=local`)).body!);
+    const { head } = await inspectBackup((await fetch(`${alone.url}/api/v1/cluster/snapshot?consistency=local`)).body!);
     expect(head).toMatchObject({ keys: 1, stale: { unappliedEntries: 0 } });
     // Consul and DNS cannot mark an unknown age.
     await expect(alone.node.backend.sync("local")).rejects.toMatchObject({ code: "DISTER_ERR_BEHIND" });
@@ -213,11 +210,11 @@ describe("a node that restarts without a leader", () => {
 it("a new server that has not received the state is not ready, and returns no empty lists", async () => {
   cluster = new MemoryCluster();
   const nodes = await cluster.bootstrap(3);
-  await request(nodes[0]!, "POST", "/service", web("a"));
+  await request(nodes[0]!, "POST", "/api/v1/services?replace=true", web("a"));
   // Its calls pass, so that it can join.
   for (const { id } of nodes) cluster.network.cut(id, "0004000000000000", ["repl", "snapshot"]);
   const newcomer = await cluster.start(4, { minNode: 3, peers: [1] });
   await until(() => newcomer.node.status?.leader != null, "a leader");
-  expect((await request(newcomer, "GET", "/health/ready")).body.message).toBe("catching up with the leader");
-  expect((await request(newcomer, "GET", "/service")).body.code).toBe("DISTER_ERR_BEHIND");
+  expect((await request(newcomer, "GET", "/health/ready")).body.detail).toBe("catching up with the leader");
+  expect((await request(newcomer, "GET", "/api/v1/services")).body.code).toBe("DISTER_ERR_BEHIND");
 });

@@ -35,15 +35,16 @@ const entry = (port: number, more = {}): object => ({
   timeoutMs: 500,
   ...more,
 });
-const register = (node: Api, service: object) => request(node, "POST", "/service", [service]);
+const register = (node: Api, service: object) => request(node, "POST", "/api/v1/services?replace=true", [service]);
 const shown = async (node: Api, name: string) =>
-  (await request<ServiceView>(node, "GET", `/service?name=${name}`)).body;
+  (await request<ServiceView>(node, "GET", `/api/v1/services/${name}`)).body;
 /** Retries without a leader, because only the leader has the results. */
 async function checks(node: Api, name: string): Promise<ServiceChecks> {
   let data: ServiceChecks | null = null;
   await until(async () => {
-    ({ data } = (await request<ServiceChecks | null>(node, "GET", `/service/checks?name=${name}`)).body);
-    return data !== null;
+    const { status, body } = await request<ServiceChecks>(node, "GET", `/api/v1/services/${name}/checks`);
+    data = body;
+    return status === 200;
   }, "an answer of the leader");
   return data!;
 }
@@ -72,7 +73,7 @@ function statusesOf({ state }: TestNode, name: string): string[] {
 
 async function lead(node: TestNode): Promise<void> {
   const nodes = [...cluster.nodes.values()];
-  if (cluster.leader !== node) await request(node, "POST", "/cluster/transfer", { to: node.id });
+  if (cluster.leader !== node) await request(node, "POST", "/api/v1/cluster/transfer", { to: node.id });
   await until(() => nodes.every((one) => one.node.status?.leader === node.id), "another leader");
 }
 
@@ -218,8 +219,12 @@ describe("damping", () => {
 
 describe("the last resort", () => {
   const ids = async (node: Api): Promise<string[]> => {
-    const { body } = await request<InstanceView[]>(node, "GET", "/balance?name=web&count=100");
-    return (body.data ?? []).map(({ port }) => String(port)).sort();
+    const { body } = await request<{ items?: InstanceView[] }>(
+      node,
+      "GET",
+      "/api/v1/services/web/balance/many?count=100",
+    );
+    return (body.items ?? []).map(({ port }) => String(port)).sort();
   };
 
   /** Stops or resumes the responses of backends. */
@@ -242,14 +247,14 @@ describe("the last resort", () => {
     for (const node of [...nodes, client]) await expect.poll(() => ids(node)).toEqual([String(backends[0]!.port)]);
 
     cutOff(backends, true);
-    const marked = backends.map(() => ({ state: "critical", status: 0, lastResort: true }));
+    const marked = backends.map(() => ({ state: "critical", inUse: false, lastResort: true }));
     for (const node of [...nodes, client]) {
       await expect.poll(() => ids(node)).toEqual(ports);
-      expect((await shown(node, "web")).data.instances).toMatchObject(marked);
+      expect((await shown(node, "web")).instances).toMatchObject(marked);
       expect((await checks(node, "web")).instances).toMatchObject(marked);
-      expect((await request<ServiceView>(node, "GET", "/service?name=web&passing=1")).body.data.instances).toEqual([]);
-      const { body } = await request<BalanceExplanation>(node, "GET", "/balance?name=web&explain=1");
-      expect(body.data.candidates.filter(({ summary }) => summary.endsWith("; a last resort"))).toHaveLength(4);
+      expect((await request<ServiceView>(node, "GET", "/api/v1/services/web?passing=true")).body.instances).toEqual([]);
+      const { body } = await request<BalanceExplanation>(node, "GET", "/api/v1/services/web/balance/explain");
+      expect(body.candidates.filter(({ summary }) => summary.endsWith("; a last resort"))).toHaveLength(4);
     }
 
     cutOff(backends.slice(3), false);
@@ -268,7 +273,7 @@ describe("the last resort", () => {
     await everywhere("web", "1,1,1");
     cutOff(backends, true);
     await everywhere("web", "0,0,0");
-    const reply = await request(node!, "GET", "/balance?name=web&count=10");
+    const reply = await request(node!, "GET", "/api/v1/services/web/balance/many?count=10");
     expect([reply.status, reply.body.code]).toEqual([503, "DISTER_ERR_NO_HEALTHY_INSTANCE"]);
   });
 
@@ -298,7 +303,7 @@ describe("draining", () => {
     readonly propagation: { readonly acknowledged: number; readonly pending: string[] };
   }
   const drain = (node: Api, id: string, wait: number) =>
-    request<Drained>(node, "POST", `/service/mode?wait=${wait}`, [{ name: "web", id, mode: "draining" }]);
+    request<Drained>(node, "PUT", `/api/v1/services/web/instances/${id}/mode?waitMs=${wait}`, { mode: "draining" });
 
   async function served() {
     const nodes = await cluster.bootstrap(3);
@@ -309,8 +314,10 @@ describe("draining", () => {
     await until(
       async () =>
         client.node.notReady === undefined &&
-        (await shown(client, "web")).data.instances.every(({ status }) => status === 1) &&
-        JSON.stringify((await request(client, "GET", "/follower?service=web")).body).includes('"acknowledges":true'),
+        (await shown(client, "web")).instances.every(({ inUse }) => inUse) &&
+        JSON.stringify((await request(client, "GET", "/api/v1/subscribers?service=web")).body).includes(
+          '"acknowledges":true',
+        ),
     );
     return { nodes, client, ids: backends.map(({ port }) => `p${port}`) };
   }
@@ -319,20 +326,20 @@ describe("draining", () => {
     const { nodes, client, ids } = await served();
     for (const [at, through] of [nodes[1]!, client].entries()) {
       const { status, body } = await drain(through, ids[at]!, 5_000);
-      expect([status, body.data.propagation]).toEqual([200, { acknowledged: 4, pending: [] }]);
+      expect([status, body.propagation]).toEqual([200, { acknowledged: 4, pending: [] }]);
       for (const node of [...nodes, client]) {
-        expect((await shown(node, "web")).data.instances[at]).toMatchObject({ state: "draining", status: 0 });
+        expect((await shown(node, "web")).instances[at]).toMatchObject({ state: "draining", inUse: false });
       }
     }
-    expect((await request(client, "GET", "/balance?name=web")).status).toBe(503);
+    expect((await request(client, "GET", "/api/v1/services/web/balance")).status).toBe(503);
   });
 
   it("returns the name of an unresponsive client node after the wait, and takes effect anyway", async () => {
     const { nodes, client, ids } = await served();
     for (const { id } of nodes) cluster.network.cut(client.id, id);
     const { status, body } = await drain(nodes[0]!, ids[0]!, 300);
-    expect([status, body.data.propagation]).toEqual([200, { acknowledged: 3, pending: ["client9 at 127.0.0.1"] }]);
-    for (const node of nodes) expect((await shown(node, "web")).data.instances[0]).toMatchObject({ state: "draining" });
+    expect([status, body.propagation]).toEqual([200, { acknowledged: 3, pending: ["client9 at 127.0.0.1"] }]);
+    for (const node of nodes) expect((await shown(node, "web")).instances[0]).toMatchObject({ state: "draining" });
   });
 
   it("returns the name of a dead member, and does not wait by default", async () => {
@@ -341,8 +348,10 @@ describe("draining", () => {
     const other = nodes.find((node) => node !== gone)!;
     await gone.kill();
     const { body } = await drain(other, ids[0]!, 2_000);
-    expect(body.data.propagation.pending).toEqual([`node${gone.number}`]);
-    const reply = await request<object>(other, "POST", "/service/mode", [{ name: "web", id: ids[0], mode: "active" }]);
-    expect(reply.body.data).not.toHaveProperty("propagation");
+    expect(body.propagation.pending).toEqual([`node${gone.number}`]);
+    const reply = await request<object>(other, "PUT", `/api/v1/services/web/instances/${ids[0]}/mode`, {
+      mode: "active",
+    });
+    expect(reply.body).not.toHaveProperty("propagation");
   });
 });

@@ -1,7 +1,7 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { reservePorts, until } from "@dister/testing/internal";
-import { type BalanceExplanation, type InstanceView, type ServiceView, STATUS } from "@dister/types/internal";
+import type { BalanceExplanation, InstanceView, ServiceView } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MemoryCluster, type Reply, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 
@@ -30,41 +30,47 @@ afterAll(async () => {
 });
 
 type AnyNode = TestNode | TestClient;
-const balance = <T = InstanceView>(query: string, node: AnyNode = follower): Promise<Reply<T>> =>
-  request<T>(node, "GET", `/balance?${query}`);
-const explain = async (query: string, node: AnyNode = follower): Promise<BalanceExplanation> =>
-  (await balance<BalanceExplanation>(`${query}&explain=1`, node)).body.data;
-const portOf = ({ body }: Reply<InstanceView>): number | undefined => body.data.port;
+const balance = (name: string, query = "", node: AnyNode = follower): Promise<Reply<InstanceView>> =>
+  request(node, "GET", `/api/v1/services/${name}/balance?${query}`);
+const many = (name: string, query: string, node: AnyNode = follower) =>
+  request<{ items: InstanceView[] }>(node, "GET", `/api/v1/services/${name}/balance/many?${query}`);
+const explain = async (name: string, query = "", node: AnyNode = follower): Promise<BalanceExplanation> =>
+  (await request<BalanceExplanation>(node, "GET", `/api/v1/services/${name}/balance/explain?${query}`)).body;
+const portOf = ({ body }: Reply<InstanceView>): number | undefined => body.port;
 
 /** Registers instances of type tcp. Those that are `up` have the address of a listener, the others a closed port. */
 async function registered(name: string, list: readonly { up?: boolean; [field: string]: unknown }[]): Promise<void> {
   let listener = 0;
-  const wanted = list.map(({ up = true }) => (up ? STATUS.alive : STATUS.dead)).join();
+  const wanted = list.map(({ up = true }) => Number(up)).join();
   const instances = list.map(({ up = true, ...fields }) => {
     const port = up ? portOfServer(listeners[listener++]!) : 1;
     return { host: "127.0.0.1", port, intervalMs: 100, ...fields };
   });
-  expect((await request(follower, "POST", "/service", [{ name, type: "tcp", instances }])).status).toBe(200);
+  expect(
+    (await request(follower, "POST", "/api/v1/services?replace=true", [{ name, type: "tcp", instances }])).status,
+  ).toBe(200);
   await everywhere(name, wanted);
 }
 
 async function everywhere(name: string, wanted: string): Promise<void> {
   for (const node of [...nodes, client]) {
     await until(async () => {
-      const { status, body } = await request<ServiceView>(node, "GET", `/service?name=${name}`);
-      if (status !== 200 || body.data.instances.some(({ state }) => state === "unknown")) return false;
-      return body.data.instances.map((one) => one.status).join() === wanted;
+      const { status, body } = await request<ServiceView>(node, "GET", `/api/v1/services/${name}`);
+      if (status !== 200 || body.instances.some(({ state }) => state === "unknown")) return false;
+      return body.instances.map(({ inUse }) => Number(inUse)).join() === wanted;
     }, `status ${wanted} of ${name}`);
   }
 }
 
-describe("GET /balance", () => {
+describe("GET /api/v1/services/{name}/balance", () => {
   it("with policy=hash selects the same instance for a key on every node, and uses all instances", async () => {
     await registered("sticky", [{}, {}, {}]);
     const seen = new Set<number>();
     for (let nth = 0; nth < 30; nth++) {
-      const query = `name=sticky&policy=hash&key=user-${nth}`;
-      const given = await Promise.all([...nodes, client].map(async (node) => portOf(await balance(query, node))));
+      const query = `policy=hash&key=user-${nth}`;
+      const given = await Promise.all(
+        [...nodes, client].map(async (node) => portOf(await balance("sticky", query, node))),
+      );
       expect(new Set(given).size).toBe(1);
       seen.add(given[0]!);
     }
@@ -73,13 +79,13 @@ describe("GET /balance", () => {
 
   it("with policy=hash moves only the keys of a failed instance", { tags: "slow" }, async () => {
     await registered("moving", [{}, {}, {}, {}]);
-    const queries = Array.from({ length: 40 }, (_, nth) => `name=moving&policy=hash&key=k${nth}`);
-    const before = await Promise.all(queries.map(async (query) => portOf(await balance(query))));
+    const queries = Array.from({ length: 40 }, (_, nth) => `policy=hash&key=k${nth}`);
+    const before = await Promise.all(queries.map(async (query) => portOf(await balance("moving", query))));
     const dying = listeners.pop()!;
     const gone = portOfServer(dying);
     await closed(dying);
     await everywhere("moving", "1,1,1,0");
-    const after = await Promise.all(queries.map(async (query) => portOf(await balance(query))));
+    const after = await Promise.all(queries.map(async (query) => portOf(await balance("moving", query))));
     expect(before).toContain(gone);
     expect(after).toEqual(before.map((port, at) => (port === gone ? after[at] : port)));
     expect(after).not.toContain(gone);
@@ -88,30 +94,32 @@ describe("GET /balance", () => {
 
   it("with policy=first selects the first healthy instance", async () => {
     await registered("ordered", [{ up: false }, { weight: 0 }, {}, { weight: 1_000 }]);
-    expect(portOf(await balance("name=ordered&policy=first"))).toBe(ports(1)[0]);
+    expect(portOf(await balance("ordered", "policy=first"))).toBe(ports(1)[0]);
   });
 
   it("with count returns up to this number of distinct instances as a list", async () => {
     await registered("several", [{}, { up: false }, {}, {}]);
-    for (const policy of ["priority", "round-robin", "first", "hash&key=k"]) {
-      const two = await balance<InstanceView[]>(`name=several&policy=${policy}&count=2`);
-      expect(new Set(two.body.data.map(({ port }) => port)).size).toBe(2);
-      const all = await balance<InstanceView[]>(`name=several&policy=${policy}&count=9`);
-      expect(all.body.data).toHaveLength(3);
-      expect(new Set(all.body.data.map(({ port }) => port))).toEqual(new Set(ports(0, 1, 2)));
+    for (const policy of ["weighted", "round-robin", "first", "hash&key=k"]) {
+      const two = await many("several", `policy=${policy}&count=2`);
+      expect(new Set(two.body.items.map(({ port }) => port)).size).toBe(2);
+      const all = await many("several", `policy=${policy}&count=9`);
+      expect(all.body.items).toHaveLength(3);
+      expect(new Set(all.body.items.map(({ port }) => port))).toEqual(new Set(ports(0, 1, 2)));
     }
-    expect((await balance<InstanceView[]>("name=several&policy=first&count=1")).body.data).toHaveLength(1);
+    expect((await many("several", "policy=first&count=1")).body.items).toHaveLength(1);
   });
 
   it("returns 503 without an eligible instance, with every policy", async () => {
     await registered("dead", [{ up: false }, { weight: 0 }]);
-    for (const more of ["", "&policy=first", "&policy=hash&key=k", "&policy=round-robin", "&count=2"]) {
-      const { status, body } = await balance(`name=dead${more}`);
-      expect([status, body.code, body.data]).toEqual([503, "DISTER_ERR_NO_HEALTHY_INSTANCE", null]);
+    const picks = ["", "policy=first", "policy=hash&key=k", "policy=round-robin"].map((query) =>
+      balance("dead", query),
+    );
+    for (const { status, body } of await Promise.all([...picks, many("dead", "count=2")])) {
+      expect([status, body.code]).toEqual([503, "DISTER_ERR_NO_HEALTHY_INSTANCE"]);
     }
   });
 
-  it.each(["priority", "round-robin", "first", "hash&key=k"])(
+  it.each(["weighted", "round-robin", "first", "hash&key=k"])(
     "with policy=%s returns only instances with all tags and meta values, on every node",
     async (policy) => {
       await registered("filtered", [
@@ -122,16 +130,16 @@ describe("GET /balance", () => {
       ]);
       for (const node of [...nodes, client]) {
         const chosen = async (filter: string) => {
-          const { body } = await balance<InstanceView[]>(`name=filtered&policy=${policy}&count=9&${filter}`, node);
-          return body.data?.map(({ id }) => id).sort() ?? body.message;
+          const { body } = await many("filtered", `policy=${policy}&count=9&${filter}`, node);
+          return body.items?.map(({ id }) => id).sort() ?? body.detail;
         };
-        expect(await chosen("tag=v2")).toEqual(["far", "new"]);
-        expect(await chosen("tag=v2,eu")).toEqual(["new"]);
+        expect(await chosen("tags=v2")).toEqual(["far", "new"]);
+        expect(await chosen("tags=v2,eu")).toEqual(["new"]);
         expect(await chosen("meta=zone=a")).toEqual(["new", "old"]);
         expect(await chosen("meta=zone=a,note=x=1%252Cy")).toEqual(["new"]);
-        expect(await chosen("tag=v2&meta=zone=b")).toEqual(["far"]);
-        expect(await chosen("tag=v3")).toBe("service 'filtered' has no eligible instance: 1 critical, 3 filtered out");
-        const { candidates } = await explain(`name=filtered&policy=${policy}&tag=eu`, node);
+        expect(await chosen("tags=v2&meta=zone=b")).toEqual(["far"]);
+        expect(await chosen("tags=v3")).toBe("service 'filtered' has no eligible instance: 1 critical, 3 filtered out");
+        const { candidates } = await explain("filtered", `policy=${policy}&tags=eu`, node);
         expect(candidates.map(({ excluded }) => excluded)).toEqual([null, null, "filtered out", "filtered out"]);
       }
     },
@@ -140,9 +148,8 @@ describe("GET /balance", () => {
   it("explains a choice by the address and weight of each instance or why it is excluded", async () => {
     const [one, two, three] = ports(0, 1, 2);
     await registered("explained", [{ weight: 30 }, { up: false }, { weight: 0 }, {}]);
-    const { status, body } = await balance<BalanceExplanation>("name=explained&policy=first&explain=1&count=2");
-    expect(status).toBe(200);
-    expect(body.data).toMatchObject({
+    const body = await explain("explained", "policy=first&count=2");
+    expect(body).toMatchObject({
       policy: "first",
       chosen: [{ port: one }, { port: three }],
       totalWeight: 130,
@@ -151,7 +158,7 @@ describe("GET /balance", () => {
         `Candidate 127.0.0.1:${three} was chosen: next in the list.`,
       ],
     });
-    expect(body.data.candidates).toEqual([
+    expect(body.candidates).toEqual([
       {
         id: `127.0.0.1:${one}`,
         host: "127.0.0.1",
@@ -197,7 +204,7 @@ describe("GET /balance", () => {
 
   it("explains why no instance is eligible instead of an error", async () => {
     await registered("none", [{ up: false }, { up: false }]);
-    const { chosen, candidates, draws } = await explain("name=none");
+    const { chosen, candidates, draws } = await explain("none");
     expect(chosen).toEqual([]);
     expect(candidates.map(({ excluded }) => excluded)).toEqual(["critical", "critical"]);
     expect(draws).toEqual(["No candidate was chosen: 0 of 2 are eligible."]);
@@ -208,10 +215,10 @@ describe("GET /balance", () => {
       { id: "a", up: false },
       { id: "b", up: false },
     ]);
-    await request(follower, "POST", "/service/mode", [{ name: "states", id: "b", mode: "draining" }]);
+    await request(follower, "PUT", "/api/v1/services/states/instances/b/mode", { mode: "draining" });
     const silent = { name: "silent", type: "ttl", instances: [{ id: "c", host: "h", ttlMs: 86_400_000 }] };
-    await request(follower, "POST", "/service", [silent]);
-    const reported = [...(await explain("name=states")).candidates, ...(await explain("name=silent")).candidates];
+    await request(follower, "POST", "/api/v1/services?replace=true", [silent]);
+    const reported = [...(await explain("states")).candidates, ...(await explain("silent")).candidates];
     expect(reported.map(({ id, excluded, summary }) => [id, excluded, summary])).toEqual([
       ["a", "critical", "excluded: critical"],
       ["b", "draining", "excluded: draining"],
@@ -224,10 +231,11 @@ describe("GET /balance", () => {
       { user: "admiral", pass: "hunter2" },
       { user: "admiral", pass: "hunter2", up: false },
     ]);
-    for (const more of ["", "&count=2", "&policy=hash&key=k"]) {
-      const { body } = await balance<BalanceExplanation>(`name=secret&explain=1${more}`);
+    for (const more of ["", "count=2", "policy=hash&key=k"]) {
+      const body = await explain("secret", more);
+      expect(body.candidates).toHaveLength(2);
       expect(JSON.stringify(body)).not.toContain("hunter2");
-      expect(JSON.stringify([body.data.candidates, body.data.draws])).not.toContain("admiral");
+      expect(JSON.stringify([body.candidates, body.draws])).not.toContain("admiral");
     }
   });
 
@@ -237,38 +245,38 @@ describe("GET /balance", () => {
       [0, 0, 0].map(() => ({ port: ports(0)[0] })),
     );
     for (const policy of ["hash&key=k", "round-robin"]) {
-      expect((await balance<InstanceView[]>(`name=twins&policy=${policy}&count=3`)).body.data).toHaveLength(1);
+      expect((await many("twins", `policy=${policy}&count=3`)).body.items).toHaveLength(1);
     }
   });
 
   it.each([
-    ["policy=fastest", /^invalid policy: got "fastest", expected .*priority.*round-robin.*hash.*first/],
+    ["policy=fastest", /^invalid policy: got "fastest", expected .*weighted.*round-robin.*hash.*first/],
     ["policy=hash", /^invalid key: got nothing, expected text, required by policy=hash$/],
     ["policy=hash&key=", /^invalid key: got "", expected text of 1 to 1024 characters$/],
-    ["key=a", /^invalid key: got "a", expected no value with policy=priority: only policy=hash uses a key$/],
+    ["key=a", /^invalid key: got "a", expected no value with policy=weighted: only policy=hash uses a key$/],
     ["count=0", /^invalid count: got "0", expected an integer from 1 to 100$/],
     ["count=-1", /^invalid count: got "-1"/],
     ["count=1e3", /^invalid count: got "1e3"/],
     ["count=101", /^invalid count: got "101"/],
     ["count=1&count=2", /^invalid count: got a list of 2/],
     ["policy=first&prefer=", /^invalid prefer: got "", expected comma-separated tags, 1 to 1024 characters$/],
-    ["prefer=eu", /^invalid prefer: got "eu", expected no value with policy=priority: only policy=first has/],
-    ["policy=first&tags=v2", /tags/],
-    ["tag=", /^invalid tag: got "", expected comma-separated tags/],
+    ["prefer=eu", /^invalid prefer: got "eu", expected no value with policy=weighted: only policy=first has/],
+    ["policy=first&tag=v2", /^invalid tag: got "v2", expected a known field, such as tags$/],
+    ["tags=", /^invalid tags: got "", expected comma-separated tags/],
     ["meta=zone", /^invalid meta: got "zone", expected comma-separated name=value, each name once$/],
     ["meta=zone=a,zone=b", /^invalid meta: got "zone=a,zone=b", expected comma-separated name=value, each name once$/],
-    ["explain=yes", /^invalid explain: got "yes", expected .*0.*1/],
+    ["explain=yes", /^invalid explain: got "yes", expected a known field/],
   ])("%s returns 400 with the expected value", async (query, message) => {
-    const { status, body } = await balance(`name=x&${query}`);
+    const { status, body } = await (query.startsWith("count") ? many : balance)("x", query);
     expect([status, body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
-    expect(body.message).toMatch(message);
+    expect(body.detail).toMatch(message);
   });
 });
 
-it("GET /balance returns 400 for a key that is too long", async () => {
-  const { status, body } = await balance(`name=x&policy=hash&key=${"x".repeat(1_025)}`);
+it("GET /api/v1/services/{name}/balance returns 400 for a key that is too long", async () => {
+  const { status, body } = await balance("x", `policy=hash&key=${"x".repeat(1_025)}`);
   expect(status).toBe(400);
-  expect(body.message).toMatch(/^invalid key: got "x+\.\.\., expected text of 1 to 1024 characters$/);
+  expect(body.detail).toMatch(/^invalid key: got "x+\.\.\., expected text of 1 to 1024 characters$/);
 });
 
 async function webServer(port: number): Promise<Server> {

@@ -25,54 +25,50 @@ beforeAll(async () => {
 afterAll(() => cluster.close());
 
 const set = (node: TestNode, pairs: object, headers = {}): Promise<Reply<Written>> =>
-  request<Written>(node, "POST", "/kv", pairs, headers);
-const get = <T = unknown>(node: TestNode, query: string): Promise<Reply<T>> => request<T>(node, "GET", `/kv${query}`);
+  request<Written>(node, "POST", "/api/v1/keys", pairs, headers);
+const get = <T = unknown>(node: TestNode, path: string): Promise<Reply<T>> =>
+  request<T>(node, "GET", `/api/v1/${path}`);
 
-describe("POST /kv and GET /kv?k=", () => {
+describe("POST /api/v1/keys and the reads of one key", () => {
   it("writes all pairs in one log entry, and every node returns the values", async () => {
     const written = await set(follower, { "a/1": "one", "a/2": "two" });
-    expect(written.body).toEqual({
-      result: 1,
-      message: "ok",
-      data: { logId: expect.any(Number), changed: 2 },
-    });
+    expect(written.body).toEqual({ logId: expect.any(Number), changed: 2 });
     for (const node of nodes) {
-      const read = await get(node, "?k=a/1");
-      expect([read.status, read.body]).toEqual([200, { result: 1, message: "ok", data: "one" }]);
+      const read = await get(node, "values/a/1");
+      expect([read.status, read.body]).toEqual([200, "one"]);
     }
-    const metas = await Promise.all(["a/1", "a/2"].map((k) => get(leader, `?k=${k}&meta=1`)));
-    const index = Math.floor(written.body.data.logId / 10_000);
-    for (const { body } of metas)
-      expect(body.data).toMatchObject({ createIndex: index, modifyIndex: index, version: 1 });
+    const metas = await Promise.all(["a/1", "a/2"].map((k) => get(leader, `keys/${k}`)));
+    const index = Math.floor(written.body.logId / 10_000);
+    for (const { body } of metas) expect(body).toMatchObject({ createIndex: index, modifyIndex: index, version: 1 });
   });
 
-  it("accepts PUT instead of POST", async () => {
-    expect((await request(follower, "PUT", "/kv", { put: "1" })).status).toBe(200);
-    expect((await get(leader, "?k=put")).body.data).toBe("1");
+  it("writes one key with PUT", async () => {
+    expect((await request(follower, "PUT", "/api/v1/keys/put", "1")).status).toBe(200);
+    expect((await get(leader, "values/put")).body).toBe("1");
   });
 
   it("increments the version and keeps the create index", async () => {
     await set(leader, { counted: "1" });
-    const first = await get<{ createIndex: number }>(leader, "?k=counted&meta=1");
+    const first = await get<{ createIndex: number }>(leader, "keys/counted");
     await set(follower, { counted: "2" });
-    const second = await get<{ createIndex: number; modifyIndex: number }>(leader, "?k=counted&meta=1");
-    expect(second.body.data).toMatchObject({
+    const second = await get<{ createIndex: number; modifyIndex: number }>(leader, "keys/counted");
+    expect(second.body).toMatchObject({
       key: "counted",
       value: "2",
-      createIndex: first.body.data.createIndex,
+      createIndex: first.body.createIndex,
       version: 2,
     });
-    expect(second.body.data.modifyIndex).toBeGreaterThan(first.body.data.createIndex);
+    expect(second.body.modifyIndex).toBeGreaterThan(first.body.createIndex);
   });
 
-  it("returns 404 'data not found' for a missing key", async () => {
-    const { status, body } = await get(follower, "?k=nothing");
+  it("returns 404 with the name of a missing key", async () => {
+    const { status, body } = await get(follower, "values/nothing");
     expect([status, body]).toEqual([
       404,
       {
-        result: 0,
-        message: "data not found",
-        data: null,
+        title: "Not Found",
+        status: 404,
+        detail: "no key named 'nothing'",
         code: "DISTER_ERR_KEY_NOT_FOUND",
         details: { key: "nothing" },
       },
@@ -86,17 +82,17 @@ describe("POST /kv and GET /kv?k=", () => {
     ["a value with the maximum size", "large", "v".repeat(LIMITS.valueBytesMax)],
   ])("preserves %s", async (_name, key, value) => {
     expect((await set(follower, { [key]: value })).status).toBe(200);
-    expect((await get(leader, `?k=${encodeURIComponent(key)}`)).body.data).toBe(value);
+    expect((await get(leader, `values/${encodeURIComponent(key)}`)).body).toBe(value);
   });
 
   it("writes atomically: an invalid value is reported and prevents the others", async () => {
     const { status, body } = await set(leader, { good: "1", bad: 2 });
-    expect([status, body.code, body.message]).toEqual([
+    expect([status, body.code, body.detail]).toEqual([
       400,
       "DISTER_ERR_INVALID",
       "invalid value of bad: got 2, expected string",
     ]);
-    expect((await get(leader, "?k=good")).status).toBe(404);
+    expect((await get(leader, "values/good")).status).toBe(404);
   });
 
   it.each([
@@ -115,18 +111,18 @@ describe("POST /kv and GET /kv?k=", () => {
     ],
   ])("rejects %s", async (_name, pairs, message) => {
     const { status, body } = await set(follower, pairs);
-    expect([status, body.result, body.code]).toEqual([400, 0, "DISTER_ERR_INVALID"]);
-    expect(body.message).toMatch(message);
-    expect(body.message.length).toBeLessThan(400);
+    expect([status, body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
+    expect(body.detail).toMatch(message);
+    expect(body.detail.length).toBeLessThan(400);
   });
 });
 
-describe("DELETE /kv", () => {
+describe("POST /api/v1/batch/delete-keys", () => {
   it("removes existing keys and returns their number", async () => {
     await set(leader, { d1: "1", d2: "2" });
-    const { body } = await request<Written>(follower, "DELETE", "/kv", ["d1", "d2", "never"]);
-    expect(body.data.changed).toBe(2);
-    for (const key of ["d1", "d2"]) expect((await get(leader, `?k=${key}`)).status).toBe(404);
+    const { body } = await request<Written>(follower, "POST", "/api/v1/batch/delete-keys", ["d1", "d2", "never"]);
+    expect(body.changed).toBe(2);
+    for (const key of ["d1", "d2"]) expect((await get(leader, `values/${key}`)).status).toBe(404);
   });
 
   it.each([
@@ -136,12 +132,12 @@ describe("DELETE /kv", () => {
     ["a number", [1]],
     ["an empty key", [""]],
   ])("rejects %s", async (_name, keys) => {
-    const { status, body } = await request(leader, "DELETE", "/kv", keys);
+    const { status, body } = await request(leader, "POST", "/api/v1/batch/delete-keys", keys);
     expect([status, body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
   });
 });
 
-describe("GET /kv by pages", () => {
+describe("GET /api/v1/keys by pages", () => {
   const keys = Array.from({ length: 25 }, (_, i) => `page/${String(i).padStart(2, "0")}`);
   beforeAll(() => set(leader, Object.fromEntries(keys.map((key) => [key, key.slice(-2)]))));
 
@@ -149,39 +145,31 @@ describe("GET /kv by pages", () => {
     const seen: string[] = [];
     let after = "";
     for (let pages = 1; ; pages++) {
-      const { body } = await get<Page>(follower, `?prefix=page/&limit=10&after=${encodeURIComponent(after)}`);
-      seen.push(...body.data.items.map(({ key }) => key));
-      if (body.data.next === null) {
+      const { body } = await get<Page>(follower, `keys?prefix=page/&limit=10&after=${encodeURIComponent(after)}`);
+      seen.push(...body.items.map(({ key }) => key));
+      if (body.next === null) {
         expect(pages).toBe(3);
         break;
       }
-      expect(body.data.next).toBe(body.data.items.at(-1)!.key);
-      after = body.data.next;
+      expect(body.next).toBe(body.items.at(-1)!.key);
+      after = body.next;
     }
     expect(seen).toEqual(keys);
   });
 
   it("returns no cursor on a full last page", async () => {
-    const { body } = await get<Page>(follower, "?prefix=page/&limit=25");
-    expect([body.data.items.length, body.data.next]).toEqual([25, null]);
+    const { body } = await get<Page>(follower, "keys?prefix=page/&limit=25");
+    expect([body.items.length, body.next]).toEqual([25, null]);
   });
 
-  it("returns indexes and versions only with meta=1", async () => {
-    const plain = await get<Page>(leader, "?prefix=page/&limit=1");
-    expect(plain.body.data.items).toEqual([{ key: "page/00", value: "00" }]);
-    const meta = await get<Page>(leader, "?prefix=page/&limit=1&meta=1");
-    expect(meta.body.data.items[0]).toMatchObject({ key: "page/00", value: "00", version: 1 });
-    expect(Object.keys(meta.body.data.items[0]!).sort()).toEqual([
-      "createIndex",
-      "key",
-      "modifyIndex",
-      "value",
-      "version",
-    ]);
+  it("returns indexes and versions with each key", async () => {
+    const page = await get<Page>(leader, "keys?prefix=page/&limit=1");
+    expect(page.body.items[0]).toMatchObject({ key: "page/00", value: "00", version: 1 });
+    expect(Object.keys(page.body.items[0]!).sort()).toEqual(["createIndex", "key", "modifyIndex", "value", "version"]);
   });
 
   it("returns an empty page for an unknown prefix", async () => {
-    expect((await get<Page>(leader, "?prefix=zzz/")).body.data).toEqual({ items: [], next: null });
+    expect((await get<Page>(leader, "keys?prefix=zzz/")).body).toEqual({ items: [], next: null });
   });
 
   it.each([
@@ -197,12 +185,12 @@ describe("GET /kv by pages", () => {
     "meta=2",
     "consistency=strong",
     "unknown=1",
-    "k=a&k=b",
+    "prefix=a&prefix=b",
     "__proto__=1",
   ])("rejects the query %s with the name of the parameter", async (query) => {
-    const { status, body } = await get(leader, `?${query}`);
+    const { status, body } = await get(leader, `keys?${query}`);
     expect([status, body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
-    expect(body.message).toContain(`invalid ${query.split("=")[0]}: `);
+    expect(body.detail).toContain(`invalid ${query.split("=")[0]}: `);
   });
 });
 
@@ -210,8 +198,8 @@ describe("a read", () => {
   it("includes every write that was acknowledged on any node (Q1, Q3)", async () => {
     for (let round = 0; round < 20; round++) {
       await set(nodes[round % 3]!, { fresh: String(round) });
-      const reads = await Promise.all(nodes.map((node) => get(node, "?k=fresh")));
-      expect(reads.map(({ body }) => body.data)).toEqual([String(round), String(round), String(round)]);
+      const reads = await Promise.all(nodes.map((node) => get(node, "values/fresh")));
+      expect(reads.map(({ body }) => body)).toEqual([String(round), String(round), String(round)]);
     }
   });
 
@@ -219,16 +207,16 @@ describe("a read", () => {
     for (let round = 0; round < 20; round++) {
       const node = nodes[round % 3]!;
       const written = await set(node, { own: String(round) });
-      const read = await get(node, "?k=own&consistency=local");
-      expect(read.body.data).toBe(String(round));
-      expect(Number(read.headers.get("x-dister-logid"))).toBeGreaterThanOrEqual(written.body.data.logId);
+      const read = await get(node, "values/own?consistency=local");
+      expect(read.body).toBe(String(round));
+      expect(Number(read.headers.get("x-dister-logid"))).toBeGreaterThanOrEqual(written.body.logId);
     }
   });
 
   it("returns the log id of its state", async () => {
     const written = await set(leader, { marked: "1" });
-    const read = await get(follower, "?k=marked");
-    expect(Number(read.headers.get("x-dister-logid"))).toBeGreaterThanOrEqual(written.body.data.logId);
+    const read = await get(follower, "values/marked");
+    expect(Number(read.headers.get("x-dister-logid"))).toBeGreaterThanOrEqual(written.body.logId);
   });
 });
 
@@ -238,39 +226,41 @@ describe("a request id", () => {
     await set(leader, { once: "second" });
     const again = await set(follower, { once: "first" }, { "idempotency-key": "order-1" });
     expect(again.body).toEqual(first.body);
-    expect((await get(follower, "?k=once")).body.data).toBe("second");
+    expect((await get(follower, "values/once")).body).toBe("second");
   });
 
   it("stores each write of a caller that passes a trace id on in X-Request-Id", async () => {
     for (const value of ["a", "b"]) {
       await set(leader, { traced: value }, { "x-request-id": "trace-1" });
-      expect((await request(leader, "GET", "/kv?k=traced")).body.data).toBe(value);
+      expect((await request(leader, "GET", "/api/v1/values/traced")).body).toBe(value);
     }
   });
 
   it("sent to all nodes at once is applied once (C3)", async () => {
     const replies = await Promise.all(nodes.map((node) => set(node, { race: "1" }, { "idempotency-key": "race-1" })));
-    expect(new Set(replies.map(({ body }) => body.data.logId)).size).toBe(1);
-    expect((await get(leader, "?k=race&meta=1")).body.data).toMatchObject({ version: 1 });
+    expect(new Set(replies.map(({ body }) => body.logId)).size).toBe(1);
+    expect((await get(leader, "keys/race")).body).toMatchObject({ version: 1 });
   });
 
   it("also applies to deletions", async () => {
     await set(leader, { gone: "1" });
     const headers = { "idempotency-key": "remove-1" };
-    const first = await request<Written>(follower, "DELETE", "/kv", ["gone"], headers);
+    const first = await request<Written>(follower, "POST", "/api/v1/batch/delete-keys", ["gone"], headers);
     await set(leader, { gone: "2" });
-    expect((await request<Written>(leader, "DELETE", "/kv", ["gone"], headers)).body).toEqual(first.body);
-    expect((await get(leader, "?k=gone")).body.data).toBe("2");
+    expect((await request<Written>(leader, "POST", "/api/v1/batch/delete-keys", ["gone"], headers)).body).toEqual(
+      first.body,
+    );
+    expect((await get(leader, "values/gone")).body).toBe("2");
   });
 
   it.each(["", "a b", "x".repeat(129), "\u00e9"])("with the invalid form %j is rejected", async (id) => {
     const { status, body } = await set(leader, { k: "v" }, { "idempotency-key": id });
     expect([status, body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
-    expect(body.message).toMatch(/^invalid Idempotency-Key: /);
+    expect(body.detail).toMatch(/^invalid Idempotency-Key: /);
   });
 });
 
-describe("GET /kv without parameters", () => {
+describe("GET /kv of 2018 without parameters", () => {
   it("returns all pairs as an object, up to 1,000 keys", async () => {
     const alone = new MemoryCluster();
     try {
@@ -278,10 +268,10 @@ describe("GET /kv without parameters", () => {
       const fill = (from: number, to: number): object =>
         Object.fromEntries(Array.from({ length: to - from }, (_, i) => [`n${from + i}`, String(from + i)]));
       await set(node, fill(0, 1_000));
-      const all = await get<Record<string, string>>(node, "");
+      const all = await request<{ data: object }>(node, "GET", "/kv");
       expect(all.body.data).toEqual(fill(0, 1_000));
       await set(node, fill(1_000, 1_001));
-      const { status, body } = await get(node, "");
+      const { status, body } = await request(node, "GET", "/kv");
       expect([status, body]).toEqual([
         400,
         {
@@ -291,8 +281,8 @@ describe("GET /kv without parameters", () => {
           code: "DISTER_ERR_TOO_MANY_KEYS",
         },
       ]);
-      expect((await get(node, "?k=n1000")).body.data).toBe("1000");
-      expect((await get<Page>(node, "?limit=2")).body.data.items).toHaveLength(2);
+      expect((await get(node, "values/n1000")).body).toBe("1000");
+      expect((await get<Page>(node, "keys?limit=2")).body.items).toHaveLength(2);
     } finally {
       await alone.close();
     }
@@ -304,23 +294,25 @@ describe("special property names of JavaScript as keys (X4)", () => {
     "%s is stored and returned like other keys",
     async (key) => {
       const body = `{${JSON.stringify(key)}:"plain"}`;
-      expect((await request(follower, "POST", "/kv", body)).status).toBe(200);
-      expect((await get(leader, `?k=${key}`)).body.data).toBe("plain");
-      const page = await get<Page>(leader, `?prefix=${key}`);
-      expect(page.body.data.items).toEqual([{ key, value: "plain" }]);
+      expect((await request(follower, "POST", "/api/v1/keys", body)).status).toBe(200);
+      expect((await get(leader, `values/${key}`)).body).toBe("plain");
+      const page = await get<Page>(leader, `keys?prefix=${key}`);
+      expect(page.body.items).toMatchObject([{ key, value: "plain" }]);
       expect(({} as Record<string, unknown>)["polluted"]).toBeUndefined();
     },
   );
 
-  it("are included in the object of all pairs", async () => {
+  it("are included in the object of all pairs that the API of 2018 returns", async () => {
     const alone = new MemoryCluster();
     try {
       const node = (await alone.bootstrap(1))[0]!;
-      await request(node, "POST", "/kv", '{"__proto__":"p","constructor":"c"}');
+      await request(node, "POST", "/api/v1/keys", '{"__proto__":"p","constructor":"c"}');
       const text = await (await fetch(`${node.url}/kv`)).text();
       expect(text).toContain('"__proto__":"p"');
       expect(text).toContain('"constructor":"c"');
-      expect((await request(node, "DELETE", "/kv", ["__proto__"])).body.data).toMatchObject({ changed: 1 });
+      expect((await request(node, "POST", "/api/v1/batch/delete-keys", ["__proto__"])).body).toMatchObject({
+        changed: 1,
+      });
     } finally {
       await alone.close();
     }

@@ -41,14 +41,14 @@ interface Example {
   readonly reply: string;
 }
 
-/** Every `curl` command with its reply: the comment after it, or the data in the block after it. */
+/** Every `curl` command with its reply: the comment after it, or the block after it. */
 function examples(): Example[] {
   const blocks = [...REFERENCE.matchAll(/^```sh\n(curl [\s\S]*?)```(?:\n\n```json\n([\s\S]*?)```)?/gm)];
   return blocks.flatMap(([, text, data]) => {
     const commands = [...text!.matchAll(/^(curl (?:.*\\\n)*.*)\n((?:#.*\n)*)/gm)];
     return commands.map(([, command, comment]) => ({
       command: command!.replaceAll("\\\n", ""),
-      reply: comment === "" ? `{"result":1,"message":"ok","data":${data}}` : comment!.replaceAll(/^# ?/gm, ""),
+      reply: comment === "" ? (data ?? "") : comment!.replaceAll(/^# ?/gm, ""),
     }));
   });
 }
@@ -95,23 +95,27 @@ describe("the curl examples of docs/reference/http-api.md", () => {
       { name: "db", type: "tcp", instances: [1, 2].map((number) => ({ ...db, id: `db-${number}` })) },
       { name: "site", type: "http", instances: [site] },
     ];
-    await request(node, "POST", "/service", services);
+    await request(node, "POST", "/api/v1/services?replace=true", services);
     await until(() => node.state.service("db")!.instances.every(({ health }) => health === "passing"));
-    await request(node, "POST", "/service/mode", [{ name: "db", id: "db-1", mode: "draining" }]);
+    await request(node, "PUT", "/api/v1/services/db/instances/db-1/mode", { mode: "draining" });
   });
   beforeEach(async () => {
-    await request(node, "DELETE", "/kv", ["color", "app/a", "app/b"]);
-    await request(node, "POST", "/kv", { color: "blue", "app/a": "1", "web/nginx.conf": "events {}" });
+    await request(node, "POST", "/api/v1/batch/delete-keys", ["color", "app/a", "app/b"]);
+    await request(node, "POST", "/api/v1/keys", { color: "blue", "app/a": "1", "web/nginx.conf": "events {}" });
   });
 
   it.each(examples())("$command", async ({ command, reply }) => {
-    if (command.includes("limit=1")) await request(node, "POST", "/kv", { "app/b": "2" });
+    if (command.includes("limit=1")) await request(node, "POST", "/api/v1/keys", { "app/b": "2" });
     const { init, path, response } = await run(command);
-    expect(response.status).toBe(200);
+    const { status } = response;
+    expect(status).toBe(reply === "" ? 204 : 200);
     if (!reply.startsWith("data: ")) {
-      const received: unknown = await response.json();
-      await assertDocumented({ method: init.method!, path, sent: init.body ?? undefined, received });
-      expect(shapeOf(received)).toEqual(shapeOf(JSON.parse(reply)));
+      const type = response.headers.get("content-type")?.split(";")[0];
+      const isJson = type === "application/json";
+      const received: unknown = await (isJson ? response.json() : response.text());
+      await assertDocumented({ method: init.method!, path, sent: init.body ?? undefined, status, type, received });
+      if (isJson) expect(shapeOf(received)).toEqual(shapeOf(JSON.parse(reply)));
+      else expect(received).toBe(reply.trimEnd());
       return;
     }
     const documented = [...reply.matchAll(/^data: (.*)$/gm)].map(([, event]) => JSON.parse(event!) as unknown);

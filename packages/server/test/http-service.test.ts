@@ -1,20 +1,21 @@
 import { until } from "@dister/testing/internal";
 import type { StatusChange } from "@dister/types/internal";
+import { requestTarget } from "@dister/types/internal";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { Backend } from "./backend.ts";
 import { MemoryCluster, type Reply, request, type TestNode } from "./memory-cluster.ts";
 
-interface NodeView {
+interface ShownInstance {
   readonly host: string;
   readonly port: number;
-  readonly status: number;
-  readonly weight: string;
+  readonly inUse: boolean;
+  readonly weight: number;
   readonly pass?: string;
 }
 interface Shown {
   readonly name: string;
   readonly type: string;
-  readonly instances: NodeView[];
+  readonly instances: ShownInstance[];
 }
 
 let cluster: MemoryCluster;
@@ -33,59 +34,53 @@ afterAll(() => cluster.close());
 /** A closed port. */
 const dead = { host: "127.0.0.1", port: 1 };
 
-const register = (services: unknown, node = follower): Promise<Reply> => request(node, "POST", "/service", services);
+const register = (services: unknown, node = follower): Promise<Reply> =>
+  request(node, "POST", "/api/v1/services?replace=true", services);
 const one = async (name: string, node = leader): Promise<Shown> =>
-  (await request<Shown>(node, "GET", `/service?name=${name}&consistency=linearizable`)).body.data;
+  (await request<Shown>(node, "GET", `/api/v1/services/${name}?consistency=linearizable`)).body;
 
-describe("POST /service/report", () => {
+describe("POST /api/v1/services/{name}/instances/{id}/report", () => {
   const worker = { host: "worker-1", port: 7, intervalMs: 100, ttlMs: 60_000, fall: 1 };
-  const report = (reports: unknown, node = follower): Promise<Reply> =>
-    request(node, "POST", "/service/report", reports);
-  const status = async (): Promise<number> => (await one("workers")).instances[0]!.status;
+  const report = (name: string, id: string | string[], body?: unknown, node = follower): Promise<Reply> =>
+    request(node, "POST", requestTarget("check.report", { name, id }).path, body);
+  const isInUse = async (): Promise<boolean> => (await one("workers")).instances[0]!.inUse;
 
   it("sets the status of an instance of type ttl through any node", async () => {
     await register([{ name: "workers", type: "ttl", instances: [worker, { ...worker, port: 8 }] }]);
-    expect((await report([{ name: "workers", host: "worker-1", port: "7" }])).body).toMatchObject({
-      result: 1,
-      data: { taken: 1 },
-    });
-    await until(async () => (await status()) === 1, "the report counts");
-    await report([{ name: "workers", host: "worker-1", port: 7, status: 0 }], leader);
-    await until(async () => (await status()) === 0, "the second report counts");
-    expect((await one("workers")).instances[1]!.status).toBe(0);
+    expect((await report("workers", "worker-1:7")).status).toBe(204);
+    await until(isInUse, "the report counts");
+    await report("workers", "worker-1:7", { status: "critical" }, leader);
+    await until(async () => !(await isInUse()), "the second report counts");
+    expect((await one("workers")).instances[1]!.inUse).toBe(false);
   });
 
   it.each([
-    ["an unknown service", [{ name: "unknown", host: "h" }], "DISTER_ERR_SERVICE_NOT_FOUND"],
-    ["an unknown instance", [{ name: "workers", host: "worker-1" }], "DISTER_ERR_INVALID"],
-    ["an invalid status", [{ name: "workers", host: "worker-1", port: 7, status: 2 }], "DISTER_ERR_INVALID"],
-    [
-      "a list that is too long",
-      Array.from({ length: 1_001 }, () => ({ name: "workers", host: "h" })),
-      "DISTER_ERR_INVALID",
-    ],
-    ["no list", { name: "workers" }, "DISTER_ERR_INVALID"],
-  ])("rejects %s on any node", async (_what, body, code) => {
-    expect((await report(body)).body).toMatchObject({ result: 0, code });
-    expect((await report(body, leader)).body).toMatchObject({ result: 0, code });
+    ["an unknown service", "unknown", "h", {}, "DISTER_ERR_SERVICE_NOT_FOUND"],
+    ["an unknown instance", "workers", "worker-1", {}, "DISTER_ERR_INSTANCE_NOT_FOUND"],
+    ["an invalid status", "workers", "worker-1:7", { status: 1 }, "DISTER_ERR_INVALID"],
+    ["too many instances", "workers", Array.from({ length: 1_001 }, () => "h"), {}, "DISTER_ERR_INVALID"],
+    ["a list", "workers", "worker-1:7", [{}], "DISTER_ERR_INVALID"],
+  ])("rejects %s on any node", async (_what, name, id, body, code) => {
+    expect((await report(name, id, body)).body).toMatchObject({ code });
+    expect((await report(name, id, body, leader)).body).toMatchObject({ code });
   });
 
   it("rejects reports about instances with other checks", async () => {
     await register([{ name: "probed", type: "tcp", instances: [dead] }]);
-    const { body } = await report([{ name: "probed", host: dead.host, port: dead.port }]);
-    expect(body.message).toBe(
-      "cannot accept the report (0.host): it matches an instance of type tcp. Reports are only for registered instances with a check of type ttl",
+    const { body } = await report("probed", "127.0.0.1:1");
+    expect(body.detail).toBe(
+      "cannot accept the report: 127.0.0.1:1 is an instance of type tcp. Reports are only for registered instances with a check of type ttl",
     );
-    await request(follower, "DELETE", "/service", ["probed", "workers"]);
+    await request(follower, "DELETE", "/api/v1/services/-?name=probed&name=workers");
   });
 });
 
-describe("/service", () => {
+describe("/api/v1/services", () => {
   it("returns a registered service with numbers and defaults", async () => {
     const reply = await register([
       { name: "db", type: "TCP", instances: [{ ...dead, weight: 7, intervalMs: "5000" }] },
     ]);
-    expect(reply.body).toMatchObject({ result: 1, message: "ok", data: { changed: 1 } });
+    expect(reply.body).toMatchObject({ changed: 1 });
     expect(await one("db")).toEqual({
       name: "db",
       type: "tcp",
@@ -98,7 +93,7 @@ describe("/service", () => {
           timeoutMs: 2000,
           rise: 1,
           fall: 2,
-          status: 0,
+          inUse: false,
           id: "127.0.0.1:1",
           member: follower.id,
           state: "unknown",
@@ -112,25 +107,31 @@ describe("/service", () => {
       { name: "__proto__", type: "tcp", instances: [dead] },
       { name: "constructor", type: "tcp", instances: [dead] },
     ]);
-    const text = await (await fetch(`${leader.url}/service?consistency=linearizable`)).text();
+    const { items } = (await request<{ items: Shown[] }>(leader, "GET", "/api/v1/services?consistency=linearizable"))
+      .body;
+    expect(items.slice(0, 2)).toMatchObject([{ name: "__proto__" }, { name: "constructor", type: "tcp" }]);
+    // The API of 2018 has the names as the keys of an object.
+    const text = await (await fetch(`${leader.url}/service`)).text();
     expect(text).toContain('"__proto__":{"name":"__proto__"');
     const listed = JSON.parse(text) as { data: Record<string, Shown> };
     expect(listed.data["constructor"]).toMatchObject({ name: "constructor", type: "tcp" });
     expect((await one("__proto__")).name).toBe("__proto__");
-    expect((await request(follower, "DELETE", "/service", ["__proto__", "constructor"])).body.data).toMatchObject({
+    expect(
+      (await request(follower, "DELETE", "/api/v1/services/-?name=__proto__&name=constructor")).body,
+    ).toMatchObject({
       changed: 2,
     });
   });
 
   it("returns 404 with the name of an unknown service", async () => {
-    const { status, body } = await request(follower, "GET", "/service?name=unknown");
+    const { status, body } = await request(follower, "GET", "/api/v1/services/unknown");
     expect([status, body]).toEqual([
       404,
       {
-        result: 0,
-        message: "no service named 'unknown'",
+        title: "Not Found",
+        status: 404,
+        detail: "no service named 'unknown'",
         details: { name: "unknown" },
-        data: null,
         code: "DISTER_ERR_SERVICE_NOT_FOUND",
       },
     ]);
@@ -138,16 +139,18 @@ describe("/service", () => {
 
   it("removes services by name and ignores unknown ones", async () => {
     await register([{ name: "going", type: "tcp", instances: [dead] }]);
-    expect((await request(leader, "DELETE", "/service", ["going", "never"])).body.data).toMatchObject({ changed: 1 });
-    expect((await request(follower, "GET", "/service?name=going&consistency=linearizable")).status).toBe(404);
-    expect((await request(follower, "GET", "/balance?name=going")).status).toBe(404);
+    expect((await request(leader, "DELETE", "/api/v1/services/-?name=going&name=never")).body).toMatchObject({
+      changed: 1,
+    });
+    expect((await request(follower, "GET", "/api/v1/services/going?consistency=linearizable")).status).toBe(404);
+    expect((await request(follower, "GET", "/api/v1/services/going/balance")).status).toBe(404);
   });
 
   it("never returns passwords, and keeps them if stars are written back for the same address (X11)", async () => {
     await register([{ name: "secretive", type: "tcp", instances: [{ ...dead, user: "u", pass: "hunter2" }] }]);
     const replies = await Promise.all(
-      ["/service", "/service?name=secretive", "/metrics", "/cluster/status", "/node"].map(async (path) =>
-        (await fetch(`${leader.url}${path}`)).text(),
+      ["/api/v1/services", "/api/v1/services/secretive", "/metrics", "/api/v1/cluster/status", "/api/v1/members"].map(
+        async (path) => (await fetch(`${leader.url}${path}`)).text(),
       ),
     );
     for (const text of replies) expect(text).not.toContain("hunter2");
@@ -157,7 +160,7 @@ describe("/service", () => {
     expect(follower.state.service("secretive")!.instances[0]!.pass).toBe("hunter2");
     const elsewhere = await register([{ ...shown, instances: [{ ...shown.instances[0]!, host: "127.0.0.66" }] }]);
     expect([elsewhere.status, elsewhere.body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
-    expect(elsewhere.body.message).toMatch(
+    expect(elsewhere.body.detail).toMatch(
       /^invalid service secretive, instance 127\.0\.0\.1:1, pass: got \*{6}, expected the actual value/,
     );
   });
@@ -165,13 +168,13 @@ describe("/service", () => {
   it("applies a repeated request id once (C3)", async () => {
     const headers = { "idempotency-key": "reg-1" };
     const body = [{ name: "again", type: "tcp", instances: [dead] }];
-    const first = await request(leader, "POST", "/service", body, headers);
-    expect((await request(follower, "POST", "/service", body, headers)).body).toEqual(first.body);
+    const first = await request(leader, "POST", "/api/v1/services?replace=true", body, headers);
+    expect((await request(follower, "POST", "/api/v1/services?replace=true", body, headers)).body).toEqual(first.body);
   });
 });
 
 /** Removes the service and instance from an error message. */
-function withoutOwner(message: string): string {
+function withoutOwner(message = ""): string {
   return message.replace(/ \(service "[^)]*\): /, ": ");
 }
 
@@ -190,64 +193,72 @@ describe("an invalid service prevents the complete write", () => {
     ],
     ["a name that is too long", [{ ...good, name: "n".repeat(129) }], /^invalid 0\.name: /],
     ["an unknown type", [good, { ...good, type: "ftp" }], /^invalid 1\.type: got "ftp"/],
-    ["no nodes", [{ ...good, instances: [] }], /^invalid 0\.node: got a list of 0/],
+    ["no instances", [{ ...good, instances: [] }], /^invalid 0\.instances: got a list of 0/],
     [
       "an invalid instance",
       [good, { ...good, instances: [dead, null] }],
-      /^invalid 1\.node\.1: got null, expected object/,
+      /^invalid 1\.instances\.1: got null, expected object/,
     ],
     [
       "an invalid port",
       [good, { ...good, instances: [dead, dead, { ...dead, port: "http" }] }],
-      /^invalid 1\.node\.2\.port: got "http", expected a port from 1 to 65535$/,
+      /^invalid 1\.instances\.2\.port: got "http", expected a port from 1 to 65535$/,
     ],
-    ["port 0", [{ ...good, instances: [{ ...dead, port: 0 }] }], /^invalid 0\.node\.0\.port: got 0/],
-    ["port 65536", [{ ...good, instances: [{ ...dead, port: "65536" }] }], /^invalid 0\.node\.0\.port: got "65536"/],
+    ["port 0", [{ ...good, instances: [{ ...dead, port: 0 }] }], /^invalid 0\.instances\.0\.port: got 0/],
+    [
+      "port 65536",
+      [{ ...good, instances: [{ ...dead, port: "65536" }] }],
+      /^invalid 0\.instances\.0\.port: got "65536"/,
+    ],
     [
       "no port",
       [{ ...good, instances: [{ host: "a" }] }],
-      /^invalid 0\.node\.0\.port: got nothing, expected a value, required by type tcp$/,
+      /^invalid 0\.instances\.0\.port: got nothing, expected a value, required by type tcp$/,
     ],
     [
-      "a web service without url",
+      "an http service without url",
       [{ ...good, type: "http" }],
-      /^invalid 0\.node\.0\.url: got nothing, expected a value, required by type web$/,
+      /^invalid 0\.instances\.0\.url: got nothing, expected a value, required by type http$/,
     ],
     [
       "an invalid url",
       [{ name: "w", type: "http", instances: [{ url: "nope" }] }],
-      /^invalid 0\.node\.0\.url: got "nope"/,
+      /^invalid 0\.instances\.0\.url: got "nope"/,
     ],
     [
       "a file url (X9)",
       [{ name: "w", type: "http", instances: [{ url: "file:///etc/passwd" }] }],
-      /^invalid 0\.node\.0\.url: /,
+      /^invalid 0\.instances\.0\.url: /,
     ],
     [
       "a host with a space",
       [{ ...good, instances: [{ ...dead, host: "a b" }] }],
-      /^invalid 0\.node\.0\.host: got "a b", expected a host name/,
+      /^invalid 0\.instances\.0\.host: got "a b", expected a host name/,
     ],
     [
       "NUL in a text",
       [{ ...good, instances: [{ ...dead, user: "a\u0000" }] }],
-      /^invalid 0\.node\.0\.user: .* without NUL$/,
+      /^invalid 0\.instances\.0\.user: .* without NUL$/,
     ],
     [
       "half a surrogate pair in a text",
       [{ ...good, instances: [{ ...dead, database: "\ud800" }] }],
-      /^invalid 0\.node\.0\.database: /,
+      /^invalid 0\.instances\.0\.database: /,
     ],
-    ["an unknown field", [{ ...good, colour: "red" }], /^invalid 0\.colour: got "red", expected a known field$/],
+    [
+      "an unknown field",
+      [{ ...good, colour: "red" }],
+      /^invalid 0\.colour: got "red", expected a known field: name, .*instances/,
+    ],
     [
       "an unknown field of an instance",
       [{ ...good, instances: [{ ...dead, hots: "a" }] }],
-      /^invalid 0\.node\.0\.hots: /,
+      /^invalid 0\.instances\.0\.hots: /,
     ],
     [
-      "an invalid status",
-      [{ ...good, instances: [{ ...dead, status: 2 }] }],
-      /^invalid 0\.node\.0\.status: got 2, expected 0 or 1$/,
+      "an invalid inUse",
+      [{ ...good, instances: [{ ...dead, inUse: 2 }] }],
+      /^invalid 0\.instances\.0\.inUse: got 2, expected boolean$/,
     ],
     [
       "a duplicate service",
@@ -258,13 +269,13 @@ describe("an invalid service prevents the complete write", () => {
     [
       "too many instances",
       Array.from({ length: 3 }, () => ({ ...good, instances: Array.from({ length: 3_334 }, () => 1) })),
-      /^invalid body: .* at most 10000 nodes in all services together, and as many checks$/,
+      /^invalid body: .* at most 10000 instances in all services together, and as many checks$/,
     ],
   ])("%s", async (_name, body, message) => {
     const reply = await register(body, leader);
-    expect([reply.status, reply.body.result, reply.body.code]).toEqual([400, 0, "DISTER_ERR_INVALID"]);
-    expect(withoutOwner(reply.body.message)).toMatch(message);
-    expect((await request(leader, "GET", "/service?name=bystander")).status).toBe(404);
+    expect([reply.status, reply.body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
+    expect(withoutOwner(reply.body.detail)).toMatch(message);
+    expect((await request(leader, "GET", "/api/v1/services/bystander")).status).toBe(404);
   });
 
   it.each([
@@ -287,22 +298,22 @@ describe("an invalid service prevents the complete write", () => {
   ])("interval %j (X13)", async (intervalMs) => {
     const reply = await register([{ ...good, instances: [{ ...dead, intervalMs }] }]);
     expect([reply.status, reply.body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
-    expect(withoutOwner(reply.body.message)).toMatch(
-      /^invalid 0\.node\.0\.interval: got .*, expected milliseconds from 100 to 86400000$/,
+    expect(withoutOwner(reply.body.detail)).toMatch(
+      /^invalid 0\.instances\.0\.intervalMs: got .*, expected milliseconds from 100 to 86400000$/,
     );
   });
 
   it("an infinite interval (X13)", async () => {
-    const reply = await register('[{"name":"x","type":"tcp","node":[{"host":"a","port":1,"interval":1e309}]}]');
-    expect([reply.status, withoutOwner(reply.body.message)]).toEqual([
+    const reply = await register('[{"name":"x","type":"tcp","instances":[{"host":"a","port":1,"intervalMs":1e309}]}]');
+    expect([reply.status, withoutOwner(reply.body.detail)]).toEqual([
       400,
-      "invalid 0.node.0.interval: got Infinity, expected milliseconds from 100 to 86400000",
+      "invalid 0.instances.0.intervalMs: got Infinity, expected milliseconds from 100 to 86400000",
     ]);
   });
 
   it("errors never include misplaced secrets (X11)", async () => {
     for (const body of [
-      [{ ...good, node: { ...dead, pass: "hunter2" } }],
+      [{ ...good, instances: { ...dead, pass: "hunter2" } }],
       [{ ...good, instances: [{ ...dead, pass: ["hunter2"] }] }],
       [{ ...good, instances: [{ ...dead, password: "hunter2" }] }],
       [{ name: "w", type: "http", instances: [{ url: "ftp://me:hunter2@host/" }] }],
@@ -314,23 +325,31 @@ describe("an invalid service prevents the complete write", () => {
     }
   });
 
+  it.each(["", "-?name=", "字".repeat(200), "%ed%a0%80"])(
+    "DELETE /api/v1/services/{name} with the invalid name %#",
+    async (name) => {
+      const reply = await request(leader, "DELETE", `/api/v1/services/${name}`);
+      expect([reply.status, reply.body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
+    },
+  );
+
   it.each<[string, unknown]>([
     ["no list", { name: "a" }],
     ["numbers", [1]],
     ["an empty name", [""]],
     ["a name that is too long", ["字".repeat(200)]],
     ["half a surrogate pair", ["\ud800"]],
-  ])("DELETE /service with %s", async (_name, body) => {
+  ])("DELETE /service of 2018 with %s", async (_name, body) => {
     const reply = await request(leader, "DELETE", "/service", body);
     expect([reply.status, reply.body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
   });
 });
 
-describe("health checks and /balance", () => {
+describe("health checks and balancing", () => {
   afterEach(async () => {
     await Backend.closeAll();
-    const { body } = await request<object>(leader, "GET", "/service?consistency=linearizable");
-    await request(leader, "DELETE", "/service", Object.keys(body.data));
+    const { body } = await request<{ items: Shown[] }>(leader, "GET", "/api/v1/services?consistency=linearizable");
+    for (const { name } of body.items) await request(leader, "DELETE", `/api/v1/services/${name}`);
   });
 
   const entry = (port: number, more = {}): object => ({
@@ -349,8 +368,8 @@ describe("health checks and /balance", () => {
     );
   const everywhere = (name: string, wanted: string): Promise<unknown> =>
     until(() => statuses(name).every((found) => found === wanted), `status ${wanted} of ${name} on every node`);
-  const balance = (name: string, more = "", node = follower): Promise<Reply<NodeView>> =>
-    request<NodeView>(node, "GET", `/balance?name=${name}${more}`);
+  const balance = (name: string, more = "", node = follower): Promise<Reply<ShownInstance>> =>
+    request<ShownInstance>(node, "GET", `/api/v1/services/${name}/balance${more}`);
 
   it("follow the state of a backend on every node", async () => {
     const backend = await Backend.open();
@@ -358,7 +377,7 @@ describe("health checks and /balance", () => {
     await everywhere("live", "1");
     for (const node of nodes) {
       const { status, body } = await balance("live", "", node);
-      expect([status, body.data.port]).toEqual([200, backend.port]);
+      expect([status, body.port]).toEqual([200, backend.port]);
     }
     await backend.close();
     await everywhere("live", "0");
@@ -367,10 +386,10 @@ describe("health checks and /balance", () => {
       expect([status, body]).toEqual([
         503,
         {
-          result: 0,
-          message: "service 'live' has no eligible instance: 1 critical",
+          title: "Service Unavailable",
+          status: 503,
+          detail: "service 'live' has no eligible instance: 1 critical",
           details: { name: "live", reason: "1 critical" },
-          data: null,
           code: "DISTER_ERR_NO_HEALTHY_INSTANCE",
         },
       ]);
@@ -400,7 +419,7 @@ describe("health checks and /balance", () => {
     await register([{ name: "moved", type: "tcp", instances: [entry(backend.port)] }]);
     await everywhere("moved", "1");
     const next = nodes.find((node) => node !== cluster.leader)!.id;
-    expect((await request(nodes[0]!, "POST", "/cluster/transfer", { to: next })).status).toBe(200);
+    expect((await request(nodes[0]!, "POST", "/api/v1/cluster/transfer", { to: next })).status).toBe(200);
     await until(() => nodes.every(({ node }) => node.status?.leader === next));
     await backend.close();
     await everywhere("moved", "0");
@@ -415,7 +434,7 @@ describe("health checks and /balance", () => {
       {
         name: "kept",
         type: "tcp",
-        instances: [entry(second.port, { interval: 60_000, timeout: 60_000 }), entry(first.port)],
+        instances: [entry(second.port, { intervalMs: 60_000, timeoutMs: 60_000 }), entry(first.port)],
       },
     ]);
     expect(replaced.status).toBe(200);
@@ -462,7 +481,7 @@ describe("health checks and /balance", () => {
     ]);
     await everywhere("weighted", "1,1,1,0");
     const picks = await Promise.all(Array.from({ length: 300 }, () => balance("weighted")));
-    const count = (port: number): number => picks.filter(({ body }) => body.data.port === port).length;
+    const count = (port: number): number => picks.filter(({ body }) => body.port === port).length;
     expect(count(heavy.port) + count(light.port)).toBe(300);
     // Expected: 270 with a standard deviation of 5.2. The tolerance is eight deviations.
     expect(Math.abs(count(heavy.port) - 270)).toBeLessThan(42);
@@ -476,30 +495,30 @@ describe("health checks and /balance", () => {
     ]);
     await everywhere("turns", "1,1");
     const ports: number[] = [];
-    for (let turn = 0; turn < 6; turn++) ports.push((await balance("turns", "&policy=round-robin")).body.data.port);
+    for (let turn = 0; turn < 6; turn++) ports.push((await balance("turns", "?policy=round-robin")).body.port);
     expect(ports.filter((port) => port === two.port)).toHaveLength(4);
     expect(ports.slice(0, 3)).toEqual(ports.slice(3));
     await two.close();
     await everywhere("turns", "0,1");
-    const left = await Promise.all([1, 2, 3].map(() => balance("turns", "&policy=round-robin")));
-    expect(left.map(({ body }) => body.data.port)).toEqual([1, 2, 3].map(() => single.port));
+    const left = await Promise.all([1, 2, 3].map(() => balance("turns", "?policy=round-robin")));
+    expect(left.map(({ body }) => body.port)).toEqual([1, 2, 3].map(() => single.port));
   });
 
   it("never return passwords", async () => {
     const backend = await Backend.open();
     await register([{ name: "shy", type: "tcp", instances: [entry(backend.port, { pass: "hunter2" })] }]);
     await everywhere("shy", "1");
-    expect((await balance("shy")).body.data.pass).toBe("******");
+    expect((await balance("shy")).body.pass).toBe("******");
   });
 
   it.each([
-    ["/balance", /^invalid name: got nothing, expected the name of a service$/],
-    ["/balance?name=", /^invalid name: got ""/],
-    ["/balance?name=x&policy=fastest", /^invalid policy: got "fastest"/],
-    ["/balance?name=x&colour=red", /^invalid colour: /],
+    ["/api/v1/services//balance", /^invalid path: .* expected a name after the slash$/],
+    ["/api/v1/services/-/balance?name=", /^invalid name: got ""/],
+    ["/api/v1/services/x/balance?policy=fastest", /^invalid policy: got "fastest"/],
+    ["/api/v1/services/x/balance?colour=red", /^invalid colour: /],
   ])("reject GET %s", async (path, message) => {
     const { status, body } = await request(follower, "GET", path);
     expect([status, body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
-    expect(body.message).toMatch(message);
+    expect(body.detail).toMatch(message);
   });
 });

@@ -15,12 +15,12 @@ const head = (bytes: Buffer): Record<string, unknown> =>
   JSON.parse(bytes.subarray(16, 16 + bytes.readUInt32BE(12)).toString());
 
 async function snapshot(node: TestNode, query = ""): Promise<Response> {
-  return fetch(`${node.url}/cluster/snapshot${query}`);
+  return fetch(`${node.url}/api/v1/cluster/snapshot${query}`);
 }
 
 /** Requests a backup and reads only the headers. `close` disconnects. */
 async function stalled(node: TestNode): Promise<{ close: () => void }> {
-  const call = get(`${node.url}/cluster/snapshot`);
+  const call = get(`${node.url}/api/v1/cluster/snapshot`);
   const [response] = (await once(call, "response")) as [IncomingMessage];
   response.on("error", () => {});
   expect(response.statusCode).toBe(200);
@@ -31,20 +31,20 @@ async function stalled(node: TestNode): Promise<{ close: () => void }> {
 async function fill(node: TestNode): Promise<void> {
   const value = "v".repeat(1_000_000);
   for (let i = 0; i < 24; i++) {
-    expect((await request(node, "POST", "/kv", { [`key${i}`]: value })).status).toBe(200);
+    expect((await request(node, "POST", "/api/v1/keys", { [`key${i}`]: value })).status).toBe(200);
   }
 }
 
-describe("GET /cluster/snapshot", () => {
+describe("GET /api/v1/cluster/snapshot", () => {
   it("returns a backup with every acknowledged write and its log id on any node", async () => {
     const nodes = await cluster.bootstrap(3);
-    const written = await request<{ logId: number }>(nodes[0]!, "POST", "/kv", { a: "1", b: "2" });
+    const written = await request<{ logId: number }>(nodes[0]!, "POST", "/api/v1/keys", { a: "1", b: "2" });
     for (const node of nodes) {
       const response = await snapshot(node);
       expect(response.status).toBe(200);
       expect(response.headers.get("content-type")).toBe("application/octet-stream");
       const logId = Number(response.headers.get("x-dister-logid"));
-      expect(logId).toBeGreaterThanOrEqual(written.body.data.logId);
+      expect(logId).toBeGreaterThanOrEqual(written.body.logId);
       const bytes = Buffer.from(await response.arrayBuffer());
       expect(bytes.subarray(0, 8).toString()).toBe("DISTERBK");
       const info = node.node.components.self.info();
@@ -61,11 +61,11 @@ describe("GET /cluster/snapshot", () => {
 
   it("returns the local state without a leader only with consistency=local", { tags: "slow" }, async () => {
     const nodes = await cluster.bootstrap(3);
-    await request(nodes[0]!, "POST", "/kv", { a: "1" });
+    await request(nodes[0]!, "POST", "/api/v1/keys", { a: "1" });
     await Promise.all(nodes.slice(1).map((node) => node.kill()));
     const refused = await snapshot(nodes[0]!);
     expect(refused.status).toBeGreaterThanOrEqual(503);
-    expect(await refused.json()).toMatchObject({ result: 0, code: expect.stringMatching(/NO_LEADER|TIMEOUT/) });
+    expect(await refused.json()).toMatchObject({ code: expect.stringMatching(/NO_LEADER|TIMEOUT/) });
     expect((await snapshot(nodes[0]!, "?consistency=local")).status).toBe(200);
   });
 
@@ -74,8 +74,8 @@ describe("GET /cluster/snapshot", () => {
     expect(await (await snapshot(node)).json()).toMatchObject({ code: "DISTER_ERR_NOT_FORMED" });
     expect(await (await snapshot(node, "?consistency=eventual")).json()).toMatchObject({ code: "DISTER_ERR_INVALID" });
     expect(await (await snapshot(node, "?since=1")).json()).toMatchObject({ code: "DISTER_ERR_INVALID" });
-    expect((await fetch(`${node.url}/cluster/snapshot`, { method: "HEAD" })).status).toBe(405);
-    expect((await request(node, "POST", "/cluster/snapshot")).status).toBe(405);
+    expect((await fetch(`${node.url}/api/v1/cluster/snapshot`, { method: "HEAD" })).status).toBe(405);
+    expect((await request(node, "POST", "/api/v1/cluster/snapshot")).status).toBe(405);
   });
 
   it("has a limit of concurrent readers, and releases the backup when a reader disconnects", {

@@ -28,11 +28,16 @@ for (const role of ["member", "client node"]) {
     afterAll(() => socket.close());
 
     it("answers pipelined calls like the HTTP API", async () => {
-      socket.send({ id: 1, method: "POST", path: "/kv", body: { [`s/${role}`]: "1" } });
-      expect(await socket.of(1)).toMatchObject([{ status: 200, result: 1, data: { changed: 1 } }]);
-      socket.send({ id: "a", method: "GET", path: `/kv?k=${encodeURIComponent(`s/${role}`)}` });
-      socket.send({ id: "b", method: "GET", path: "/kv?k=missing" });
-      socket.send({ id: "c", method: "POST", path: "/txn", body: { then: [{ op: "get", key: "missing" }] } });
+      socket.send({ id: 1, method: "POST", path: "/api/v1/keys", body: { [`s/${role}`]: "1" } });
+      expect(await socket.of(1)).toMatchObject([{ status: 200, data: { changed: 1 } }]);
+      socket.send({ id: "a", method: "GET", path: `/api/v1/values/${encodeURIComponent(`s/${role}`)}` });
+      socket.send({ id: "b", method: "GET", path: "/api/v1/values/missing" });
+      socket.send({
+        id: "c",
+        method: "POST",
+        path: "/api/v1/transactions",
+        body: { then: [{ op: "get", key: "missing" }] },
+      });
       socket.send({ id: "d", method: "GET", path: "/nothing" });
       expect(await socket.of("a")).toMatchObject([{ status: 200, data: "1", logId: expect.any(Number) }]);
       expect(await socket.of("b")).toMatchObject([{ status: 404, code: "DISTER_ERR_KEY_NOT_FOUND" }]);
@@ -42,24 +47,24 @@ for (const role of ["member", "client node"]) {
 
     it("follows keys until the watch is cancelled", async () => {
       const key = `w/${role}`;
-      socket.send({ id: "w", method: "GET", path: `/watch?k=${encodeURIComponent(key)}` });
+      socket.send({ id: "w", method: "GET", path: `/api/v1/watch?key=${encodeURIComponent(key)}` });
       expect(await socket.of("w")).toMatchObject([{ events: [{ type: "progress" }], logId: expect.any(Number) }]);
-      await request(nodes[1]!, "POST", "/kv", { [key]: "1" });
+      await request(nodes[1]!, "POST", "/api/v1/keys", { [key]: "1" });
       const [, change] = await socket.of("w", 2);
       expect(change).toMatchObject({ events: [{ type: "put", key, value: "1" }] });
       socket.send({ id: "w", method: "CANCEL" });
       socket.send({ id: "after", method: "GET", path: "/health/live" });
       await socket.of("after");
-      await request(nodes[1]!, "POST", "/kv", { [key]: "2" });
+      await request(nodes[1]!, "POST", "/api/v1/keys", { [key]: "2" });
       // The same id can be used again, and gets no events of the former watch.
-      socket.send({ id: "w", method: "GET", path: `/watch?k=${encodeURIComponent(key)}` });
+      socket.send({ id: "w", method: "GET", path: `/api/v1/watch?key=${encodeURIComponent(key)}` });
       const [, , state, progress, ...others] = await socket.of("w", 4);
       expect([state, progress, others]).toMatchObject([{ events: [{ value: "2" }] }, { events: { length: 1 } }, []]);
     });
 
     it("refuses the id of an open call, and answers under another id", async () => {
       const call = { method: "GET", path: "/health/live" };
-      socket.send({ id: "open", method: "GET", path: "/watch?k=quiet" });
+      socket.send({ id: "open", method: "GET", path: "/api/v1/watch?key=quiet" });
       await socket.of("open");
       socket.send({ id: "open", ...call });
       await expect.poll(() => JSON.stringify(socket.messages)).toContain("Use another id");
@@ -69,7 +74,7 @@ for (const role of ["member", "client node"]) {
 
     it("watches over HTTP work as well", async () => {
       const url = role === "member" ? nodes[2]!.url : client.url;
-      const response = await fetch(`${url}/watch?members=1`);
+      const response = await fetch(`${url}/api/v1/watch?members=true`);
       const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
       expect((await reader.read()).value).toContain('"type":"members"');
       await reader.cancel();
@@ -83,8 +88,8 @@ describe("a WebSocket", () => {
     for (const message of ["{", "[]", '{"id":1}', '{"id":1,"method":"GET","path":"kv"}', '{"id":{},"method":"GET"}']) {
       socket.send(message);
     }
-    socket.send({ id: 2, method: "GET", path: "/cluster/snapshot" });
-    socket.send({ id: 3, method: "GET", path: "/kv?k=none" });
+    socket.send({ id: 2, method: "GET", path: "/api/v1/cluster/snapshot" });
+    socket.send({ id: 3, method: "GET", path: "/api/v1/values/none" });
     await Promise.all([socket.of(2), socket.of(3)]);
     const replies = socket.messages.toSorted((a, b) => Number(a.id) - Number(b.id));
     expect(replies.map(({ status, code }) => [status, code].join(" "))).toEqual([
@@ -110,8 +115,9 @@ describe("a WebSocket", () => {
   });
 
   it.each([
-    ["/ws", ["Host: evil.invalid"], 403],
-    ["/ws", ["Host: localhost", "Origin: http://evil.invalid"], 403],
+    ["/api/v1/ws", ["Host: evil.invalid"], 403],
+    ["/api/v1/ws", ["Host: localhost", "Origin: http://evil.invalid"], 403],
+    ["/api/v1/keys", ["Host: localhost"], 404],
     ["/kv", ["Host: localhost"], 404],
   ])("is refused for %s with %j", async (path, headers, status) => {
     const upgrade = ["Connection: Upgrade", "Upgrade: websocket", "Sec-WebSocket-Version: 13"];
@@ -122,7 +128,7 @@ describe("a WebSocket", () => {
 
   it("ends when its node stops, so that the client connects to another one", async () => {
     const socket = await Connection.open(nodes[2]!.url);
-    socket.send({ id: "w", method: "GET", path: "/watch?prefix=" });
+    socket.send({ id: "w", method: "GET", path: "/api/v1/watch?prefix=" });
     await socket.of("w");
     await nodes[2]!.stop();
     await until(() => socket.closed !== undefined);
@@ -136,24 +142,24 @@ it("a connection that is reset after a refused upgrade does not end the node", a
     socket.resetAndDestroy(),
   );
   await once(socket, "close");
-  expect((await request(nodes[0]!, "GET", "/health")).status).toBe(200);
+  expect((await request(nodes[0]!, "GET", "/health/ready")).status).toBe(200);
 });
 
-it("a long poll without `wait` at a client node outlasts the time limit of other requests", {
+it("a long poll without `waitMs` at a client node outlasts the time limit of other requests", {
   tags: "slow",
 }, async () => {
-  const { body } = await request<{ logId: number }>(client, "POST", "/kv?ttl=3000", { polled: "1" });
-  expect((await request(client, "GET", `/kv?k=polled&index=${body.data.logId}`)).status).toBe(404);
+  const { body } = await request<{ logId: number }>(client, "POST", "/api/v1/keys?ttlMs=3000", { polled: "1" });
+  expect((await request(client, "GET", `/api/v1/values/polled?from=${body.logId}`)).status).toBe(404);
 });
 
 it("a request that offers an upgrade to HTTP/2 gets its ordinary reply", async () => {
-  const lines = ["GET /health HTTP/1.1", "host: localhost", "connection: upgrade, close", "upgrade: h2c", "", ""];
+  const lines = ["GET /health/ready HTTP/1.1", "host: localhost", "connection: upgrade, close", "upgrade: h2c", "", ""];
   expect((await exchange(nodes[0]!.url, lines)).status).toBe(200);
 });
 
 it("calls on a WebSocket do not start while its client receives nothing", { tags: "slow" }, async () => {
   const started = vi.spyOn(nodes[1]!.node.metrics, "request");
-  const socket = new NodeSocket(`${nodes[1]!.url}/ws`);
+  const socket = new NodeSocket(`${nodes[1]!.url}/api/v1/ws`);
   await once(socket, "open");
   socket.pause();
   for (let id = 0; id < 800; id++) socket.send(JSON.stringify({ id, method: "GET", path: "/openapi.json" }));
@@ -167,7 +173,7 @@ it("calls on a WebSocket do not start while its client receives nothing", { tags
 
 describe("a WebSocket with the subprotocol", () => {
   async function open() {
-    const socket = new NodeSocket(`${nodes[1]!.url}/ws`, [SOCKET_PROTOCOL]);
+    const socket = new NodeSocket(`${nodes[1]!.url}/api/v1/ws`, [SOCKET_PROTOCOL]);
     const frames: { id: unknown }[][] = [];
     socket.on("message", (frame: Buffer) =>
       frames.push(
@@ -208,7 +214,7 @@ describe("a WebSocket with the subprotocol", () => {
       { id: null, status: 400 },
       { id: 1, status: 404, code: "DISTER_ERR_ROUTE" },
       { id: 2, status: 400, details: { field: "query" } },
-      { id: 3, status: 400, details: { field: "k" } },
+      { id: 3, status: 400, details: { field: "key" } },
       { id: 4, status: 200 },
     ]);
   });
@@ -216,9 +222,11 @@ describe("a WebSocket with the subprotocol", () => {
   it("ends a wait at CANCEL, without a reply", async () => {
     const { frames, send } = await open();
     const counted = vi.spyOn(nodes[1]!.node.metrics, "request");
-    const index = nodes[1]!.state.appliedLogId();
-    send({ id: 1, op: "kv.value", query: { k: "quiet", index, wait: 600_000 } }, { id: 1, method: "CANCEL" });
-    await until(() => counted.mock.calls.some(([route, status]) => route === "GET /kv" && status === 499));
+    const from = nodes[1]!.state.appliedLogId();
+    send({ id: 1, op: "kv.value", query: { key: "quiet", from, waitMs: 600_000 } }, { id: 1, method: "CANCEL" });
+    await until(() =>
+      counted.mock.calls.some(([route, status]) => route === "GET /api/v1/values/{key}" && status === 499),
+    );
     send({ id: 2, op: "node.live" });
     await until(() => frames.length > 0);
     expect(frames).toMatchObject([[{ id: 2 }]]);

@@ -13,7 +13,7 @@ afterAll(() => cluster.close());
 /** Reads server-sent events. */
 async function* watch(node: { url: string }, query: string, lastId?: string): AsyncGenerator<[WatchEvent, string]> {
   const headers = lastId === undefined ? {} : { "last-event-id": lastId };
-  const response = await fetch(`${node.url}/watch?${query}`, { headers });
+  const response = await fetch(`${node.url}/api/v1/watch?${query}`, { headers });
   expect(response.headers.get("content-type")).toBe("text/event-stream");
   let text = "";
   for await (const chunk of response.body!.pipeThrough(new TextDecoderStream())) {
@@ -37,18 +37,18 @@ const short = ([event]: [WatchEvent, string]): string => {
   if (event.type === "put") return `${event.key}=${event.value}`;
   return "key" in event ? `${event.type} ${event.key}` : event.type;
 };
-const set = (pairs: object, at = 0) => request<{ logId: number }>(nodes[at]!, "POST", "/kv", pairs);
+const set = (pairs: object, at = 0) => request<{ logId: number }>(nodes[at]!, "POST", "/api/v1/keys", pairs);
 
-describe("GET /watch as a stream", () => {
+describe("GET /api/v1/watch as a stream", () => {
   it("starts with the current state, then has every change of its keys in order", async () => {
     await set({ "w/a": "1", "w/b": "1", other: "1" });
     const events = watch(nodes[1]!, "prefix=w/");
     expect((await take(events, 3)).map(short)).toEqual(["w/a=1", "w/b=1", "progress"]);
     await set({ other: "2" });
     await set({ "w/b": "2", "w/c": "1" }, 2);
-    await request(nodes[0]!, "DELETE", "/kv", ["w/a"]);
-    const { body } = await request<{ lease: number }>(nodes[0]!, "POST", "/kv?ttl=1000", { "w/d": "1" });
-    expect(body.data.lease).toBeGreaterThan(0);
+    await request(nodes[0]!, "POST", "/api/v1/batch/delete-keys", ["w/a"]);
+    const { body } = await request<{ lease: number }>(nodes[0]!, "POST", "/api/v1/keys?ttlMs=1000", { "w/d": "1" });
+    expect(body.lease).toBeGreaterThan(0);
     const changes = await take(events, 5);
     expect(changes.map(short)).toEqual(["w/b=2", "w/c=1", "delete w/a", "w/d=1", "expire w/d"]);
     await events.return(undefined);
@@ -64,7 +64,7 @@ describe("GET /watch as a stream", () => {
   it("has the previous record on request", async () => {
     const { body } = await set({ p: "1" });
     await set({ p: "2" });
-    const events = watch(nodes[0]!, `k=p&previous=1&from=${body.data.logId}`);
+    const events = watch(nodes[0]!, `key=p&previous=true&from=${body.logId}`);
     expect((await take(events, 1))[0]![0]).toMatchObject({ value: "2", previous: { value: "1" } });
     await events.return(undefined);
   });
@@ -82,7 +82,7 @@ describe("GET /watch as a stream", () => {
     const services = watch(nodes[0]!, "service=*");
     await take(services, 1);
     const node = [{ id: "1", host: "127.0.0.1", port: 1, start: "passing" }];
-    await request(nodes[1]!, "POST", "/service", [
+    await request(nodes[1]!, "POST", "/api/v1/services?replace=true", [
       { name: "s", type: "ttl", instances: [{ ...node[0], ttlMs: 60_000 }] },
     ]);
     expect((await take(services, 1))[0]![0]).toMatchObject({ type: "settings", name: "s", settings: { type: "ttl" } });
@@ -90,63 +90,66 @@ describe("GET /watch as a stream", () => {
 
     const locks = watch(nodes[0]!, "lock=l");
     await take(locks, 1);
-    await request(nodes[1]!, "POST", "/lock", { name: "l", ttlMs: 60_000, value: "me" });
+    await request(nodes[1]!, "PUT", "/api/v1/locks/l", { ttlMs: 60_000, value: "me" });
     expect((await take(locks, 1))[0]![0]).toMatchObject({ type: "lock", lock: { holder: { value: "me" } } });
     await locks.return(undefined);
 
-    const members = watch(nodes[0]!, "members=1");
+    const members = watch(nodes[0]!, "members=true");
     expect((await take(members, 1))[0]![0]).toMatchObject({ type: "members", members: { length: 3 } });
     await members.return(undefined);
   });
 
-  it.each(["", "?k=a&prefix=b", "?k=", "?k=a&from=x", "?k=a&wait=700000"])("rejects GET /watch%s", async (query) => {
-    expect(await request(nodes[0]!, "GET", `/watch${query}`)).toMatchObject({ status: 400 });
-  });
+  it.each(["", "?key=a&prefix=b", "?key=", "?key=a&from=x", "/changes?key=a&from=0&waitMs=700000"])(
+    "rejects GET /api/v1/watch%s",
+    async (query) => {
+      expect(await request(nodes[0]!, "GET", `/api/v1/watch${query}`)).toMatchObject({ status: 400 });
+    },
+  );
 });
 
-describe("GET /watch?wait=", () => {
+describe("GET /api/v1/watch/state and /api/v1/watch/changes", () => {
   it("returns the state, and then the next change", async () => {
     await set({ j: "1" });
-    const state = await request<{ logId: number; events: WatchEvent[] }>(nodes[0]!, "GET", "/watch?k=j&wait=0");
-    expect(state.body.data).toMatchObject({ events: [{ type: "put", key: "j", value: "1" }], next: null });
-    const path = `/watch?k=j&from=${state.body.data.logId}&wait=60000`;
+    const state = await request<{ logId: number; events: WatchEvent[] }>(nodes[0]!, "GET", "/api/v1/watch/state?key=j");
+    expect(state.body).toMatchObject({ events: [{ type: "put", key: "j", value: "1" }], next: null });
+    const path = `/api/v1/watch/changes?key=j&from=${state.body.logId}&waitMs=60000`;
     const next = request<{ logId: number }>(nodes[1]!, "GET", path);
     await set({ k: "1" });
     await set({ j: "2" });
-    const { data } = (await next).body;
+    const data = (await next).body;
     expect(data).toMatchObject({ compacted: false, events: [{ value: "2", logId: data.logId }] });
   });
 });
 
 describe("long polls", () => {
   it("of a key, a prefix, a service, and the members return after the next change", async () => {
-    const { headers } = await request(nodes[0]!, "GET", "/kv?prefix=lp/");
+    const { headers } = await request(nodes[0]!, "GET", "/api/v1/keys?prefix=lp/");
     const index = headers.get("x-dister-logid");
-    const polls = [`/kv?k=lp/a&index=${index}`, `/kv?prefix=lp/&index=${index}`].map((path) =>
+    const polls = [`/api/v1/values/lp/a?from=${index}`, `/api/v1/keys?prefix=lp/&from=${index}`].map((path) =>
       request(nodes[1]!, "GET", path),
     );
-    const service = request(nodes[1]!, "GET", `/service?name=lp&index=${index}&consistency=linearizable`);
+    const service = request(nodes[1]!, "GET", `/api/v1/services/lp?from=${index}&consistency=linearizable`);
     await set({ "lp/a": "1" });
     const instances = [{ host: "127.0.0.1", ttlMs: 60_000, start: "passing", tags: ["x"] }];
-    await request(nodes[2]!, "POST", "/service", [{ name: "lp", type: "ttl", instances }]);
+    await request(nodes[2]!, "POST", "/api/v1/services?replace=true", [{ name: "lp", type: "ttl", instances }]);
     const replies = await Promise.all([...polls, service]);
-    expect(replies.map(({ body }) => body.data)).toMatchObject(["1", { items: [{ key: "lp/a" }] }, { name: "lp" }]);
+    expect(replies.map(({ body }) => body)).toMatchObject(["1", { items: [{ key: "lp/a" }] }, { name: "lp" }]);
   });
 
   it("return the unchanged state after their wait", async () => {
     const { body } = await set({ unchanged: "1" });
-    const path = `/kv?k=unchanged&index=${body.data.logId}&wait=10`;
-    expect((await request(nodes[0]!, "GET", path)).body.data).toBe("1");
+    const path = `/api/v1/values/unchanged?from=${body.logId}&waitMs=10`;
+    expect((await request(nodes[0]!, "GET", path)).body).toBe("1");
   });
 });
 
-it("minIndex waits until a node has a write", async () => {
+it("minLogId waits until a node has a write", async () => {
   const { body } = await set({ m: "new" });
-  const path = `/kv?k=m&consistency=local&minIndex=${body.data.logId}`;
-  for (const node of nodes) expect((await request(node, "GET", path)).body).toMatchObject({ data: "new" });
+  const path = `/api/v1/values/m?consistency=local&minLogId=${body.logId}`;
+  for (const node of nodes) expect((await request(node, "GET", path)).body).toBe("new");
 });
 
-it("GET /service returns only passing instances, or those with a tag", async () => {
+it("GET /api/v1/services returns only passing instances, or those with a tag", async () => {
   const instance = (id: string, start: string, tags: string[]) => ({
     id,
     host: "127.0.0.1",
@@ -159,39 +162,43 @@ it("GET /service returns only passing instances, or those with a tag", async () 
     instance("b", "critical", ["x"]),
     instance("c", "passing", ["y"]),
   ];
-  await request(nodes[0]!, "POST", "/service", [{ name: "chosen", type: "ttl", instances }]);
+  await request(nodes[0]!, "POST", "/api/v1/services?replace=true", [{ name: "chosen", type: "ttl", instances }]);
   const idsOf = async (query: string) => {
-    const { body } = await request<{ instances: { id: string }[] }>(nodes[0]!, "GET", `/service?name=chosen${query}`);
-    return body.data.instances.map(({ id }) => id);
+    const { body } = await request<{ instances: { id: string }[] }>(
+      nodes[0]!,
+      "GET",
+      `/api/v1/services/chosen${query}`,
+    );
+    return body.instances.map(({ id }) => id);
   };
-  expect(await idsOf("&passing=1")).toEqual(["a", "c"]);
-  expect(await idsOf("&tag=x")).toEqual(["a", "b"]);
-  expect(await idsOf("&passing=1&tag=x")).toEqual(["a"]);
+  expect(await idsOf("?passing=true")).toEqual(["a", "c"]);
+  expect(await idsOf("?tags=x")).toEqual(["a", "b"]);
+  expect(await idsOf("?passing=true&tags=x")).toEqual(["a"]);
 });
 
-describe("/kv/<key>", () => {
+describe("/api/v1/keys/{key}", () => {
   const put = (path: string, body: Uint8Array<ArrayBuffer> | string) =>
     fetch(`${nodes[0]!.url}${path}`, { method: "PUT", body });
 
   it("stores any body as a value, and returns it unchanged", async () => {
     const bytes = Uint8Array.of(0, 255, 128);
-    expect((await put("/kv/files/a.bin", bytes)).status).toBe(200);
-    expect((await put("/kv/files/a.json?ifAbsent=1", '{"a":1}')).status).toBe(200);
-    expect((await put("/kv/files/a.json?ifAbsent=1", "2")).status).toBe(409);
-    expect((await fetch(`${nodes[0]!.url}/kv/files/empty`, { method: "PUT" })).status).toBe(200);
-    expect((await request(nodes[1]!, "GET", "/kv/files/empty")).body.data).toBe("");
-    const raw = await fetch(`${nodes[1]!.url}/kv/files/a.bin?raw=1`);
+    expect((await put("/api/v1/keys/files/a.bin", bytes)).status).toBe(200);
+    expect((await put("/api/v1/keys/files/a.json?ifAbsent=true", '{"a":1}')).status).toBe(200);
+    expect((await put("/api/v1/keys/files/a.json?ifAbsent=true", "2")).status).toBe(409);
+    expect((await fetch(`${nodes[0]!.url}/api/v1/keys/files/empty`, { method: "PUT" })).status).toBe(200);
+    expect((await request(nodes[1]!, "GET", "/api/v1/values/files/empty")).body).toBe("");
+    const raw = await fetch(`${nodes[1]!.url}/api/v1/values/files/a.bin`);
     expect([raw.headers.get("content-type"), new Uint8Array(await raw.arrayBuffer())]).toEqual([
       "application/octet-stream",
       bytes,
     ]);
-    expect((await request(nodes[1]!, "GET", "/kv?k=files/a.json")).body.data).toBe('{"a":1}');
-    expect((await request(nodes[1]!, "GET", "/kv/files/a.bin")).body).toMatchObject({
-      data: "AP+A",
+    expect((await request(nodes[1]!, "GET", "/api/v1/values/files/a.json")).body).toBe('{"a":1}');
+    expect((await request(nodes[1]!, "GET", "/api/v1/keys/files/a.bin")).body).toMatchObject({
+      value: "AP+A",
       encoding: "base64",
     });
-    expect((await request(nodes[1]!, "DELETE", "/kv/files/a.bin")).body.data).toMatchObject({ changed: 1 });
-    expect((await request(nodes[1]!, "GET", "/kv/files/a.bin")).status).toBe(404);
+    expect((await request(nodes[1]!, "DELETE", "/api/v1/keys/files/a.bin")).body).toMatchObject({ changed: 1 });
+    expect((await request(nodes[1]!, "GET", "/api/v1/values/files/a.bin")).status).toBe(404);
   });
 });
 
@@ -202,7 +209,7 @@ it("a watch of all services starts with all of them, also if they need several p
   await request(
     nodes[0]!,
     "POST",
-    "/service",
+    "/api/v1/services?replace=true",
     ["many1", "many2", "many3"].map((name) => ({ name, type: "ttl", instances })),
   );
   const events = watch(nodes[1]!, "service=*");
@@ -221,14 +228,14 @@ it("a watch returns large values in several parts, without a gap", async () => {
   const value = "x".repeat(300_000);
   for (let at = 1; at <= 6; at++) await set({ [`big/${at}`]: value });
   const keys: string[] = [];
-  let from = body.data.logId;
+  let from = body.logId;
   let parts = 0;
   while (keys.length < 6) {
-    const { data } = (
+    const data = (
       await request<{ events: { key: string }[]; logId: number }>(
         nodes[0]!,
         "GET",
-        `/watch?prefix=big/&from=${from}&wait=1000`,
+        `/api/v1/watch/changes?prefix=big/&from=${from}&waitMs=1000`,
       )
     ).body;
     keys.push(...data.events.map(({ key }) => key));

@@ -20,14 +20,14 @@ async function says({ node }: TestNode | TestClient, text: string): Promise<void
 async function withData(): Promise<[TestNode, TestNode, TestNode]> {
   const nodes = await Promise.all(peers.map((number) => cluster.start(number, { peers })));
   await ready(...nodes);
-  await request(nodes[0]!, "POST", "/kv", { color: "blue" });
+  await request(nodes[0]!, "POST", "/api/v1/keys", { color: "blue" });
   for (const node of nodes) await expectData(node);
   return nodes as [TestNode, TestNode, TestNode];
 }
 
 async function expectData(node: TestNode | TestClient): Promise<void> {
   await ready(node);
-  await expect.poll(async () => (await request(node, "GET", "/kv?k=color")).body.data).toBe("blue");
+  await expect.poll(async () => (await request(node, "GET", "/api/v1/values/color")).body).toBe("blue");
 }
 
 async function reset(node: TestNode, options: Parameters<MemoryCluster["start"]>[1]): Promise<TestNode> {
@@ -44,11 +44,11 @@ async function rebuild(old: TestNode): Promise<TestNode> {
 }
 
 async function nodeRm(at: TestNode, { id }: TestNode): Promise<void> {
-  await until(async () => [200, 400].includes((await request(at, "DELETE", "/node", [id])).status));
+  await until(async () => [204, 400].includes((await request(at, "DELETE", `/api/v1/members/${id}`)).status));
 }
 
 async function problemsAt(server: TestNode) {
-  return (await request<MemberStatus>(server, "GET", "/cluster/status")).body.data.nodeProblems;
+  return (await request<MemberStatus>(server, "GET", "/api/v1/cluster/status")).body.nodeProblems;
 }
 
 it("a server without any setting is told the line that makes a cluster of one", async () => {
@@ -124,7 +124,7 @@ it("a removed server joins again after a reset", async () => {
   const [first, , third] = await withData();
   await nodeRm(first, third);
   await says(third, "removed");
-  expect((await request(third, "GET", "/kv?k=color")).body.message).toContain("dister node reset");
+  expect((await request(third, "GET", "/api/v1/values/color")).body.detail).toContain("dister node reset");
   await expectData(await reset(third, { peers }));
 });
 
@@ -144,7 +144,7 @@ it("a client node keeps its cache beside a cluster with other data, and moves th
 }, async () => {
   const servers = await withData();
   const client = await cluster.startClient(9, { peers });
-  const cached = async () => (await request(client, "GET", "/kv?k=color&consistency=local")).body;
+  const cached = () => request(client, "GET", "/api/v1/values/color?consistency=local");
   await ready(client);
   await cached();
   for (const server of servers) await server.stop();
@@ -161,7 +161,7 @@ it("a client node keeps its cache beside a cluster with other data, and moves th
       advice: expect.stringMatching(/`dister node reset`.*instead\.$/),
     },
   ]);
-  expect(await cached()).toMatchObject({ data: "blue", stale: true });
+  expect(await cached()).toMatchObject({ body: "blue", isStale: true });
 
   await client.stop();
   const restarted = await cluster.startClient(9, { peers });
@@ -206,15 +206,16 @@ it.each(["server", "client node"])(
     const old = role === "server" ? third : await start("client9");
     const oldName = role === "server" ? "node3" : "client9";
     await until(
-      async () => (await request(first, "POST", "/machine/mode", { name: oldName, mode: "draining" })).status === 200,
+      async () =>
+        (await request(first, "PUT", `/api/v1/machines/${oldName}/mode`, { mode: "draining" })).status === 200,
     );
     await old.stop();
     const refused = await start("taken");
-    const status = async () => JSON.stringify((await request(first, "GET", "/cluster/status")).body);
+    const status = async () => JSON.stringify((await request(first, "GET", "/api/v1/cluster/status")).body);
     await expect.poll(status).toContain("`dister node rm taken`");
 
     await until(() => first.state.machine("taken")!.lease === undefined);
-    await request(first, "DELETE", "/node", ["taken"]);
+    await request(first, "DELETE", "/api/v1/members/taken");
     await refused.stop();
     await expectData(await start("taken"));
     await expect.poll(() => first.state.machines()).toMatchObject([{ name: "taken", mode: "draining" }]);

@@ -14,11 +14,11 @@ const statusOf = (node: TestNode): number | undefined =>
   node.state.service("web")?.instances.map(({ health }) => Number(health === "passing"))[0];
 const register = (node: { url: string }, more: object = {}) => {
   const instance = { id: "a", intervalMs: 100, timeoutMs: 500, fall: 1, ...more };
-  return request(node, "POST", "/service", [{ name: "web", type: "tcp", instances: [instance] }]);
+  return request(node, "POST", "/api/v1/services?replace=true", [{ name: "web", type: "tcp", instances: [instance] }]);
 };
 async function observerOf(node: TestNode): Promise<string | undefined> {
-  const { body } = await request<ServiceChecks | null>(node, "GET", "/service/checks?name=web");
-  return body.data?.instances[0]?.observers[0]?.node;
+  const { body } = await request<Partial<ServiceChecks>>(node, "GET", "/api/v1/services/web/checks");
+  return body.instances?.[0]?.observers[0]?.node;
 }
 
 describe("a loopback address in a cluster of several machines", () => {
@@ -52,8 +52,8 @@ describe("a loopback address in a cluster of several machines", () => {
     const { leader, other } = await machines();
     const { port } = await Backend.open();
     await register(other, { host: "127.0.0.1", port });
-    const { data } = (await request<object>(leader, "GET", "/service?name=web")).body;
-    expect((await request(leader, "POST", "/service", [data])).status).toBe(200);
+    const data = (await request<object>(leader, "GET", "/api/v1/services/web")).body;
+    expect((await request(leader, "POST", "/api/v1/services?replace=true", [data])).status).toBe(200);
     expect(leader.state.service("web")!.instances[0]!.member).toBe(other.id);
     await register(leader, { host: "127.0.0.1", port });
     await until(async () => (await observerOf(leader)) === leader.id, "a check by the leader");

@@ -19,14 +19,14 @@ describe("two clusters of one group that meet", () => {
     const first = await cluster.start(1, { minNode: 1 });
     const second = await cluster.start(2, { minNode: 1 });
     await ready(first, second);
-    await request(first, "POST", "/kv", { source: "first" });
-    await request(second, "POST", "/kv", { source: "second" });
-    expect((await request(first, "POST", "/node", ["127.0.0.1:10002"])).status).toBe(409);
+    await request(first, "POST", "/api/v1/keys", { source: "first" });
+    await request(second, "POST", "/api/v1/keys", { source: "second" });
+    expect((await request(first, "POST", "/api/v1/members", { addresses: ["127.0.0.1:10002"] })).status).toBe(409);
     for (const [node, other, source] of [
       [first, second, "first"],
       [second, first, "second"],
     ] as const) {
-      const { data } = (await request<Status>(node, "GET", "/cluster/status")).body;
+      const data = (await request<Status>(node, "GET", "/api/v1/cluster/status")).body;
       const { clusterId } = other.node.components.identity.current;
       expect(data.otherClusters).toEqual([
         {
@@ -34,7 +34,7 @@ describe("two clusters of one group that meet", () => {
           nodes: [{ id: other.id, name: `node${other.number}`, host: "127.0.0.1", raftPort: 10_000 + other.number }],
         },
       ]);
-      expect((await request(node, "GET", "/kv?k=source")).body.data).toBe(source);
+      expect((await request(node, "GET", "/api/v1/values/source")).body).toBe(source);
       expect(node.node.status!.membership.members.map(({ id }) => id)).toEqual([node.id]);
     }
   });
@@ -46,10 +46,10 @@ describe("a second cluster of the group", () => {
     const nodes = await cluster.bootstrap(3);
     const client = await cluster.startClient(9, { peers: [2] });
     await ready(client, await cluster.start(4, { minNode: 1 }));
-    await request(nodes[0]!, "POST", "/node", ["127.0.0.1:10004"]);
+    await request(nodes[0]!, "POST", "/api/v1/members", { addresses: ["127.0.0.1:10004"] });
     for (const node of [...cluster.nodes.values(), client]) {
-      const status = () => request<{ nodeProblems: unknown[] }>(node, "GET", "/cluster/status");
-      await expect.poll(async () => (await status()).body.data.nodeProblems).toMatchObject([{ type: "otherCluster" }]);
+      const status = () => request<{ nodeProblems: unknown[] }>(node, "GET", "/api/v1/cluster/status");
+      await expect.poll(async () => (await status()).body.nodeProblems).toMatchObject([{ type: "otherCluster" }]);
       expect(await node.node.metrics.text()).toContain(
         'dister_problems{type="otherCluster",severity="critical",node="",service=""} 1',
       );
@@ -58,19 +58,20 @@ describe("a second cluster of the group", () => {
 });
 
 describe("adding a node by its address", () => {
-  const add = (number: number) => request(cluster.leader!, "POST", "/node", [`127.0.0.1:${10_000 + number}`]);
+  const add = (number: number) =>
+    request(cluster.leader!, "POST", "/api/v1/members", { addresses: [`127.0.0.1:${10_000 + number}`] });
 
   it("succeeds only when the node is a member, and names `node reset` for a node that was removed", async () => {
     cluster = new MemoryCluster();
     await cluster.bootstrap(3);
     const added = await cluster.start(4, { minNode: 3 });
-    expect((await add(4)).status).toBe(200);
+    expect((await add(4)).status).toBe(204);
     expect(cluster.leader!.node.status!.membership.members.map(({ id }) => id)).toContain(added.id);
     await ready(added);
-    await request(cluster.leader!, "DELETE", "/node", [added.id]);
+    await request(cluster.leader!, "DELETE", `/api/v1/members/${added.id}`);
     expect((await add(4)).body).toMatchObject({
       code: "DISTER_ERR_MEMBERSHIP",
-      message: expect.stringMatching(/was removed from this cluster.*dister node reset/),
+      detail: expect.stringMatching(/was removed from this cluster.*dister node reset/),
     });
   });
 
@@ -78,7 +79,7 @@ describe("adding a node by its address", () => {
     cluster = new MemoryCluster();
     await cluster.bootstrap(3);
     await cluster.start(4, { minNode: 3, stateVersion: 1 });
-    expect((await add(4)).body.message).toMatch(/node4 .* has not joined yet.*supports state versions only up to 1/);
+    expect((await add(4)).body.detail).toMatch(/node4 .* has not joined yet.*supports state versions only up to 1/);
   });
 });
 
@@ -110,8 +111,8 @@ describe("the name of a member", () => {
     readonly name: string;
   }
   const namesOf = async (node: TestNode): Promise<Record<string, string>> => {
-    const { data } = (await request<Shown[]>(node, "GET", "/node")).body;
-    return Object.fromEntries(data.map(({ id, name }) => [id, name]));
+    const { items } = (await request<{ items: Shown[] }>(node, "GET", "/api/v1/members")).body;
+    return Object.fromEntries(items.map(({ id, name }) => [id, name]));
   };
 
   it("can be shared by clones, until one is restarted under its own name", async () => {
@@ -121,9 +122,9 @@ describe("the name of a member", () => {
     const nodes = await Promise.all(peers.map((number) => cluster.start(number, { peers, name: names[number - 1]! })));
     await ready(...nodes);
     const [first, second, third] = nodes.map(({ id }) => id) as [string, string, string];
-    const refused = await request(nodes[0]!, "DELETE", "/node", ["node3"]);
+    const refused = await request(nodes[0]!, "DELETE", "/api/v1/members/node3");
     expect(refused).toMatchObject({ status: 400, body: { code: "DISTER_ERR_INVALID" } });
-    expect(refused.body.message).toBe(
+    expect(refused.body.detail).toBe(
       `invalid node: got "node3", expected one member, by its id: ${second} (node3, 127.0.0.1:10002) or ${third} (node3, 127.0.0.1:10003)`,
     );
 
@@ -132,7 +133,7 @@ describe("the name of a member", () => {
     await until(() => nodes[0]!.state.membership()?.members.some(({ name }) => name === "node2"));
     await renamed.stop();
     expect(await namesOf(nodes[0]!)).toEqual({ [first]: "node1", [second]: "node3", [third]: "node2" });
-    expect((await request(nodes[0]!, "DELETE", "/node", ["node2"])).status).toBe(200);
+    expect((await request(nodes[0]!, "DELETE", "/api/v1/members/node2")).status).toBe(204);
     expect(await namesOf(nodes[0]!)).toEqual({ [first]: "node1", [second]: "node3" });
   });
 });
@@ -144,8 +145,8 @@ describe("the state version", () => {
     const start = (number: number) => cluster.start(number, { minNode: 3, peers, stateVersion: number < 3 ? 3 : 2 });
     const nodes = await Promise.all(peers.map(start));
     await ready(...nodes);
-    const refused = await request(nodes[0]!, "POST", "/cluster/upgrade");
-    expect(refused.body.message).toBe(
+    const refused = await request(nodes[0]!, "POST", "/api/v1/cluster/upgrade");
+    expect(refused.body.detail).toBe(
       "the cluster's state version is 2: it cannot be raised while node3 supports only 2",
     );
     expect(nodes.map(activeVersion)).toEqual([2, 2, 2]);
@@ -158,10 +159,10 @@ describe("the state version", () => {
     const gone = await cluster.start(2, { minNode: 2, peers: [1], role: ROLE.monitor });
     await ready(gone);
     await gone.stop();
-    const upgrade = async () => (await request(first, "POST", "/cluster/upgrade")).body.message;
-    await expect.poll(upgrade).toContain(`\`dister node rm ${gone.id}\``);
-    await request(first, "DELETE", "/node", [gone.id]);
-    expect(await upgrade()).toBe("ok");
+    const upgrade = () => request(first, "POST", "/api/v1/cluster/upgrade");
+    await expect.poll(async () => (await upgrade()).body.detail).toContain(`\`dister node rm ${gone.id}\``);
+    await request(first, "DELETE", `/api/v1/members/${gone.id}`);
+    expect((await upgrade()).status).toBe(200);
   });
 });
 
@@ -183,6 +184,6 @@ describe("the cleanup of dead members", () => {
       return peer !== undefined && peer.silentMs > 600;
     });
     expect(left.map(voterCount)).toEqual([3, 3]);
-    expect((await request(left[0]!, "POST", "/kv", { still: "1" })).status).toBe(200);
+    expect((await request(left[0]!, "POST", "/api/v1/keys", { still: "1" })).status).toBe(200);
   });
 });

@@ -4,12 +4,12 @@ import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, MemoryLogStore, MemoryNetwork, type MemoryPeer, SeededRng } from "@dister/testing";
 import { until } from "@dister/testing/internal";
 import {
+  type ApiError,
   type Clock,
   type Logger,
   NO_LOGGER,
   type NodeId,
   type PeerRpc,
-  type ReplyMetadata,
   type Rng,
   ROLE,
   type Role,
@@ -28,6 +28,7 @@ import {
   Self,
 } from "../src/index.ts";
 import { drawSuccessorId, type HostStats } from "../src/internal.ts";
+import { isOriginalUrl } from "../src/original/exchange.ts";
 import { assertDocumented } from "./api-document.ts";
 import { SteadyClock } from "./steady-clock.ts";
 
@@ -382,12 +383,12 @@ export async function ready(...nodes: readonly Pick<TestNode | TestClient, "node
 export interface Reply<T = unknown> {
   readonly status: number;
   readonly headers: Headers;
-  readonly body: {
-    readonly result: number;
-    readonly message: string;
-    readonly data: T;
-    readonly code?: string;
-  } & ReplyMetadata;
+  /** JSON is parsed, any other body is text, and that of status 204 is null. An error has problem details. */
+  readonly body: T & Partial<ApiError>;
+  /** The reply has the header `x-dister-stale`. */
+  readonly isStale: boolean;
+  /** The reply has the header `x-dister-cached`. */
+  readonly isCached: boolean;
 }
 
 /** Sends a request to the API of a node. Checks that `/openapi.json` describes a successful call. */
@@ -406,9 +407,16 @@ export async function request<T = unknown>(
   const response = await fetch(`${node.url}${path}`, init);
   const { status } = response;
   const text = await response.text();
-  const received = (text === "" ? null : JSON.parse(text)) as Reply<T>["body"];
-  if (status === 200) await assertDocumented({ method, path, sent: body, received });
-  return { status, body: received, headers: response.headers };
+  const type = response.headers.get("content-type")?.split(";")[0];
+  const received = status === 204 ? null : type?.endsWith("json") ? JSON.parse(text) : text;
+  if (response.ok && !isOriginalUrl(path)) await assertDocumented({ method, path, sent: body, status, type, received });
+  return {
+    status,
+    body: received,
+    headers: response.headers,
+    isStale: response.headers.has("x-dister-stale"),
+    isCached: response.headers.has("x-dister-cached"),
+  };
 }
 
 function showLog(name: string): Logger {

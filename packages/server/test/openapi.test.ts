@@ -1,7 +1,7 @@
 // The OpenAPI document is a committed file, and has what generators of clients need.
 
 import { readFileSync } from "node:fs";
-import { operationsByRoute } from "@dister/types/internal";
+import { type OperationName, ROUTES } from "@dister/types/internal";
 import { operationNamed } from "@dister/types/internal/api";
 import { afterAll, expect, test } from "vitest";
 import type { ApiDocument } from "./api-document.ts";
@@ -60,7 +60,7 @@ test("every other number is a double", () => {
 });
 
 test("no log id, index, lease, or fencing token is a double or an int32", () => {
-  const found = at(/ properties (logid|index|[a-z]+Index|lease|token)( anyOf \d+)?$/);
+  const found = at(/ properties (logId|[a-z]+LogId|index|[a-z]+Index|lease|token)( anyOf \d+)?$/);
   const numbers = found.filter(({ part }) => hasType(part, "number") || hasType(part, "integer"));
   expectAll(numbers, ({ format }) => format === "int64");
 });
@@ -74,15 +74,15 @@ test("every branch of a union is a named schema or a scalar", () => {
   expectAll(at(/ (anyOf|oneOf) \d+$/), (part) => "$ref" in part || scalars.some((type) => hasType(part, type)));
 });
 
-test("an object has a name if it is the data of a reply, or an item of a reply or a body", () => {
-  expectAll(at(/( properties data| properties data items|(Body|Reply) items)$/), (part) => !hasType(part, "object"));
+test("an object has a name if it is an item of a reply or a body", () => {
+  expectAll(at(/(Reply properties items items|(Body|Reply) items)$/), (part) => !hasType(part, "object"));
 });
 
 test("exactly the operations that take a body have a schema for it", () => {
-  for (const [route, names] of operationsByRoute()) {
-    const [method, path] = route.replace("*", "{k}").split(" ");
+  for (const name of Object.keys(ROUTES) as OperationName[]) {
+    const [method, path] = ROUTES[name].route.split(" ");
     const { requestBody } = document.paths[path!]![method!.toLowerCase()]!;
     const hasSchema = [...walk(requestBody, "")].some(({ part }) => part.schema !== undefined);
-    for (const name of names) expect(hasSchema, name).toBe(operationNamed(name).body !== undefined);
+    expect(hasSchema, name).toBe(operationNamed(name).body !== undefined);
   }
 });

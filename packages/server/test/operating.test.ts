@@ -12,13 +12,13 @@ interface Status {
   readonly leadership: { leader: string; term: number; reason: string; since: string; forMs: number } | null;
   readonly leaderless: { since: string; forMs: number; reason: string } | null;
   readonly leaders: readonly { leader: string; term: number; reason: string; ended: { reason: string } | null }[];
-  readonly members: readonly { id: string; lag: number | null; silentMs: number | null; status: number }[];
+  readonly members: readonly { id: string; lag: number | null; silentMs: number | null; status: string }[];
   readonly raft: { comparison: object | null; leaderSilentMs: number | null };
   readonly disk: object | null;
 }
 
 async function statusOf(node: TestNode): Promise<Status> {
-  return (await request<Status>(node, "GET", "/cluster/status")).body.data;
+  return (await request<Status>(node, "GET", "/api/v1/cluster/status")).body;
 }
 
 async function bootstrap(count: number): Promise<{ leader: TestNode; others: TestNode[] }> {
@@ -33,7 +33,7 @@ function disconnect(a: TestNode, b: TestNode): void {
   cluster.network.cut(b.id, a.id);
 }
 
-describe("GET /cluster/status", () => {
+describe("GET /api/v1/cluster/status", () => {
   it("returns the leader, its start time, and the election reason of the leader on every node", async () => {
     const { leader, others } = await bootstrap(3);
     const { leadership } = await statusOf(leader);
@@ -61,7 +61,7 @@ describe("GET /cluster/status", () => {
 
   it("includes the removal of a leader as the reason for its loss", async () => {
     const { leader, others } = await bootstrap(3);
-    await request(others[0]!, "DELETE", "/node", [leader.id]);
+    await request(others[0]!, "DELETE", `/api/v1/members/${leader.id}`);
     for (const node of others) {
       await until(async () => (await statusOf(node)).leaders[1]?.ended !== undefined);
       expect((await statusOf(node)).leaders[1]).toMatchObject({
@@ -75,7 +75,7 @@ describe("GET /cluster/status", () => {
     const { leader, others } = await bootstrap(3);
     const [cut, other] = others as [TestNode, TestNode];
     for (const node of [leader, other]) disconnect(cut, node);
-    await request(leader, "POST", "/kv", { k: "v" });
+    await request(leader, "POST", "/api/v1/keys", { k: "v" });
     for (const node of [leader, other]) {
       await until(async () => ((await statusOf(node)).members.find(({ id }) => id === cut.id)!.lag ?? 0) > 0);
       const { silentMs } = (await statusOf(node)).members.find(({ id }) => id === cut.id)!;
@@ -93,7 +93,7 @@ describe("GET /cluster/status", () => {
     expect(status.waitingFor).toBe(`no leader: 1 of 3 voters reachable, 2 needed; unreachable: ${names.join(", ")}`);
     expect(status.leadership).toBeNull();
     expect(status.leaderless).toMatchObject({ reason: "lost touch with a majority", forMs: expect.any(Number) });
-    expect(status.members.filter(({ status: alive }) => alive === 1).map(({ id }) => id)).toEqual([leader.id]);
+    expect(status.members.filter((member) => member.status === "alive").map(({ id }) => id)).toEqual([leader.id]);
     expect(status.members.every(({ silentMs }) => silentMs === null)).toBe(true);
   });
 
@@ -109,12 +109,12 @@ describe("GET /cluster/status", () => {
   });
 });
 
-describe("GET /health", () => {
+describe("the health of a node", () => {
   it("supports GET and HEAD on all its paths, with and without a leader", async () => {
     const { leader, others } = await bootstrap(3);
     const statuses = async (): Promise<number[]> => {
       const answers: number[] = [];
-      for (const path of ["/health", "/health/ready", "/health/live"]) {
+      for (const path of ["/health/ready", "/health/live"]) {
         for (const method of ["GET", "HEAD"]) {
           const response = await fetch(`${leader.url}${path}`, { method });
           answers.push(response.status);
@@ -124,17 +124,17 @@ describe("GET /health", () => {
       }
       return answers;
     };
-    expect(await statuses()).toEqual([200, 200, 200, 200, 200, 200]);
+    expect(await statuses()).toEqual([200, 200, 200, 200]);
     await Promise.all(others.map((node) => node.kill()));
     await until(() => leader.node.notReady === "no leader");
-    expect(await statuses()).toEqual([503, 503, 503, 503, 200, 200]);
+    expect(await statuses()).toEqual([503, 503, 200, 200]);
   });
 });
 
 describe("GET /metrics", () => {
   it("measures log writes, commits, applied entries, and calls between nodes", async () => {
     const { leader, others } = await bootstrap(3);
-    await request(others[0]!, "POST", "/kv", { k: "v" });
+    await request(others[0]!, "POST", "/api/v1/keys", { k: "v" });
     const at = async (node: TestNode): Promise<string> => (await fetch(`${node.url}/metrics`)).text();
     const leading = await at(leader);
     expect(leading).toMatch(/^dister_raft_commit_seconds_count [1-9]/m);
@@ -153,7 +153,7 @@ describe("GET /metrics", () => {
 
   it("omits removed members", async () => {
     const { leader, others } = await bootstrap(3);
-    await request(leader, "DELETE", "/node", [others[0]!.id]);
+    await request(leader, "DELETE", `/api/v1/members/${others[0]!.id}`);
     await until(async () => !(await (await fetch(`${leader.url}/metrics`)).text()).includes(others[0]!.id));
   });
 });
@@ -183,7 +183,7 @@ describe("log lines", () => {
       cluster.leader?.node.status?.membership.members.filter(({ voter }) => voter).length ?? 0;
     await until(() => voters() === 3);
     await until(() => late.node.notReady === undefined);
-    await request(cluster.leader!, "DELETE", "/node", ["node3"]);
+    await request(cluster.leader!, "DELETE", "/api/v1/members/node3");
     await until(() => late.node.notReady === "removed from the cluster");
     const at = (message: string): Line[] => lines.filter((line) => line.message === message);
     expect(at("leader elected").filter(({ fields }) => fields["self"] === true)).toHaveLength(1);

@@ -13,10 +13,12 @@ afterAll(() => cluster.close());
 type Data = Record<"id" | "changed" | "instanceCount", number>;
 
 const post = async (path: string, body: unknown) => (await request<Data>(node, "POST", path, body)).body;
-const newLease = async (): Promise<number> => (await post("/lease", { ttlMs: 600_000 })).data.id;
-const read = async (name: string) => (await request<ServiceView>(node, "GET", `/service?name=${name}`)).body.data;
+const put = async (path: string, body: unknown) => (await request<Data>(node, "PUT", path, body)).body;
+const WRITTEN = { logId: expect.any(Number) };
+const newLease = async (): Promise<number> => (await post("/api/v1/leases", { ttlMs: 600_000 })).id;
+const read = async (name: string) => (await request<ServiceView>(node, "GET", `/api/v1/services/${name}`)).body;
 
-describe.each(["/service", "/service/instance"])("with registrations at %s", (path) => {
+describe.each(["/api/v1/services?replace=true", "/api/v1/services"])("with registrations at %s", (path) => {
   let count = 0;
   function newService() {
     const name = `${path.length}-${++count}`;
@@ -24,7 +26,7 @@ describe.each(["/service", "/service/instance"])("with registrations at %s", (pa
       name,
       register: (fields: object) => post(path, [{ name, instances: [{ id: "a", checks: [], ...fields }] }]),
       setMode: async (mode: string, lease?: number) =>
-        (await post("/service/mode", [{ name, id: "a", mode, lease }])).data.changed,
+        (await put(`/api/v1/services/${name}/instances/a/mode`, { mode, lease })).changed,
       state: async () => (await read(name)).instances[0]!.state,
     };
   }
@@ -53,11 +55,11 @@ describe.each(["/service", "/service/instance"])("with registrations at %s", (pa
     const { name, register, setMode, state } = newService();
     const lease = await newLease();
     await register({ lease, draining: true });
-    expect((await read(name)).instances).toMatchObject([{ lease, draining: true, state: "draining", status: 0 }]);
+    expect((await read(name)).instances).toMatchObject([{ lease, draining: true, state: "draining", inUse: false }]);
     expect(await setMode("active")).toBe(0);
     expect(await setMode("active", lease)).toBe(1);
     expect(await state()).toBe("passing");
-    expect((await register({ draining: true })).message).toContain("no value without a lease");
+    expect((await register({ draining: true })).detail).toContain("no value without a lease");
   });
 
   it.each(["draining", "maintenance"])("an operator's mode %s outlasts the drains of processes", async (mode) => {
@@ -88,15 +90,15 @@ describe.each(["/service", "/service/instance"])("with registrations at %s", (pa
   ])("the instance %j has its address and a full URL, and can be written back", async (given, shown) => {
     const { name } = newService();
     await post(path, [{ name, type: "http", instances: [{ ...given, start: "passing", fall: 100 }] }]);
-    expect((await request(node, "GET", `/balance?name=${name}`)).body.data).toMatchObject(shown);
-    expect(await post(path, [await read(name)])).toMatchObject({ result: 1 });
+    expect((await request(node, "GET", `/api/v1/services/${name}/balance`)).body).toMatchObject(shown);
+    expect(await post(path, [await read(name)])).toMatchObject(WRITTEN);
   });
 
   it.each([{ id: "a" }, { host: "a.invalid" }, { host: "a%b.invalid", port: 1 }])(
     "a path is rejected for the instance %j",
     async (given) => {
-      const { message } = await post(path, [{ name: "path", type: "http", instances: [{ ...given, url: "/up" }] }]);
-      expect(message).toContain("expected a URL, or a path together with a valid host and port");
+      const { detail } = await post(path, [{ name: "path", type: "http", instances: [{ ...given, url: "/up" }] }]);
+      expect(detail).toContain("expected a URL, or a path together with a valid host and port");
     },
   );
 });
@@ -106,10 +108,10 @@ it("a registration with ifLease replaces only an instance with that lease or its
   const second = await newLease();
   const third = await newLease();
   const register = (lease: number, ifLease: number) =>
-    post(`/service/instance?ifLease=${ifLease}`, [{ name: "if", instances: [{ id: "a", checks: [], lease }] }]);
+    put(`/api/v1/services/if/instances/a?ifLease=${ifLease}`, { checks: [], lease });
   const instanceCount = async (id: number) =>
-    (await request<Data>(node, "GET", `/lease?id=${id}`)).body.data.instanceCount;
-  for (const lease of [first, second, second]) expect(await register(lease, first)).toMatchObject({ result: 1 });
+    (await request<Data>(node, "GET", `/api/v1/leases/${id}`)).body.instanceCount;
+  for (const lease of [first, second, second]) expect(await register(lease, first)).toMatchObject(WRITTEN);
   expect(await register(third, first)).toMatchObject({ code: "DISTER_ERR_CONFLICT" });
   expect([await instanceCount(first), await instanceCount(second)]).toEqual([0, 1]);
 });
@@ -118,8 +120,8 @@ it("a registration with ifLease replaces an instance whose process drains, unles
   const old = await newLease();
   const lease = await newLease();
   const register = (fields: object) =>
-    post(`/service/instance?ifLease=${lease}`, [{ name: "ending", instances: [{ id: "a", checks: [], ...fields }] }]);
+    put(`/api/v1/services/ending/instances/a?ifLease=${lease}`, { checks: [], ...fields });
   await register({ lease: old, draining: true });
   expect(await register({ lease, draining: true })).toMatchObject({ code: "DISTER_ERR_CONFLICT" });
-  expect(await register({ lease })).toMatchObject({ result: 1 });
+  expect(await register({ lease })).toMatchObject(WRITTEN);
 });

@@ -7,8 +7,8 @@ let cluster: MemoryCluster;
 afterEach(() => cluster.close());
 
 async function problemsAt(node: { url: string }): Promise<string[]> {
-  const { body } = await request<{ nodeProblems: NodeProblem[] }>(node, "GET", "/cluster/status");
-  return body.data.nodeProblems.map(({ type, node: name }) => `${type} ${name}`);
+  const { body } = await request<{ nodeProblems: NodeProblem[] }>(node, "GET", "/api/v1/cluster/status");
+  return body.nodeProblems.map(({ type, node: name }) => `${type} ${name}`);
 }
 
 it("every node lists the problem of a follower, also if it cannot call the leader", { tags: "slow" }, async () => {
@@ -33,11 +33,11 @@ it("quota: the list of owners shows what fills a quota, and a deletion ends the 
   cluster = secured.cluster;
   const { client, root, asRoot } = secured;
   const token = bearer(await secured.tokenWith(["kv:write"], { name: "shop", quota: { bytes: 100_000 } }));
-  const status = async () => (await request(client, "GET", "/cluster/status", undefined, bearer(root))).body.data;
-  await request(client, "POST", "/kv", { kept: "intact", large: "x".repeat(85_000) }, token);
+  const status = async () => (await request(client, "GET", "/api/v1/cluster/status", undefined, bearer(root))).body;
+  await request(client, "POST", "/api/v1/keys", { kept: "intact", large: "x".repeat(85_000) }, token);
   await expect.poll(status).toMatchObject({ nodeProblems: [{ type: "quota" }] });
-  expect((await asRoot<unknown[]>("GET", "/owner")).body.data[0]).toMatchObject({ owner: "shop" });
-  await request(client, "DELETE", "/kv", ["large"], token);
+  expect((await asRoot<{ items: unknown[] }>("GET", "/api/v1/owners")).body.items[0]).toMatchObject({ owner: "shop" });
+  await request(client, "POST", "/api/v1/batch/delete-keys", ["large"], token);
   await expect.poll(status).toMatchObject({ nodeProblems: [] });
-  expect((await asRoot("GET", "/kv?k=kept")).body.data).toBe("intact");
+  expect((await asRoot("GET", "/api/v1/values/kept")).body).toBe("intact");
 });

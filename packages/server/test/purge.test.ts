@@ -8,13 +8,13 @@ const { cluster, nodes, client, asRoot, tokenWith } = await securedCluster();
 afterAll(() => cluster.close());
 
 const set = async (key: string, value: string) =>
-  (await asRoot<{ logId: number }>("POST", "/kv", { [key]: value })).body.data.logId;
+  (await asRoot<{ logId: number }>("POST", "/api/v1/keys", { [key]: value })).body.logId;
 
 test("a token that is created after a purge finds a replaced or deleted value at no node", async () => {
   const paths = [
-    ...["env", "gone"].map((key) => `/kv?k=shop/${key}&history=20`),
-    ...["", "&previous=1", "&recent=1", "&recent=1&previous=1"].map(
-      (more) => `/watch?prefix=shop/&from=0&wait=0${more}`,
+    ...["env", "gone"].map((key) => `/api/v1/history/shop/${key}?limit=20`),
+    ...["", "&previous=true", "&recent=true", "&recent=true&previous=true"].map(
+      (more) => `/api/v1/watch/changes?prefix=shop/&from=0&waitMs=0${more}`,
     ),
   ];
   const countLeaks = async (): Promise<number> => {
@@ -31,11 +31,17 @@ test("a token that is created after a purge finds a replaced or deleted value at
   await set("shop/first", "");
   for (const key of ["shop/env", "shop/gone"]) await set(key, MARKER);
   await set("shop/env", "new");
-  await asRoot("DELETE", "/kv", ["shop/gone"]);
+  await asRoot("POST", "/api/v1/batch/delete-keys", ["shop/gone"]);
   await set("shop/last", "");
   expect(await countLeaks()).toBe(4 * paths.length);
-  expect((await asRoot("POST", "/purge", ["shop/env", "shop/gone"])).body.data).toMatchObject({ changed: 2 });
-  expect(cluster.audit.at(-1)).toMatchObject({ call: "POST /purge", names: ["shop/env", "shop/gone"], outcome: "ok" });
+  expect((await asRoot("POST", "/api/v1/batch/purge-keys", ["shop/env", "shop/gone"])).body).toMatchObject({
+    changed: 2,
+  });
+  expect(cluster.audit.at(-1)).toMatchObject({
+    call: "POST /api/v1/batch/purge-keys",
+    names: ["shop/env", "shop/gone"],
+    outcome: "ok",
+  });
   expect(await countLeaks()).toBe(0);
 });
 
@@ -43,15 +49,15 @@ test("after a purge, only a watch that needs an erased value starts again", asyn
   const other = await set("bank/limit", "1");
   const old = await set("mail/env", MARKER);
   const current = await set("mail/env", "new");
-  await asRoot("POST", "/purge", ["mail/env"]);
+  await asRoot("POST", "/api/v1/batch/purge-keys", ["mail/env"]);
   const received = async (query: string) => {
-    const { data } = (await asRoot<WatchChanges>("GET", `/watch?wait=0&${query}`)).body;
+    const data = (await asRoot<WatchChanges>("GET", `/api/v1/watch/changes?waitMs=0&${query}`)).body;
     return data.compacted ? "compacted" : data.events.map(({ logId }) => logId);
   };
-  expect(await received("prefix=bank/&from=0&previous=1")).toEqual([other]);
-  expect(await received(`prefix=mail/&from=${current}&previous=1`)).toEqual([]);
+  expect(await received("prefix=bank/&from=0&previous=true")).toEqual([other]);
+  expect(await received(`prefix=mail/&from=${current}&previous=true`)).toEqual([]);
   expect(await received(`prefix=mail/&from=${old}`)).toEqual([current]);
   expect(await received(`prefix=mail/&from=${other}`)).toBe("compacted");
   // A watch that reads its state in pages asks for `previous`, with which it rolls later pages back.
-  expect(await received(`prefix=mail/&from=${old}&previous=1`)).toBe("compacted");
+  expect(await received(`prefix=mail/&from=${old}&previous=true`)).toBe("compacted");
 });

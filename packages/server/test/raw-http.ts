@@ -1,22 +1,29 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
+import type { ApiError } from "@dister/types/internal";
 
 /** An HTTP response as received. */
-export interface RawReply {
+interface RawResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
+}
+
+export interface RawReply extends RawResponse {
+  /** The path and the query of the request. */
+  readonly target: string;
 }
 
 /** Sends raw bytes and reads until the server closes the connection, for invalid requests. */
 export async function exchange(url: string, request: readonly string[] | Buffer): Promise<RawReply> {
   const [reply] = await exchangeAll(url, request);
   if (reply === undefined) throw new Error("the connection was closed without a reply");
-  return reply;
+  const line = Buffer.isBuffer(request) ? request.subarray(0, request.indexOf("\n")).toString() : request[0]!;
+  return { ...reply, target: line.split(" ")[1] ?? "" };
 }
 
 /** As {@link exchange}, for several responses. */
-export async function exchangeAll(url: string, request: readonly string[] | Buffer): Promise<RawReply[]> {
+export async function exchangeAll(url: string, request: readonly string[] | Buffer): Promise<RawResponse[]> {
   const { hostname, port } = new URL(url);
   const socket: Socket = connect(Number(port), hostname);
   const chunks: Buffer[] = [];
@@ -41,7 +48,7 @@ export class RawConnection {
   }
 
   /** Sends bytes and waits for replies with JSON bodies. Chunked bodies are omitted. */
-  async send(request: string, count = 1): Promise<RawReply[]> {
+  async send(request: string, count = 1): Promise<RawResponse[]> {
     this.socket.write(request);
     while (this.#received.split(/HTTP\/1\.1 \d/).length <= count || !/(?:\}|\r\n0\r\n\r\n)$/.test(this.#received)) {
       await once(this.socket, "data");
@@ -52,8 +59,8 @@ export class RawConnection {
   }
 }
 
-function parse(text: string): RawReply[] {
-  const replies: RawReply[] = [];
+function parse(text: string): RawResponse[] {
+  const replies: RawResponse[] = [];
   for (let rest = text; rest !== ""; ) {
     const end = rest.indexOf("\r\n\r\n");
     if (end < 0) throw new Error(`not an HTTP reply: ${rest.slice(0, 200)}`);
@@ -74,6 +81,6 @@ function parse(text: string): RawReply[] {
 }
 
 /** Parses the body of an API reply. */
-export function jsonOf(reply: RawReply): { result: number; message: string; data: unknown; code?: string } {
-  return JSON.parse(reply.body) as { result: number; message: string; data: unknown; code?: string };
+export function jsonOf(reply: RawReply): Partial<ApiError> & Record<string, unknown> {
+  return JSON.parse(reply.body) as Partial<ApiError> & Record<string, unknown>;
 }

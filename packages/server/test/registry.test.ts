@@ -1,5 +1,6 @@
 import { until } from "@dister/testing/internal";
 import type { ServiceView } from "@dister/types/internal";
+import { requestTarget } from "@dister/types/internal";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { Backend } from "./backend.ts";
 import { LogLines } from "./log-lines.ts";
@@ -22,23 +23,27 @@ beforeAll(async () => {
 afterAll(() => cluster.close());
 afterEach(async () => {
   await Backend.closeAll();
-  const { body } = await request<object>(follower, "GET", "/service?consistency=linearizable");
-  // Without its node, the agent of the client node would be down until it has joined again.
-  const names = Object.keys(body.data);
-  if (names.length > 0) await request(follower, "DELETE", "/service", names);
+  const { body } = await request<{ items: ServiceView[] }>(
+    follower,
+    "GET",
+    "/api/v1/services?consistency=linearizable",
+  );
+  for (const { name } of body.items) await request(follower, "DELETE", `/api/v1/services/${name}`);
 });
 
 type Api = { readonly url: string };
 /** A closed port with a check interval beyond the duration of a test. */
 const unreachable = { host: "127.0.0.1", port: 1, intervalMs: 60_000 };
 const tcp = (name: string, ...instances: object[]): object => ({ name, type: "tcp", instances });
-const register = (node: Api, ...services: object[]): Promise<Reply> => request(node, "POST", "/service", services);
-const add = (node: Api, ...services: object[]): Promise<Reply> => request(node, "POST", "/service/instance", services);
+const register = (node: Api, ...services: object[]): Promise<Reply> =>
+  request(node, "POST", "/api/v1/services?replace=true", services);
+const add = (node: Api, ...services: object[]): Promise<Reply> => request(node, "POST", "/api/v1/services", services);
 const remove = (node: Api, ...instances: object[]): Promise<Reply> =>
-  request(node, "DELETE", "/service/instance", instances);
-const mode = (node: Api, ...changes: object[]): Promise<Reply> => request(node, "POST", "/service/mode", changes);
+  request(node, "POST", "/api/v1/batch/delete-instances", instances);
+const setMode = (node: Api, id: string | string[], mode: string): Promise<Reply> =>
+  request(node, "PUT", requestTarget("instance.setMode", { name: "web", id }).path, { mode });
 const shown = async (name: string, node: Api = follower): Promise<ServiceView> =>
-  (await request<ServiceView>(node, "GET", `/service?name=${name}&consistency=linearizable`)).body.data;
+  (await request<ServiceView>(node, "GET", `/api/v1/services/${name}?consistency=linearizable`)).body;
 const idsOf = async (name: string): Promise<string[]> => (await shown(name)).instances.map(({ id }) => id);
 const statuses = async (name: string): Promise<string> =>
   (await shown(name)).instances.map(({ state }) => state).join();
@@ -54,15 +59,20 @@ async function oneOfTwoPassing(): Promise<void> {
 
 describe("single instances", () => {
   it("can be registered on any node, create their service, and do not change other instances", async () => {
-    expect((await add(follower, tcp("web", { ...unreachable, id: "a" }))).body.data).toMatchObject({ changed: 1 });
+    expect((await add(follower, tcp("web", { ...unreachable, id: "a" }))).body).toMatchObject({ changed: 1 });
     expect(
-      (await add(client, tcp("web", { ...unreachable, id: "b" }, { ...unreachable, port: 2 }))).body.data,
+      (await add(client, tcp("web", { ...unreachable, id: "b" }, { ...unreachable, port: 2 }))).body,
     ).toMatchObject({
       changed: 2,
     });
     expect(
-      (await request(cluster.leader!, "PUT", "/service/instance", [tcp("web", { ...unreachable, id: "a", weight: 7 })]))
-        .status,
+      (
+        await request(cluster.leader!, "PUT", "/api/v1/services/web/instances/a", {
+          ...unreachable,
+          type: "tcp",
+          weight: 7,
+        })
+      ).status,
     ).toBe(200);
     expect(await idsOf("web")).toEqual(["a", "b", "127.0.0.1:2"]);
     expect((await shown("web")).instances.map(({ weight }) => weight)).toEqual([7, 100, 100]);
@@ -74,22 +84,22 @@ describe("single instances", () => {
       tcp("web", { ...unreachable, id: "a" }, { ...unreachable, id: "b" }, { ...unreachable, id: "c" }),
     );
     expect(
-      (await remove(client, { name: "web", id: "b" }, { name: "web", id: "x" }, { name: "none", id: "b" })).body.data,
+      (await remove(client, { name: "web", id: "b" }, { name: "web", id: "x" }, { name: "none", id: "b" })).body,
     ).toMatchObject({ changed: 1 });
     expect(await idsOf("web")).toEqual(["a", "c"]);
-    expect((await remove(cluster.leader!, { name: "web", id: "a" }, { name: "web", id: "c" })).body.data).toMatchObject(
-      { changed: 2 },
-    );
-    expect((await request(follower, "GET", "/service?name=web&consistency=linearizable")).status).toBe(404);
+    expect((await remove(cluster.leader!, { name: "web", id: "a" }, { name: "web", id: "c" })).body).toMatchObject({
+      changed: 2,
+    });
+    expect((await request(follower, "GET", "/api/v1/services/web?consistency=linearizable")).status).toBe(404);
   });
 
   it("are written once per request id, also through another node (C3)", async () => {
     const headers = { "idempotency-key": "instance-1" };
     const body = [tcp("web", { ...unreachable, id: "a" })];
-    const first = await request(follower, "POST", "/service/instance", body, headers);
+    const first = await request(follower, "POST", "/api/v1/services", body, headers);
     await remove(follower, { name: "web", id: "a" });
-    expect((await request(cluster.leader!, "POST", "/service/instance", body, headers)).body).toEqual(first.body);
-    expect((await request(follower, "GET", "/service?name=web&consistency=linearizable")).status).toBe(404);
+    expect((await request(cluster.leader!, "POST", "/api/v1/services", body, headers)).body).toEqual(first.body);
+    expect((await request(follower, "GET", "/api/v1/services/web?consistency=linearizable")).status).toBe(404);
   });
 
   it("keep their status after a new registration of them or of others", async () => {
@@ -103,7 +113,7 @@ describe("single instances", () => {
     expect((await shown("web")).instances[0]).toMatchObject({ state: "passing", since, weight: 5, tags: ["new"] });
     // The check of the new address updates the status.
     await register(client, tcp("web", { ...unreachable, id: "a", intervalMs: 1_000 }));
-    expect((await shown("web")).instances[0]).toMatchObject({ state: "passing", since, status: 1 });
+    expect((await shown("web")).instances[0]).toMatchObject({ state: "passing", since, inUse: true });
     await until(async () => (await statuses("web")) === "critical");
   });
 
@@ -111,7 +121,7 @@ describe("single instances", () => {
     await oneOfTwoPassing();
     const before = await shown("web");
     const next = nodes.find((node) => node !== cluster.leader)!;
-    await request(next, "POST", "/cluster/transfer", { to: next.id });
+    await request(next, "POST", "/api/v1/cluster/transfer", { to: next.id });
     await until(() => nodes.every(({ node }) => node.status?.leader === next.id));
     expect(await shown("web")).toEqual(before);
   });
@@ -122,32 +132,32 @@ describe("validation errors name the service, instance, and field", () => {
     [
       "an invalid port",
       () => add(follower, tcp("fine", unreachable), tcp("web", unreachable, { ...unreachable, id: "b", port: "http" })),
-      'invalid 1.node.1.port (service "web", instance "b"): got "http", expected a port from 1 to 65535',
+      'invalid 1.instances.1.port (service "web", instance "b"): got "http", expected a port from 1 to 65535',
     ],
     [
       "a missing field of an instance without an id",
       () => register(client, tcp("web", { host: "db-1" })),
-      'invalid 0.node.0.port (service "web", instance "db-1"): got nothing, expected a value, required by type tcp',
+      'invalid 0.instances.0.port (service "web", instance "db-1"): got nothing, expected a value, required by type tcp',
     ],
     [
       "a duplicate id",
       () => register(follower, tcp("web", { ...unreachable, id: "a" }, { ...unreachable, id: "a" })),
-      'invalid 0.node.1.id (service "web", instance "a"): got "a", expected a unique id',
+      'invalid 0.instances.1.id (service "web", instance "a"): got "a", expected a unique id',
     ],
     [
       "an id with a space",
       () => add(follower, tcp("web", { ...unreachable, id: "a b" })),
-      'invalid 0.node.0.id (service "web", instance "a b"): got "a b", expected text without spaces and control characters',
+      'invalid 0.instances.0.id (service "web", instance "a b"): got "a b", expected text without spaces and control characters',
     ],
     [
       "a single instance without an id and address",
       () => add(follower, { name: "web", type: "custom", instances: [{ id: "a", script: "/x" }, { script: "/y" }] }),
-      'invalid 0.node.1.id (service "web"): got nothing, expected an id, or a host or url',
+      'invalid 0.instances.1.id (service "web"): got nothing, expected an id, or a host or url',
     ],
     [
       "an invalid start",
       () => add(follower, tcp("web", { ...unreachable, start: "alive" })),
-      'invalid 0.node.0.start (service "web", instance "127.0.0.1:1"): got "alive", expected critical or passing',
+      'invalid 0.instances.0.start (service "web", instance "127.0.0.1:1"): got "alive", expected critical or passing',
     ],
     [
       "stars for an unknown password",
@@ -161,8 +171,8 @@ describe("validation errors name the service, instance, and field", () => {
     ],
   ])("%s", async (_what, call, message) => {
     const { status, body } = await call();
-    expect([status, body.code, body.message]).toEqual([400, "DISTER_ERR_INVALID", message]);
-    expect((await request(follower, "GET", "/service?name=web&consistency=linearizable")).status).toBe(404);
+    expect([status, body.code, body.detail]).toEqual([400, "DISTER_ERR_INVALID", message]);
+    expect((await request(follower, "GET", "/api/v1/services/web?consistency=linearizable")).status).toBe(404);
   });
 
   it("an instance with another type than its service is rejected without a change", async () => {
@@ -172,7 +182,7 @@ describe("validation errors name the service, instance, and field", () => {
       type: "redis",
       instances: [{ ...unreachable, id: "b" }],
     });
-    expect([status, body.message]).toEqual([400, "invalid service web, type: got redis, expected tcp, as registered"]);
+    expect([status, body.detail]).toEqual([400, "invalid service web, type: got redis, expected tcp, as registered"]);
     expect(await idsOf("web")).toEqual(["a"]);
   });
 });
@@ -195,8 +205,21 @@ describe("secrets (X11)", () => {
     await register(client, ...(services as object[]));
     await until(async () => (await statuses("db")) === "critical" && (await statuses("site")) === "critical");
     const paths = [
-      ...["/service", "/service?name=db", "/service?name=site", "/service/checks?name=db", "/service/checks?name=site"],
-      ...["/balance?name=db", "/balance?name=db&explain=1", "/metrics", "/cluster/status", "/node", "/health"],
+      ...[
+        "/api/v1/services",
+        "/api/v1/services/db",
+        "/api/v1/services/site",
+        "/api/v1/services/db/checks",
+        "/api/v1/services/site/checks",
+      ],
+      ...[
+        "/api/v1/services/db/balance",
+        "/api/v1/services/db/balance/explain",
+        "/metrics",
+        "/api/v1/cluster/status",
+        "/api/v1/members",
+        "/health/ready",
+      ],
     ];
     for (const node of [...nodes, client]) {
       for (const path of paths) {
@@ -212,13 +235,13 @@ describe("secrets (X11)", () => {
   it("are preserved if a definition is written back with stars, for services and instances", async () => {
     await register(follower, ...(services as object[]));
     for (const node of [client, follower, cluster.leader!]) {
-      for (const method of ["/service", "/service/instance"]) {
+      for (const path of ["/api/v1/services?replace=true", "/api/v1/services"]) {
         const back = await Promise.all([shown("db", node), shown("site", node)]);
-        expect(back.map(({ node: [one] }) => [one!.pass, one!.headers])).toEqual([
+        expect(back.map(({ instances: [one] }) => [one!.pass, one!.headers])).toEqual([
           ["******", undefined],
           [undefined, "******"],
         ]);
-        expect((await request(node, "POST", method, back)).status).toBe(200);
+        expect((await request(node, "POST", path, back)).status).toBe(200);
         await until(() => stored().every((found) => found.join() === secrets.join()));
       }
     }
@@ -243,84 +266,84 @@ describe("modes", () => {
       tcp("web", ...backends.map(({ port }, at) => ({ id: `i${at}`, host: "127.0.0.1", port, intervalMs: 100 }))),
     );
     await until(async () => (await statuses("web")) === "passing,passing");
-    expect((await mode(client, { name: "web", id: "i0", mode: "maintenance" })).body.data).toMatchObject({
+    expect((await setMode(client, "i0", "maintenance")).body).toMatchObject({
       changed: 1,
     });
-    expect((await shown("web")).instances[0]).toMatchObject({ state: "maintenance", status: 0 });
+    expect((await shown("web")).instances[0]).toMatchObject({ state: "maintenance", inUse: false });
     await backends[0]!.close();
     await until(() => nodes.every(({ state }) => state.service("web")!.instances[0]!.health === "critical"));
     expect((await shown("web")).instances[0]!.state).toBe("maintenance");
-    const picks = await request<{ id: string }[]>(follower, "GET", "/balance?name=web&count=10");
-    expect(picks.body.data.map(({ id }) => id)).toEqual(["i1"]);
-    await mode(cluster.leader!, { name: "web", id: "i0", mode: "active" });
+    const picks = await request<{ items: { id: string }[] }>(
+      follower,
+      "GET",
+      "/api/v1/services/web/balance/many?count=10",
+    );
+    expect(picks.body.items.map(({ id }) => id)).toEqual(["i1"]);
+    await setMode(cluster.leader!, "i0", "active");
     expect((await shown("web")).instances[0]!.state).toBe("critical");
   });
 
   it("are preserved by a new registration of the service", async () => {
     await register(follower, tcp("web", { ...unreachable, id: "a" }));
-    await mode(follower, { name: "web", id: "a", mode: "draining" });
+    await setMode(follower, "a", "draining");
     await register(follower, tcp("web", { ...unreachable, id: "a", weight: 3 }));
     expect(await statuses("web")).toBe("draining");
   });
 
   it("are changed atomically, and only for existing instances", async () => {
     await register(follower, tcp("web", { ...unreachable, id: "a" }));
-    const { status, body } = await mode(
-      client,
-      { name: "web", id: "a", mode: "draining" },
-      { name: "web", id: "b", mode: "draining" },
-    );
+    const { status, body } = await setMode(client, ["a", "b"], "draining");
     expect([status, body.code]).toEqual([404, "DISTER_ERR_INSTANCE_NOT_FOUND"]);
-    expect(body.message).toContain("web");
-    expect(body.message).toContain("b");
+    expect(body.detail).toContain("web");
+    expect(body.detail).toContain("b");
     expect(await statuses("web")).toBe("unknown");
   });
 
   it.each([
+    ["an invalid mode", "a/mode", "off", 'invalid mode: got "off", expected active, draining, maintenance'],
     [
-      "an invalid mode",
-      "/service/mode",
-      [{ name: "web", id: "a", mode: "off" }],
-      'invalid 0.mode: got "off", expected active, draining, maintenance',
+      "no id",
+      "/mode",
+      "active",
+      "invalid path: got /api/v1/services/web/instances//mode, expected a name after the slash",
     ],
-    ["no id", "/service/mode", [{ name: "web", mode: "active" }], "invalid 0.id: got nothing, expected string"],
     [
       "an invalid wait",
-      "/service/mode?wait=soon",
-      [{ name: "web", id: "a", mode: "active" }],
-      'invalid wait: got "soon", expected an integer from 0 to 60000',
+      "a/mode?waitMs=soon",
+      "active",
+      'invalid waitMs: got "soon", expected an integer from 0 to 60000',
     ],
     [
       "a wait of minutes",
-      "/service/mode?wait=60001",
-      [{ name: "web", id: "a", mode: "active" }],
-      'invalid wait: got "60001", expected an integer from 0 to 60000',
+      "a/mode?waitMs=60001",
+      "active",
+      'invalid waitMs: got "60001", expected an integer from 0 to 60000',
     ],
-  ])("are rejected with %s", async (_what, path, body, message) => {
-    const reply = await request(follower, "POST", path, body);
-    expect([reply.status, reply.body.message]).toEqual([400, message]);
+  ])("are rejected with %s", async (_what, end, mode, message) => {
+    const reply = await request(follower, "PUT", `/api/v1/services/web/instances/${end}`, { mode });
+    expect([reply.status, reply.body.detail]).toEqual([400, message]);
   });
 });
 
-describe("GET /service/checks", () => {
+describe("GET /api/v1/services/{name}/checks", () => {
   it("returns the observers, results, and latencies of all instances on any node", async () => {
     await oneOfTwoPassing();
     for (const node of [...nodes, client]) {
-      const { body } = await request(node, "GET", "/service/checks?name=web");
+      const { body } = await request(node, "GET", "/api/v1/services/web/checks");
       const observer = { node: cluster.leader!.id, checks: expect.any(Number) };
-      expect(body.data).toMatchObject({
+      expect(body).toMatchObject({
         name: "web",
         instances: [
           {
             id: "a",
             state: "passing",
-            status: 1,
+            inUse: true,
             observers: [{ ...observer, state: "passing", latencyMs: expect.any(Number) }],
           },
           {
             id: "b",
             state: "critical",
-            status: 0,
+            inUse: false,
             observers: [{ ...observer, state: "critical", output: "connect ECONNREFUSED", latencyMs: null }],
           },
         ],
@@ -330,10 +353,10 @@ describe("GET /service/checks", () => {
 
   it("returns 404 for an unknown service and 400 without a name on any node", async () => {
     for (const node of [...nodes, client]) {
-      const none = await request(node, "GET", "/service/checks?name=unknown");
+      const none = await request(node, "GET", "/api/v1/services/unknown/checks");
       expect([none.status, none.body.code]).toEqual([404, "DISTER_ERR_SERVICE_NOT_FOUND"]);
-      expect((await request(node, "GET", "/service/checks")).body.message).toBe(
-        "invalid name: got nothing, expected the name of a service",
+      expect((await request(node, "GET", "/api/v1/services//checks")).body.detail).toBe(
+        "invalid path: got /api/v1/services//checks, expected a name after the slash",
       );
     }
   });
@@ -345,11 +368,15 @@ describe("the state of an instance before its first check", () => {
       follower,
       tcp("web", { ...unreachable, id: "a", start: "passing", fall: 100 }, { ...unreachable, id: "b", fall: 100 }),
     );
-    expect((await shown("web")).instances.map(({ state, status, since }) => [state, status, since])).toEqual([
-      ["unknown", 1, undefined],
-      ["unknown", 0, undefined],
+    expect((await shown("web")).instances.map(({ state, inUse, since }) => [state, inUse, since])).toEqual([
+      ["unknown", true, undefined],
+      ["unknown", false, undefined],
     ]);
-    const picks = await request<{ id: string }[]>(follower, "GET", "/balance?name=web&count=10");
-    expect(picks.body.data.map(({ id }) => id)).toEqual(["a"]);
+    const picks = await request<{ items: { id: string }[] }>(
+      follower,
+      "GET",
+      "/api/v1/services/web/balance/many?count=10",
+    );
+    expect(picks.body.items.map(({ id }) => id)).toEqual(["a"]);
   });
 });

@@ -14,7 +14,7 @@ const memberOf = (at: TestNode, id: string): Member | undefined =>
   at.node.status?.membership.members.find((member) => member.id === id);
 
 async function put(node: TestNode, key: string): Promise<number> {
-  return (await request(node, "POST", "/kv", { [key]: "v" })).status;
+  return (await request(node, "POST", "/api/v1/keys", { [key]: "v" })).status;
 }
 
 /** Three servers and an up-to-date monitor, node 4. */
@@ -38,12 +38,12 @@ describe("a monitor", () => {
     const { servers, monitor } = await withMonitor();
     expect(await put(monitor, "own")).toBe(200);
     for (const consistency of ["local", "linearizable"]) {
-      const reply = await request(monitor, "GET", `/kv?k=own&consistency=${consistency}`);
-      expect(reply.body.data).toBe("v");
+      const reply = await request(monitor, "GET", `/api/v1/values/own?consistency=${consistency}`);
+      expect(reply.body).toBe("v");
     }
     expect((await fetch(`${monitor.url}/metrics`)).status).toBe(200);
-    const listed = await request<{ id: string; role: number; voter: boolean }[]>(servers[0]!, "GET", "/node");
-    expect(listed.body.data.find(({ id }) => id === monitor.id)).toMatchObject({ role: 2, voter: false });
+    const listed = await request<{ items: { id: string }[] }>(servers[0]!, "GET", "/api/v1/members");
+    expect(listed.body.items.find(({ id }) => id === monitor.id)).toMatchObject({ role: "monitor", voter: false });
   });
 
   it("is never promoted, even if it is up to date (M7)", async () => {
@@ -63,14 +63,14 @@ describe("a monitor", () => {
     await second.kill();
     await until(() => first.node.status!.leader === null && monitor.node.status!.leader === null);
     // It is not ready, so a load balancer does not use it.
-    expect((await request(monitor, "GET", "/health")).status).toBe(503);
-    expect((await request(first, "POST", "/kv", { never: "v" })).body.code).toBe("DISTER_ERR_NO_LEADER");
+    expect((await request(monitor, "GET", "/health/ready")).status).toBe(503);
+    expect((await request(first, "POST", "/api/v1/keys", { never: "v" })).body.code).toBe("DISTER_ERR_NO_LEADER");
     expect(monitor.node.status!.role).toBe("follower");
   });
 
   it("never becomes leader, neither by election nor by transfer", async () => {
     const { servers, monitor } = await withMonitor();
-    const refused = await request(monitor, "POST", "/cluster/transfer", { to: monitor.id });
+    const refused = await request(monitor, "POST", "/api/v1/cluster/transfer", { to: monitor.id });
     expect(refused).toMatchObject({ status: 400, body: { code: "DISTER_ERR_INVALID" } });
     const { term } = monitor.node.status!;
     await cluster.leader!.kill();

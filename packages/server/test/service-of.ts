@@ -46,7 +46,9 @@ export function withState(instance: ServiceInstance, state: Partial<ServiceInsta
 
 /** The event for a change between two versions of a service, which share their unchanged instances. */
 export function changeOf(previous: Service | null, service: Service | null): ServiceChange {
-  const [before, after] = [previous, service].map((one) => new Map(one?.instances.map((node) => [node.id, node])));
+  const [before, after] = [previous, service].map(
+    (one) => new Map(one?.instances.map((instance) => [instance.id, instance])),
+  );
   const instances = [...new Set([...after!.keys(), ...before!.keys()])]
     .map((id) => ({ id, instance: after!.get(id) ?? null, previous: before!.get(id) ?? null }))
     .filter((change) => change.instance !== change.previous);
@@ -62,6 +64,6 @@ export function changeOf(previous: Service | null, service: Service | null): Ser
 
 function recordOf(service: Service | null): ServiceRecord | null {
   if (service === null) return null;
-  const { node: _node, ...record } = service;
+  const { instances: _instances, ...record } = service;
   return record;
 }

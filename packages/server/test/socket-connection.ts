@@ -9,7 +9,7 @@ export class Connection {
   closed: CloseEvent | undefined;
 
   static async open(url: string): Promise<Connection> {
-    const socket = new WebSocket(`${url.replace("http", "ws")}/ws`);
+    const socket = new WebSocket(`${url.replace("http", "ws")}/api/v1/ws`);
     await new Promise((resolve, reject) => {
       socket.onopen = resolve;
       socket.onerror = reject;

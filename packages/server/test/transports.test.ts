@@ -21,18 +21,18 @@ afterAll(() => cluster.close());
 const member = nodes.find((one) => one !== cluster.leader)!;
 // A change of a mode waits for this one.
 await nodes.find((one) => one !== cluster.leader && one !== member)!.kill();
-await asRoot("POST", "/role", { name: "nothing", rules: [] });
+await asRoot("PUT", "/api/v1/roles/nothing", { rules: [] });
 const powerless = await tokenWith([], { name: "powerless", roles: ["nothing"] });
 
 const instance = { id: "a", host: "127.0.0.1", ttlMs: 3_600_000, start: "passing" as const };
 const web = { name: "web", type: "ttl", instances: [instance] };
-const newLease = async () => (await asRoot<{ id: number }>("POST", "/lease", { ttlMs: 3_600_000 })).body.data.id;
+const newLease = async () => (await asRoot<{ id: number }>("POST", "/api/v1/leases", { ttlMs: 3_600_000 })).body.id;
 const lease = await newLease();
-await asRoot("POST", "/kv", { "app/color": "red" });
-await asRoot("POST", "/kv", { "app/color": "blue" });
-await asRoot("POST", "/service", [web]);
-await asRoot("POST", "/service/report", [{ name: "web", id: "a" }]);
-await asRoot("POST", "/lock", { name: "held", lease });
+await asRoot("POST", "/api/v1/keys", { "app/color": "red" });
+await asRoot("POST", "/api/v1/keys", { "app/color": "blue" });
+await asRoot("POST", "/api/v1/services?replace=true", [web]);
+await asRoot("POST", "/api/v1/services/web/instances/a/report", {});
+await asRoot("PUT", "/api/v1/locks/held", { lease });
 await until(() => (member.state.service("web")?.instances[0]?.health ?? "unknown") !== "unknown");
 
 interface Sample<Name extends OperationName> {
@@ -51,23 +51,21 @@ const CURRENT = -1;
 /** A read with these parameters, which can also wait for a change. */
 const poll = <const Query extends object>(query: Query) => ({
   query,
-  waiting: { query: { ...query, index: CURRENT } },
+  waiting: { query: { ...query, from: CURRENT } },
 });
 const other = { ...web, name: "other" };
 
 const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
-  "kv.history": poll({ k: "app/color", history: 1 }),
-  "kv.get": poll({ k: "app/color", meta: "1" }),
-  "kv.value": poll({ k: "app/color" }),
+  "kv.history": poll({ key: "app/color", limit: 1 }),
+  "kv.get": poll({ key: "app/color" }),
+  "kv.value": poll({ key: "app/color" }),
   "kv.list": poll({ prefix: "app/" }),
-  "kv.all": poll({}),
   "kv.setMany": { body: { "new/é": "1" } },
   "kv.purge": { body: ["count"] },
-  "counter.add": { body: { key: "count", by: 0 } },
+  "counter.add": { query: { key: "count" }, body: { by: 0 } },
   "kv.deleteMany": { body: ["missing"] },
-  "kv.raw": poll({ k: "app/color", raw: "1" }),
-  "kv.set": { query: { k: "new/path" }, body: "text" },
-  "kv.delete": { query: { k: "missing" } },
+  "kv.set": { query: { key: "new/path" }, body: "text" },
+  "kv.delete": { query: { key: "missing" } },
   "txn.run": {
     body: {
       then: [
@@ -77,40 +75,47 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
     },
   },
   "watch.changes": {
-    query: { k: "app/color", from: 0, wait: 0 },
-    waiting: { query: { k: "quiet", from: CURRENT, wait: 60_000 } },
+    query: { key: "app/color", from: 0, waitMs: 0 },
+    waiting: { query: { key: "quiet", from: CURRENT, waitMs: 60_000 } },
   },
-  "watch.state": { query: { k: "app/color", wait: 0 } },
-  "watch.follow": { query: { k: "app/color" }, waiting: { query: { k: "quiet", from: CURRENT } } },
-  "subscriber.list": { query: { k: "app/color" } },
+  "watch.state": { query: { key: "app/color" } },
+  "watch.follow": { query: { key: "app/color" }, waiting: { query: { key: "quiet", from: CURRENT } } },
+  "subscriber.list": { query: { key: "app/color" } },
   "subscriber.acknowledge": {
-    query: { service: "web", name: "shop", subscriber: "1", logId: 0, leave: "1" },
-    waiting: { query: { service: "web", name: "shop", subscriber: "1", logId: 0, leave: "1", wait: 60_000 } },
+    query: { service: "web", name: "shop", subscriber: "1", logId: 0, leave: true },
+    waiting: { query: { service: "web", name: "shop", subscriber: "1", logId: 0, leave: true, waitMs: 60_000 } },
   },
   "lease.get": { query: { id: lease } },
   "lease.list": {},
   "lease.create": { body: { ttlMs: 3_600_000 } },
   "lease.renewMany": { body: [lease] },
-  "lease.end": { body: [lease] },
+  "lease.renew": { query: { id: lease } },
+  "lease.end": { query: { id: lease } },
   "lock.get": { query: { name: "held" } },
   "lock.list": {},
   "lock.acquire": {
-    body: { name: "held", lease },
-    waiting: { query: { wait: 60_000 }, body: { name: "held", ttlMs: 3_600_000 } },
+    query: { name: "held" },
+    body: { lease },
+    waiting: { query: { name: "held", waitMs: 60_000 }, body: { ttlMs: 3_600_000 } },
   },
-  "lock.release": { body: [{ name: "free", lease }] },
-  "service.targets": poll({ name: "web", format: "prometheus-sd" }),
+  "lock.release": { query: { name: "free", lease } },
+  "service.targets": { query: { name: "web" } },
   "service.get": poll({ name: "web" }),
   "service.list": poll({ limit: 1, prefix: "web" }),
-  "service.all": poll({ prefix: "web" }),
-  "service.set": { body: [other] },
-  "service.delete": { body: ["missing"] },
+  "service.set": { query: { name: "other", replace: true }, body: other },
+  "service.delete": { query: { name: ["missing", "absent"] } },
   "service.setMany": { body: [other] },
   "instance.deleteMany": { body: [{ name: "web", id: "missing" }] },
-  "instance.setMode": { body: [{ name: "web", id: "a", mode: "active" }], waiting: { query: { wait: "60000" } } },
+  "instance.set": { query: { name: "other", id: "a" }, body: { ...instance, type: "ttl" } },
+  "instance.delete": { query: { name: "web", id: "missing" } },
+  "instance.setMode": {
+    query: { name: "web", id: "a" },
+    body: { mode: "active" },
+    waiting: { query: { name: "web", id: "a", waitMs: 60_000 } },
+  },
   "check.list": { query: { name: "web" } },
-  "check.report": { body: [{ name: "web", id: "a" }] },
-  "balance.explain": { query: { name: "web", explain: "1" } },
+  "check.report": { query: { name: "web", id: "a" } },
+  "balance.explain": { query: { name: "web" } },
   "balance.pickMany": { query: { name: "web", count: 2 } },
   "balance.pick": { query: { name: "web", policy: "hash", key: "user" } },
   "token.bootstrap": { code: "DISTER_ERR_FORBIDDEN" },
@@ -118,23 +123,27 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "token.create": { body: { name: "more", rules: ["operate"] } },
   "token.list": {},
   "token.self": {},
-  "token.revoke": { body: ["0000000000000000"] },
+  "token.revoke": { query: { id: "0000000000000000" } },
   "role.list": {},
-  "role.set": { body: { name: "more", rules: [] } },
-  "role.delete": { body: ["missing"] },
+  "role.set": { query: { name: "more" }, body: { rules: [] } },
+  "role.delete": { query: { name: "missing" } },
   "audit.list": {},
   "owner.list": {},
-  "owner.remove": { body: { name: "missing" } },
+  "owner.remove": { query: { name: "missing" } },
   "invitation.create": { body: { role: "client" }, code: "DISTER_ERR_CONFLICT" },
   "invitation.use": { body: { name: "n", role: "client", secret: root.secret }, code: "DISTER_ERR_DENIED" },
   "certificate.issue": { query: { key: "k" }, code: "DISTER_ERR_DENIED" },
   "certificate.rotate": { code: "DISTER_ERR_CONFLICT" },
   "machine.list": {},
   "machine.leave": { body: {}, code: "DISTER_ERR_DENIED" },
-  "machine.setMode": { body: { name: "node1", mode: "active" }, waiting: { query: { wait: "60000" } } },
+  "machine.setMode": {
+    query: { name: "node1" },
+    body: { mode: "active" },
+    waiting: { query: { name: "node1", waitMs: "60000" } },
+  },
   "member.list": poll({}),
-  "member.add": { body: ["127.0.0.1:1"], code: "DISTER_ERR_PEER_UNREACHABLE" },
-  "member.remove": { body: ["missing"], code: "DISTER_ERR_INVALID" },
+  "member.add": { body: { addresses: ["127.0.0.1:1"] }, code: "DISTER_ERR_PEER_UNREACHABLE" },
+  "member.remove": { query: { name: "missing" }, code: "DISTER_ERR_INVALID" },
   "cluster.upgrade": { code: "DISTER_ERR_STATE_VERSION" },
   "cluster.transfer": { body: { to: "missing" }, code: "DISTER_ERR_INVALID" },
   "cluster.status": {},
@@ -155,8 +164,8 @@ const VARYING: readonly OperationName[] = [
 ];
 /** A client node answers these itself, after a server has verified the right with another read. */
 const VERIFIED_BY_READ: readonly OperationName[] = ["cluster.status", "node.metrics"];
-/** It answers these from its cache, whose watch a server refuses. */
-const CACHED = /^(?:service\.get|balance\.)/;
+/** It answers these from its cache or by polls, which begin with a request for the state that a server refuses. */
+const CACHED = /^(?:service\.get|watch\.follow|balance\.)/;
 
 const CASES = Object.entries(TRANSPORTS).flatMap(([transport, start]) => [
   { name: `${transport}, at a member`, start, at: member },
@@ -220,7 +229,7 @@ const comparable = (value: unknown): string =>
 describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
   const { code, waiting, ...input } = SAMPLES[operation] as Sample<never>;
   const { needs, reply, waitMs, stream } = operationNamed(operation);
-  const { effect, routes } = ROUTES[operation];
+  const { effect, route } = ROUTES[operation];
   // The sample has one transport of each kind of node, and differs between the operations.
   const seed = Object.keys(ROUTES).indexOf(operation);
   const transports = [member, client].flatMap((node, nth) =>
@@ -235,17 +244,17 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
   it("has the same reply, audit line, and metric at every transport", async () => {
     const outcomes = new Set<string>();
     for (const transport of transports) {
-      const body = operation === "lease.end" ? { body: [await newLease()] } : {};
-      const { received, statuses, audit } = await observe(transport, sent(root.secret, body));
+      const more = operation === "lease.end" ? { query: { id: await newLease() } } : {};
+      const { received, statuses, audit } = await observe(transport, sent(root.secret, more));
       expect(received.code, transport.name).toBe(carries(transport, operation) ? code : "DISTER_ERR_ROUTE");
       expect(statuses, transport.name).toEqual([received.status]);
-      if (received.status === 200) expect(reply.safeParse(received.data).error, transport.name).toBeUndefined();
+      if (received.code === undefined) expect(reply.safeParse(received.data).error, transport.name).toBeUndefined();
       const isAdministrative = /^(?:token.list|role.list|audit.list|cluster.snapshot|certificate.issue)$/.test(
         operation,
       );
       const isAudited = effect === "command" || effect === "once" || isAdministrative;
       expect(audit, transport.name).toMatchObject(
-        isAudited ? [{ token: root.id, call: routes[0], outcome: received.code ?? "ok" }] : [],
+        isAudited ? [{ token: root.id, call: route, outcome: received.code ?? "ok" }] : [],
       );
       if (!VARYING.includes(operation)) outcomes.add(comparable({ received, audit }));
     }
@@ -260,11 +269,11 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
       ];
       for (const { secret, token, status, code } of operation === "token.self" ? callers.slice(0, 1) : callers) {
         for (const transport of sampleOf(transports, 1, seed + status)) {
-          const cached = CACHED.test(operation) ? "GET /watch" : routes[0];
-          const atClient = VERIFIED_BY_READ.includes(operation) ? "GET /cluster/status" : cached;
-          const call = transport.at === client ? atClient : routes[0];
+          const cached = CACHED.test(operation) ? "GET /api/v1/watch/state" : route;
+          const atClient = VERIFIED_BY_READ.includes(operation) ? "GET /api/v1/cluster/status" : cached;
+          const call = transport.at === client ? atClient : route;
           expect(await observe(transport, sent(secret)), transport.name).toMatchObject({
-            received: { status, code, data: null, hasLogId: false },
+            received: { status, code, data: undefined, hasLogId: false },
             statuses: [status],
             audit: [{ token, call, outcome: code }],
           });
@@ -285,7 +294,7 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
           if (isWatch) expect(JSON.stringify(received.data), transport.name).toMatch(/"compacted":true|:"compacted"/);
         }
         if (isWatch) continue;
-        const ahead = sent(root.secret, { query: { ...atPosition(input.query), minIndex: FUTURE } });
+        const ahead = sent(root.secret, { query: { ...atPosition(input.query), minLogId: FUTURE } });
         expect((await observe(transport, ahead)).received.code, transport.name).toBe("DISTER_ERR_INVALID");
       }
     });
@@ -313,7 +322,7 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
 it("the waits of a client node end when it is cut off", async () => {
   const call = await TRANSPORTS.HTTP(client.url, {
     operation: "kv.value",
-    query: { k: "a", index: cluster.state.appliedLogId(), wait: 600_000 },
+    query: { key: "a", from: cluster.state.appliedLogId(), waitMs: 600_000 },
     secret: root.secret,
   });
   await until(async () => (await openRequests()) === 2);

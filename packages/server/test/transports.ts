@@ -1,12 +1,12 @@
 import { once } from "node:events";
-import { type ApiReply, type OperationName, ROUTES, SOCKET_PROTOCOL } from "@dister/types/internal";
+import { type CallParameters, type OperationName, requestTarget, SOCKET_PROTOCOL } from "@dister/types/internal";
 import { operationNamed } from "@dister/types/internal/api";
 import { WebSocket } from "ws";
 
 /** A call as every transport can send it. */
 export interface Sent {
   readonly operation: OperationName;
-  readonly query?: Readonly<Record<string, string | number | undefined>>;
+  readonly query?: CallParameters;
   readonly body?: unknown;
   readonly secret?: string | undefined;
 }
@@ -35,18 +35,9 @@ export const TRANSPORTS = {
   "a WebSocket, by name": (url, sent) => overSocket(url, sent, true),
 } satisfies Record<string, Transport>;
 
-function httpForm({ operation, query: { k, ...query } = {} }: Sent): { method: string; path: string } {
-  const [method, path] = ROUTES[operation].route.split(" ") as [string, string];
-  const all = path.endsWith("*") || k === undefined ? query : { k, ...query };
-  const search = new URLSearchParams(
-    Object.entries(all).map(([name, value]): [string, string] => [name, String(value)]),
-  );
-  return { method, path: `${path.replace("*", String(k))}?${search.toString()}` };
-}
-
 async function overHttp(url: string, sent: Sent): Promise<Started> {
-  const { method, path } = httpForm(sent);
-  const { bare, stream } = operationNamed(sent.operation);
+  const { method, path } = requestTarget(sent.operation, sent.query);
+  const { mediaType, stream } = operationNamed(sent.operation);
   const leaving = new AbortController();
   const headers = {
     ...(sent.secret !== undefined && { authorization: `Bearer ${sent.secret}` }),
@@ -65,10 +56,9 @@ async function overHttp(url: string, sent: Sent): Promise<Started> {
       return { status, data: { events: events.slice(0, 1) } };
     }
     const text = await response.text();
-    if (status === 200 && bare !== undefined)
-      return { status, data: bare.includes("json") ? JSON.parse(text) : text, hasLogId, ...mark };
-    const { code, data } = JSON.parse(text) as ApiReply;
-    return { status, code, data, hasLogId, ...mark };
+    if (!response.ok) return { status, code: JSON.parse(text).code, data: undefined, hasLogId, ...mark };
+    const data = status === 204 ? null : mediaType === undefined ? JSON.parse(text) : text;
+    return { status, data, hasLogId, ...mark };
   };
   const received = fetch(url + path, { method, headers, body, signal: leaving.signal }).then(receive);
   return {
@@ -81,11 +71,11 @@ async function overHttp(url: string, sent: Sent): Promise<Started> {
 
 async function overSocket(url: string, sent: Sent, isByName: boolean): Promise<Started> {
   const { operation: op, query, body, secret } = sent;
-  const socket = new WebSocket(`${url}/ws`, isByName ? [SOCKET_PROTOCOL] : [], {
+  const socket = new WebSocket(`${url}/api/v1/ws`, isByName ? [SOCKET_PROTOCOL] : [], {
     headers: secret === undefined ? {} : { authorization: `Bearer ${secret}` },
   });
   await once(socket, "open");
-  socket.send(JSON.stringify(isByName ? { id: 1, op, query, body } : { id: 1, ...httpForm(sent), body }));
+  socket.send(JSON.stringify(isByName ? { id: 1, op, query, body } : { id: 1, ...requestTarget(op, query), body }));
   const received = once(socket, "message").then(([frame]): Received => {
     const { status, code, data, logId, cluster, events } = JSON.parse(String(frame).split("\n")[0]!);
     if (events !== undefined) return { status: 200, data: { events: events.slice(0, 1) } };

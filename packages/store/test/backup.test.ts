@@ -258,10 +258,10 @@ test("the head and the end of a backup match the bytes in docs/formats/backup.md
   const expected = [
     "44495354 4552424b 00000006 000000d1",
     Buffer.from(text).toString("hex"),
-    "030f0712",
+    "e27bc407",
     "00000005 6368756e6b",
     "00000000 00000001 000000000000011e",
-    "5b4e9a46794bb91e692ec03937614706ae01a627f5f9ab716867209d7a2344a8",
+    "2584fe8f44aa2e17a062012e3f239a22156d4e59637cf1ff5c29669e75b5a743",
   ];
   expect(Buffer.concat(parts).toString("hex")).toBe(expected.join("").replaceAll(" ", ""));
 });

@@ -57,7 +57,7 @@ const instance = fc
       local: fc.constant("10.0.0.1"),
       meta: fc.constantFrom<Record<string, string>>({ a: "x" }, { b: "c" }),
     },
-    { requiredKeys: ["id", "host", "interval", "timeout", "rise", "fall"], noNullPrototype: true },
+    { requiredKeys: ["id", "host", "intervalMs", "timeoutMs", "rise", "fall"], noNullPrototype: true },
   )
   .map(({ draining, ...fields }) => (draining && fields.lease ? { ...fields, draining } : fields))
   .map(({ pass, ...fields }) => (pass === undefined || fields.checks ? fields : { ...fields, pass }) as InstanceConfig);
@@ -71,9 +71,9 @@ const varied = fc
       lastResort,
       slowStartMs: fc.constantFrom("0", "1000"),
       forgetMs: fc.constant("60000"),
-      node: instances,
+      instances,
     },
-    { requiredKeys: ["name", "type", "node"], noNullPrototype: true },
+    { requiredKeys: ["name", "type", "instances"], noNullPrototype: true },
   )
   .map(
     ({ type, ...fields }) =>

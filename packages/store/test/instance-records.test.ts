@@ -129,7 +129,9 @@ describe("the history", () => {
     await run(store, { type: "leaseEnd", leases: [lease], isExpiry: true });
     const changes = events.filter((event) => event.type === "service");
     expect(changes.map(({ instances }) => instances.map(({ id }) => id).join())).toEqual(["1", "2", "3", "4", "3"]);
-    expect(changes.flatMap(({ service, previous }) => [service, previous].filter((one) => "node" in one!))).toEqual([]);
+    expect(
+      changes.flatMap(({ service, previous }) => [service, previous].filter((one) => "instances" in one!)),
+    ).toEqual([]);
   });
 
   test("leases that end together change each service once", async () => {
@@ -171,13 +173,13 @@ test("every registration that the schema accepts is stored, and is equal after a
   const service = fc.record(
     {
       name: fc.constantFrom("__proto__", "a.b:c", "x".repeat(128)),
-      type: fc.constant("web"),
-      node: fc.array(instance, { maxLength: 2 }),
+      type: fc.constant("http"),
+      instances: fc.array(instance, { maxLength: 2 }),
       lastResort: fc.boolean(),
       slowStartMs: number,
       forgetMs: number,
     },
-    { requiredKeys: ["name", "node"] },
+    { requiredKeys: ["name", "instances"] },
   );
   const accepted = fc.sample(service, sampleSize(1_000)).flatMap((one): ServiceSpec[] => {
     const { data } = ServiceSpecSchema.safeParse(one);

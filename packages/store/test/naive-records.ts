@@ -21,7 +21,7 @@ export function find(service: Service | null, id: string): ServiceInstance | nul
 
 export function recordOf(service: Service | null): ServiceRecord | null {
   if (service === null) return null;
-  const { node: _node, ...record } = service;
+  const { instances: _instances, ...record } = service;
   return record;
 }
 

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { FallbackTransport } from "./fallback-transport.ts";
 import type { Attempt, Outcome } from "./transport.ts";
 
-const REPLY = { result: 1, message: "ok", data: null } as const;
+const REPLY = { data: null } as const;
 
 /** A node that is silent until `answer` is called. */
 function silentNode(url: string) {

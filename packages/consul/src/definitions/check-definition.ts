@@ -36,7 +36,7 @@ const TARGETS: Readonly<Record<string, (fields: Fields) => CheckInput>> = {
   HTTP: httpTarget,
   TCP: (fields) => ({ type: "tcp", ...addressOf(fields, "TCP"), ...tlsOf(fields, "TCPUseTLS") }),
   GRPC: (fields) => ({ type: "grpc", ...addressOf(fields, "GRPC"), ...tlsOf(fields, "GRPCUseTLS") }),
-  TTL: (fields) => ({ type: "ttl", ttl: fields.durationMs("TTL") }),
+  TTL: (fields) => ({ type: "ttl", ttlMs: fields.durationMs("TTL") }),
   Args: (fields) => scriptTarget(fields.texts("Args")),
   ScriptArgs: (fields) => scriptTarget(fields.texts("ScriptArgs")),
   Script: (fields) => scriptTarget(["/bin/sh", "-c", fields.text("Script")!]),

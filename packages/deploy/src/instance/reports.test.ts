@@ -36,23 +36,23 @@ test.for<[string, object, string | undefined]>([
   expect(outcomeOf(status(fields), SITUATION)).toEqual({ runId: "run2", result });
 });
 
-test.for<[string, object, number | string, string]>([
-  ["serves", { isHealthy: true }, 1, "passes"],
+test.for<[string, object, string, string]>([
+  ["serves", { isHealthy: true }, "passing", "passes"],
   ["serves an outdated version", { isHealthy: true, ...REFUSAL }, "warning", "outdated"],
-  ["is scaled to 0", { count: 0 }, 1, "no process to run"],
-  ["has no version yet", { count: 0, target: undefined }, 0, "starting"],
-  ["fetches its first release", { count: 0, isFetching: true, ...REFUSAL }, 0, "fetching"],
-  ["cannot fetch it", REFUSAL, 0, "no such tag"],
-  ["stays idle because its first fetch has failed", { count: 0, ...REFUSAL }, 0, "no such tag"],
-  ["starts a process while it fetches", { isFetching: true, processes: [STARTING] }, 0, "starting"],
-  ["fails its check", { processes: [CRASHED, { state: "failing", output: "status 503" }] }, 0, "status 503"],
-  ["has crashed", CRASH_LOOP, 0, "exited with code 1"],
+  ["is scaled to 0", { count: 0 }, "passing", "no process to run"],
+  ["has no version yet", { count: 0, target: undefined }, "critical", "starting"],
+  ["fetches its first release", { count: 0, isFetching: true, ...REFUSAL }, "critical", "fetching"],
+  ["cannot fetch it", REFUSAL, "critical", "no such tag"],
+  ["stays idle because its first fetch has failed", { count: 0, ...REFUSAL }, "critical", "no such tag"],
+  ["starts a process while it fetches", { isFetching: true, processes: [STARTING] }, "critical", "starting"],
+  ["fails its check", { processes: [CRASHED, { state: "failing", output: "status 503" }] }, "critical", "status 503"],
+  ["has crashed", CRASH_LOOP, "critical", "exited with code 1"],
 ])("the health of a worker that %s", ([, fields, expected, text]) => {
   expect(healthOf(status(fields), false)).toEqual({ status: expected, output: expect.stringContaining(text) });
 });
 
 test("an idle instance with a port gets no callers", () => {
-  expect(healthOf(status({ count: 0 }), true).status).toBe(0);
+  expect(healthOf(status({ count: 0 }), true).status).toBe("critical");
 });
 
 test("the refusal of the stored version is a hint, except during the trial of another version", () => {

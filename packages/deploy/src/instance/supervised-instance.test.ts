@@ -147,7 +147,7 @@ describe("the report of an instance", () => {
       ...{ isHealthy: true, isChanging: false, canCompare: true, overrides: ["stop-timeout"], problems: [] },
     });
     expect(health).toHaveBeenLastCalledWith(
-      { name: "shop", id: "vm1", check: "processes", status: 1, output: expect.any(String) },
+      { name: "shop", id: "vm1", check: "processes", status: "passing", output: expect.any(String) },
       { signal: expect.any(AbortSignal) },
     );
     expect(txn.mock.lastCall![0].then![0]).not.toHaveProperty("autoPurge");
@@ -260,6 +260,11 @@ test("the watch of the cluster's verdict is repeated after an error, and ends wi
 
 test.for([
   ["the end of its lease", new DisterError("DISTER_ERR_INVALID", { field: "id" }), "registers again"],
+  [
+    "the removal of the instance",
+    new DisterError("DISTER_ERR_INSTANCE_NOT_FOUND", { name: "shop", id: "vm1" }),
+    "registers again",
+  ],
   ["any other refusal", DENIED, "no right"],
 ] as const)("a fresh machine outlives %s between its registration and its first health", async ([, error, line]) => {
   const { site, open, health, refused, logged } = await ready();

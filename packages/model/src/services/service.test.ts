@@ -99,16 +99,16 @@ describe("a service in a reply", () => {
     expect(shown.instances[0]).toEqual({
       ...config.instances[0],
       ...numbers,
-      status: 0,
+      inUse: false,
       lastResort: true,
       state: "critical",
       since: "2026-09-21T14:13:20.000Z",
     });
-    expect(Object.keys(shown).sort()).toEqual(["name", "node", "type"]);
+    expect(Object.keys(shown).sort()).toEqual(["instances", "name", "type"]);
     const calm = viewService(stored(config, { health: "unknown", statusChangedAtMs: 0, sinceMs: 0 }));
     expect(calm).toEqual({
       ...config,
-      instances: [{ ...config.instances[0], ...numbers, status: 0, state: "unknown" }],
+      instances: [{ ...config.instances[0], ...numbers, inUse: false, state: "unknown" }],
     });
   });
 });
@@ -178,17 +178,17 @@ describe("the identity of an instance", () => {
 
 it("the audience of a secret depends exactly on type, host, port, url, user, script, tls, verify, method, and member (X11)", () => {
   const [instance] = FULL.instances as [ServiceInstance];
-  const audience = secretAudience("web", instance);
+  const audience = secretAudience("http", instance);
   expect(secretAudience("tcp", instance)).not.toBe(audience);
   for (const field of ["host", "port", "url", "user", "script", "tls", "verify", "method", "member"]) {
     for (const value of ["another", undefined, ""]) {
       const { [field as "host"]: before, ...other } = instance;
       if (before === value) continue;
       const changed = value === undefined ? other : { ...other, [field]: value };
-      expect(secretAudience("web", changed as ServiceInstance), `${field} ${value}`).not.toBe(audience);
+      expect(secretAudience("http", changed as ServiceInstance), `${field} ${value}`).not.toBe(audience);
     }
   }
-  expect(secretAudience("web", { ...instance, pass: "p", headers: "h", database: "d", weight: "1" })).toBe(audience);
+  expect(secretAudience("http", { ...instance, pass: "p", headers: "h", database: "d", weight: "1" })).toBe(audience);
 });
 
 it.each([

@@ -5,7 +5,7 @@ import { decodeForwarded, type Forwarded } from "../transport/forwarded.ts";
 import { Forwarder } from "./forwarder.ts";
 import type { Servers } from "./servers.ts";
 
-const REPLY = Buffer.from(JSON.stringify({ status: 200, body: { result: 1, message: "ok", data: null } }));
+const REPLY = Buffer.from(JSON.stringify({ status: 200, body: { data: null } }));
 
 /** The first attempt of a wait of 10 s fails with an error after 8 s. */
 async function callsAfter(error: DisterError): Promise<{ attempts: Forwarded[]; canceled: number[] }> {
@@ -27,7 +27,7 @@ async function callsAfter(error: DisterError): Promise<{ attempts: Forwarded[]; 
   };
   const forwarder = new Forwarder({ servers, clock, leader: () => null, minLogId: () => 0, session: "s" });
   const wait = { ms: 10_000, signal: new AbortController().signal };
-  const sent = forwarder.send({ operation: "lock.acquire", route: "POST /lock", query: {}, secret: undefined, wait });
+  const sent = forwarder.send({ operation: "lock.acquire", query: {}, secret: undefined, wait });
   await new Promise(setImmediate);
   clock.advance(1_000);
   await sent;

@@ -126,7 +126,7 @@ class Bench {
     else this.calls.push(`${operation}${query["leave"] ? " leave" : ""}`);
     if (this.isCutOff || this.isFailing) throw NO_SERVER;
     if (this.revoked.has(secret)) throw new DisterError("DISTER_ERR_TOKEN", { got: "a revoked token" });
-    const name = query["k"] ?? query["service"];
+    const name = query["key"] ?? query["service"];
     const own = this.#history.filter(
       (event) => name === "*" || ("key" in event ? event.key : "name" in event && event.name) === name,
     );
@@ -134,7 +134,7 @@ class Bench {
     const events = own.filter(({ logId }) => logId > Number(query["from"] ?? changed - 1));
     const logId = operation === "subscriber.acknowledge" ? changed : this.logId;
     const data = { compacted: false, events, logId, next: null, cluster: "K" };
-    const reply: Reply = { status: 200, logId: undefined, body: { result: 1, message: "ok", data } };
+    const reply: Reply = { status: 200, logId: undefined, body: { data } };
     return reply as Reply<OperationReply<Name>>;
   };
 
@@ -210,7 +210,7 @@ describe("local reads of a client node whose heartbeat has failed while a server
     for (const key of ["a", "b"]) bench.put(key, "1");
     for (const key of ["a", "b"]) await bench.value(key);
     for (const key of ["a", "b"]) bench.put(key, "2");
-    [...bench.waiting].find(({ query }) => query["k"] === "b")!.answer();
+    [...bench.waiting].find(({ query }) => query["key"] === "b")!.answer();
     await bench.pass(1);
     await bench.fail();
     return bench;
@@ -251,7 +251,7 @@ describe("local reads of a client node whose heartbeat has failed while a server
 describe("the cache of a client node", () => {
   it("acknowledges a drain only when it has the change", async () => {
     const bench = await Bench.start();
-    const positions = () => [...bench.waiting].flatMap(({ query }) => (query["logid"] ? Number(query["logid"]) : []));
+    const positions = () => [...bench.waiting].flatMap(({ query }) => (query["logId"] ? Number(query["logId"]) : []));
     const registered = bench.register("web", "active");
     await bench.service("web");
     expect(positions()).toEqual([registered]);
@@ -324,7 +324,7 @@ describe("the cache of a client node", () => {
     bench.put("a", "1");
     for (const key of ["a", "b"]) await bench.value(key);
     bench.put("b", "2");
-    [...bench.waiting].find(({ query }) => query["k"] === "b")!.answer();
+    [...bench.waiting].find(({ query }) => query["key"] === "b")!.answer();
     await bench.pass(1);
     await bench.cutOff();
     expect([await bench.value("a"), await bench.value("b"), await bench.value("a")]).toEqual(["1", "2", "1"]);

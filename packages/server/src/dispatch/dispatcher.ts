@@ -97,7 +97,7 @@ export class Dispatcher {
     } catch (error) {
       reply = await this.#sendFailure(call, error);
     }
-    this.#count(request, reply.status, startMs);
+    this.#count(request, request.sentStatus ?? reply.status, startMs);
     this.#end(request);
   }
 

@@ -4,7 +4,7 @@ import { jsonChunks, LazyFields, share } from "./json-chunks.ts";
 const textOf = (value: unknown): string => [...jsonChunks(value)].join("");
 
 it.each([
-  ["a small reply", { result: 1, message: "ok", data: null }],
+  ["a small reply", { data: null }],
   ["empty lists and objects", { a: [], b: {}, c: "", filler: "x".repeat(5_000) }],
   ["a long text of control characters and quotes", ['\u0001"\\\n'.repeat(50_000)]],
   ["surrogate pairs at every position", ["🗝".repeat(10_000), `a${"🗝".repeat(10_000)}`]],

@@ -85,6 +85,8 @@ export interface ApiRequest {
    * @throws DisterError `DISTER_ERR_ACCOUNT`, `DISTER_ERR_TOO_LARGE` if nothing was sent.
    */
   send(reply: Reply): Promise<void> | void;
+  /** Set if the transport has sent another status than that of the reply. */
+  readonly sentStatus?: number | undefined;
 }
 
 /** The abort reason when a caller is gone. All signals share this one object, because thousands of callers can leave at once. */

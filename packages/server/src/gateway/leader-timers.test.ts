@@ -47,7 +47,7 @@ const TIMERS: Record<string, (bench: LeaderBench) => Promise<() => boolean>> = {
   },
   "the removal of a critical instance": async (bench) => {
     await bench.register(workers(["a"], { forgetMs: TIMER_MS }));
-    await bench.report({ name: "mailer", id: "a", status: 0 });
+    await bench.report({ name: "mailer", id: "a", status: "critical" });
     return () => bench.state.service("mailer")!.instances.length === 0;
   },
   "the time limit of a silent instance": async (bench) => {

@@ -93,11 +93,11 @@ export class Reads {
     return logId <= state.appliedLogId();
   }
 
-  /** As {@link includes}, for the parameter `minIndex`. @throws DisterError `DISTER_ERR_INVALID` instead of returning false. */
+  /** As {@link includes}, for the parameter `minLogId`. @throws DisterError `DISTER_ERR_INVALID` instead of returning false. */
   async applied(logId: LogId): Promise<void> {
     if (await this.includes(logId)) return;
     const allowed = `a log id of this cluster, at most ${this.#parts.state.appliedLogId()}`;
-    throw new DisterError("DISTER_ERR_INVALID", { field: "minIndex", got: logId, allowed });
+    throw new DisterError("DISTER_ERR_INVALID", { field: "minLogId", got: logId, allowed });
   }
 
   /**

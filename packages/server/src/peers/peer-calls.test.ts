@@ -1,14 +1,6 @@
 import type { MemoryPeer } from "@dister/testing";
 import { until } from "@dister/testing/internal";
-import {
-  type ErrorCode,
-  isDisterError,
-  type NodeInfo,
-  type PeerRpc,
-  ROLE,
-  ROUTES,
-  type Role,
-} from "@dister/types/internal";
+import { type ErrorCode, isDisterError, type NodeInfo, type PeerRpc, ROLE, type Role } from "@dister/types/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { MemoryCluster, request, type TestNode } from "../../test/memory-cluster.ts";
 import { encodeForwarded } from "../transport/forwarded.ts";
@@ -81,21 +73,21 @@ it("each call between nodes rejects malformed requests of an allowed caller", as
 it("B15: replies to client nodes never include passwords of checks", async () => {
   const [server] = await cluster.bootstrap(1);
   const node = { id: "db1", host: "127.0.0.1", port: "9", user: "u", pass: "hunter2", database: "d", intervalMs: 100 };
-  await request(server!, "POST", "/service", [{ name: "db", type: "pgsql", instances: [node] }]);
-  await request(server!, "DELETE", "/service", ["db"]);
-  await request(server!, "POST", "/service", [{ name: "db", type: "pgsql", instances: [node] }]);
+  await request(server!, "POST", "/api/v1/services?replace=true", [{ name: "db", type: "pgsql", instances: [node] }]);
+  await request(server!, "DELETE", "/api/v1/services/db");
+  await request(server!, "POST", "/api/v1/services?replace=true", [{ name: "db", type: "pgsql", instances: [node] }]);
   const client = await stranger(ROLE.client, server!);
   const answers = await Promise.all(METHODS.map((method) => outcomeOf(client, server!, method)));
   for (const [operation, query] of [
-    ["service.all", {}],
+    ["service.list", {}],
     ["service.get", { name: "db" }],
     ["check.list", { name: "db" }],
     ["watch.state", { service: "*", records: "1" }],
-    ["watch.changes", { service: "db", records: "1", previous: "1", from: "0", wait: "0" }],
+    ["watch.changes", { service: "db", records: "1", previous: "1", from: "0", waitMs: "0" }],
     ["cluster.status", {}],
     ["cluster.snapshot", {}],
   ] as const) {
-    const head = { id: 1, operation, route: ROUTES[operation].route, query, minLogId: 0 };
+    const head = { id: 1, operation, query, minLogId: 0 };
     const request = encodeForwarded(head, new Uint8Array(0));
     answers.push(await outcomeOf(client, server!, "client.request", request));
   }

@@ -36,6 +36,6 @@ test.each([
 ])("%s", async (_name, connection, headers, options, status) => {
   const socket = Object.defineProperties(new Socket(), Object.getOwnPropertyDescriptors(connection));
   const control = { authorizer: authorizerOf(false), clock: { wallMs: () => 0 }, ...options };
-  const auth = new RequestAuth(control, identifyCaller({ socket, headers }), "GET /kv");
+  const auth = new RequestAuth(control, identifyCaller({ socket, headers }), "GET /api/v1/keys");
   expect(await auth.require([])?.catch((error: DisterError) => error.httpStatus)).toBe(status);
 });

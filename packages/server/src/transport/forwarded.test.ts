@@ -24,7 +24,7 @@ it("a client node cannot cancel the request of another one with the same ids", a
     adapter: () => Promise.reject(new Error("no adapter")),
     agents: { identify: () => ({ id: "", name: "", address: "" }), join: async () => "" },
   });
-  const head = { id: 1, operation: "kv.value", route: "GET /kv", query: {}, minLogId: 0 };
+  const head = { id: 1, operation: "kv.value", query: {}, minLogId: 0 };
   const own = new AbortController().signal;
   const other = new AbortController().signal;
   void requests.answer(encodeForwarded(head, new Uint8Array(0)), { id: "client", ip: "127.0.0.1" } as NodeInfo, own);

@@ -43,6 +43,7 @@ export class HttpExchange implements ApiRequest {
   query: unknown;
   readonly caller: Caller;
   readonly account: CallAccount;
+  sentStatus: number | undefined;
   protected readonly listener: HttpListener;
   readonly #request: IncomingMessage;
   protected readonly response: ServerResponse;
@@ -144,7 +145,10 @@ export class HttpExchange implements ApiRequest {
     // These replies can contain new secrets, so they must not be cached.
     if (ROUTES[this.operation].effect === "once") headers["cache-control"] = "no-store";
     const { content, mediaType } = this.#cachedBody === undefined ? this.contentOf(body) : {};
-    if (content === null) return this.listener.send(this.response, 204, headers, "");
+    if (content === null) {
+      this.sentStatus = 204;
+      return this.listener.send(this.response, this.sentStatus, headers, "");
+    }
     headers["content-type"] = mediaType ?? JSON_REPLY_TYPE;
     const payload = mediaType === undefined ? this.#json(content) : bareBytes(content, body.encoding);
     this.listener.send(this.response, status, headers, payload);

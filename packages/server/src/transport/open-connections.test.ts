@@ -57,7 +57,7 @@ it("a liveness probe is answered while all other requests wait for their turn", 
   const busy = { isBusy: true, next: () => new Promise<void>(() => {}) };
   const paths: string[] = [];
   const { open } = await serve(({ url }, response) => response.end(String(paths.push(url!))), undefined, busy);
-  (await open()).write(get("/balance"));
+  (await open()).write(get("/api/v1/services"));
   const probe = await open();
   probe.write(get("/health/live"));
   await once(probe, "data");

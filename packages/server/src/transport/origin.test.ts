@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { allowedOrigin } from "./origin.ts";
 
 function check(host: string, hosts: string[] = []): () => unknown {
-  const request = Object.assign(new IncomingMessage(new Socket()), { headers: { host }, url: "/kv?k=a" });
+  const request = Object.assign(new IncomingMessage(new Socket()), { headers: { host }, url: "/api/v1/values/a" });
   return () => allowedOrigin(request, { hosts, origins: [] });
 }
 

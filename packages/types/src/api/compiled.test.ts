@@ -4,8 +4,25 @@ import { compiled } from "./compiled.ts";
 import { OPERATIONS } from "./operations.ts";
 import { RequestIdSchema, SocketMessageSchema } from "./socket.ts";
 
-const VALUES = [undefined, null, "", "0", "1", "20000", "local", "a:1", "/kv", "GET", "AUTH", "\0", 1, -1, [], {}];
-const STARTS = [{}, { k: "a" }, { key: "a" }, { name: "a" }, { id: "1" }, { id: 1, op: "kv.value" }];
+const VALUES = [
+  undefined,
+  null,
+  "",
+  "0",
+  "1",
+  "20000",
+  "local",
+  "a:1",
+  "/api/v1/keys",
+  "GET",
+  "AUTH",
+  "\0",
+  1,
+  -1,
+  [],
+  {},
+];
+const STARTS = [{}, { name: "a", id: "b" }, { key: "a" }, { name: "a" }, { id: "1" }, { id: 1, op: "kv.value" }];
 
 /** Objects with each value in each field of a schema, and in unknown ones. */
 function* inputsOf(schema: z.ZodType): Generator {

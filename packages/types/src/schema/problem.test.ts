@@ -123,7 +123,7 @@ describe("the first problem of an input", () => {
       ServicesSchema,
       [{ name: "a", type: "tcp", instances: [{ host: "h", port: 1, password: "hunter2" }] }],
     ],
-    ["one level too high", ServicesSchema, [{ name: "a", type: "tcp", node: { pass: "hunter2" } }]],
+    ["one level too high", ServicesSchema, [{ name: "a", type: "tcp", instances: { pass: "hunter2" } }]],
     ["in an address", ServicesSchema, [{ name: "a", type: "http", instances: [{ url: "ftp://me:hunter2@host/" }] }]],
     ["in the body of a check", ServicesSchema, [{ name: "a", type: "http", instances: [{ body: "hunter2\0" }] }]],
     [
@@ -175,7 +175,7 @@ describe("a validation error of a service", () => {
     ["an address of IPv6", { url: "http://[::1]:81/" }, '"[::1]:81"'],
   ])("a validation error identifies the instance by %s", (_what, node, name) => {
     expect(messageOf(ServicesSchema, [{ name: "a", type: "http", instances: [{ ...node, rise: 0 }] }])).toBe(
-      `invalid 0.node.0.rise (service "a", instance ${name}): got 0, expected a count from 1 to 100`,
+      `invalid 0.instances.0.rise (service "a", instance ${name}): got 0, expected a count from 1 to 100`,
     );
   });
 
@@ -184,7 +184,7 @@ describe("a validation error of a service", () => {
     (schema) => {
       for (const node of [5, "x", null, []]) {
         expect(messageOf(schema, [{ name: "a", type: "http", instances: [node] }])).toMatch(
-          /^invalid 0\.node\.0 \(service "a"\): got .*, expected object$/,
+          /^invalid 0\.instances\.0 \(service "a"\): got .*, expected object$/,
         );
       }
     },

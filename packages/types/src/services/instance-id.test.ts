@@ -5,9 +5,9 @@ import { instanceAddress, instanceIds } from "./instance-id.ts";
 import { ServiceSpecSchema } from "./service-schema.ts";
 
 const read = (type: ServiceType, instances: object[]) => ServiceSpecSchema.safeParse({ name: "s", type, instances });
-const ids = (type: ServiceType, ...node: object[]) => read(type, node).data?.instances.map(({ id }) => id);
-const problem = (type: ServiceType, ...node: object[]) => {
-  const { error } = read(type, node);
+const ids = (type: ServiceType, ...instances: object[]) => read(type, instances).data?.instances.map(({ id }) => id);
+const problem = (type: ServiceType, ...instances: object[]) => {
+  const { error } = read(type, instances);
   return error?.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; ");
 };
 
@@ -31,7 +31,7 @@ describe("the id of an instance", () => {
 
   it("the default id of an http check is the address in its URL, with the default port", () => {
     const urls = ["http://a/x", "https://b/", "http://c:8080/", "http://[::1]/", "http://A.b:80/?q#f", "https://é/"];
-    expect(ids("web", ...urls.map((url) => ({ url })))).toEqual([
+    expect(ids("http", ...urls.map((url) => ({ url })))).toEqual([
       "a:80",
       "b:443",
       "c:8080",
@@ -40,7 +40,7 @@ describe("the id of an instance", () => {
       "xn--9ca:443",
     ]);
     // The address of the instance takes precedence, because its users connect to it.
-    expect(ids("web", { url: "http://checks/", host: "h", port: 1 }, { url: "http://checks/", host: "g" })).toEqual([
+    expect(ids("http", { url: "http://checks/", host: "h", port: 1 }, { url: "http://checks/", host: "g" })).toEqual([
       "h:1",
       "g",
     ]);
@@ -57,7 +57,7 @@ describe("the id of an instance", () => {
   it("instances with the same address get numbered ids, independent of other instances", () => {
     const twin = { host: "h", port: 1 };
     expect(ids("tcp", twin, twin, { host: "g", port: 1 }, twin)).toEqual(["h:1", "h:1#2", "g:1", "h:1#3"]);
-    expect(ids("web", { url: "http://h/a" }, { url: "http://h/b" })).toEqual(["h:80", "h:80#2"]);
+    expect(ids("http", { url: "http://h/a" }, { url: "http://h/b" })).toEqual(["h:80", "h:80#2"]);
   });
 
   it("a default id yields to an equal configured id at any position", () => {
@@ -80,7 +80,7 @@ describe("the id of an instance", () => {
 
   it("a repeated id is rejected with the name of the field", () => {
     const twin = { id: "a", host: "h", port: 1 };
-    expect(problem("tcp", twin, { ...twin, id: "b" }, twin)).toBe("node.2.id: a unique id");
+    expect(problem("tcp", twin, { ...twin, id: "b" }, twin)).toBe("instances.2.id: a unique id");
   });
 
   it.each([
@@ -96,7 +96,7 @@ describe("the id of an instance", () => {
     1,
     null,
   ])("the instance id %j is rejected", (id) => {
-    expect(problem("tcp", { id, host: "h", port: 1 })).toMatch(/^node\.0\.id: /);
+    expect(problem("tcp", { id, host: "h", port: 1 })).toMatch(/^instances\.0\.id: /);
   });
 
   it.each(["a", "__proto__", "[::1]:80#2", "é/ö?", "\u{1F600}", "x".repeat(LIMITS.instanceIdCharsMax)])(
@@ -109,13 +109,13 @@ describe("the id of an instance", () => {
   it("an id from the longest address is within the limit, and a longer address is rejected", () => {
     const longest = "h".repeat(255);
     expect(ids("tcp", { host: longest, port: 65_535 })![0]!.length).toBeLessThanOrEqual(LIMITS.instanceIdCharsMax);
-    expect(ids("web", { url: `http://${longest}/` })).toEqual([`${longest}:80`]);
-    expect(problem("web", { url: `http://${longest}h/` })).toMatch(/^node\.0\.url: /);
+    expect(ids("http", { url: `http://${longest}/` })).toEqual([`${longest}:80`]);
+    expect(problem("http", { url: `http://${longest}h/` })).toMatch(/^instances\.0\.url: /);
   });
 
   it("an id from an address is also valid as a configured id: addresses have no control characters and spaces", () => {
     for (const host of ["a\u0001", "a\u007f", "a b", "a\u0085"]) {
-      expect(problem("tcp", { host, port: 1 }), JSON.stringify(host)).toMatch(/^node\.0\.host: /);
+      expect(problem("tcp", { host, port: 1 }), JSON.stringify(host)).toMatch(/^instances\.0\.host: /);
     }
   });
 

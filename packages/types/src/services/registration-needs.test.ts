@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { registrationNeeds } from "./registration-needs.ts";
 import { ServiceSpecSchema } from "./service-schema.ts";
 
-const CONNECTING = ["tcp", "web", "mysql", "pgsql", "redis", "grpc"];
+const CONNECTING = ["tcp", "http", "mysql", "pgsql", "redis", "grpc"];
 
 /** Each way to define a check of an instance's own address. */
 function definitionsFor(host: string): object[] {

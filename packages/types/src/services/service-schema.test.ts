@@ -127,36 +127,36 @@ describe("the type of a service", () => {
     ["grpc", { host: "h", port: 50_051, service: "shop.Cart" }],
     ["custom", { script: "/usr/local/bin/check --all" }],
     ["ttl", { host: "worker-1", ttlMs: 30_000 }],
-    ["web", { url: "http://h/", method: "head", headers: "a: b\nc: d", expect: "200-299,401", equals: "" }],
+    ["http", { url: "http://h/", method: "head", headers: "a: b\nc: d", expect: "200-299,401", equals: "" }],
   ])("the type %s is valid", (type, fields) => {
     expect(reads(type, fields)).toBe("");
   });
 
   it.each([
-    ["mysql", { host: "h", port: 1 }, "node.0.user"],
-    ["pgsql", { host: "h", port: 1, user: "" }, "node.0.user"],
-    ["redis", { port: 1 }, "node.0.host"],
-    ["grpc", { host: "h" }, "node.0.port"],
-    ["custom", {}, "node.0.script"],
-    ["ttl", { host: "h" }, "node.0.ttl"],
-    ["web", { url: "" }, "node.0.url"],
-    ["ttl", { host: "h", ttlMs: 99 }, "node.0.ttl"],
+    ["mysql", { host: "h", port: 1 }, "instances.0.user"],
+    ["pgsql", { host: "h", port: 1, user: "" }, "instances.0.user"],
+    ["redis", { port: 1 }, "instances.0.host"],
+    ["grpc", { host: "h" }, "instances.0.port"],
+    ["custom", {}, "instances.0.script"],
+    ["ttl", { host: "h" }, "instances.0.ttlMs"],
+    ["http", { url: "" }, "instances.0.url"],
+    ["ttl", { host: "h", ttlMs: 99 }, "instances.0.ttlMs"],
     ["ftp", { host: "h", port: 1 }, "type"],
-    ["web", { url: "http://h/", method: "CONNECT" }, "node.0.method"],
-    ["web", { url: "http://h/", headers: "transfer-encoding: chunked" }, "node.0.headers"],
-    ["web", { url: "http://h/", headers: "a: b\u0000" }, "node.0.headers"],
-    ["web", { url: "http://h/", headers: "a: 1\n".repeat(21) }, "node.0.headers"],
-    ["web", { url: "http://h/", expect: "20x" }, "node.0.expect"],
-    ["web", { url: "http://h/", expect: "299-200" }, "node.0.expect"],
-    ["web", { url: "http://h/", contains: "" }, "node.0.contains"],
-    ["web", { url: "http://h/a\r\nb" }, "node.0.url"],
-    ["redis", { host: "h", port: 1, pass: "a\r\nFLUSHALL" }, "node.0.pass"],
-    ["redis", { host: "h", port: 1, user: "a\n" }, "node.0.user"],
-    ["pgsql", { host: "h", port: 1, user: "u", database: "a\n" }, "node.0.database"],
-    ["grpc", { host: "h", port: 1, service: "a\u007f" }, "node.0.service"],
-    ["redis", { host: "h", port: 1, tls: "a b" }, "node.0.tls"],
-    ["redis", { host: "h", port: 1, tls: 1 }, "node.0.tls"],
-    ["web", { url: "https://h/", tls: true }, "node.0.tls"],
+    ["http", { url: "http://h/", method: "CONNECT" }, "instances.0.method"],
+    ["http", { url: "http://h/", headers: "transfer-encoding: chunked" }, "instances.0.headers"],
+    ["http", { url: "http://h/", headers: "a: b\u0000" }, "instances.0.headers"],
+    ["http", { url: "http://h/", headers: "a: 1\n".repeat(21) }, "instances.0.headers"],
+    ["http", { url: "http://h/", expect: "20x" }, "instances.0.expect"],
+    ["http", { url: "http://h/", expect: "299-200" }, "instances.0.expect"],
+    ["http", { url: "http://h/", contains: "" }, "instances.0.contains"],
+    ["http", { url: "http://h/a\r\nb" }, "instances.0.url"],
+    ["redis", { host: "h", port: 1, pass: "a\r\nFLUSHALL" }, "instances.0.pass"],
+    ["redis", { host: "h", port: 1, user: "a\n" }, "instances.0.user"],
+    ["pgsql", { host: "h", port: 1, user: "u", database: "a\n" }, "instances.0.database"],
+    ["grpc", { host: "h", port: 1, service: "a\u007f" }, "instances.0.service"],
+    ["redis", { host: "h", port: 1, tls: "a b" }, "instances.0.tls"],
+    ["redis", { host: "h", port: 1, tls: 1 }, "instances.0.tls"],
+    ["http", { url: "https://h/", tls: true }, "instances.0.tls"],
   ])("type %s with %j is rejected at %s", (type, fields, field) => {
     expect(reads(type, fields)).toBe(field);
   });
@@ -178,9 +178,9 @@ describe("a registration with very many errors is refused for the first one", ()
   const invalid = { id: " ", host: "/", url: "x", ...Object.fromEntries(numbers.map((name) => [name, "x"])) };
 
   it.each([
-    ["invalid instances", Array.from({ length: 10_000 }, () => invalid), /^invalid 0.node.0.id /],
-    ["invalid metadata", [node({ meta: fields("\u0000") })], /^invalid 0.node.0.meta .* at most 100 names$/],
-    ["unknown fields", [node(fields(0))], /^invalid 0.node.0 .* only known fields$/],
+    ["invalid instances", Array.from({ length: 10_000 }, () => invalid), /^invalid 0.instances.0.id /],
+    ["invalid metadata", [node({ meta: fields("\u0000") })], /^invalid 0.instances.0.meta .* at most 100 names$/],
+    ["unknown fields", [node(fields(0))], /^invalid 0.instances.0 .* only known fields$/],
   ])("%s", (_name, instances, message) => {
     expect(() => parseServices(ServicesSchema, [{ name: "s", type: "tcp", instances }])).toThrow(message);
   });

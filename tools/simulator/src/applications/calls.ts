@@ -61,7 +61,7 @@ export class Calls implements Workload {
     const world = this.#world;
     const { kv } = application.client;
     const bytes = Uint8Array.of(0xff, 0);
-    const misspelled = { timeoutMs: TIMEOUT_MS, ttlMs: 1_000 };
+    const misspelled = { timeoutMs: TIMEOUT_MS, ttl: 1_000 };
     const refused = await application.await(key, "options", kv.set(`${key}/option`, "", misspelled));
     if (!("error" in refused && isDisterError(refused.error, "DISTER_ERR_INVALID")))
       world.fail("options", "ttl is accepted");

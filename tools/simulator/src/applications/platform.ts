@@ -4,6 +4,7 @@ import type { Random } from "../simulation/random.ts";
 import { hostAt } from "./cluster.ts";
 import { Connection, type Route } from "./connection.ts";
 import type { Host } from "./host.ts";
+import type { HttpResponse } from "./http-response.ts";
 import type { Server } from "./server.ts";
 import type { HttpRequest } from "./transport.ts";
 
@@ -109,7 +110,7 @@ export class SimulatedPlatform {
         socket.dueMs = 0;
         socket.calls.delete(0);
         if (isOpen) {
-          for (const { id, result } of messagesOf(text)) if (result !== undefined) socket.calls.delete(id);
+          for (const { id, status } of messagesOf(text)) if (status !== undefined) socket.calls.delete(id);
           return listener.received(text);
         }
         isOpen = text === "opened";
@@ -126,7 +127,7 @@ export class SimulatedPlatform {
         if (!isOpen) throw new Error("the WebSocket is not open");
         for (const { id, op, method, query } of messagesOf(frame)) {
           if (method === "CANCEL") socket.calls.delete(id);
-          if (op !== undefined) socket.calls.set(id, op === "watch.follow" || Number(query?.wait) > 0);
+          if (op !== undefined) socket.calls.set(id, op === "watch.follow" || Number(query?.waitMs) > 0);
         }
         client.send(frame);
       },
@@ -151,7 +152,7 @@ export class SimulatedPlatform {
         received: (text) => {
           if (text === "opened") client.send(JSON.stringify(request));
           else if (text === "refused") fail({ code: "ECONNREFUSED", syscall: "connect" });
-          else resolve(new Response(text.slice(3), { status: Number(text.slice(0, 3)) }));
+          else resolve(responseOf(text));
         },
         closed: () => fail({ code: "ECONNRESET", syscall: "read" }),
       });
@@ -166,6 +167,13 @@ export class SimulatedPlatform {
   }
 }
 
+/** Converts a reply of the node, or the bare status of a proxy, to what `fetch` returns. */
+function responseOf(text: string): Response {
+  if (!text.startsWith("{")) return new Response("", { status: Number(text) });
+  const { body, ...init } = JSON.parse(text) as HttpResponse;
+  return new Response(body, init);
+}
+
 function greetingOf({ faults }: Route, isListening: boolean, isSocket: boolean): Greeting {
   if (faults.proxy > 0) return "502";
   if (faults.refused > 0 || !isListening) return "refused";
@@ -174,10 +182,10 @@ function greetingOf({ faults }: Route, isListening: boolean, isSocket: boolean):
 
 interface Message {
   readonly id: number;
-  readonly result?: number;
+  readonly status?: number;
   readonly op?: string;
   readonly method?: string;
-  readonly query?: { readonly wait?: number };
+  readonly query?: { readonly waitMs?: number };
 }
 
 function messagesOf(frame: string): Message[] {

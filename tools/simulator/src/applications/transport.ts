@@ -1,8 +1,9 @@
 import { EventEmitter } from "node:events";
-import { CallAccount, Holding, type HttpApiParts, jsonChunks, Router, SocketSession } from "@dister/server/internal";
+import { CallAccount, Holding, type HttpApiParts, Router, SocketSession } from "@dister/server/internal";
 import { DisterError, SOCKET_PROTOCOL } from "@dister/types/internal";
 import type { Connection, Listener } from "./connection.ts";
 import type { Host } from "./host.ts";
+import { httpResponse } from "./http-response.ts";
 
 type WebSocket = ConstructorParameters<typeof SocketSession>[1];
 type ApiRequest = Parameters<HttpApiParts["dispatcher"]["dispatch"]>[0];
@@ -119,8 +120,9 @@ export class Transport {
 
   #answer({ method, path, requestId, secret, body }: HttpRequest, connection: Connection, signal: AbortSignal): void {
     const { dispatcher, accounts } = this.#parts;
+    const match = ROUTER.find(method, path)!;
     void dispatcher.dispatch({
-      ...ROUTER.find(method, path)!,
+      ...match,
       caller: { ...CALLER, secret },
       requestId,
       signal,
@@ -128,8 +130,7 @@ export class Transport {
       account: new CallAccount(accounts, this.#placeOf(connection), 0),
       body: () => (body === undefined ? undefined : Buffer.from(body)),
       send: (reply) => {
-        const text = Array.from(jsonChunks(reply.body), (chunk) => Buffer.from(chunk).toString()).join("");
-        connection.node.send(`${reply.status}${text}`);
+        connection.node.send(JSON.stringify(httpResponse(match.operation, reply)));
         connection.node.close();
       },
     });

@@ -67,7 +67,7 @@ interface Running {
 interface Reply {
   readonly status: number;
   readonly data?: unknown;
-  readonly message?: string;
+  readonly detail?: string;
 }
 
 /** A machine whose real address can differ from the one in its configuration. It runs a whole real node. */
@@ -136,13 +136,13 @@ export class GroupMachine {
   }
 
   /** Sends a request to the API of the running node, from its own machine. There is no reply if the node is killed meanwhile. */
-  call(operation: keyof typeof ROUTES, body?: unknown): Promise<Reply> {
+  call(operation: keyof typeof ROUTES, { query = {}, body }: { query?: object; body?: unknown } = {}): Promise<Reply> {
     const { dispatcher, accounts } = this.#api!;
     return new Promise((resolve) => {
       void dispatcher.dispatch({
         operation,
         route: ROUTES[operation].route,
-        query: {},
+        query,
         requestId: undefined,
         withoutStreams: {},
         caller: { secret: undefined, address: "127.0.0.1", channel: "loopback" },

@@ -55,7 +55,7 @@ export async function remove(instance: Instance, operator: Client): Promise<void
 const CHECKS: Readonly<Record<Instance["check"], CheckDefinition[]>> = {
   tcp: [{ type: "tcp", intervalMs: 2_000 }],
   script: [{ type: "custom", script: SCRIPT, intervalMs: 2_000 }],
-  ttlMs: [{ type: "ttl", ttlMs: TTL_MS }],
+  ttl: [{ type: "ttl", ttlMs: TTL_MS }],
   none: [],
 };
 
@@ -63,7 +63,7 @@ function forConsul({ machine, port, check }: Instance): object {
   const checks = {
     tcp: [{ tcp: `${machine.address}:${port}`, interval: "2s" }],
     script: [{ args: [SCRIPT], interval: "2s" }],
-    ttlMs: [{ ttlMs: `${TTL_MS}ms` }],
+    ttl: [{ ttl: `${TTL_MS}ms` }],
     none: [],
   };
   return { name: SERVICE, id: String(port), port, checks: checks[check] };

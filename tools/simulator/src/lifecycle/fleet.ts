@@ -119,9 +119,9 @@ export class Fleet {
     let isReady = false;
     const rule = machine.config.role === "client" ? "clients-find-their-cluster" : "members-become-ready";
     await this.until(rule, async () => {
-      const { status, message = "" } = await machine.call("node.ready");
+      const { status, detail = "" } = await machine.call("node.ready");
       isReady = status === 200;
-      return isReady || advice?.test(message) ? undefined : `${machine.config.name} is not ready: ${message}`;
+      return isReady || advice?.test(detail) ? undefined : `${machine.config.name} is not ready: ${detail}`;
     });
     return isReady;
   }
@@ -132,7 +132,7 @@ export class Fleet {
     await this.until("commands-succeed", async () => {
       const reply = await this.#anyServer().call(...request);
       status = reply.status;
-      return [200, 400, 404].includes(status) ? undefined : `${request[0]} fails: ${reply.message}`;
+      return [200, 400, 404].includes(status) ? undefined : `${request[0]} fails: ${reply.detail}`;
     });
     return status;
   }

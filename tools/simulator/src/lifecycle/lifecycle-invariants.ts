@@ -142,7 +142,7 @@ export class LifecycleInvariants {
   }
 
   async #write(machine: GroupMachine, key: string): Promise<void> {
-    const { status } = await machine.call("kv.setMany", { [key]: "written" });
+    const { status } = await machine.call("kv.setMany", { body: { [key]: "written" } });
     if (status !== 200) return;
     this.acknowledged.push(key);
     this.#writtenMs = Math.max(this.#writtenMs, this.#simulation.nowMs);

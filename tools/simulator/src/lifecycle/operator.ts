@@ -146,7 +146,7 @@ export class Operator {
     if (oldName !== "clone" && this.#random.chance(0.3)) {
       await this.#invariants.untilRecorded(machine);
       this.steps.push(`drain ${oldName}`);
-      await fleet.request("machine.setMode", { name: oldName, mode: "draining" });
+      await fleet.request("machine.setMode", { query: { name: oldName }, body: { mode: "draining" } });
       fleet.drained.add(machine);
     }
     this.steps.push(`restart ${describe(machine)} as ${name} at ${address}`);
@@ -189,7 +189,9 @@ export class Operator {
 
   async #nodeRm(machine: GroupMachine, name: string): Promise<void> {
     this.#invariants.expectRemoved(machine);
-    await this.#fleet.request("member.remove", [machine.config.role === "client" ? name : machine.id]);
+    await this.#fleet.request("member.remove", {
+      query: { name: machine.config.role === "client" ? name : machine.id },
+    });
   }
 
   async #boot(machine: GroupMachine): Promise<void> {

@@ -162,18 +162,19 @@ export class MachineRun {
   async #maintainAndReboot(machine: AgentMachine): Promise<void> {
     const { client } = this.#machines.at(-1)!.startProgram("operator");
     const own = this.#planned.filter((one) => one.machine === machine);
-    const changesTo = (mode: InstanceMode) => own.map(({ service }) => ({ name: service, id: machine.name, mode }));
+    const setModes = (mode: InstanceMode, waitMs = 0) =>
+      Promise.all(
+        own.map(({ service }) => client.services.setMode({ name: service, id: machine.name, mode }, { waitMs })),
+      );
     this.#excused.add(machine.name);
-    await client.services.setMode(changesTo(this.#random.pick(["draining", "maintenance"] as const)), {
-      waitMs: 15_000,
-    });
+    await setModes(this.#random.pick(["draining", "maintenance"] as const), 15_000);
     this.#forbidden.set(machine.address, "operator-modes");
     machine.powerOff();
     await this.#sleep(this.#random.pick([2_000, 40_000, 150_000]));
     await this.#boot(machine);
     await this.#sleep(10_000);
     this.#forbidden.delete(machine.address);
-    await client.services.setMode(changesTo("active"));
+    await setModes("active");
     await client.close();
   }
 

@@ -15,11 +15,11 @@ async function open() {
 test("each report is in the state when it is acknowledged, despite rise, fall, and damping", async () => {
   const { bench, check } = await open();
   for (const [report, status, output] of [
-    [{ status: 1 }, "passing", "reported alive"],
-    [{ status: 0 }, "critical", "reported dead"],
+    [{ status: "passing" }, "passing", "reported alive"],
+    [{ status: "critical" }, "critical", "reported dead"],
     [{ status: "warning", output: "a" }, "warning", "reported a warning: a"],
     [{ status: "warning", output: "b" }, "warning", "reported a warning: b"],
-    [{ status: 1 }, "passing", "reported alive"],
+    [{ status: "passing" }, "passing", "reported alive"],
   ] as const) {
     await bench.report({ ...WORKER, ...report });
     expect(check()).toMatchObject({ status, output });

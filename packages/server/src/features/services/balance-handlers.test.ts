@@ -1,6 +1,6 @@
 import { ManualClock, SeededRng } from "@dister/testing";
 import type { Caller, Service, ServiceInstance } from "@dister/types/internal";
-import { BalanceQuerySchema } from "@dister/types/internal/schemas";
+import { BalanceManyQuerySchema } from "@dister/types/internal/schemas";
 import { expect, it } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
@@ -31,20 +31,24 @@ class Bench {
     this.service = { ...service, instances: changed, modifyIndex: modifyIndex + 1 };
   }
 
-  async get(text: string, caller?: Partial<Caller>): Promise<{ data: unknown }> {
-    const query = BalanceQuerySchema.parse(Object.fromEntries(new URLSearchParams(`name=db&${text}`)));
-    const handler = this.#handlers[query.explain ? "balance.explain" : "balance.pickMany"];
+  async get(
+    operation: "balance.explain" | "balance.pickMany",
+    text: string,
+    caller?: Partial<Caller>,
+  ): Promise<unknown> {
+    const query = BalanceManyQuerySchema.parse(Object.fromEntries(new URLSearchParams(`name=db&${text}`)));
+    const handler = this.#handlers[operation];
     const call = { accept: () => undefined, auth: { caller } } as unknown as Call;
-    return { data: await handler({ query, body: undefined }, call) };
+    return await handler({ query, body: undefined }, call);
   }
 }
 
-it("GET /balance explanations mark last resorts, except those with weight 0", async () => {
+it("explanations mark last resorts, except those with weight 0", async () => {
   const bench = new Bench();
   bench.change("a", { health: "unreachable" });
   bench.change("b", { health: "unreachable", weight: "0" });
   bench.change("c", { health: "critical" });
-  const { candidates } = (await bench.get("policy=round-robin&explain=1")).data as {
+  const { candidates } = (await bench.get("balance.explain", "policy=round-robin")) as {
     candidates: { summary: string }[];
   };
   expect(candidates.map(({ summary }) => summary)).toEqual([
@@ -54,12 +58,12 @@ it("GET /balance explanations mark last resorts, except those with weight 0", as
   ]);
 });
 
-it("GET /balance with the policy first chooses a last resort only while no instance passes", async () => {
+it("the policy first chooses a last resort only while no instance passes", async () => {
   const bench = new Bench();
   for (const id of ["a", "b"]) bench.change(id, { health: "unreachable" });
-  expect((await bench.get("policy=first&count=1")).data).toMatchObject([{ id: "c" }]);
+  expect(await bench.get("balance.pickMany", "policy=first&count=1")).toMatchObject({ items: [{ id: "c" }] });
   bench.change("c", { health: "unreachable" });
-  expect((await bench.get("policy=first&count=1")).data).toMatchObject([{ id: "a" }]);
+  expect(await bench.get("balance.pickMany", "policy=first&count=1")).toMatchObject({ items: [{ id: "a" }] });
 });
 
 it.each([
@@ -69,13 +73,13 @@ it.each([
   // The caller of a client node can be on any machine.
   ["peer", "10.0.0.1", ["c"]],
 ] as const)(
-  "GET /balance by %s from %s includes only the local instances of that machine",
+  "a choice by %s from %s includes only the local instances of that machine",
   async (channel, address, ids) => {
     const bench = new Bench();
     bench.change("a", { host: "127.0.0.1", port: "3000", local: "10.0.0.1" });
     bench.change("b", { host: "127.0.0.1", port: "3000", local: "10.0.0.2" });
-    await bench.get("policy=first&count=9", { channel: "tls", address: "10.0.0.1" });
-    const { data } = await bench.get("policy=first&count=9", { channel, address });
-    expect(data).toMatchObject(ids.map((id) => ({ id })));
+    await bench.get("balance.pickMany", "policy=first&count=9", { channel: "tls", address: "10.0.0.1" });
+    const chosen = await bench.get("balance.pickMany", "policy=first&count=9", { channel, address });
+    expect(chosen).toMatchObject({ items: ids.map((id) => ({ id })) });
   },
 );

@@ -39,8 +39,8 @@ describe("Prometheus targets", () => {
           __meta_dister_type: "tcp",
           __meta_dister_id: "10.0.0.1:80",
           __meta_dister_state: "passing",
-          __meta_dister_status: "1",
-          __meta_dister_priority: "100",
+          __meta_dister_in_use: "true",
+          __meta_dister_weight: "100",
         },
       },
       {
@@ -51,8 +51,8 @@ describe("Prometheus targets", () => {
           __meta_dister_id: "two",
           __meta_dister_state: "critical",
           // Although it is a last resort.
-          __meta_dister_status: "0",
-          __meta_dister_priority: "7",
+          __meta_dister_in_use: "false",
+          __meta_dister_weight: "7",
           __meta_dister_tags: ",x,y,",
           __meta_dister_meta_zone_a: "eu",
           __meta_dister_meta_v: "1",
@@ -65,8 +65,8 @@ describe("Prometheus targets", () => {
           __meta_dister_type: "pgsql",
           __meta_dister_id: "db:5432",
           __meta_dister_state: "draining",
-          __meta_dister_status: "0",
-          __meta_dister_priority: "100",
+          __meta_dister_in_use: "false",
+          __meta_dister_weight: "100",
         },
       },
     ]);

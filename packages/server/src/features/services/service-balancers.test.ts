@@ -49,7 +49,7 @@ describe("slow start", () => {
     }
 
     weights(): number[] {
-      const { candidates } = this.#balancers.of(this.#service, { policy: "priority" }).explain();
+      const { candidates } = this.#balancers.of(this.#service, { policy: "weighted" }).explain();
       return candidates.map(({ effectiveWeight }) => Math.round(effectiveWeight));
     }
 
@@ -181,7 +181,7 @@ describe("beyond their memory, the least recently used balancers are removed", (
     const { balancers, use, kept } = withTwoBalancers();
     const large = service(Array.from({ length: 1_000 }, () => 1));
     for (let at = 0; at < 100; at++) {
-      balancers.of(named(`s${at}`, large), { policy: "priority" });
+      balancers.of(named(`s${at}`, large), { policy: "weighted" });
       use("busy");
     }
     expect(kept()).toEqual([false, true]);
@@ -197,7 +197,7 @@ describe("beyond their memory, the least recently used balancers are removed", (
     for (let at = 0; at < 60; at++) {
       const before = named(`s${at}`, large);
       const after = named(`s${at}`, small);
-      balancers.of(before, { policy: "priority" });
+      balancers.of(before, { policy: "weighted" });
       balancers.changed(after.name, after, changeOf(before, after));
       use("busy");
     }
@@ -254,10 +254,10 @@ describe("a balancer that follows changes", () => {
 
   it("does not read the list of instances again after a change", () => {
     const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
-    const request = { policy: "priority" } as const;
+    const request = { policy: "weighted" } as const;
     balancers.of(base, request);
     const next = after(base, { ...base.instances[0]!, id: "new", port: "2" }, "set");
-    const unlisted = Object.defineProperty({ ...next }, "node", { get: () => expect.fail("read all instances") });
+    const unlisted = Object.defineProperty({ ...next }, "instances", { get: () => expect.fail("read all instances") });
     balancers.changed("s", unlisted, changeOf(base, next));
     expect(balancers.of(unlisted, request).size).toBe(2);
   });

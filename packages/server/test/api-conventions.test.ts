@@ -190,3 +190,15 @@ it.each([
   expect(reply.headers.get("content-type")).toBe("application/problem+json");
   expect(reply.body).toMatchObject({ status: reply.status, detail: expect.stringContaining(advice) });
 });
+
+it.each(["if-match", "if-none-match"])(
+  "a write with %s is refused, and not applied without its condition",
+  async (header) => {
+    const reply = await request(secured.client, "PUT", "/api/v1/keys/guarded", "7", {
+      ...bearer(secured.root),
+      [header]: "*",
+    });
+    expect(reply.body).toMatchObject({ status: 400, detail: expect.stringContaining("ifVersion") });
+    expect((await call("kv.get", { key: "guarded" })).status).toBe(404);
+  },
+);

@@ -26,6 +26,7 @@ import type { Match } from "./router.ts";
 /** How long the connection of a long poll can stay idle beyond the requested wait, in milliseconds. */
 const HELD_IDLE_MS = 30_000;
 const BYTES_TYPE = "application/octet-stream";
+const CONDITION_HEADERS = ["if-match", "if-none-match", "if-unmodified-since"];
 const JSON_TYPE = /^application\/json\s*(?:;|$)/i;
 /** The headers of an event stream. `x-accel-buffering` makes nginx pass on every event at once. */
 const EVENT_HEADERS = { "content-type": "text/event-stream", "cache-control": "no-store", "x-accel-buffering": "no" };
@@ -80,6 +81,7 @@ export class HttpExchange implements ApiRequest {
   }
 
   body(limits: BodyLimits): Promise<Buffer | undefined> | undefined {
+    assertUnconditional(this.#request);
     const type = this.#request.headers["content-type"];
     if (!hasBody(this.#request)) return undefined;
     // Require the JSON content type, because a form on a web page can send other types without a preflight request.
@@ -192,6 +194,14 @@ function withSource(headers: OutgoingHttpHeaders, { logId, cluster }: ReplySourc
   if (logId !== undefined) headers["x-dister-logid"] = logId;
   if (cluster) headers["x-dister-cluster"] = cluster;
   return headers;
+}
+
+/** A write must not succeed while a condition of its caller is ignored (RFC 9110 §13.1). */
+function assertUnconditional({ headers }: IncomingMessage): void {
+  const field = CONDITION_HEADERS.find((name) => name in headers);
+  if (field === undefined) return;
+  const allowed = "a condition in the query, such as ifVersion or ifAbsent for a key";
+  throw new DisterError("DISTER_ERR_INVALID", { field, got: "a header", allowed });
 }
 
 function hasBody({ headers }: IncomingMessage): boolean {

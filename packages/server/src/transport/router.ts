@@ -14,6 +14,8 @@ interface RouteTarget extends Pick<Match, "operation" | "route"> {
 const METHODS = ["GET", "HEAD", "POST", "PUT", "DELETE"] as const;
 type Method = (typeof METHODS)[number];
 const ALL_ROUTES = Object.values(ROUTES).map(({ route }) => route);
+/** Longer than any word of a route. It limits the work for a caller without a token. */
+const SEGMENT_CHARS_MAX = 24;
 const LAST_PARAMETER = /\{(\w+)\}$/;
 
 /**
@@ -74,7 +76,7 @@ function nearestRoutes(path: string): string {
   let routes = ALL_ROUTES;
   for (const [at, segment] of segmentsOf(path).entries()) {
     const known = routes.map((route) => segmentsOf(route)[at] ?? "");
-    const close = nearest(segment, known.filter(Boolean));
+    const close = nearest(segment.slice(0, SEGMENT_CHARS_MAX), [...new Set(known)].filter(Boolean));
     const left = routes.filter((_route, position) => known[position] === close || known[position]!.startsWith("{"));
     if (left.length === 0) break;
     routes = left;

@@ -241,7 +241,7 @@ test("an invited client node moves to another lineage with dister leave --force 
   await done(one.start());
   await site.expectWorking(one);
   await expect
-    .poll(async () => (await fetch(`${two.url}/health`)).text())
+    .poll(async () => (await fetch(`${two.url}/health/ready`)).text())
     .toContain("An invited node needs `dister leave --force` and a new invitation");
   await done(leave(two, "--force"));
   await expectToJoin(two, await invite("client"));

@@ -25,9 +25,9 @@ const shown = (id: string, name: string, more: object = {}) => ({
   name,
   ip: "10.0.0.1",
   ports: PORTS,
-  role: 0,
-  raft: 0,
-  status: 1,
+  role: "server",
+  raftRole: "follower",
+  status: "alive",
   voter: true,
   version: "1.2.3",
   group: "g",
@@ -39,9 +39,9 @@ const shown = (id: string, name: string, more: object = {}) => ({
   ...more,
 });
 const MEMBERS = [
-  shown(A!, "alpha", { raft: 2, silentMs: 0 }),
+  shown(A!, "alpha", { raftRole: "leader", silentMs: 0 }),
   shown(B!, "beta", { lag: 3 }),
-  shown(C!, "gamma", { role: 2, voter: false, status: 0, lag: 20, silentMs: 75_000 }),
+  shown(C!, "gamma", { role: "monitor", voter: false, status: "dead", lag: 20, silentMs: 75_000 }),
 ];
 const LED = { name: "alpha", leader: A, term: 7, since: "2026-11-22T10:00:00.000Z", reason: "silence of the leader" };
 const FORMER = {
@@ -100,10 +100,12 @@ const TABLE_WITH_DEAD = [
 ];
 
 describe("status", () => {
-  beforeEach(() => void api.on("GET /token/self", { rules: ["service:read"] }).on("GET /service", {}));
+  beforeEach(
+    () => void api.on("GET /api/v1/tokens/self", { rules: ["service:read"] }).onList("GET /api/v1/services", []),
+  );
 
   test("shows the current and previous leaders, the log, the disk, and the members", async () => {
-    api.on("GET /cluster/status", STATUS);
+    api.on("GET /api/v1/cluster/status", STATUS);
     expect(await dister("status")).toBe(0);
     expect(io.out.split("\n")).toEqual([
       "cluster  0000000000000C00, 3 members",
@@ -122,13 +124,13 @@ describe("status", () => {
   test.each([
     [{}, "upgrade  state version 1; version 2 needs the new release on beta\n"],
     [
-      { stateVersion: 2, status: 0 },
+      { stateVersion: 2, status: "dead" },
       "upgrade  state version 1; version 2 needs the new release on beta; if beta is gone for good, run `dister node rm 00000000000000BB`\n",
     ],
     [{ stateVersion: 2 }, "upgrade  state version 1; `dister upgrade finish` raises it to 2\n"],
   ])("shows the next step of an upgrade with a member %j", async (beta, line) => {
     const members = [shown(A!, "alpha", { stateVersion: 2 }), shown(B!, "beta", beta)];
-    api.on("GET /cluster/status", { ...STATUS, members });
+    api.on("GET /api/v1/cluster/status", { ...STATUS, members });
     await dister("status");
     expect(io.out).toContain(line);
   });
@@ -138,13 +140,16 @@ describe("status", () => {
     ["warning", 13, "problem "],
     ["info", 0, "info    "],
   ])("for a problem of the severity %s, exits with %i", async (severity, code, label) => {
-    api.on("GET /cluster/status", { ...STATUS, nodeProblems: [{ severity, title: "It is wrong", advice: "Act." }] });
+    api.on("GET /api/v1/cluster/status", {
+      ...STATUS,
+      nodeProblems: [{ severity, title: "It is wrong", advice: "Act." }],
+    });
     expect(await dister("status")).toBe(code);
     expect(io.out).toContain(`\n${label} It is wrong. Act.\n`);
   });
 
   test("warns of two servers", async () => {
-    api.on("GET /cluster/status", { ...STATUS, members: MEMBERS });
+    api.on("GET /api/v1/cluster/status", { ...STATUS, members: MEMBERS });
     await dister("status");
     expect(io.out).toContain("warning: two servers are less available than one");
   });
@@ -155,7 +160,7 @@ describe("status", () => {
       { id: C, responseUs: null, last: null, scoreCount: null, score: null },
     ];
     const comparison = { decides: false, endedForMs: 4_000, peers };
-    api.on("GET /cluster/status", { ...STATUS, raft: { ...STATUS.raft, comparison } });
+    api.on("GET /api/v1/cluster/status", { ...STATUS, raft: { ...STATUS.raft, comparison } });
     expect(await dister("status")).toBe(0);
     expect(io.out.split("\n").slice(-5)).toEqual([
       "last poll of the voters: 4 s ago (routine); this node reached 2 peers in 1.50 ms",
@@ -174,7 +179,7 @@ describe("status", () => {
       { caller: "shop", resource: "waitBytes", used: 2_048, allowed: 4_096 },
       ...["(all)", "root"].map((caller) => ({ caller, resource: "connections", used: 1, allowed: 1_000 })),
     ];
-    api.on("GET /cluster/status", { ...STATUS, owners, callers });
+    api.on("GET /api/v1/cluster/status", { ...STATUS, owners, callers });
     expect(await dister("status")).toBe(0);
     expect(io.out).toMatch(/\nshop +90 % +0 B \/ 10 B +9 \/ 10 /);
     expect(io.out).toMatch(/Its use\nWait bytes +3.0 KiB \/ 8.0 KiB +shop +2.0 KiB \/ 4.0 KiB\n$/);
@@ -182,7 +187,7 @@ describe("status", () => {
 
   test("marks members with a damaged log or lost data", async () => {
     const members = [MEMBERS[0], shown(B!, "beta", { mark: "damaged" }), shown(C!, "gamma", { mark: "lost data" })];
-    api.on("GET /cluster/status", { ...STATUS, members });
+    api.on("GET /api/v1/cluster/status", { ...STATUS, members });
     expect(await dister("status")).toBe(0);
     expect(io.out).toMatch(/alpha .* alive .*\nbeta .* damaged .*\ngamma .* lost data /);
   });
@@ -190,7 +195,7 @@ describe("status", () => {
   const nodeProblems = [{ type: "otherCluster", title: "The group has a second cluster", advice: "Choose one." }];
 
   test("with a leader and a problem of the cluster, shows the problem and exits with 13", async () => {
-    api.on("GET /cluster/status", { ...STATUS, nodeProblems });
+    api.on("GET /api/v1/cluster/status", { ...STATUS, nodeProblems });
     expect(await dister("status")).toBe(13);
     expect(io.out).toContain("\nproblem  The group has a second cluster. Choose one.");
   });
@@ -199,7 +204,7 @@ describe("status", () => {
     const raft = { ...STATUS.raft, role: "follower", leader: null };
     const leaderless = { since: "2026-11-22T10:00:00.000Z", forMs: 400_000, reason: "lost touch with a majority" };
     const waitingFor = "no leader: 1 of 3 voters reachable, 2 needed; unreachable: beta, gamma";
-    api.on("GET /cluster/status", { ...STATUS, raft, leadership: null, leaderless, waitingFor, nodeProblems });
+    api.on("GET /api/v1/cluster/status", { ...STATUS, raft, leadership: null, leaderless, waitingFor, nodeProblems });
     expect(await dister("status")).toBe(6);
     expect(io.out).toContain(
       "\nleader   none since 2026-11-22T10:00:00.000Z (6 min 40 s): lost touch with a majority\n",
@@ -212,13 +217,13 @@ describe("status", () => {
   });
 
   test("of a node that has a leader but is not ready, shows the reason and exits with 6", async () => {
-    api.on("GET /cluster/status", { ...STATUS, waitingFor: "the state is 5000 ms old" });
+    api.on("GET /api/v1/cluster/status", { ...STATUS, waitingFor: "the state is 5000 ms old" });
     expect(await dister("status")).toBe(6);
     expect(io.out).toContain("\nwaiting  the state is 5000 ms old\n");
   });
 
   test("of a node without a cluster, shows the reason and exits with 6", async () => {
-    api.on("GET /cluster/status", {
+    api.on("GET /api/v1/cluster/status", {
       ...STATUS,
       cluster: null,
       raft: null,
@@ -241,7 +246,7 @@ describe("status", () => {
       services: 3,
       callers: [],
     };
-    api.on("GET /cluster/status", { ...report, members: STATUS.members, client: asClient });
+    api.on("GET /api/v1/cluster/status", { ...report, members: STATUS.members, client: asClient });
     expect(await dister("status")).toBe(0);
     expect(io.out.split("\n")).toEqual([
       "cluster  0000000000000C00",
@@ -256,20 +261,20 @@ describe("status", () => {
     ]);
     io.out = "";
     const lost = { ...asClient, following: null, leader: null, ageMs: null, servers: [] };
-    api.on("GET /cluster/status", { ...report, members: [], waitingFor: "no server", client: lost });
+    api.on("GET /api/v1/cluster/status", { ...report, members: [], waitingFor: "no server", client: lost });
     expect(await dister("status")).toBe(6);
     expect(io.out).toContain("source   none; no data yet\n");
     expect(io.out).toContain("waiting  no server\n");
   });
 
   test("--json prints the complete reply", async () => {
-    api.on("GET /cluster/status", STATUS);
+    api.on("GET /api/v1/cluster/status", STATUS);
     expect(await dister("status", "--json")).toBe(0);
     expect(document()).toEqual({ result: 1, message: "ok", data: { ...STATUS, problems: [] } });
   });
 
   test("says so if it cannot read the services, and still shows the cluster", async () => {
-    api.on("GET /cluster/status", STATUS).fail("GET /service", 403, "DISTER_ERR_DENIED", "denied");
+    api.on("GET /api/v1/cluster/status", STATUS).fail("GET /api/v1/services", 403, "DISTER_ERR_DENIED", "denied");
     expect(await dister("status")).toBe(0);
     expect(io.out).toMatch(/^cluster .*\nCould not check the services for problems: denied\n$/s);
   });
@@ -277,7 +282,7 @@ describe("status", () => {
 
 describe("node ls", () => {
   test("shows role, lag, and version; nodes prints the table of the original system", async () => {
-    api.on("GET /node", MEMBERS);
+    api.onList("GET /api/v1/members", MEMBERS);
     expect(await dister("node", "ls")).toBe(0);
     expect(io.out.split("\n")).toEqual([
       ...TABLE_WITH_DEAD,
@@ -292,15 +297,15 @@ describe("node ls", () => {
 });
 
 test("upgrade finish shows the active state version", async () => {
-  api.on("POST /cluster/upgrade", { stateVersion: 2 });
+  api.on("POST /api/v1/cluster/upgrade", { stateVersion: 2 });
   expect(await dister("upgrade", "finish")).toBe(0);
   expect(io.out).toBe("the state version is 2\n");
 });
 
 describe("leader transfer", () => {
   test("accepts an id, a name, or no argument", async () => {
-    api.on("POST /cluster/transfer", { to: B });
-    api.on("GET /node", [
+    api.on("POST /api/v1/cluster/transfer", { to: B });
+    api.onList("GET /api/v1/members", [
       { id: A, name: "alpha" },
       { id: B, name: "beta" },
     ]);
@@ -313,7 +318,7 @@ describe("leader transfer", () => {
   });
 
   test("rejects an unknown or ambiguous name without a transfer request", async () => {
-    api.on("GET /node", [
+    api.onList("GET /api/v1/members", [
       { id: A, name: "twin" },
       { id: B, name: "twin" },
     ]);

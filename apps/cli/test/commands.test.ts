@@ -28,8 +28,8 @@ const document = (): unknown => JSON.parse(io.out);
 
 describe("kv", () => {
   test("get, set, and del send one request each", async () => {
-    api.on("GET /kv?k=a&meta=1", { key: "a", value: "1" }).on("POST /kv", { logId: 10_001, changed: 1 });
-    api.on("DELETE /kv", { logId: 20_001, changed: 2 });
+    api.on("GET /api/v1/keys/a", { key: "a", value: "1" }).on("POST /api/v1/keys", { logId: 10_001, changed: 1 });
+    api.on("POST /api/v1/batch/delete-keys", { logId: 20_001, changed: 2 });
     expect(await dister("kv", "get", "a")).toBe(0);
     expect(await dister("kv", "set", "a", "")).toBe(0);
     expect(await dister("kv", "del", "a,b", "c")).toBe(0);
@@ -38,7 +38,7 @@ describe("kv", () => {
   });
 
   test("set accepts negative numbers, and any value after --", async () => {
-    api.on("POST /kv", { logId: 10_001, changed: 1 });
+    api.on("POST /api/v1/keys", { logId: 10_001, changed: 1 });
     expect(await dister("kv", "set", "t", "-5")).toBe(0);
     expect(await dister("kv", "set", "t", "--", "--json")).toBe(0);
     expect(io.out).toBe("ok\nok\n");
@@ -47,7 +47,7 @@ describe("kv", () => {
   });
 
   test("set reads a file or standard input without changes", async () => {
-    api.on("POST /kv", { logId: 10_001, changed: 1 });
+    api.on("POST /api/v1/keys", { logId: 10_001, changed: 1 });
     const file = join(directory, "value");
     writeFileSync(file, "\ufeffgrün\n");
     expect(await dister("kv", "set", "f", `@${file}`)).toBe(0);
@@ -59,7 +59,7 @@ describe("kv", () => {
   });
 
   test.each(["put", "set"])("%s reads @FILE, and stores a doubled @ as a single one", async (command) => {
-    api.on("POST /kv", { logId: 10_001, changed: 1 });
+    api.on("POST /api/v1/keys", { logId: 10_001, changed: 1 });
     const file = join(directory, "value");
     writeFileSync(file, "@content");
     for (const value of [[`@${file}`], ["--file", file], ["@@alice"], ["@@@"], ["a@@b"]]) {
@@ -83,8 +83,8 @@ describe("kv", () => {
   test("ls reads all pages", async () => {
     const a = { key: "k/a", value: "1" };
     const b = { key: "k/b", value: "2" };
-    api.on("GET /kv?prefix=k%2F&meta=1", { items: [a], next: "k/a" });
-    api.on("GET /kv?prefix=k%2F&after=k%2Fa&meta=1", { items: [b], next: null });
+    api.on("GET /api/v1/keys?prefix=k%2F", { items: [a], next: "k/a" });
+    api.on("GET /api/v1/keys?prefix=k%2F&after=k%2Fa", { items: [b], next: null });
     expect(await dister("kv", "ls", "k/")).toBe(0);
     expect(io.out).toBe("K   : V\nk/a : 1\nk/b : 2\n");
     io.out = "";
@@ -93,7 +93,7 @@ describe("kv", () => {
   });
 
   test("a write has the request id of --request-id", async () => {
-    api.on("POST /kv", { logId: 10_001, changed: 1 });
+    api.on("POST /api/v1/keys", { logId: 10_001, changed: 1 });
     expect(await dister("kv", "set", "a", "1", "--request-id", "mine")).toBe(0);
     expect(api.requests[0]!.requestId).toBe("mine");
     expect(await dister("kv", "set", "a", "1", "--request-id", "not mine")).toBe(2);
@@ -104,23 +104,27 @@ describe("kv", () => {
 describe("node and service", () => {
   test("accept several arguments", async () => {
     api
-      .on("POST /node", null)
-      .on("DELETE /node", null)
-      .on("DELETE /service", { logId: 1, changed: 2 })
-      .on("GET /service", { name: "web", type: "tcp", instances: [] });
+      .on("POST /api/v1/members", null)
+      .on("DELETE /api/v1/members/-", null)
+      .on("DELETE /api/v1/services/-", { logId: 1, changed: 2 });
+    for (const name of ["db", "web"]) api.on(`GET /api/v1/services/${name}`, { name, type: "tcp", instances: [] });
     expect(await dister("node", "add", "10.0.0.1", "[::1]:4266")).toBe(0);
     expect(await dister("node", "rm", "a", "b")).toBe(0);
     expect(await dister("service", "rm", "db,web")).toBe(0);
-    expect(api.requests.filter(({ method }) => method !== "GET").map(({ body }) => body)).toEqual([
-      ["10.0.0.1", "[::1]:4266"],
-      ["a", "b"],
-      ["db", "web"],
+    expect(api.requests.filter(({ method }) => method !== "GET").map(({ url, body }) => [url, body])).toEqual([
+      ["/api/v1/members", { addresses: ["10.0.0.1", "[::1]:4266"] }],
+      ["/api/v1/members/-?name=a&name=b", undefined],
+      ["/api/v1/services/-?name=db&name=web", undefined],
     ]);
   });
 
   test("service ls --json and service get print the data of the API", async () => {
     const db = { name: "db", type: "tcp", instances: [] };
-    api.on("GET /service", { db }).on("GET /service?name=db", db).on("GET /node", []).on("GET /machine", []);
+    api
+      .onList("GET /api/v1/services", [db])
+      .on("GET /api/v1/services/db", db)
+      .onList("GET /api/v1/members", [])
+      .onList("GET /api/v1/machines", []);
     expect(await dister("service", "ls", "--json")).toBe(0);
     expect(document()).toEqual({ result: 1, message: "ok", data: { db } });
     expect(await dister("service", "get", "db")).toBe(0);
@@ -131,7 +135,7 @@ describe("node and service", () => {
 
 describe("--json", () => {
   test("is accepted at any position and prints one document in one line", async () => {
-    api.on("GET /kv", { key: "a", value: "one\ntwo" });
+    api.on("GET /api/v1/keys/a", { key: "a", value: "one\ntwo" });
     for (const argv of [
       ["--json", "getkv", "a"],
       ["getkv", "--json", "a"],
@@ -144,7 +148,7 @@ describe("--json", () => {
   });
 
   test("prints errors to standard output", async () => {
-    api.fail("GET /kv", 404, "DISTER_ERR_KEY_NOT_FOUND", "data not found");
+    api.fail("GET /api/v1/keys/a", 404, "DISTER_ERR_KEY_NOT_FOUND", "no key named 'a'");
     expect(await dister("kv", "get", "a", "--json")).toBe(4);
     expect(io.out).toBe(
       '{"result":0,"message":"data not found: key \'a\' does not exist","code":"DISTER_ERR_KEY_NOT_FOUND"}\n',
@@ -215,22 +219,22 @@ describe("an unreachable node", () => {
 
   test("is replaced by the next address", async () => {
     const closedUrl = `http://127.0.0.1:${(await reservePort()).port}`;
-    api.on("GET /kv", { items: [], next: null });
+    api.on("GET /api/v1/keys", { items: [], next: null });
     expect(await dister("kvs", "--api", `${closedUrl},${api.url}`)).toBe(0);
     expect(await dister("kvs", "--api", closedUrl, "--api", api.url.replace("http://", ""))).toBe(0);
   });
 
   test("is also one that does not answer in time", async () => {
-    api.answers.set("GET /kv", "silence");
+    api.answers.set("GET /api/v1/keys", "silence");
     expect(await dister("kvs", "--timeout", "50ms")).toBe(3);
     expect(io.err).toBe(
-      'ERROR: GET /kv took longer than 50 ms\nThe node may be overloaded, or the cluster may have no leader. Check with "dister status".\n',
+      'ERROR: GET /api/v1/keys took longer than 50 ms\nThe node may be overloaded, or the cluster may have no leader. Check with "dister status".\n',
     );
   });
 
   test("is not reported if a node answers that it cannot reach another one", async () => {
     const message = "peer 10.0.0.9:4166 is not reachable: ECONNREFUSED";
-    api.fail("POST /node", 503, "DISTER_ERR_PEER_UNREACHABLE", message);
+    api.fail("POST /api/v1/members", 503, "DISTER_ERR_PEER_UNREACHABLE", message);
     expect(await dister("addnode", "10.0.0.9")).toBe(1);
     expect(io.err).toBe(`ERROR: ${message}\n`);
   });
@@ -238,7 +242,7 @@ describe("an unreachable node", () => {
 
 describe("a write of unknown outcome", () => {
   test("exits with 5 and prints the request id for a retry", async () => {
-    api.answers.set("POST /kv", "hang up");
+    api.answers.set("POST /api/v1/keys", "hang up");
     expect(await dister("kv", "set", "a", "1", "--request-id", "mine")).toBe(5);
     expect(io.err).toBe(
       "ERROR: request mine may or may not have been applied; it is safe to repeat it with the same request id\nTo find out, repeat the command with this id as --request-id.\n",
@@ -247,14 +251,17 @@ describe("a write of unknown outcome", () => {
   });
 
   test("is not reported for a transaction that only reads", async () => {
-    api.answers.set("POST /txn", "silence");
+    api.answers.set("POST /api/v1/transactions", "silence");
     io.stdin = Readable.from([Buffer.from('{"then":[{"op":"get","key":"a"}]}')]);
     expect(await dister("txn", "--timeout", "50ms")).toBe(3);
-    expect(io.err).toMatch(/^POST \/txn took longer than 50 ms\n.*the cluster may have no leader.*\n$/);
+    expect(io.err).toMatch(
+      /^POST \/api\/v1\/transactions took longer than 50 ms\n.*the cluster may have no leader.*\n$/,
+    );
   });
 
   test("is the result of an internal error, which only fails a read", async () => {
-    for (const call of ["POST /kv", "GET /kv"]) api.fail(call, 500, "DISTER_ERR_INTERNAL", "internal error");
+    for (const call of ["POST /api/v1/keys", "GET /api/v1/keys"])
+      api.fail(call, 500, "DISTER_ERR_INTERNAL", "internal error");
     expect(await dister("addkv", "a", "1")).toBe(5);
     expect(await dister("kvs")).toBe(1);
     expect(io.err).toBe("ERROR: internal error\n".repeat(2));

@@ -1,4 +1,4 @@
-import { createServer, type Server } from "node:http";
+import { createServer, type Server, STATUS_CODES } from "node:http";
 import type { AddressInfo } from "node:net";
 
 export interface FakeRequest {
@@ -13,7 +13,8 @@ export interface FakeRequest {
 export type FakeAnswer = FakeReply | "hang up" | "silence";
 
 interface FakeReply {
-  readonly status?: number;
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
   readonly body: unknown;
 }
 
@@ -42,9 +43,9 @@ export class FakeApi {
         const answer = api.answers.get(`${method} ${url}`) ?? api.answers.get(`${method} ${url.split("?")[0]}`);
         if (answer === "silence") return;
         if (answer === "hang up") return void request.socket.destroy();
-        const { status = 200, body }: FakeReply =
+        const { status, headers, body }: FakeReply =
           answer ?? error(404, "DISTER_ERR_ROUTE", `unknown endpoint: ${method} ${url}`);
-        response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+        response.writeHead(status, headers).end(JSON.stringify(body));
         api.onRequest();
       });
     });
@@ -57,14 +58,20 @@ export class FakeApi {
   }
 
   /** Prepares a successful reply. */
-  on(call: string, data: unknown): this {
-    this.answers.set(call, { body: { result: 1, message: "ok", data } });
+  on(call: string, body: unknown, more: FakeReply["headers"] = {}): this {
+    const headers = { "content-type": "application/json", "x-dister-cluster": "none", ...more };
+    this.answers.set(call, { status: body === null ? 204 : 200, headers, body });
     return this;
   }
 
+  /** Prepares a list that fits into one page. */
+  onList(call: string, items: readonly unknown[]): this {
+    return this.on(call, { items, next: null });
+  }
+
   /** Prepares an error reply. */
-  fail(call: string, status: number, code: string, message: string): this {
-    this.answers.set(call, error(status, code, message));
+  fail(call: string, status: number, code: string, detail: string): this {
+    this.answers.set(call, error(status, code, detail));
     return this;
   }
 
@@ -74,6 +81,7 @@ export class FakeApi {
   }
 }
 
-function error(status: number, code: string, message: string): FakeReply {
-  return { status, body: { result: 0, message, data: null, code, details: { field: "of the node" } } };
+function error(status: number, code: string, detail: string): FakeReply {
+  const body = { title: STATUS_CODES[status], status, code, detail, details: { field: "of the node" } };
+  return { status, headers: { "content-type": "application/problem+json" }, body };
 }

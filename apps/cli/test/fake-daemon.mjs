@@ -20,10 +20,19 @@ process.on("disconnect", () => process.exit(0));
 
 const ready = behaviour !== "never-ready";
 const answers = {
-  "/health": { ready, leader: "1", reason: ready ? null : "waiting for 2 more servers" },
-  "/node": [1, 2, 3].map((i) => ({ id: String(i), name: `node${i}` })),
+  "/health/ready": { live: true, ready, leader: "1", reason: null },
+  "/api/v1/members?limit=0": { items: [1, 2, 3].map((i) => ({ id: String(i), name: `node${i}` })), next: null },
+};
+const problem = {
+  status: 503,
+  code: "DISTER_ERR_NOT_FORMED",
+  detail: "waiting for 2 more servers",
+  details: { ready, leader: null },
 };
 createServer((request, response) => {
-  response.writeHead(ready ? 200 : 503, { "content-type": "application/json" });
-  response.end(JSON.stringify({ result: ready ? 1 : 0, message: "", data: answers[request.url] }));
+  response.writeHead(ready ? 200 : 503, {
+    "content-type": `application/${ready ? "" : "problem+"}json`,
+    "x-dister-cluster": "none",
+  });
+  response.end(JSON.stringify(ready ? answers[request.url] : problem));
 }).listen(Number(flags.ApiPort), flags.ApiHost, () => process.stdout.write('{"level":"info","msg":"node started"}\n'));

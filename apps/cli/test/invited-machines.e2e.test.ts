@@ -47,7 +47,7 @@ async function addServiceFiles(machine: TestMachine): Promise<void> {
   const directory = join(machine.dir, "services");
   const port = await freeBase("127.0.0.1");
   const script = { args: ["/bin/sh", "-c", "true"], interval: "1s" };
-  const checks = [script, { tcp: `127.0.0.1:${port}`, interval: "1s" }, { ttlMs: "1h", status: "passing" }];
+  const checks = [script, { tcp: `127.0.0.1:${port}`, interval: "1s" }, { ttl: "1h", status: "passing" }];
   mkdirSync(directory);
   writeFileSync(
     join(directory, "web.json"),
@@ -74,7 +74,7 @@ async function send(at: TestMachine, token: string, route: string, body?: unknow
 async function asRoot(route: string, body?: unknown) {
   const { status, text } = await send(web2, one.read("root.token"), route, body);
   expect(status, text).toBe(200);
-  return JSON.parse(text).data;
+  return JSON.parse(text);
 }
 
 beforeAll(async () => {
@@ -99,7 +99,7 @@ test("a name in use is refused by invite and by join, and so is another name tha
     expect((await stranger.setUp("join", open, "--name", name)).err).toContain(`has the name ${name}`);
   }
   expect((await stranger.setUp("join", await site.invite(one, "db2"))).err).toContain("is for the name db2");
-  await asRoot("POST /service/instance", [
+  await asRoot("POST /api/v1/services", [
     { name: "old", instances: [{ host: "db.invalid", checks: [], meta: { "consul.node": "db3" } }] },
   ]);
   for (const name of ["db2", "db3"]) {
@@ -109,37 +109,45 @@ test("a name in use is refused by invite and by join, and so is another name tha
 
 test("the token of a node changes nothing of others, on any path, even if its role has all rights", async () => {
   expect(await admin("role", "set", "node", ...RIGHTS)).toMatchObject({ code: 0 });
-  const instances: { id: string; agent: string }[] = (await asRoot("GET /service?name=web")).node;
+  const instances: { id: string; agent: string }[] = (await asRoot("GET /api/v1/services/web")).instances;
   const [own, other] = ["web@web1", "web@web2"].map((id) => instances.find((each) => each.id === id)!.agent);
-  const { id: lease } = (await asRoot("GET /lease")).find(({ owner }: { owner: string }) => owner === "node:web2");
+  const { id: lease } = (await asRoot("GET /api/v1/leases")).items.find(
+    ({ owner }: { owner: string }) => owner === "node:web2",
+  );
   const web = (instance: object, settings = {}) => [
     { name: "web", ...settings, instances: [{ id: "new", host: "new.invalid", checks: [], agent: own, ...instance }] },
   ];
   const theirs = { name: "web", id: "web@web2" };
-  const report = { name: "web", check: "service:web:3", status: 0 };
+  const report = { check: "service:web:3", status: "critical" };
   const attacks: [route: string, body?: unknown][] = [
-    ["POST /service", web({})],
+    ["POST /api/v1/services?replace=true", web({})],
+    ["DELETE /api/v1/services/web"],
+    ["DELETE /api/v1/services/consul.checks"],
+    ["POST /api/v1/services", web({ id: "web@web2" })],
+    ["POST /api/v1/services", web({ id: "web@future" })],
+    ["POST /api/v1/services", web({ id: "db.invalid" }, { name: "old" })],
+    ["POST /api/v1/services", web({ agent: other })],
+    ["POST /api/v1/services", web({ agent: undefined })],
+    ["POST /api/v1/services", web({ meta: { "consul.node": "web2" } })],
+    ["POST /api/v1/services", web({ lease })],
+    ["POST /api/v1/services", web({ id: "one" }, { name: "consul.checks" })],
+    ["POST /api/v1/services", web({}, { slowStartMs: 60_000 })],
+    ["POST /api/v1/batch/delete-instances", [theirs]],
+    ["DELETE /api/v1/services/web/instances/web@web2"],
+    ["PUT /api/v1/services/web/instances/web@web2", { host: "new.invalid", checks: [], agent: own }],
+    ["PUT /api/v1/services/web", { slowStartMs: 60_000 }],
+    ["PUT /api/v1/services/web/instances/web@web2/mode", { mode: "draining" }],
+    ["POST /api/v1/services/web/instances/web@web2/report", report],
+    ["POST /api/v1/services/web/instances/-/report?id=web@web1&id=web@web2", report],
+    ["POST /service", [{ name: "web", node: web({})[0]!.instances }]],
     ["DELETE /service", ["web"]],
-    ["DELETE /service", ["consul.checks"]],
-    ["POST /service/instance", web({ id: "web@web2" })],
-    ["POST /service/instance", web({ id: "web@future" })],
-    ["POST /service/instance", web({ id: "db.invalid" }, { name: "old" })],
-    ["POST /service/instance", web({ agent: other })],
-    ["POST /service/instance", web({ agent: undefined })],
-    ["POST /service/instance", web({ meta: { "consul.node": "web2" } })],
-    ["POST /service/instance", web({ lease })],
-    ["POST /service/instance", web({ id: "one" }, { name: "consul.checks" })],
-    ["POST /service/instance", web({}, { slowStartMs: 60_000 })],
-    ["DELETE /service/instance", [theirs]],
-    ["POST /service/mode", [{ ...theirs, mode: "draining" }]],
-    ["POST /service/report", [{ ...report, ...theirs }]],
-    ["POST /service/report", [{ ...report, host: web2.address, port: 80 }]],
-    ["POST /lease/renew", [lease]],
-    ["DELETE /lease", [lease]],
-    ["POST /machine/mode", { name: "web2", mode: "draining" }],
     ["DELETE /node", ["web2"]],
-    ["DELETE /owner", { name: "node:web2" }],
-    ["POST /token", { name: "free", rules: ["service:write"] }],
+    [`POST /api/v1/leases/${lease}/renew`],
+    [`DELETE /api/v1/leases/${lease}`],
+    ["PUT /api/v1/machines/web2/mode", { mode: "draining" }],
+    ["DELETE /api/v1/members/web2"],
+    ["DELETE /api/v1/owners/node:web2"],
+    ["POST /api/v1/tokens", { name: "free", rules: ["service:write"] }],
     ["PUT /v1/agent/service/register", { Name: "web", ID: "new" }],
     ["PUT /v1/agent/service/deregister/web"],
     ["PUT /v1/agent/service/maintenance/web?enable=true"],
@@ -164,17 +172,19 @@ test("the token of a node changes nothing of others, on any path, even if its ro
     expect.soft(status, `${route} ${JSON.stringify(body)}: ${text}`).toBe(403);
   }
   const allowed: typeof attacks = [
-    ["POST /service/instance", web({})],
-    ["POST /service/mode", [{ name: "web", id: "new", mode: "draining" }]],
-    ["DELETE /service/instance", [{ name: "web", id: "new" }]],
-    ["POST /service/report", [{ ...report, id: "web@web1", status: 1 }]],
-    ["POST /service", web({}, { name: "mine", slowStartMs: 60_000 })],
-    ["DELETE /service", ["mine"]],
+    ["POST /api/v1/services", web({})],
+    ["PUT /api/v1/services/web/instances/new/mode", { mode: "draining" }],
+    ["POST /api/v1/batch/delete-instances", [{ name: "web", id: "new" }]],
+    ["POST /api/v1/services/web/instances/web@web1/report", { ...report, status: "passing" }],
+    ["POST /api/v1/services?replace=true", web({}, { name: "mine", slowStartMs: 60_000 })],
+    ["DELETE /api/v1/services/mine"],
     ["PUT /v1/agent/service/register", { Name: "web", ID: "new" }],
     ["PUT /v1/agent/service/deregister/new"],
   ];
   for (const [route, body] of allowed)
-    expect.soft(await send(web1, token, route, body), route).toMatchObject({ status: 200 });
+    expect
+      .soft(await send(web1, token, route, body), route)
+      .toMatchObject({ status: route.endsWith("/report") ? 204 : 200 });
   await admin("role", "set", "node", "service:read");
 });
 
@@ -192,14 +202,14 @@ test("a reusable invitation gives each machine a name of its own and no fixed ad
   expect((await late.setUp("join", token)).err).toContain("names that start with pool-");
   await admin("token", "rm", id);
   expect((await late.joinUnnamed(token)).err).toContain("was revoked");
-  expect(await send(pool[0], pool[0].read("node.token"), "GET /token/self")).toMatchObject({ status: 200 });
+  expect(await send(pool[0], pool[0].read("node.token"), "GET /api/v1/tokens/self")).toMatchObject({ status: 200 });
 
   expect(await admin("node", "rm", JSON.parse(pool[1].read("dister.json")).Name)).toMatchObject({ code: 0 });
   for (const machine of pool) {
     const { url } = machine;
     await expectToLeave(machine);
     expect(existsSync(machine.dir)).toBe(false);
-    await expect(fetch(`${url}/health`)).rejects.toThrow();
+    await expect(fetch(`${url}/health/ready`)).rejects.toThrow();
   }
   expect((await admin("node", "ls")).out).not.toContain("pool-");
 });
@@ -241,7 +251,7 @@ test("a client node that is down leaves only with --force, and an interrupted le
   await admin("node", "rm", "web2");
 
   // What an attempt leaves behind that ends after it has stopped the node.
-  expect(await send(web1, web1.read("node.token"), "POST /machine/leave", {})).toMatchObject({ status: 200 });
+  expect(await send(web1, web1.read("node.token"), "POST /api/v1/machines/leave", {})).toMatchObject({ status: 204 });
   renameSync(join(web1.dir, "node.token"), join(web1.dir, "node.token.revoked"));
   await web1.stop();
   expect((await leave(web1)).out).toBe("web1 has left its cluster\n");
@@ -253,10 +263,10 @@ test("the token of an application cannot end the lease of a member's agent, whic
   await joinAs(two, "two", "--service", "web");
   await addServiceFiles(two);
   const leases: { id: number; owner?: string }[] = JSON.parse(
-    (await send(one, one.read("root.token"), "GET /lease")).text,
-  ).data;
+    (await send(one, one.read("root.token"), "GET /api/v1/leases")).text,
+  ).items;
   const { secret } = await data("token", "create", "app", "kv:write app/");
-  expect(await send(one, secret, "DELETE /lease", [leases.find(({ owner }) => !owner)!.id])).toMatchObject({
+  expect(await send(one, secret, `DELETE /api/v1/leases/${leases.find(({ owner }) => !owner)!.id}`)).toMatchObject({
     status: 403,
   });
 });

@@ -13,8 +13,8 @@ let directory: string;
 
 beforeEach(async () => {
   api = await FakeApi.start();
-  api.on("POST /kv", { logId: 1, changed: 1 }).on("DELETE /kv", { logId: 1, changed: 1 });
-  api.on("POST /txn", { succeeded: true, logId: 2, changed: 2, results: [] });
+  api.on("POST /api/v1/keys", { logId: 1, changed: 1 }).on("POST /api/v1/batch/delete-keys", { logId: 1, changed: 1 });
+  api.on("POST /api/v1/transactions", { succeeded: true, logId: 2, changed: 2, results: [] });
   io = new Capture({ DISTER_URL: api.url });
   directory = mkdtempSync(join(tmpdir(), "dister-kv-"));
 });
@@ -34,8 +34,8 @@ describe("kv put", () => {
     expect(await dister("kv", "put", "a", "1", "--ttl", "5s", "--if-version", "0", "--fence", "l:7")).toBe(0);
     expect(await dister("kv", "put", "a", "@@home", "--if-absent")).toBe(0);
     expect(sent()).toEqual([
-      ["POST", "/kv?ifVersion=0&fence=l%3A7&ttl=5000", { a: "1" }],
-      ["POST", "/kv?ifAbsent=1", { a: "@home" }],
+      ["POST", "/api/v1/keys?ifVersion=0&fence=l%3A7&ttlMs=5000", { a: "1" }],
+      ["POST", "/api/v1/keys?ifAbsent=true", { a: "@home" }],
     ]);
   });
 
@@ -48,14 +48,14 @@ describe("kv put", () => {
     io.stdin = input("grün\n");
     expect(await dister("kv", "put", "a", "-")).toBe(0);
     expect(sent()).toEqual([
-      ["POST", "/kv?encoding=base64", { a: "/wAK" }],
-      ["POST", "/kv?encoding=base64", { a: "YQBi" }],
-      ["POST", "/kv", { a: "grün\n" }],
+      ["POST", "/api/v1/keys?encoding=base64", { a: "/wAK" }],
+      ["POST", "/api/v1/keys?encoding=base64", { a: "YQBi" }],
+      ["POST", "/api/v1/keys", { a: "grün\n" }],
     ]);
   });
 
   test("exits with 8 if a condition is false", async () => {
-    api.fail("POST /kv", 409, "DISTER_ERR_CONFLICT", "condition not met: key 'a' exists");
+    api.fail("POST /api/v1/keys", 409, "DISTER_ERR_CONFLICT", "condition not met: key 'a' exists");
     expect(await dister("kv", "put", "a", "1", "--if-absent")).toBe(8);
     expect(io.err).toBe("ERROR: condition not met: key 'a' exists\n");
   });
@@ -76,7 +76,7 @@ describe("kv get", () => {
   const record = { key: "a", value: "/wAK", encoding: "base64", createIndex: 1, modifyIndex: 2, version: 2 };
 
   test("--raw prints exactly the bytes, and --meta the record", async () => {
-    api.on("GET /kv?k=a&meta=1", record);
+    api.on("GET /api/v1/keys/a", record);
     const written: (string | Uint8Array)[] = [];
     Object.assign(io, { stdout: { write: (chunk: string | Uint8Array) => written.push(chunk) } });
     expect(await dister("kv", "get", "a", "--raw")).toBe(0);
@@ -87,7 +87,7 @@ describe("kv get", () => {
   });
 
   test("prints bytes as base64, with a note", async () => {
-    api.on("GET /kv", record);
+    api.on("GET /api/v1/keys/a", record);
     expect(await dister("kv", "get", "a")).toBe(0);
     expect([io.out, io.err]).toEqual(["/wAK\n", "binary value, printed as base64; kv get --raw prints its bytes\n"]);
   });
@@ -95,17 +95,17 @@ describe("kv get", () => {
 
 describe("kv ls", () => {
   test("prints each page when it arrives, in one table", async () => {
-    api.on("GET /kv?meta=1", { items: [{ key: "longer", value: "1" }], next: "longer" });
-    api.answers.set("GET /kv?after=longer&meta=1", "silence");
+    api.on("GET /api/v1/keys", { items: [{ key: "longer", value: "1" }], next: "longer" });
+    api.answers.set("GET /api/v1/keys?after=longer", "silence");
     const ended = dister("kv", "ls", "--timeout", "3s");
     await io.seen(/longer : 1\n/);
-    api.on("GET /kv?after=longer&meta=1", { items: [{ key: "z", value: "2" }], next: null });
+    api.on("GET /api/v1/keys?after=longer", { items: [{ key: "z", value: "2" }], next: null });
     expect(await ended).toBe(0);
     expect(io.out).toBe("K      : V\nlonger : 1\nz      : 2\n");
   });
 
   test("--keys prints a key per line", async () => {
-    api.on("GET /kv", {
+    api.on("GET /api/v1/keys", {
       items: [
         { key: "a\nb", value: "1" },
         { key: "c", value: "" },
@@ -122,7 +122,7 @@ describe("kv rm --prefix", () => {
   const items = [{ key: "a/1", value: "" }];
 
   test("asks on a terminal, and deletes nothing without a yes", async () => {
-    api.on("GET /kv", { items, next: null });
+    api.on("GET /api/v1/keys", { items, next: null });
     for (const answer of ["n\n", "\n", ""]) {
       io.stdin = typed(answer);
       expect(await dister("kv", "rm", "--prefix", "a/")).toBe(1);
@@ -131,14 +131,14 @@ describe("kv rm --prefix", () => {
     io.stdin = typed("y\n");
     expect(await dister("kv", "rm", "--prefix", "a/")).toBe(0);
     expect(io.err).toContain('Delete 1 key with the prefix "a/"? [y/N] ');
-    expect(sent().at(-1)).toEqual(["POST", "/txn", { then: [{ op: "deletePrefix", prefix: "a/" }] }]);
+    expect(sent().at(-1)).toEqual(["POST", "/api/v1/transactions", { then: [{ op: "deletePrefix", prefix: "a/" }] }]);
   });
 
   test.each([
     [[], input("")],
     [["--yes"], typed("")],
   ])("does not ask with %j", async (more, stdin) => {
-    api.on("GET /kv", { items, next: null });
+    api.on("GET /api/v1/keys", { items, next: null });
     io.stdin = stdin;
     expect(await dister("kv", "rm", "--prefix", "a/", ...more)).toBe(0);
     expect([io.out, io.err]).toEqual(["deleted 2 keys\n", ""]);
@@ -158,7 +158,7 @@ describe("kv export", () => {
       { key: "b", value: "/wAK", encoding: "base64", ...meta },
       { key: "c", value: "1", lease: 5, ...meta },
     ];
-    api.on("GET /kv?prefix=x&meta=1", { items, next: null });
+    api.on("GET /api/v1/keys?prefix=x", { items, next: null });
     expect(await dister("kv", "export", "--prefix", "x")).toBe(0);
     const lines = '{"key":"a","value":"1"}\n{"key":"b","value":"/wAK","encoding":"base64"}\n';
     expect([io.out, io.err]).toEqual([lines, "omitted 1 key with a lease\n"]);
@@ -173,14 +173,14 @@ describe("kv export", () => {
 describe("kv import", () => {
   const valid = '{"key":"a","value":"line\u2028separator"}\r\n';
   const transactions = () => api.requests.slice(1).map(({ body }) => body as { then: unknown[] });
-  beforeEach(() => void api.on("GET /kv", { items: [], next: null }));
+  beforeEach(() => void api.on("GET /api/v1/keys", { items: [], next: null }));
 
   test("writes a portion of at most 1,000 keys per transaction", async () => {
     const lines = Array.from({ length: 1_001 }, (_, i) => `{"key":"k${i}","value":"v"}`);
     io.stdin = input(lines.join("\n"));
     expect(await dister("kv", "import")).toBe(0);
     expect(transactions().map(({ then }) => then.length)).toEqual([1_000, 1]);
-    expect(api.requests[0]!.url).toBe("/kv?prefix=k&meta=1");
+    expect(api.requests[0]!.url).toBe("/api/v1/keys?prefix=k");
     expect(io.out).toContain("1001 added, 0 changed, 0 removed, 0 unchanged; not atomic: 2 transactions\n");
   });
 
@@ -210,7 +210,8 @@ describe("kv import", () => {
   test("reports how much was written before an error", async () => {
     const value = "\\n".repeat(900_000);
     io.stdin = input(`{"key":"a","value":"${value}"}\n{"key":"b","value":"${value}"}`);
-    api.onRequest = () => transactions().length > 0 && api.fail("POST /txn", 400, "DISTER_ERR_INVALID", "invalid");
+    api.onRequest = () =>
+      transactions().length > 0 && api.fail("POST /api/v1/transactions", 400, "DISTER_ERR_INVALID", "invalid");
     expect(await dister("kv", "import", "--json")).toBe(1);
     expect(io.err).toBe("wrote 1 of 2 changes; repeat the import to continue\n");
   });
@@ -220,7 +221,7 @@ describe("txn", () => {
   test("exits with 8 if a comparison is false", async () => {
     io.stdin = input('{"compare":[]}');
     expect(await dister("txn", "--json")).toBe(0);
-    api.on("POST /txn", { succeeded: false, logId: 2, changed: 0, results: [null] });
+    api.on("POST /api/v1/transactions", { succeeded: false, logId: 2, changed: 0, results: [null] });
     const file = join(directory, "txn.json");
     writeFileSync(file, '{"else":[{"op":"get","key":"a"}]}');
     expect(await dister("txn", file)).toBe(8);
@@ -244,7 +245,7 @@ describe("earlier values", () => {
   ];
 
   test("are listed, compared, and written again", async () => {
-    api.on("GET /kv", { current: record("one\n2\n", 9), versions });
+    api.on("GET /api/v1/history/a", { current: record("one\n2\n", 9), versions });
     expect(await dister("kv", "history", "a")).toBe(0);
     expect(io.out).toBe(String.raw`INDEX  WRITTEN               AUTHOR  MESSAGE  VALUE
 9      2026-01-02T03:04:05Z  -       -        one\n2\n
@@ -256,22 +257,26 @@ describe("earlier values", () => {
     expect(await dister("kv", "diff", "a")).toBe(0);
     expect(io.out).toContain("--- a\n+++ a\n@@ -1,2 +1,2 @@\n one\n-two\n+2\n");
     expect(await dister("kv", "rollback", "a", "5")).toBe(0);
-    expect(sent().at(-1)).toEqual(["POST", "/kv?ifModifyIndex=9&message=rollback%20to%20index%205", { a: "one\n" }]);
+    expect(sent().at(-1)).toEqual([
+      "POST",
+      "/api/v1/keys?ifModifyIndex=9&message=rollback%20to%20index%205",
+      { a: "one\n" },
+    ]);
   });
 
   test("of a deleted key are written only if it is still missing", async () => {
-    api.on("GET /kv", { current: null, versions });
+    api.on("GET /api/v1/history/a", { current: null, versions });
     expect(await dister("kv", "rollback", "a", "-m", "why")).toBe(0);
-    expect(sent().at(-1)).toEqual(["POST", "/kv?ifAbsent=1&message=why", { a: "one\ntwo\n" }]);
+    expect(sent().at(-1)).toEqual(["POST", "/api/v1/keys?ifAbsent=true&message=why", { a: "one\ntwo\n" }]);
     expect(await dister("kv", "rollback", "a", "6")).toBe(2);
     expect(io.err).toContain('has no earlier value with the index 6. List the indexes with "dister kv history"');
   });
 });
 
 test("kv incr adds 1 or its argument, and prints the sum", async () => {
-  api.on("POST /counter", { logId: 1, changed: 1, value: 7 });
+  api.on("POST /api/v1/counters/a", { logId: 1, changed: 1, value: 7 });
   expect([await dister("kv", "incr", "a"), await dister("kv", "incr", "a", "-5")]).toEqual([0, 0]);
   expect(await dister("kv", "incr", "a", "1.5")).toBe(2);
   expect(io.out).toBe("7\n7\n");
-  expect(sent()).toEqual([1, -5].map((by) => ["POST", "/counter", { key: "a", by }]));
+  expect(sent()).toEqual([1, -5].map((by) => ["POST", "/api/v1/counters/a", { by }]));
 });

@@ -170,15 +170,14 @@ interface LockState {
 }
 
 async function lockNamed(name: string): Promise<LockState> {
-  const response = await fetch(`${url}/lock?name=${name}`);
-  return ((await response.json()) as { data: LockState }).data;
+  const response = await fetch(`${url}/api/v1/locks/${name}`);
+  return (await response.json()) as LockState;
 }
 
 /** Ends a lease like a cluster that has not received its renewals. */
 async function endLeaseOf(name: string): Promise<void> {
-  const body = JSON.stringify([(await lockNamed(name)).holder!.lease]);
-  const headers = { "content-type": "application/json" };
-  expect((await fetch(`${url}/lease`, { method: "DELETE", headers, body })).status).toBe(200);
+  const { lease } = (await lockNamed(name)).holder!;
+  expect((await fetch(`${url}/api/v1/leases/${lease}`, { method: "DELETE" })).status).toBe(200);
 }
 
 describe("watch", () => {

@@ -27,11 +27,11 @@ const NODE = {
   group: "default.group.dister",
   id: "00000000000000AA",
   ip: "10.0.0.1",
-  status: 1,
-  role: 0,
-  raft: 2,
-  logid: 20_007,
-  serviceid: 0,
+  status: "alive",
+  role: "server",
+  raftRole: "leader",
+  logId: 20_007,
+  serviceLogId: 0,
   version: "0.0.0",
   ports: { raft: 4166, repl: 4167, api: 4168 },
   cluster: "0000000000000C00",
@@ -42,8 +42,16 @@ const NODE = {
 
 describe("nodes", () => {
   test("prints the right-aligned table of the original system", async () => {
-    const beta = { ...NODE, name: "beta", id: "00000000000000BB", ip: "10.0.0.2", status: 0, role: 2, raft: 0 };
-    api.on("GET /node", [NODE, beta]);
+    const beta = {
+      ...NODE,
+      name: "beta",
+      id: "00000000000000BB",
+      ip: "10.0.0.2",
+      status: "dead",
+      role: "monitor",
+      raftRole: "follower",
+    };
+    api.onList("GET /api/v1/members", [NODE, beta]);
     expect(await dister("nodes")).toBe(0);
     expect(io.out).toBe(
       [
@@ -55,8 +63,14 @@ describe("nodes", () => {
     );
   });
 
+  test("prints the names and numbers of the original system with --json", async () => {
+    api.onList("GET /api/v1/members", [NODE]);
+    expect(await dister("nodes", "--json")).toBe(0);
+    expect(JSON.parse(io.out).data).toMatchObject([{ status: 1, role: 0, raft: 2, logid: 20_007, serviceid: 0 }]);
+  });
+
   test("escapes control characters in names", async () => {
-    api.on("GET /node", [{ ...NODE, name: "a\u001b[2Jb\u0085" }]);
+    api.onList("GET /api/v1/members", [{ ...NODE, name: "a\u001b[2Jb\u0085" }]);
     await dister("nodes");
     expect(io.out).toContain(" a\\u001b[2Jb\\u0085 ");
   });
@@ -64,18 +78,18 @@ describe("nodes", () => {
 
 describe("addnode and delnode", () => {
   test("send the parts of a list and print ok", async () => {
-    api.on("POST /node", null).on("DELETE /node", null);
+    api.on("POST /api/v1/members", null).on("DELETE /api/v1/members/-", null);
     expect(await dister("addnode", "10.0.0.1,,db.local:4266")).toBe(0);
     expect(await dister("delnode", " alpha , beta")).toBe(0);
     expect(io.out).toBe("ok\nok\n");
-    expect(api.requests.map(({ method, body }) => [method, body])).toEqual([
-      ["POST", ["10.0.0.1", "db.local:4266"]],
-      ["DELETE", ["alpha", "beta"]],
+    expect(api.requests.map(({ method, url, body }) => [method, url, body])).toEqual([
+      ["POST", "/api/v1/members", { addresses: ["10.0.0.1", "db.local:4266"] }],
+      ["DELETE", "/api/v1/members/-?name=alpha&name=beta", undefined],
     ]);
   });
 
   test("print a rejection to standard error and exit with 1", async () => {
-    api.fail("DELETE /node", 409, "DISTER_ERR_MEMBERSHIP", "membership change rejected: no member 'x'");
+    api.fail("DELETE /api/v1/members/x", 409, "DISTER_ERR_MEMBERSHIP", "membership change rejected: no member 'x'");
     expect(await dister("delnode", "x")).toBe(1);
     expect([io.out, io.err]).toEqual(["", "ERROR: membership change rejected: no member 'x'\n"]);
   });
@@ -93,7 +107,7 @@ describe("kvs", () => {
   });
 
   test("aligns keys and truncates values at 100 characters", async () => {
-    api.on("GET /kv", page({ a: "1", longest: "x".repeat(150), line: "one\ntwo", "😀": "😀".repeat(101) }));
+    api.on("GET /api/v1/keys", page({ a: "1", longest: "x".repeat(150), line: "one\ntwo", "😀": "😀".repeat(101) }));
     expect(await dister("kvs")).toBe(0);
     expect(io.out).toBe(
       [
@@ -108,13 +122,13 @@ describe("kvs", () => {
   });
 
   test("reports an empty store", async () => {
-    api.on("GET /kv", page({}));
+    api.on("GET /api/v1/keys", page({}));
     expect(await dister("kvs")).toBe(0);
     expect(io.out).toBe("it's empty\n");
   });
 
   test("X4: prints a key named __proto__ like any other", async () => {
-    api.on("GET /kv", page({ ["__proto__"]: "x" }));
+    api.on("GET /api/v1/keys", page({ ["__proto__"]: "x" }));
     expect(await dister("kvs", "--json")).toBe(0);
     expect(io.out).toBe('{"result":1,"message":"ok","data":{"__proto__":"x"}}\n');
   });
@@ -122,19 +136,21 @@ describe("kvs", () => {
 
 describe("getkv, addkv and delkv", () => {
   test("getkv prints the unchanged value", async () => {
-    api.on("GET /kv?k=a%26b&meta=1", { key: "a&b", value: "one\ntwo" });
+    api.on("GET /api/v1/keys/-?key=a%26b", { key: "a&b", value: "one\ntwo" });
     expect(await dister("getkv", "a&b")).toBe(0);
     expect(io.out).toBe("one\ntwo\n");
   });
 
   test("getkv exits with 4 for a missing key", async () => {
-    api.fail("GET /kv", 404, "DISTER_ERR_KEY_NOT_FOUND", "data not found");
+    api.fail("GET /api/v1/keys/a", 404, "DISTER_ERR_KEY_NOT_FOUND", "no key named 'a'");
     expect(await dister("getkv", "a")).toBe(4);
     expect(io.err).toBe("ERROR: data not found: key 'a' does not exist\n");
   });
 
   test("addkv sets one pair, and delkv deletes a list of keys", async () => {
-    api.on("POST /kv", { logid: 10_001, changed: 1 }).on("DELETE /kv", { logid: 20_001, changed: 2 });
+    api
+      .on("POST /api/v1/keys", { logId: 10_001, changed: 1 })
+      .on("POST /api/v1/batch/delete-keys", { logId: 20_001, changed: 2 });
     expect(await dister("addkv", "name", "john, smith")).toBe(0);
     expect(await dister("delkv", "name1,name2")).toBe(0);
     expect(io.out).toBe("ok\nok\n");
@@ -144,7 +160,7 @@ describe("getkv, addkv and delkv", () => {
   test.each(["-h", "--help", "--version", "--json", "--api", "-x", "-Xmx1g", "--"])(
     "addkv stores the value %s",
     async (value) => {
-      api.on("POST /kv", { logid: 10_001, changed: 1 });
+      api.on("POST /api/v1/keys", { logId: 10_001, changed: 1 });
       expect(await dister("addkv", "name", value)).toBe(0);
       expect(await dister("addkv", "name", "--", value)).toBe(0);
       expect(await dister("addkv", "--", "name", value)).toBe(0);
@@ -153,7 +169,7 @@ describe("getkv, addkv and delkv", () => {
   );
 
   test("addkv takes global options before its key and after its value", async () => {
-    api.on("POST /kv", { logid: 10_001, changed: 1 });
+    api.on("POST /api/v1/keys", { logId: 10_001, changed: 1 });
     expect(await dister("--request-id", "addkv", "addkv", "--timeout", "5s", "name", "-h", "--json")).toBe(0);
     expect([api.requests[0]?.body, JSON.parse(io.out).data.changed]).toEqual([{ name: "-h" }, 1]);
   });
@@ -168,17 +184,20 @@ describe("getkv, addkv and delkv", () => {
 
 describe("services, getservice and balance", () => {
   const db = { name: "db", type: "tcp", node: [{ host: "127.0.0.1", port: 3306, priority: 100, status: 1 }] };
+  const instance = { host: "127.0.0.1", port: 3306, weight: 100, inUse: true };
+  /** The same service as the node sends it. */
+  const sent = { name: "db", type: "tcp", instances: [instance] };
 
   test("services prints an object by name, indented by four spaces", async () => {
-    api.on("GET /service", { db });
+    api.onList("GET /api/v1/services", [sent]);
     expect(await dister("services")).toBe(0);
     expect(io.out).toBe(`${JSON.stringify({ db }, null, 4)}\n`);
     expect(io.out).toContain('\n    "db": {\n        "name": "db",');
   });
 
   test("getservice prints one service, and exits with 4 for a missing one", async () => {
-    api.on("GET /service?name=db", db);
-    api.fail("GET /service?name=x", 404, "DISTER_ERR_SERVICE_NOT_FOUND", "no service named 'x'");
+    api.on("GET /api/v1/services/db", sent);
+    api.fail("GET /api/v1/services/x", 404, "DISTER_ERR_SERVICE_NOT_FOUND", "no service named 'x'");
     expect(await dister("getservice", "db")).toBe(0);
     expect(io.out).toBe(`${JSON.stringify(db, null, 4)}\n`);
     expect(await dister("getservice", "x")).toBe(4);
@@ -186,25 +205,27 @@ describe("services, getservice and balance", () => {
   });
 
   test("balance prints the chosen instance and sends the policy", async () => {
-    api.on("GET /balance?name=db", db.node[0]).on("GET /balance?name=db&policy=round-robin", db.node[0]);
+    api
+      .on("GET /api/v1/services/db/balance", instance)
+      .on("GET /api/v1/services/db/balance?policy=round-robin", instance);
     expect(await dister("balance", "db")).toBe(0);
-    expect(io.out).toBe(`${JSON.stringify(db.node[0], null, 4)}\n`);
+    expect(io.out).toBe(`${JSON.stringify(instance, null, 4)}\n`);
     expect(await dister("balance", "db", "--policy", "round-robin")).toBe(0);
     expect(await dister("balance", "db", "--policy", "magic")).toBe(2);
   });
 
   test("balance sends key, count, and tags", async () => {
-    api.on("GET /balance?name=db&tag=a%2Cb&meta=zone%3Deu%2Ctier%3D1", db.node[0]);
+    api.on("GET /api/v1/services/db/balance?tags=a%2Cb&meta=zone%3Deu%2Ctier%3D1", instance);
     expect(await dister("balance", "db", "--tag", "a", "--tag", "b", "--meta", "zone=eu", "--meta", "tier=1")).toBe(0);
-    api.on("GET /balance?name=db&policy=first&prefer=blue%2Cgreen", db.node[0]);
+    api.on("GET /api/v1/services/db/balance?policy=first&prefer=blue%2Cgreen", instance);
     expect(await dister("balance", "db", "--policy", "first", "--prefer", "blue,green")).toBe(0);
     io.out = "";
-    api.on("GET /balance?name=db&policy=hash&key=a%20b", db.node[0]);
+    api.on("GET /api/v1/services/db/balance?policy=hash&key=a%20b", instance);
     expect(await dister("balance", "db", "--policy", "hash", "--key", "a b")).toBe(0);
-    expect(io.out).toBe(`${JSON.stringify(db.node[0], null, 4)}\n`);
-    api.on("GET /balance?name=db&count=2", db.node);
+    expect(io.out).toBe(`${JSON.stringify(instance, null, 4)}\n`);
+    api.on("GET /api/v1/services/db/balance/many?count=2", { items: [instance] });
     expect(await dister("balance", "db", "--count", "2", "--json")).toBe(0);
-    expect(JSON.parse(io.out.trimEnd().split("\n").at(-1)!)).toMatchObject({ data: db.node });
+    expect(JSON.parse(io.out.trimEnd().split("\n").at(-1)!)).toMatchObject({ data: [instance] });
   });
 
   test.each([
@@ -224,9 +245,9 @@ describe("services, getservice and balance", () => {
   });
 
   test("balance --explain shows every candidate with its weight and result", async () => {
-    const chosen = { ...db.node[0], host: "::1" };
+    const chosen = { ...instance, host: "::1" };
     const explanation = {
-      policy: "priority",
+      policy: "weighted",
       chosen: [chosen],
       candidates: [
         {
@@ -263,7 +284,7 @@ describe("services, getservice and balance", () => {
       totalWeight: 100.123,
       draws: ["Candidate \u001b[2Jx was chosen."],
     };
-    api.on("GET /balance?name=db&explain=1", explanation);
+    api.on("GET /api/v1/services/db/balance/explain", explanation);
     expect(await dister("balance", "db", "--explain")).toBe(0);
     expect(io.out.split("\n")).toEqual([
       "Id          Address     Weight  Effective  Result (weighted)",
@@ -286,7 +307,7 @@ describe("services, getservice and balance", () => {
       totalWeight: 0,
       draws: ["No candidate was chosen."],
     };
-    api.on("GET /balance?name=db&policy=first&count=2&explain=1", explanation);
+    api.on("GET /api/v1/services/db/balance/explain?policy=first&count=2", explanation);
     expect(await dister("balance", "db", "--policy", "first", "--count", "2", "--explain")).toBe(1);
     expect(io.out).toContain("No candidate was chosen.");
   });
@@ -297,10 +318,10 @@ describe("addservice and delservice", () => {
     const file = join(directory, "service.json");
     const service = { name: "db", type: "tcp", node: [{ host: "127.0.0.1", port: 3306 }] };
     await writeFile(file, `\uFEFF${JSON.stringify(service)}`);
-    api.on("POST /service", { logid: 10_001, changed: 1 });
+    api.on("POST /api/v1/services?replace=true", { logId: 10_001, changed: 1 });
     expect(await dister("addservice", file)).toBe(0);
     expect(io.out).toBe("ok\n");
-    expect(api.requests[0]!.body).toEqual([service]);
+    expect(api.requests[0]!.body).toEqual([{ name: "db", type: "tcp", instances: service.node }]);
   });
 
   test("addservice without a path is wrong usage", async () => {
@@ -332,9 +353,9 @@ describe("addservice and delservice", () => {
   });
 
   test("delservice sends a list of names", async () => {
-    api.on("DELETE /service", { logid: 10_001, changed: 2 });
+    api.on("DELETE /api/v1/services/-", { logId: 10_001, changed: 2 });
     expect(await dister("delservice", "db,web")).toBe(0);
-    expect(api.requests[0]!.body).toEqual(["db", "web"]);
+    expect(api.requests[0]!.url).toBe("/api/v1/services/-?name=db&name=web");
   });
 });
 

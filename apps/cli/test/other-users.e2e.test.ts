@@ -54,15 +54,16 @@ describe.skipIf(!CAN_SWITCH_USER)("a node from dister init or dister join serves
     const resolver = new (require("node:dns").promises.Resolver)();
     resolver.setServers([host + ":" + (api + 9)]);
     const transports = {
-      role: http(api, "POST", "/role", { name: "anonymous", rules: ["kv:read", "kv:write"] }),
-      bootstrap: http(api, "POST", "/token/bootstrap", {}),
-      metrics: http(api, "GET", "/metrics"),
+      role: http(api, "PUT", "/api/v1/roles/anonymous", { rules: ["kv:read", "kv:write"] }),
+      bootstrap: http(api, "POST", "/api/v1/tokens/bootstrap", {}),
+      original: http(api, "GET", "/kv"),
+    metrics: http(api, "GET", "/metrics"),
       consul: http(api + 8, "PUT", "/v1/kv/planted", 1),
       dns: () => resolver.resolve4("shop.service.consul").then(() => true, (error) => error.code === "ECONNREFUSED" && Promise.reject()),
       socket: () => new Promise((resolve, reject) => {
-        const socket = new WebSocket("ws://" + host + ":" + api + "/ws", input.protocol);
+        const socket = new WebSocket("ws://" + host + ":" + api + "/api/v1/ws", input.protocol);
         socket.onopen = () => socket.send('{"id":1,"op":"cluster.status"}');
-        socket.onmessage = ({ data }) => (resolve(JSON.parse(data).result === 1), socket.close());
+        socket.onmessage = ({ data }) => (resolve(JSON.parse(data).status === 200), socket.close());
         socket.onerror = socket.onclose = reject;
       }),
     };
@@ -100,7 +101,7 @@ describe.skipIf(!CAN_SWITCH_USER)("a node from dister init or dister join serves
     await attacker.prints(/knocking/);
     return async function expectRefused(...adapters: string[]): Promise<void> {
       const from = attacker.output.length;
-      for (const name of ["role", "bootstrap", "metrics", "socket", ...adapters]) {
+      for (const name of ["role", "bootstrap", "original", "metrics", "socket", ...adapters]) {
         await until(
           () => attacker.output.includes(name, from),
           () => `an answer at the transport ${name}`,

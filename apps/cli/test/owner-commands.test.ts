@@ -11,18 +11,23 @@ async function started() {
 }
 
 test("owner rm shows what an owner holds, and deletes it only without --dry-run", async () => {
-  const { api, io, bodies } = await started();
+  const { api, io } = await started();
   const none = { count: 0, first: [] };
-  api.on("DELETE /owner", { keys: { count: 3, first: ["a", "b"] }, instances: none, locks: none, leases: 1 });
+  api.on("DELETE /api/v1/owners/shop", {
+    keys: { count: 3, first: ["a", "b"] },
+    instances: none,
+    locks: none,
+    leases: 1,
+  });
   expect(await run(["owner", "rm", "shop", "--dry-run"], io)).toBe(0);
   expect(io.out).toBe("shop holds:\n  3 keys: a, b, …\n  0 instances\n  0 locks\n  1 lease\n");
   expect(await run(["owner", "rm", "shop"], io)).toBe(0);
-  expect(bodies()).toEqual([{ name: "shop", dryRun: true }, { name: "shop" }]);
+  expect(api.requests.map(({ url }) => url)).toEqual(["/api/v1/owners/shop?dryRun=true", "/api/v1/owners/shop"]);
 });
 
 test("--quota takes numbers with units, and refuses other text", async () => {
   const { api, io, bodies } = await started();
-  api.on("POST /role", { logId: 1, changed: 1 });
+  api.on("PUT /api/v1/roles/r", { logId: 1, changed: 1 });
   expect(await run(["role", "set", "r", "kv:read", "--quota", "bytes=2MiB,leases=5", "--quota", "claims=1"], io)).toBe(
     0,
   );

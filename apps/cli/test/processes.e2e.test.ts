@@ -49,7 +49,7 @@ beforeAll(async () => {
     { name: "mail", instances: [{ ...supervised, id: "vm1", lease: leases.mail, draining: true }] },
     { name: "shop", instances: shop },
   ]);
-  await client.services.report(["vm1", "vm2"].map((id) => ({ name: "shop", id })));
+  for (const id of ["vm1", "vm2"]) await client.services.report({ name: "shop", id });
   const report = (service: string, lease: number, fields: object) => {
     const flags = { isHealthy: true, isChanging: false, isFetching: false, canCompare: true, strategy: "canary" };
     const rest = {

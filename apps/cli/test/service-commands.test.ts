@@ -34,7 +34,7 @@ const instance = (id: string, state: string, more: object = {}) => ({
   timeoutMs: 2000,
   rise: 1,
   fall: 2,
-  status: state === "passing" ? 1 : 0,
+  inUse: state === "passing",
   state,
   since: SINCE,
   ...more,
@@ -46,7 +46,7 @@ const WEB = {
     instance("a", "passing", { tags: ["blue", "canary"] }),
     instance("b", "draining", { host: "::1" }),
     instance("c", "critical", { lastResort: true, url: "https://c.example/up", host: undefined, port: undefined }),
-    instance("d", "warning", { status: 1 }),
+    instance("d", "warning", { inUse: true }),
     instance("e\u001b[2J", "unknown", { since: undefined, host: undefined, port: undefined }),
     instance("f", "maintenance"),
   ],
@@ -55,7 +55,7 @@ const DB = { name: "db", type: "pgsql", instances: [instance("x", "passing"), in
 
 describe("service ls", () => {
   test("shows the number of instances in each state", async () => {
-    api.on("GET /service", { db: DB, web: WEB });
+    api.onList("GET /api/v1/services", [DB, WEB]);
     expect(await dister("service", "ls")).toBe(0);
     expect(lines()).toEqual([
       "Service  Type   Instances  Passing  Warning  Critical  Unknown  Draining  Maintenance  Absent",
@@ -66,13 +66,13 @@ describe("service ls", () => {
   });
 
   test("prints the data of the API with --json", async () => {
-    api.on("GET /service", { db: DB });
+    api.onList("GET /api/v1/services", [DB]);
     expect(await dister("service", "ls", "--json")).toBe(0);
     expect(document()).toEqual({ result: 1, message: "ok", data: { db: DB } });
   });
 
   test("reports that there are no services", async () => {
-    api.on("GET /service", {});
+    api.onList("GET /api/v1/services", []);
     expect(await dister("service", "ls")).toBe(0);
     expect(io.out).toBe("no services\n");
   });
@@ -80,20 +80,20 @@ describe("service ls", () => {
 
 describe("service get", () => {
   test("prints the definition as JSON that service add accepts", async () => {
-    api.on("GET /service?name=db", DB);
+    api.on("GET /api/v1/services/db", DB);
     expect(await dister("service", "get", "db")).toBe(0);
     expect(io.out).toBe(`${JSON.stringify(DB, null, 4)}\n`);
   });
 
   test("--table does not count instances of weight 0 as eligible", async () => {
-    const instances = DB.instances.map((instance) => ({ ...instance, status: 1, state: "passing", weight: 0 }));
-    api.on("GET /service?name=db", { ...DB, instances });
+    const instances = DB.instances.map((instance) => ({ ...instance, inUse: true, state: "passing", weight: 0 }));
+    api.on("GET /api/v1/services/db", { ...DB, instances });
     expect(await dister("service", "get", "db", "--table")).toBe(0);
     expect(lines()[0]).toContain(`: 0 of ${instances.length} eligible`);
   });
 
   test("--table has a row per instance and marks last resorts and other instances in use that do not pass", async () => {
-    api.on("GET /service?name=web", WEB);
+    api.on("GET /api/v1/services/web", WEB);
     expect(await dister("service", "get", "web", "--table")).toBe(0);
     expect(lines()).toEqual([
       "web (http): 1 of 6 eligible; 1 more at the same address, which only a filter can select",
@@ -110,7 +110,7 @@ describe("service get", () => {
   });
 
   test.each([[["--table"]], [["--json"]]])("with %j exits with 4 for a missing service", async (flags) => {
-    api.fail("GET /service", 404, "DISTER_ERR_SERVICE_NOT_FOUND", "no service named 'x'");
+    api.fail("GET /api/v1/services/x", 404, "DISTER_ERR_SERVICE_NOT_FOUND", "no service named 'x'");
     expect(await dister("service", "get", "x", ...flags)).toBe(4);
     expect(io.out + io.err).toContain("no service named 'x'");
   });
@@ -119,13 +119,15 @@ describe("service get", () => {
 describe("stale data", () => {
   const STALE = "stale data: no leader has confirmed the state of this node for 1.5 s\n";
   const metadata = { stale: true, ageMs: 1_500, logId: 10_001 };
+  const headers = { "x-dister-stale": "1500", "x-dister-logid": "10001" };
+  const explanation = { policy: "first", chosen: [{}], candidates: [], draws: [] };
 
   test.each([
-    [["service", "ls"], "GET /service", { db: DB }],
-    [["service", "get", "db", "--table"], "GET /service", DB],
-    [["balance", "db", "--explain"], "GET /balance", { policy: "first", chosen: [{}], candidates: [], draws: [] }],
-  ])("is reported below the table of %j, and next to the data with --json", async (argv, call, data) => {
-    api.answers.set(call, { body: { result: 1, message: "ok", data, ...metadata } });
+    [["service", "ls"], "GET /api/v1/services", { items: [DB], next: null }, { db: DB }],
+    [["service", "get", "db", "--table"], "GET /api/v1/services/db", DB, DB],
+    [["balance", "db", "--explain"], "GET /api/v1/services/db/balance/explain", explanation, explanation],
+  ])("is reported below the table of %j, and next to the data with --json", async (argv, call, body, data) => {
+    api.on(call, body, headers);
     expect(await dister(...argv)).toBe(0);
     expect(io.out.endsWith(`\n\n${STALE}`)).toBe(true);
     io.out = "";
@@ -134,18 +136,21 @@ describe("stale data", () => {
   });
 
   test("is reported on standard error if the output is JSON", async () => {
-    api.answers.set("GET /service", { body: { result: 1, message: "ok", data: DB, ...metadata } });
+    api.on("GET /api/v1/services/db", DB, headers);
     expect(await dister("service", "get", "db")).toBe(0);
     expect([JSON.parse(io.out), io.err]).toEqual([DB, STALE]);
   });
 
-  test.each([[[]], [["--count", "2"]]])("is reported on standard error by balance with %j", async (flags) => {
-    api.answers.set("GET /balance", { body: { result: 1, message: "ok", data: DB.instances, ...metadata } });
+  test.each([
+    [[], "balance", DB.instances[0], DB.instances[0]],
+    [["--count", "2"], "balance/many", { items: DB.instances }, DB.instances],
+  ])("is reported on standard error by balance with %j", async (flags, path, body, data) => {
+    api.on(`GET /api/v1/services/db/${path}`, body, headers);
     expect(await dister("balance", "db", ...flags)).toBe(0);
-    expect([JSON.parse(io.out), io.err]).toEqual([DB.instances, STALE]);
+    expect([JSON.parse(io.out), io.err]).toEqual([data, STALE]);
     io.out = "";
     expect(await dister("balance", "db", ...flags, "--json")).toBe(0);
-    expect(document()).toEqual({ result: 1, message: "ok", data: DB.instances, ...metadata });
+    expect(document()).toEqual({ result: 1, message: "ok", data, ...metadata });
   });
 });
 
@@ -165,14 +170,14 @@ describe("service checks", () => {
       {
         id: "a",
         state: "passing",
-        status: 1,
+        inUse: true,
         since: SINCE,
         observers: [
           observer("00000000000000AA"),
           observer("00000000000000BB", { state: "critical", output: "connect\u0007 ECONNREFUSED", latencyMs: null }),
         ],
       },
-      { id: "b", state: "unknown", status: 0, observers: [] },
+      { id: "b", state: "unknown", inUse: false, observers: [] },
     ],
   };
   const TABLE = [
@@ -183,7 +188,9 @@ describe("service checks", () => {
   ];
 
   test("has a row per observer, with its name, or with its id if the name is unknown", async () => {
-    api.on("GET /service/checks?name=web", CHECKS).on("GET /node", [{ id: "00000000000000AA", name: "alpha" }]);
+    api
+      .on("GET /api/v1/services/web/checks", CHECKS)
+      .onList("GET /api/v1/members", [{ id: "00000000000000AA", name: "alpha" }]);
     expect(await dister("service", "checks", "web")).toBe(0);
     expect(lines()).toEqual(["web (tcp)", "", ...TABLE, ""]);
     io.out = "";
@@ -192,9 +199,15 @@ describe("service checks", () => {
   });
 
   test("marks a last resort, and works if the members cannot be listed", async () => {
-    const one = { id: "a", state: "critical", status: 0, lastResort: true, observers: [observer("00000000000000AA")] };
-    api.on("GET /service/checks?name=web", { ...CHECKS, instances: [one] });
-    api.fail("GET /node", 500, "DISTER_ERR_INTERNAL", "internal error");
+    const one = {
+      id: "a",
+      state: "critical",
+      inUse: false,
+      lastResort: true,
+      observers: [observer("00000000000000AA")],
+    };
+    api.on("GET /api/v1/services/web/checks", { ...CHECKS, instances: [one] });
+    api.fail("GET /api/v1/members", 500, "DISTER_ERR_INTERNAL", "internal error");
     expect(await dister("service", "checks", "web")).toBe(0);
     expect(io.out).toContain("critical (last resort)  -      00000000000000AA");
   });
@@ -203,8 +216,8 @@ describe("service checks", () => {
     [{ machineChecks: "critical" }, "a check of its machine does not pass: see dister service checks consul.checks"],
     [{ away: true }, "the node on its machine does not answer: see dister node ls"],
   ])("says why an instance with %j is critical", async (fields, reason) => {
-    const one = { id: "a", state: "critical", status: 0, observers: [], ...fields };
-    api.on("GET /service/checks?name=web", { ...CHECKS, instances: [one] });
+    const one = { id: "a", state: "critical", inUse: false, observers: [], ...fields };
+    api.on("GET /api/v1/services/web/checks", { ...CHECKS, instances: [one] });
     expect(await dister("service", "checks", "web")).toBe(0);
     expect(lines()).toContain(`a is critical because ${reason}`);
   });
@@ -215,12 +228,14 @@ describe("service add, rm, and drain", () => {
     const file = join(directory, "web.json");
     const service = { name: "web", type: "tcp", instances: [{ id: "a", host: "h", port: 1 }] };
     await writeFile(file, JSON.stringify(service));
-    api.on("POST /service", { logId: 1, changed: 1 }).on("POST /service/instance", { logId: 2, changed: 1 });
+    api
+      .on("POST /api/v1/services?replace=true", { logId: 1, changed: 1 })
+      .on("POST /api/v1/services", { logId: 2, changed: 1 });
     expect(await dister("service", "add", file)).toBe(0);
     expect(await dister("service", "add", file, "--replace")).toBe(0);
     expect(api.requests.map(({ url, body }) => [url, body])).toEqual([
-      ["/service/instance", [service]],
-      ["/service", [service]],
+      ["/api/v1/services", [service]],
+      ["/api/v1/services?replace=true", [service]],
     ]);
     expect(await dister("service", "add", "--replace")).toBe(2);
     expect(await dister("service", "add", `${file}.not`)).toBe(1);
@@ -228,8 +243,8 @@ describe("service add, rm, and drain", () => {
 
   test("rm removes instances by id and reports how many existed", async () => {
     api
-      .on("DELETE /service/instance", { logId: 1, changed: 1 })
-      .on("GET /service", { name: "web", type: "tcp", instances: [] });
+      .on("POST /api/v1/batch/delete-instances", { logId: 1, changed: 1 })
+      .on("GET /api/v1/services/web", { name: "web", type: "tcp", instances: [] });
     expect(await dister("service", "rm", "web", "--instance", "a", "--instance", "b", "--instance", "a")).toBe(0);
     expect(await dister("service", "rm", "--instance", "a", "web")).toBe(0);
     expect(io.out).toBe("ok, 1 of 2 existed\nok\n");
@@ -276,14 +291,14 @@ describe("service drain", () => {
       "a of web is back in service, subject to health checks (acknowledged by 3 of 3 nodes and callers)\n",
     ],
   ])("with %j sets the mode %s and waits for all nodes", async (flags, mode, text) => {
-    api.on("POST /service/mode?wait=15000", result([]));
+    api.on("PUT /api/v1/services/web/instances/a/mode?waitMs=15000", result([]));
     expect(await dister("service", "drain", "web", "a", ...flags)).toBe(0);
     expect(io.out).toBe(text);
-    expect(api.requests[0]!.body).toEqual([{ name: "web", id: "a", mode }]);
+    expect(api.requests[0]!.body).toEqual({ mode });
   });
 
   test("lists nodes that have not acknowledged in time, and exits with 7", async () => {
-    api.on("POST /service/mode?wait=100", result(["two", "th\u001bree"], 1));
+    api.on("PUT /api/v1/services/web/instances/a/mode?waitMs=100", result(["two", "th\u001bree"], 1));
     expect(await dister("service", "drain", "web", "a", "--wait", "100ms")).toBe(7);
     expect(io.out).toBe(
       "a of web is draining (acknowledged by 1 of 3 nodes and callers; pending after 100ms: two, th\\u001bree)\n",
@@ -295,26 +310,31 @@ describe("service drain", () => {
 
   test("passes on --min-wait, and counts the callers that are not listed", async () => {
     const propagation = { acknowledged: 3, pending: ["shop at 127.0.0.7"], omitted: 2 };
-    api.on("POST /service/mode?minWait=50&wait=100", { logId: 1, changed: 1, propagation });
+    api.on("PUT /api/v1/services/web/instances/a/mode?minWaitMs=50&waitMs=100", { logId: 1, changed: 1, propagation });
     expect(await dister("service", "drain", "web", "a", "--wait", "100ms", "--min-wait", "50ms")).toBe(7);
     expect(io.out).toContain("3 of 6 nodes and callers; pending after 100ms: shop at 127.0.0.7, 2 more)");
   });
 
   test("with --wait 0 does not wait, and reports an unchanged mode", async () => {
-    api.on("POST /service/mode", { logId: 1, changed: 0 });
+    api.on("PUT /api/v1/services/web/instances/a/mode", { logId: 1, changed: 0 });
     expect(await dister("service", "drain", "web", "a", "--wait", "0")).toBe(0);
     expect(io.out).toBe("a of web was already draining\n");
-    expect(api.requests[0]!.url).toBe("/service/mode");
+    expect(api.requests[0]!.url).toBe("/api/v1/services/web/instances/a/mode");
   });
 
   test("exits with 4 for a missing instance", async () => {
-    api.fail("POST /service/mode", 404, "DISTER_ERR_INSTANCE_NOT_FOUND", "service 'web' has no instance 'z'");
+    api.fail(
+      "PUT /api/v1/services/web/instances/z/mode",
+      404,
+      "DISTER_ERR_INSTANCE_NOT_FOUND",
+      "service 'web' has no instance 'z'",
+    );
     expect(await dister("service", "drain", "web", "z")).toBe(4);
     expect(io.err).toBe("ERROR: service 'web' has no instance 'z'\n");
   });
 
   test("exits with 5 without a reply, because the outcome is unknown", async () => {
-    api.answers.set("POST /service/mode", "hang up");
+    api.answers.set("PUT /api/v1/services/web/instances/a/mode", "hang up");
     expect(await dister("service", "drain", "web", "a", "--timeout", "100ms")).toBe(5);
     expect(io.err).toContain("--request-id");
   });
@@ -322,11 +342,11 @@ describe("service drain", () => {
 
 test.each([
   ["service", "service"],
-  ["kv", "k"],
+  ["kv", "key"],
 ])("%s get --subscribers lists them, and the members whose subscribers are missing", async (subject, parameter) => {
   const shop = { name: "shop", token: null, address: "127.0.0.7", node: "one", behind: 2 };
   const subscribers = [{ ...shop, connected: false, acknowledges: true }];
-  api.on(`GET /follower?${parameter}=web`, { subscribers, omitted: 0, unreachable: ["two"] });
+  api.on(`GET /api/v1/subscribers?${parameter}=web`, { subscribers, omitted: 0, unreachable: ["two"] });
   expect(await dister(subject, "get", "web", "--subscribers")).toBe(0);
   expect(io.out).toMatch(/^shop +- +127.0.0.7 +one \(disconnected\) +2 +yes\n\ntwo is unreachable/m);
 });

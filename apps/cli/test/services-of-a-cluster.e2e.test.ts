@@ -143,7 +143,7 @@ describe("service commands on a running cluster", () => {
     expect(await dister(["service", "add", wrong])).toMatchObject({
       code: 1,
       err: expect.stringMatching(
-        /^ERROR: invalid 0\.node\.0\.port \(service "web", instance "a"\): got "http", expected a port/,
+        /^ERROR: invalid 0\.instances\.0\.port \(service "web", instance "a"\): got "http", expected a port/,
       ),
     });
     expect(await dister(["service", "drain", "web", "a"])).toMatchObject({
@@ -172,6 +172,6 @@ test("service import registers a file of Consul, and prints what it has not take
       { instances: [{ id: "imported@127.0.0.2", checks: [{ headers: "******" }] }] },
     ]);
     expect(io.err).toBe("not imported: service.token\n");
-    expect((await fetch(`${urls[0]}/service?name=imported`)).status).toBe(status);
+    expect((await fetch(`${urls[0]}/api/v1/services/imported`)).status).toBe(status);
   }
 });

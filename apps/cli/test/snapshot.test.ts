@@ -69,11 +69,11 @@ describe("snapshot save", () => {
     expect(statSync(file).mode & 0o777).toBe(0o600);
     expect(readdirSync(directory)).toEqual(["a.backup"]);
     expect(io.out).toContain("cluster 00000000000000CC, group g, log id 90001, 3 keys, 1 service, 293.2 KiB");
-    expect(requests).toEqual(["/cluster/snapshot"]);
+    expect(requests).toEqual(["/api/v1/cluster/snapshot"]);
     io.out = "";
     expect(await dister("--json", "snapshot", "save", file, "--force", "--consistency", "local")).toBe(0);
     expect(JSON.parse(io.out)).toMatchObject({ result: 1, data: { file, bytes: backup().length, ...HEAD } });
-    expect(requests[1]).toBe("/cluster/snapshot?consistency=local");
+    expect(requests[1]).toBe("/api/v1/cluster/snapshot?consistency=local");
   });
 
   test("warns about omitted passwords", async () => {

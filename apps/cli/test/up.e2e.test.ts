@@ -33,7 +33,7 @@ test("up starts three nodes, prints their addresses and the process id of the le
   await io.seen(/Ctrl-C/);
   const pids = pidsIn(io.out);
   expect(pids).toHaveLength(3);
-  expect(io.out).toContain(`'{"greeting":"hello"}' http://${HOST}:${basePort + 12}/kv\n`);
+  expect(io.out).toContain(`-X PUT -d hello http://${HOST}:${basePort + 12}/api/v1/keys/greeting\n`);
   expect(io.out).toContain(`dister --api http://${HOST}:${basePort + 2} status\n`);
   expect(io.out).toContain(`kill -9 ${pids[0]}    # the leader`);
   const [, printed] = /^node2 \| info starting (.*)$/m.exec(io.out)!;

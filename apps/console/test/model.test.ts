@@ -14,7 +14,7 @@ import { filterServices } from "../src/model/services.ts";
 import type { Status } from "../src/model/status.ts";
 import { displayText } from "../src/model/value.ts";
 
-const instance = (id: string, state = "passing") => ({ id, state, status: 1 }) as Instance;
+const instance = (id: string, state = "passing") => ({ id, state, inUse: true }) as Instance;
 
 test("an address preserves any key", { tags: "slow" }, () => {
   fc.assert(
@@ -73,7 +73,7 @@ test("the problems are those of the node, and a watched service has its present 
   ] as const;
   const status: Partial<Status> = { nodeProblems };
   const problems = findProblems(undefined, status as Status, [
-    { name: "web", instances: [{ ...instance("1", "critical"), status: 0, lastResort: true }] },
+    { name: "web", instances: [{ ...instance("1", "critical"), inUse: false, lastResort: true }] },
   ]);
   expect(problems.map(({ title }) => title)).toEqual([
     "db is down",
@@ -82,12 +82,12 @@ test("the problems are those of the node, and a watched service has its present 
   ]);
 });
 
-test.each([{ state: "critical" }, { state: "unknown" }, { state: "draining" }, { status: 1, weight: 0 }] as const)(
+test.each([{ state: "critical" }, { state: "unknown" }, { state: "draining" }, { inUse: true, weight: 0 }] as const)(
   "a service whose only instance has %j is down, and comes first",
   (fields) => {
     const services = [
-      { name: "a", instances: [instance("1"), { ...instance("2", "critical"), status: 0 as const }] },
-      { name: "z", instances: [{ ...instance("1"), status: 0 as const, ...fields }] },
+      { name: "a", instances: [instance("1"), { ...instance("2", "critical"), inUse: false }] },
+      { name: "z", instances: [{ ...instance("1"), inUse: false, ...fields }] },
     ];
     expect(findProblems(undefined, undefined, services).map(({ severity }) => severity)).toEqual(["critical", "info"]);
     expect(filterServices(services, {}).map(({ name }) => name)).toEqual(["z", "a"]);

@@ -11,18 +11,18 @@ afterEach(() => cluster.close());
 /** Starts servers with a key and a password, and returns the flag that names their backup. */
 async function bootstrap(count: number): Promise<string> {
   cluster = await DaemonCluster.start(count, [], {}, { Secret: "a secret" });
-  await api(cluster.url(0), "POST", "/kv", { key: "precious" });
-  await api(cluster.url(0), "POST", "/service", [
+  await api(cluster.url(0), "POST", "/api/v1/keys", { key: "precious" });
+  await api(cluster.url(0), "POST", "/api/v1/services?replace=true", [
     { name: "cache", type: "redis", instances: [{ host: "127.0.0.1", port: 1, pass: "hunter2" }] },
   ]);
   for (const i of cluster.running) await expectData(i);
   const backup = join(cluster.directory, "last.backup");
-  writeFileSync(backup, Buffer.from(await (await fetch(`${cluster.url(0)}/cluster/snapshot`)).arrayBuffer()));
+  writeFileSync(backup, Buffer.from(await (await fetch(`${cluster.url(0)}/api/v1/cluster/snapshot`)).arrayBuffer()));
   return `--from=${backup}`;
 }
 
 const expectData = (i: number) =>
-  expect.poll(() => api(cluster.url(i), "GET", "/kv?k=key")).toMatchObject({ data: "precious" });
+  expect.poll(() => api(cluster.url(i), "GET", "/api/v1/values/key")).toMatchObject({ data: "precious" });
 const stopAll = () => Promise.all(cluster.running.map((i) => cluster.kill(i)));
 const refusedStart = async (i: number) => (await cluster.run(i).ended).stderr;
 const refusal = async (i: number, command: string, flag = "--yes") => (await cluster.offline(i, command, flag)).stderr;
@@ -76,7 +76,8 @@ test("an interrupted restore or recovery is completed by the command that the no
 
 test("a survivor with a damaged log is recovered with --accept-damage", async () => {
   await bootstrap(2);
-  for (const key of ["victim", "later", "last"]) await api(cluster.url(0), "POST", "/kv", { [key]: key.repeat(1_000) });
+  for (const key of ["victim", "later", "last"])
+    await api(cluster.url(0), "POST", "/api/v1/keys", { [key]: key.repeat(1_000) });
   await stopAll();
   const log = join(cluster.dataDirectory(0), "log");
   const file = join(log, readdirSync(log).find((name) => name.endsWith(".dlog"))!);
@@ -114,7 +115,7 @@ test("a member becomes a client node after its removal and a reset", async () =>
   cluster.slots[2]!.config = { ...cluster.slots[2]!.config, Role: "client" };
   const [, id] = /run dister node rm (\w+) in its cluster, and then dister node reset/.exec(await refusedStart(2))!;
   await expectData(0);
-  expect(await api(cluster.url(0), "DELETE", "/node", [id])).toMatchObject({ status: 200 });
+  expect(await api(cluster.url(0), "DELETE", `/api/v1/members/${id}`)).toMatchObject({ status: 204 });
   await follow(2, "reset", "--yes");
   await expectStart(2);
 });
@@ -122,19 +123,20 @@ test("a member becomes a client node after its removal and a reset", async () =>
 test("node add takes a node of another cluster, and a removed node, after a reset", async () => {
   await bootstrap(1);
   const other = await cluster.add({ Secret: "a secret", MinNode: 1, Peers: [] });
-  const add = () => api(cluster.url(0), "POST", "/node", [`127.0.0.1:${cluster.slots[other]!.ports.raft}`]);
+  const add = () =>
+    api(cluster.url(0), "POST", "/api/v1/members", { addresses: [`127.0.0.1:${cluster.slots[other]!.ports.raft}`] });
   const resetAndAdd = async (): Promise<void> => {
     await cluster.kill(other);
     await follow(other, "reset", "--yes");
     await cluster.run(other).prints(/node started/);
-    expect(await add()).toMatchObject({ status: 200 });
+    expect(await add()).toMatchObject({ status: 204 });
     await expectData(other);
   };
-  expect((await add()).message).toMatch(/belongs to cluster .*`dister node reset`.*Peers/);
+  expect((await add()).detail).toMatch(/belongs to cluster .*`dister node reset`.*Peers/);
   cluster.slots[other]!.config = { Secret: "a secret", MinNode: 1 };
   await resetAndAdd();
-  await expect.poll(() => api(cluster.url(0), "DELETE", "/node", ["node2"])).toMatchObject({ status: 200 });
-  expect((await add()).message).toContain("stop it, run `dister node reset` there, and start it again");
+  await expect.poll(() => api(cluster.url(0), "DELETE", "/api/v1/members/node2")).toMatchObject({ status: 204 });
+  expect((await add()).detail).toContain("stop it, run `dister node reset` there, and start it again");
   await resetAndAdd();
 });
 
@@ -143,13 +145,13 @@ test("an agent registers a corrected service file, and its copy does so after a 
   const directory = join(cluster.directory, "services");
   const write = (port: unknown) =>
     writeFileSync(join(directory, "web.json"), JSON.stringify({ service: { name: "web", port } }));
-  const web = async () => JSON.stringify(await api(cluster.url(0), "GET", "/service?name=web"));
+  const web = async () => JSON.stringify(await api(cluster.url(0), "GET", "/api/v1/services/web"));
   mkdirSync(directory);
   write("eighty");
   const config = { Secret: "a secret", Role: "client" as const, Agent: { directory } };
   const agent = await cluster.add(config);
   await expect
-    .poll(async () => JSON.stringify(await api(cluster.url(agent), "GET", "/cluster/status")))
+    .poll(async () => JSON.stringify(await api(cluster.url(agent), "GET", "/api/v1/cluster/status")))
     .toContain("send SIGHUP");
   write(80);
   cluster.slots[agent]!.daemon!.process.kill("SIGHUP");
@@ -169,10 +171,12 @@ test("a node with nothing to recover is reset, or gets a backup", async () => {
   const backup = await bootstrap(2);
   // Only a leader is certain to have its own removal in its log.
   const removed = await cluster.leader();
-  expect(await api(cluster.url(removed), "DELETE", "/node", [cluster.slots[removed]!.name])).toMatchObject({
-    status: 200,
+  expect(await api(cluster.url(removed), "DELETE", `/api/v1/members/${cluster.slots[removed]!.name}`)).toMatchObject({
+    status: 204,
   });
-  await expect.poll(async () => JSON.stringify(await api(cluster.url(removed), "GET", "/health"))).toContain("removed");
+  await expect
+    .poll(async () => JSON.stringify(await api(cluster.url(removed), "GET", "/health/ready")))
+    .toContain("removed");
   await stopAll();
   expect(await refusal(removed, "recover")).toContain("restore a backup instead");
   await follow(removed, "reset", "--yes");

@@ -41,12 +41,12 @@ async function start(options: CreateNodeOptions = {}, Name = "one"): Promise<Run
 async function startWithData(options: CreateNodeOptions = {}): Promise<RunningNode> {
   rmSync(file("data"), { recursive: true, force: true });
   const running = await start(options);
-  await api(running.url, "POST", "/kv", { key: "precious" });
+  await api(running.url, "POST", "/api/v1/keys", { key: "precious" });
   return running;
 }
 
 async function expectData({ url }: RunningNode, headers = {}): Promise<void> {
-  expect(await api(url, "GET", "/kv?k=key", undefined, headers)).toMatchObject({ data: "precious" });
+  expect(await api(url, "GET", "/api/v1/values/key", undefined, headers)).toMatchObject({ data: "precious" });
 }
 
 type Row = [advice: string, mistake: CreateNodeOptions, correction: CreateNodeOptions];
@@ -109,8 +109,8 @@ test("a client node starts after the advice on Backups.directory and Peers, and 
   await expect(start({ Role: "client" }, "two")).rejects.toThrow("List at least one server in Peers");
   const client = await start({ Role: "client", Peers: [`${HERE}:${server.ports.raft}`] }, "two");
   await expectData(client);
-  expect((await api(client.url, "GET", "/cluster/snapshot")).message).toContain("send the request to a server");
-  await expect.poll(async () => (await fetch(`${server.url}/cluster/snapshot`)).text()).toContain("precious");
+  expect((await api(client.url, "GET", "/api/v1/cluster/snapshot")).detail).toContain("send the request to a server");
+  await expect.poll(async () => (await fetch(`${server.url}/api/v1/cluster/snapshot`)).text()).toContain("precious");
 });
 
 test.each(["one", "two"])(
@@ -132,9 +132,9 @@ test.each(["one", "two"])(
 
 test("a full state takes writes again with a higher State.bytesMax", { tags: "slow" }, async () => {
   const full = await startWithData({ State: { bytesMax: 1_048_576 } });
-  const write = ({ url }: RunningNode, key: string) => api(url, "POST", "/kv", { [key]: "x".repeat(400_000) });
+  const write = ({ url }: RunningNode, key: string) => api(url, "POST", "/api/v1/keys", { [key]: "x".repeat(400_000) });
   for (const key of "abc") await write(full, key);
-  expect((await write(full, "d")).message).toContain("Raise it on all servers");
+  expect((await write(full, "d")).detail).toContain("Raise it on all servers");
   await full.stop();
   const raised = await start({ State: { bytesMax: 4_194_304 } });
   expect(await write(raised, "d")).toMatchObject({ status: 200 });
@@ -143,12 +143,13 @@ test("a full state takes writes again with a higher State.bytesMax", { tags: "sl
 
 test("a token can be created after the bootstrap that the refusal names", { tags: "slow" }, async () => {
   const server = await startWithData();
-  const create = (headers = {}) => api(server.url, "POST", "/token", { name: "app", rules: ["kv:read"] }, headers);
-  expect((await create({ authorization: `Bearer ${newTokenSecret(systemRng)}` })).message).toContain("without a token");
-  expect((await create()).message).toContain("run `dister token bootstrap` first");
-  const { secret } = (await api(server.url, "POST", "/token/bootstrap", {})).data as { secret: string };
-  expect((await create()).message).toContain("Send it in the header Authorization: Bearer");
-  expect((await create({ authorization: `Bearer ${secret.slice(0, -4)}` })).message).toContain("copied completely");
+  const create = (headers = {}) =>
+    api(server.url, "POST", "/api/v1/tokens", { name: "app", rules: ["kv:read"] }, headers);
+  expect((await create({ authorization: `Bearer ${newTokenSecret(systemRng)}` })).detail).toContain("without a token");
+  expect((await create()).detail).toContain("run `dister token bootstrap` first");
+  const { secret } = (await api(server.url, "POST", "/api/v1/tokens/bootstrap", {})).data as { secret: string };
+  expect((await create()).detail).toContain("Send it in the header Authorization: Bearer");
+  expect((await create({ authorization: `Bearer ${secret.slice(0, -4)}` })).detail).toContain("copied completely");
   const headers = { authorization: `Bearer ${secret}` };
   expect(await create(headers)).toMatchObject({ status: 200 });
   await expectData(server, headers);

@@ -20,11 +20,13 @@ async function start() {
   const ports = await reservePorts(2);
   const cluster = await DaemonCluster.start(1, ["--ChecksDampingMs=0"], {}, { Consul: { port: ports[SERVER]! } });
   onTestFinished(() => cluster.close());
-  const { secret: root } = (await api(cluster.url(SERVER), "POST", "/token/bootstrap")).data as { secret: string };
+  const { secret: root } = (await api(cluster.url(SERVER), "POST", "/api/v1/tokens/bootstrap")).data as {
+    secret: string;
+  };
   const asRoot = async (method: string, path: string, body?: unknown) =>
     (await api(cluster.url(SERVER), method, path, body, { authorization: `Bearer ${root}` })).data;
   const tokenWith = async (name: string, rules: string[]) =>
-    ((await asRoot("POST", "/token", { name, rules })) as { secret: string }).secret;
+    ((await asRoot("POST", "/api/v1/tokens", { name, rules })) as { secret: string }).secret;
   const token = await tokenWith("web1", ["agent web1", "service:write filed"]);
   const program = await tokenWith("program", ["service:read", "service:write"]);
   const directory = join(cluster.slots[SERVER]!.directory, "services");
@@ -98,11 +100,8 @@ test("leave keeps the drain of an operator, force-leave removes only an agent th
   expect((await call(SERVER, "GET catalog/service/old")).text).toBe("[]");
 
   // In place of the time until the lease ends.
-  await asRoot(
-    "DELETE",
-    "/lease",
-    ((await asRoot("GET", "/lease")) as { id: number }[]).map(({ id }) => id),
-  );
+  const { items: leases } = (await asRoot("GET", "/api/v1/leases")) as { items: { id: number }[] };
+  await asRoot("DELETE", `/api/v1/leases/-?${leases.map(({ id }) => `id=${id}`).join("&")}`);
   expect([await put(SERVER, "force-leave/web1", root), await isListed()]).toEqual([200, false]);
 
   await call(SERVER, "PUT agent/service/register", { Name: "own" });
@@ -123,7 +122,7 @@ test("leave waits for a request that is open at one of its instances", async () 
   const fetched = client.fetch("http://slow/");
   const [, response] = (await once(program, "request")) as [unknown, ServerResponse];
   await until(async () =>
-    JSON.stringify(await asRoot("GET", "/follower?service=slow")).includes('"acknowledges":true'),
+    JSON.stringify(await asRoot("GET", "/api/v1/subscribers?service=slow")).includes('"acknowledges":true'),
   );
 
   const left = put(AGENT, "leave", root);

@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { api, DaemonCluster } from "./daemons.ts";
+import { api, DaemonCluster, itemsOf } from "./daemons.ts";
 
 const LEASE_MS = 8_000;
 
@@ -9,9 +9,9 @@ test("a leader that was paused for longer than the lease of an agent does not en
   onTestFinished(() => cluster.close());
   const agent = await cluster.add({ Role: "client", Agent: { leaseMs: LEASE_MS } });
   const service = [{ name: "web", instances: [{ host: "127.0.0.1", port: 1, checks: [] }] }];
-  expect((await api(cluster.url(agent), "POST", "/service/instance", service)).status).toBe(200);
+  expect((await api(cluster.url(agent), "POST", "/api/v1/services", service)).status).toBe(200);
   const leases = async () =>
-    ((await api(cluster.url(0), "GET", "/lease")).data as { id: number }[]).map(({ id }) => id);
+    itemsOf<{ id: number }>(await api(cluster.url(0), "GET", "/api/v1/leases")).map(({ id }) => id);
   const before = await leases();
   expect(before).toHaveLength(1);
 
@@ -21,6 +21,6 @@ test("a leader that was paused for longer than the lease of an agent does not en
   await setTimeout(LEASE_MS + 1_000);
   process.kill(pid, "SIGCONT");
   // A write, so that an expiry is applied before the next read.
-  expect((await api(cluster.url(0), "POST", "/kv", { a: "1" })).status).toBe(200);
+  expect((await api(cluster.url(0), "POST", "/api/v1/keys", { a: "1" })).status).toBe(200);
   expect(await leases()).toEqual(before);
 });

@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { reservePorts, until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
-import { api, DaemonCluster } from "./daemons.ts";
+import { api, DaemonCluster, itemsOf } from "./daemons.ts";
 
 interface Health {
   readonly Node: { readonly Node: string; readonly Address: string };
@@ -55,7 +55,7 @@ test("each machine has its own instances and sessions, which outlast a restart o
   for (const { call } of [one, two]) await call("PUT agent/service/register", { Name: "web", Port: 80, Check });
   await one.call("PUT agent/service/register", { Name: "plain", Port: 81 });
   const own = [{ name: "own", instances: [{ host: "127.0.2.1", port: 82, checks: [] }] }];
-  expect((await api(cluster.url(one.slot), "POST", "/service/instance", own)).status).toBe(200);
+  expect((await api(cluster.url(one.slot), "POST", "/api/v1/services", own)).status).toBe(200);
   const passing = async (name: string): Promise<string[]> =>
     (await two.call(`GET health/service/${name}?passing`)).json.map(({ Node }: Health) => Node.Address).sort();
   await until(async () => (await passing("web")).length === 2);
@@ -75,8 +75,8 @@ test("each machine has its own instances and sessions, which outlast a restart o
 
   // In place of two minutes without a renewal.
   await cluster.kill(one.slot);
-  const leases = (await api(cluster.url(0), "GET", "/lease")).data as { id: number; ttl: number }[];
-  await api(cluster.url(0), "DELETE", "/lease", [leases.find(({ ttl }) => ttl === 120_000)!.id]);
+  const leases = itemsOf<{ id: number; ttlMs: number }>(await api(cluster.url(0), "GET", "/api/v1/leases"));
+  await api(cluster.url(0), "DELETE", `/api/v1/leases/${leases.find(({ ttlMs }) => ttlMs === 120_000)!.id}`);
   await until(async () => (await two.call("GET kv/leader")).json[0].Session === undefined);
   expect([await passing("web"), await passing("plain"), await passing("own")]).toEqual([["127.0.2.2"], [], []]);
   expect((await two.call("GET health/service/plain")).json[0].Checks).toMatchObject([
@@ -88,7 +88,7 @@ test("each machine has its own instances and sessions, which outlast a restart o
   cluster.slots[one.slot]!.config.Ip = "127.0.2.9";
   cluster.run(one.slot);
   await until(async () => (await passing("web")).length + (await passing("plain")).length === 3);
-  expect((await api(cluster.url(0), "GET", "/service?name=plain")).data).toMatchObject({
+  expect((await api(cluster.url(0), "GET", "/api/v1/services/plain")).data).toMatchObject({
     instances: [{ host: "127.0.2.9" }],
   });
 
@@ -109,8 +109,8 @@ test("requests and waiting queries at an agent outlast each server, and its toke
     const headers = secret === undefined ? {} : { authorization: `Bearer ${secret}` };
     return ((await api(cluster.url(0), "POST", path, body, headers)).data as { secret: string }).secret;
   };
-  const root = await tokenOf("/token/bootstrap");
-  const token = await tokenOf("/token", { name: "web1", rules: ["agent web1"] }, root);
+  const root = await tokenOf("/api/v1/tokens/bootstrap");
+  const token = await tokenOf("/api/v1/tokens", { name: "web1", rules: ["agent web1"] }, root);
   const { call } = await addAgent(0, { token });
   const other = await addAgent(1, { token });
   const service = { Name: "web", Port: 80 };
@@ -149,13 +149,13 @@ test("a node that stops reports the programs that have ended, and leaves all oth
     { id: "ended", url: urlOf(ended), fall: 2 },
     { id: "flaky", url: urlOf(flaky), fall: 2 },
     { id: "hanging", url: urlOf(hanging), fall: 1 },
-    { id: "dependent", url: `${cluster.url(slot)}/health`, fall: 1 },
-  ].map((instance) => ({ ...instance, interval: 3_600_000, timeout: 60_000 }));
-  await api(cluster.url(slot), "POST", "/service", [{ name: "web", type: "http", instances }]);
+    { id: "dependent", url: `${cluster.url(slot)}/health/ready`, fall: 1 },
+  ].map((instance) => ({ ...instance, intervalMs: 3_600_000, timeoutMs: 60_000 }));
+  await api(cluster.url(slot), "POST", "/api/v1/services?replace=true", [{ name: "web", type: "http", instances }]);
   const states = async () =>
-    ((await api(cluster.url(0), "GET", "/service?name=web")).data as { instances: { state: string }[] }).instances.map(
-      ({ state }) => state,
-    );
+    (
+      (await api(cluster.url(0), "GET", "/api/v1/services/web")).data as { instances: { state: string }[] }
+    ).instances.map(({ state }) => state);
   await expect.poll(states).toEqual(["passing", "passing", "passing", "passing"]);
 
   ended!.close();

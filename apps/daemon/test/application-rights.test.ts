@@ -19,17 +19,17 @@ const instance = (name: string, id: string, fields: object = {}) => [
 const consulTxn = (KV: object): Request => ["PUT /v1/txn", [{ KV }]];
 
 async function newLease(caller: Caller): Promise<number> {
-  return (await accepted(caller, "POST /lease", { ttlMs: TTL_MS })).id;
+  return (await accepted(caller, "POST /api/v1/leases", { ttlMs: TTL_MS })).id;
 }
 
 const expectRefused = refusalsSeenBy(admin);
 const vm1 = await pair.caller("vm1", ["run shop"]);
 const vm1Lease = await newLease(vm1);
-await accepted(vm1, "POST /service/instance", instance("shop", "vm1", { lease: vm1Lease, installed: true }));
-await accepted(vm1, "POST /service/instance", instance("shop:mailer", "vm1", { lease: vm1Lease }));
+await accepted(vm1, "POST /api/v1/services", instance("shop", "vm1", { lease: vm1Lease, installed: true }));
+await accepted(vm1, "POST /api/v1/services", instance("shop:mailer", "vm1", { lease: vm1Lease }));
 await vm1.client.kv.set(reportOf(vm1Lease), "{}", { lease: vm1Lease });
-await accepted(vm1, "POST /lock", { name: "@deploy/shop/turns/web", lease: vm1Lease });
-for (const name of ["shop-db", "shopx"]) await accepted(pair.root, "POST /service/instance", instance(name, "db"));
+await accepted(vm1, "PUT /api/v1/locks/@deploy/shop/turns/web", { lease: vm1Lease });
+for (const name of ["shop-db", "shopx"]) await accepted(pair.root, "POST /api/v1/services", instance(name, "db"));
 await accepted(pair.root, "PUT /v1/catalog/register", {
   Node: "outside",
   Address: "127.0.0.8",
@@ -41,48 +41,62 @@ await admin.kv.set({ "@deploy/shop/now/head": "1", "shop/@public-key": "1", "sho
 /** What neither a machine nor a pipeline can do. */
 const COMMON_ATTACKS: readonly Request[] = [
   ...["shop-db", "shopx", "sho"].flatMap((name): Request[] => [
+    [`GET /api/v1/services/${name}`],
+    [`GET /api/v1/services/${name}/checks`],
+    [`GET /api/v1/services/${name}/balance`],
+    [`GET /api/v1/watch/state?service=${name}`],
+    [`GET /api/v1/values/@deploy/${name}/now/head`],
+    ["POST /api/v1/keys", { [`@deploy/${name}/now/head`]: "x" }],
+    ["POST /api/v1/batch/delete-instances", [{ name, id: "db" }]],
+    [`DELETE /api/v1/services/${name}/instances/db`],
     [`GET /service?name=${name}`],
-    [`GET /service/checks?name=${name}`],
     [`GET /balance?name=${name}`],
-    [`GET /watch?service=${name}&wait=0`],
     [`GET /kv?k=@deploy/${name}/now/head`],
     ["POST /kv", { [`@deploy/${name}/now/head`]: "x" }],
-    ["DELETE /service/instance", [{ name, id: "db" }]],
   ]),
-  ...["", "&limit=5", "&format=prometheus-sd"].map((more): Request => [`GET /service?prefix=shop${more}`]),
+  ["GET /api/v1/services?prefix=shop"],
+  ["GET /api/v1/services?prefix=shop&limit=0"],
+  ["GET /api/v1/prometheus/targets?prefix=shop"],
   ...["", "@deploy/", "@deploy/shop", "shop/@public-key"].flatMap((prefix): Request[] => [
-    [`GET /kv?prefix=${prefix}`],
-    [`GET /watch?prefix=${prefix}&wait=0`],
-    [`GET /watch?locks=${prefix}&wait=0`],
-    [`GET /lock?prefix=${prefix}`],
+    [`GET /api/v1/keys?prefix=${prefix}`],
+    [`GET /api/v1/watch/state?prefix=${prefix}`],
+    [`GET /api/v1/watch/state?locks=${prefix}`],
+    [`GET /api/v1/locks?prefix=${prefix}`],
     consulTxn({ Verb: "get-tree", Key: prefix }),
   ]),
   ...["", "@deploy/shop/", "@deploy/shop/r", "@deploy/shop/reports/"].flatMap((prefix): Request[] => [
     txn({ op: "deletePrefix", prefix }),
     [`DELETE /v1/kv/${prefix}?recurse`],
   ]),
-  ["GET /service"],
-  ["GET /watch?service=*&wait=0"],
-  ["GET /cluster/status"],
-  ["GET /token"],
-  ["GET /kv?k=shop/@public-key2"],
-  ["POST /kv", { "shop/@public-key": "x" }],
-  ["POST /kv", { "@deploy/shop/turns/web": "x" }],
-  ["POST /kv", { [reportOf(vm1Lease)]: "x" }],
-  [`POST /kv?lease=${vm1Lease}`, { [reportOf(vm1Lease)]: "x" }],
-  ["DELETE /kv", [reportOf(vm1Lease)]],
-  ["POST /purge", [reportOf(vm1Lease)]],
+  ["GET /api/v1/services"],
+  ["GET /api/v1/watch/state?service=*"],
+  ["GET /api/v1/cluster/status"],
+  ["GET /api/v1/tokens"],
+  ["GET /api/v1/values/shop/@public-key2"],
+  ["POST /api/v1/keys", { "shop/@public-key": "x" }],
+  ["POST /api/v1/keys", { "@deploy/shop/turns/web": "x" }],
+  ["POST /api/v1/keys", { [reportOf(vm1Lease)]: "x" }],
+  [`POST /api/v1/keys?lease=${vm1Lease}`, { [reportOf(vm1Lease)]: "x" }],
+  ["POST /api/v1/batch/delete-keys", [reportOf(vm1Lease)]],
+  ["POST /api/v1/batch/purge-keys", [reportOf(vm1Lease)]],
   [`PUT /v1/kv/${reportOf(vm1Lease)}`, "x"],
-  ["DELETE /lease", [vm1Lease]],
-  ["DELETE /lock", [{ name: "@deploy/shop/turns/web", lease: vm1Lease }]],
+  [`DELETE /api/v1/leases/${vm1Lease}`],
+  [`DELETE /api/v1/locks/@deploy/shop/turns/web?lease=${vm1Lease}`],
+  ["DELETE /api/v1/services/shop"],
+  ["POST /api/v1/batch/delete-instances", [{ name: "shop", id: "vm1" }]],
+  ["POST /api/v1/batch/delete-instances", [{ name: "shop:mailer", id: "vm1" }]],
+  ["POST /api/v1/services", instance("shop", "vm1", { lease: vm1Lease })],
+  ["POST /api/v1/services", instance("shop", "permanent")],
+  ["PUT /api/v1/services/shop/instances/vm1/mode", { mode: "maintenance" }],
+  ["POST /api/v1/services/shop/instances/vm1/report", { status: "passing" }],
+  ["POST /api/v1/services/shop/instances/-/report?id=vm2&id=vm1", { status: "passing" }],
+  ["DELETE /api/v1/services/shop/instances/vm1"],
+  ["PUT /api/v1/services/shop", { lastResort: false }],
+  ...["/kv", "/service", "/node"].map((path): Request => [`GET ${path}`]),
+  ["POST /kv", { [reportOf(vm1Lease)]: "x" }],
+  ["DELETE /kv", [reportOf(vm1Lease)]],
+  ["POST /service", [{ name: "shop", node: [{ id: "permanent", checks: [] }] }]],
   ["DELETE /service", ["shop"]],
-  ["DELETE /service/instance", [{ name: "shop", id: "vm1" }]],
-  ["DELETE /service/instance", [{ name: "shop:mailer", id: "vm1" }]],
-  ["POST /service/instance", instance("shop", "vm1", { lease: vm1Lease })],
-  ["POST /service/instance", instance("shop", "permanent")],
-  ["POST /service/mode", [{ name: "shop", id: "vm1", mode: "maintenance" }]],
-  ["POST /service/report", [{ name: "shop", id: "vm1", status: 1 }]],
-  ["POST /service/report", [{ name: "shop", host: "127.0.0.9", port: 80, status: 1 }]],
   ["PUT /v1/agent/service/register", { ID: "another", Name: "shop" }],
   [
     "PUT /v1/catalog/register",
@@ -114,7 +128,7 @@ describe.each(TRANSPORTS)("at a %s", (transport) => {
       const registration = await client.register(name, { port: 80 }, options);
       const lease = await registration.written();
       await client.kv.set(reportOf(lease), "{}", { lease });
-      await client.services.report({ name, id: "vm2", status: 1 });
+      await client.services.report({ name, id: "vm2", status: "passing" });
       expect((await client.services.checks(name)).instances.map(({ id }) => id)).toContain("vm2");
       await client.withLock("@deploy/shop/turns/mailer", () => undefined);
       expect((await client.services.setMode({ name, id: "vm2", mode: "draining", lease })).changed).toBe(1);
@@ -130,30 +144,34 @@ describe.each(TRANSPORTS)("at a %s", (transport) => {
     const own = instance("shop", "vm2", { lease });
     await expectRefused(vm2, [
       ...attacks,
-      ...["shop-db", "shopx"].map((name): Request => ["POST /service/instance", instance(name, "vm2", { lease })]),
-      ["POST /service/instance", instance("shop", "vm1", { lease })],
-      [`POST /service/instance?ifLease=${vm1Lease}`, [...own, ...instance("shop:mailer", "vm1", { lease })]],
-      ["POST /service/instance", instance("shop", "vm2", { installed: true })],
+      ...["shop-db", "shopx"].map((name): Request => ["POST /api/v1/services", instance(name, "vm2", { lease })]),
+      ["POST /api/v1/services", instance("shop", "vm1", { lease })],
+      [
+        `PUT /api/v1/services/shop:mailer/instances/vm1?ifLease=${vm1Lease}`,
+        instance("shop:mailer", "vm1", { lease })[0]!.instances[0],
+      ],
+      ["POST /api/v1/services", [...own, ...instance("shop:mailer", "vm1", { lease })]],
+      ["POST /api/v1/services", instance("shop", "vm2", { installed: true })],
       ...[{ lastResort: false }, { forgetMs: 60_000 }, { slowStartMs: 9 }, { type: "tcp" }].map(
-        (settings): Request => ["POST /service/instance", [{ ...own[0], ...settings }]],
+        (settings): Request => ["POST /api/v1/services", [{ ...own[0], ...settings }]],
       ),
-      ["POST /service", own],
-      ["POST /service/mode", [{ name: "shop", id: "vm1", mode: "draining", lease }]],
+      ["POST /api/v1/services?replace=true", own],
+      ["PUT /api/v1/services/shop/instances/vm1/mode", { mode: "draining", lease }],
       ...["now/head", "versions/9", "rollouts/9", "turns/web"].map(
-        (name): Request => [`POST /kv?lease=${lease}`, { [`@deploy/shop/${name}`]: "x" }],
+        (name): Request => [`POST /api/v1/keys?lease=${lease}`, { [`@deploy/shop/${name}`]: "x" }],
       ),
       ...[vm1Lease, `0${lease}`, `${lease}/x`, `x/${lease}`, lease * 10, 1].map(
-        (name): Request => [`POST /kv?lease=${lease}`, { [reportOf(name)]: "x" }],
+        (name): Request => [`POST /api/v1/keys?lease=${lease}`, { [reportOf(name)]: "x" }],
       ),
-      ["POST /kv", { [reportOf(lease)]: "permanent" }],
-      ["POST /kv?ttl=60000", { [reportOf(lease)]: "x" }],
-      ["POST /counter", { key: reportOf(lease) }],
+      ["POST /api/v1/keys", { [reportOf(lease)]: "permanent" }],
+      ["POST /api/v1/keys?ttlMs=60000", { [reportOf(lease)]: "x" }],
+      [`POST /api/v1/counters/${reportOf(lease)}`, {}],
       txn({ op: "deletePrefix", prefix: reportOf(lease) }),
       txn({ op: "deletePrefix", prefix: reportOf(String(vm1Lease).slice(0, -1)) }),
-      ["POST /lock", { name: "@deploy/shop/now/trial", lease }],
-      ["POST /lock", { name: reportOf(lease), lease }],
+      ["PUT /api/v1/locks/@deploy/shop/now/trial", { lease }],
+      [`PUT /api/v1/locks/${reportOf(lease)}`, { lease }],
       ["PUT /v1/session/create", {}],
-      ["GET /kv?k=shop/@public-key"],
+      ["GET /api/v1/values/shop/@public-key"],
     ]);
   });
 
@@ -172,9 +190,9 @@ describe.each(TRANSPORTS)("at a %s", (transport) => {
     const lease = await newLease(pipeline);
     await expectRefused(pipeline, [
       ...attacks,
-      ["POST /service/instance", instance("shop", "new", { lease })],
-      [`POST /kv?lease=${lease}`, { [reportOf(lease)]: "x" }],
-      ["POST /lock", { name: "@deploy/shop/turns/mailer", lease }],
+      ["POST /api/v1/services", instance("shop", "new", { lease })],
+      [`POST /api/v1/keys?lease=${lease}`, { [reportOf(lease)]: "x" }],
+      ["PUT /api/v1/locks/@deploy/shop/turns/mailer", { lease }],
     ]);
   });
 
@@ -280,11 +298,13 @@ describe.each(TRANSPORTS)("the bake of an application, at a %s", (transport) => 
     };
     const session = JSON.parse((await pair.root.send("PUT /v1/session/create", {})).text).ID;
     const attacksOn = (key: string): Request[] => [
-      ...["", "?ttl=60000", `?lease=${lease}`].map((query): Request => [`POST /kv${query}`, { [key]: "1" }]),
+      ...["", "?ttlMs=60000", `?lease=${lease}`].map((query): Request => [`POST /api/v1/keys${query}`, { [key]: "1" }]),
+      ["POST /kv", { [key]: "1" }],
       ["DELETE /kv", [key]],
-      ["POST /purge", [key]],
-      ["POST /counter", { key }],
-      ["POST /lock", { name: key, lease }],
+      ["POST /api/v1/batch/delete-keys", [key]],
+      ["POST /api/v1/batch/purge-keys", [key]],
+      [`POST /api/v1/counters/${key}`, {}],
+      [`PUT /api/v1/locks/${key}`, { lease }],
       txn({ op: "deletePrefix", prefix: key }),
       ...["", "?flags=1", `?acquire=${session}`, `?release=${session}`].map(
         (query): Request => [`PUT /v1/kv/${key}${query}`, "x"],
@@ -303,17 +323,21 @@ test("a machine can neither create a release job nor hold a version", async () =
   const put = (key: string) => ({ op: "put", key, value: "1" });
   const release = { op: "delete", key: hold };
   const under = (modifyIndex: number, ...then: object[]): Request => [
-    "POST /txn",
+    "POST /api/v1/transactions",
     { compare: [{ key: job, modifyIndex }], then },
   ];
-  await expectRefused(vm1, [under(0, put(job)), ["POST /kv", { [job]: "1" }], ["POST /kv", { [hold]: "1" }]]);
+  await expectRefused(vm1, [
+    under(0, put(job)),
+    ["POST /api/v1/keys", { [job]: "1" }],
+    ["POST /api/v1/keys", { [hold]: "1" }],
+  ]);
   await admin.kv.set({ [job]: "0", [hold]: "0" });
   const { modifyIndex } = (await admin.kv.record(job))!;
   const wrong = [[release], [put(hold)], [put(job), put(hold)], [put(job), put(head)], [{ op: "delete", key: job }]];
   await expectRefused(vm1, [
     ...wrong.map((operations) => under(modifyIndex, ...operations)),
     txn(put(job)),
-    ["DELETE /kv", [hold]],
+    ["POST /api/v1/batch/delete-keys", [hold]],
     txn(put(`${deployKeys("shop").all}other/a`)),
   ]);
 });
@@ -323,8 +347,8 @@ describe("an installed instance that is absent", () => {
   async function install(tokenName: string, id: string) {
     const machine = await pair.caller(tokenName, ["run blog"]);
     const lease = await newLease(machine);
-    const reply = await machine.send("POST /service/instance", instance("blog", id, { lease, installed: true }));
-    await accepted(machine, "DELETE /lease", [lease]);
+    const reply = await machine.send("POST /api/v1/services", instance("blog", id, { lease, installed: true }));
+    await accepted(machine, `DELETE /api/v1/leases/${lease}`);
     return reply;
   }
 
@@ -361,7 +385,7 @@ test("of two machines that register the same new id at once, one is refused", as
   for (let round = 0; round < 10; round++) {
     const replies = await Promise.all(
       machines.map((machine, at) =>
-        machine.send("POST /service/instance", instance("race", `vm${round}`, { lease: leases[at] })),
+        machine.send("POST /api/v1/services", instance("race", `vm${round}`, { lease: leases[at] })),
       ),
     );
     expect(replies.filter(({ status }) => status === 200)).toHaveLength(1);
@@ -370,22 +394,22 @@ test("of two machines that register the same new id at once, one is refused", as
 
 test("a machine learns that its lease has ended when it writes its report or its instance", async () => {
   const lease = await newLease(vm1);
-  await accepted(vm1, "DELETE /lease", [lease]);
-  const report = await vm1.send(`POST /kv?lease=${lease}`, { [reportOf(lease)]: "{}" });
-  const registration = await vm1.send("POST /service/instance", instance("shop", "late", { lease }));
+  await accepted(vm1, `DELETE /api/v1/leases/${lease}`);
+  const report = await vm1.send(`POST /api/v1/keys?lease=${lease}`, { [reportOf(lease)]: "{}" });
+  const registration = await vm1.send("POST /api/v1/services", instance("shop", "late", { lease }));
   for (const { text } of [report, registration]) expect(JSON.parse(text).code).toBe("DISTER_ERR_LEASE_NOT_FOUND");
 });
 
 test("the rule run takes nothing from the other rules of a token", async () => {
   const caller = await pair.caller("wide", ["run wiki", "service:write wiki", "kv:write @deploy/wiki/"]);
-  await accepted(caller, "POST /service", instance("wiki", "permanent"));
-  await accepted(caller, "POST /kv", { "@deploy/wiki/reports/any": "1" });
+  await accepted(caller, "POST /api/v1/services?replace=true", instance("wiki", "permanent"));
+  await accepted(caller, "POST /api/v1/keys", { "@deploy/wiki/reports/any": "1" });
 });
 
 test.each(["run", "run ", "run shop:mailer", "deploy shop/x", "run a b", "run consul."])(
   "no token can have the rule '%s'",
   async (rule) => {
-    expect((await pair.root.send("POST /token", { name: "bad", rules: [rule] })).status).toBe(400);
+    expect((await pair.root.send("POST /api/v1/tokens", { name: "bad", rules: [rule] })).status).toBe(400);
   },
 );
 

@@ -5,12 +5,12 @@ import type { Caller } from "./secured-pair.ts";
 
 export type Request = readonly [line: string, body?: unknown];
 
-export const txn = (operation: object): Request => ["POST /txn", { then: [operation] }];
+export const txn = (operation: object): Request => ["POST /api/v1/transactions", { then: [operation] }];
 
 export async function accepted(caller: Caller, ...request: Request) {
   const { status, text } = await caller.send(...request);
   expect(status, `${request[0]}: ${text}`).toBe(200);
-  return text.startsWith("{") ? JSON.parse(text).data : text;
+  return text.startsWith("{") ? JSON.parse(text) : text;
 }
 
 /** Returns all that an attack could change. */

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@dister/testing/internal";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
-import { api, DaemonCluster, startDaemon } from "./daemons.ts";
+import { api, DaemonCluster, itemsOf, startDaemon } from "./daemons.ts";
 
 let cluster: DaemonCluster;
 afterEach(() => cluster.close());
@@ -17,9 +17,9 @@ async function liveService(): Promise<{ service: object; server: Server }> {
   return { server, service: { name: "web", type: "tcp", instances: [{ host: "127.0.0.1", port, intervalMs: 100 }] } };
 }
 
-async function serviceStatus(i: number): Promise<unknown> {
-  return ((await api(cluster.url(i), "GET", "/service?name=web")).data as { instances: { status: number }[] })
-    .instances[0]?.status;
+async function isInUse(i: number): Promise<unknown> {
+  return ((await api(cluster.url(i), "GET", "/api/v1/services/web")).data as { instances: { inUse: boolean }[] })
+    .instances[0]?.inUse;
 }
 
 interface Status {
@@ -29,17 +29,17 @@ interface Status {
 }
 
 async function statusOf(i: number): Promise<Status> {
-  return (await api(cluster.url(i), "GET", "/cluster/status")).data as Status;
+  return (await api(cluster.url(i), "GET", "/api/v1/cluster/status")).data as Status;
 }
 
 /** All keys with their metadata, from a local read; without the modify index, which a new cluster raises. */
 async function keysOf(i: number): Promise<unknown> {
-  const { data } = await api(cluster.url(i), "GET", "/kv?prefix=&meta=1&consistency=local");
+  const { data } = await api(cluster.url(i), "GET", "/api/v1/keys?prefix=&consistency=local");
   return JSON.stringify(data, (name, value) => (name === "modifyIndex" ? undefined : value));
 }
 
 async function save(i: number, name: string): Promise<string> {
-  const response = await fetch(`${cluster.url(i)}/cluster/snapshot`);
+  const response = await fetch(`${cluster.url(i)}/api/v1/cluster/snapshot`);
   expect(response.status).toBe(200);
   const path = join(cluster.directory, name);
   writeFileSync(path, Buffer.from(await response.arrayBuffer()));
@@ -59,17 +59,21 @@ async function allVote(i: number, count: number): Promise<void> {
 describe("a backup of three nodes", () => {
   it("is restored on one node, and two empty nodes join the new cluster", async () => {
     cluster = await DaemonCluster.start(3);
-    for (let i = 0; i < 30; i++) await api(cluster.url(i % 3), "POST", "/kv", { [`key${i}`]: `value${i}` });
-    await api(cluster.url(0), "POST", "/kv", { key0: "again" });
-    await api(cluster.url(0), "DELETE", "/kv", ["key1"]);
+    for (let i = 0; i < 30; i++) await api(cluster.url(i % 3), "POST", "/api/v1/keys", { [`key${i}`]: `value${i}` });
+    await api(cluster.url(0), "POST", "/api/v1/keys", { key0: "again" });
+    await api(cluster.url(0), "POST", "/api/v1/batch/delete-keys", ["key1"]);
     const { service, server } = await liveService();
-    expect(await api(cluster.url(1), "POST", "/service", [service])).toMatchObject({ status: 200 });
-    await until(async () => (await serviceStatus(1)) === 1);
-    await api(cluster.url(1), "POST", "/kv", { once: "1" }, { "idempotency-key": "only-once" });
+    expect(await api(cluster.url(1), "POST", "/api/v1/services?replace=true", [service])).toMatchObject({
+      status: 200,
+    });
+    await until(async () => (await isInUse(1)) === true);
+    await api(cluster.url(1), "POST", "/api/v1/keys", { once: "1" }, { "idempotency-key": "only-once" });
     const file = await save(1, "cluster.backup");
     const keys = await keysOf(1);
     const old = (await statusOf(0)).cluster;
-    expect(await api(cluster.url(0), "POST", "/kv", { late: "not in the file" })).toMatchObject({ status: 200 });
+    expect(await api(cluster.url(0), "POST", "/api/v1/keys", { late: "not in the file" })).toMatchObject({
+      status: 200,
+    });
     const inspected = await cluster.offline(0, "inspect", "--from", file).catch(() => undefined);
     expect(inspected).toMatchObject({ code: 78 }); // `inspect` accepts no configuration flags.
 
@@ -92,23 +96,23 @@ describe("a backup of three nodes", () => {
       await until(async () => (await keysOf(i)) === keys);
     }
     expect(data.cluster).not.toBe(old);
-    expect(await serviceStatus(2)).toBe(0);
-    expect(await api(cluster.url(2), "GET", "/kv?k=late")).toMatchObject({ status: 404 });
+    expect(await isInUse(2)).toBe(false);
+    expect(await api(cluster.url(2), "GET", "/api/v1/values/late")).toMatchObject({ status: 404 });
     // Request ids of the old cluster still prevent repeated writes.
-    const again = await api(cluster.url(2), "POST", "/kv", { once: "2" }, { "idempotency-key": "only-once" });
+    const again = await api(cluster.url(2), "POST", "/api/v1/keys", { once: "2" }, { "idempotency-key": "only-once" });
     expect(again.status).toBe(422);
-    expect((await api(cluster.url(2), "GET", "/kv?k=once")).data).toBe("1");
+    expect((await api(cluster.url(2), "GET", "/api/v1/values/once")).data).toBe("1");
     // The new cluster survives the loss of one node.
     await cluster.kill(0);
-    expect(await api(cluster.url(1), "POST", "/kv", { after: "all" })).toMatchObject({ status: 200 });
+    expect(await api(cluster.url(1), "POST", "/api/v1/keys", { after: "all" })).toMatchObject({ status: 200 });
   });
 
   it("is saved on a schedule, gives its keys back, and is restored beside its cluster only with --force", async () => {
     const directory = mkdtempSync(join(tmpdir(), "dister-backups-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     cluster = await DaemonCluster.start(1, ["--Secret=s3cret"]);
-    await api(cluster.url(0), "POST", "/kv", { "shop/a": "1", "shop/b": "2", other: "3" });
-    await api(cluster.url(0), "POST", "/kv?ttl=3600000", { "shop/leased": "4" });
+    await api(cluster.url(0), "POST", "/api/v1/keys", { "shop/a": "1", "shop/b": "2", other: "3" });
+    await api(cluster.url(0), "POST", "/api/v1/keys?ttlMs=3600000", { "shop/leased": "4" });
     await cluster.kill(0, "SIGTERM");
     cluster.slots[0]!.config = { MinNode: 1, Backups: { directory } };
     cluster.run(0);
@@ -134,14 +138,14 @@ describe("a backup of three nodes", () => {
     }
     expect(existsSync(join(cluster.directory, "copy"))).toBe(false);
     expect(await run(...restore, "--force")).toMatchObject({ code: 0 });
-    expect((await api(cluster.url(0), "GET", "/node")).data).toHaveLength(1);
+    expect(itemsOf(await api(cluster.url(0), "GET", "/api/v1/members"))).toHaveLength(1);
   });
 
   it("is restored to another group only with --other-group", async () => {
     cluster = await DaemonCluster.start(1, ["--Group=one", "--Secret=s3cret"]);
-    await api(cluster.url(0), "POST", "/kv", { a: "1" });
+    await api(cluster.url(0), "POST", "/api/v1/keys", { a: "1" });
     const cache = { name: "cache", type: "redis", instances: [{ host: "127.0.0.1", port: 1, pass: "hunter2" }] };
-    expect(await api(cluster.url(0), "POST", "/service", [cache])).toMatchObject({ status: 200 });
+    expect(await api(cluster.url(0), "POST", "/api/v1/services?replace=true", [cache])).toMatchObject({ status: 200 });
     const file = await save(0, "one.backup");
     const text = readFileSync(file, "latin1");
     expect(text).not.toContain("hunter2");
@@ -161,14 +165,14 @@ describe("a backup of three nodes", () => {
     expect(JSON.parse(restored.stdout).data).toMatchObject({ passwords: "restored" });
     cluster.run(0);
     await cluster.ready();
-    expect((await api(cluster.url(0), "GET", "/kv?k=a")).data).toBe("1");
+    expect((await api(cluster.url(0), "GET", "/api/v1/values/a")).data).toBe("1");
   });
 });
 
 describe("the only survivor of three nodes", () => {
   it("is recovered with all its data; an old member is rejected until its reset", async () => {
     cluster = await DaemonCluster.start(3);
-    for (let i = 0; i < 30; i++) await api(cluster.url(i % 3), "POST", "/kv", { [`key${i}`]: `value${i}` });
+    for (let i = 0; i < 30; i++) await api(cluster.url(i % 3), "POST", "/api/v1/keys", { [`key${i}`]: `value${i}` });
     await until(async () => (await statusOf(2)).keys === 30);
     const old = (await statusOf(2)).cluster;
     const keys = await keysOf(2);
@@ -193,7 +197,7 @@ describe("the only survivor of three nodes", () => {
     expect((await statusOf(2)).cluster).toBe(data.cluster);
     expect(data.cluster).not.toBe(old);
     expect(await keysOf(2)).toEqual(keys);
-    expect(await api(cluster.url(2), "POST", "/kv", { alone: "1" })).toMatchObject({ status: 200 });
+    expect(await api(cluster.url(2), "POST", "/api/v1/keys", { alone: "1" })).toMatchObject({ status: 200 });
 
     // A removed member that restarts with its data does not join the new cluster.
     const back = cluster.run(0);
@@ -201,7 +205,7 @@ describe("the only survivor of three nodes", () => {
       async () => back.output.includes("found another cluster of this group"),
       () => back.output,
     );
-    expect((await api(cluster.url(0), "GET", "/health")).status).toBe(503);
+    expect((await api(cluster.url(0), "GET", "/health/ready")).status).toBe(503);
     expect((await statusOf(2)).raft.membership.members.map(({ name }) => name)).toEqual(["node3"]);
 
     await cluster.kill(0, "SIGTERM");
@@ -212,8 +216,8 @@ describe("the only survivor of three nodes", () => {
     await cluster.ready();
     await allVote(2, 3);
     for (const i of [0, 1]) {
-      expect((await api(cluster.url(i), "GET", "/kv?k=alone")).data).toBe("1");
-      expect((await api(cluster.url(i), "GET", "/kv?k=key29")).data).toBe("value29");
+      expect((await api(cluster.url(i), "GET", "/api/v1/values/alone")).data).toBe("1");
+      expect((await api(cluster.url(i), "GET", "/api/v1/values/key29")).data).toBe("value29");
     }
   });
 });

@@ -109,8 +109,8 @@ it("a node does not block when it bootstraps a cluster, serves, logs, and audits
   );
   const { url } = node;
   const calls = await blockingCalls(async () => {
-    await until(async () => (await api(url, "POST", "/kv", { key: "value" })).status === 200);
-    for (const path of ["/metrics", "/cluster/status", "/cluster/snapshot"]) {
+    await until(async () => (await api(url, "POST", "/api/v1/keys", { key: "value" })).status === 200);
+    for (const path of ["/metrics", "/api/v1/cluster/status", "/api/v1/cluster/snapshot"]) {
       const reply = await fetch(`${url}${String(path)}`);
       await reply.arrayBuffer();
       expect(reply.status, path).toBe(200);

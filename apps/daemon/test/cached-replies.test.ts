@@ -52,17 +52,23 @@ test.for([1, 2, 3])("cached replies equal fresh ones, with the seed %s", { tags:
   };
   /** The list of services is never cached. */
   const compareOwn = async (caller: Caller, name: string, filter: string): Promise<void> => {
-    const cached = JSON.parse((await caller.send(`GET /service?name=${name}${filter}`)).text);
-    const fresh = JSON.parse((await caller.send(`GET /service?prefix=${name}${filter}`)).text);
-    expect(cached.data, name + filter).toEqual(fresh.data?.[name] ?? null);
+    const { status, text } = await caller.send(`GET /api/v1/services/${name}?${filter}`);
+    const fresh = JSON.parse((await caller.send(`GET /api/v1/services?prefix=${name}&${filter}`)).text);
+    expect(status === 200 ? JSON.parse(text) : undefined, `${name} ${filter}`).toEqual(fresh.items?.[0]);
+  };
+  /** The route of 2018 shares the cache, and has another body. */
+  const compareOriginal = async (name: string): Promise<void> => {
+    const cached = JSON.parse((await root.send(`GET /service?name=${name}`)).text);
+    expect(cached.data, name).toEqual(JSON.parse((await root.send("GET /service")).text).data[name] ?? null);
   };
 
   for (let step = 0; step < 25; step++) {
     await change(rng, root);
+    await Promise.all(NAMES.map(compareOriginal));
     for (const caller of [root, reader]) {
       await Promise.all([
         ...CONSUL_PATHS.map((path) => compareConsul(caller, path)),
-        ...NAMES.flatMap((name) => ["", "&passing=1", "&tag=a"].map((filter) => compareOwn(caller, name, filter))),
+        ...NAMES.flatMap((name) => ["", "passing=true", "tags=a"].map((filter) => compareOwn(caller, name, filter))),
       ]);
     }
   }

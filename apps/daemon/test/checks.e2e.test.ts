@@ -24,15 +24,15 @@ async function daemon(...args: string[]) {
   const url = cluster.url(0);
   const register = async (type: string, instance: object): Promise<void> => {
     const service = { name: type, type, instances: [{ intervalMs: 100, fall: 1, ...instance }] };
-    expect(await api(url, "POST", "/service", [service])).toMatchObject({ status: 200 });
+    expect(await api(url, "POST", "/api/v1/services?replace=true", [service])).toMatchObject({ status: 200 });
   };
-  const becomes = (type: string, status: number): Promise<unknown> =>
+  const becomes = (type: string, inUse: boolean): Promise<unknown> =>
     until(async () => {
-      const { data } = await api(url, "GET", `/service?name=${type}`);
-      return (data as ServiceView).instances[0]!.status === status;
+      const { data } = await api(url, "GET", `/api/v1/services/${type}`);
+      return (data as ServiceView).instances[0]!.inUse === inUse;
     });
   const checked = async (type: string) => {
-    const { data } = await api(url, "GET", `/service/checks?name=${type}`);
+    const { data } = await api(url, "GET", `/api/v1/services/${type}/checks`);
     return (data as ServiceChecks).instances[0]!.observers[0];
   };
   return { register, becomes, checked };
@@ -41,9 +41,9 @@ async function daemon(...args: string[]) {
 test("X10 a script check runs with its arguments if the configuration of the node allows it", async () => {
   const { register, becomes } = await daemon(`--ChecksCustom=${script}`);
   await register("custom", { script: `${script} ask` });
-  await becomes("custom", 1);
+  await becomes("custom", true);
   await register("custom", { script: `${script} else` });
-  await becomes("custom", 0);
+  await becomes("custom", false);
 });
 
 test("X10 by default, script checks do not run, but other checks do", async () => {
@@ -58,7 +58,7 @@ test("X10 by default, script checks do not run, but other checks do", async () =
   const evidence = join(directory, "evidence");
   await register("custom", { script: `/usr/bin/touch ${evidence}` });
   await register("redis", { host: "127.0.0.1", port: (server.address() as { port: number }).port });
-  await becomes("redis", 1);
+  await becomes("redis", true);
   await until(async () => ((await checked("custom"))?.checks ?? 0) >= 3);
   expect(await checked("custom")).toMatchObject({
     state: "critical",
@@ -84,8 +84,8 @@ async function secureServer(): Promise<string> {
 test("a check trusts the private CA in Checks.ca", async () => {
   const url = await secureServer();
   const { register, becomes } = await daemon(`--ChecksCa=${join(directory, "ca.pem")}`);
-  await register("web", { url });
-  await becomes("web", 1);
+  await register("http", { url });
+  await becomes("http", true);
 });
 
 test("checks connect to no address outside of Checks.targets", async () => {

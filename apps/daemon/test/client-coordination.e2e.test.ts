@@ -44,11 +44,8 @@ test("releaseLock aborts the signal of the holder, and the next one gets the loc
   const held = await clientAt(0).lock("stuck/job", { ttlMs: 3_600_000, delayMs: 3_600_000 });
   const conflict = { code: "DISTER_ERR_CONFLICT" };
   await expect(operator.releaseLock("job", { token: held.token + 1 })).rejects.toMatchObject(conflict);
-  const body = JSON.stringify([{ name: held.name, lease: held.id, token: held.token + 1 }]);
-  const headers = { "content-type": "application/json" };
-  expect(await (await fetch(`${cluster.urls[0]}/lock`, { method: "DELETE", headers, body })).json()).toMatchObject(
-    conflict,
-  );
+  const release = `${cluster.urls[0]}/api/v1/locks/${held.name}?lease=${held.id}&token=${held.token + 1}`;
+  expect(await (await fetch(release, { method: "DELETE" })).json()).toMatchObject(conflict);
 
   const aborted = once(held.signal, "abort");
   expect(await operator.releaseLock("job", { token: held.token })).toMatchObject({ token: held.token });

@@ -18,12 +18,12 @@ async function call(method: string, path: string, body?: unknown): Promise<Token
   const headers = { "content-type": "application/json", ...(root && { authorization: `Bearer ${root.secret}` }) };
   const response = await fetch(`${server.url}${path}`, { method, headers, body: JSON.stringify(body) });
   expect(response.status, `${method} ${path}`).toBe(200);
-  return ((await response.json()) as { data: Token }).data;
+  return (await response.json()) as Token;
 }
 
 const register = (name: string, host: string) =>
-  call("POST", "/service", [{ name, instances: [{ id: "a", host, port: 80, checks: [] }] }]);
-const reader = () => call("POST", "/token", { name: "agent", rules: ["service:read"] });
+  call("POST", "/api/v1/services?replace=true", [{ name, instances: [{ id: "a", host, port: 80, checks: [] }] }]);
+const reader = () => call("POST", "/api/v1/tokens", { name: "agent", rules: ["service:read"] });
 
 async function startClient(token: Token | undefined) {
   const [port] = (await reservePorts(1)) as [number];
@@ -46,7 +46,7 @@ beforeAll(async () => {
   server = await createNode({ SavePath: join(directory, "server"), Ports });
   nodes.push(server);
   await until(async () => server.node.notReady === undefined);
-  root = await call("POST", "/token/bootstrap");
+  root = await call("POST", "/api/v1/tokens/bootstrap");
   await register("web", "127.0.0.9");
 });
 
@@ -58,9 +58,9 @@ afterAll(async () => {
 it("DNS of a client node without a token refuses until the role anonymous may read the services", async () => {
   const { answers } = await startClient(undefined);
   await answers("web", "EREFUSED");
-  await call("POST", "/role", { name: "anonymous", rules: ["service:read"] });
+  await call("PUT", "/api/v1/roles/anonymous", { rules: ["service:read"] });
   await answers("web", "127.0.0.9 for 5 s");
-  await call("DELETE", "/role", ["anonymous"]);
+  await call("DELETE", "/api/v1/roles/anonymous");
   await answers("web", "EREFUSED");
 });
 
@@ -69,7 +69,7 @@ it("DNS of a client node follows the services with its token, and answers withou
   const { answers } = await startClient(await reader());
   const other = await startClient(revoked);
   await other.answers("web", "127.0.0.9 for 5 s");
-  await call("DELETE", "/token", [revoked.id]);
+  await call("DELETE", `/api/v1/tokens/${revoked.id}`);
   await other.answers("web", "EREFUSED");
 
   await answers("consul", "127.0.0.1 for 5 s");
@@ -78,7 +78,7 @@ it("DNS of a client node follows the services with its token, and answers withou
   await answers("db", "127.0.0.7 for 5 s");
   await register("db", "127.0.0.8");
   await answers("db", "127.0.0.8 for 5 s");
-  await call("DELETE", "/service", ["db"]);
+  await call("DELETE", "/api/v1/services/db");
   await answers("db", "ENOTFOUND");
 
   await server.stop();

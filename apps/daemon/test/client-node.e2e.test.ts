@@ -2,23 +2,18 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { until } from "@dister/testing/internal";
 import { afterEach, describe, expect, it } from "vitest";
-import { type ApiAnswer, api, DaemonCluster } from "./daemons.ts";
+import { type ApiAnswer, api, DaemonCluster, itemsOf } from "./daemons.ts";
 import { measure, measuredEnv } from "./measurements.ts";
 
 let cluster: DaemonCluster;
 afterEach(() => cluster.close());
 
-interface Marked extends ApiAnswer {
-  readonly stale?: true;
-  readonly cached?: true;
-}
-
-const get = (i: number, path: string): Promise<Marked> => api(cluster.url(i), "GET", path);
-const put = (i: number, body: unknown): Promise<ApiAnswer> => api(cluster.url(i), "POST", "/kv", body);
+const get = (i: number, path: string): Promise<ApiAnswer> => api(cluster.url(i), "GET", path);
+const put = (i: number, body: unknown): Promise<ApiAnswer> => api(cluster.url(i), "POST", "/api/v1/keys", body);
 
 /** Waits until a local read returns the value of a key. */
 async function localRead(i: number, key: string, value: string): Promise<void> {
-  await until(async () => (await get(i, `/kv?k=${key}&consistency=local`)).data === value);
+  await until(async () => (await get(i, `/api/v1/values/${key}?consistency=local`)).data === value);
 }
 
 describe("a client node of three servers", () => {
@@ -38,26 +33,28 @@ describe("a client node of three servers", () => {
       type: "tcp",
       instances: [{ host: "127.0.0.1", port: cluster.slots[client]!.ports.api }],
     };
-    expect(await api(cluster.url(client), "POST", "/service", [web])).toMatchObject({ status: 200 });
-    await until(async () => (await get(client, "/balance?name=web")).status === 200);
+    expect(await api(cluster.url(client), "POST", "/api/v1/services?replace=true", [web])).toMatchObject({
+      status: 200,
+    });
+    await until(async () => (await get(client, "/api/v1/services/web/balance")).status === 200);
 
     const first = await cluster.leader();
     await cluster.kill(first);
     expect(await put(client, { a: "2" })).toMatchObject({ status: 200 });
-    expect((await get(client, "/kv?k=a")).data).toBe("2");
+    expect((await get(client, "/api/v1/values/a")).data).toBe("2");
     await localRead(client, "a", "2");
 
     for (const i of [0, 1, 2].filter((one) => one !== first)) await cluster.kill(i);
-    await until(async () => (await get(client, "/health")).status === 503);
-    expect(await get(client, "/balance?name=web")).toMatchObject({ status: 200, stale: true });
-    expect(await get(client, "/service?name=web")).toMatchObject({ status: 200, stale: true });
+    await until(async () => (await get(client, "/health/ready")).status === 503);
+    expect(await get(client, "/api/v1/services/web/balance")).toMatchObject({ status: 200, isStale: true });
+    expect(await get(client, "/api/v1/services/web")).toMatchObject({ status: 200, isStale: true });
     expect(await put(client, { a: "3" })).toMatchObject({ status: 503, code: "DISTER_ERR_NO_SERVER" });
-    expect(await get(client, "/kv?k=a")).toMatchObject({ status: 503, code: "DISTER_ERR_NO_SERVER" });
+    expect(await get(client, "/api/v1/values/a")).toMatchObject({ status: 503, code: "DISTER_ERR_NO_SERVER" });
 
     for (const i of [0, 1, 2]) cluster.run(i);
     await cluster.ready();
-    expect((await get(client, "/service?name=web")).stale).toBeUndefined();
-    expect((await get(client, "/kv?k=a")).data).toBe("2");
+    expect((await get(client, "/api/v1/services/web")).isStale).toBe(false);
+    expect((await get(client, "/api/v1/values/a")).data).toBe("2");
     expect(await put(client, { a: "4" })).toMatchObject({ status: 200 });
     await localRead(0, "a", "4");
   });
@@ -80,8 +77,9 @@ describe("a client node of three servers", () => {
     cluster.run(client);
     await cluster.ready([client]);
     await until(async () => {
-      const { data } = await get(client, "/node");
-      return (data as { voter: boolean }[]).filter(({ voter }) => voter).length === 4;
+      return (
+        itemsOf<{ voter: boolean }>(await get(client, "/api/v1/members")).filter(({ voter }) => voter).length === 4
+      );
     });
     await localRead(client, "a", "1");
   });
@@ -94,12 +92,12 @@ it("without a server, answers a local read from its copy, also after a write of 
   await localRead(client, "a", "1");
   expect(await put(client, { b: "2" })).toMatchObject({ status: 200 });
   await cluster.kill(0, "SIGTERM");
-  await until(async () => (await get(client, "/health")).status === 503);
+  await until(async () => (await get(client, "/health/ready")).status === 503);
 
-  const local = "/kv?k=a&consistency=local";
-  expect(await get(client, local)).toMatchObject({ status: 200, data: "1", stale: true });
+  const local = "/api/v1/values/a?consistency=local";
+  expect(await get(client, local)).toMatchObject({ status: 200, data: "1", isStale: true });
   const stricter = await Promise.all(
-    [`${local}&maxStaleMs=0`, `${local}&minIndex=1`, "/kv?k=a"].map((path) => get(client, path)),
+    [`${local}&maxStaleMs=0`, `${local}&minLogId=1`, "/api/v1/values/a"].map((path) => get(client, path)),
   );
   expect(stricter.map(({ code }) => code)).toEqual([
     "DISTER_ERR_STALE",
@@ -115,14 +113,14 @@ it("keeps no large event in memory for a watch that has received it, and neither
   const nodes = [0, await cluster.add({ Role: "client" })];
   const heapsMiB = () => Promise.all(nodes.map(async (i) => (await measure(cluster.slots[i]!.daemon!)).heapMiB));
   const key = "k".repeat(count);
-  const from = (await fetch(`${cluster.url(0)}/kv?prefix=k`)).headers.get("x-dister-logid");
+  const from = (await fetch(`${cluster.url(0)}/api/v1/keys?prefix=k`)).headers.get("x-dister-logid");
   await put(0, { [key]: value });
   const before = await heapsMiB();
   const streams: ReadableStream<Uint8Array>[] = [];
   // Watches with different prefixes do not share their events.
   for (let length = 1; length <= count; length++) {
     for (const i of nodes) {
-      const { body } = await fetch(`${cluster.url(i)}/watch?prefix=${key.slice(0, length)}&from=${from}`);
+      const { body } = await fetch(`${cluster.url(i)}/api/v1/watch?prefix=${key.slice(0, length)}&from=${from}`);
       let bytes = 0;
       for await (const chunk of body!.values({ preventCancel: true })) {
         bytes += chunk.length;

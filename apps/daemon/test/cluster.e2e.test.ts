@@ -1,22 +1,19 @@
 import { afterEach, describe, expect, it } from "vitest";
-import { api, DaemonCluster } from "./daemons.ts";
+import { api, DaemonCluster, itemsOf } from "./daemons.ts";
 import { WriteLoad } from "./write-load.ts";
 
 let cluster: DaemonCluster;
 afterEach(() => cluster.close());
 
 async function read(i: number, key: string, consistency = "linearizable"): Promise<unknown> {
-  return (await api(cluster.url(i), "GET", `/kv?k=${key}&consistency=${consistency}`)).data;
+  return (await api(cluster.url(i), "GET", `/api/v1/values/${key}?consistency=${consistency}`)).data;
 }
 
 describe("a cluster of three processes", () => {
   it("returns a write at every node, and immediately by a local read at the node that accepted it", async () => {
     cluster = await DaemonCluster.start(3);
     for (const i of [0, 1, 2]) {
-      expect(await api(cluster.url(i), "POST", "/kv", { [`k${i}`]: `v${i}` })).toMatchObject({
-        status: 200,
-        result: 1,
-      });
+      expect(await api(cluster.url(i), "POST", "/api/v1/keys", { [`k${i}`]: `v${i}` })).toMatchObject({ status: 200 });
       expect(await read(i, `k${i}`, "local")).toBe(`v${i}`);
     }
     for (const at of [0, 1, 2]) for (const i of [0, 1, 2]) expect(await read(at, `k${i}`)).toBe(`v${i}`);
@@ -63,19 +60,21 @@ describe("a cluster of three processes", () => {
     cluster = await DaemonCluster.start(3);
     await cluster.kill(await cluster.leader());
     const [a, b] = cluster.running as [number, number];
-    expect(await api(cluster.url(a), "POST", "/kv", { two: "nodes" })).toMatchObject({ status: 200 });
+    expect(await api(cluster.url(a), "POST", "/api/v1/keys", { two: "nodes" })).toMatchObject({ status: 200 });
     await cluster.kill(b);
-    expect(await api(cluster.url(a), "POST", "/kv", { one: "node" })).toMatchObject({ result: 0 });
-    expect(await api(cluster.url(a), "GET", "/kv?k=two")).toMatchObject({ result: 0 });
+    expect(await api(cluster.url(a), "POST", "/api/v1/keys", { one: "node" })).toMatchObject({
+      code: expect.any(String),
+    });
+    expect(await api(cluster.url(a), "GET", "/api/v1/values/two")).toMatchObject({ code: expect.any(String) });
     expect(await read(a, "two", "local")).toBe("nodes");
   });
 
   it("accepts a fourth node, which has all keys and the complete member list", async () => {
     cluster = await DaemonCluster.start(3);
-    await api(cluster.url(0), "POST", "/kv", { early: "bird" });
+    await api(cluster.url(0), "POST", "/api/v1/keys", { early: "bird" });
     const fourth = await cluster.add({});
     expect(await read(fourth, "early")).toBe("bird");
-    const nodes = (await api(cluster.url(fourth), "GET", "/node")).data as { name: string }[];
+    const nodes = itemsOf<{ name: string }>(await api(cluster.url(fourth), "GET", "/api/v1/members"));
     expect(nodes.map(({ name }) => name).sort()).toEqual(["node1", "node2", "node3", "node4"]);
   });
 

@@ -57,7 +57,9 @@ test("locks, lock delays, and waiting queries outlast the leader; without a majo
   await cluster.leader();
   for (const key of ["held", "delayed"]) expect((await call(`PUT kv/${key}?acquire=${rival}`)).json).toBe(false);
   // The sessions end with the member that created them.
-  await until(async () => (await api(cluster.url(survivor), "DELETE", "/node", [`node${leader + 1}`])).status === 200);
+  await until(
+    async () => (await api(cluster.url(survivor), "DELETE", `/api/v1/members/node${leader + 1}`)).status === 204,
+  );
   expect((await waiting).json).toEqual([expect.not.objectContaining({ Session: holder })]);
 
   await cluster.kill(third);
@@ -141,7 +143,7 @@ test("the Consul port refuses web pages and large values, and does not delay a s
 test("hundreds of queries for a large service all get the change that wakes them", async () => {
   const { cluster, consul } = await start(1);
   const instances = Array.from({ length: 150 }, (_, n) => ({ host: `127.0.1.${n}`, checks: [] }));
-  await api(cluster.url(0), "POST", "/service", [{ name: "web", instances }]);
+  await api(cluster.url(0), "POST", "/api/v1/services?replace=true", [{ name: "web", instances }]);
   const { index } = await consul(0)("GET health/service/web");
   const waiting = Array.from({ length: 300 }, () => consul(0)(`GET health/service/web?index=${index}`));
   await consul(0)("GET catalog/services");
@@ -205,10 +207,10 @@ test("the Consul API and DNS need the same rights as the API of dister", async (
   await consul(0)(`PUT kv/a/lock?acquire=${older}`);
   const ignored = consul(0, { "x-consul-token": "of Consul" });
   expect((await ignored(REGISTER, { Name: "a", Check: { TTL: "1h", Status: "passing" } })).status).toBe(200);
-  const root = ((await api(cluster.url(0), "POST", "/token/bootstrap", {})).data as { secret: string }).secret;
+  const root = ((await api(cluster.url(0), "POST", "/api/v1/tokens/bootstrap", {})).data as { secret: string }).secret;
   const header = { authorization: `Bearer ${root}` };
   const rules = ["kv:read b", "kv:write b", "service:read b", "service:write b"];
-  const token = (await api(cluster.url(0), "POST", "/token", { name: "b", rules }, header)).data as {
+  const token = (await api(cluster.url(0), "POST", "/api/v1/tokens", { name: "b", rules }, header)).data as {
     id: string;
     secret: string;
   };
@@ -221,7 +223,7 @@ test("the Consul API and DNS need the same rights as the API of dister", async (
   expect((await ignored("GET catalog/services")).status).toBe(403);
   for (const call of [consul(0), team]) expect((await call("GET catalog/services")).json).toEqual({});
   expect((await admin("GET catalog/services")).json).toEqual({ a: [], consul: [] });
-  await api(cluster.url(0), "POST", "/role", { name: "anonymous", rules: ["service:read a"] }, header);
+  await api(cluster.url(0), "PUT", "/api/v1/roles/anonymous", { rules: ["service:read a"] }, header);
   expect(await resolve(0, "a.service.consul")).toEqual(["127.0.0.1"]);
 
   for (const line of [`PUT session/destroy/${older}`, `PUT session/renew/${older}`, `PUT kv/b?acquire=${older}`]) {
@@ -244,7 +246,7 @@ test("the Consul API and DNS need the same rights as the API of dister", async (
   expect((await consul(0)(`PUT kv/b?token=${token.secret}`)).json).toBe(true);
   const waiting = team(`GET kv/b?index=${(await team("GET kv/b")).index}`);
   await team("GET kv/b");
-  await api(cluster.url(0), "DELETE", "/token", [token.id], header);
+  await api(cluster.url(0), "DELETE", `/api/v1/tokens/${token.id}`, undefined, header);
   expect((await waiting).status).toBe(403);
   const { stdout } = await cluster.kill(0, "SIGTERM");
   expect(stdout).toContain("PUT /v1/kv/");

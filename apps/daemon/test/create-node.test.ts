@@ -22,7 +22,7 @@ async function start(Name: string, options: CreateNodeOptions = {}): Promise<Run
 }
 
 async function memberPorts({ url }: RunningNode): Promise<unknown[]> {
-  const { data } = await api(url, "GET", "/cluster/status");
+  const { data } = await api(url, "GET", "/api/v1/cluster/status");
   const { members } = (data as { raft: { membership: { members: { address: { ports: unknown } }[] } } }).raft
     .membership;
   return members.map(({ address }) => address.ports);
@@ -30,7 +30,7 @@ async function memberPorts({ url }: RunningNode): Promise<unknown[]> {
 
 it("a node without peers serves its first request, on the ports that the system has assigned", async () => {
   const node = await start("alone", { Checks: { dampingMs: 0 } });
-  expect(await api(node.url, "POST", "/kv", { a: "1" })).toMatchObject({ status: 200 });
+  expect(await api(node.url, "POST", "/api/v1/keys", { a: "1" })).toMatchObject({ status: 200 });
   expect(node.url).toBe(`http://127.0.0.1:${node.ports.api}`);
   expect(Object.values(node.ports)).not.toContain(0);
   expect(await memberPorts(node)).toEqual([node.ports]);
@@ -38,10 +38,10 @@ it("a node without peers serves its first request, on the ports that the system 
 
 it("a node with ports of 0 has its data after a restart, and records its new ports", async () => {
   const first = await start("alone");
-  await api(first.url, "POST", "/kv", { a: "1" });
+  await api(first.url, "POST", "/api/v1/keys", { a: "1" });
   await first.stop();
   const second = await start("alone");
-  expect(await api(second.url, "GET", "/kv?k=a")).toMatchObject({ data: "1" });
+  expect(await api(second.url, "GET", "/api/v1/values/a")).toMatchObject({ data: "1" });
   await expect.poll(() => memberPorts(second)).toEqual([second.ports]);
 });
 
@@ -51,7 +51,7 @@ it.each(["server", "monitor", "client"] as const)(
   async (Role) => {
     const first = await start("first");
     const second = await start("second", { Role, Peers: [`127.0.0.1:${first.ports.raft}`] });
-    await until(async () => (await api(second.url, "POST", "/kv", { a: "1" })).status === 200);
+    await until(async () => (await api(second.url, "POST", "/api/v1/keys", { a: "1" })).status === 200);
     expect(second.url).toBe(`http://127.0.0.1:${second.ports.api}`);
     expect(await memberPorts(first)).toHaveLength(Role === "client" ? 1 : 2);
     if (Role !== "client") expect(await memberPorts(first)).toContainEqual(second.ports);
@@ -60,7 +60,7 @@ it.each(["server", "monitor", "client"] as const)(
 
 it("a node with a MinNode of its own waits for the others", async () => {
   const node = await start("waiting", { MinNode: 2 });
-  expect(await api(node.url, "GET", "/kv")).toMatchObject({ code: "DISTER_ERR_NOT_FORMED" });
+  expect(await api(node.url, "GET", "/api/v1/keys")).toMatchObject({ code: "DISTER_ERR_NOT_FORMED" });
 });
 
 it("a node with a wrong Group says so, and joins with the same id after the correction", { tags: "slow" }, async () => {
@@ -82,12 +82,15 @@ it("a full state is a problem in the status, and is logged once", async () => {
   const logger: Logger = { ...NO_LOGGER, error: (message) => errors.push(message) };
   const { url } = await start("full", { State: { bytesMax: 1_048_576 }, logger });
   const statuses = [];
-  for (const key of "abcde") statuses.push((await api(url, "POST", "/kv", { [key]: "x".repeat(400_000) })).status);
+  for (const key of "abcde")
+    statuses.push((await api(url, "POST", "/api/v1/keys", { [key]: "x".repeat(400_000) })).status);
   expect(statuses.slice(-2)).toEqual([507, 507]);
-  expect((await api(url, "GET", "/cluster/status")).data).toMatchObject({ nodeProblems: [{ type: "stateFull" }] });
+  expect((await api(url, "GET", "/api/v1/cluster/status")).data).toMatchObject({
+    nodeProblems: [{ type: "stateFull" }],
+  });
   expect(errors).toEqual(["the state is full: delete keys, or raise State.bytesMax"]);
-  await api(url, "DELETE", "/kv", ["a", "b", "c"]);
-  expect((await api(url, "GET", "/cluster/status")).data).toMatchObject({ nodeProblems: [] });
+  await api(url, "POST", "/api/v1/batch/delete-keys", ["a", "b", "c"]);
+  expect((await api(url, "GET", "/api/v1/cluster/status")).data).toMatchObject({ nodeProblems: [] });
 });
 
 it("an unknown option is refused", async () => {

@@ -1,7 +1,8 @@
 import { type IncomingMessage, request } from "node:http";
 import { join } from "node:path";
-import { json } from "node:stream/consumers";
+import { text as textOf } from "node:stream/consumers";
 import { Child, type Ended } from "@dister/testing/internal";
+import type { ApiError } from "@dister/types/internal";
 import type { ConfigInput } from "@dister/types/internal/schemas";
 import { DaemonGroup } from "../src/testing/daemon-group.ts";
 import { daemonCommand } from "../src/testing/test-directory.ts";
@@ -61,12 +62,13 @@ export class DaemonCluster extends DaemonGroup {
   }
 }
 
-export interface ApiAnswer {
+/** A reply. That of an error has the fields of its problem details. */
+export interface ApiAnswer extends Partial<ApiError> {
   readonly status: number;
-  readonly result: number;
-  readonly message: string;
+  /** The body of a success: parsed JSON, or else text. Null for an error, and for the status 204. */
   readonly data: unknown;
-  readonly code?: string;
+  /** The reply has the header `x-dister-stale`. */
+  readonly isStale?: boolean;
 }
 
 /** Sends one request; the status is 0 without a reply. */
@@ -86,8 +88,17 @@ export async function api(
       const sent = request(`${url}${path}`, { method, headers: all, signal: AbortSignal.timeout(10_000) }, resolve);
       sent.on("error", reject).end(text);
     });
-    return { status: response.statusCode!, ...((await json(response)) as Omit<ApiAnswer, "status">) };
+    const status = response.statusCode!;
+    const received = await textOf(response);
+    const content = response.headers["content-type"]?.includes("json") ? JSON.parse(received) : received;
+    if (status >= 400) return { ...content, status, data: null };
+    return { status, data: status === 204 ? null : content, isStale: "x-dister-stale" in response.headers };
   } catch (error) {
-    return { status: 0, result: 0, message: (error as Error).message, data: null };
+    return { status: 0, detail: (error as Error).message, data: null };
   }
+}
+
+/** Returns the items of a page, and none for an error. */
+export function itemsOf<Item>({ data }: ApiAnswer): Item[] {
+  return (data as { items: Item[] } | null)?.items ?? [];
 }

@@ -16,7 +16,7 @@ import { crc32 } from "node:zlib";
 import { until } from "@dister/testing/internal";
 import type { NodeView } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
-import { api, DaemonCluster } from "./daemons.ts";
+import { api, DaemonCluster, itemsOf } from "./daemons.ts";
 
 let cluster: DaemonCluster | null = null;
 
@@ -46,7 +46,8 @@ describe("a log file that is damaged while its node is stopped", () => {
   it("is repaired by the leader without loss, and a copy of the damaged file remains", async () => {
     const three = await DaemonCluster.start(3);
     cluster = three;
-    for (let key = 0; key < 20; key++) await api(three.url(0), "POST", "/kv", { [`k${key}`]: `value-${key}!` });
+    for (let key = 0; key < 20; key++)
+      await api(three.url(0), "POST", "/api/v1/keys", { [`k${key}`]: `value-${key}!` });
     const leader = await three.leader();
     const down = (leader + 1) % 3;
     await three.kill(down);
@@ -55,7 +56,8 @@ describe("a log file that is damaged while its node is stopped", () => {
     for (const suffix of ["", "-wal", "-shm"]) {
       rmSync(join(three.slots[down]!.directory, "dister.db", `state.db${suffix}`), { force: true });
     }
-    for (let key = 20; key < 30; key++) await api(three.url(leader), "POST", "/kv", { [`k${key}`]: `value-${key}!` });
+    for (let key = 20; key < 30; key++)
+      await api(three.url(leader), "POST", "/api/v1/keys", { [`k${key}`]: `value-${key}!` });
 
     three.run(down);
     await three.ready([down]);
@@ -67,25 +69,28 @@ describe("a log file that is damaged while its node is stopped", () => {
     // The repaired node is one of the remaining two, so the majority requires its vote and its log.
     await three.kill((leader + 2) % 3);
     for (const key of [7, 29]) {
-      const reply = await api(three.url(down), "GET", `/kv?k=k${key}`);
-      expect(reply).toMatchObject({ result: 1, data: `value-${key}!` });
+      const reply = await api(three.url(down), "GET", `/api/v1/values/k${key}`);
+      expect(reply).toMatchObject({ status: 200, data: `value-${key}!` });
     }
-    expect(await api(three.url(down), "POST", "/kv", { after: "x" })).toMatchObject({ result: 1 });
+    expect(await api(three.url(down), "POST", "/api/v1/keys", { after: "x" })).toMatchObject({ status: 200 });
   });
 
   it("does not stop a single node if the lost entries are applied", async () => {
     const alone = await DaemonCluster.start(1);
     cluster = alone;
-    for (const key of ["a", "b", "c"]) await api(alone.url(0), "POST", "/kv", { [key]: `precious-${key}` });
+    for (const key of ["a", "b", "c"]) await api(alone.url(0), "POST", "/api/v1/keys", { [key]: `precious-${key}` });
     // A graceful stop saves the state.
     await alone.kill(0, "SIGTERM");
     damageValue(alone, 0, "precious-b");
     alone.run(0);
     await alone.ready();
     for (const key of ["a", "b", "c"]) {
-      expect(await api(alone.url(0), "GET", `/kv?k=${key}`)).toMatchObject({ result: 1, data: `precious-${key}` });
+      expect(await api(alone.url(0), "GET", `/api/v1/values/${key}`)).toMatchObject({
+        status: 200,
+        data: `precious-${key}`,
+      });
     }
-    expect(await api(alone.url(0), "POST", "/kv", { d: "x" })).toMatchObject({ result: 1 });
+    expect(await api(alone.url(0), "POST", "/api/v1/keys", { d: "x" })).toMatchObject({ status: 200 });
   });
 });
 
@@ -101,8 +106,8 @@ describe("an old copy of a data directory", () => {
     three.run(old);
     await three.ready([old]);
     // At this node, so that it has acknowledged entries that its copy lacks.
-    for (let key = 0; key < 10; key++) await api(three.url(old), "POST", "/kv", { [`k${key}`]: `${key}` });
-    const members = async () => (await api(three.url(leader), "GET", "/node")).data as NodeView[];
+    for (let key = 0; key < 10; key++) await api(three.url(old), "POST", "/api/v1/keys", { [`k${key}`]: `${key}` });
+    const members = async () => itemsOf<NodeView>(await api(three.url(leader), "GET", "/api/v1/members"));
     const formerIds = (await members()).map(({ id }) => id);
     await three.kill(old, "SIGTERM");
     rmSync(directory, { recursive: true });
@@ -113,11 +118,11 @@ describe("an old copy of a data directory", () => {
     await until(async () => {
       const all = await members();
       const isReplaced = isReset() && all.length === 3 && all.some(({ id }) => !formerIds.includes(id));
-      return isReplaced && all.every(({ voter, status, lag }) => voter && status === 1 && lag === 0);
+      return isReplaced && all.every(({ voter, status, lag }) => voter && status === "alive" && lag === 0);
     });
     // The new member is one of the remaining two, so the majority requires its vote and its log.
     await three.kill((leader + 2) % 3);
-    expect(await api(three.url(old), "GET", "/kv?k=k9")).toMatchObject({ result: 1, data: "9" });
+    expect(await api(three.url(old), "GET", "/api/v1/values/k9")).toMatchObject({ status: 200, data: "9" });
   });
 });
 
@@ -128,7 +133,7 @@ describe("a state that differs from that of the other members", () => {
     const leader = await three.leader();
     const different = (leader + 1) % 3;
     // At this node, so that it has applied the write and does not repeat it after the restart.
-    await api(three.url(different), "POST", "/kv", { key: "right" });
+    await api(three.url(different), "POST", "/api/v1/keys", { key: "right" });
     await three.kill(different, "SIGTERM");
     const db = new DatabaseSync(join(three.slots[different]!.directory, "dister.db", "state.db"));
     const { key, cell } = db.prepare("SELECT key, cell FROM key_block").get() as { key: string; cell: Uint8Array };
@@ -142,11 +147,11 @@ describe("a state that differs from that of the other members", () => {
     db.close();
     three.run(different);
     await three.ready([different]);
-    expect(await api(three.url(different), "GET", "/kv?k=key")).toMatchObject({ data: "wrong" });
+    expect(await api(three.url(different), "GET", "/api/v1/values/key")).toMatchObject({ data: "wrong" });
 
     // The cluster is idle.
     await until(async () => {
-      const { data } = await api(three.url(different), "GET", "/kv?k=key&consistency=local");
+      const { data } = await api(three.url(different), "GET", "/api/v1/values/key?consistency=local");
       return data === "right";
     });
   });
@@ -168,10 +173,10 @@ describe("a damaged database", () => {
       whileStopped();
       alone.run(0);
       await alone.ready();
-      expect(await api(alone.url(0), "GET", "/kv?k=key")).toMatchObject({ data: "precious" });
+      expect(await api(alone.url(0), "GET", "/api/v1/values/key")).toMatchObject({ data: "precious" });
       return stdout;
     };
-    await api(alone.url(0), "POST", "/kv", { key: "precious" });
+    await api(alone.url(0), "POST", "/api/v1/keys", { key: "precious" });
     await restart(() => flipBit(path));
     rmSync(`${path}.damaged`);
     await restart();
@@ -185,7 +190,7 @@ describe("a member whose data is too damaged to start", () => {
   it("joins again by itself while the others have a leader, and otherwise names the way out", async () => {
     const three = await DaemonCluster.start(3);
     cluster = three;
-    await api(three.url(0), "POST", "/kv", { key: "precious" });
+    await api(three.url(0), "POST", "/api/v1/keys", { key: "precious" });
     for (const i of [0, 1]) await three.kill(i, "SIGTERM");
     rmSync(join(three.dataDirectory(0), "log"), { recursive: true });
     const { code, stderr } = await three.run(0).ended;
@@ -194,7 +199,7 @@ describe("a member whose data is too damaged to start", () => {
     three.run(1);
     await three.ready([1, 2]);
     three.run(0);
-    await until(async () => (await api(three.url(0), "GET", "/kv?k=key")).data === "precious");
+    await until(async () => (await api(three.url(0), "GET", "/api/v1/values/key")).data === "precious");
     expect(readdirSync(three.slots[0]!.directory).filter((name) => name.includes(".reset-"))).toHaveLength(1);
   });
 });

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isLocalAddress, reservePorts, until } from "@dister/testing/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { api, type Daemon, startDaemon } from "./daemons.ts";
+import { api, type Daemon, itemsOf, startDaemon } from "./daemons.ts";
 
 const hasIpv6 = await isLocalAddress("::1");
 
@@ -43,14 +43,14 @@ async function pair(host: string, listen: string): Promise<string[]> {
 async function formed(urls: readonly string[]): Promise<void> {
   for (const url of urls) {
     const output = (): string => running.map((daemon) => daemon.output).join("\n");
-    await until(async () => (await api(url, "GET", "/health")).status === 200, output);
+    await until(async () => (await api(url, "GET", "/health/ready")).status === 200, output);
   }
-  expect(await api(urls[0]!, "POST", "/kv", { found: "yes" })).toMatchObject({ status: 200 });
-  expect(await api(urls[1]!, "GET", "/kv?k=found")).toMatchObject({ data: "yes" });
+  expect(await api(urls[0]!, "POST", "/api/v1/keys", { found: "yes" })).toMatchObject({ status: 200 });
+  expect(await api(urls[1]!, "GET", "/api/v1/values/found")).toMatchObject({ data: "yes" });
 }
 
 async function addresses(url: string): Promise<string[]> {
-  return ((await api(url, "GET", "/node")).data as { ip: string }[]).map(({ ip }) => ip);
+  return itemsOf<{ ip: string }>(await api(url, "GET", "/api/v1/members")).map(({ ip }) => ip);
 }
 
 describe("two nodes that have each other in Peers", () => {

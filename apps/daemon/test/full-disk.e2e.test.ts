@@ -37,7 +37,7 @@ function start(): Daemon {
 async function started(): Promise<Daemon> {
   const daemon = start();
   await until(
-    async () => (await api(`http://127.0.0.1:${ports[2]}`, "GET", "/health")).status === 200,
+    async () => (await api(`http://127.0.0.1:${ports[2]}`, "GET", "/health/ready")).status === 200,
     () => daemon.output,
   );
   return daemon;
@@ -50,8 +50,8 @@ describe("a full disk", () => {
     const acknowledged: string[] = [];
     const value = "v".repeat(200_000);
     for (let i = 0; i < 400; i++) {
-      const answer = await api(url, "POST", "/kv", { [`key${i}`]: value });
-      if (answer.result !== 1) break;
+      const answer = await api(url, "POST", "/api/v1/keys", { [`key${i}`]: value });
+      if (answer.status !== 200) break;
       acknowledged.push(`key${i}`);
     }
     const ended = await daemon.ended;
@@ -63,7 +63,7 @@ describe("a full disk", () => {
     execFileSync("mount", ["-o", "remount,size=200m", directory]);
     const again = await started();
     for (const key of acknowledged) {
-      expect(await api(url, "GET", `/kv?k=${key}`)).toMatchObject({ status: 200, data: value });
+      expect(await api(url, "GET", `/api/v1/values/${key}`)).toMatchObject({ status: 200, data: value });
     }
     expect(await again.signal("SIGTERM")).toMatchObject({ code: 0 });
   });
@@ -73,13 +73,13 @@ describe("a full disk", () => {
     execFileSync("mount", ["-o", "remount,size=300m", directory]);
     const url = `http://127.0.0.1:${ports[2]}`;
     const first = await started();
-    for (let i = 0; i < 40; i++) await api(url, "POST", "/kv", { [`key${i}`]: "v".repeat(500_000) });
+    for (let i = 0; i < 40; i++) await api(url, "POST", "/api/v1/keys", { [`key${i}`]: "v".repeat(500_000) });
     // Small changes displace the large ones, which each checkpoint would write again.
     const small = Object.fromEntries(Array.from({ length: 1_000 }, (_, at) => [`small${at}`, ""]));
-    for (let i = 0; i < 10; i++) await api(url, "POST", "/kv", small);
+    for (let i = 0; i < 10; i++) await api(url, "POST", "/api/v1/keys", small);
     await first.signal("SIGTERM");
     const daemon = await started();
-    expect(await api(url, "POST", "/purge", ["key0"])).toMatchObject({ result: 1 });
+    expect(await api(url, "POST", "/api/v1/batch/purge-keys", ["key0"])).toMatchObject({ status: 200 });
     const { bavail, bsize } = statfsSync(directory);
     execFileSync("fallocate", ["-l", String(bavail * bsize - 10_000_000), join(directory, "filler")]);
     expect(await daemon.signal("SIGTERM")).toMatchObject({ code: 0 });

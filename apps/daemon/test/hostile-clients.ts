@@ -3,7 +3,7 @@ import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { reservePorts, until } from "@dister/testing/internal";
-import { type ApiAnswer, api, type Daemon, startDaemon } from "./daemons.ts";
+import { api, type Daemon, itemsOf, startDaemon } from "./daemons.ts";
 import { measure, measuredEnv } from "./measurements.ts";
 
 const HEAP_MIB = 512;
@@ -42,7 +42,7 @@ export async function attack(order: { seconds: number; values: number }): Promis
   let joining: Daemon | undefined;
   try {
     await until(
-      async () => (await api(url, "GET", "/health")).status === 200,
+      async () => (await api(url, "GET", "/health/ready")).status === 200,
       () => node.output,
     );
     await fill(url, order.values);
@@ -88,8 +88,8 @@ async function fill(url: string, values: number): Promise<void> {
   for (let at = 0; at < values; at++) {
     const isEscaped = at % 2 === 0;
     const [key, value] = isEscaped ? [`x/${at}`, "\u0001".repeat(600_000)] : [`big/${at}`, "b".repeat(900_000)];
-    const { status, message } = await api(url, "POST", "/kv", { [key]: value });
-    if (status !== 200) throw new Error(`write failed: ${status} ${message}`);
+    const { status, detail } = await api(url, "POST", "/api/v1/keys", { [key]: value });
+    if (status !== 200) throw new Error(`write failed: ${status} ${detail}`);
   }
 }
 
@@ -101,17 +101,17 @@ async function honestClient(url: string, forMs: number): Promise<{ latenciesMs: 
   const end = performance.now() + forMs;
   for (let round = 0; performance.now() < end; round++) {
     for (const [method, path, body] of [
-      ["POST", "/kv", { honest: String(round) }],
-      ["GET", "/kv?k=honest", undefined],
-      ["POST", "/service", [service]],
-      ["GET", "/service?name=web", undefined],
-      ["GET", "/health", undefined],
+      ["POST", "/api/v1/keys", { honest: String(round) }],
+      ["GET", "/api/v1/values/honest", undefined],
+      ["POST", "/api/v1/services?replace=true", [service]],
+      ["GET", "/api/v1/services/web", undefined],
+      ["GET", "/health/ready", undefined],
     ] as const) {
       const begin = performance.now();
-      const { status, message, data } = await answerOf(`${url}${path}`, method, body);
+      const { status, text } = await answerOf(`${url}${path}`, method, body);
       latenciesMs.push(performance.now() - begin);
-      const isCorrect = status === 200 && (path !== "/kv?k=honest" || data === String(round));
-      if (!isCorrect) failures.push(`${method} ${path}: ${status} ${message}`);
+      const isCorrect = status === 200 && (path !== "/api/v1/values/honest" || text === String(round));
+      if (!isCorrect) failures.push(`${method} ${path}: ${status} ${text}`);
     }
     await new Promise((resolve) => setTimeout(resolve, 10));
   }
@@ -119,22 +119,21 @@ async function honestClient(url: string, forMs: number): Promise<{ latenciesMs: 
 }
 
 /** Like `api`, but with a longer time limit for busy machines. */
-async function answerOf(url: string, method: string, body: unknown): Promise<Omit<ApiAnswer, "result">> {
+async function answerOf(url: string, method: string, body: unknown): Promise<{ status: number; text: string }> {
   const headers = { "content-type": "application/json" };
   const init = { method, signal: AbortSignal.timeout(60_000) };
   try {
     const response = await fetch(url, body === undefined ? init : { ...init, headers, body: JSON.stringify(body) });
-    return { status: response.status, ...((await response.json()) as Omit<ApiAnswer, "status">) };
+    return { status: response.status, text: await response.text() };
   } catch (error) {
-    return { status: 0, message: String((error as Error).cause ?? error), data: null };
+    return { status: 0, text: String((error as Error).cause ?? error) };
   }
 }
 
 async function hasJoined(url: string, seconds: number): Promise<boolean> {
   const end = performance.now() + 1_000 * Math.max(seconds, 60);
   while (performance.now() < end) {
-    const { data } = await api(url, "GET", "/node");
-    if (Array.isArray(data) && data.length === 2) return true;
+    if (itemsOf(await api(url, "GET", "/api/v1/members")).length === 2) return true;
     await new Promise((resolve) => setTimeout(resolve, 200));
   }
   return false;
@@ -160,18 +159,19 @@ class HostileClients {
   start(): void {
     for (let at = 0; at < 20; at++) {
       // Requests large pages without reading the replies.
-      this.#keep(get("/kv?prefix=big/").repeat(30), false);
-      this.#keep(get("/kv?prefix=x/").repeat(100), false);
-      this.#keep(get("/kv?k=x/0").repeat(30), false);
+      this.#keep(get("/api/v1/keys?prefix=big/").repeat(30), false);
+      this.#keep(get("/api/v1/keys?prefix=x/").repeat(100), false);
+      this.#keep(get(at % 2 === 0 ? "/api/v1/keys/x/0" : "/kv?k=x/0").repeat(30), false);
     }
-    const nested = post("/cluster/transfer", "[".repeat(4 * MIB));
-    const wide = post("/kv", `[${"{},".repeat(MIB)}`);
-    const services = post("/service", `[${"{},".repeat(MIB)}`);
+    const nested = post("/api/v1/cluster/transfer", "[".repeat(4 * MIB));
+    const wide = (path: string) => post(path, `[${"{},".repeat(MIB)}`);
+    const keys = ["/api/v1/keys", "/kv"].map(wide);
+    const services = ["/api/v1/services", "/service"].map(wide);
     for (let at = 0; at < 5; at++) {
-      this.#keep(get("/kv?prefix=x/"), true);
+      this.#keep(get("/api/v1/keys?prefix=x/"), true);
       this.#keep(nested, true);
-      this.#keep(wide, true);
-      this.#keep(services, true);
+      this.#keep(keys[at % 2]!, true);
+      this.#keep(services[at % 2]!, true);
     }
     for (let at = 0; at < 900; at++) this.#keep("", false);
   }

@@ -17,7 +17,7 @@ const thief = await pair.caller("thief", ["run shop"]);
 async function replacing(key: string, value: unknown, { ahead = 0, also = [] as object[] } = {}): Promise<Request> {
   const modifyIndex = ((await admin.kv.record(key))?.modifyIndex ?? 0) + ahead;
   const put = { op: "put", key, value: JSON.stringify(value) };
-  return ["POST /txn", { compare: [{ key, modifyIndex }], then: [put, ...also] }];
+  return ["POST /api/v1/transactions", { compare: [{ key, modifyIndex }], then: [put, ...also] }];
 }
 
 describe("a release job", () => {
@@ -68,7 +68,7 @@ describe("a release job", () => {
 
   test("cannot be claimed in the name of another machine, and a late claim only fails", async () => {
     await prepare("pending");
-    const { id: lease } = await accepted(vm1, "POST /lease", { ttlMs: 600_000 });
+    const { id: lease } = await accepted(vm1, "POST /api/v1/leases", { ttlMs: 600_000 });
     await vm1.client.kv.set(instanceReportKey("shop", lease), '{"startId":"of-vm1"}', { lease });
     const claim = await replacing(job, jobAt("running", { startId: "of-vm1" }));
     await expectRefused(thief, [claim]);

@@ -19,11 +19,11 @@ test.each([
   else for (let write = 0; write < writes; write++) await client.kv.delete(`jobs/${write}/0`);
 
   const watch = async (target: string) =>
-    (await fetch(`${cluster.urls[0]}/watch?${target}&from=${logId}&wait=0`)).json();
+    (await fetch(`${cluster.urls[0]}/api/v1/watch/changes?${target}&from=${logId}&waitMs=0`)).json();
   const check = async (): Promise<void> => {
     expect.soft((await client.kv.history("config")).versions).toMatchObject([{ value: "old" }]);
-    expect.soft(await watch("prefix=config")).toMatchObject({ data: { events: [] } });
-    expect.soft(await watch("prefix=jobs/")).toMatchObject({ data: { events: { length: writes * length } } });
+    expect.soft(await watch("prefix=config")).toMatchObject({ events: [] });
+    expect.soft(await watch("prefix=jobs/")).toMatchObject({ events: { length: writes * length } });
   };
   await check();
   await cluster.kill(0, "SIGTERM");

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { MemberNode } from "@dister/server";
 import { reservePorts, until } from "@dister/testing/internal";
 import type { StateReader } from "@dister/types/internal";
+import { requestTarget } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { createNode, type RunningNode } from "../src/node/node.ts";
 import { api } from "./daemons.ts";
@@ -15,7 +16,7 @@ import { api } from "./daemons.ts";
 const COUNT = 1_000;
 /** Binary searches, and the instances that are chosen. */
 const READ_MAX = 100;
-const POLICIES = ["priority", "round-robin", "first", "first&prefer=even", "hash&key=k"];
+const POLICIES = ["weighted", "round-robin", "first", "first&prefer=even", "hash&key=k"];
 
 const directory = mkdtempSync(join(tmpdir(), "dister-large-"));
 let dns = 0;
@@ -37,7 +38,7 @@ beforeAll(async () => {
   client = await createNode({ SavePath: join(directory, "client"), Ports, Role: "client", Name: "client", Peers });
   if (!(member.node instanceof MemberNode)) throw new Error("not a member");
   state = member.node.components.state;
-  await until(async () => (await api(client.url, "POST", "/kv", { a: "1" })).status === 200);
+  await until(async () => (await api(client.url, "POST", "/api/v1/keys", { a: "1" })).status === 200);
   // The first use of each agent makes the member read all instances once.
   await register("first", instance(0), client.url);
   await callConsul("agent/service/register", { Name: "second", Check: { TTL: "1h" } });
@@ -53,7 +54,7 @@ afterAll(async () => {
 
 async function call(method: string, path: string, body?: unknown, url = member.url): Promise<unknown> {
   const reply = await api(url, method, path, body);
-  expect(reply, `${method} ${path}`).toMatchObject({ status: 200 });
+  expect(reply, `${method} ${path}`).toMatchObject({ status: path.includes("/report") ? 204 : 200 });
   return reply.data;
 }
 
@@ -79,16 +80,12 @@ function instance(at: number, more: object = {}): object {
 
 const idOf = (at: number): string => `127.1.${at >> 8}.${at & 255}:80`;
 const register = (name: string, one: object, url?: string) =>
-  call("POST", "/service/instance", [{ name, type: "ttl", instances: [one] }], url);
-const report = (name: string, numbers: number[], status: number) =>
-  call(
-    "POST",
-    "/service/report",
-    numbers.map((at) => ({ name, id: idOf(at), status })),
-  );
+  call("POST", "/api/v1/services", [{ name, type: "ttl", instances: [one] }], url);
+const report = (name: string, numbers: number[], status: "passing" | "critical") =>
+  call("POST", requestTarget("check.report", { name, id: numbers.map(idOf) }).path, { status });
 
 async function withLease(name: string, at: number, ttlMs: number): Promise<number> {
-  const { id } = (await call("POST", "/lease", { ttlMs })) as { id: number };
+  const { id } = (await call("POST", "/api/v1/leases", { ttlMs })) as { id: number };
   await register(name, instance(at, { lease: id }));
   return id;
 }
@@ -98,13 +95,13 @@ const CHANGES: Record<string, (name: string) => Promise<unknown>> = {
   "a second instance at an address": (name) => register(name, instance(990, { id: "second" })),
   "a new definition": (name) => register(name, instance(991, { weight: 7 })),
   "a registration through a client node": (name) => register(name, instance(992, { weight: 7 }), client.url),
-  "a removal": (name) => call("DELETE", "/service/instance", [{ name, id: idOf(993) }]),
-  "a new mode": (name) => call("POST", "/service/mode", [{ name, id: idOf(994), mode: "draining" }]),
-  "a failure": (name) => report(name, [995], 0),
-  "a recovery": (name) => report(name, [0], 1),
-  "a report by address": (name) =>
-    call("POST", "/service/report", [{ name, host: "127.1.3.228", port: 80, status: 0 }]),
-  "the end of a lease": async (name) => call("DELETE", "/lease", [await withLease(name, 997, 60_000)]),
+  "a removal": (name) => call("POST", "/api/v1/batch/delete-instances", [{ name, id: idOf(993) }]),
+  "a new mode": (name) => call("PUT", `/api/v1/services/${name}/instances/${idOf(994)}/mode`, { mode: "draining" }),
+  "a failure": (name) => report(name, [995], "critical"),
+  "a recovery": (name) => report(name, [0], "passing"),
+  "a registration at the path of the instance": (name) =>
+    call("PUT", `/api/v1/services/${name}/instances/${idOf(996)}`, instance(996, { type: "ttl", weight: 7 })),
+  "the end of a lease": async (name) => call("DELETE", `/api/v1/leases/${await withLease(name, 997, 60_000)}`),
   "the expiry of a lease": async (name) => {
     const lease = await withLease(name, 998, 1_000);
     await until(async () => state.lease(lease) === undefined);
@@ -119,9 +116,10 @@ const CHANGES: Record<string, (name: string) => Promise<unknown>> = {
 /** Every kind of choice.  */
 async function choose(name: string): Promise<void> {
   // A reply of a server, which every later read includes.
-  await call("GET", "/kv?k=a", undefined, client.url);
+  await call("GET", "/api/v1/values/a", undefined, client.url);
   for (const url of [member.url, client.url]) {
-    for (const policy of POLICIES) await call("GET", `/balance?name=${name}&policy=${policy}`, undefined, url);
+    for (const policy of POLICIES)
+      await call("GET", `/api/v1/services/${name}/balance?policy=${policy}`, undefined, url);
   }
   for (const type of [1, 33]) for (const tag of ["", "even."]) await resolve(`${tag}${name}`, type);
 }
@@ -145,8 +143,8 @@ describe.each([
 ])("in a large service %s", (_kind, name, settings, failures) => {
   beforeAll(async () => {
     const instances = Array.from({ length: COUNT }, (_, at) => instance(at));
-    await call("POST", "/service", [{ name, type: "ttl", instances, ...settings }]);
-    await report(name, [...instances.keys()].slice(0, failures), 0);
+    await call("POST", "/api/v1/services?replace=true", [{ name, type: "ttl", instances, ...settings }]);
+    await report(name, [...instances.keys()].slice(0, failures), "critical");
     await choose(name);
   });
 
@@ -155,8 +153,8 @@ describe.each([
     await change(name);
     await choose(name);
     expect(read.size).toBeLessThan(READ_MAX);
-    expect(await call("GET", `/service?name=${name}&consistency=local`, undefined, client.url)).toEqual(
-      await call("GET", `/service?name=${name}`),
+    expect(await call("GET", `/api/v1/services/${name}?consistency=local`, undefined, client.url)).toEqual(
+      await call("GET", `/api/v1/services/${name}`),
     );
     expect(read.size).toBeGreaterThan(COUNT - 10);
   });

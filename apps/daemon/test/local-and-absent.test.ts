@@ -83,10 +83,10 @@ async function idsIn(way: Way, transport: Transport): Promise<string[]> {
 }
 
 const FOR_THIS_MACHINE: Record<string, Way> = {
-  "/balance": repeated(get("/balance?name=shop&policy=round-robin")),
-  "/balance with count": get("/balance?name=shop&count=9"),
-  "/balance with explain": async (transport) =>
-    JSON.parse((await get("/balance?name=shop&count=9&explain=1")(transport)) as string).data.chosen,
+  balance: repeated(get("/api/v1/services/shop/balance?policy=round-robin")),
+  "balance with count": get("/api/v1/services/shop/balance/many?count=9"),
+  "balance with explain": async (transport) =>
+    JSON.parse((await get("/api/v1/services/shop/balance/explain?count=9")(transport)) as string).chosen,
   "a balancer of the library": async (transport) => {
     using balancer = await transport.client.balancer("shop", { policy: "round-robin" });
     return await repeated(async () => balancer.pick())(transport);
@@ -99,8 +99,11 @@ const FOR_THIS_MACHINE: Record<string, Way> = {
 };
 
 const FOR_ANY_MACHINE: Record<string, Way> = {
-  "/balance behind a proxy": get("/balance?name=shop&count=9", { "x-forwarded-for": "203.0.113.1" }),
-  "the targets for Prometheus": get("/service?format=prometheus-sd"),
+  "balance behind a proxy": get("/api/v1/services/shop/balance/many?count=9", { "x-forwarded-for": "203.0.113.1" }),
+  "the route /balance of 2018 behind a proxy": repeated(
+    get("/balance?name=shop", { "x-forwarded-for": "203.0.113.1" }),
+  ),
+  "the targets for Prometheus": get("/api/v1/prometheus/targets"),
   "A records": ({ resolver }) => resolver.resolve4("shop.service.consul"),
   "SRV records, as HAProxy and nginx use them": ({ resolver }) => resolver.resolveSrv("shop.service.consul"),
   "PTR records": async ({ resolver }) => {
@@ -133,7 +136,7 @@ describe.each(["server", "client"])("at a %s node", (role) => {
   });
 
   test("the service lists all instances", async () => {
-    expect(await idsIn(get("/service?name=shop"), transports[role]!)).toEqual(Object.keys(INSTANCES));
+    expect(await idsIn(get("/api/v1/services/shop"), transports[role]!)).toEqual(Object.keys(INSTANCES));
   });
 });
 
@@ -141,13 +144,13 @@ test("machines with the same loopback address are no duplicates, and callers els
   const { client } = server();
   const at = (local: string) => ({ ...passing, host: "127.0.0.1", port: 3000, local });
   await client.services.replace({ name: "same", instances: [at("203.0.113.1"), at("203.0.113.2")] });
-  expect(await get("/balance?name=same")(server())).toContain(`2 ${ADVICE}`);
+  expect(await get("/api/v1/services/same/balance")(server())).toContain(`2 ${ADVICE}`);
   await expect(client.fetch("http://same/")).rejects.toThrow(`2 ${ADVICE}`);
 
   await client.services.register({ name: "same", instances: [at("127.0.0.1")] });
   await client.services.register({ name: "same", instances: [at("203.0.113.3")] });
-  expect(await get("/balance?name=same")(server())).toContain('"id":"127.0.0.1:3000"');
-  await client.services.report({ name: "same", host: "203.0.113.2", port: 3000, status: 0 });
+  expect(await get("/api/v1/services/same/balance")(server())).toContain('"id":"127.0.0.1:3000"');
+  await client.services.report({ name: "same", id: "203.0.113.2:3000", status: "critical" });
   const { instances } = (await client.services.get("same"))!;
   expect(instances.map(({ id, state, member }) => [id, state, member])).toEqual([
     ["203.0.113.1:3000", "unknown", undefined],
@@ -169,11 +172,15 @@ test.each([
 describe("an installed instance", () => {
   async function install(name: string, ttlMs: number, { node, client }: Transport = server(), more = {}) {
     const headers = { "content-type": "application/json" };
-    const reply = await fetch(`${node.url}/lease`, { method: "POST", headers, body: JSON.stringify({ ttlMs }) });
-    const lease: number = JSON.parse(await reply.text()).data.id;
+    const reply = await fetch(`${node.url}/api/v1/leases`, {
+      method: "POST",
+      headers,
+      body: JSON.stringify({ ttlMs }),
+    });
+    const lease: number = JSON.parse(await reply.text()).id;
     const instance = { ...passing, id: "vm1", host: "127.0.0.1", port: 1, installed: true, lease, ...more } as const;
     await client.services.register({ name, instances: [instance] });
-    return () => fetch(`${node.url}/lease`, { method: "DELETE", headers, body: JSON.stringify([lease]) });
+    return () => fetch(`${node.url}/api/v1/leases/${lease}`, { method: "DELETE" });
   }
   function outcomeOf(balancer: Balancer): unknown {
     try {
@@ -194,7 +201,7 @@ describe("an installed instance", () => {
     using balancer = await client.balancer(name);
     await install(name, 1_000, server(), more);
     await expect.poll(() => outcomeOf(balancer)).toEqual(expected);
-    expect(await instanceOf(name)).toMatchObject({ state: "absent", status: 0, installed: true });
+    expect(await instanceOf(name)).toMatchObject({ state: "absent", inUse: false, installed: true });
   });
 
   test.each(["server", "client"])("that has left a %s node is absent until it is removed", async (role) => {
@@ -211,7 +218,7 @@ describe("an installed instance", () => {
     // `dister run` tells from this field that it must register again.
     await expect(client.services.report({ name, id: "vm1" })).rejects.toMatchObject({
       message: expect.stringContaining("an absent instance"),
-      details: { field: "0.id" },
+      details: { field: "id" },
     });
     expect((await client.services.checks(name)).instances).toMatchObject([{ state: "absent", checks: [] }]);
 

@@ -23,7 +23,7 @@ async function startAlone(...more: string[]): Promise<string> {
   daemon = startDaemon([...address, ...ports, `--SavePath=${directory}`, ...more], directory);
   const url = `http://127.0.0.1:${http}`;
   await until(
-    async () => (await api(url, "GET", "/health")).status === 200,
+    async () => (await api(url, "GET", "/health/ready")).status === 200,
     () => daemon!.output,
   );
   return url;
@@ -57,9 +57,11 @@ it("a node continues if its standard output is closed, and reports this once", a
   const url = await startAlone("--LogLevel=debug");
   daemon!.process.stdout!.destroy();
   for (let i = 0; i < 20; i++) {
-    expect((await api(url, "POST", "/kv", { k: String(i) })).status).toBe(200);
+    expect((await api(url, "POST", "/api/v1/keys", { k: String(i) })).status).toBe(200);
     const instances = [{ host: "127.0.0.1", port: 1 }];
-    expect((await api(url, "POST", "/service", [{ name: `s${i}`, type: "tcp", instances }])).status).toBe(200);
+    expect(
+      (await api(url, "POST", "/api/v1/services?replace=true", [{ name: `s${i}`, type: "tcp", instances }])).status,
+    ).toBe(200);
   }
   const { stderr, code } = await daemon!.signal("SIGTERM");
   daemon = null;
@@ -72,8 +74,8 @@ it("a node continues if its log directory is removed, and uses it again later", 
   rmSync(logs, { recursive: true });
   writeFileSync(logs, "in the way");
   const write = async (): Promise<void> => {
-    await api(url, "POST", "/cluster/transfer");
-    expect((await api(url, "POST", "/kv", { k: "v" })).status).toBe(200);
+    await api(url, "POST", "/api/v1/cluster/transfer");
+    expect((await api(url, "POST", "/api/v1/keys", { k: "v" })).status).toBe(200);
   };
   await write();
   rmSync(logs);

@@ -53,9 +53,9 @@ async function refusedMoves(platform: NodeJS.Platform): Promise<string[]> {
     SavePath: join(root, `node${i}`),
   }));
   const nodes = await Promise.all(configs.map((one) => createNode(one)));
-  await until(async () => (await fetch(`${nodes[0]!.url}/health`)).ok);
+  await until(async () => (await fetch(`${nodes[0]!.url}/health/ready`)).ok);
   const from = join(root, "backup");
-  writeFileSync(from, await (await fetch(`${nodes[0]!.url}/cluster/snapshot`)).bytes());
+  writeFileSync(from, await (await fetch(`${nodes[0]!.url}/api/v1/cluster/snapshot`)).bytes());
   await Promise.all(nodes.map((node) => node.stop()));
   const config = configs[0]!;
   const savePath = config.SavePath;

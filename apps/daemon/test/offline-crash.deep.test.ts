@@ -23,6 +23,7 @@ import { type OfflineParts, offlineParts } from "../src/offline/offline-parts.ts
 import { type RecoverFound, recover } from "../src/offline/recover.ts";
 import { reset } from "../src/offline/reset.ts";
 import { restore } from "../src/offline/restore.ts";
+import { api as callApi, itemsOf } from "./daemons.ts";
 import { DyingFileSystem, Killed } from "./dying-file-system.ts";
 
 const CLUSTER = "00000000000000CC";
@@ -111,14 +112,14 @@ async function backup(): Promise<string> {
 }
 
 /** Starts the node, reads its data, and stops it. */
-async function started(): Promise<{ cluster: string; key: unknown; status: unknown; node: string }> {
+async function started(): Promise<{ cluster: string; key: unknown; inUse: unknown; node: string }> {
   const node = await createNode(config);
-  const get = async (path: string) => (await (await fetch(`${node.url}${path}`)).json()) as { data: never };
+  const get = (path: string) => callApi(node.url, "GET", path);
   try {
-    const { cluster } = (await get("/cluster/status")).data as { cluster: string };
-    const key = (await get("/kv?k=a")).data;
-    const service = (await get("/service?name=s")).data as { instances: { status: number }[] } | null;
-    return { cluster, key, status: service?.instances[0]?.status, node: node.id };
+    const { cluster } = (await get("/api/v1/cluster/status")).data as { cluster: string };
+    const key = (await get("/api/v1/values/a")).data;
+    const service = (await get("/api/v1/services/s")).data as { instances: { inUse: boolean }[] } | null;
+    return { cluster, key, inUse: service?.instances[0]?.inUse, node: node.id };
   } finally {
     await node.stop();
   }
@@ -175,8 +176,8 @@ describe("a restore", () => {
       seen.add(found);
       if (!died) expect(found).toBe("node");
       if (found === "node") {
-        const { cluster, key, status } = await started();
-        expect({ key, status }).toEqual({ key: "1", status: 0 });
+        const { cluster, key, inUse } = await started();
+        expect({ key, inUse }).toEqual({ key: "1", inUse: false });
         expect(cluster).not.toBe(CLUSTER);
       } else {
         await run(intact());
@@ -338,13 +339,16 @@ describe("a recovery", () => {
     expect(found!.plan.removedMembers.map((member) => member.id)).toEqual(["00000000000000B1", "00000000000000B2"]);
     expect(done).toMatchObject({ node: id, directory: place().directory });
     const node = await createNode(config);
-    const keys = (await (await fetch(`${node.url}/kv`)).json()) as { data: unknown };
-    const status = (await (await fetch(`${node.url}/cluster/status`)).json()) as { data: { cluster: string } };
-    expect(status.data).toMatchObject({ raft: { role: "leader", term: 11, membership: { members: [{ id }] } } });
-    expect(keys.data).toEqual({ a: "1", tail: "2" });
+    const keys = itemsOf(await callApi(node.url, "GET", "/api/v1/keys"));
+    const status = (await (await fetch(`${node.url}/api/v1/cluster/status`)).json()) as { cluster: string };
+    expect(status).toMatchObject({ raft: { role: "leader", term: 11, membership: { members: [{ id }] } } });
+    expect(keys).toMatchObject([
+      { key: "a", value: "1" },
+      { key: "tail", value: "2" },
+    ]);
     await node.stop();
-    expect(status.data.cluster).toBe(done.cluster);
-    expect(status.data.cluster).not.toBe(cluster);
+    expect(status.cluster).toBe(done.cluster);
+    expect(status.cluster).not.toBe(cluster);
     expect(IdentityFile.read(disk, done.before!).clusterId).toBe(cluster);
   });
 
@@ -363,8 +367,11 @@ describe("a recovery", () => {
     await recover(intact(), { config, acceptDamage: false, confirm });
     expect(found!.plan).toMatchObject({ last: { index: last }, droppedEntry: { index: last + 1 } });
     const node = await createNode(config);
-    const keys = (await (await fetch(`${node.url}/kv`)).json()) as { data: unknown };
-    expect(keys.data).toEqual({ a: "1", tail: "2" });
+    const keys = itemsOf(await callApi(node.url, "GET", "/api/v1/keys"));
+    expect(keys).toMatchObject([
+      { key: "a", value: "1" },
+      { key: "tail", value: "2" },
+    ]);
     await node.stop();
   });
 

@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { until } from "@dister/testing/internal";
+import { requestTarget, type ServiceView } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { api, DaemonCluster } from "./daemons.ts";
+import { api, DaemonCluster, itemsOf } from "./daemons.ts";
 import { PROMETHEUS, Prometheus, type Target } from "./real-prometheus.ts";
 
 const EXAMPLE = new URL("../../../examples/operations/prometheus.yml", import.meta.url);
@@ -29,13 +30,8 @@ const worker = (i: number, port = 20_000 + i) => ({
 });
 const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, i) => from + i);
 
-/** A service in the reply of dister. */
-interface RegisteredService {
-  readonly type: string;
-  readonly instances: readonly { readonly host: string; readonly port: string; readonly status: number }[];
-}
-const line = (name: string, type: string, address: string, status: number | string): string =>
-  `${name} ${type} ${address} ${status}`;
+const line = (name: string, type: string, address: string, inUse: boolean | string): string =>
+  `${name} ${type} ${address} ${inUse}`;
 
 describe.skipIf(PROMETHEUS === undefined)("Prometheus with service discovery through a client node", () => {
   let cluster: DaemonCluster;
@@ -48,7 +44,7 @@ describe.skipIf(PROMETHEUS === undefined)("Prometheus with service discovery thr
     const [discovery, scraped] = [cluster.url(client), cluster.url(0)].map((url) => url.slice("http://".length));
     // A healthy and an unreachable instance: both are targets.
     const web = [`${cluster.url(0)}/health/live`, "http://127.0.0.1:1/health"].map((url) => ({ url, intervalMs: 200 }));
-    await written("POST", "/service", [
+    await written("POST", "/api/v1/services?replace=true", [
       ...range(0, SERVICES).map((i) => worker(i)),
       { name: "web", type: "http", instances: web },
     ]);
@@ -59,17 +55,14 @@ describe.skipIf(PROMETHEUS === undefined)("Prometheus with service discovery thr
     await cluster?.close();
   });
 
-  async function written(method: string, path: string, body: unknown): Promise<void> {
+  async function written(method: string, path: string, body?: unknown): Promise<void> {
     expect(await api(cluster.url(0), method, path, body)).toMatchObject({ status: 200 });
   }
 
   async function registered(): Promise<string[]> {
-    const { data } = await api(cluster.url(0), "GET", "/service");
-    return Object.entries(data as Record<string, RegisteredService>)
-      .filter(([, { type }]) => type === "ttl")
-      .flatMap(([name, { type, instances }]) =>
-        instances.map((one) => line(name, type, `${one.host}:${one.port}`, one.status)),
-      )
+    return itemsOf<ServiceView>(await api(cluster.url(0), "GET", "/api/v1/services?limit=0"))
+      .filter(({ type }) => type === "ttl")
+      .flatMap(({ name, instances }) => instances.map((one) => line(name, "ttl", `${one.host}:${one.port}`, one.inUse)))
       .sort();
   }
 
@@ -78,7 +71,7 @@ describe.skipIf(PROMETHEUS === undefined)("Prometheus with service discovery thr
     return dropped
       .map(({ discoveredLabels: of }) => {
         const meta = (name: string): string => of[`__meta_dister_${name}`] ?? "none";
-        return line(meta("service"), meta("type"), of["__address__"]!, meta("status"));
+        return line(meta("service"), meta("type"), of["__address__"]!, meta("in_use"));
       })
       .sort();
   }
@@ -123,20 +116,23 @@ describe.skipIf(PROMETHEUS === undefined)("Prometheus with service discovery thr
   });
 
   it("updates targets after registrations, removals, and changes of address and status", async () => {
-    await written("DELETE", "/service", range(0, 60).map(nameOf));
-    await written("POST", "/service", [
+    await written("DELETE", requestTarget("service.delete", { name: range(0, 60).map(nameOf) }).path);
+    await written("POST", "/api/v1/services?replace=true", [
       ...range(300, 340).map((i) => worker(i)),
       ...range(60, 80).map((i) => worker(i, 30_000 + i)),
     ]);
-    const reporting = range(80, 110).map((i) => ({ name: nameOf(i), host: "127.0.0.1", port: 20_000 + i }));
-    await written("POST", "/service/report", reporting);
-    await until(async () => (await registered()).filter((one) => one.endsWith(" 1")).length === reporting.length);
+    const reporting = range(80, 110);
+    for (const i of reporting) {
+      const path = `/api/v1/services/${nameOf(i)}/instances/127.0.0.1:${20_000 + i}/report`;
+      expect(await api(cluster.url(0), "POST", path)).toMatchObject({ status: 204 });
+    }
+    await until(async () => (await registered()).filter((one) => one.endsWith(" true")).length === reporting.length);
 
     const known = await synchronized();
     expect(known).toHaveLength(SERVICES - 60 + 40);
-    expect(known).toContain("worker-339 ttl 127.0.0.1:20339 0");
-    expect(known).toContain("worker-60 ttl 127.0.0.1:30060 0");
-    expect(known).toContain("worker-80 ttl 127.0.0.1:20080 1");
+    expect(known).toContain("worker-339 ttl 127.0.0.1:20339 false");
+    expect(known).toContain("worker-60 ttl 127.0.0.1:30060 false");
+    expect(known).toContain("worker-80 ttl 127.0.0.1:20080 true");
     expect(known.filter((one) => one.startsWith("worker-0 "))).toEqual([]);
   });
 
@@ -160,7 +156,7 @@ describe.skipIf(PROMETHEUS === undefined)("Prometheus with service discovery thr
     cluster.run(0);
     cluster.run(client);
     await cluster.ready();
-    await written("DELETE", "/service", range(100, 150).map(nameOf));
+    await written("DELETE", requestTarget("service.delete", { name: range(100, 150).map(nameOf) }).path);
     expect(await synchronized()).toHaveLength(SERVICES - 60 + 40 - 50);
   });
 });

@@ -2,7 +2,11 @@ import { expect, onTestFinished, test } from "vitest";
 import { startTestCluster } from "../src/testing/index.ts";
 
 const MARKER = "old-password";
-const PATHS = ["/kv?k=env&history=20", "/watch?k=env&from=0&wait=0&previous=1", "/watch?k=env&from=0&wait=0&recent=1"];
+const PATHS = [
+  "/api/v1/history/env?limit=20",
+  "/api/v1/watch/changes?key=env&from=0&waitMs=0&previous=true",
+  "/api/v1/watch/changes?key=env&from=0&waitMs=0&recent=true",
+];
 
 test("purged values stay erased after a crash and a restart, also at a server that was down during the purge", async () => {
   const cluster = await startTestCluster(3);
@@ -12,7 +16,7 @@ test("purged values stay erased after a crash and a restart, also at a server th
     let count = 0;
     for (const url of [
       ...cluster.urls.flatMap((node) => PATHS.map((path) => node + path)),
-      `${cluster.urls[0]}/cluster/snapshot`,
+      `${cluster.urls[0]}/api/v1/cluster/snapshot`,
     ]) {
       const reply = await fetch(url);
       if (!reply.ok) throw new Error(`${url}: ${await reply.text()}`);

@@ -40,9 +40,8 @@ const becomes = (name: string, state: string | undefined) =>
   until(async () => (await instanceOf(name))?.state === state);
 
 async function endLease(name: string): Promise<void> {
-  const body = JSON.stringify([(await instanceOf(name))!.lease]);
-  const headers = { "content-type": "application/json" };
-  expect((await fetch(`${cluster.urls[0]}/lease`, { method: "DELETE", headers, body })).status).toBe(200);
+  const { lease } = (await instanceOf(name))!;
+  expect((await fetch(`${cluster.urls[0]}/api/v1/leases/${lease}`, { method: "DELETE" })).status).toBe(200);
 }
 
 test("a registration is ready when its own check has passed, not that of its predecessor", async () => {
@@ -105,7 +104,7 @@ describe("the start of a registration", () => {
     [{ port: 0 }, {}, "invalid server.port"],
     [ADDRESS, { host: "0.0.0.0" }, "invalid host"],
     [ADDRESS, { check: "up" }, "invalid check"],
-    [ADDRESS, { ttlMs: 1_000 }, "unknown option ttl."],
+    [ADDRESS, { ttl: 1_000 }, "unknown option ttl."],
     [ADDRESS, { drainOnSignal: { waitMs: -1 } }, "invalid waitMs"],
     [ADDRESS, { tags: ["\0"], drainOnSignal: true }, "tags"],
   ])("rejects %j with %j, and leaves nothing behind", async (server, options: object, message) => {
@@ -173,7 +172,7 @@ describe("a registration", () => {
     const isReachable = Promise.withResolvers<void>();
     const delayingLeases: typeof fetch = async (input, init) => {
       if (/\/watch.*from=/.test(input as string)) isWatching.resolve();
-      if ((input as string).includes("/lease")) await isReachable.promise;
+      if ((input as string).includes("leases")) await isReachable.promise;
       return fetch(input, init);
     };
     const registration = await application({ fetch: delayingLeases }).client.register("unready", ADDRESS, {
@@ -230,7 +229,7 @@ describe("a registration", () => {
     const drained = Promise.withResolvers<void>();
     const arrived = Promise.withResolvers<void>();
     const delayingFirst: typeof fetch = async (input, init) => {
-      if (!(input as string).endsWith("/service/instance")) return fetch(input, init);
+      if (!/\/instances\/[^/?]+$/.test(input as string)) return fetch(input, init);
       await drained.promise;
       return fetch(input, init).finally(arrived.resolve);
     };

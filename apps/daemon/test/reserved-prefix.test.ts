@@ -26,13 +26,13 @@ beforeEach(async () => {
 
 /** Each request that returns the keys with a prefix. */
 const READS: Readonly<Record<string, (prefix: string) => [line: string, body?: unknown]>> = {
-  "a page": (prefix) => [`GET /kv?prefix=${prefix}`],
-  "a local page with metadata": (prefix) => [`GET /kv?prefix=${prefix}&meta=1&consistency=local`],
-  "a page after a key": (prefix) => [`GET /kv?prefix=${prefix}&after=@deploy/a`],
-  "a page with folders": (prefix) => [`GET /kv?prefix=${prefix}&separator=h`],
-  "a search": (prefix) => [`GET /kv?prefix=${prefix}&contains=SHOP`],
-  "the state of a watch": (prefix) => [`GET /watch?prefix=${prefix}&wait=0`],
-  "the changes of a watch": (prefix) => [`GET /watch?prefix=${prefix}&wait=0&from=0`],
+  "a page": (prefix) => [`GET /api/v1/keys?prefix=${prefix}`],
+  "a local page": (prefix) => [`GET /api/v1/keys?prefix=${prefix}&consistency=local`],
+  "a page after a key": (prefix) => [`GET /api/v1/keys?prefix=${prefix}&after=@deploy/a`],
+  "a page with folders": (prefix) => [`GET /api/v1/keys?prefix=${prefix}&separator=h`],
+  "a search": (prefix) => [`GET /api/v1/keys?prefix=${prefix}&contains=SHOP`],
+  "the state of a watch": (prefix) => [`GET /api/v1/watch/state?prefix=${prefix}`],
+  "the changes of a watch": (prefix) => [`GET /api/v1/watch/changes?prefix=${prefix}&waitMs=0&from=0`],
   "Consul's ?recurse": (prefix) => [`GET /v1/kv/${prefix}?recurse`],
   "Consul's ?keys": (prefix) => [`GET /v1/kv/${prefix}?keys`],
   "Consul's ?keys with a separator": (prefix) => [`GET /v1/kv/${prefix}?keys&separator=h`],
@@ -42,9 +42,9 @@ const READS: Readonly<Record<string, (prefix: string) => [line: string, body?: u
 
 /** Each request that deletes the keys with a prefix. */
 const DELETIONS: typeof READS = {
-  "a transaction": (prefix) => ["POST /txn", { then: [{ op: "deletePrefix", prefix }] }],
+  "a transaction": (prefix) => ["POST /api/v1/transactions", { then: [{ op: "deletePrefix", prefix }] }],
   "the else of a transaction": (prefix) => [
-    "POST /txn",
+    "POST /api/v1/transactions",
     { compare: [{ key: "missing", exists: true }], else: [{ op: "deletePrefix", prefix }] },
   ],
   "Consul's ?recurse": (prefix) => [`DELETE /v1/kv/${prefix}?recurse`],
@@ -76,7 +76,7 @@ describe.each(TRANSPORTS)("at a %s", (transport) => {
     expect(await keysBelow("@deploy/")).toEqual([]);
   });
 
-  test("the list of all keys, and pages of one key, have all other keys once", async () => {
+  test("the list of all keys at /kv, and pages of one key, have all other keys once", async () => {
     expect(Object.keys(JSON.parse((await root.send("GET /kv")).text).data)).toEqual(OTHERS);
     const keys: string[] = [];
     for (let after: string | null = ""; after !== null; ) {
@@ -93,8 +93,8 @@ describe.each(TRANSPORTS)("at a %s", (transport) => {
     const states = root.client.watchState({ prefix: "" });
     const { logId } = (await states.next()).value!;
     const index = (await root.send("GET /v1/kv/?keys")).headers.get("x-consul-index");
-    const polls = [`GET /kv?prefix=&index=${logId}&wait=60000`, `GET /v1/kv/?keys&index=${index}`].map((line) =>
-      root.send(line),
+    const polls = [`GET /api/v1/keys?prefix=&from=${logId}&waitMs=60000`, `GET /v1/kv/?keys&index=${index}`].map(
+      (line) => root.send(line),
     );
     await admin.kv.set(HEAD, "2");
     await admin.kv.delete("@deploy/");

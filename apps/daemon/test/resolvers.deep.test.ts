@@ -85,17 +85,16 @@ async function open(dns: { host?: string; addressesMax?: number } = {}) {
   await node.start(process.execPath, DAEMON, "--cfg", file).prints(/adapter listening/);
   const curl = "curl --silent --show-error --fail --noproxy '*' http://127.0.0.1:4168";
   await until(() => node.run(`${curl}/health/ready || true`));
-  const post = (path: string, body: object) =>
-    node.run(`${curl}${path} -H 'Content-Type: application/json' -d '${JSON.stringify([body])}'`);
+  const put = (path: string, body: object) =>
+    node.run(`${curl}${path} -X PUT -H 'Content-Type: application/json' -d '${JSON.stringify(body)}'`);
   return {
     node,
     caller,
-    post,
+    put,
     /** @param weights - by host. */
     register: (name: string, weights: Record<string, number>) => {
       const hosts = Object.entries(weights);
-      return post("/service", {
-        name,
+      return put(`/api/v1/services/${name}?replace=true`, {
         instances: hosts.map(([host, weight]) => ({ id: host, host, port: 80, weight, checks: [] })),
       });
     },
@@ -125,12 +124,12 @@ describe.skipIf(!canRun).each(RESOLVERS)("glibc that asks %s", (_name, resolver)
   });
 
   test("sees each change at once, and gets both families, aliases, and answers that need TCP", async () => {
-    const { caller, register, resolve, post } = await open();
+    const { caller, register, resolve, put } = await open();
     caller.useResolver(resolver);
     expect(await resolve("web")).toEqual([]);
     await register("web", { "10.77.0.21": 1, "fd77::21": 1 });
     expect((await resolve("web")).sort()).toEqual(["10.77.0.21", "fd77::21"]);
-    await post("/service/mode", { name: "web", id: "fd77::21", mode: "draining" });
+    await put("/api/v1/services/web/instances/fd77::21/mode", { mode: "draining" });
     await register("alias", { "web.service.dister": 1 });
     expect([await resolve("web"), await resolve("alias")]).toEqual([["10.77.0.21"], ["10.77.0.21"]]);
     await register("large", Object.fromEntries(Array.from({ length: 100 }, (_, n) => [`10.77.0.${100 + n}`, 1])));

@@ -1,14 +1,13 @@
 import { until } from "@dister/testing/internal";
 import { afterEach, describe, expect, it } from "vitest";
-import { api, DaemonCluster } from "./daemons.ts";
+import { api, DaemonCluster, itemsOf } from "./daemons.ts";
 
 let cluster: DaemonCluster;
 afterEach(() => cluster.close());
 
 /** Names of the voters, as reported by a node. */
 async function voters(at: number): Promise<string[]> {
-  const { data } = await api(cluster.url(at), "GET", "/node");
-  const members = (data ?? []) as { name: string; voter: boolean }[];
+  const members = itemsOf<{ name: string; voter: boolean }>(await api(cluster.url(at), "GET", "/api/v1/members"));
   return members.filter(({ voter }) => voter).map(({ name }) => name);
 }
 
@@ -27,9 +26,9 @@ describe("a change of the role with a restart", () => {
     await restart(node, "monitor");
     await until(async () => !(await voters(other)).includes(`node${node + 1}`));
     expect(await voters(other)).toHaveLength(2);
-    expect(await api(cluster.url(node), "POST", "/kv", { k: "as monitor" })).toMatchObject({ status: 200 });
+    expect(await api(cluster.url(node), "POST", "/api/v1/keys", { k: "as monitor" })).toMatchObject({ status: 200 });
     await restart(node, "server");
     await until(async () => (await voters(other)).length === 3);
-    expect((await api(cluster.url(node), "GET", "/kv?k=k")).data).toBe("as monitor");
+    expect((await api(cluster.url(node), "GET", "/api/v1/values/k")).data).toBe("as monitor");
   });
 });

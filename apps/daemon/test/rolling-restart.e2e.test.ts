@@ -6,7 +6,7 @@ let cluster: DaemonCluster;
 afterEach(() => cluster.close());
 
 async function term(node: number): Promise<number> {
-  const { data } = await api(cluster.url(node), "GET", "/cluster/status");
+  const { data } = await api(cluster.url(node), "GET", "/api/v1/cluster/status");
   return (data as { raft: { term: number } }).raft.term;
 }
 

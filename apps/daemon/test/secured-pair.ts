@@ -14,7 +14,7 @@ export type Transport = (typeof TRANSPORTS)[number];
 /** One token at one node. */
 export interface Caller {
   readonly client: Client;
-  /** Sends a request such as `GET /kv`. A path that starts with `/v1/` goes to the Consul API. */
+  /** Sends a request such as `GET /api/v1/keys`. A path that starts with `/v1/` goes to the Consul API. */
   send(line: string, body?: unknown): Promise<{ status: number; text: string; headers: Headers }>;
 }
 
@@ -49,7 +49,7 @@ export async function securedPair() {
   const rootSecret = (await callerWith("").client.tokens.bootstrap()).secret;
   const root = callerWith(rootSecret);
   const viaClientNode = callerWith(rootSecret, "client node");
-  await until(async () => (await viaClientNode.send("GET /kv")).status === 200);
+  await until(async () => (await viaClientNode.send("GET /api/v1/keys")).status === 200);
   return {
     root,
     callerWith,

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { until } from "@dister/testing/internal";
 import type { InstanceView, ServiceChecks } from "@dister/types/internal";
 import { expect, onTestFinished, test } from "vitest";
-import { api, DaemonCluster } from "./daemons.ts";
+import { api, DaemonCluster, itemsOf } from "./daemons.ts";
 
 /** A server, and a node whose agent has a directory with these files. */
 async function start(Role: "client" | "monitor", files: Record<string, unknown>) {
@@ -16,14 +16,13 @@ async function start(Role: "client" | "monitor", files: Record<string, unknown>)
   let secret = "";
   const call = (method: string, path: string, body?: unknown) =>
     api(cluster.url(0), method, path, body, secret === "" ? {} : { authorization: `Bearer ${secret}` });
-  secret = ((await call("POST", "/token/bootstrap")).data as { secret: string }).secret;
+  secret = ((await call("POST", "/api/v1/tokens/bootstrap")).data as { secret: string }).secret;
   const rules = ["agent web1", "checks", "service:write web"];
-  const token = ((await call("POST", "/token", { name: "web1", rules })).data as { secret: string }).secret;
+  const token = ((await call("POST", "/api/v1/tokens", { name: "web1", rules })).data as { secret: string }).secret;
   const slot = await cluster.add({ Role, Name: "web1", Agent: { directory, token, leaseMs: 8_000 } });
   const daemon = () => cluster.slots[slot]!.daemon!;
   const instances = async () => {
-    const { data } = await call("GET", "/service?prefix=web");
-    return Object.values((data ?? {}) as Record<string, { instances: InstanceView[] }>).flatMap(
+    return itemsOf<{ instances: InstanceView[] }>(await call("GET", "/api/v1/services?prefix=web")).flatMap(
       ({ instances }) => instances,
     );
   };
@@ -58,9 +57,11 @@ test.each(["client", "monitor"] as const)(
     const proof = join(directory, "proof");
     const [{ agent } = {}] = await instances();
     const check = { type: "custom", script: JSON.stringify(["/bin/sh", "-c", `touch ${proof}`]), result: "exit-code" };
-    const node = [{ id: "api", agent, start: "passing", checks: [check] }];
-    expect((await call("POST", "/service/instance", [{ name: "web", instances: node }])).status).toBe(200);
-    await until(async () => JSON.stringify((await call("GET", "/cluster/status")).data).includes("1 check cannot run"));
+    const added = [{ id: "api", agent, start: "passing", checks: [check] }];
+    expect((await call("POST", "/api/v1/services", [{ name: "web", instances: added }])).status).toBe(200);
+    await until(async () =>
+      JSON.stringify((await call("GET", "/api/v1/cluster/status")).data).includes("1 check cannot run"),
+    );
     await untilStates("a@web1 passing", "api critical", "b@web1 passing");
     expect(existsSync(proof)).toBe(false);
 
@@ -82,11 +83,11 @@ test("an agent registers its service files again after a restore", async () => {
   onTestFinished(() => cluster.close());
   const directory = join(cluster.directory, "services");
   const backup = join(cluster.directory, "empty.backup");
-  writeFileSync(backup, Buffer.from(await (await fetch(`${cluster.url(0)}/cluster/snapshot`)).arrayBuffer()));
+  writeFileSync(backup, Buffer.from(await (await fetch(`${cluster.url(0)}/api/v1/cluster/snapshot`)).arrayBuffer()));
   mkdirSync(directory);
   writeFileSync(join(directory, "web.json"), JSON.stringify({ service: { name: "web" } }));
   await cluster.add({ Role: "client", Agent: { directory } });
-  const isRegistered = async () => (await api(cluster.url(0), "GET", "/service?name=web")).status === 200;
+  const isRegistered = async () => (await api(cluster.url(0), "GET", "/api/v1/services/web")).status === 200;
   await until(isRegistered);
   await cluster.kill(0);
   rmSync(cluster.dataDirectory(0), { recursive: true });
@@ -106,19 +107,21 @@ test("only the script of a service file gets the environment and shows its outpu
   await cluster.add({ Role: "client", Agent: { directory }, Checks: { custom: ["/bin/sh"] } });
   const read = (path: string) => api(cluster.url(0), "GET", path);
   const outputOf = async (name: string) =>
-    ((await read(`/service/checks?name=${name}`)).data as ServiceChecks | null)?.instances[0]?.checks?.[0]?.observers[0]
-      ?.output;
+    ((await read(`/api/v1/services/${name}/checks`)).data as ServiceChecks | null)?.instances[0]?.checks?.[0]
+      ?.observers[0]?.output;
 
   const first = await until(() => outputOf("web"));
   expect(first).toMatch(/^ended with exit code 2: mail is full, says \d+$/);
-  await until(async () => JSON.stringify(await read("/service?name=web")).includes('"state":"critical"'));
-  const before = await read("/service?name=web");
-  const lastIndex = async () => /"lastIndex":\d+/.exec(JSON.stringify(await read("/cluster/status")))![0];
+  await until(async () => JSON.stringify(await read("/api/v1/services/web")).includes('"state":"critical"'));
+  const before = await read("/api/v1/services/web");
+  const lastIndex = async () => /"lastIndex":\d+/.exec(JSON.stringify(await read("/api/v1/cluster/status")))![0];
   const indexBefore = await lastIndex();
   await until(async () => (await outputOf("web")) !== first);
   expect(await lastIndex()).toBe(indexBefore);
 
   const { agent } = (before.data as { instances: InstanceView[] }).instances[0]!;
-  await api(cluster.url(0), "POST", "/service", [{ name: "other", instances: [{ id: "a", agent, checks }] }]);
+  await api(cluster.url(0), "POST", "/api/v1/services?replace=true", [
+    { name: "other", instances: [{ id: "a", agent, checks }] },
+  ]);
   expect(await until(() => outputOf("other"))).toBe("ended with exit code 0");
 });

@@ -23,17 +23,22 @@ test.runIf(canHideMemory()).each([
   const command = daemonCommand([...flags, "--MinNode=1", "--Ip=127.0.0.1", `--SavePath=${directory.path}`]);
   const { pid } = directory.run(withMemory(machineMib, directory.path, command), { PATH: process.env["PATH"]! });
   const url = `http://127.0.0.1:${ports[2]}`;
-  await until(async () => (await api(url, "POST", "/kv", { a: "1" }).catch(() => undefined))?.status === 200);
+  await until(async () => (await api(url, "POST", "/api/v1/keys", { a: "1" }).catch(() => undefined))?.status === 200);
 
   const batchKeys = Math.min(500, Math.ceil(200_000 / valueBytes));
   const keysOf = (batch: number) => Array.from({ length: batchKeys }, (_, at) => `app/${batch}/${at}`);
   const write = (batch: number, digit: number) =>
-    api(url, "POST", "/kv", Object.fromEntries(keysOf(batch).map((key) => [key, String(digit).repeat(valueBytes)])));
+    api(
+      url,
+      "POST",
+      "/api/v1/keys",
+      Object.fromEntries(keysOf(batch).map((key) => [key, String(digit).repeat(valueBytes)])),
+    );
   let batches = 0;
   while ((await write(batches, 0)).status === 200) batches++;
   expect(await write(batches, 0)).toMatchObject({ status: 507, code: "DISTER_ERR_STATE_FULL" });
 
-  await api(url, "DELETE", "/kv", keysOf(--batches));
+  await api(url, "POST", "/api/v1/batch/delete-keys", keysOf(--batches));
   for (let count = 0; count * batchKeys * (valueBytes + 300) < REWRITTEN_BYTES; count++) {
     expect(await write(count % batches, Math.floor(count / batches + 1) % 10)).toMatchObject({ status: 200 });
   }

@@ -14,11 +14,11 @@ describe("startTestNode", () => {
     {
       await using node = await startTestNode({ Name: "mine" });
       started = node;
-      expect(await api(node.url, "GET", "/node")).toMatchObject({ data: [{ name: "mine" }] });
+      expect(await api(node.url, "GET", "/api/v1/members")).toMatchObject({ data: { items: [{ name: "mine" }] } });
       await node.client.kv.set("a", "1");
       expect(await node.client.kv.get("a")).toBe("1");
     }
-    expect(await api(started.url, "GET", "/health")).toMatchObject({ status: 0 });
+    expect(await api(started.url, "GET", "/health/ready")).toMatchObject({ status: 0 });
     await expect(started.client.kv.get("a")).rejects.toMatchObject({ code: "DISTER_ERR_CLOSED" });
   });
 
@@ -40,18 +40,20 @@ describe("startTestCluster", () => {
     const { urls } = cluster;
     await cluster.client.kv.set("a", "1");
     const first = await cluster.leader();
-    expect(await api(urls[first]!, "GET", "/cluster/status")).toMatchObject({ data: { raft: { role: "leader" } } });
+    expect(await api(urls[first]!, "GET", "/api/v1/cluster/status")).toMatchObject({
+      data: { raft: { role: "leader" } },
+    });
     await cluster.kill(first);
     expect(await cluster.leader()).not.toBe(first);
     await cluster.restart(0, 1, 2);
-    for (const url of urls) expect(await api(url, "GET", "/kv?k=a")).toMatchObject({ data: "1" });
+    for (const url of urls) expect(await api(url, "GET", "/api/v1/values/a")).toMatchObject({ data: "1" });
   });
 
   it("adds a client node", async () => {
     await using cluster = await startTestCluster(1);
     const added = await cluster.add({ Role: "client" });
     expect(cluster.log(added)).toContain("client node started");
-    expect(await api(cluster.urls[added]!, "POST", "/kv", { a: "1" })).toMatchObject({ status: 200 });
+    expect(await api(cluster.urls[added]!, "POST", "/api/v1/keys", { a: "1" })).toMatchObject({ status: 200 });
   });
 
   it.each([

@@ -78,13 +78,13 @@ async function ask(cluster: DaemonCluster, node: number, request: string, body?:
 }
 
 async function statusOf(cluster: DaemonCluster, node: number): Promise<MemberStatus> {
-  return (await ask(cluster, node, "GET /cluster/status")).data as MemberStatus;
+  return (await ask(cluster, node, "GET /api/v1/cluster/status")).data as MemberStatus;
 }
 
 function lead(cluster: DaemonCluster, node: number): Promise<unknown> {
   return until(async () => {
     if ((await cluster.leader()) === node) return true;
-    await api(cluster.url(node), "POST", "/cluster/transfer", { to: (await statusOf(cluster, node)).node.id });
+    await api(cluster.url(node), "POST", "/api/v1/cluster/transfer", { to: (await statusOf(cluster, node)).node.id });
     return false;
   });
 }
@@ -92,7 +92,7 @@ function lead(cluster: DaemonCluster, node: number): Promise<unknown> {
 async function backupOf(cluster: DaemonCluster, node: number): Promise<Buffer> {
   let backup: Buffer | undefined;
   await until(async () => {
-    const response = await fetch(`${cluster.url(node)}/cluster/snapshot`);
+    const response = await fetch(`${cluster.url(node)}/api/v1/cluster/snapshot`);
     backup = Buffer.from(await response.arrayBuffer());
     return response.ok;
   });
@@ -120,16 +120,16 @@ function snapshotIn(backup: Buffer): { index: number; hash: string } {
 
 /** Writes "value" through a node, and returns what the state machine has stored. */
 async function stored(cluster: DaemonCluster, node: number, key: string): Promise<unknown> {
-  expect((await ask(cluster, node, "POST /kv", { [key]: "value" })).status).toBe(200);
-  return (await ask(cluster, node, `GET /kv?k=${key}`)).data;
+  expect((await ask(cluster, node, "POST /api/v1/keys", { [key]: "value" })).status).toBe(200);
+  return (await ask(cluster, node, `GET /api/v1/values/${key}`)).data;
 }
 
-/** The reply to `POST /cluster/upgrade` when the leader is connected to all members. */
+/** The reply to "POST /api/v1/cluster/upgrade" when the leader is connected to all members. */
 async function finish(cluster: DaemonCluster) {
-  let answer = await ask(cluster, 0, "POST /cluster/upgrade");
+  let answer = await ask(cluster, 0, "POST /api/v1/cluster/upgrade");
   await until(async () => {
-    answer = await ask(cluster, 0, "POST /cluster/upgrade");
-    return !answer.message.includes("not connected");
+    answer = await ask(cluster, 0, "POST /api/v1/cluster/upgrade");
+    return !answer.detail?.includes("not connected");
   });
   return answer;
 }
@@ -139,7 +139,7 @@ test("a cluster with a client node rolls under load to the next release and back
   const client = await cluster.add({ Role: "client" });
   const service = { name: "web", type: "tcp", instances: [{ host: "127.0.0.1", port: "1" }] };
   // A registration at the client node makes that node an agent.
-  expect((await ask(cluster, client, "POST /service", [service])).status).toBe(200);
+  expect((await ask(cluster, client, "POST /api/v1/services?replace=true", [service])).status).toBe(200);
   for (const [program, first, rest] of [
     [planted, [0], [1, 2, client]],
     [PRESENT, [client, 2], [1, 0]],
@@ -152,7 +152,7 @@ test("a cluster with a client node rolls under load to the next release and back
       () => lead(cluster, 2),
     );
     await underLoad(cluster, () => roll(cluster, rest, program));
-    expect((await ask(cluster, client, "GET /service?name=web")).status).toBe(200);
+    expect((await ask(cluster, client, "GET /api/v1/services/web")).status).toBe(200);
   }
 });
 
@@ -160,21 +160,21 @@ test("keys, services, and tokens survive an upgrade, and a restore with the next
   const cluster = await bootstrap(1, PRESENT);
   const url = cluster.url(0);
   const bearerOf = ({ data }: ApiAnswer) => ({ authorization: `Bearer ${(data as { secret: string }).secret}` });
-  await ask(cluster, 0, "POST /kv", { "shop/color": "red", private: "1" });
-  await ask(cluster, 0, "POST /service", [
+  await ask(cluster, 0, "POST /api/v1/keys", { "shop/color": "red", private: "1" });
+  await ask(cluster, 0, "POST /api/v1/services?replace=true", [
     { name: "web", type: "tcp", instances: [{ id: "a", host: "127.0.0.1", port: 1 }] },
   ]);
-  const root = bearerOf(await ask(cluster, 0, "POST /token/bootstrap"));
-  const reader = bearerOf(await api(url, "POST", "/token", { name: "reader", rules: ["kv:read shop/"] }, root));
+  const root = bearerOf(await ask(cluster, 0, "POST /api/v1/tokens/bootstrap"));
+  const reader = bearerOf(await api(url, "POST", "/api/v1/tokens", { name: "reader", rules: ["kv:read shop/"] }, root));
   const backup = join(cluster.directory, "backup");
-  writeFileSync(backup, await (await fetch(`${url}/cluster/snapshot`, { headers: root })).bytes());
+  writeFileSync(backup, await (await fetch(`${url}/api/v1/cluster/snapshot`, { headers: root })).bytes());
 
   const startAndRead = async (): Promise<void> => {
     await start(cluster, 0);
     const read = (path: string, token: typeof root) => api(url, "GET", path, undefined, token);
-    expect(await read("/kv?k=shop/color", reader)).toMatchObject({ data: "red" });
-    expect(await read("/kv?k=private", reader)).toMatchObject({ status: 403 });
-    expect(await read("/service?name=web", root)).toMatchObject({ data: { instances: [{ id: "a" }] } });
+    expect(await read("/api/v1/values/shop/color", reader)).toMatchObject({ data: "red" });
+    expect(await read("/api/v1/values/private", reader)).toMatchObject({ status: 403 });
+    expect(await read("/api/v1/services/web", root)).toMatchObject({ data: { instances: [{ id: "a" }] } });
   };
   await cluster.kill(0, "SIGTERM");
   cluster.program = planted;
@@ -190,7 +190,9 @@ test("a new command and a changed rule take effect only when the operator finish
   const cluster = await bootstrap(3, PRESENT);
   const expectOldRelease = async (): Promise<void> => {
     expect(await stored(cluster, 0, "rule")).toBe("value");
-    expect(await ask(cluster, 0, "DELETE /kv", ["rule"])).toMatchObject({ code: "DISTER_ERR_STATE_VERSION" });
+    expect(await ask(cluster, 0, "POST /api/v1/batch/delete-keys", ["rule"])).toMatchObject({
+      code: "DISTER_ERR_STATE_VERSION",
+    });
   };
   await underLoad(
     cluster,
@@ -198,7 +200,7 @@ test("a new command and a changed rule take effect only when the operator finish
     () => lead(cluster, 0),
     expectOldRelease,
   );
-  expect((await finish(cluster)).message).toContain(`while node3 supports only ${STATE_VERSION}`);
+  expect((await finish(cluster)).detail).toContain(`while node3 supports only ${STATE_VERSION}`);
 
   // With the new release on all members, one can still go back.
   await underLoad(cluster, () => roll(cluster, [2], planted), expectOldRelease);
@@ -210,7 +212,7 @@ test("a new command and a changed rule take effect only when the operator finish
 
   await underLoad(cluster, async () => expect((await finish(cluster)).data).toEqual({ stateVersion: NEXT_VERSION }));
   expect(await stored(cluster, 1, "rule")).toBe("value (new rule)");
-  expect((await ask(cluster, 1, "DELETE /kv", ["rule"])).status).toBe(200);
+  expect((await ask(cluster, 1, "POST /api/v1/batch/delete-keys", ["rule"])).status).toBe(200);
 
   // After a crash, the raise is only in the log. The old release refuses it, and the new one applies each entry by its rule.
   await cluster.kill(2);

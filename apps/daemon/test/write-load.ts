@@ -61,15 +61,15 @@ export class WriteLoad {
       if (nodes.length === 0) break;
       const node = nodes[(number + attempt) % nodes.length]!;
       const headers = { "idempotency-key": key };
-      const answer = await api(this.#cluster.url(node), "POST", "/kv", { [key]: String(number) }, headers);
-      if (answer.result === 1) {
+      const answer = await api(this.#cluster.url(node), "POST", "/api/v1/keys", { [key]: String(number) }, headers);
+      if (answer.status === 200) {
         this.#acknowledged.push(key);
         this.acknowledgedAtMs.push(performance.now());
         return;
       }
       const again = answer.status === 0 || answer.status === 503 || answer.status === 504;
       if (!again) {
-        this.#refused.push(`${key}: ${answer.message}`);
+        this.#refused.push(`${key}: ${answer.detail}`);
         return;
       }
       await new Promise((resolve) => setTimeout(resolve, Math.min(5 * (attempt + 1), RETRY_MS_MAX)));
@@ -95,7 +95,7 @@ export class WriteLoad {
     const found = new Map<string, number>();
     let after = "";
     for (;;) {
-      const path = `/kv?prefix=${this.#prefix}&meta=1&limit=1000&after=${encodeURIComponent(after)}`;
+      const path = `/api/v1/keys?prefix=${this.#prefix}&limit=1000&after=${encodeURIComponent(after)}`;
       let page!: { items: { key: string; version: number }[]; next: string | null };
       // A read fails while the leader changes.
       await until(async () => {

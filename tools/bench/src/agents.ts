@@ -85,8 +85,8 @@ async function measureServers(): Promise<void> {
   const rate = ((runs - runsBefore) * 1_000) / (performance.now() - startMs);
   console.log(`${agents} agents: ${await passingCount()} passing checks, ${rate.toFixed(0)} runs per second`);
   for (const [node, port] of system.ports.entries()) {
-    const reply = await fetch(`http://127.0.0.1:${port}/cluster/status`);
-    const { raft } = ((await reply.json()) as { data: { raft: { role: string; term: number } } }).data;
+    const reply = await fetch(`http://127.0.0.1:${port}/api/v1/cluster/status`);
+    const { raft } = (await reply.json()) as { raft: { role: string; term: number } };
     const cost = `${percents[node]!.toFixed(1)} % of a core, ${system.rssMib(node).toFixed(0)} MiB`;
     console.log(`${raft.role} in term ${raft.term}: ${cost}`);
   }

@@ -42,13 +42,13 @@ export class HttpClient implements BenchClient {
 
   put(key: string, value: string): Promise<void> {
     const body = `{"${key}":"${value}"}`;
-    const head = `POST /kv HTTP/1.1\r\n${this.#headers}\r\ncontent-type: application/json\r\ncontent-length: ${body.length}`;
+    const head = `POST /api/v1/keys HTTP/1.1\r\n${this.#headers}\r\ncontent-type: application/json\r\ncontent-length: ${body.length}`;
     return this.#send(`${head}\r\n\r\n${body}`);
   }
 
   get(key: string, isLocal: boolean): Promise<void> {
-    const query = `k=${encodeURIComponent(key)}${isLocal ? "&consistency=local" : ""}`;
-    return this.#send(`GET /kv?${query} HTTP/1.1\r\n${this.#headers}\r\n\r\n`);
+    const path = `/api/v1/values/${key}${isLocal ? "?consistency=local" : ""}`;
+    return this.#send(`GET ${path} HTTP/1.1\r\n${this.#headers}\r\n\r\n`);
   }
 
   close(): void {

@@ -67,8 +67,8 @@ function contenderOf(system: System): Contender {
 
 async function lastIndex(system: System): Promise<number | undefined> {
   if (!system.name.startsWith("dister")) return undefined;
-  await system.call("/kv?k=ready");
-  return (JSON.parse(await system.call("/cluster/status")) as { data: { raft: { commitIndex: number } } }).data.raft
+  await system.call("/api/v1/values/ready");
+  return (JSON.parse(await system.call("/api/v1/cluster/status")) as { raft: { commitIndex: number } }).raft
     .commitIndex;
 }
 

@@ -30,7 +30,7 @@ const WATCHER_COUNT = 300;
 const SETTLE_MS = 500;
 const PUT_SCRIPT = 'n = 0\nfunction request() n = n + 1; return wrk.format("PUT", nil, nil, "v" .. n) end';
 const BARE_SERVER = `require("node:http").createServer((_, reply) => {
-  reply.setHeader("content-type", "application/json").end(JSON.stringify({ result: 1, message: "ok", data: "x" }));
+  reply.setHeader("content-type", "text/plain").end("x");
 }).listen(process.argv[1], "127.0.0.1")`;
 
 interface Ports {
@@ -171,7 +171,11 @@ try {
       ),
     ],
   );
-  const paths = ["/kv?k=a", "/balance?name=s200", ...SIZES.map((size) => `/service?name=s${size}`)];
+  const paths = [
+    "/api/v1/values/a",
+    "/api/v1/services/s200/balance",
+    ...SIZES.map((size) => `/api/v1/services/s${size}`),
+  ];
   await compare(
     "bare",
     [{ http: node.ports[0]! }, bare],

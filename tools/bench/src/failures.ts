@@ -26,7 +26,7 @@ const STABLE_MS = 1_000;
 const GIVE_UP_MS = 60_000;
 
 const SOURCES: Record<string, () => Promise<string[]>> = {
-  "dister /balance": balancedAddresses,
+  "dister balance": balancedAddresses,
   "dister DNS": dnsAddresses,
   "dister health": passingAddresses,
   "Consul DNS": () => dnsAddresses(CONSUL_PORTS.dns),

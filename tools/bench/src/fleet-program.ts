@@ -18,7 +18,7 @@ interface ProgramOptions {
 interface Message extends Partial<WatchBatch> {
   readonly id: number;
   readonly status?: number;
-  readonly message?: string;
+  readonly detail?: string;
   readonly data?: unknown;
 }
 
@@ -101,19 +101,22 @@ export class FleetProgram {
     for (;;) {
       const id = this.#lastId++;
       const text = JSON.stringify({ id, op, body });
-      const { status, message, data } = await new Promise<Message>((resolve) => {
+      const { status, detail, data } = await new Promise<Message>((resolve) => {
         this.#calls.set(id, { text, resolve });
         this.#send(text);
       });
       if (status === 200) return data;
-      if (status! < 500) throw new Error(`${op}: ${message}`);
+      if (status! < 500) throw new Error(`${op}: ${detail}`);
       await delay(RETRY_MS);
     }
   }
 
   #connect(): WebSocket {
     const { ports } = this.#options;
-    const socket = new WebSocket(`ws://127.0.0.1:${ports[this.#connectCount++ % ports.length]}/ws`, SOCKET_PROTOCOL);
+    const socket = new WebSocket(
+      `ws://127.0.0.1:${ports[this.#connectCount++ % ports.length]}/api/v1/ws`,
+      SOCKET_PROTOCOL,
+    );
     socket.onopen = () => {
       const calls = [...this.#calls.values()].map(({ text }) => text);
       socket.send([...calls, ...this.#cursors.map((_, id) => this.#watchText(id))].join("\n"));

@@ -61,9 +61,9 @@ function newProgram(number: number): FleetProgram {
 }
 
 async function leadership(node: number): Promise<{ term: number; leader: number }> {
-  const reply = await fetch(`http://127.0.0.1:${system.ports[node]}/cluster/status`);
-  const { data } = (await reply.json()) as { data: { raft: { term: number }; leadership: { name: string } | null } };
-  return { term: data.raft.term, leader: Number(data.leadership?.name.replace("node", "")) };
+  const reply = await fetch(`http://127.0.0.1:${system.ports[node]}/api/v1/cluster/status`);
+  const { raft, leadership } = (await reply.json()) as { raft: { term: number }; leadership: { name: string } | null };
+  return { term: raft.term, leader: Number(leadership?.name.replace("node", "")) };
 }
 
 /** Prints the times that a measurement returns, and its CPU time: other processes of the machine change that much less. */

@@ -30,9 +30,8 @@ const range = (length: number): number[] => Array.from({ length }, (_, at) => at
 async function call<Data>(method: string, path: string, body?: unknown): Promise<Data> {
   const request = { method, headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
   const response = await fetch(`http://127.0.0.1:${system.ports[0]}${path}`, request);
-  const reply = (await response.json()) as { data: Data; message: string };
-  if (!response.ok) throw new Error(`${method} ${path}: ${reply.message}`);
-  return reply.data;
+  if (!response.ok) throw new Error(`${method} ${path}: ${await response.text()}`);
+  return (response.status === 204 ? null : await response.json()) as Data;
 }
 
 function serviceOf(name: string, numbers: readonly number[], more: (at: number) => object = () => ({})) {
@@ -44,18 +43,19 @@ function serviceOf(name: string, numbers: readonly number[], more: (at: number) 
 }
 
 const register = (name: string, at: number, more: object) =>
-  call("POST", "/service/instance", [serviceOf(name, [at], () => more)]);
-const addLease = async (ttlMs: number) => (await call<{ id: number }>("POST", "/lease", { ttlMs })).id;
+  call("POST", "/api/v1/services", [serviceOf(name, [at], () => more)]);
+const addLease = async (ttlMs: number) => (await call<{ id: number }>("POST", "/api/v1/leases", { ttlMs })).id;
 
 /** Each changes the instance `at` for the `nth` time. */
 const CHANGES: Record<string, (name: string, at: number, nth: number) => Promise<unknown>> = {
   register: (name, at, nth) => register(name, at, { meta: { nth: String(nth) } }),
   "remove and add": async (name, at) => {
-    await call("DELETE", "/service/instance", [{ name, id: `i${at}` }]);
+    await call("POST", "/api/v1/batch/delete-instances", [{ name, id: `i${at}` }]);
     await register(name, at, {});
   },
   "fail and recover": async (name, at) => {
-    for (const status of [0, 1]) await call("POST", "/service/report", [{ name, id: `i${at}`, status }]);
+    for (const status of ["critical", "passing"])
+      await call("POST", `/api/v1/services/${name}/instances/i${at}/report`, { status });
   },
   "lease that expires": async (name, at) => {
     await register(name, at, { lease: await addLease(LEASE_TTL_MS) });
@@ -80,7 +80,7 @@ async function measureGrowth(change: string, choice: string, choose: (name: stri
   if (!isSelected(row)) return;
   const costs: number[] = [];
   for (const size of values.sizes.split(",").map(Number)) {
-    await call("POST", "/service", [serviceOf("web", range(size))]);
+    await call("POST", "/api/v1/services?replace=true", [serviceOf("web", range(size))]);
     let nth = 0;
     const msEach = async (): Promise<number> => {
       const first = nth;
@@ -103,7 +103,7 @@ async function measureGrowth(change: string, choice: string, choose: (name: stri
 /** @param prepare - returns the work. */
 async function measurePause(row: string, prepare: () => Promise<() => Promise<unknown>>): Promise<void> {
   if (!isSelected(row)) return;
-  const term = async () => (await call<{ raft: { term: number } }>("GET", "/cluster/status")).raft.term;
+  const term = async () => (await call<{ raft: { term: number } }>("GET", "/api/v1/cluster/status")).raft.term;
   const work = await prepare();
   await delay(1_000);
   const before = await term();
@@ -123,20 +123,20 @@ async function addLeases(count: number, ttl: number): Promise<number[]> {
 /** Registers services with new leases. @returns the wait until all have expired at the same moment. */
 async function expiring(services: (leases: readonly number[]) => object[], count: number) {
   const leases = await addLeases(count, MASS_TTL_MS);
-  await call("POST", "/lease/renew", leases);
-  await call("POST", "/service", services(leases));
-  await call("POST", "/lease/renew", leases);
+  await call("POST", "/api/v1/batch/renew-leases", leases);
+  await call("POST", "/api/v1/services?replace=true", services(leases));
+  await call("POST", "/api/v1/batch/renew-leases", leases);
   return async () => {
     await delay(MASS_TTL_MS);
-    while ((await call<unknown[]>("GET", "/lease")).length > 0) await delay(500);
+    while ((await call<{ items: unknown[] }>("GET", "/api/v1/leases")).items.length > 0) await delay(500);
   };
 }
 
 system = await System.dister("dister", { nodes: 1, firstFlags: [`--DnsPort=${dnsPort}`] });
 try {
   const balance = (policy: string) => (name: string) =>
-    call("GET", `/balance?name=${name}&policy=${policy}${policy === "hash" ? "&key=k" : ""}`);
-  for (const change of Object.keys(CHANGES)) await measureGrowth(change, "priority", balance("priority"));
+    call("GET", `/api/v1/services/${name}/balance?policy=${policy}${policy === "hash" ? "&key=k" : ""}`);
+  for (const change of Object.keys(CHANGES)) await measureGrowth(change, "weighted", balance("weighted"));
   for (const policy of ["round-robin", "first", "hash"]) await measureGrowth("register", policy, balance(policy));
   await measureGrowth("register", "DNS", resolve);
 } finally {
@@ -148,12 +148,15 @@ try {
   const leased = (leases: readonly number[]) => (at: number) => ({ lease: leases[at] });
   for (const count of [1_000, 10_000]) {
     const body = [serviceOf(`new${count}`, range(count))];
-    await measurePause(`one registration of ${count} instances`, async () => () => call("POST", "/service", body));
+    await measurePause(
+      `one registration of ${count} instances`,
+      async () => () => call("POST", "/api/v1/services?replace=true", body),
+    );
   }
   await measurePause("the end of 100 leases in a service of 10,000", async () => {
     const leases = await addLeases(100, 600_000);
-    await call("POST", "/service", [serviceOf("new10000", range(10_000), leased(leases))]);
-    return () => call("DELETE", "/lease", leases);
+    await call("POST", "/api/v1/services?replace=true", [serviceOf("new10000", range(10_000), leased(leases))]);
+    return () => call("DELETE", `/api/v1/leases/-?id=${leases.join("&id=")}`);
   });
   await measurePause("the expiry of 500 of 1,000 instances", () =>
     expiring((leases) => [serviceOf("new1000", range(1_000), leased(leases))], 500),

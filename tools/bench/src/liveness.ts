@@ -12,7 +12,10 @@ const { values } = parseArgs({
     callers: { type: "string", default: "64" },
     instances: { type: "string", default: String(LIMITS.serviceInstancesMax) },
     probes: { type: "string", default: "5" },
-    path: { type: "string", default: `/balance?name=shop&policy=hash&key=a&count=${LIMITS.balanceCountMax}` },
+    path: {
+      type: "string",
+      default: `/api/v1/services/shop/balance/many?policy=hash&key=a&count=${LIMITS.balanceCountMax}`,
+    },
   },
 });
 const BATCH = 500;
@@ -49,7 +52,7 @@ try {
     checks: [],
   }));
   for (let from = 0; from < instances.length; from += BATCH)
-    await system.call("/service/instance", [{ name: "shop", instances: instances.slice(from, from + BATCH) }]);
+    await system.call("/api/v1/services", [{ name: "shop", instances: instances.slice(from, from + BATCH) }]);
   const aloneMs = median(await timesOf(values.path));
   let isBusy = true;
   const callers = Array.from({ length: Number(values.callers) }, async () => {

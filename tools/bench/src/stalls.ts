@@ -18,13 +18,14 @@ const { values } = parseArgs({
   },
 });
 const PATHS = [
-  "/kv?limit=1000",
+  "/api/v1/keys?limit=1000",
   "/service",
-  "/service?limit=1000",
-  "/service?format=prometheus-sd",
-  "/watch?service=*&wait=0",
+  "/api/v1/services?limit=0",
+  "/api/v1/services?limit=1000",
+  "/api/v1/prometheus/targets",
+  "/api/v1/watch/state?service=*",
   "/metrics",
-  "/cluster/status",
+  "/api/v1/cluster/status",
   "/v1/kv/app/k0?recurse",
   "/v1/kv/app/k0?keys&separator=9",
   "/v1/catalog/services",
@@ -34,7 +35,7 @@ const PATHS = [
   "/v1/health/service/s0",
   "/v1/agent/services",
   "/v1/agent/checks",
-  "/cluster/snapshot",
+  "/api/v1/cluster/snapshot",
 ];
 /** For Consul, all instances belong to the first node. */
 const AT_NODE = { "consul.node": "node0" };
@@ -57,7 +58,7 @@ function register(from: number, count: number): Promise<string> {
   };
   const names = Array.from({ length: count }, (_, at) => `s${from + at}`);
   const services = names.map((name) => ({ name, type: "ttl", instances: [{ ...instance, id: name }] }));
-  return system.call("/service", services);
+  return system.call("/api/v1/services?replace=true", services);
 }
 
 async function get(path: string): Promise<void> {
@@ -99,16 +100,17 @@ try {
   await measure("nothing", () => delay(seconds * 1_000));
   for (const path of PATHS) await measure(path, () => get(path));
   await measure("registration of a service", () => register(0, 1));
-  await measure("change of the leader", () => system.call("/cluster/transfer", {}));
+  await measure("change of the leader", () => system.call("/api/v1/cluster/transfer", {}));
   await measure("log for a new member", () => system.ready(2), replaceNode);
   await measure("puts and checkpoints", () => load(system, "put", 64, seconds));
   for (const length of [1_000, 10_000]) {
     const many = Object.fromEntries(Array.from({ length }, (_, at) => [keyAt(at), VALUE]));
-    await measure(`one write of ${length.toLocaleString("en")} keys`, () => system.call("/kv", many));
+    await measure(`one write of ${length.toLocaleString("en")} keys`, () => system.call("/api/v1/keys", many));
   }
   // At least 400 MB in five rounds, so that the first file of the log is removed.
   await measure("writes of 100 KB", async () => {
-    for (let count = 0; count < 270 * seconds; count++) await system.call("/kv", { large: "v".repeat(100_000) });
+    for (let count = 0; count < 270 * seconds; count++)
+      await system.call("/api/v1/keys", { large: "v".repeat(100_000) });
   });
   await measure("snapshot for a new member", () => system.ready(2), replaceNode);
 } finally {

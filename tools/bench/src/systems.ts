@@ -129,7 +129,7 @@ export class System {
   static async withTokens(): Promise<System> {
     let token = "";
     const system = await System.dister("with a token", { connect: (port) => HttpClient.connect(port, token) });
-    token = (JSON.parse(await system.call("/token/bootstrap", {})) as { data: { secret: string } }).data.secret;
+    token = (JSON.parse(await system.call("/api/v1/tokens/bootstrap", {})) as { secret: string }).secret;
     return system;
   }
 

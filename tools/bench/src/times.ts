@@ -54,9 +54,9 @@ async function single(): Promise<void> {
 async function cluster(): Promise<void> {
   const system = await System.dister("dister");
   const leader = async (): Promise<number> => {
-    const reply = await fetch(`http://127.0.0.1:${system.ports[0]}/cluster/status`);
-    const { data } = (await reply.json()) as { data: { leadership: { name: string } | null } };
-    return Number(data.leadership?.name.replace("node", ""));
+    const reply = await fetch(`http://127.0.0.1:${system.ports[0]}/api/v1/cluster/status`);
+    const { leadership } = (await reply.json()) as { leadership: { name: string } | null };
+    return Number(leadership?.name.replace("node", ""));
   };
   try {
     const seconds = Number(values["idle-seconds"]);

@@ -33,9 +33,8 @@ interface Metadata {
   readonly ageMs?: number | undefined;
 }
 
-/** The common form of all replies. */
-interface Body extends Metadata {
-  readonly result: number;
+/** What the body and the headers of a reply say. */
+interface Content extends Metadata {
   readonly code?: string;
   readonly data?: unknown;
 }
@@ -43,6 +42,7 @@ interface Body extends Metadata {
 interface Reply {
   readonly status: number;
   readonly logId: number | undefined;
+  readonly headers: IncomingMessage["headers"];
   readonly text: string;
 }
 
@@ -67,13 +67,13 @@ export class Api {
   async call(node: number, call: Call): Promise<Answer> {
     const startMs = performance.now();
     let event: CallEvent;
-    let parsed: Body | undefined;
+    let parsed: Content | undefined;
     let logId: number | undefined;
     try {
       const reply = await this.#send(`${this.#urls[node]!}${call.path}`, call);
-      parsed = replyOf(reply.text);
+      parsed = contentOf(reply);
       logId = reply.logId;
-      event = { kind: "reply", status: reply.status, result: parsed?.result, code: parsed?.code };
+      event = { kind: "reply", status: reply.status, isFromApi: parsed !== undefined, code: parsed?.code };
     } catch (error) {
       const { syscall } = error as NodeJS.ErrnoException;
       event = { kind: "failure", sent: syscall !== "connect" };
@@ -92,7 +92,6 @@ export class Api {
     const body = call.body === undefined ? undefined : JSON.stringify(call.body);
     if (body !== undefined) {
       headers["content-type"] = "application/json";
-      // Without its length, the body of a DELETE would be parsed as the next request.
       headers["content-length"] = String(Buffer.byteLength(body));
     }
     if (call.requestId !== undefined) headers["idempotency-key"] = call.requestId;
@@ -115,15 +114,19 @@ async function readAll(response: IncomingMessage): Promise<Reply> {
   return {
     status: response.statusCode ?? 0,
     logId: logId === undefined ? undefined : Number(logId),
+    headers: response.headers,
     text: Buffer.concat(pieces).toString("utf8"),
   };
 }
 
-/** Parses the common form of all replies; undefined for anything else. */
-function replyOf(text: string): Body | undefined {
+/** Parses a reply of the API; undefined for anything else. */
+function contentOf({ headers, text }: Reply): Content | undefined {
+  const { "content-type": type = "", "x-dister-stale": age } = headers;
   try {
-    const body = JSON.parse(text) as Body;
-    return typeof body.result === "number" ? body : undefined;
+    if (type === "application/problem+json") return { code: (JSON.parse(text) as { code: string }).code };
+    if (headers["x-dister-cluster"] === undefined) return undefined;
+    const data: unknown = type.startsWith("application/json") ? JSON.parse(text) : text;
+    return age === undefined ? { data } : { data, stale: true, ageMs: age === "unknown" ? undefined : Number(age) };
   } catch {
     return undefined;
   }

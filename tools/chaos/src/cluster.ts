@@ -125,13 +125,13 @@ export class Cluster {
 
   async #status(node: ClusterNode, timeoutMs: number): Promise<Status | null> {
     if (node.daemon === undefined) return null;
-    const { data } = await this.api.call(node.position, { method: "GET", path: "/cluster/status", timeoutMs });
+    const { data } = await this.api.call(node.position, { method: "GET", path: "/api/v1/cluster/status", timeoutMs });
     return data as Status | null;
   }
 
   /** True if a node is ready and no acknowledged entry is missing in its log. */
   async isIntact(node: ClusterNode): Promise<boolean> {
-    const health = await this.api.call(node.position, { method: "GET", path: "/health", timeoutMs: STATUS_MS });
+    const health = await this.api.call(node.position, { method: "GET", path: "/health/ready", timeoutMs: STATUS_MS });
     return health.outcome === "ok" && (await this.#status(node, STATUS_MS))?.raft?.damaged === false;
   }
 

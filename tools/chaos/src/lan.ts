@@ -134,7 +134,7 @@ export class LanMachine {
       ...settings,
     });
     const node = this.run([process.execPath, join(ROOT, "apps/daemon/dist/disterd.cjs")]);
-    await eventually(() => node.hasEnded || fetchJson(`${this.api}/health`));
+    await eventually(() => node.hasEnded || fetchJson(`${this.api}/health/ready`));
     if (node.hasEnded) throw new Error(`the node of ${this.name} has ended:\n${node.output}`);
     return node;
   }
@@ -175,11 +175,11 @@ export async function passingAddresses(port: number = LAN_PORTS.consul): Promise
   return entries.map(({ Node, Service }) => Service.Address || Node.Address);
 }
 
-/** The instances of the service `web` among which `/balance` at the caller chooses. */
+/** The instances of the service `web` among which balancing at the caller chooses. */
 export async function balancedInstances(): Promise<{ host: string; state: string; lastResort?: true }[]> {
-  const url = `http://127.0.0.1:${LAN_PORTS.api}/balance?name=web&count=100`;
+  const url = `http://127.0.0.1:${LAN_PORTS.api}/api/v1/services/web/balance/many?count=100`;
   const reply = await fetch(url, { signal: AbortSignal.timeout(REQUEST_MS) });
-  return ((await reply.json()) as { data: [] | null }).data ?? [];
+  return ((await reply.json()) as { items?: [] }).items ?? [];
 }
 
 export async function balancedAddresses(): Promise<string[]> {

@@ -1,12 +1,13 @@
 import type { Outcome } from "@dister/linearizability";
 import { ERRORS } from "@dister/types/internal";
 
-/** The end of a call: a reply, whose `result` and `code` are undefined if it is not in the form of the API, or a failure. */
+/** The end of a call: a reply, or a failure. */
 export type CallEvent =
   | {
       readonly kind: "reply";
       readonly status: number;
-      readonly result: number | undefined;
+      /** The reply has the form of the API. */
+      readonly isFromApi: boolean;
       readonly code: string | undefined;
     }
   | { readonly kind: "failure"; readonly sent: boolean };
@@ -21,7 +22,7 @@ const UNKNOWN_CODES: ReadonlySet<string> = new Set(["DISTER_ERR_UNKNOWN_OUTCOME"
  */
 export function outcomeOf(event: CallEvent): Outcome {
   if (event.kind === "failure") return event.sent ? "unknown" : "refused";
-  if (event.result === 1 && event.status >= 200 && event.status < 300) return "ok";
-  if (event.status === 504 || event.result !== 0 || event.code === undefined) return "unknown";
+  if (event.isFromApi && event.code === undefined && event.status >= 200 && event.status < 300) return "ok";
+  if (event.status === 504 || !event.isFromApi || event.code === undefined) return "unknown";
   return Object.hasOwn(ERRORS, event.code) && !UNKNOWN_CODES.has(event.code) ? "refused" : "unknown";
 }

@@ -87,7 +87,7 @@ export function replaceAll({ newName, newAddress }: { newName: boolean; newAddre
 export async function emptyDirectories(machines: Machines): Promise<void> {
   const config = await startCluster(machines);
   const cached = async () =>
-    (await fetch(`${urlOf(machines.address(CLIENT_NODE))}/kv?k=color&consistency=local`)).text();
+    (await fetch(`${urlOf(machines.address(CLIENT_NODE))}/api/v1/values/color?consistency=local`)).text();
   await machines.run(CLIENT_NODE, "kv set color blue");
   await cached();
   await machines.run(2, "kv get color");
@@ -118,7 +118,7 @@ export async function leftoverServer(machines: Machines): Promise<void> {
   machines.start(2, config);
   await untilReady(machines, 2);
   await machines.run(2, "kv set color green");
-  const color = async () => (await fetch(`${urlOf(machines.address(CLIENT_NODE))}/kv?k=color`)).text();
+  const color = async () => (await fetch(`${urlOf(machines.address(CLIENT_NODE))}/api/v1/values/color`)).text();
   assert.ok(await waitFor(async () => (await color()).includes("green"), 60_000));
 }
 

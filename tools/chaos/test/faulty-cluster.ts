@@ -27,6 +27,12 @@ interface Transaction {
   readonly else?: Transaction["then"];
 }
 
+/** Returns the key of a call for one key, from its path or its query. */
+function keyIn(path: string): string | undefined {
+  const named = /^\/api\/v1\/(?:keys|values)\/([^?]+)/.exec(path)?.[1];
+  return new URLSearchParams(path.split("?")[1]).get("key") ?? (named && decodeURIComponent(named));
+}
+
 /** A cluster in memory that replies like a real one, correctly or with one bug. */
 export class FaultyCluster implements Pick<Api, "call" | "nodeCount"> {
   readonly nodeCount = 3;
@@ -84,7 +90,10 @@ export class FaultyCluster implements Pick<Api, "call" | "nodeCount"> {
       ...(requestId === null ? {} : { requestId }),
     });
     if (outcome === "unknown") throw new TypeError("no reply");
-    return Response.json({ result: outcome === "ok" ? 1 : 0, message: "", code, data }, { status });
+    if (outcome !== "ok") return Response.json({ status, code, detail: "" }, { status });
+    return new Response(typeof data === "string" ? data : JSON.stringify(data), {
+      headers: { "x-dister-cluster": "none" },
+    });
   }
 
   #write(call: Call, isFaulty: boolean): Partial<Answer> {
@@ -106,8 +115,10 @@ export class FaultyCluster implements Pick<Api, "call" | "nodeCount"> {
 
   /** Returns an answer that is not the usual one. */
   #apply({ method, path, body }: Call, isFaulty: boolean): Partial<Answer> | undefined {
-    if (path === "/txn") return { data: this.#transact(body as Transaction, isFaulty) };
-    if (method === "DELETE") for (const key of body as string[]) this.#keys.delete(key);
+    if (path === "/api/v1/transactions") return { data: this.#transact(body as Transaction, isFaulty) };
+    if (method === "PUT") this.#set({ [keyIn(path)!]: String(body) }, isFaulty);
+    else if (method === "DELETE") this.#keys.delete(keyIn(path)!);
+    else if (path.startsWith("/api/v1/batch/delete-keys")) for (const key of body as string[]) this.#keys.delete(key);
     else if (this.#isAllowed(path, Object.keys(body as object), isFaulty)) {
       this.#set(body as Record<string, string>, isFaulty);
     } else return { outcome: "refused", status: 409, code: "DISTER_ERR_CONFLICT" };
@@ -168,11 +179,11 @@ export class FaultyCluster implements Pick<Api, "call" | "nodeCount"> {
     const query = new URLSearchParams(path.slice(path.indexOf("?") + 1));
     const keys = this.#bug === "returns stale reads" && isFaulty ? this.#past : this.#keys;
     const shown = [...keys].filter(() => !(this.#bug === "has different nodes" && node === 1 && isFaulty));
-    const key = query.get("k");
-    if (key !== null) {
+    const key = keyIn(path);
+    if (key !== undefined) {
       const found = new Map(shown).get(key);
       if (found === undefined) return { outcome: "refused", status: 404, code: "DISTER_ERR_KEY_NOT_FOUND" };
-      return { data: query.get("meta") === "1" ? found : found.value };
+      return { data: path.startsWith("/api/v1/values/") ? found.value : found };
     }
     const items = shown
       .filter(([name]) => name.startsWith(query.get("prefix") ?? ""))

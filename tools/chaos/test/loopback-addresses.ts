@@ -68,7 +68,9 @@ async function expectMachineAddress(machines: Machines): Promise<void> {
 
 async function untilInstanceAt(machines: Machines, at: number, address: string): Promise<void> {
   const hosts = async (): Promise<string[]> =>
-    JSON.parse(await machines.run(at, "service get web --json")).data.node.map(({ host }: { host: string }) => host);
+    JSON.parse(await machines.run(at, "service get web --json")).data.instances.map(
+      ({ host }: { host: string }) => host,
+    );
   await machines.until(
     at,
     `an instance at ${address}`,

@@ -20,7 +20,7 @@ interface NodeView {
   readonly id: string;
   readonly ip: string;
   readonly voter: boolean;
-  readonly status: number;
+  readonly status: "alive" | "dead";
 }
 
 /** A program that is not a node: it accepts all connections and sends nothing. */
@@ -60,9 +60,13 @@ async function life(directory: string): Promise<Record<string, unknown>> {
   } as const;
   const [other, cluster] = await Promise.all([stranger(), Cluster.start(options)]);
   const nodesAt = async (position: number): Promise<NodeView[]> =>
-    (((await cluster.api.call(position, { method: "GET", path: "/node" })).data as NodeView[] | null) ?? []).toSorted(
-      (a, b) => (a.id < b.id ? -1 : 1),
-    );
+    (
+      (
+        (await cluster.api.call(position, { method: "GET", path: "/api/v1/members" })).data as {
+          items: NodeView[];
+        } | null
+      )?.items ?? []
+    ).toSorted((a, b) => (a.id < b.id ? -1 : 1));
   const everywhere = async (condition: (nodes: NodeView[]) => boolean, at: readonly number[]): Promise<boolean> =>
     waitFor(async () => (await Promise.all(at.map(nodesAt))).every(condition), WITHIN_MS);
   try {
@@ -78,7 +82,7 @@ async function life(directory: string): Promise<Record<string, unknown>> {
       strangers: other.received.length,
       strangerBytes: Math.max(0, ...other.received.map(({ length }) => length)),
     };
-    await cluster.api.call(leader.position, { method: "POST", path: "/kv", body: { before: "1" } });
+    await cluster.api.call(leader.position, { method: "POST", path: "/api/v1/keys", body: { before: "1" } });
 
     // Kills the node and starts it on the same disk with a new address.
     await mover.end("SIGKILL");
@@ -88,11 +92,11 @@ async function life(directory: string): Promise<Record<string, unknown>> {
     const hasMoved = (nodes: NodeView[]): boolean => nodes.some((node) => node.id === id && node.ip === address);
     const moved = {
       follows: await everywhere((nodes) => nodes.length === 3 && hasMoved(nodes), rest),
-      alive: await everywhere((nodes) => nodes.every(({ status }) => status === 1), rest),
+      alive: await everywhere((nodes) => nodes.every(({ status }) => status === "alive"), rest),
       reads: await waitFor(async () => {
-        const url = `http://${address}:${PORTS.api}/kv?k=before`;
+        const url = `http://${address}:${PORTS.api}/api/v1/values/before`;
         const reply = await fetch(url, { signal: AbortSignal.timeout(2_000) }).catch(() => undefined);
-        return ((await reply?.json()) as { data?: unknown } | undefined)?.data === "1";
+        return (await reply?.text()) === "1";
       }, WITHIN_MS),
       // Number of address changes in the replicated membership: exactly one.
       changes: changesOf(cluster.nodes.map(({ logPath }) => logPath)),

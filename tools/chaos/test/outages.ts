@@ -35,8 +35,8 @@ const library = connect({ urls: API });
 const visit = ([host]: string[], signal: AbortSignal) =>
   fetch(`http://${host ?? assert.fail("no address")}:${LAN_PORTS.program}/`, { signal });
 const CALLERS: Record<string, (signal: AbortSignal) => Promise<Response>> = {
-  "/balance": async (signal) =>
-    visit([(await fetchJson<{ data: { host: string } }>(`${API}/balance?name=web`)).data.host], signal),
+  balance: async (signal) =>
+    visit([(await fetchJson<{ host: string }>(`${API}/api/v1/services/web/balance`)).host], signal),
   DNS: async (signal) => visit(await dnsAddresses(), signal),
   library: (signal) => library.fetch("http://web/", { method: "POST", signal }),
 };
@@ -65,7 +65,7 @@ async function assertNoLoss(during: () => Promise<unknown>): Promise<void> {
   console.log(`${name}: none of ${rounds * Object.keys(CALLERS).length} requests was lost`);
 }
 
-/** Asserts that `/balance`, DNS, and Consul's health API agree on the machines in use, and on their state. */
+/** Asserts that balancing, DNS, and Consul's health API agree on the machines in use, and on their state. */
 async function assertInUse(machines: readonly LanMachine[], expected = PASSING): Promise<void> {
   const addresses = machines.map(({ address }) => address);
   const states = (await balancedInstances()).map(({ state, lastResort }) =>
@@ -83,8 +83,8 @@ async function assertInUse(machines: readonly LanMachine[], expected = PASSING):
 /** Waits until the problems about services, checks, and machines are these, each as its type and a name in its title. */
 function untilProblems(...expected: (readonly [type: NodeProblem["type"], named: string])[]): Promise<void> {
   return eventually(async () => {
-    const { data } = await fetchJson<{ data: { nodeProblems: NodeProblem[] } }>(`${API}/cluster/status`);
-    const problems = data.nodeProblems.filter(
+    const { nodeProblems } = await fetchJson<{ nodeProblems: NodeProblem[] }>(`${API}/api/v1/cluster/status`);
+    const problems = nodeProblems.filter(
       ({ type, severity }) => severity !== "info" && /^(service|check|machine)/.test(type),
     );
     const isListed = expected.every(([type, named]) =>
@@ -125,7 +125,7 @@ async function startObserved({ servers, clients, caller }: Lan, observers: numbe
   const settings = { Checks: { observers, custom: ["/mnt/check"] }, Election: { heartbeatMs: 500, timeoutMs: 10_000 } };
   await Promise.all([...servers, caller].map((machine) => machine.startNode(settings)));
   const instances = clients.map(({ address }) => ({ host: address, port: LAN_PORTS.program, checks: [check] }));
-  await eventually(() => fetchJson(`${API}/service`, [{ name: "web", instances }]));
+  await eventually(() => fetchJson(`${API}/api/v1/services?replace=true`, [{ name: "web", instances }]));
   await eventually(() => assertInUse(clients));
 }
 
@@ -143,7 +143,7 @@ function assertOutlasts({ clients }: Lan, state: string, begin: () => Promise<()
 }
 
 async function cutOff(lan: Lan, observers: number): Promise<void> {
-  await startObserved(lan, observers, { type: "web", url: "/" });
+  await startObserved(lan, observers, { type: "http", url: "/" });
   await assertOutlasts(lan, LAST_RESORT, async () => {
     const heal = lan.cutServersFromClients();
     await untilProblems(["serviceDown", "web"]);

@@ -16,11 +16,16 @@ const consulService = (name: string, address: string) => ({
 type Request = readonly [method: string, target: string, body: unknown];
 const CONSUL_REGISTER = `${LAN_PORTS.consul}/v1/agent/service/register`;
 const WAYS: Record<string, (name: string, host: string) => Request> = {
-  service: (name, host) => ["POST", `${LAN_PORTS.api}/service`, [{ name, type: "tcp", instances: [{ host, port }] }]],
+  original: (name, host) => ["POST", `${LAN_PORTS.api}/service`, [{ name, type: "tcp", node: [{ host, port }] }]],
+  service: (name, host) => [
+    "POST",
+    `${LAN_PORTS.api}/api/v1/services?replace=true`,
+    [{ name, type: "tcp", instances: [{ host, port }] }],
+  ],
   instance: (name, host) => [
     "POST",
-    `${LAN_PORTS.api}/service/instance`,
-    [{ name, instances: [{ host, port, checks: [{ type: "web", url: "/" }] }] }],
+    `${LAN_PORTS.api}/api/v1/services`,
+    [{ name, instances: [{ host, port, checks: [{ type: "http", url: "/" }] }] }],
   ],
   consul: (name, host) => ["PUT", CONSUL_REGISTER, consulService(name, host)],
 };
@@ -42,8 +47,8 @@ await runOnLan({ servers: 2, clients: 1 }, async ({ servers, clients }) => {
     await machine.startProgram();
   }
   await Promise.all(servers.map((server) => server.startNode()));
-  const bootstrap = `fetch("http://127.0.0.1:${LAN_PORTS.api}/token/bootstrap", { method: "POST" }).then((reply) => reply.text()).then(console.log)`;
-  const token = JSON.parse((await servers[0]!.run([process.execPath, "--eval", bootstrap]).ended).stdout).data.secret;
+  const bootstrap = `fetch("http://127.0.0.1:${LAN_PORTS.api}/api/v1/tokens/bootstrap", { method: "POST" }).then((reply) => reply.text()).then(console.log)`;
+  const token = JSON.parse((await servers[0]!.run([process.execPath, "--eval", bootstrap]).ended).stdout).secret;
   const root = connect({ urls: servers[0]!.api, token, insecure: true });
   const allowed = (await root.tokens.create({ name: "allowed", rules: ["service:write", "checks"] })).secret;
   const denied = (await root.tokens.create({ name: "denied", rules: ["service:write"] })).secret;

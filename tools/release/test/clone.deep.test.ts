@@ -35,7 +35,7 @@ test("npm start runs a node with its console in a fresh clone of the last commit
   await until(async () => start.hasEnded || (await statusOf("/health/ready")) === 200);
   expect(await statusOf("/ui/"), start.output).toBe(200);
   await start.signal("SIGKILL");
-  await until(async () => (await statusOf("/health")) === undefined);
+  await until(async () => (await statusOf("/health/live")) === undefined);
 });
 
 const pnpm = (clone: string, ...args: string[]) => run(process.execPath, ["tools/pnpm.mjs", ...args], clone);

@@ -149,7 +149,7 @@ describe.skipIf(!canBootMachines())("the token of an administrator", () => {
     const [, pid, origin, key] = await command.prints(/(\d+)\n.*(http:\S+)\/ui\/#token=(\S+)\n/);
     const statusOf = (url: string, secret = "") =>
       laptop.sh(
-        `sudo -u mallory curl -sk -o /dev/null -w '%{http_code}' -H 'Authorization: Bearer ${secret}' ${url}/token/self`,
+        `sudo -u mallory curl -sk -o /dev/null -w '%{http_code}' -H 'Authorization: Bearer ${secret}' ${url}/api/v1/tokens/self`,
       );
     expect([await statusOf(origin!), await statusOf(origin!, key)]).toEqual(["403", "200"]);
     await laptop.sh(`curl -fsS --limit-rate 500k ${origin}/ui/{main,editor}.js > /dev/null --fail-early`);
@@ -160,7 +160,7 @@ describe.skipIf(!canBootMachines())("the token of an administrator", () => {
 
   test("stays out of a browser on a server, also if another user takes the port of the stopped node", async () => {
     const [, origin, key] = await server.start("dister console --no-open").prints(/(http:\S+)\/ui\/#token=(\S+)\n/);
-    const ask = `curl -fsS -H 'Authorization: Bearer ${key}' ${origin}/token/self`;
+    const ask = `curl -fsS -H 'Authorization: Bearer ${key}' ${origin}/api/v1/tokens/self`;
     expect(await server.sh(ask)).toContain('"name":"root"');
     const trap = server.start(`systemctl stop disterd; sudo -u deploy node -e '${TRAP}'`);
     await trap.prints(/ready/);

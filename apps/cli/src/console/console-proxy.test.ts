@@ -30,17 +30,17 @@ test("only a request with the key gets the token, and only the files of the cons
   const { received, origin, key } = await proxied();
   const statusOf = async (path: string, secret: string) =>
     (await fetch(origin + path, { headers: { authorization: `Bearer ${secret}` } })).status;
-  for (const path of ["/kv", "/ui/..%2fkv"])
+  for (const path of ["/api/v1/keys", "/kv", "/ui/..%2fapi/v1/keys", "/ui/..%2fkv"])
     for (const secret of ["", "lasting", "x".repeat(key.length)]) expect(await statusOf(path, secret)).toBe(403);
-  expect([await statusOf("/ui/main.js", "other"), await statusOf("/kv", key)]).toEqual([200, 200]);
-  expect(received).toEqual(["/ui/main.js undefined", "/kv Bearer lasting"]);
+  expect([await statusOf("/ui/main.js", "other"), await statusOf("/api/v1/keys", key)]).toEqual([200, 200]);
+  expect(received).toEqual(["/ui/main.js undefined", "/api/v1/keys Bearer lasting"]);
 });
 
 test("a WebSocket must begin with the key, which is replaced nowhere else", async () => {
   const { received, origin, key } = await proxied();
   const auth = (token: string) => JSON.stringify({ id: 0, method: "AUTH", token });
   const send = (frame: string) => {
-    const socket = new WebSocket(`${origin}/ws`);
+    const socket = new WebSocket(`${origin}/api/v1/ws`);
     return socket.once("open", () => socket.send(frame));
   };
   for (const frame of ["null", auth(""), auth("lasting"), `{}\n${auth(key)}`]) await once(send(frame), "close");

@@ -42,7 +42,7 @@ export async function deleteKeys({ client, write }: Connection, keys: readonly s
   return removed(await client.kv.delete(keys, write), new Set(keys).size);
 }
 
-/** All pairs as one object, as in `GET /api/v1/keys`. A hidden value is null. */
+/** All pairs as one object. A hidden value is null. */
 export async function allPairs(client: Client, flag: ShowFlag): Promise<Reply> {
   const pairs = await readPairs(client, "");
   const text = pairs.length === 0 ? EMPTY : new PairTable().add(pairs, flag);

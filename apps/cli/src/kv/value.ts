@@ -39,7 +39,7 @@ export async function readValue(path: string, { stdin }: Pick<Io, "stdin">): Pro
   return textOrBytes(await readInput(path, { stdin, field: "value", bytesMax: LIMITS.valueBytesMax }));
 }
 
-/** Returns bytes as text if they are valid UTF-8 without a NUL, and otherwise unchanged. `PUT /kv/<key>` uses the same rule. */
+/** Returns bytes as text if they are valid UTF-8 without a NUL, and otherwise unchanged. `PUT /api/v1/keys/{key}` uses the same rule. */
 export function textOrBytes(bytes: Buffer): Value {
   return isUtf8(bytes) && !bytes.includes(0) ? bytes.toString("utf8") : bytes;
 }

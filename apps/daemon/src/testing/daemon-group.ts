@@ -170,10 +170,7 @@ function healthOf(url: string): Promise<{ leader: string | null } | undefined> {
   return new Promise((resolve) => {
     const fail = (): void => resolve(undefined);
     const request = get(`${url}/health/ready`, { agent: false, timeout: REPLY_MS }, (response) => {
-      json(response).then(
-        (body) => (response.statusCode === 200 ? resolve((body as { data: never }).data) : fail()),
-        fail,
-      );
+      json(response).then((body) => (response.statusCode === 200 ? resolve(body as never) : fail()), fail);
     });
     request.on("error", fail).on("timeout", () => request.destroy());
   });

@@ -15,6 +15,7 @@ import {
   newLease,
   readUntil,
   register,
+  report,
   sendAll,
   type Target,
   times,
@@ -52,7 +53,7 @@ async function openMany<T>(count: number, open: (at: number) => Promise<T>): Pro
 
 function largeWrite(transport: Transport): Request {
   if (transport === "Consul") return put("/v1/kv/shop", "x".repeat(LIMITS.consulValueBytesMax));
-  return post("/kv", Object.fromEntries(times(3, (at) => [`shop/${at}`, "x".repeat(MIB)])));
+  return post("/api/v1/keys", Object.fromEntries(times(3, (at) => [`shop/${at}`, "x".repeat(MIB)])));
 }
 
 const hangUp = (socket: Socket): Promise<unknown> =>
@@ -62,7 +63,7 @@ const BY_RESOURCE = {
   connections: {
     ...atEach(ALL_HTTP, "connections that send nothing, or half a request", (transport) =>
       on("connections", async ({ stranger }, total) => {
-        const half = `GET /health HTTP/1.1\r\nx: ${nameOf(15 * KIB)}`;
+        const half = `GET /health/ready HTTP/1.1\r\nx: ${nameOf(15 * KIB)}`;
         await openMany(1.1 * total, (at) => stranger.connect(transport, at % 2 === 0 ? "" : half));
       }),
     ),
@@ -80,8 +81,8 @@ const BY_RESOURCE = {
       }),
     ),
     "streams and WebSockets of three callers": on("lastingConnections", async ({ stranger, reader, writer }, total) => {
-      await openMany(0.5 * total, () => reader.connect("HTTP", reader.httpText(get("/watch?prefix=shop"))));
-      await openMany(0.5 * total, () => stranger.connect("HTTP", stranger.httpText(get("/watch?service=shop"))));
+      await openMany(0.5 * total, () => reader.connect("HTTP", reader.httpText(get("/api/v1/watch?prefix=shop"))));
+      await openMany(0.5 * total, () => stranger.connect("HTTP", stranger.httpText(get("/api/v1/watch?service=shop"))));
       await openMany(0.1 * total, () => writer.socket("WebSocket"));
     }),
   },
@@ -90,7 +91,7 @@ const BY_RESOURCE = {
       on("waitBytes", async ({ stranger, reader, writer }, total) => {
         for (const attacker of [stranger, reader, writer]) {
           const socket = await attacker.socket(transport);
-          const watches = times(1_000, (at) => get(`/watch?service=shop${at}`));
+          const watches = times(1_000, (at) => get(`/api/v1/watch?service=shop${at}`));
           for (let bytes = 0; bytes < total / 2; bytes += 1_000 * 4 * KIB) await Promise.all(socket.sendAll(watches));
         }
       }),
@@ -113,13 +114,13 @@ const BY_RESOURCE = {
       (transport) => {
         return async ({ writer, admin }) => {
           const lease = await newLease(writer);
-          await writer.must(post("/lock", { name: "shop", lease }));
-          const lock = () => admin.must<LockView>(get("/lock?name=shop"));
-          void writer.send(post("/lock?wait=600000", { name: "shop", ttlMs: 3_600_000 }), transport);
+          await writer.must(put("/api/v1/locks/shop", { lease }));
+          const lock = () => admin.must<LockView>(get("/api/v1/locks/shop"));
+          void writer.send(put("/api/v1/locks/shop?waitMs=600000", { ttlMs: 3_600_000 }), transport);
           await until(async () => (await lock()).waiting === 1);
           writer.leave();
           await until(async () => (await lock()).waiting === 0);
-          await writer.must(remove("/lease", [lease]));
+          await writer.must(remove(`/api/v1/leases/${lease}`));
           expect((await lock()).holder).toBeNull();
         };
       },
@@ -149,7 +150,7 @@ const BY_RESOURCE = {
     "small writes on many WebSockets": on("callBytes", async (target) => {
       const transports = times(20, (at) => SOCKET_TRANSPORTS[at % 2]!);
       const sockets = await Promise.all(transports.map((transport) => target.writer.socket(transport)));
-      const writes = times(LIMITS.socketCallsMax, () => post("/kv", { shop: "" }));
+      const writes = times(LIMITS.socketCallsMax, () => post("/api/v1/keys", { shop: "" }));
       await keepUp(target, (at) => Promise.all(sockets[at % 20]!.sendAll(writes)), { count: 40, atOnce: 20 });
     }),
     ...atEach(SOCKET_TRANSPORTS, "messages without their end", (transport) =>
@@ -165,38 +166,40 @@ const BY_RESOURCE = {
   },
   renewalBytes: {
     "the most renewals at once": on("renewalBytes", async (target) => {
-      const renewal = post("/lease/renew", Array(LIMITS.leasesPerWriteMax).fill(await newLease(target.writer)));
+      const renewal = post(
+        "/api/v1/batch/renew-leases",
+        Array(LIMITS.leasesPerWriteMax).fill(await newLease(target.writer)),
+      );
       const sockets = await Promise.all(SOCKET_TRANSPORTS.map((transport) => target.writer.socket(transport)));
       const renew = (at: number) => Promise.all(times(200, () => sockets[at % 2]!.send(renewal)));
       await keepUp(target, renew, { count: 4, atOnce: 2 });
     }),
     "reports that change the status of many instances": on("renewalBytes", async (target) => {
       await target.writer.must(register(instances(1_000, () => ({ checks: [{ type: "ttl", ttlMs: 3_600_000 }] }))));
-      const report = (round: number) =>
-        post(
-          "/service/report",
-          times(1_000, (at) => ({ name: "shop", id: `i${at}`, status: round % 2 })),
-        );
-      await keepUp(target, (round) => target.writer.send(report(round), "HTTP at a follower"), {
-        count: 60,
-        atOnce: 30,
+      const ids = times(1_000, (at) => `i${at}`);
+      const reportOf = (round: number) => report(ids, { status: round % 2 === 0 ? "critical" : "passing" });
+      await keepUp(target, (round) => target.writer.send(reportOf(round), "HTTP at a follower"), {
+        count: 120,
+        atOnce: 60,
       });
     }),
   },
   replyBytes: {
     ...atEach(ALL_HTTP, "large replies that are not read", (transport) =>
       on("replyBytes", async ({ writer, reader }) => {
-        for (let at = 0; at < 12; at++) await writer.must(put(`/kv/shop/${at}`, "\u0001".repeat(MIB - KIB)));
-        const request = reader.httpText(get(transport === "Consul" ? "/v1/kv/shop/?recurse" : "/kv?prefix=shop/"));
+        for (let at = 0; at < 12; at++) await writer.must(put(`/api/v1/keys/shop/${at}`, "\u0001".repeat(MIB - KIB)));
+        const request = reader.httpText(
+          get(transport === "Consul" ? "/v1/kv/shop/?recurse" : "/api/v1/keys?prefix=shop/"),
+        );
         await openMany(100, () => reader.connect(transport, request.repeat(3)));
       }),
     ),
     ...atEach(SOCKET_TRANSPORTS, "large replies that are not read", (transport) =>
       on("replyBytes", async ({ writer, reader }) => {
-        await writer.must(put("/kv/shop", "\u0001".repeat(MIB)));
+        await writer.must(put("/api/v1/keys/shop", "\u0001".repeat(MIB)));
         for (const socket of await openMany(100, () => reader.socket(transport))) {
           socket.webSocket.pause();
-          void socket.sendAll(times(20, () => get("/kv/shop")));
+          void socket.sendAll(times(20, () => get("/api/v1/values/shop")));
         }
       }),
     ),
@@ -205,20 +208,20 @@ const BY_RESOURCE = {
         // Those of one prefix share their events.
         const prefixOf = (at: number) => nameOf(at < 400 ? 0 : at);
         const watches = await openMany(600, (at) =>
-          reader.connect(transport, reader.httpText(get(`/watch?prefix=${prefixOf(at)}`))),
+          reader.connect(transport, reader.httpText(get(`/api/v1/watch?prefix=${prefixOf(at)}`))),
         );
         await Promise.all(watches.map((watch) => new Promise((resolve) => watch.once("readable", resolve))));
-        for (let at = 0; at < 8; at++) await writer.must(put(`/kv/${nameOf(600)}`, "x".repeat(MIB)));
+        for (let at = 0; at < 8; at++) await writer.must(put(`/api/v1/keys/${nameOf(600)}`, "x".repeat(MIB)));
       }),
     ),
   },
   queueBytes: {
     "watches that are not read while their own keys overtake the history": async ({ writer, reader }) => {
-      const request = reader.httpText(get("/watch?prefix=shop"));
+      const request = reader.httpText(get("/api/v1/watch?prefix=shop"));
       const watches = await Promise.all(times(4, () => reader.connect("HTTP", request)));
       await Promise.all(watches.map((watch) => new Promise((resolve) => watch.once("readable", resolve))));
       const count = (LIMITS.watchQueueBytesMax + LIMITS.changesRetainedBytesMax) / MIB;
-      await sendAll(() => writer.send(put("/kv/shop", "x".repeat(MIB))), { count, atOnce: 1 });
+      await sendAll(() => writer.send(put("/api/v1/keys/shop", "x".repeat(MIB))), { count, atOnce: 1 });
       expect(await readUntil(watches[0]!, /"compacted"/)).toBe('"compacted"');
     },
   },

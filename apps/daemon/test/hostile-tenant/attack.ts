@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { until } from "@dister/testing/internal";
-import { type ErrorCode, LIMITS } from "@dister/types/internal";
+import { type ErrorCode, LIMITS, requestTarget } from "@dister/types/internal";
 import { expect } from "vitest";
 import {
   type Answer,
@@ -8,6 +8,7 @@ import {
   type Attacker,
   bodyText,
   isSocket,
+  isSuccess,
   post,
   type Request,
   type Transport,
@@ -73,11 +74,16 @@ export function instances(count: number, fields: (at: number) => object = () => 
 }
 
 export function register(instances: readonly object[], name = "shop"): Request {
-  return post("/service", [{ name, instances }]);
+  return post("/api/v1/services?replace=true", [{ name, instances }]);
+}
+
+/** Reports the status of instances of the service `shop`. */
+export function report(ids: readonly string[], body: object): Request {
+  return post(requestTarget("check.report", { name: "shop", id: ids }).path, body);
 }
 
 export async function newLease(attacker: Attacker, ttlMs = 3_600_000): Promise<number> {
-  return (await attacker.must<{ id: number }>(post("/lease", { ttlMs }))).id;
+  return (await attacker.must<{ id: number }>(post("/api/v1/leases", { ttlMs }))).id;
 }
 
 /** What a refusal has: its code, or for Consul its status, and a part of its message. */
@@ -92,9 +98,12 @@ export function expectRefusal(answer: Answer | undefined, { naming = "", ...fiel
   expect({ status, code, message }, what).toMatchObject({ ...fields, message: expect.stringContaining(`${naming}`) });
 }
 
-/** The transports of the API that can carry a request. */
+/** The transports of the API that can carry a request. The routes of 2018 have no WebSocket. */
 export function transportsFor(request: Request): Transport[] {
-  const fitsSocket = bodyText(request).length < LIMITS.socketMessageBytesMax - KIB && request.path.length < 8 * KIB;
+  const fitsSocket =
+    request.path.startsWith("/api/v1/") &&
+    bodyText(request).length < LIMITS.socketMessageBytesMax - KIB &&
+    request.path.length < 8 * KIB;
   return API_TRANSPORTS.filter((transport) => fitsSocket || !isSocket(transport));
 }
 
@@ -103,7 +112,7 @@ interface Boundary extends Refusal {
   readonly beyond?: number;
   /** Default: all of the API that can carry the request. */
   readonly transports?: readonly Transport[];
-  /** Status of the request at the limit; default: 200. */
+  /** Status of the request at the limit; default: any success. */
   readonly accepted?: number;
   /** A read that succeeds once the request at the limit has been applied; see {@link Attacker.send}. */
   readonly proof?: Request;
@@ -111,18 +120,19 @@ interface Boundary extends Refusal {
 
 /** Sends a request at a limit, which the writer gets through, and one beyond it, which is refused to all. */
 export function largest(limit: number, requestOf: (size: number) => Request, boundary: Boundary = {}): Attack {
-  const { beyond = limit + 1, transports, accepted = 200, proof, ...refusal } = boundary;
+  const { beyond = limit + 1, transports, accepted, proof, ...refusal } = boundary;
   const expected: Refusal = { naming: limit, ...(!refusal.status && { code: "DISTER_ERR_INVALID" }), ...refusal };
   return async ({ stranger, impostor, reader, writer }) => {
     const allowed = requestOf(limit);
     const excessive = requestOf(beyond);
     const isApplied = proof && (async () => (await writer.send(proof)).status === 200);
     for (const transport of transports ?? transportsFor(excessive)) {
-      const { status, message } = await writer.send(allowed, transport, isApplied);
-      expect(status, `${transport}: ${message.slice(0, 300)}`).toBe(accepted);
+      const answer = await writer.send(allowed, transport, isApplied);
+      const isAccepted = accepted === undefined ? isSuccess(answer) : answer.status === accepted;
+      expect(isAccepted, `${transport}: ${answer.status} ${answer.message.slice(0, 300)}`).toBe(true);
       expectRefusal(await writer.send(excessive, transport), expected, transport);
       for (const other of [stranger, impostor, reader]) {
-        expect((await other.send(excessive, transport)).status, transport).not.toBe(200);
+        expect(isSuccess(await other.send(excessive, transport)), transport).toBe(false);
       }
     }
   };
@@ -141,7 +151,7 @@ export async function flood(
   const work = async (): Promise<void> => {
     while (next < count && failure === undefined) {
       const answer = await send(next++);
-      if (answer.status !== 200) failure ??= answer;
+      if (!isSuccess(answer)) failure ??= answer;
     }
   };
   await Promise.all(times(atOnce, work));

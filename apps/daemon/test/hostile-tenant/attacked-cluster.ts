@@ -7,7 +7,7 @@ import { LIMITS } from "@dister/types/internal";
 import { DaemonCluster } from "../daemons.ts";
 import { hasEnded, measure, measuredEnv, takePauseMs } from "../measurements.ts";
 import { pairs, sendAll, type Target } from "./attack.ts";
-import { Attacker, get, type Ports, post, remove } from "./attacker.ts";
+import { Attacker, get, type Ports, post, put, remove } from "./attacker.ts";
 import type { TeamOrder, TeamReport } from "./second-team.ts";
 
 const HEAP_MIB = 256;
@@ -113,7 +113,7 @@ export class AttackedCluster implements Target {
       return sumOf(series, accounts) <= Math.max(0, sumOf(series, ["dister_client_cache_watches"]) - 1) * WATCH_BYTES;
     };
     await until(areEmpty, () => "the accounts of the attackers are not empty");
-    await this.admin.must(remove("/owner", { name: "shop" }));
+    await this.admin.must(remove("/api/v1/owners/shop"));
   }
 
   readonly teamRound = async (): Promise<void> => {
@@ -145,7 +145,7 @@ export class AttackedCluster implements Target {
   };
 
   async term(): Promise<number> {
-    return (await this.admin.must<{ raft: { term: number } }>(get("/cluster/status"))).raft.term;
+    return (await this.admin.must<{ raft: { term: number } }>(get("/api/v1/cluster/status"))).raft.term;
   }
 
   /** Returns the longest pause of any node since the last call. @throws Error if one has ended. */
@@ -155,8 +155,8 @@ export class AttackedCluster implements Target {
 
   /** Fills the history and the cache of the log, which retain the newest writes, with the same small ones each time. */
   async displaceWrites(): Promise<void> {
-    await this.writer.must(post("/kv", pairs(LIMITS.changesRetainedMax)));
-    await sendAll(() => this.writer.send(post("/kv", pairs(1)), "WebSocket"), { count: LOG_CACHE_ENTRIES });
+    await this.writer.must(post("/api/v1/keys", pairs(LIMITS.changesRetainedMax)));
+    await sendAll(() => this.writer.send(post("/api/v1/keys", pairs(1)), "WebSocket"), { count: LOG_CACHE_ENTRIES });
     await this.dismissAttackers();
     // It writes at every node, so all have applied the above.
     await this.teamRound();
@@ -183,10 +183,10 @@ function sumOf(series: readonly string[], selectors: readonly string[]): number 
 /** @returns the callers of attacks, and the token of the second team. */
 async function createCallers(ports: Ports): Promise<Callers & { token: string }> {
   const stranger = new Attacker(ports);
-  const admin = new Attacker(ports, (await stranger.must<{ secret: string }>(post("/token/bootstrap"))).secret);
+  const admin = new Attacker(ports, (await stranger.must<{ secret: string }>(post("/api/v1/tokens/bootstrap"))).secret);
   const create = async (name: string, rules: readonly string[]): Promise<string> =>
-    (await admin.must<{ secret: string }>(post("/token", { name, rules }))).secret;
-  await admin.must(post("/role", { name: "anonymous", rules: ["service:read"] }));
+    (await admin.must<{ secret: string }>(post("/api/v1/tokens", { name, rules }))).secret;
+  await admin.must(put("/api/v1/roles/anonymous", { rules: ["service:read"] }));
   return {
     stranger,
     admin,

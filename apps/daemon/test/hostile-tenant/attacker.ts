@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { Agent, request as httpRequest } from "node:http";
 import { connect, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
+import type { ApiError, OperationName } from "@dister/types/internal";
 import { LIMITS, logIdIndex, SOCKET_PROTOCOL } from "@dister/types/internal";
 import { WebSocket } from "ws";
 import { isDelay } from "./delays.ts";
@@ -28,7 +29,7 @@ export interface Answer {
   /** 0 if the node closed the connection instead. */
   readonly status: number;
   readonly code?: string;
-  /** For Consul, the whole body. */
+  /** The `detail` of an error, or else the whole body. */
   readonly message: string;
   readonly data?: unknown;
 }
@@ -40,6 +41,10 @@ export const remove = (path: string, body?: unknown): Request => ({ method: "DEL
 
 export function isSocket(transport: Transport): boolean {
   return transport.startsWith("WebSocket");
+}
+
+export function isSuccess({ status }: Answer): boolean {
+  return status === 200 || status === 204;
 }
 
 export function isDelayed({ status, message }: Answer): boolean {
@@ -86,16 +91,17 @@ export class Attacker {
 
   /** Sends a request that has to succeed, and returns its data. */
   async must<Data>(request: Request, transport: Transport = "HTTP"): Promise<Data> {
-    const { status, message, data } = await this.send(request, transport);
-    if (status === 200) return data as Data;
+    const answer = await this.send(request, transport);
+    const { status, message, data } = answer;
+    if (isSuccess(answer)) return data as Data;
     throw new Error(`${request.method} ${request.path.slice(0, 100)} over ${transport}: ${status} ${message}`);
   }
 
   /** Returns a read that waits for ten minutes. */
   async waitingRead(transport: Transport): Promise<Request> {
-    const { logId } = await this.must<{ logId: number }>(get("/watch?k=shop&wait=0"));
+    const { logId } = await this.must<{ logId: number }>(get("/api/v1/watch/state?key=shop"));
     if (transport === "Consul") return get(`/v1/kv/shop?index=${logIdIndex(logId)}&wait=10m`);
-    return get(`/kv?k=shop&index=${logId}&wait=${LIMITS.watchWaitMsMax}`);
+    return get(`/api/v1/values/shop?from=${logId}&waitMs=${LIMITS.watchWaitMsMax}`);
   }
 
   #sendHttp(request: Request, transport: Transport): Promise<Answer> {
@@ -110,11 +116,11 @@ export class Attacker {
         );
       };
       httpRequest({ ...options, method, path, headers: this.#headers(request) }, (response) => {
-        const isJson = response.headers["content-type"]?.startsWith("application/json") === true;
+        const isJson = response.headers["content-type"]?.includes("json") === true;
         text(response).then((message) => {
-          const json: unknown = isJson ? JSON.parse(message) : undefined;
-          const fields = transport === "Consul" ? { data: json } : (json as Partial<Answer> | undefined);
-          resolve({ message, ...fields, status: response.statusCode! });
+          const data: unknown = isJson ? JSON.parse(message) : undefined;
+          const { code, detail = message } = (data ?? {}) as Partial<ApiError>;
+          resolve({ status: response.statusCode!, ...(code && { code }), message: detail, data });
         }, closed);
       })
         .on("error", closed)
@@ -150,7 +156,7 @@ export class Attacker {
 
   /** Opens a WebSocket, and authenticates if there is a token. One that the node refuses answers with the status 0. */
   async socket(transport: Transport): Promise<AttackSocket> {
-    const webSocket = this.#keep(new WebSocket(`ws://127.0.0.1:${this.ports[transport]}/ws`, SOCKET_PROTOCOL));
+    const webSocket = this.#keep(new WebSocket(`ws://127.0.0.1:${this.ports[transport]}/api/v1/ws`, SOCKET_PROTOCOL));
     const socket = new AttackSocket(webSocket);
     await once(webSocket, "open").catch(() => undefined);
     if (this.token !== undefined) await socket.send({ method: "AUTH", token: this.token });
@@ -174,7 +180,10 @@ export class Attacker {
   }
 }
 
-type Message = Request | { readonly method: "AUTH"; readonly token: string };
+type Message =
+  | Request
+  | { readonly op: OperationName; readonly query: object }
+  | { readonly method: "AUTH"; readonly token: string };
 
 /** A WebSocket with any number of open calls. */
 export class AttackSocket {
@@ -198,8 +207,13 @@ export class AttackSocket {
   }
 
   #receive(line: string): void {
-    const { id, status = 200, ...rest } = JSON.parse(line) as { id: number; status?: number; message: string };
-    this.#waiting.get(id)?.({ status, ...rest });
+    const {
+      id,
+      status = 200,
+      detail = "",
+      ...rest
+    } = JSON.parse(line) as { id: number; status?: number; detail?: string };
+    this.#waiting.get(id)?.({ status, message: detail, ...rest });
     this.#waiting.delete(id);
   }
 

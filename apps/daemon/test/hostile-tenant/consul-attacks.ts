@@ -47,7 +47,7 @@ export const CONSUL_ATTACKS = {
   },
   consulOperationsMax: {
     "the most reads of a large value": async (target) => {
-      await target.writer.must(put("/kv/shop", "x".repeat(MIB / 4)));
+      await target.writer.must(put("/api/v1/keys/shop", "x".repeat(MIB / 4)));
       const reads = (count: number) => times(count, () => ({ KV: { Verb: "get", Key: "shop" } }));
       await largest(LIMITS.consulOperationsMax, (count) => put("/v1/txn", reads(count)), TOO_LARGE)(target);
     },
@@ -55,9 +55,9 @@ export const CONSUL_ATTACKS = {
   consulTreeKeysMax: {
     "the largest tree": async ({ writer, reader }) => {
       const tree = put("/v1/txn", [{ KV: { Verb: "get-tree", Key: "shop/" } }]);
-      await writer.must(post("/kv", pairs(LIMITS.consulTreeKeysMax)));
+      await writer.must(post("/api/v1/keys", pairs(LIMITS.consulTreeKeysMax)));
       await reader.must(tree, "Consul");
-      await writer.must(post("/kv", { "shop/more": "" }));
+      await writer.must(post("/api/v1/keys", { "shop/more": "" }));
       expectRefusal(await reader.send(tree, "Consul"), { status: 413, naming: LIMITS.consulTreeKeysMax });
     },
   },
@@ -68,7 +68,7 @@ export const CONSUL_ATTACKS = {
       const value = "x".repeat(MIB / 2);
       const listings: Socket[] = [];
       for (let round = 0; (round - 2) * count * value.length < 2 * LIMITS.listingReplacedBytesMax; round++) {
-        await sendAll((at) => writer.send(put(`/kv/shop/${at}`, value)), { count, atOnce: 4 });
+        await sendAll((at) => writer.send(put(`/api/v1/keys/shop/${at}`, value)), { count, atOnce: 4 });
         const request = reader.httpText(get("/v1/kv/shop/?recurse"), { connection: "close" });
         listings.push(await reader.connect("Consul", request));
         await once(listings.at(-1)!, "readable");
@@ -92,7 +92,7 @@ export const CONSUL_ATTACKS = {
     "the most comparisons for a large service": async ({ writer, reader }) => {
       const tags = times(20, (at) => `t${at}`);
       const instances = times(2_000, (at) => ({ id: `i${at}`, host: "shop.invalid", tags, checks: [] }));
-      await writer.must(post("/service", [{ name: "shop", instances }]));
+      await writer.must(post("/api/v1/services?replace=true", [{ name: "shop", instances }]));
       await reader.must(filtered(times(90, () => "x in Service.Tags").join(" or ")), "Consul");
     },
   },

@@ -77,7 +77,9 @@ export const NODE_ATTACKS = {
   auditRefusalsMax: {
     "a flood of refusals": async (target) => {
       const refused = async (at: number) =>
-        expectRefusal(await target.stranger.send(get(`/kv/${nameOf(KIB)}${at}`)), { code: "DISTER_ERR_DENIED" });
+        expectRefusal(await target.stranger.send(get(`/api/v1/values/${nameOf(KIB)}${at}`)), {
+          code: "DISTER_ERR_DENIED",
+        });
       await keepUp(target, refused, { count: 20 * LIMITS.auditRefusalsMax, atOnce: 16 });
       await until(async () => target.logOfLeader("refused").includes("suppressedForMs"));
     },
@@ -85,19 +87,19 @@ export const NODE_ATTACKS = {
   rulesMax: {
     "too many rules": async ({ stranger }) => {
       const rules = times(LIMITS.rulesMax + 1, () => "admin");
-      expectRefusal(await stranger.send(post("/token", { name: "shop", rules })), { naming: LIMITS.rulesMax });
+      expectRefusal(await stranger.send(post("/api/v1/tokens", { name: "shop", rules })), { naming: LIMITS.rulesMax });
     },
   },
   // Only an administrator gets this far.
   backupsAtOnceMax: {
     "backups that are not read": async ({ writer, admin }) => {
       // More than the buffers of a connection hold.
-      await sendAll((at) => writer.send(put(`/kv/shop/${at}`, "x".repeat(MIB))), { count: 24, atOnce: 1 });
+      await sendAll((at) => writer.send(put(`/api/v1/keys/shop/${at}`, "x".repeat(MIB))), { count: 24, atOnce: 1 });
       const backups = await Promise.all(
-        times(LIMITS.backupsAtOnceMax, () => admin.connect("HTTP", admin.httpText(get("/cluster/snapshot")))),
+        times(LIMITS.backupsAtOnceMax, () => admin.connect("HTTP", admin.httpText(get("/api/v1/cluster/snapshot")))),
       );
       await Promise.all(backups.map((backup) => once(backup, "readable")));
-      const { status, code } = await admin.send(get("/cluster/snapshot"));
+      const { status, code } = await admin.send(get("/api/v1/cluster/snapshot"));
       for (const backup of backups) backup.destroy();
       expect({ status, code }).toEqual({ status: 503, code: "DISTER_ERR_BUSY" });
     },

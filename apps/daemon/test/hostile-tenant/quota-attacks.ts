@@ -25,7 +25,11 @@ import { despiteDelays } from "./delays.ts";
 const HOUR_MS = 3_600_000;
 
 async function usedBy({ admin }: Target, name: string, resource: Resource): Promise<number> {
-  return (await admin.must<OwnerUsage[]>(get("/owner"))).find(({ owner }) => owner === name)?.used[resource] ?? 0;
+  return (
+    (await admin.must<{ items: OwnerUsage[] }>(get("/api/v1/owners"))).items.find(({ owner }) => owner === name)?.used[
+      resource
+    ] ?? 0
+  );
 }
 
 interface Filling {
@@ -57,11 +61,11 @@ const largeInstances = instances(35, () => ({ meta: Object.fromEntries(times(100
 /** The attacks on each resource of a quota. */
 const BY_RESOURCE = {
   bytes: {
-    "small keys": fill(LIMITS.ownerBytesMax, (at) => post("/kv", pairs(5_000, "", `shop/${at}/`)), {
+    "small keys": fill(LIMITS.ownerBytesMax, (at) => post("/api/v1/keys", pairs(5_000, "", `shop/${at}/`)), {
       count: 100,
       atOnce: 1,
     }),
-    "large keys": fill(LIMITS.ownerBytesMax, (at) => put(`/kv/shop/${at}`, largeValue), {
+    "large keys": fill(LIMITS.ownerBytesMax, (at) => put(`/api/v1/keys/shop/${at}`, largeValue), {
       count: 200,
       atOnce: 2,
       consul: put("/v1/kv/shop/more", largeValue),
@@ -74,19 +78,19 @@ const BY_RESOURCE = {
       LIMITS.ownerBytesMax,
       (round) =>
         post(
-          "/service",
+          "/api/v1/services?replace=true",
           times(1_000, (at) => ({ name: `shop${round}-${at}`, slowStartMs: 1_000, instances: [] })),
         ),
       { count: 100, atOnce: 1 },
     ),
   },
   leases: {
-    "the most leases": fill(LIMITS.ownerLeasesMax, () => post("/lease", { ttlMs: HOUR_MS }), {
+    "the most leases": fill(LIMITS.ownerLeasesMax, () => post("/api/v1/leases", { ttlMs: HOUR_MS }), {
       count: 2 * LIMITS.ownerLeasesMax,
       consul: put("/v1/session/create"),
     }),
     "a heartbeat key, which leaves no leases behind": async (target) => {
-      const beat = () => target.writer.send(post(`/kv?ttl=${HOUR_MS}`, { shop: "1" }), "WebSocket");
+      const beat = () => target.writer.send(post(`/api/v1/keys?ttlMs=${HOUR_MS}`, { shop: "1" }), "WebSocket");
       await sendAll(beat, { count: LIMITS.ownerLeasesMax + 1 });
       expect(await usedBy(target, "shop", "leases")).toBe(1);
     },
@@ -95,9 +99,12 @@ const BY_RESOURCE = {
     "the most locks, and lists of them": async (target) => {
       const lease = await newLease(target.writer);
       const value = "x".repeat(LIMITS.lockValueBytesMax - 100);
-      const lock = (at: number) => post("/lock", { name: `shop/${at}`, lease, value });
+      const lock = (at: number) => put(`/api/v1/locks/shop/${at}`, { lease, value });
       await fill(LIMITS.ownerClaimsMax, lock, { count: 2 * LIMITS.ownerClaimsMax })(target);
-      await keepUp(target, () => target.reader.send(get("/lock?prefix=shop")), { count: 20, atOnce: 10 });
+      await keepUp(target, () => target.reader.send(get("/api/v1/locks?prefix=shop&limit=0")), {
+        count: 20,
+        atOnce: 10,
+      });
     },
     "delays of locks that outlast their sessions": async (target) => {
       const { writer } = target;
@@ -106,7 +113,7 @@ const BY_RESOURCE = {
         times(100, (at) => ({ KV: { Verb: "lock", Key: `shop/${round}/${at}`, Session: session } }));
       await sendAll((round) => writer.send(put("/v1/txn", locking(round)), "Consul"), { count: 100, atOnce: 1 });
       await writer.must(put(`/v1/session/destroy/${session}`), "Consul");
-      expectRefusal(await writer.send(post("/lock", { name: "shop", ttlMs: HOUR_MS })), {
+      expectRefusal(await writer.send(put("/api/v1/locks/shop", { ttlMs: HOUR_MS })), {
         code: "DISTER_ERR_QUOTA",
         naming: LIMITS.ownerClaimsMax,
       });
@@ -114,16 +121,19 @@ const BY_RESOURCE = {
   },
   requestBytes: {
     "request ids with large results": async (target) => {
-      await target.writer.must(put("/kv/shop", "x".repeat(LIMITS.txnReadBytesMax - KIB)));
+      await target.writer.must(put("/api/v1/keys/shop", "x".repeat(LIMITS.txnReadBytesMax - KIB)));
       const read = { op: "get", key: "shop" };
-      const sent = (then: object[]) => (at: number) => ({ ...post("/txn", { then }), requestId: `id${at}` });
+      const sent = (then: object[]) => (at: number) => ({
+        ...post("/api/v1/transactions", { then }),
+        requestId: `id${at}`,
+      });
       await sendAll((at) => target.reader.send(sent([read])(at)), { count: 1_100, atOnce: 8 });
       expect(await usedBy(target, "ro", "requestBytes")).toBe(0);
       const write = sent([read, { op: "delete", key: "shop/none" }]);
       await fill(LIMITS.ownerRequestBytesMax, write, { count: 1_100, atOnce: 8 })(target);
     },
     "sessions that confirm nothing": async (target) => {
-      await target.writer.must(put("/kv/shop", "x".repeat(8 * KIB)));
+      await target.writer.must(put("/api/v1/keys/shop", "x".repeat(8 * KIB)));
       const body = {
         then: [
           { op: "get", key: "shop" },
@@ -131,7 +141,8 @@ const BY_RESOURCE = {
         ],
       };
       let sessions = 0;
-      const write = () => target.writer.send({ ...post("/txn", body), requestId: `s${sessions++}~1~1` }, "WebSocket");
+      const write = () =>
+        target.writer.send({ ...post("/api/v1/transactions", body), requestId: `s${sessions++}~1~1` }, "WebSocket");
       const shares = async () => (await usedBy(target, "shop", "requestBytes")) / LIMITS.ownerRequestBytesMax;
       const load = { count: LIMITS.ownerRequestBytesMax / (8 * KIB), atOnce: 32 };
       await sendAll(write, load);
@@ -168,7 +179,8 @@ const BY_RESOURCE = {
   },
   versions: {
     "all keys written twice": async (target) => {
-      for (let round = 0; round < 3; round++) await target.writer.must(post("/kv", pairs(LIMITS.keysPerWriteMax)));
+      for (let round = 0; round < 3; round++)
+        await target.writer.must(post("/api/v1/keys", pairs(LIMITS.keysPerWriteMax)));
       expect(await usedBy(target, "shop", "versions")).toBeLessThanOrEqual(LIMITS.ownerVersionsMax);
     },
   },
@@ -176,8 +188,8 @@ const BY_RESOURCE = {
     "large keys, written and deleted": async (target) => {
       const count = (2 * LIMITS.versionsBytesMax) / largeValue.length;
       const write = async (at: number): Promise<Answer> => {
-        await target.writer.must(put(`/kv/shop/${at}`, largeValue));
-        return target.writer.send(remove(`/kv/shop/${at}`));
+        await target.writer.must(put(`/api/v1/keys/shop/${at}`, largeValue));
+        return target.writer.send(remove(`/api/v1/keys/shop/${at}`));
       };
       await sendAll(write, { count, atOnce: 2 });
       const bytes = await usedBy(target, "shop", "versionBytes");
@@ -190,13 +202,15 @@ const BY_RESOURCE = {
 
 /** Whether the changes after a log id are no longer retained. */
 async function isCompacted({ reader }: Target, from: number): Promise<boolean> {
-  return (await reader.must<{ compacted: boolean }>(get(`/watch?service=shop&from=${from}&wait=0`))).compacted;
+  return (await reader.must<{ compacted: boolean }>(get(`/api/v1/watch/changes?service=shop&from=${from}&waitMs=0`)))
+    .compacted;
 }
 
 /** Makes the first choice of a round-robin. @returns a function that finds whether the node has forgotten it. */
 async function roundRobin({ writer }: Target): Promise<() => Promise<boolean>> {
   await writer.must(register(instances(2, (at) => ({ port: at + 1 }))));
-  const choose = async () => (await writer.must<{ id: string }>(get("/balance?name=shop&policy=round-robin"))).id;
+  const choose = async () =>
+    (await writer.must<{ id: string }>(get("/api/v1/services/shop/balance?policy=round-robin"))).id;
   const first = await choose();
   return async () => (await choose()) === first;
 }
@@ -211,14 +225,15 @@ export const QUOTA_ATTACKS = {
   ownerVersionsBytesMax: BY_RESOURCE.versionBytes,
   sessionRecordsBytesMax: {
     "one session with large results": async ({ writer }) => {
-      await writer.must(put("/kv/shop", "x".repeat(LIMITS.txnReadBytesMax - KIB)));
+      await writer.must(put("/api/v1/keys/shop", "x".repeat(LIMITS.txnReadBytesMax - KIB)));
       const body = {
         then: [
           { op: "get", key: "shop" },
           { op: "delete", key: "shop/none" },
         ],
       };
-      const write = (at: number) => writer.send({ ...post("/txn", body), requestId: `large~${at + 1}~1` });
+      const write = (at: number) =>
+        writer.send({ ...post("/api/v1/transactions", body), requestId: `large~${at + 1}~1` });
       expectRefusal(await flood(write, { count: 100, atOnce: 1 }), { naming: LIMITS.sessionRecordsBytesMax });
     },
   },
@@ -241,10 +256,18 @@ export const QUOTA_ATTACKS = {
       const isRestarted = await roundRobin(target);
       const services = (round: number) =>
         times(10, (at) => ({ name: `shop${round}-${at}`, instances: instances(200) }));
-      await fill(LIMITS.ownerBytesMax, (round) => post("/service", services(round)), { count: 100, atOnce: 1 })(target);
-      const names = Object.keys(await target.reader.must<object>(get("/service?prefix=shop"))).slice(1);
-      const policies = ["priority", "round-robin", "hash&key=a", ...times(9, (at) => `first&prefer=t${at}`)];
-      const paths = names.flatMap((name) => policies.map((policy) => `/balance?name=${name}&policy=${policy}`));
+      await fill(LIMITS.ownerBytesMax, (round) => post("/api/v1/services?replace=true", services(round)), {
+        count: 100,
+        atOnce: 1,
+      })(target);
+      const { items } = await target.reader.must<{ items: { name: string }[] }>(
+        get("/api/v1/services?prefix=shop&limit=0"),
+      );
+      const names = items.slice(1).map(({ name }) => name);
+      const policies = ["weighted", "round-robin", "hash&key=a", ...times(9, (at) => `first&prefer=t${at}`)];
+      const paths = names.flatMap((name) =>
+        policies.map((policy) => `/api/v1/services/${name}/balance?policy=${policy}`),
+      );
       await sendAll((at) => target.stranger.send(get(paths[at]!)), { count: paths.length, atOnce: 8 });
       expect(await isRestarted()).toBe(true);
     },
@@ -254,7 +277,7 @@ export const QUOTA_ATTACKS = {
       resolver.setServers([`127.0.0.1:${target.reader.ports.DNS}`]);
       for (let at = 0; at < 20; at++) {
         await target.writer.must(register(largeInstances, `shop${at}`));
-        await target.reader.must(get(`/balance?name=shop${at}`));
+        await target.reader.must(get(`/api/v1/services/shop${at}/balance`));
         await despiteDelays(() => resolver.resolve4(`shop${at}.service.consul`));
         await target.writer.must(register(instances(1), `shop${at}`));
       }
@@ -274,10 +297,11 @@ export const QUOTA_ATTACKS = {
       const { writer, reader } = target;
       const { logId } = await writer.must<{ logId: number }>(register(instances(1)));
       // More than the buffers of the connection hold.
-      for (let at = 0; at < 5; at++) await writer.must(post("/kv", pairs(400, nameOf(8 * KIB), `shop/quiet/${at}/`)));
-      const watch = await reader.connect("HTTP", reader.httpText(get("/watch?prefix=shop/quiet/")));
+      for (let at = 0; at < 5; at++)
+        await writer.must(post("/api/v1/keys", pairs(400, nameOf(8 * KIB), `shop/quiet/${at}/`)));
+      const watch = await reader.connect("HTTP", reader.httpText(get("/api/v1/watch?prefix=shop/quiet/")));
       await new Promise((resolve) => watch.once("readable", resolve));
-      for (let round = 0; round < 2; round++) await writer.must(post("/kv", pairs(LIMITS.changesRetainedMax)));
+      for (let round = 0; round < 2; round++) await writer.must(post("/api/v1/keys", pairs(LIMITS.changesRetainedMax)));
       expect(await isCompacted(target, logId)).toBe(true);
       expect(await readUntil(watch, /"(progress|compacted)"/)).toBe('"progress"');
     },

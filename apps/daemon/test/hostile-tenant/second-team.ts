@@ -66,7 +66,7 @@ function stepsAt(node: TeamNode, { fence, id }: Lock): Record<string, Step> {
   };
   return {
     "write under the lock": (round) => http.kv.set(key, round, { fence }),
-    renewal: () => send(`${node.url}/lease/renew`, [id], "POST"),
+    renewal: () => send(`${node.url}/api/v1/batch/renew-leases`, [id], "POST"),
     "read over a WebSocket": async (round) => assertEqual(await socket.kv.get(key), round),
     watch: async (round) => {
       const watch = events ?? socket.watch({ key });
@@ -83,7 +83,7 @@ function stepsAt(node: TeamNode, { fence, id }: Lock): Record<string, Step> {
       withNewSocket(async (client) => (await client.lock(`${key}/job${jobs++}`, LOCK_OPTIONS)).release()),
     balance: async () => assertEqual((await http.balance("bank-web")).port, 80),
     probe: () => send(`${node.url}/health/live`),
-    "read on a new connection": () => send(`${node.url}/kv/${key}`),
+    "read on a new connection": () => send(`${node.url}/api/v1/values/${key}`),
     ...(node.consulPort !== undefined && {
       "read at Consul": () => send(`${consul}/kv/${key}`),
       "registration at Consul": (round) =>

@@ -11,6 +11,7 @@ import {
   largest,
   nameOf,
   register,
+  report,
   sendAll,
   times,
 } from "./attack.ts";
@@ -21,18 +22,18 @@ const TTL_CHECK = { type: "ttl", ttlMs: 3_600_000 };
 
 const withFields = (fields: object) => register(instances(1, () => fields));
 const atConsul = (fields: object) => put("/v1/agent/service/register", { Name: "shop", ...fields });
-const services = (count: number, node = instances(1)) =>
+const services = (count: number, each = instances(1)) =>
   post(
-    "/service",
-    times(count, (at) => ({ name: `shop${at}`, instances: node })),
+    "/api/v1/services?replace=true",
+    times(count, (at) => ({ name: `shop${at}`, instances: each })),
   );
 const meta = (count: number, value = "x") => Object.fromEntries(times(count, (at) => [`m${at}`, value]));
 const tags = (count: number) => times(count, (at) => `t${at}`);
 
 /** Runs an attack after the registration of a service. */
-function on(node: readonly object[], attack: Attack): Attack {
+function on(registered: readonly object[], attack: Attack): Attack {
   return async (target) => {
-    await target.writer.must(register(node));
+    await target.writer.must(register(registered));
     await attack(target);
   };
 }
@@ -93,7 +94,7 @@ export const SERVICE_ATTACKS = {
     "the longest report": on(
       instances(1, () => ({ checks: [TTL_CHECK] })),
       largest(LIMITS.reportOutputCharsMax, (size) =>
-        post("/service/report", [{ name: "shop", id: "i0", output: "x".repeat(size) }]),
+        post("/api/v1/services/shop/instances/i0/report", { output: "x".repeat(size) }),
       ),
     ),
   },
@@ -101,31 +102,43 @@ export const SERVICE_ATTACKS = {
     "the longest wait for a change of mode": on(
       instances(1),
       largest(LIMITS.propagationWaitMsMax, (wait) =>
-        post(`/service/mode?wait=${wait}`, [{ name: "shop", id: "i0", mode: "draining" }]),
+        put(`/api/v1/services/shop/instances/i0/mode?waitMs=${wait}`, { mode: "draining" }),
       ),
     ),
   },
   subscribersListedMax: {
     "more subscribers than a list has, which never acknowledge": on(instances(1), async ({ reader, writer }) => {
       const follow = (at: number) =>
-        get(`/follower/acknowledge?service=shop&name=a&logid=0&wait=600000&subscriber=${at}`);
+        post(`/api/v1/subscribers/acknowledge?service=shop&name=a&logId=0&waitMs=600000&subscriber=${at}`);
       void times(LIMITS.subscribersListedMax + 1, (at) => reader.send(follow(at), "WebSocket"));
       await until(
-        async () => (await reader.must<{ omitted: number }>(get("/follower?service=shop"))).omitted === 1,
+        async () => (await reader.must<{ omitted: number }>(get("/api/v1/subscribers?service=shop"))).omitted === 1,
         () => "the subscribers are not listed",
       );
-      const drain = post("/service/mode?wait=100", [{ name: "shop", id: "i0", mode: "draining" }]);
+      const drain = put("/api/v1/services/shop/instances/i0/mode?waitMs=100", { mode: "draining" });
       expect(await writer.must(drain)).toMatchObject({ propagation: { omitted: 1 } });
     }),
   },
   servicesPerWriteMax: {
     "the most services in a write": largest(LIMITS.servicesPerWriteMax, services),
-    "the most reports, each with another status": on(
-      instances(1, () => ({ checks: [TTL_CHECK] })),
+    "the most services in a write at /service": largest(LIMITS.servicesPerWriteMax, (count) =>
+      post(
+        "/service",
+        times(count, (at) => ({ name: `shop${at}`, node: instances(1) })),
+      ),
+    ),
+    "the most services in a deletion at /service": largest(LIMITS.servicesPerWriteMax, (count) =>
+      remove(
+        "/service",
+        times(count, (at) => `shop${at}`),
+      ),
+    ),
+    "the most instances in a report": on(
+      instances(LIMITS.servicesPerWriteMax, () => ({ checks: [TTL_CHECK] })),
       largest(LIMITS.servicesPerWriteMax, (count) =>
-        post(
-          "/service/report",
-          times(count, (at) => ({ name: "shop", id: "i0", status: at % 2 })),
+        report(
+          times(count, (at) => `i${at}`),
+          { status: "critical" },
         ),
       ),
     ),
@@ -135,25 +148,26 @@ export const SERVICE_ATTACKS = {
       LIMITS.instancesPerWriteMax,
       (count) => services(100, instances(Math.ceil(count / 100))),
       // A client node waits only 1.5 s for a server, and a slow one needs longer for this write.
-      { transports: ["HTTP at the client node"], proof: get("/service?name=shop99") },
+      { transports: ["HTTP at the client node"], proof: get("/api/v1/services/shop99") },
     ),
   },
   serviceInstancesMax: {
     "one more instance of the largest service": on(instances(LIMITS.serviceInstancesMax), async ({ writer }) => {
       const refusal = { status: 400, naming: LIMITS.serviceInstancesMax };
-      const another = post("/service/instance", [{ name: "shop", instances: instances(1, () => ({ id: "more" })) }]);
+      const another = post("/api/v1/services", [{ name: "shop", instances: instances(1, () => ({ id: "more" })) }]);
       for (const transport of API_TRANSPORTS) expectRefusal(await writer.send(another, transport), refusal);
       expectRefusal(await writer.send(atConsul({}), "Consul"), refusal);
     }),
     "every read of the largest service": on(instances(LIMITS.serviceInstancesMax), async ({ reader, stranger }) => {
-      const balancing = ["priority", "round-robin", "first", "hash&key=a"].flatMap((policy) =>
-        ["count=100", "explain=1"].map((more) => `/balance?name=shop&policy=${policy}&${more}`),
+      const balancing = ["weighted", "round-robin", "first", "hash&key=a"].flatMap((policy) =>
+        ["many?count=100&", "explain?"].map((start) => `/api/v1/services/shop/balance/${start}policy=${policy}`),
       );
-      const paths = ["/service?name=shop", "/service?name=shop&format=prometheus-sd", "/service/checks?name=shop"];
-      for (const path of [...paths, ...balancing, "/watch?service=shop&wait=0"]) {
+      const paths = ["/api/v1/services/shop", "/api/v1/prometheus/targets?name=shop", "/api/v1/services/shop/checks"];
+      for (const path of [...paths, ...balancing, "/api/v1/watch/state?service=shop"]) {
         for (const transport of ["HTTP", "WebSocket at the client node"] as const)
           await reader.must(get(path), transport);
       }
+      for (const path of ["/service?name=shop", "/service", "/balance?name=shop"]) await stranger.must(get(path));
       for (const path of ["health/service/shop", "catalog/service/shop", "health/checks/shop", "health/state/any"]) {
         await stranger.must(get(`/v1/${path}`), "Consul");
       }
@@ -161,10 +175,11 @@ export const SERVICE_ATTACKS = {
     "lists of invalid instances": async ({ stranger, reader }) => {
       const invalid = times(7 * LIMITS.serviceInstancesMax, () => ({}));
       for (const request of [
-        remove("/service/instance", invalid),
+        post("/api/v1/batch/delete-instances", invalid),
         remove("/service", invalid),
-        post("/service/mode", invalid),
-        post("/service/report", invalid),
+        post("/service", [{ name: "shop", node: invalid }]),
+        put("/api/v1/services/shop", { instances: invalid }),
+        post("/api/v1/services", invalid),
         withFields({ tags: invalid }),
         withFields({ meta: meta(invalid.length, "\u0000") }),
         register(times(LIMITS.serviceInstancesMax, () => ({ id: 0, host: 0, port: "x", tags: 0, meta: 0, rise: "x" }))),
@@ -173,13 +188,17 @@ export const SERVICE_ATTACKS = {
           expectRefusal(await attacker.send(request), { code: "DISTER_ERR_INVALID" }, request.path);
         }
       }
+      // These routes take only small bodies.
+      for (const request of [put("/api/v1/services/shop/instances/i0/mode", invalid), report(["i0"], invalid)]) {
+        for (const attacker of [stranger, reader])
+          expectRefusal(await attacker.send(request), { code: "DISTER_ERR_TOO_LARGE" }, request.path);
+      }
     },
   },
   serviceBytesMax: {
     "a service that grows by large instances": async ({ writer }) => {
       const large = (round: number) => instances(8, (at) => ({ id: `i${round}-${at}`, meta: meta(100, nameOf(KIB)) }));
-      const add = (round: number) =>
-        writer.send(post("/service/instance", [{ name: "shop", instances: large(round) }]));
+      const add = (round: number) => writer.send(post("/api/v1/services", [{ name: "shop", instances: large(round) }]));
       expectRefusal(await flood(add, { count: 20, atOnce: 1 }), {
         code: "DISTER_ERR_TOO_LARGE",
         naming: LIMITS.serviceBytesMax,
@@ -190,21 +209,23 @@ export const SERVICE_ATTACKS = {
     "a page of large services": async ({ writer, reader }) => {
       await writer.must(services(4, instances(LIMITS.pageInstancesMax / 2)));
       for (const transport of HTTP_TRANSPORTS) {
-        const request = get("/service?prefix=shop&limit=1000&consistency=linearizable");
+        const request = get("/api/v1/services?prefix=shop&limit=1000&consistency=linearizable");
         expect((await reader.must<{ items: unknown[] }>(request, transport)).items).toHaveLength(2);
       }
     },
   },
   balanceCountMax: {
     "the most choices": on(instances(LIMITS.balanceCountMax), async (target) => {
-      await target.writer.must(post("/service/mode?wait=60000", [{ name: "shop", id: "i0", mode: "active" }]));
-      await largest(LIMITS.balanceCountMax, (count) => get(`/balance?name=shop&count=${count}`))(target);
+      await target.writer.must(put("/api/v1/services/shop/instances/i0/mode?waitMs=60000", { mode: "active" }));
+      await largest(LIMITS.balanceCountMax, (count) => get(`/api/v1/services/shop/balance/many?count=${count}`))(
+        target,
+      );
     }),
     "the most choices from the largest service, each with a new filter and order of tags": on(
       instances(LIMITS.serviceInstancesMax, (at) => ({ port: at + 1, tags: [`t${at % 100}`] })),
       ({ reader }) => {
-        const path = `/balance?name=shop&count=${LIMITS.balanceCountMax}&policy=first`;
-        return sendAll((at) => reader.send(get(`${path}&prefer=t${at}&tag=t${at % 100}`)), { count: 200 });
+        const path = `/api/v1/services/shop/balance/many?count=${LIMITS.balanceCountMax}&policy=first`;
+        return sendAll((at) => reader.send(get(`${path}&prefer=t${at}&tags=t${at % 100}`)), { count: 200 });
       },
     ),
   },

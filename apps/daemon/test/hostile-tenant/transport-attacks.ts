@@ -31,9 +31,23 @@ async function overtaken(socket: AttackSocket, frames: readonly (readonly Reques
 
 export const TRANSPORT_ATTACKS = {
   httpBodyBytesMax: {
-    "the largest body": largest(LIMITS.httpBodyBytesMax, (size) => post("/kv", '{"shop":""}'.padEnd(size)), TOO_LARGE),
+    "the largest body": largest(
+      LIMITS.httpBodyBytesMax,
+      (size) => post("/api/v1/keys", '{"shop":""}'.padEnd(size)),
+      TOO_LARGE,
+    ),
+    "the largest body at /kv": largest(
+      LIMITS.httpBodyBytesMax,
+      (size) => post("/kv", '{"shop":""}'.padEnd(size)),
+      TOO_LARGE,
+    ),
+    "the largest body at /service": largest(
+      LIMITS.httpBodyBytesMax,
+      (size) => post("/service", '[{"name":"shop","slowstart":1,"node":[]}]'.padEnd(size)),
+      TOO_LARGE,
+    ),
     "the most values": async ({ stranger }) => {
-      for (const path of ["/kv", "/service"]) {
+      for (const path of ["/api/v1/keys", "/api/v1/services", "/kv", "/service"]) {
         expectRefusal(await stranger.send(post(path, `[${"{},".repeat(MIB)}`)), { code: "DISTER_ERR_BODY" });
       }
     },
@@ -41,13 +55,13 @@ export const TRANSPORT_ATTACKS = {
   httpSmallBodyBytesMax: {
     "the largest body": largest(
       LIMITS.httpSmallBodyBytesMax,
-      (size) => post("/lease", '{"ttl":1000}'.padEnd(size)),
+      (size) => post("/api/v1/leases", '{"ttlMs":1000}'.padEnd(size)),
       TOO_LARGE,
     ),
   },
   httpDiscardedBytesMax: atEach(ALL_HTTP, "a refused body without an end", (transport) => async ({ impostor }) => {
     const length = 16 * LIMITS.httpDiscardedBytesMax;
-    const request = put(transport === "Consul" ? "/v1/kv/shop" : "/kv/shop", "");
+    const request = put(transport === "Consul" ? "/v1/kv/shop" : "/api/v1/keys/shop", "");
     const head = impostor.httpText(request, { "content-length": String(length) });
     const socket = await impostor.connect(transport, head);
     const chunk = Buffer.alloc(MIB);
@@ -59,11 +73,12 @@ export const TRANSPORT_ATTACKS = {
       for (const transport of HTTP_TRANSPORTS) {
         for (const body of [nested(LIMITS.jsonDepthMax + 1), "[".repeat(LIMITS.httpBodyBytesMax)]) {
           const refusal = { code: "DISTER_ERR_BODY", naming: LIMITS.jsonDepthMax } as const;
-          expectRefusal(await stranger.send(post("/kv", body), transport), refusal);
+          for (const path of ["/api/v1/keys", "/kv", "/service"])
+            expectRefusal(await stranger.send(post(path, body), transport), refusal, path);
         }
       }
       for (const transport of SOCKET_TRANSPORTS) {
-        expectRefusal(await stranger.send(post("/kv", nested(LIMITS.jsonDepthMax)), transport), {
+        expectRefusal(await stranger.send(post("/api/v1/keys", nested(LIMITS.jsonDepthMax)), transport), {
           code: "DISTER_ERR_BODY",
         });
       }
@@ -77,7 +92,7 @@ export const TRANSPORT_ATTACKS = {
     expect(socket.bytesRead).toBe(0);
   }),
   httpHeadersMax: atEach(ALL_HTTP, "a token after too many headers", (transport) => async ({ stranger, reader }) => {
-    const request = get(transport === "Consul" ? "/v1/kv/shop" : "/kv/shop");
+    const request = get(transport === "Consul" ? "/v1/kv/shop" : "/api/v1/values/shop");
     const headers = Object.fromEntries(times(10 * LIMITS.httpHeadersMax, (at) => [`h${at}`, ""]));
     const all = { connection: "close", ...headers, authorization: `Bearer ${reader.token}` };
     expect(await text(await stranger.connect(transport, stranger.httpText(request, all)))).toMatch(
@@ -85,20 +100,27 @@ export const TRANSPORT_ATTACKS = {
     );
   }),
   watchWaitMsMax: {
-    "the longest wait": largest(LIMITS.watchWaitMsMax, (wait) => get(`/watch?prefix=shop&wait=${wait}`)),
+    "the longest wait": async (target) => {
+      const { logId } = await target.writer.must<{ logId: number }>(put("/api/v1/keys/shop", "1"));
+      // This change ends each wait at once.
+      await target.writer.must(put("/api/v1/keys/shop", "2"));
+      await largest(LIMITS.watchWaitMsMax, (waitMs) =>
+        get(`/api/v1/watch/changes?prefix=shop&from=${logId}&waitMs=${waitMs}`),
+      )(target);
+    },
   },
   socketMessageBytesMax: atEach(SOCKET_TRANSPORTS, "the largest message", (transport) => async ({ writer }) => {
-    const write = (size: number) => post("/kv", { shop: "x".repeat(size) });
+    const write = (size: number) => post("/api/v1/keys", { shop: "x".repeat(size) });
     await writer.must(write(LIMITS.socketMessageBytesMax - 100), transport);
     expectRefusal(await writer.send(write(LIMITS.socketMessageBytesMax), transport), { naming: "closed with 1009" });
   }),
   socketCallsMax: atEach(SOCKET_TRANSPORTS, "thousands of writes at once", (transport) => async ({ writer }) => {
-    const frames = times(3, () => times(1_000, () => post("/kv", { shop: "" })));
+    const frames = times(3, () => times(1_000, () => post("/api/v1/keys", { shop: "" })));
     expect(await overtaken(await writer.socket(transport), frames)).toBeLessThanOrEqual(LIMITS.socketCallsMax);
   }),
   socketCallsBytesMax: atEach(SOCKET_TRANSPORTS, "large writes at once", (transport) => async ({ writer }) => {
     const size = 200 * KIB;
-    const frames = times(100, () => [post("/kv", { shop: "x".repeat(size) })]);
+    const frames = times(100, () => [post("/api/v1/keys", { shop: "x".repeat(size) })]);
     expect(await overtaken(await writer.socket(transport), frames)).toBeLessThan(LIMITS.socketCallsBytesMax / size + 2);
   }),
   socketAuthBytesMax: atEach(
@@ -106,12 +128,12 @@ export const TRANSPORT_ATTACKS = {
     "large messages without a valid token",
     (transport) => async (target) => {
       const socket = await target.impostor.socket(transport);
-      const request = post("/txn", { compare: times(9_900, () => ({})) });
+      const request = post("/api/v1/transactions", { compare: times(9_900, () => ({})) });
       for (const { status } of await Promise.all(times(1_500, () => socket.send(request)))) {
         // The socket can also run out of time or of room.
         expect([401, 0]).toContain(status);
       }
-      expectRefusal(await target.impostor.send(post("/kv", nameOf(LIMITS.socketAuthBytesMax)), transport), {
+      expectRefusal(await target.impostor.send(post("/api/v1/keys", nameOf(LIMITS.socketAuthBytesMax)), transport), {
         status: 401,
       });
     },

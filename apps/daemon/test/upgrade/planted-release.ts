@@ -9,7 +9,7 @@ export const NEXT_VERSION = STATE_VERSION + 1;
 /** The changes of the planted release, each made as CONTRIBUTING.md describes, except for the keys `ungated/`. */
 const PLANTED: Readonly<Record<string, readonly [find: string, replace: string]>> = {
   "packages/store/src/state-version.ts": [`STATE_VERSION = ${STATE_VERSION};`, `STATE_VERSION = ${NEXT_VERSION};`],
-  // A new command, which `DELETE /kv` proposes.
+  // A new command, which "POST /api/v1/batch/delete-keys" proposes.
   "packages/store/src/commands.ts": [
     "...KEY_COMMANDS,",
     `...KEY_COMMANDS, planted: { ...KEY_COMMANDS.kvDelete, tag: 200, since: ${NEXT_VERSION} },`,

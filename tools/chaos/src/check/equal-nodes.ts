@@ -58,14 +58,14 @@ export function differences(
 }
 
 async function appliedLogId({ api }: Cluster, node: number): Promise<number> {
-  const { data } = await api.call(node, { method: "GET", path: "/cluster/status", timeoutMs: 2_000 });
+  const { data } = await api.call(node, { method: "GET", path: "/api/v1/cluster/status", timeoutMs: 2_000 });
   return (data as { appliedLogId: number } | null)?.appliedLogId ?? -1 - node;
 }
 
 async function recordsOf({ api }: Cluster, node: number): Promise<Map<string, string>> {
   const records = new Map<string, string>();
   for (let after: string | null = ""; after !== null; ) {
-    const path: string = `/kv?consistency=local&meta=1&prefix=&limit=500&after=${encodeURIComponent(after)}`;
+    const path: string = `/api/v1/keys?consistency=local&prefix=&limit=500&after=${encodeURIComponent(after)}`;
     const { outcome, data, code } = await api.call(node, { method: "GET", path });
     if (outcome !== "ok")
       throw new Error(`node ${node + 1} of a healed cluster does not respond: ${code ?? "no reply"}`);

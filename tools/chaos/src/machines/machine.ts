@@ -80,7 +80,7 @@ export class Machine {
   /** Resolves when the node is ready. */
   async startNode(): Promise<void> {
     this.spawnNode();
-    const probe = `setInterval(() => fetch("http://127.0.0.1:4168/health").then(({ ok }) => ok && process.exit(), () => {}), 100)`;
+    const probe = `setInterval(() => fetch("http://127.0.0.1:4168/health/ready").then(({ ok }) => ok && process.exit(), () => {}), 100)`;
     await once(this.#start("probe", ["-e", probe]), "exit", { signal: AbortSignal.timeout(120_000) });
   }
 

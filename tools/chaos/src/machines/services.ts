@@ -11,6 +11,6 @@ export const DNS_PORT = 8_600;
 
 /** A registration in the format of Consul, without an address. */
 export function consulDefinition({ kind, name, port }: (typeof SERVICES)[number]) {
-  const check = kind === "consul-ttl" ? { ttlMs: "10s" } : { http: `http://127.0.0.1:${port}/`, interval: "2s" };
+  const check = kind === "consul-ttl" ? { ttl: "10s" } : { http: `http://127.0.0.1:${port}/`, interval: "2s" };
   return { name, port, check };
 }

@@ -119,7 +119,7 @@ interface Status {
 }
 
 async function statusOf({ api }: Cluster, { position }: ClusterNode): Promise<Status | null> {
-  const { data } = await api.call(position, { method: "GET", path: "/cluster/status", timeoutMs: 1_000 });
+  const { data } = await api.call(position, { method: "GET", path: "/api/v1/cluster/status", timeoutMs: 1_000 });
   return data as Status | null;
 }
 

@@ -4,7 +4,6 @@ import { problemsOf, readApplication, type Trial, type Version } from "@dister/d
 import { parseRunState, statePath } from "@dister/deploy/internal/instance";
 import { RESERVED_PREFIX } from "@dister/model";
 import { deployKeys } from "@dister/model/deploys";
-import { isInUse } from "@dister/types/internal";
 import { CANARY_SERVICES, type InstanceEvent, NEVER_MS, type SeenTrial, type StoredValue } from "./evidence.ts";
 import { type Fleet, SERVICES, type Service } from "./fleet.ts";
 import type { Traffic } from "./traffic.ts";
@@ -123,7 +122,7 @@ export class Observer {
       // Increasing, because the order is exact.
       atMs = Math.max(Date.now(), atMs + 1);
       if (state === "draining") this.instances.push({ atMs, member, type: "ending" });
-      else if (isInUse(event.instance)) this.instances.push({ atMs, member, type: "serving" });
+      else if (event.instance.inUse) this.instances.push({ atMs, member, type: "serving" });
       else if (state === "critical") this.instances.push({ atMs, member, type: "failed" });
     }
   }

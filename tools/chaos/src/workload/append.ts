@@ -75,7 +75,7 @@ export class AppendWorkload implements Workload {
     list.pending = true;
     const call = {
       method: "POST",
-      path: "/kv",
+      path: "/api/v1/keys",
       body: { [list.key]: JSON.stringify([...list.elements, next]) },
       requestId: `${list.key}.${next}`,
     } as const;
@@ -95,7 +95,7 @@ export class AppendWorkload implements Workload {
   }
 
   async #read(list: List, node: number): Promise<void> {
-    const path = `/kv?meta=1&k=${encodeURIComponent(list.key)}`;
+    const path = `/api/v1/keys/${encodeURIComponent(list.key)}`;
     const answer = await this.#client.call(node, { method: "GET", path });
     if (answer.outcome !== "ok" && !isAbsent(answer)) return;
     const { value, version } = answer.outcome === "ok" ? (answer.data as ListRecord) : NO_LIST;

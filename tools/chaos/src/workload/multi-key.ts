@@ -36,18 +36,18 @@ export class MultiKeyWorkload implements Workload {
     if (draw <= 55) return this.#read(node, group, "local");
     const keys = keysOf(group);
     if (draw <= 63) {
-      const answer = await this.#client.call(node, { method: "DELETE", path: "/kv", body: keys });
+      const answer = await this.#client.call(node, { method: "POST", path: "/api/v1/batch/delete-keys", body: keys });
       const values = Object.fromEntries(keys.map((key) => [key, null]));
       return this.#history.wrote({ kind: "put", set: group, values }, answer);
     }
     const value = String(++this.#values);
     const values = Object.fromEntries(keys.map((key) => [key, value]));
-    const answer = await this.#client.call(node, { method: "POST", path: "/kv", body: values });
+    const answer = await this.#client.call(node, { method: "POST", path: "/api/v1/keys", body: values });
     this.#history.wrote({ kind: "put", set: group, values }, answer);
   }
 
   async #read(node: number, group: string, consistency: "linearizable" | "local"): Promise<void> {
-    const path = `/kv?prefix=${encodeURIComponent(`${group}/`)}&consistency=${consistency}`;
+    const path = `/api/v1/keys?prefix=${encodeURIComponent(`${group}/`)}&consistency=${consistency}`;
     const answer = await this.#client.call(node, { method: "GET", path });
     if (answer.outcome !== "ok") return;
     const { items } = answer.data as PageData;
@@ -60,7 +60,7 @@ export class MultiKeyWorkload implements Workload {
 
   async #readInTransaction(node: number, group: string): Promise<void> {
     const body = { then: keysOf(group).map((key) => ({ op: "get", key })) };
-    const answer = await this.#client.call(node, { method: "POST", path: "/txn", body });
+    const answer = await this.#client.call(node, { method: "POST", path: "/api/v1/transactions", body });
     if (answer.outcome !== "ok") return;
     const { results } = answer.data as { results: readonly (PageData["items"][number] | null)[] };
     const items = results.filter((item) => item !== null);

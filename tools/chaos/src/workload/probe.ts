@@ -49,7 +49,7 @@ export class ProbeWorkload implements Workload {
 
   async #write(node: number): Promise<void> {
     const body = { [`${this.#parts.prefix}key`]: String(this.#steps) };
-    const { outcome, data } = await this.#client.call(node, { method: "POST", path: "/kv", body });
+    const { outcome, data } = await this.#client.call(node, { method: "POST", path: "/api/v1/keys", body });
     if (outcome !== "ok") return;
     const atMs = performance.now();
     this.#writes.push({ atMs, logId: (data as { logId: number }).logId });
@@ -65,8 +65,11 @@ export class ProbeWorkload implements Workload {
     const ready = await this.#readiness(node);
     // "Not found" is an answer as well.
     const key = repeated ?? `${prefix}${chance.is(0.8) ? "key" : "missing"}`;
-    const query = `k=${encodeURIComponent(key)}${maxStaleMs === undefined ? "" : `&maxStaleMs=${maxStaleMs}`}`;
-    const answer = await this.#client.call(node, { method: "GET", path: `/kv?consistency=local&${query}` });
+    const query = `consistency=local${maxStaleMs === undefined ? "" : `&maxStaleMs=${maxStaleMs}`}`;
+    const answer = await this.#client.call(node, {
+      method: "GET",
+      path: `/api/v1/values/${encodeURIComponent(key)}?${query}`,
+    });
     const result = await this.#result(node, answer, maxStaleMs);
     const isBehind = answer.code === "DISTER_ERR_BEHIND";
     // On an overloaded machine, a node can change between ready and stale with every request. It may then refuse to say that a
@@ -84,7 +87,7 @@ export class ProbeWorkload implements Workload {
    * @returns the time until which that state is certainly not stale; minus infinity if the read failed.
    */
   async #confirmState(node: number, key: string): Promise<number> {
-    const path = `/kv?consistency=linearizable&k=${encodeURIComponent(key)}`;
+    const path = `/api/v1/values/${encodeURIComponent(key)}?consistency=linearizable`;
     const answer = await this.#client.call(node, { method: "GET", path });
     return answer.outcome === "ok" || isAbsent(answer) ? answer.startMs + AGE_MS_MAX : Number.NEGATIVE_INFINITY;
   }

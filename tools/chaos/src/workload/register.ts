@@ -30,20 +30,22 @@ export class RegisterWorkload implements Workload {
     const draw = chance.integer(1, 100);
     if (draw <= 50) return this.#read(node, key);
     if (draw <= 58) {
-      const answer = await this.#client.call(node, { method: "DELETE", path: "/kv", body: [key] });
+      const answer = await this.#client.call(node, { method: "DELETE", path: `/api/v1/keys/${key}` });
       return this.#history.wrote({ kind: "delete", key }, answer);
     }
     const value = String(++this.#values);
-    const answer = await this.#client.call(node, {
-      method: chance.is(0.5) ? "POST" : "PUT",
-      path: "/kv",
-      body: { [key]: value },
-    });
+    // The body of a PUT is the value itself, and the JSON of a number is its text.
+    const answer = await this.#client.call(
+      node,
+      chance.is(0.5)
+        ? { method: "POST", path: "/api/v1/keys", body: { [key]: value } }
+        : { method: "PUT", path: `/api/v1/keys/${key}`, body: Number(value) },
+    );
     this.#history.wrote({ kind: "put", key, value }, answer);
   }
 
   async #read(node: number, key: string): Promise<void> {
-    const answer = await this.#client.call(node, { method: "GET", path: `/kv?k=${encodeURIComponent(key)}` });
+    const answer = await this.#client.call(node, { method: "GET", path: `/api/v1/values/${encodeURIComponent(key)}` });
     if (answer.outcome === "ok") this.#history.read({ kind: "get", key }, answer, answer.data as string);
     else if (isAbsent(answer)) this.#history.read({ kind: "get", key }, answer, null);
   }

@@ -43,7 +43,7 @@ export class SdkCalls {
       const { code, details } = error;
       // An invalid request is a bug of this tool, not a finding.
       invariant(code !== "DISTER_ERR_INVALID" && code !== "DISTER_ERR_BODY", `${this.#name}: ${error.message}`);
-      const outcome = outcomeOf({ kind: "reply", status: 0, result: 0, code });
+      const outcome = outcomeOf({ kind: "reply", status: 0, isFromApi: true, code });
       if (error.effect === "decided") this.#tally.count(this.#name, "ok", false);
       else {
         this.#tally.count(this.#name, outcome, false);

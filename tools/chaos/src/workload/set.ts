@@ -21,7 +21,7 @@ export class SetWorkload implements Workload {
     this.#added.set(key, "unknown");
     const { outcome } = await this.#client.call(this.#client.anyNode(), {
       method: "POST",
-      path: "/kv",
+      path: "/api/v1/keys",
       body: { [key]: key },
     });
     this.#added.set(key, outcome);

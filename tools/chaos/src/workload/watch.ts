@@ -88,12 +88,15 @@ export class WatchWorkload implements Workload {
     const number = String(++this.#writes);
     const values = keys.map((key) => [key, number] as const);
     const requestId = `${this.#parts.prefix}${number}`;
-    return { call: { method: "POST", path: "/kv", body: Object.fromEntries(values), requestId }, values };
+    return { call: { method: "POST", path: "/api/v1/keys", body: Object.fromEntries(values), requestId }, values };
   }
 
   #deletionOf(key: string): Write {
     const requestId = `${this.#parts.prefix}${++this.#writes}`;
-    return { call: { method: "DELETE", path: "/kv", body: [key], requestId }, values: [[key, null]] };
+    return {
+      call: { method: "POST", path: "/api/v1/batch/delete-keys", body: [key], requestId },
+      values: [[key, null]],
+    };
   }
 
   async #send({ call, values }: Write): Promise<"known" | "unknown" | "refused"> {

@@ -78,7 +78,7 @@ export class Client {
 
   async #page(node: number, query: string): Promise<PageData> {
     for (let tries = 0; tries < FINAL_TRIES; tries++) {
-      const { outcome, data } = await this.#parts.api.call(node, { method: "GET", path: `/kv?${query}` });
+      const { outcome, data } = await this.#parts.api.call(node, { method: "GET", path: `/api/v1/keys?${query}` });
       if (outcome === "ok") return data as PageData;
     }
     throw new Error(`node ${node + 1} of a healed cluster does not respond to a read`);

@@ -29,7 +29,7 @@ function dister(token: string, ...args: string[]): { status: number | null; out:
   return { status, out: stdout.trim() };
 }
 const statusWith = async (token: string) =>
-  (await api(cluster.url(0), "GET", "/token", undefined, { authorization: `Bearer ${token}` })).status;
+  (await api(cluster.url(0), "GET", "/api/v1/tokens", undefined, { authorization: `Bearer ${token}` })).status;
 
 beforeAll(async () => {
   await writeCertificate(directory, "node");
@@ -53,7 +53,7 @@ it("a team writes only its own keys, and the audit files have both attempts", as
   expect(["shop/a", "bank/a"].map((name) => dister(shop, "kv", "put", name, "value").status)).toEqual([0, 9]);
   const text = (name: string): string => readFileSync(join(directory, `${name}.1.log`), "utf8");
   await until(async () => text("refused").includes('"names":["bank/a"],"outcome":"DISTER_ERR_DENIED"'));
-  expect(text("audit")).toContain('"address":"127.0.0.1","call":"POST /kv","names":["shop/a"],"outcome":"ok"');
+  expect(text("audit")).toContain('"address":"127.0.0.1","call":"POST /api/v1/keys","names":["shop/a"],"outcome":"ok"');
   expect(["audit", "refused", "disterd"].map(text).join()).not.toContain("dister_");
 });
 
@@ -83,7 +83,7 @@ it("tokens survive kill -9, and a reset of the stopped node adds one with all ri
   const fresh = (await cluster.offline(0, "token-reset")).stdout.trim();
   cluster.run(0);
   await until(async () => (await statusWith(fresh)) === 200);
-  expect([await statusWith(root), (await api(cluster.url(0), "GET", "/kv")).status]).toEqual([200, 401]);
+  expect([await statusWith(root), (await api(cluster.url(0), "GET", "/api/v1/keys")).status]).toEqual([200, 401]);
   expect(dister(fresh, "token", "rm", root.split("_")[1]!).status).toBe(0);
   expect(await statusWith(root)).toBe(401);
 });

@@ -1,4 +1,4 @@
-// The table of a service, `/balance`, the client's balancer, and DNS agree on which instances get requests.
+// The table of a service, balancing, the client's balancer, and DNS agree on which instances get requests.
 import { Resolver } from "node:dns/promises";
 import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,6 +1,6 @@
 import { until } from "@dister/testing/internal";
 import type { NodeView } from "@dister/types/internal";
-import { api, type DaemonCluster } from "../../../../apps/daemon/test/daemons.ts";
+import { api, type DaemonCluster, itemsOf } from "../../../../apps/daemon/test/daemons.ts";
 import { DISTER, start } from "../programs.ts";
 
 /** Types `dister` commands at the nodes of a cluster, as a person would. Nodes are named by their numbers. */
@@ -47,8 +47,7 @@ export class Operator {
 
   /** The members as the API of a node lists them. None while the node has no answer. */
   async members(node: number): Promise<NodeView[]> {
-    const { status, data } = await api(this.#cluster.url(node), "GET", "/node");
-    return status === 200 ? (data as NodeView[]) : [];
+    return itemsOf(await api(this.#cluster.url(node), "GET", "/api/v1/members"));
   }
 
   /** Waits until a node sees exactly these voters and these members without a vote. Returns the leader. */

@@ -68,8 +68,12 @@ async function reset(node: RunningNode, data: string): Promise<void> {
 
 async function register({ url }: RunningNode, service: object): Promise<void> {
   const headers = { "content-type": "application/json" };
-  const reply = await fetch(`${url}/service`, { method: "POST", headers, body: JSON.stringify([service]) });
-  expect(await reply.json()).toMatchObject({ result: 1 });
+  const reply = await fetch(`${url}/api/v1/services?replace=true`, {
+    method: "POST",
+    headers,
+    body: JSON.stringify([service]),
+  });
+  expect(reply.status, await reply.text()).toBe(200);
 }
 
 it("alone: a server with misspelled Peers joins after their correction and `node reset`", async () => {
@@ -174,8 +178,8 @@ it.each([
     await register(first, { name: "web", type, instances: [{ ...target, intervalMs: 100, fall: 1 }] });
     await expectMended(first);
     const resultAtSecond = async () => {
-      const { data } = JSON.parse(await (await fetch(`${first.url}/service/checks?name=web`)).text());
-      const observer = data?.instances[0].observers[0];
+      const { instances } = JSON.parse(await (await fetch(`${first.url}/api/v1/services/web/checks`)).text());
+      const observer = instances?.[0].observers[0];
       return observer?.node === second.id && observer.checks > 5 ? observer.state : undefined;
     };
 

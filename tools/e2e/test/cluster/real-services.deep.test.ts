@@ -9,7 +9,7 @@ import { LOGIN, mariadb, nginx } from "../../../../packages/health/test/real/rec
 import { Operator } from "./operator.ts";
 
 const CHECK = { intervalMs: 500, fall: 2, timeoutMs: 500 };
-const BOUND_MS = CHECK.interval * CHECK.fall + CHECK.timeout;
+const BOUND_MS = CHECK.intervalMs * CHECK.fall + CHECK.timeoutMs;
 /** For a busy machine, where processes wait for a CPU. */
 const MARGIN_MS = 3_000;
 /** A node publishes at most one change of an instance in this time: `Checks.dampingMs`. */
@@ -33,8 +33,8 @@ test.skipIf(isMissing)("MariaDB and nginx are registered, killed, drained, and r
   const big = await start(nginx);
   const small = await start(nginx);
 
-  const instancesAt = async (node: number, name: string): Promise<ServiceView["node"]> =>
-    JSON.parse((await operator.get(node, `/service?name=${name}`)).body).data.node;
+  const instancesAt = async (node: number, name: string): Promise<ServiceView["instances"]> =>
+    JSON.parse((await operator.get(node, `/api/v1/services/${name}`)).body).instances;
   const becomes = async (name: string, states: string): Promise<void> => {
     for (const node of cluster.running) {
       const statesAt = async () => (await instancesAt(node, name)).map(({ id, state }) => `${id} ${state}`).join(", ");
@@ -80,9 +80,9 @@ test.skipIf(isMissing)("MariaDB and nginx are registered, killed, drained, and r
   const killedMs = Date.now();
   await becomes("shop-db", "db-1 critical");
   expect((await sinceMs()) - killedMs).toBeLessThanOrEqual(BOUND_MS + MARGIN_MS);
-  const refused = await operator.get(2, "/balance?name=shop-db");
+  const refused = await operator.get(2, "/api/v1/services/shop-db/balance");
   expect(refused.status).toBe(503);
-  expect(JSON.parse(refused.body).message).toBe("service 'shop-db' has no eligible instance: 1 critical");
+  expect(JSON.parse(refused.body).detail).toBe("service 'shop-db' has no eligible instance: 1 critical");
   expect(await explain("shop-db")).toMatchObject([{ id: "db-1", summary: "excluded: critical" }]);
   const checks = () => operator.data<ServiceChecks>(0, "service", "checks", "shop-db");
   await expect.poll(async () => (await checks()).instances[0]!.observers[0]?.output).toBe("connect ECONNREFUSED");
@@ -104,7 +104,7 @@ test.skipIf(isMissing)("MariaDB and nginx are registered, killed, drained, and r
   await big.kill();
   await becomes("shop-web", "web-1 critical, web-2 passing");
   for (let count = 0; count < 20; count++) {
-    expect(JSON.parse((await operator.get(2, "/balance?name=shop-web")).body).data.id).toBe("web-2");
+    expect(JSON.parse((await operator.get(2, "/api/v1/services/shop-web/balance")).body).id).toBe("web-2");
   }
   expect((await operator.type(0, "service", "drain", "shop-web", "web-2")).output).toBe(
     "web-2 of shop-web is draining (acknowledged by 3 of 3 nodes and callers)",
@@ -121,7 +121,8 @@ test.skipIf(isMissing)("MariaDB and nginx are registered, killed, drained, and r
 
   // No reply and no log contains the password.
   for (const node of cluster.running) {
-    for (const path of ["/service", "/service?format=prometheus-sd", "/metrics"]) await operator.get(node, path);
+    for (const path of ["/service", "/api/v1/services", "/api/v1/prometheus/targets", "/metrics"])
+      await operator.get(node, path);
   }
   const ends = await Promise.all(cluster.running.map((node) => cluster.kill(node, "SIGTERM")));
   expect(ends.map(({ code }) => code)).toEqual([0, 0, 0]);

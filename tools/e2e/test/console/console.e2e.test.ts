@@ -124,7 +124,7 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     }));
     await services.replace({ name: "blog", instances: instances.map((one) => ({ ...one, installed: true })) });
     onTestFinished(async () => void (await services.remove("blog")));
-    await services.report(["vm1", "vm2"].map((id) => ({ name: "blog", id })));
+    for (const id of ["vm1", "vm2"]) await services.report({ name: "blog", id });
     const report = (lease: number, processes: object[], problems: object[] = []) =>
       kv.setJson(instanceReportKey("blog", lease), { ...IDLE_REPORT, processes, problems }, { lease });
     const startedAt = new Date(Date.now() - 5_400_000).toISOString();
@@ -343,7 +343,7 @@ describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
     const instance = (id: string) => ({ id, host: "127.0.0.1", port: 81, weight: 7, tags: ["eu"] });
     const checks = [{ id: "alive", type: "ttl", ttlMs: 3_600_000 }] as const;
     const names = [...numbers.slice(0, 20).map((n) => `a${n}`), "zulu"];
-    const report = (name: string, status: 0 | 1, output = "") =>
+    const report = (name: string, status: "passing" | "critical", output = "") =>
       client.services.report({ name, id: "one", check: "alive", status, output });
     for (const name of names) {
       const spare = name === "zulu" ? [] : [{ ...instance("two"), checks: [] }];
@@ -352,7 +352,7 @@ describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
         lastResort: false,
         instances: [{ ...instance("one"), checks }, ...spare],
       });
-      await report(name, 0);
+      await report(name, "critical");
     }
     await open(cluster.url(0), "#/");
     await see("9 more problems");
@@ -362,9 +362,9 @@ describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
     await page.reload();
     await follow("zulu is down");
     await see("Down: no instance is available to callers");
-    await report("zulu", 1);
+    await report("zulu", "passing");
     await see("1 of 1 instance in use");
-    await report("zulu", 0, `${"the database refuses connections ".repeat(5)}END`);
+    await report("zulu", "critical", `${"the database refuses connections ".repeat(5)}END`);
     const row = page.getByLabel("Instances").getByRole("row", { name: /one critical 127.0.0.1:81 7 eu .*END/ });
     const cell = row.getByRole("cell").last();
     expect(

@@ -279,9 +279,16 @@ async function publish(parts: typeof BASE, mark: string): Promise<boolean> {
   const instances = [
     { id: "vm1", ...fields, meta, lease: lease.id, checks: [{ id: "processes", type: "ttl", ttlMs: 3_600_000 }] },
   ];
-  const { status } = await api(url, "POST", "/service", [{ name: "shop", instances }], headers);
-  const reported = await api(url, "POST", "/service/report", [{ name: "shop", id: "vm1", status: 1, output }], headers);
-  expect([200, 400]).toEqual(expect.arrayContaining([status, reported.status]));
+  const { status } = await api(url, "POST", "/api/v1/services?replace=true", [{ name: "shop", instances }], headers);
+  const reported = await api(
+    url,
+    "POST",
+    "/api/v1/services/shop/instances/vm1/report",
+    { status: "passing", output },
+    headers,
+  );
+  expect([200, 400]).toContain(status);
+  expect([204, 400]).toContain(reported.status);
   return status === 200;
 }
 
@@ -338,8 +345,16 @@ test.each(["-Kx", "$(id)", "`id`", "a;b", "a&b", "*", "{a,b}", "a'b"])(
       { host: "127.0.0.1", checks: [{ type: "tcp", host, port: 1 }] },
     ];
     for (const instance of instances) {
-      const reply = await api(url, "POST", "/service", [{ name: "shop", type: "web", instances: [instance] }], headers);
-      expect(reply.message).toMatch(/expected .*a host/);
+      const reply = await api(
+        url,
+        "POST",
+        "/api/v1/services?replace=true",
+        [{ name: "shop", type: "http", instances: [instance] }],
+        headers,
+      );
+      expect(reply.detail).toMatch(/expected .*a host/);
+      const original = await api(url, "POST", "/service", [{ name: "shop", type: "web", node: [instance] }], headers);
+      expect(original).toMatchObject({ message: expect.stringMatching(/expected .*a host/) });
     }
     for (const [path, body] of [
       ["agent/service/register", { Name: "shop", Address: host }],

@@ -107,7 +107,13 @@ test("no error of the library or of a server repeats a value", async () => {
   for (const [method, target, body] of [
     ["POST", `${url}/kv`, `{"tmp/env":${PLAIN}}`],
     ["POST", `${url}/kv`, `{"tmp/env":"db=${PLAIN}\\ud800"}`],
-    ["POST", `${url}/txn`, `{"then":[{"op":"put","key":"tmp/env","value":"db=${PLAIN}","encoding":"base64"}]}`],
+    ["POST", `${url}/api/v1/keys`, `{"tmp/env":${PLAIN}}`],
+    ["POST", `${url}/api/v1/keys`, `{"tmp/env":"db=${PLAIN}\\ud800"}`],
+    [
+      "POST",
+      `${url}/api/v1/transactions`,
+      `{"then":[{"op":"put","key":"tmp/env","value":"db=${PLAIN}","encoding":"base64"}]}`,
+    ],
     ["PUT", `${stage.env.CONSUL}/v1/txn`, `[{"KV":{"Verb":"set","Key":"tmp/env","Value":"db=${PLAIN}"}}]`],
   ] as const) {
     const response = await fetch(target, {

@@ -19,9 +19,9 @@ function run(line: string, cwd: string, input = "") {
   return child.ended;
 }
 
-const INSTANCE = '"node":[{"host":"127.0.0.1","port":1}]';
+const INSTANCE = '"instances":[{"host":"127.0.0.1","port":1}]';
 const SERVICE_MISTAKES = [
-  [`{"name":"s","type":"tcp",${INSTANCE},\n${INSTANCE}}`, /"node" is set twice, in lines 1 and 2/],
+  [`{"name":"s","type":"tcp",${INSTANCE},\n${INSTANCE}}`, /"instances" is set twice, in lines 1 and 2/],
   [`{"name":"s","type":"tcp",${INSTANCE},"colour":1}`, /colour/],
   [`{"name":"s","type":"tcp",${INSTANCE}}\n{"name":"t"}`, /line 2/],
 ] as const;
@@ -45,7 +45,10 @@ const FORMATS: Readonly<Record<string, readonly (readonly [content: string, erro
   "disterd --SecretFile f": [["\n", /a file with 1 to 8 lines/]],
   "disterd --AgentTokenFile f": [["one\ntwo\n", /a file with one token/]],
   "dister service add f": SERVICE_MISTAKES,
-  "dister addservice f": SERVICE_MISTAKES,
+  "dister addservice f": SERVICE_MISTAKES.map(
+    ([content, reason]) =>
+      [content.replaceAll('"instances"', '"node"'), new RegExp(reason.source.replace("instances", "node"))] as const,
+  ),
   "dister service import f": CONSUL_MISTAKES,
   "dister txn f": [
     ['{"then":[],\n"then":[]}', /"then" is set twice, in lines 1 and 2/],

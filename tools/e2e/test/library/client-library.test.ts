@@ -178,7 +178,7 @@ it("a tag with commas and spaces is one tag for the policy first, for filters, a
   const first = async (...order: string[]) => (await client.balance("tagged", { policy: "first", prefer: order })).tags;
   expect(await first("a", " b")).toEqual(["a"]);
   for (const tag of tags) expect(await first(tag)).toEqual([tag]);
-  const targets = await fetch(`${url}/service?name=tagged&format=prometheus-sd&tag=a,%20b`);
+  const targets = await fetch(`${url}/api/v1/prometheus/targets?name=tagged&tags=a%252C%20b`);
   expect(await targets.json()).toMatchObject([{ labels: { __meta_dister_tags: ",a%2C b," } }]);
 });
 
@@ -196,7 +196,7 @@ it("the settings of a service outlive its last instance, until it is removed by 
   await services.removeInstances({ name, id: "a" });
   const empty = await services.get(name);
   expect(empty).toEqual({ name, type: "tcp", slowStartMs: 1_000, instances: [] });
-  expect((await fetch(`${nodes[0]!.url}/balance?name=${name}`)).status).toBe(503);
+  expect((await fetch(`${nodes[0]!.url}/api/v1/services/${name}/balance`)).status).toBe(503);
   await services.replace(empty!);
   await services.register({ name, type: "ttl", instances });
   expect(await services.get(name)).toMatchObject({ type: "ttl", slowStartMs: 1_000, instances });
@@ -207,7 +207,7 @@ it("the settings of a service outlive its last instance, until it is removed by 
 it("the signal of a lock aborts when another program releases it, long before the next renewal", async () => {
   const lock = await connect({ urls: nodes[0]!.url }).lock("taken", { ttlMs: 3_600_000 });
   const aborted = once(lock.signal, "abort");
-  await request(nodes[1]!, "DELETE", "/lock", [{ name: "taken", lease: lock.id }]);
+  await request(nodes[1]!, "DELETE", `/api/v1/locks/taken?lease=${lock.id}`);
   await aborted;
 });
 

@@ -24,7 +24,7 @@ afterAll(async () => {
 
 const TTL = { type: "ttl", ttlMs: 600_000 };
 const register = (name: string, more: object) =>
-  request(follower, "POST", "/service/instance", [
+  request(follower, "POST", "/api/v1/services", [
     { name, instances: [{ id: "a", host: "127.0.0.1", intervalMs: 100, fall: 1, ...more }] },
   ]);
 const stateOf = async (name: string) => (await client.services.get(name))?.instances[0]?.state;
@@ -41,7 +41,7 @@ it("an instance has the worst result of its checks, each from its own observer",
   await becomes(name, "passing");
   await backend.close();
   await becomes(name, "critical");
-  expect((await request(follower, "GET", "/service/checks?name=worst")).body.data).toMatchObject({
+  expect((await request(follower, "GET", "/api/v1/services/worst/checks")).body).toMatchObject({
     instances: [
       {
         checks: [
@@ -53,13 +53,13 @@ it("an instance has the worst result of its checks, each from its own observer",
   });
 
   await register(name, { checks: [] });
-  expect(await client.balance(name)).toMatchObject({ state: "passing", status: 1 });
+  expect(await client.balance(name)).toMatchObject({ state: "passing", inUse: true });
 });
 
 it("a report names its check if there are several, and one failure decides", async () => {
-  const report = { name: "named", id: "a", status: 0 } as const;
+  const report = { name: "named", id: "a", status: "critical" } as const;
   await register("named", { checks: [TTL, TTL] });
-  await expect(client.services.report(report)).rejects.toThrow("invalid 0.check: got nothing, expected one of 1, 2");
+  await expect(client.services.report(report)).rejects.toThrow("invalid check: got nothing, expected one of 1, 2");
   await client.services.report({ ...report, check: "2" });
   await becomes("named", "critical");
   expect(await resultsOf("named")).toMatchObject([{ state: "unknown" }, { state: "critical" }]);
@@ -72,12 +72,16 @@ it.each([
   ["checks.1.id", { checks: [TTL, { ...TTL, id: "1" }] }],
   ["0.checks", { checks: Array(9).fill(TTL) }],
   ["0.checks", { checks: '[{"pass":"hunter2"}]' }],
-  ["node.0.pass", { pass: "hunter2", checks: [] }],
+  ["instances.0.pass", { pass: "hunter2", checks: [] }],
   ["checks.0.headers", { checks: [{ type: "http", url: "http://a.invalid", headers: "hunter2" }] }],
 ])("a registration with an invalid %s is rejected without showing secrets", async (field, more) => {
   const { status, body } = await register("invalid", more);
-  expect([status, body.message]).toEqual([400, expect.stringContaining(field)]);
-  expect(body.message).not.toContain("hunter2");
+  expect([status, body.detail]).toEqual([400, expect.stringContaining(field)]);
+  const original = await request(follower, "POST", "/service", [
+    { name: "invalid", node: [{ id: "a", host: "127.0.0.1", ...more }] },
+  ]);
+  expect(original.status).toBe(400);
+  expect(JSON.stringify([body, original.body])).not.toContain("hunter2");
 });
 
 it("secrets of checks remain on the members, and stars keep them only for the same target", async () => {
@@ -92,30 +96,33 @@ it("secrets of checks remain on the members, and stars keep them only for the sa
   const stars = checks(REDACTED, REDACTED);
   expect((await register("secret", { port: 1, checks: stars })).status).toBe(200);
   expect(follower.state.service("secret")!.instances[0]!.checks).toEqual(checks("hunter2", "key: hunter2"));
-  expect((await register("secret", { port: 2, checks: stars })).body.message).toContain("check 1, pass");
+  expect((await register("secret", { port: 2, checks: stars })).body.detail).toContain("check 1, pass");
 
-  const watch = "/watch?service=secret&wait=0&from=0&previous=1";
+  const watch = "/api/v1/watch/changes?service=secret&waitMs=0&from=0&previous=true";
   const paths = [
     "/service",
-    "/service?format=prometheus-sd",
-    "/service/checks?name=secret",
+    "/service?name=secret",
+    "/api/v1/services/secret",
+    "/api/v1/services",
+    "/api/v1/prometheus/targets",
+    "/api/v1/services/secret/checks",
     watch,
-    `${watch}&records=1`,
+    `${watch}&records=true`,
   ];
   const urls = paths.flatMap((path) => [follower.url + path, clientNode.url + path]);
-  for (const url of [...urls, `${follower.url}/cluster/snapshot`]) {
+  for (const url of [...urls, `${follower.url}/api/v1/cluster/snapshot`]) {
     const response = await fetch(url);
     expect([url, response.status, await response.text()]).toEqual([url, 200, expect.not.stringContaining("hunter2")]);
   }
   const { body } = await request<{ events: object[] }>(clientNode, "GET", watch);
-  expect(body.data.events[2]).toMatchObject({ instance: { checks: stars }, previous: { checks: stars } });
+  expect(body.events[2]).toMatchObject({ instance: { checks: stars }, previous: { checks: stars } });
   expect(inspect(lines.all, { depth: null, maxArrayLength: null })).not.toContain("hunter2");
 });
 
 it("a reported warning keeps an instance in use, and is not a status change", async () => {
   const name = "warned";
   await register(name, { checks: [TTL, TTL] });
-  await client.services.report(["1", "2"].map((check) => ({ name, id: "a", check })));
+  for (const check of ["1", "2"]) await client.services.report({ name, id: "a", check });
   await becomes(name, "passing");
   const before = await client.balance(name);
   await client.services.report({ name, id: "a", check: "2", status: "warning" });

@@ -117,14 +117,14 @@ test.each(sampleOf([1, 2, 3]))(
       const service = state.service(NAME);
       if (service === undefined || service.instances.length === 0) continue;
       for (const [at, { policy, ...filters }] of SELECTIONS.entries()) {
-        const atNode = balancers.of(service, { policy: policy === "weighted" ? "priority" : policy, ...filters });
+        const atNode = balancers.of(service, { policy, ...filters });
         const expected = sweep((key) => atNode.pick(key));
         const got = sweep((key) => local[at]!.pick(key));
         if (policy !== "round-robin" || expected.length !== PICKS) expect(got, `step ${step}, ${at}`).toBe(expected);
         // Each process has its own turns.
         else for (const id of IDS) expect(Math.abs(got.split(id).length - expected.split(id).length)).toBeLessThan(3);
       }
-      const { candidates } = balancers.of(service, { policy: "priority" }).explain();
+      const { candidates } = balancers.of(service, { policy: "weighted" }).explain();
       for (const { summary, candidate, excluded } of candidates)
         summaries.add(excluded === null && candidate.instance.health === "unreachable" ? "last resort" : summary);
     }
@@ -168,7 +168,7 @@ test.each([true, false])(
     await apply({ type: "leaseEnd", leases: [lease], isExpiry });
     expect(sweep(() => balancer.pick())).toBe(isExpiry ? "a".repeat(PICKS) : "no service named 'orders'");
     if (!isExpiry) return expect(state.service(NAME)).toBeUndefined();
-    expect(balancers.of(state.service(NAME)!, { policy: "priority" }).pick().id).toBe("a");
+    expect(balancers.of(state.service(NAME)!, { policy: "weighted" }).pick().id).toBe("a");
     const late = new FakeService();
     await late.publish(...serviceEvents(state.service(NAME)!, 1, QUERY));
     expect((await late.connect().balancer(NAME)).pick()).toMatchObject({ id: "a", lastResort: true });

@@ -29,7 +29,7 @@ type Events = AsyncGenerator<WatchEvent, void>;
 /** Ways to follow a prefix. Each reads from its connection only as fast as its consumer takes the events. */
 const SUBSCRIBERS: Record<string, (url: string, prefix: string) => Events> = {
   async *"server-sent events"(url, prefix) {
-    const response = await fetch(`${url}/watch?prefix=${prefix}`);
+    const response = await fetch(`${url}/api/v1/watch?prefix=${prefix}`);
     let text = "";
     for await (const chunk of response.body!.pipeThrough(new TextDecoderStream())) {
       const events = (text + chunk).split("\n\n");
@@ -38,7 +38,7 @@ const SUBSCRIBERS: Record<string, (url: string, prefix: string) => Events> = {
     }
   },
   async *"a WebSocket"(url, prefix) {
-    const socket = new WebSocket(`${url}/ws`);
+    const socket = new WebSocket(`${url}/api/v1/ws`);
     onTestFinished(() => socket.terminate());
     await once(socket, "open");
     socket.send(JSON.stringify({ id: 1, op: "watch.follow", query: { prefix } }));
@@ -57,8 +57,8 @@ const LARGE_CHARS = 500_000;
 let prefixCount = 0;
 
 async function put(key: string, value: string): Promise<number> {
-  const response = await fetch(`${member.url}/kv/${key}`, { method: "PUT", body: value });
-  return ((await response.json()) as { data: { logId: number } }).data.logId;
+  const response = await fetch(`${member.url}/api/v1/keys/${key}`, { method: "PUT", body: value });
+  return ((await response.json()) as { logId: number }).logId;
 }
 
 /** Waits until a node has a number of open requests besides this one. */
@@ -116,7 +116,7 @@ describe.each([
       const writeOthers = async (): Promise<void> => {
         const pairs = Object.fromEntries(Array.from({ length: 500 }, (_, at) => [`other/${at}`, ""]));
         for (let count = 0; count <= LIMITS.changesRetainedMax; count += 500)
-          await request(member, "POST", "/kv", pairs);
+          await request(member, "POST", "/api/v1/keys", pairs);
       };
       // More than the buffers of a connection hold.
       const keys = Array.from({ length: 30 }, (_, at) => `${prefix}${at + 10}`);
@@ -140,15 +140,18 @@ describe.each([
     },
   );
 
-  it.each(["/kv?k=KEY", "/kv?k=KEY&meta=1", "/kv?prefix=KEY", "/kv/KEY?", "/kv/KEY?meta=1"])(
-    "a value is not encoded for each long poll of %s",
-    async (path) => {
-      const key = `${++prefixCount}-polled`;
-      const poll = `${path.replace("KEY", key)}&index=${await put(key, "")}`;
-      const readers = Array.from({ length: WATCHERS }, async () => (await request({ url: url() }, "GET", poll)).body);
-      await untilOpen(url(), WATCHERS);
-      // A client node sends a request for the first, and then one for all others.
-      expect(await encodingsOf(key, readers)).toBeLessThanOrEqual(nodeCount === 1 ? 1 : 4);
-    },
-  );
+  it.each([
+    "/api/v1/values/-?key=KEY",
+    "/api/v1/keys/-?key=KEY",
+    "/api/v1/keys?prefix=KEY",
+    "/api/v1/values/KEY?",
+    "/api/v1/keys/KEY?",
+  ])("a value is not encoded for each long poll of %s", async (path) => {
+    const key = `${++prefixCount}-polled`;
+    const poll = `${path.replace("KEY", key)}&from=${await put(key, "")}`;
+    const readers = Array.from({ length: WATCHERS }, async () => (await request({ url: url() }, "GET", poll)).body);
+    await untilOpen(url(), WATCHERS);
+    // A client node sends a request for the first, and then one for all others.
+    expect(await encodingsOf(key, readers)).toBeLessThanOrEqual(nodeCount === 1 ? 1 : 4);
+  });
 });

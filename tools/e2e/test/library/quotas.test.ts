@@ -29,12 +29,15 @@ it("a write beyond a quota is refused once with its owner, use, and limit, which
 });
 
 it("a transaction that only reads has no log entry and retains nothing", async () => {
-  await asRoot("POST", "/kv", { read: "v" });
+  await asRoot("POST", "/api/v1/keys", { read: "v" });
   const token = await tokenWith(["kv:read"], { name: "reader" });
   const { index } = cluster.state.applied();
   const txn = { compare: [{ key: "read", value: "other" }], else: [{ op: "get", key: "read" }] };
-  const { body } = await request(follower, "POST", "/txn", txn, { ...bearer(token), "idempotency-key": "r1" });
-  expect(body.data).toMatchObject({ succeeded: false, changed: 0, results: [{ value: "v" }] });
+  const { body } = await request(follower, "POST", "/api/v1/transactions", txn, {
+    ...bearer(token),
+    "idempotency-key": "r1",
+  });
+  expect(body).toMatchObject({ succeeded: false, changed: 0, results: [{ value: "v" }] });
   expect([follower.state.applied().index, follower.state.owners().includes("reader")]).toEqual([index, false]);
 });
 
@@ -43,9 +46,12 @@ it("ending an owner shows first, then removes what its revoked token has left, a
   const bank = await tokenWith([...RULES], { name: "bank" });
   for (const [name, token] of Object.entries({ shop, bank })) {
     const post = (path: string, body: unknown) => request(follower, "POST", path, body, bearer(token));
-    await post("/kv", Object.fromEntries(Array.from({ length: 2_500 }, (_, at) => [`${1_000 + at}/${name}`, ""])));
-    await post("/lock", { name, ttlMs: 60_000 });
-    await post("/service", [{ name, type: "ttl", instances: [{ id: "a", host: "127.0.0.1", ttlMs: 60_000 }] }]);
+    await post(
+      "/api/v1/keys",
+      Object.fromEntries(Array.from({ length: 2_500 }, (_, at) => [`${1_000 + at}/${name}`, ""])),
+    );
+    await request(follower, "PUT", `/api/v1/locks/${name}`, { ttlMs: 60_000 }, bearer(token));
+    await post("/api/v1/services", [{ name, type: "ttl", instances: [{ id: "a", host: "127.0.0.1", ttlMs: 60_000 }] }]);
   }
   await admin.tokens.revoke([shop.id]);
   const ofShop = follower.state.usage("shop");
@@ -61,16 +67,16 @@ it("ending an owner shows first, then removes what its revoked token has left, a
   expect([shown.keys.first.length, follower.state.usage("shop")]).toEqual([20, ofShop]);
   expect(await admin.owners.remove({ name: "shop" })).toEqual(shown);
   expect([follower.state.owners().includes("shop"), follower.state.usage("bank")]).toEqual([false, ofBank]);
-  expect(cluster.audit.at(-1)).toMatchObject({ call: "DELETE /owner", names: ["shop"], outcome: "ok" });
+  expect(cluster.audit.at(-1)).toMatchObject({ call: "DELETE /api/v1/owners/{name}", names: ["shop"], outcome: "ok" });
   expect(await admin.owners.remove({ name: "shop" })).toMatchObject({ keys: { count: 0 }, leases: 0 });
 });
 
 it("callers without a token are an owner that can renew its leases", async () => {
   await admin.roles.set({ name: "anonymous", rules: ["kv:write"], quota: { leases: 1 } });
-  const create = () => request<{ id: number }>(follower, "POST", "/lease", { ttlMs: 60_000 });
+  const create = () => request<{ id: number }>(follower, "POST", "/api/v1/leases", { ttlMs: 60_000 });
   const first = await create();
   const second = await create();
-  expect([second.status, (await request(follower, "POST", "/lease/renew", [first.body.data.id])).status]).toEqual([
+  expect([second.status, (await request(follower, "POST", `/api/v1/leases/${first.body.id}/renew`)).status]).toEqual([
     429, 200,
   ]);
 });

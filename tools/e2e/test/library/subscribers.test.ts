@@ -8,11 +8,12 @@ const { cluster, nodes, client, asRoot, tokenWith } = await securedCluster();
 afterAll(() => cluster.close());
 const reader = await tokenWith(["service:read", "kv:read"]);
 
-const list = async (query: string) => (await asRoot<SubscriberList>("GET", `/follower?${query}`)).body.data.subscribers;
+const list = async (query: string) =>
+  (await asRoot<SubscriberList>("GET", `/api/v1/subscribers?${query}`)).body.subscribers;
 
-async function setMode(name: string, mode: string, wait: number) {
-  const path = `/service/mode?wait=${wait}&minWait=0`;
-  return (await asRoot<{ logId: number; propagation: Propagation }>("POST", path, [{ name, id: "a", mode }])).body.data;
+async function setMode(name: string, mode: string, waitMs: number) {
+  const path = `/api/v1/services/${name}/instances/a/mode?waitMs=${waitMs}&minWaitMs=0`;
+  return (await asRoot<{ logId: number; propagation: Propagation }>("PUT", path, { mode })).body;
 }
 
 it.each(["websocket", "http"] as const)("the library follows under its name, over %s", async (transport) => {
@@ -21,13 +22,15 @@ it.each(["websocket", "http"] as const)("the library follows under its name, ove
   const events = library.watch({ key });
   await events.next();
   await until(async () => (await library.subscribers({ key })).subscribers.length === 1);
-  expect(await list(`k=${key}`)).toMatchObject([{ name: "checkout", node: "node1", acknowledges: false }]);
+  expect(await list(`key=${key}`)).toMatchObject([{ name: "checkout", node: "node1", acknowledges: false }]);
   expect(() => connect({ name: "check out" })).toThrow("invalid name");
 });
 
 it.each(["websocket", "http"] as const)("a drain waits for the request of a fetch, over %s", async (transport) => {
   const name = `called-${transport}`;
-  await asRoot("POST", "/service", [{ name, instances: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] }]);
+  await asRoot("POST", "/api/v1/services?replace=true", [
+    { name, instances: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] },
+  ]);
   const library = connect({ urls: [client.url], token: reader.secret, name: "checkout", transport });
   const sent = Promise.withResolvers<void>();
   const response = Promise.withResolvers<Response>();

@@ -63,7 +63,7 @@ async function waitFor(condition: () => boolean | Promise<boolean>): Promise<voi
 async function start(node: number, ...flags: string[]): Promise<Child> {
   const child = launch("disterd", [...flagsOf(node), ...flags]);
   nodes.set(node, child);
-  await waitFor(async () => (await fetch(`${urlOf(node)}/health`, {}).catch(() => undefined))?.ok === true);
+  await waitFor(async () => (await fetch(`${urlOf(node)}/health/ready`, {}).catch(() => undefined))?.ok === true);
   return child;
 }
 

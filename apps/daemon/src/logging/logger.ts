@@ -2,7 +2,7 @@ import { write, writeSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
 import type { AuditRecord } from "@dister/server";
-import { DisterError, LIMITS, type LogFields, type Logger } from "@dister/types/internal";
+import { DisterError, LIMITS, type LogFields, type Logger, ROUTES } from "@dister/types/internal";
 import { type Logger as Pino, pino, stdSerializers, stdTimeFunctions } from "pino";
 import { isJournalStream } from "../process/journal-stream.ts";
 import { LogQueue, type Output } from "./log-queue.ts";
@@ -74,7 +74,9 @@ export async function openLogger({ directory, level, fields }: LoggerOptions): P
   // Each token name has its own limits, so that no caller can hide the lines of another. Writes are never limited.
   const admit = ({ isRefused, tokenName = "", outcome, call }: AuditRecord): LogFields | null => {
     if (isRefused) return limiter.admit(`${outcome} ${tokenName}`, performance.now());
-    return call.startsWith("GET ") ? readLimiter.admit(`${call} ${outcome} ${tokenName}`, performance.now()) : {};
+    // A certificate is a read although it takes a POST.
+    const isRead = call.startsWith("GET ") || call === ROUTES["certificate.issue"].route;
+    return isRead ? readLimiter.admit(`${call} ${outcome} ${tokenName}`, performance.now()) : {};
   };
   const audit = (given: AuditRecord): void => {
     const { wallMs, isRefused, ...record } = given;

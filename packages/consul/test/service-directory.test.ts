@@ -44,7 +44,7 @@ test.each([
   [{ service: { name: "a" }, check: { name: "c", service_id: "b", ...ttl } }, "invalid check.service_id"],
   [{ checks: [1, 2].map(() => ({ name: "c", service_id: "good", ...ttl })) }, "checks.1: Invalid check"],
   [{ check: ttl }, "invalid check.name"],
-  [{ name: "a", type: "tcp", instances: [{ port: "x" }] }, "node.0.port"],
+  [{ name: "a", type: "tcp", instances: [{ port: "x" }] }, "instances.0.port"],
   [{ name: "consul.checks", instances: [{ checks: [] }] }, "not reserved"],
   ["text", "expected an object"],
 ])("the service file %j defines nothing, and its error has the field", (bad, reason) => {

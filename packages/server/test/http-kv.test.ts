@@ -113,7 +113,7 @@ describe("POST /api/v1/keys and the reads of one key", () => {
     const { status, body } = await set(follower, pairs);
     expect([status, body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
     expect(body.detail).toMatch(message);
-    expect(body.detail.length).toBeLessThan(400);
+    expect(body.detail!.length).toBeLessThan(400);
   });
 });
 

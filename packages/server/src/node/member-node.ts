@@ -245,7 +245,7 @@ export class MemberNode {
 
       propose: (batch) => member.services.gateway.proposeForPeer(batch),
       "state.digests": () => state.digests(),
-      "lease.renewMany": (ids) => member.services.leases.renewAsLeader(ids),
+      "lease.renew": (ids) => member.services.leases.renewAsLeader(ids),
       "lease.left": (id) => member.services.leases.leftAsLeader(id),
 
       "health.votes": (request, from) => member.services.health.receiveVotes(from.id, request),

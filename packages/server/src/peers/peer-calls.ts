@@ -194,7 +194,7 @@ export const PEER_CALLS = Object.freeze({
   },
   /** Raises the state version, and replies with the version that is then active. */
   "cluster.upgrade": { from: "member", at: "leader", request: z.null(), reply: reply<number>(), timeoutMs: 5_000 },
-  "lease.renewMany": {
+  "lease.renew": {
     from: "member",
     at: "leader",
     // The barrier proves that any later leader starts its lease timers after this call, so no lease expires earlier than its

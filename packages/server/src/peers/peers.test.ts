@@ -70,8 +70,8 @@ class Member {
   );
 
   constructor() {
-    this.peers.serve<"lease.renewMany">({
-      "lease.renewMany": (_ids, from) => {
+    this.peers.serve<"lease.renew">({
+      "lease.renew": (_ids, from) => {
         this.events.push(`handled for ${from.id}`);
         return [];
       },
@@ -95,7 +95,7 @@ describe("a call at the leader", () => {
   ])("a call of A runs on the leader %s", async (leader, events) => {
     const member = new Member();
     member.raft.leader = leader;
-    expect(await member.peers.atLeader("lease.renewMany", [1])).toEqual([]);
+    expect(await member.peers.atLeader("lease.renew", [1])).toEqual([]);
     expect(member.events).toEqual(events);
   });
 
@@ -105,7 +105,7 @@ describe("a call at the leader", () => {
   ])("a member whose leader is %s rejects a call for the leader and does not forward it", async (leader, code) => {
     const member = new Member();
     member.raft.leader = leader;
-    const call = member.served.get("lease.renewMany")!(
+    const call = member.served.get("lease.renew")!(
       nodeInfo({ id: "B" }),
       Buffer.from("[1]"),
       new AbortController().signal,
@@ -120,7 +120,7 @@ describe("a call at the leader", () => {
   ])("a leader that %s during the read barrier does not run the handler", async (_name, change) => {
     const member = new Member();
     member.duringBarrier = () => Object.assign(member.raft, change);
-    await expect(member.peers.atLeader("lease.renewMany", [1])).rejects.toMatchObject({
+    await expect(member.peers.atLeader("lease.renew", [1])).rejects.toMatchObject({
       effect: "none",
       retryable: true,
     });

@@ -30,12 +30,12 @@ export function startMember(process: Process, { raft, transport, clock }: Member
     readBarrier: () => gateway.readBarrier(),
     hasOldRules: () => false,
   });
-  peers.serve<"propose" | "lease.renewMany">({
+  peers.serve<"propose" | "lease.renew">({
     propose: (batch) => {
       simulation.coverage.reached("write forwarded");
       return gateway.proposeForPeer(batch);
     },
-    "lease.renewMany": (ids) => leases.renewAsLeader(ids),
+    "lease.renew": (ids) => leases.renewAsLeader(ids),
   });
   leases.start();
   return { gateway, leases, authorizer };

@@ -129,7 +129,7 @@ export class AgentServer {
     await reads.ready("linearizable");
     const auth = await this.#authorize(request, from);
     const { lease, address } = this.#ownMachine(request, from);
-    await atAnyLeader(this.#parts, "lease.renewMany", [lease!]);
+    await atAnyLeader(this.#parts, "lease.renew", [lease!]);
     for (;;) {
       if (this.#isStopped) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
       const { version, checks } = agents.checksOf(id);

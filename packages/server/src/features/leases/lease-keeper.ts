@@ -117,7 +117,7 @@ export class LeaseKeeper {
    * cluster; no lease is renewed then. `DISTER_ERR_NO_LEADER`.
    */
   renew(ids: readonly LeaseId[]): Promise<readonly Lease[]> {
-    return atAnyLeader(this.#parts, "lease.renewMany", ids);
+    return atAnyLeader(this.#parts, "lease.renew", ids);
   }
 
   /** Renews leases on the leader, for the call `lease.renew`. A majority must already have confirmed that this node still leads. */

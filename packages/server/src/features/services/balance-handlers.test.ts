@@ -1,6 +1,6 @@
 import { ManualClock, SeededRng } from "@dister/testing";
 import type { Caller, Service, ServiceInstance } from "@dister/types/internal";
-import { BalanceManyQuerySchema } from "@dister/types/internal/schemas";
+import { OPERATIONS } from "@dister/types/internal/api";
 import { expect, it } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
@@ -36,7 +36,7 @@ class Bench {
     text: string,
     caller?: Partial<Caller>,
   ): Promise<unknown> {
-    const query = BalanceManyQuerySchema.parse(Object.fromEntries(new URLSearchParams(`name=db&${text}`)));
+    const query = OPERATIONS[operation].query.parse(Object.fromEntries(new URLSearchParams(`name=db&${text}`)));
     const handler = this.#handlers[operation];
     const call = { accept: () => undefined, auth: { caller } } as unknown as Call;
     return await handler({ query, body: undefined }, call);

@@ -20,7 +20,7 @@ interface ServiceParts extends BalanceParts {
 export function serviceHandlers(parts: ServiceParts): Handlers<"service" | "instance" | "balance"> {
   const permitted = (services: readonly ServiceSpec[], { auth }: Call) =>
     auth.confirm().allows({ right: "checks" }, parts.state) ? services : services.map(withoutLoopback);
-  const register = ({ query, body }: OperationInput<"service.setMany">, call: Call) =>
+  const register = ({ query, body }: OperationInput<"service.set"> | OperationInput<"service.setMany">, call: Call) =>
     call.writeAndReply({ type: query.replace ? "serviceSet" : "instanceSet", services: permitted(body, call) });
   return {
     ...serviceReadHandlers(parts.reads, parts.watches),

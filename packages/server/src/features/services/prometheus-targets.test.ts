@@ -77,7 +77,7 @@ describe("Prometheus targets", () => {
     const groups = groupsOf([
       service(
         "w",
-        "web",
+        "http",
         urls.map((url) => ({ url })),
       ),
     ]);
@@ -109,7 +109,7 @@ describe("Prometheus targets", () => {
     const text = JSON.stringify(
       groupsOf([
         service("m", "mysql", [{ host: "m", port: 1, user: "s3cret", pass: "s3cret", database: "s3cret" }]),
-        service("w", "web", [
+        service("w", "http", [
           { url: "http://w/x?key=s3cret#s3cret", headers: "authorization: s3cret", equals: "s3cret" },
         ]),
         service("c", "custom", [{ script: "/check s3cret", host: "c", port: 1 }]),
@@ -127,11 +127,11 @@ describe("Prometheus targets", () => {
     const docs = await readFile(new URL("../../../../../docs/reference/http-api.md", import.meta.url), "utf8");
     const url = "http://10.0.0.5:8080/up?key=k";
     const instance = { id: "site-1", url, tags: ["eu", "v2"], meta: { rack: "r1" } };
-    const site = service("site", "web", [instance]);
+    const site = service("site", "http", [instance]);
     const targets = groupsOf([{ ...site, instances: [{ ...site.instances[0]!, health: "passing" }] }]);
     expect(docs).toContain(`# ${JSON.stringify(targets)}\n`);
     const labels = Object.keys(targets[0]!.labels).map((label) => label.replace(/_meta_rack$/, "_meta_<name>"));
-    const [, section = ""] = docs.split("#### For Prometheus\n");
+    const [, section = ""] = docs.split("### `GET /api/v1/prometheus/targets`\n");
     const documented = [...section.split("\n### ")[0]!.matchAll(/^\| (`__.*?`) \|/gm)].flatMap(([, names]) =>
       names!.split(", ").map((name) => name.slice(1, -1)),
     );

@@ -11,6 +11,7 @@ import { EMPTY, json, jsonFields } from "../calls/route.ts";
 import { checkDefinitionOf, checksIn } from "../definitions/check-definition.ts";
 import {
   type CheckStatus,
+  checkIdsOf,
   checksOfEntry,
   type Entry,
   MAINTENANCE_ID,
@@ -204,14 +205,18 @@ export class LocalCall {
 
   /**
    * Validates a new instance definition, checks the caller's right to register it, and converts it to a catalog entry. The entry
-   * has only the fields that Consul replies need, and its log indexes are 0.
+   * is not stored, so its log indexes and times are 0.
    */
   #entryOf(draft: Draft): Entry {
     const service = draft.validated();
     for (const need of registrationNeeds([service])) if (need.right !== "lease") this.#require(need.right, need.name);
-    const checkStates = draft.given.map(({ status }) => ({ status, output: "" }));
-    const instance = { ...service.node[0], health: "passing", mode: "active", checkStates, definedIndex: 0 };
-    return { service: { name: service.name, definedIndex: 0, modifyIndex: 0 }, instance } as unknown as Entry;
+    const config = service.node[0]!;
+    const ids = checkIdsOf({ instance: config });
+    const times = { statusChangedAtMs: 0, sinceMs: 0 };
+    const checkStates = draft.given.map(({ status }, at) => ({ id: ids[at]!, status, output: "", ...times }));
+    const state = { health: "passing", mode: "active", definedIndex: 0, position: 0 } as const;
+    const instance = { ...config, ...state, ...times, checkStates };
+    return { service: { ...service, node: [instance], definedIndex: 0, modifyIndex: 0, nextPosition: 1 }, instance };
   }
 
   #service(id: string, right: Right): ListedService {

@@ -5,6 +5,7 @@ import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { hasProc, until } from "@dister/testing/internal";
 import { test } from "vitest";
+import { EXIT } from "../src/terminal/exit-code.ts";
 import { SOAK, supervisedServices } from "./supervised.ts";
 
 const { directory, store, startRun, settled, instancesOf, dister } = await supervisedServices();
@@ -91,6 +92,29 @@ test.concurrent("a worker follows its link at a restart, even after Ctrl-C, and 
   expect([await restart.ended, restart.out]).toEqual([11, expect.stringContaining("#3 is stored")]);
   await settled("linked", 1, "#3");
   expect(lines()).toEqual(["code 1 reads schema 1", "code 1 reads schema 1", "code 2 reads schema 1"]);
+});
+
+test.concurrent("an instance that has joined after its link moved fails a rollback, until the link is back", async ({
+  expect,
+}) => {
+  const { path, run } = application("joined", "");
+  const pointAt = (release: string): void => {
+    rmSync(path("live"));
+    symlinkSync(release, path("live"));
+  };
+  await store("joined", "NAME=a", { strategy: "recreate", cwd: path("live") });
+  run();
+  await settled("joined", 1, "#1");
+  pointAt("v2");
+  const restart = dister(["restart", "joined", ...SOAK]);
+  expect(await restart.ended, restart.out).toBe(0);
+  const late = run(...WORKER);
+  await settled("joined", 2, "#2");
+  const rollback = dister(["rollback", "joined"]);
+  expect([await rollback.ended, rollback.out]).toEqual([EXIT.notFollowed, expect.stringContaining("Point the link")]);
+  pointAt("v1");
+  await settled("joined", 2, "#3");
+  expect(late.lines().map((line) => line.split(" reads")[0])).toEqual(["code 2", "code 1"]);
 });
 
 test.skipIf(!hasProc())(

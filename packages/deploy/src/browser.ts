@@ -101,7 +101,6 @@ export {
   type Settings,
   settingChanges,
   strategyOf,
-  usesCommit,
 } from "./settings/settings.ts";
 export {
   CHANGE_SETTINGS,

@@ -131,6 +131,19 @@ describe("recreate", () => {
     expect(site.runs).toBe("v1 | v1");
   });
 
+  test("lets no reconcile take a version whose release command has not succeeded", async () => {
+    const site = await Site.running(1, RECREATE);
+    const restore = site.cluster.backUp();
+    site.script("v2", { taskFails: true });
+    await expect(site.deploy({ release: "v2", settings: MIGRATING })).rejects.toThrow("the release command exited");
+    restore();
+    await site.pass(30);
+    const outcome = await site.reconcile({ machine: "vm1" }).catch((error: unknown) => error);
+    expect([site.runs, outcome]).toMatchObject(["", { code: "DISTER_ERR_RELEASE_COMMAND_UNKNOWN" }]);
+    await site.reconcile("cluster");
+    expect(site.runs).toBe("v1");
+  });
+
   test("is unhealthy at once after a failed release command, and no rollback can start that release", async () => {
     const site = await Site.running(1, RECREATE);
     site.script("v2", { taskFails: true });

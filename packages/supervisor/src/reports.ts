@@ -34,6 +34,6 @@ export {
   START_HINT,
   type StartHint,
 } from "./core/process-report.ts";
-export type { Strategy } from "./core/program.ts";
+export { type Strategy, usesCommit } from "./core/program.ts";
 export { isRoutePattern } from "./core/route-pattern.ts";
 export type { TrialStep } from "./core/versions.ts";

@@ -170,10 +170,34 @@ describe.runIf(hasProc())("the hint on shared and writable", () => {
   });
 });
 
+function git(...args: string[]): string {
+  const author = ["-c", "user.name=a", "-c", "user.email=a@b.invalid"];
+  return spawnSync("git", [...author, ...args], { encoding: "utf8" }).stdout.trim();
+}
+
+test.runIf(hasProc()).for([
+  ["fails without its checkout", "git clone -q $REPO .", true],
+  ["fails if it ignores a failed checkout", "git clone -q --depth 1 $REPO .; git checkout $COMMIT; true", true],
+  ["fails if its branch has moved", "git clone -q $REPO . && git checkout -q $RELEASE", true],
+  ["passes with its checkout", "git clone -q $REPO . && git checkout -q $COMMIT", false],
+  ["passes with a repository that lacks the commit", "git clone -q --depth 1 -b $RELEASE $REPO .", false],
+  ["passes without Git", "echo $COMMIT > build", false],
+] as const)("the fetch of an earlier commit %s", async ([, fetch, isRefused]) => {
+  const remote = temporaryDirectory()("remote");
+  git("init", "-b", "main", remote);
+  for (const subject of ["first", "second"]) git("-C", remote, "commit", "--allow-empty", "-m", subject);
+  const [named, newest] = ["HEAD~", "HEAD"].map((name) => git("-C", remote, "rev-parse", name));
+  const { launcher, version, path } = machine(fetch);
+  const variables = { RELEASE: "main", COMMIT: named!, REPO: `file://${remote}` };
+  const failure = await launcher.fetch({ ...version("main"), variables }, NEVER);
+  const reason = expect.stringContaining(`checked out ${newest!.slice(0, 7)} instead of ${named!.slice(0, 7)}`);
+  expect([failure?.reason, new ReleaseDirectory(path("main")).state]).toEqual(
+    isRefused ? [reason, "partial"] : [undefined, "complete"],
+  );
+});
+
 test.runIf(hasProc())("a removed release of a branch that has moved never gets the newer code", async () => {
   const remote = temporaryDirectory()("remote");
-  const git = (...args: string[]) =>
-    spawnSync("git", ["-c", "user.name=a", "-c", "user.email=a@b.invalid", ...args], { encoding: "utf8" }).stdout;
   const { refusal, path } = machine(`git clone -q ${remote} . && git checkout -q "$RELEASE"`);
   git("init", "-b", "main", remote);
   git("-C", remote, "commit", "--allow-empty", "-m", "first");

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { CURRENT_LINK, isSealed, releaseProblem, SHARED_DIRECTORY, type Variables } from "@dister/model";
+import { usesCommit } from "@dister/supervisor/internal/reports";
 import { checkString } from "@dister/types/internal";
 import { awaitsJob, hasCurrentFailed } from "../records/application.ts";
 import {
@@ -17,7 +18,7 @@ import {
 import { refused } from "../rollout/operation.ts";
 import { isCurrentRejected } from "../rollout/plan.ts";
 import type { Stored } from "../rollout/writes.ts";
-import { type Settings, usesCommit } from "../settings/settings.ts";
+import type { Settings } from "../settings/settings.ts";
 
 /** What a command asks for. The release and the settings stay as they are, unless they are given. */
 interface Wish extends Omit<Code, "fetchId">, Pick<Version, "kind"> {

@@ -5,7 +5,7 @@ import { deployKeys } from "@dister/model/deploys";
 import type { Application, DeployClient } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import { driftedInstances, driftText, unconfirmed } from "../records/problems.ts";
-import { type Changes, changesBetween, type Head, NO_VERSION, type Version } from "../records/version.ts";
+import { type Changes, changesBetween, type Head, NO_VERSION, type Version, versionText } from "../records/version.ts";
 import { awaitConvergence, type Following, type FollowOptions } from "../rollout/convergence.ts";
 import { Context, type OperationOptions, refused } from "../rollout/operation.ts";
 import { timeLimitsOf } from "../rollout/plan.ts";
@@ -47,7 +47,7 @@ export function differencesOf(application: Application): Differences {
  * Makes one version current for all machines, after a restore, a replaced cluster, or a local rollback. Look at
  * {@link differencesOf} first: a compromised machine can offer any version.
  * @throws DisterError `DISTER_ERR_NOTHING_TO_DO` if no machine has drifted; `DISTER_ERR_INVALID` if the named machine has not;
- * and the errors of the client.
+ * `DISTER_ERR_RELEASE_COMMAND_UNKNOWN` if that machine still waits for a release command; and the errors of the client.
  */
 export async function reconcile(
   client: DeployClient,
@@ -102,6 +102,10 @@ function machinesHead(context: Context, stored: Stored, machine: string): Chosen
     throw refused(`${machine} reports no other version of ${stored.service} than the cluster's. ${choices}`);
   }
   const { head, counts } = chosen.report!.kept!;
+  if (chosen.report!.isPaused && head.current.kind !== "rollback" && head.current.settings.releaseCommand) {
+    const message = `${chosen.name} has not seen the release command of ${versionText(head.current)} succeed. Look at the database, take another version, and deploy that release again`;
+    throw refused(message, "DISTER_ERR_RELEASE_COMMAND_UNKNOWN");
+  }
   // The machine has seen numbers that a restored cluster has forgotten. They are not used again.
   const number = Math.max(nextVersionNumber(stored), head.current.number + 1);
   const kind = head.current.kind === "rollback" ? "rollback" : "reconcile";

@@ -4,7 +4,8 @@ import { COMMIT_VARIABLE, RELEASE_VARIABLE, releasePart } from "@dister/model";
 import { WEB } from "@dister/model/deploys";
 import type { ProcessCheck, ProcessSpec, Program, Timing } from "@dister/supervisor";
 import { shellCommand } from "@dister/supervisor/internal/processes";
-import type { Version } from "../records/version.ts";
+import { usesCommit } from "@dister/supervisor/internal/reports";
+import { isSameRelease, type Version } from "../records/version.ts";
 import { DEFAULT_FETCH_TIMEOUT_MS, DEFAULT_START_TIMEOUT_MS } from "../rollout/plan.ts";
 import {
   isExclusive,
@@ -14,7 +15,6 @@ import {
   processSettings,
   releaseContradiction,
   strategyOf,
-  usesCommit,
 } from "../settings/settings.ts";
 import type { WorkedVersion } from "./local-state.ts";
 
@@ -98,6 +98,7 @@ export function specOf(version: Version, role: Role, worked: readonly WorkedVers
         : { ...version.variables, ...(commit && { [COMMIT_VARIABLE]: commit }), [RELEASE_VARIABLE]: release },
     fetchId,
     directory: knownDirectory(version, program, worked),
+    laterDirectories: laterDirectories(version, worked),
     generation,
     isRollback: kind === "rollback",
     problem: lacksCommit ? NO_COMMIT : (releaseContradiction(settings) ?? processContradiction(settings))?.message,
@@ -106,14 +107,23 @@ export function specOf(version: Version, role: Role, worked: readonly WorkedVers
 
 /** With `recreate`, only a new generation follows a link, because any other change can be rolled back automatically. */
 function knownDirectory(
-  { runId, generation }: Version,
+  version: Version,
   { cwd, strategy }: Program,
   worked: readonly WorkedVersion[],
 ): string | undefined {
+  const { runId, generation, restores } = version;
+  const isRestored = (other: Version): boolean => other.number === restores && isSameRelease(other, version);
   const isPinned = strategy === "recreate" && releasePart(cwd) === undefined;
   const isSameCode = (other: Version): boolean =>
-    other.runId === runId || (isPinned && other.generation === generation);
+    other.runId === runId || isRestored(other) || (isPinned && other.generation === generation);
   return worked.find((one) => one.cwd === cwd && isSameCode(one.version))?.directory;
+}
+
+function laterDirectories({ restores }: Version, worked: readonly WorkedVersion[]): string[] | undefined {
+  if (restores === undefined) return undefined;
+  const earlier = worked.filter(({ version }) => (version.restores ?? version.number) <= restores);
+  const later = worked.filter(({ directory }) => !earlier.some((one) => one.directory === directory));
+  return later.flatMap(({ directory }) => directory ?? []);
 }
 
 function programOf(settings: Overrides): Program {

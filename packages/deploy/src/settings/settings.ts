@@ -192,8 +192,3 @@ function isObject(value: unknown): boolean {
 function hasHttpCheck({ protocol = "http", check, checkCommand }: Partial<ProcessSettings>): boolean {
   return check === undefined ? protocol === "http" && checkCommand === undefined : check.startsWith("/");
 }
-
-/** Whether the command `fetch` contains the variable `COMMIT`. */
-export function usesCommit({ fetch = "" }: Pick<Settings, "fetch">): boolean {
-  return /\$\{?COMMIT\b/.test(fetch);
-}

@@ -101,6 +101,8 @@ export interface ProcessSpec {
   readonly directory?: string | undefined;
   /** The version undoes a harmful one. Once one of its processes has passed, the supervisor never returns to another version. */
   readonly isRollback?: boolean | undefined;
+  /** For a rollback: the directories in which only later versions have run. It does not follow a link to any of them. */
+  readonly laterDirectories?: readonly string[] | undefined;
   /** While this version is the stored one, no version of another generation starts. Default: 0. */
   readonly generation?: number | undefined;
   /** Why no process can be started with this version. */
@@ -111,4 +113,9 @@ export interface ProcessSpec {
 export function countOf({ command, count, port }: Program, wanted: number | undefined): number {
   if (command.length === 0) return 0;
   return Math.min(wanted ?? count, typeof port === "number" ? 1 : Number.POSITIVE_INFINITY);
+}
+
+/** Whether the command `fetch` contains the variable `COMMIT`. */
+export function usesCommit({ fetch = "" }: Pick<ReleaseRules, "fetch">): boolean {
+  return /\$\{?COMMIT\b/.test(fetch);
 }

@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { hasProc } from "@dister/testing/internal";
 import { expect, test } from "vitest";
-import { temporaryDirectory } from "../../test/launching.ts";
+import { specOf, temporaryDirectory } from "../../test/launching.ts";
 import { ReleaseDirectory, writeDurably } from "./release-directory.ts";
 
 function setUp() {
@@ -26,7 +26,7 @@ test.runIf(hasProc())(
     expect(directory.state).toEqual("unknown");
     await directory.create();
     writeFileSync(path("v1", "file"), "");
-    await directory.complete();
+    await directory.complete(specOf({}, {}));
     expect(directory.state).toEqual("complete");
     await directory.create();
     expect([directory.state, readdirSync(directory.path)]).toEqual(["partial", []]);

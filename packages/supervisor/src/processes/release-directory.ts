@@ -9,7 +9,9 @@ import { createServer } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
+import { COMMIT_VARIABLE } from "@dister/model";
 import { syncDirectory } from "@dister/types/internal/system";
+import { type ProcessSpec, usesCommit } from "../core/program.ts";
 import { removeDirectory } from "./directory-removal.ts";
 
 const run = promisify(execFile);
@@ -98,10 +100,11 @@ export class ReleaseDirectory {
     await rename(fresh, this.path);
   }
 
-  /** @throws Error if an earlier fetch into this directory has checked out another commit. */
-  async complete(): Promise<void> {
+  /** @throws Error if the release is a checkout of another commit than the version names, or than an earlier fetch has got. */
+  async complete(spec: ProcessSpec): Promise<void> {
     const first = await readFile(this.#commit, "utf8").catch(ignoreMissing);
-    const commit = await commitIn(this.path);
+    const commit = await commitIn(this.path, "HEAD");
+    if (commit !== undefined) await assertNamedCommit(this.path, commit, spec);
     if (first !== undefined && commit !== first)
       throw new Error(
         `the release was the commit ${first}, but its name now means other code. Deploy that commit, and use $COMMIT in fetch`,
@@ -151,9 +154,19 @@ export function ignoreMissing(error: NodeJS.ErrnoException): undefined {
   if (error.code !== "ENOENT") throw error;
 }
 
-async function commitIn(path: string): Promise<string | undefined> {
+/** Without `$COMMIT` in the fetch, a checkout that lacks the named commit passes, because dister.yaml may lie in another repository. */
+async function assertNamedCommit(path: string, found: string, { variables, program }: ProcessSpec): Promise<void> {
+  const named = variables[COMMIT_VARIABLE];
+  if (named === undefined) return;
+  const contained = await commitIn(path, `${named}^{commit}`);
+  if (contained === found || (contained === undefined && !usesCommit(program.releases))) return;
+  const fact = `fetch has checked out ${found.slice(0, 7)} instead of ${named.slice(0, 7)}`;
+  throw new Error(`${fact}. Make it run: git checkout "$COMMIT"`);
+}
+
+async function commitIn(path: string, name: string): Promise<string | undefined> {
   const repository = join(path, ".git");
   if (!existsSync(repository)) return undefined;
-  const result = await run("git", ["--git-dir", repository, "rev-parse", "--verify", "HEAD"]).catch(() => undefined);
+  const result = await run("git", ["--git-dir", repository, "rev-parse", "--verify", name]).catch(() => undefined);
   return result?.stdout.trim();
 }

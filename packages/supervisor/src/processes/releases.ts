@@ -79,7 +79,7 @@ export class Releases {
     await this.#removeUnused(directory).catch(this.#warn);
     await directory.create();
     const failure = await fill(command);
-    if (failure === undefined) await directory.complete();
+    if (failure === undefined) await directory.complete(spec);
     else await directory.remove().catch(this.#warn);
     return failure;
   }

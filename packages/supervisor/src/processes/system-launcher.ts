@@ -135,7 +135,7 @@ export class SystemLauncher implements Launcher {
   #provideRelease(spec: ProcessSpec, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
     try {
       const layout = releaseLayout(spec, this.#options);
-      if (layout === undefined) return undefined;
+      if (layout === undefined) return this.#checkLink(spec);
       if (!this.#releases.takeIfReady(layout.release, spec)) return this.#fetch(layout, spec, signal);
       // Called for its error: if nobody has copied the release here, fail before an exclusive process is stopped for it.
       this.resolveDirectory(spec);
@@ -143,6 +143,16 @@ export class SystemLauncher implements Launcher {
     } catch (error) {
       return Promise.resolve({ reason: (error as Error).message, output: [] });
     }
+  }
+
+  /** @throws Error if a rollback has no directory of its own here, and a link would lead it to the code that it is to undo. */
+  #checkLink(spec: ProcessSpec): undefined {
+    const { directory, laterDirectories = [], program } = spec;
+    if (laterDirectories.length === 0 || (directory !== undefined && isDirectory(directory))) return;
+    const target = this.resolveDirectory(spec);
+    if (target === workingPath(spec, this.#options) || !laterDirectories.includes(target)) return;
+    const advice = "Point the link at the earlier code, or run dister restart if the code is the same";
+    throw new Error(`${program.cwd} leads to the code that is rolled back. ${advice}`);
   }
 
   /** Records that a version works, so that its release stays on disk, and removes older releases. Rejects if it cannot write. */

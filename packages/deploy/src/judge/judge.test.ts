@@ -224,15 +224,17 @@ describe("an anomaly", () => {
   });
 
   test.for([
-    [0, true],
-    [1, false],
+    [0, 3, true],
+    [0, 2, true],
+    [0, 0, true],
+    [1, 3, false],
   ] as const)(
-    "with 12 hanging requests, and %s of 3 at the old version, is a widespread anomaly: %s",
-    ([hits, isWidespread]) => {
+    "with 12 hanging requests, and %s of %s at the old version, is a widespread anomaly: %s",
+    ([hits, callers, isWidespread]) => {
       const rows: Row[] = [
         { ...CHECKOUT, unit: "requests", baseline: { callers: 2_000 }, recent: { callers: 4, failure: 4 } },
       ];
-      const file = { fresh: sample(12, 12), new: sample(12, 12), old: sample(hits, 3, 100) };
+      const file = { fresh: sample(12, 12), new: sample(12, 12), old: sample(hits, callers, 100) };
       expect(decide([file], INCONCLUSIVE_MS, raised(rows))).toMatchObject({
         harm: undefined,
         inconclusive: [{ isWidespread }],

@@ -46,7 +46,8 @@ export interface InconclusiveFinding extends Finding {
   readonly isLasting: boolean;
   /**
    * Most visitors of the route have the symptom, even without the address that has it most often. Or most of the callers that were
-   * drawn for the new version have it, and the comparison is nearly decided.
+   * drawn for the new version have it, and the comparison is nearly decided. Or all its drawn requests have failed, and none
+   * at the old version has.
    */
   readonly isWidespread: boolean;
   /** Whether this comparison, or one just before it, has sent any caller to the old version. */
@@ -295,11 +296,12 @@ function inconclusiveOf(one: Case, rows: ReadonlyMap<string, TypedRow>): Inconcl
     unit === "visitors" && rateOf(others) > 0.5 && isWorseThanBaseline(others, baseline, anomaly, ALPHA.confirm);
   // While requests hang, so few are drawn that the old version's sample can stay too small for a conviction.
   const isNearlyProven = rateOf(one.new) > 0.5 && isProven(one.new, one.old, anomaly.symptom, ALPHA.confirm);
+  const alwaysFails = rateOf(one.new) === 1 && secondCount(one.new) >= SECONDS_MIN && one.old.hits === 0;
   return {
     ...findingOf(anomaly, { new: isConfirmed ? fresh : anomaly.raised, old: baseline, isCompared: false }, rows),
     isLasting: isRecurring || ageMs >= INCONCLUSIVE_MS,
     hasReachedOld: isRecurring || one.old.callers > 0,
-    isWidespread: isCommon || isNearlyProven,
+    isWidespread: isCommon || isNearlyProven || (unit === "requests" && alwaysFails),
   };
 }
 

@@ -2,7 +2,7 @@
 
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { abortRollout, readWithLists, restart } from "@dister/deploy/internal";
+import { abortRollout, readWithLists, restart } from "@dister/deploy";
 import { hasProc, until } from "@dister/testing/internal";
 import { describe, test } from "vitest";
 import { ask, SOAK, supervisedServices } from "./supervised.ts";

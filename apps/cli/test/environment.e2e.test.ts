@@ -2,7 +2,7 @@
 
 import { Readable } from "node:stream";
 import { startTestNode } from "@dister/daemon/testing";
-import { deploy, readWithLists } from "@dister/deploy/internal";
+import { deploy, readWithLists } from "@dister/deploy";
 import { parseEnvironment } from "@dister/model";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { run } from "../src/index.ts";

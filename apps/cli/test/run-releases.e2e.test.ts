@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { deploy, RolloutError } from "@dister/deploy/internal";
+import { deploy, RolloutError } from "@dister/deploy";
 import { parseEnvironment } from "@dister/model";
 import { isRunning, until } from "@dister/testing/internal";
 import { describe, test } from "vitest";

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { startTestNode } from "@dister/daemon/testing";
-import { deploy, type ProcessReport, readApplication, type Settings } from "@dister/deploy/internal";
+import { deploy, type ProcessReport, readApplication, type Settings } from "@dister/deploy";
 import { parseEnvironment } from "@dister/model";
 import { removeTree, until, withFlags } from "@dister/testing/internal";
 import { afterAll } from "vitest";

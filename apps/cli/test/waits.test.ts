@@ -1,6 +1,6 @@
 // Every wait shows the output of the fetch, and the last result of the check.
 
-import type { RolloutProgress } from "@dister/deploy/internal";
+import type { RolloutProgress } from "@dister/deploy";
 import { type Application, activityOf, type RunningInstance } from "@dister/deploy/internal/browser";
 import { describe, expect, test } from "vitest";
 import { RolloutDisplay } from "../src/deploy/changes/display.ts";

@@ -1,14 +1,12 @@
 /** Reads applications, and rolls them back. This entry also works in a browser, and loads nothing large. */
 
-export type { ProcessReport, Strategy, Totals, TrafficReport, TrialStep } from "@dister/supervisor/internal/reports";
-export { type AcceptOptions, accept, awaitBake, type WaitOptions } from "./changes/accept.ts";
-export { type Outcome, outcomeOf } from "./changes/outcome.ts";
-export { type PurgeOptions, purge } from "./changes/purge.ts";
+export type { ProcessReport, Totals, TrafficReport, TrialStep } from "@dister/supervisor/internal/reports";
+export { accept, awaitBake, type WaitOptions } from "./changes/accept.ts";
+export { outcomeOf } from "./changes/outcome.ts";
+export { purge } from "./changes/purge.ts";
 export {
   type Decision,
-  type Differences,
   differencesOf,
-  type ReconcileResult,
   reconcile,
 } from "./changes/reconcile.ts";
 export {
@@ -19,8 +17,7 @@ export {
   rollback,
 } from "./changes/rollback.ts";
 export type { Destination } from "./changes/rollback-target.ts";
-export { type ScaleResult, scale } from "./changes/scale.ts";
-export { INCONCLUSIVE_MS } from "./judge/judge.ts";
+export { scale } from "./changes/scale.ts";
 export { proportionText, type RouteSummary, type Summary, summaryOf } from "./judge/summary.ts";
 export { type Activity, activityOf } from "./records/activity.ts";
 export {
@@ -28,8 +25,6 @@ export {
   applicationOf,
   applicationProblem,
   awaitsJob,
-  type DeployClient,
-  type DeployState,
   deployStateOf,
   isSupervised,
   type RunningInstance,
@@ -40,7 +35,6 @@ export { BAKE, type Bake, bakeMode, OLD_PAGES_MS, type Verdict } from "./records
 export {
   type HistoryEntry,
   historyOf,
-  type ListedRollout,
   type Lists,
   listsOf,
   readWithLists,
@@ -52,8 +46,6 @@ export { withoutRepeats } from "./records/repeated-lines.ts";
 export {
   type InstanceReport,
   judgedCounts,
-  PROCESSES_CHECK,
-  parseReport,
   START_NOTES,
   type TrialReport,
 } from "./records/report.ts";
@@ -97,7 +89,6 @@ export {
   processContradiction,
   processSettings,
   releaseContradiction,
-  type SettingChange,
   type Settings,
   settingChanges,
   strategyOf,
@@ -106,7 +97,6 @@ export {
   CHANGE_SETTINGS,
   PROCESS_SETTINGS,
   RELEASE_SETTINGS,
-  ROLLOUT_SETTINGS,
   readSetting,
   type Setting,
   type SettingTable,

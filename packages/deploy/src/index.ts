@@ -1,5 +1,5 @@
 /** Deploys, rolls back, and scales the applications that `dister run` runs. */
-export { accept, awaitBake } from "./changes/accept.ts";
+export * from "./browser.ts";
 export {
   type Change,
   type DeployOptions,
@@ -7,15 +7,10 @@ export {
   deploy,
   type Plan,
   RolloutError,
+  readForChange,
   restart,
 } from "./changes/deploy.ts";
-export { outcomeOf } from "./changes/outcome.ts";
-export { purge } from "./changes/purge.ts";
-export { differencesOf, reconcile } from "./changes/reconcile.ts";
-export { abortRollout, type RollbackOptions, type RollbackResult, rollback } from "./changes/rollback.ts";
-export { scale } from "./changes/scale.ts";
-export { type Application, readApplication } from "./records/application.ts";
-export { historyOf, readWithLists } from "./records/history.ts";
-export { problemsOf } from "./records/problems.ts";
-export type { Version } from "./records/version.ts";
-export type { Settings } from "./settings/settings.ts";
+export { retryReleaseCommand } from "./changes/release-command.ts";
+export { publishedKeys } from "./changes/variables.ts";
+export type { RolloutProgress, VerifiedStage } from "./rollout/driver.ts";
+export { timeLimitsOf } from "./rollout/plan.ts";

@@ -2,7 +2,7 @@
 
 import { deployKeys } from "@dister/model/deploys";
 import { describe, expect, test } from "vitest";
-import { accept, awaitBake, BAKE, bakeSummary, type DeployOptions, purge, type Settings } from "../src/internal.ts";
+import { accept, awaitBake, BAKE, bakeSummary, type DeployOptions, purge, type Settings } from "../src/index.ts";
 import { SETTINGS, Site } from "./site.ts";
 
 const KEYS = deployKeys("shop");

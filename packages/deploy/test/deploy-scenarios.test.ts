@@ -8,7 +8,7 @@ import {
   type Settings,
   scale,
   type VerifiedStage,
-} from "../src/internal.ts";
+} from "../src/index.ts";
 import { SETTINGS, Site } from "./site.ts";
 
 const V2 = { release: "v2" };
@@ -387,13 +387,11 @@ describe("without a rollout", () => {
     [{ settings: { processes: { Web: { command: "x" } } } }, {}, "settings.processes.Web: the name of a process type"],
     [V2, { soak: 1_000 }, "the soak must be 0, or at least 6 s"],
     [V2, { soak: -1 }, "soak must be a duration"],
-    [V2, { bake: "off" }, "bake"],
     [v2With({ responseTimeout: 600_000 }), {}, "response-timeout can be at most"],
     [V2, { message: "x".repeat(2_000) }, "message"],
-    [V2, { soakMs: 1 }, "soakMs"],
   ] as const)("wrong input %# changes nothing", async ([change, options, message]) => {
     const site = await Site.running(1);
-    await expect(site.deploy(change, options as never)).rejects.toThrow(message);
+    await expect(site.deploy(change, options)).rejects.toThrow(message);
     expect(await site.history()).toHaveLength(1);
   });
 

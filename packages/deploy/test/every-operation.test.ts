@@ -1,7 +1,7 @@
 // What all operations on an application promise alike.
 
 import { expect, test } from "vitest";
-import { abortRollout, deploy, type OperationOptions, purge, reconcile, rollback, scale } from "../src/internal.ts";
+import { abortRollout, deploy, type OperationOptions, purge, reconcile, rollback, scale } from "../src/index.ts";
 import { refusal, version, WrittenShop } from "./written-shop.ts";
 
 const OPERATIONS = {

@@ -1,7 +1,7 @@
 // A live worker must not vouch for a version that the site itself has not run.
 
 import { expect, test } from "vitest";
-import { scale } from "../src/internal.ts";
+import { scale } from "../src/index.ts";
 import { SETTINGS, Site } from "./site.ts";
 
 const mailer = { command: "mailer", protocol: "none" } as const;

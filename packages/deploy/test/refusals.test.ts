@@ -2,9 +2,9 @@
 // The refusals that need Git are in git-commit.test.ts of the command line.
 
 import { expect, test } from "vitest";
+import { abortRollout, accept, retryReleaseCommand } from "../src/index.ts";
 import { NO_LOCAL_STATE } from "../src/instance/local-state.ts";
 import { planLocalRollback } from "../src/instance.ts";
-import { abortRollout, accept, retryReleaseCommand } from "../src/internal.ts";
 import { pendingJob } from "../src/records/release-job.ts";
 import { purged } from "../src/records/version.ts";
 import { EARLIER, refusal, SETTINGS, version, WrittenShop } from "./written-shop.ts";

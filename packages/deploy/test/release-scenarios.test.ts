@@ -2,7 +2,7 @@
 
 import { deployKeys } from "@dister/model/deploys";
 import { describe, expect, test } from "vitest";
-import * as api from "../src/internal.ts";
+import * as api from "../src/index.ts";
 import { SETTINGS, Site } from "./site.ts";
 
 const settings = { ...SETTINGS, releaseCommand: "migrate" };

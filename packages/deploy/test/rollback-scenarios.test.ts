@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { differencesOf, purge, restart, scale } from "../src/internal.ts";
+import { differencesOf, purge, restart, scale } from "../src/index.ts";
 import { SETTINGS, Site } from "./site.ts";
 
 /** Returns a site on which `v2` has replaced `v1`, and has changed a variable and the command. */

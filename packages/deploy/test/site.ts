@@ -7,6 +7,7 @@ import { invariantChecker, ScriptedLauncher } from "@dister/supervisor/internal/
 import { ManualClock, SeededRng } from "@dister/testing";
 import type { Clock, Rng } from "@dister/types/internal";
 import type { Destination } from "../src/browser.ts";
+import * as api from "../src/index.ts";
 import {
   type InstanceOptions,
   type Order,
@@ -15,7 +16,6 @@ import {
   StateKeeper,
   SupervisedInstance,
 } from "../src/instance.ts";
-import * as api from "../src/internal.ts";
 import { type Link, MemoryCluster } from "./memory-cluster.ts";
 
 export const SETTINGS: api.Settings = {

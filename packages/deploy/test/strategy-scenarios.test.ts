@@ -1,7 +1,7 @@
 // The cases of strategies and continued bakes that `pnpm sim --commands` does not draw.
 
 import { describe, expect, test } from "vitest";
-import { abortRollout, accept, deploy, purge, type RolloutError, type Settings, scale } from "../src/internal.ts";
+import { abortRollout, accept, deploy, purge, type RolloutError, type Settings, scale } from "../src/index.ts";
 import { SETTINGS, Site } from "./site.ts";
 
 const RECREATE: Settings = { ...SETTINGS, strategy: "recreate", processes: { web: { command: "server" } } };

@@ -12,16 +12,14 @@ export type {
   RunningTask,
   Task,
 } from "./core/launcher.ts";
-export type { ProcessReport, ProcessState, StartHint } from "./core/process-report.ts";
-export type { ProcessCheck, ProcessSpec, Program, ReleaseRules, Strategy, Timing, Variables } from "./core/program.ts";
-export type { SupervisorStatus, TrialStatus } from "./core/status.ts";
+export type { ProcessReport, StartHint } from "./core/process-report.ts";
+export type { ProcessCheck, ProcessSpec, Program, ReleaseRules, Strategy, Timing } from "./core/program.ts";
+export type { SupervisorStatus } from "./core/status.ts";
 export { Supervisor, type SupervisorComponents } from "./core/supervisor.ts";
-export type { Counting, Judging, Observed, Pair, Routing, Side, Traffic } from "./core/traffic.ts";
-export type { Refusal } from "./core/version-state.ts";
+export type { Counting, Judging, Pair, Routing, Traffic } from "./core/traffic.ts";
 export type { DesiredState, TrialStep } from "./core/versions.ts";
 export { type LineSink, lossySink } from "./processes/output.ts";
-export { type ClaimedPort, claimPort } from "./processes/ports.ts";
+export { claimPort } from "./processes/ports.ts";
 export { type LauncherOptions, SystemLauncher } from "./processes/system-launcher.ts";
-export type { CapacityLimits } from "./proxy/capacity.ts";
 export { HEALTH_PATH, type LocalProxy, type ProxyOptions, startProxy } from "./proxy/proxy.ts";
 export type { SavedTable } from "./routes/route-table.ts";

@@ -3,8 +3,8 @@
 export { CapturedOutput } from "./processes/output.ts";
 export { PROXY_PORTS } from "./processes/ports.ts";
 export { writeDurably } from "./processes/release-directory.ts";
-export type { RetryCause, RoutedRequest } from "./proxy/routed-request.ts";
-export { Router, type RouterOptions } from "./proxy/router.ts";
+export type { RoutedRequest } from "./proxy/routed-request.ts";
+export { Router } from "./proxy/router.ts";
 export { RoutePatterns, readRequest } from "./routes/route-patterns.ts";
 export { SAVED_TABLE } from "./routes/route-table.ts";
-export type { Answer, Cookie, Visit } from "./routes/visit.ts";
+export type { Cookie, Visit } from "./routes/visit.ts";

@@ -21,7 +21,6 @@ export {
   type Totals,
   TRAFFIC,
   type TrafficReport,
-  UNITS,
   type Unit,
 } from "./core/counts.ts";
 export { FETCH_OUTPUT, type FetchOutput } from "./core/fetch-output.ts";
@@ -30,7 +29,6 @@ export {
   OUTPUT_LIMITS,
   PROCESSES,
   type ProcessReport,
-  type ProcessState,
   START_HINT,
   type StartHint,
 } from "./core/process-report.ts";

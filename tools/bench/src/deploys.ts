@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { type Client, connect } from "@dister/client";
-import { deploy, readApplication, rollback } from "@dister/deploy/internal";
+import { deploy, readApplication, rollback } from "@dister/deploy";
 import { until } from "@dister/testing/internal";
 import { systemClock, systemRng } from "@dister/types/internal/system";
 import { Machine } from "../../../packages/deploy/test/site.ts";

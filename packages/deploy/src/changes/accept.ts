@@ -32,7 +32,7 @@ export async function accept(
   service: string,
   options: AcceptOptions = {},
 ): Promise<{ readonly version: Version; readonly wasBaking: boolean }> {
-  const context = new Context(client, service, options, ["runId"]);
+  const context = new Context(client, service, options);
   for (;;) {
     const stored = await readWithLists(client, service, { signal: options.signal });
     const { head, bake, trial } = stored;
@@ -63,7 +63,7 @@ export async function awaitBake(
   { service, runId }: { readonly service: string; readonly runId: string },
   options: WaitOptions = {},
 ): Promise<Application> {
-  const context = new Context(client, service, options, ["onBake"]);
+  const context = new Context(client, service, options);
   for (; ; await context.pause(POLL_MS)) {
     const application = await context.persist((call) => readApplication(client, service, call));
     const { bake, head } = application;

@@ -139,13 +139,10 @@ describe("the plan of a deploy", () => {
 
 describe("a deploy is refused", () => {
   test.for([
-    [{ relase: "v2" }, {}, "relase"],
-    [{ release: 2 }, {}, "the name of a release"],
-    [{ service: "shop:mailer", ...V2 }, {}, "the name of the service"],
-    [{ variables: { A: "x".repeat(131_072) } }, {}, "at most 131072"],
-    [V2, { verify: "./test" }, "verify"],
-  ] as const)("for wrong input %#", async ([change, options, text]) => {
-    await expect(withV1().deploy(change as never, options as never)).rejects.toMatchObject(refusal("INVALID", text));
+    [{ service: "shop:mailer", ...V2 }, "the name of the service"],
+    [{ variables: { A: "x".repeat(131_072) } }, "at most 131072"],
+  ] as const)("for wrong input %#", async ([change, text]) => {
+    await expect(withV1().deploy(change)).rejects.toMatchObject(refusal("INVALID", text));
   });
 
   test("if its only instances are not under dister run, or not in use", async () => {

@@ -1,7 +1,7 @@
 // Makes a new version: tries it with a rollout, and stores it if it passes.
 
 import { commandLine, releasePart } from "@dister/model";
-import { checkFields, checkFunction, DisterError, isDisterError } from "@dister/types/internal";
+import { DisterError, isDisterError } from "@dister/types/internal";
 import type { Application } from "../records/application.ts";
 import { checkApplication, type DeployClient, readApplication, releaseJobOf } from "../records/application.ts";
 import type { BakePolicy } from "../records/policy.ts";
@@ -13,7 +13,7 @@ import { type Changes, changesBetween, NO_VERSION, type Version, versionText } f
 import { continuedBake, type NextBake } from "../rollout/continued-bake.ts";
 import { awaitConvergence, type Following, type FollowOptions } from "../rollout/convergence.ts";
 import { RolloutDriver, type RolloutOptions } from "../rollout/driver.ts";
-import { Context, isOutage, type OperationOptions, refused } from "../rollout/operation.ts";
+import { Context, isOutage, notFound, type OperationOptions, refused } from "../rollout/operation.ts";
 import {
   activeInstances,
   forcedRules,
@@ -138,16 +138,6 @@ export class RolloutError extends DisterError {
   }
 }
 
-const CHANGE_FIELDS = ["service", "release", "commit", "commitSubject", "settings", "variables", "secret", "prune"];
-const OPTIONS = [
-  ...Object.keys(CHANGE_SETTINGS),
-  "verify",
-  "onProgress",
-  "onFollowing",
-  "force",
-  "onPlan",
-  "releaseCommand",
-];
 /** The most characters of a version as JSON. The head contains two versions, and a report can contain a head. */
 const VERSION_CHARS_MAX = 131_072;
 /** How long a rollout that its caller has aborted still waits to see the instances return, in milliseconds. */
@@ -163,7 +153,6 @@ const JOB_POLL_MS = 1_000;
  * version may or may not be stored; and the errors of the client.
  */
 export async function deploy(client: DeployClient, change: Change, options: DeployOptions = {}): Promise<DeployResult> {
-  checkFields("change", change, CHANGE_FIELDS);
   const { release, settings } = change;
   checkCode(change);
   const wrongSetting = settings === undefined ? undefined : settingsProblem(settings);
@@ -191,7 +180,7 @@ export async function readForChange(
   service: string,
   options: OperationOptions = {},
 ): Promise<Application> {
-  return await firstRead(new Context(client, service, options, []));
+  return await firstRead(new Context(client, service, options));
 }
 
 type Request = Change & Pick<Version, "kind">;
@@ -208,12 +197,9 @@ interface Planned {
 
 async function makeVersion(client: DeployClient, request: Request, options: DeployOptions): Promise<DeployResult> {
   checkApplication(request.service);
-  const context = new Context(client, request.service, options, OPTIONS);
+  const context = new Context(client, request.service, options);
   const wrong = valueProblem(CHANGE_SETTINGS, options);
   if (wrong !== undefined) throw refused(wrong.message);
-  if (options.verify !== undefined) checkFunction("verify", options.verify);
-  if (![undefined, "rerun", "skip"].includes(options.releaseCommand))
-    throw refused("releaseCommand must be rerun or skip");
   await firstRead(context);
   for (let awaitedJob: string | undefined; ; ) {
     const stored = await readSettled(context, options);
@@ -254,7 +240,7 @@ async function planChange(
   if (before === undefined && instances.length === 0 && request.kind !== "env" && request.settings === undefined) {
     // A pipeline with a mistyped name must fail.
     const message = `${service} has neither a version nor an instance of dister run. Check the name, or deploy it with a dister.yaml`;
-    throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service }, { message });
+    throw notFound(service, message);
   }
   const current = before ?? NO_VERSION;
   const earlier = versions.filter(({ number }) => number < current.number).reverse();
@@ -426,22 +412,16 @@ async function tryOut(
     return { status: "stored", plan, following: await convergenceOf(context, { stored, plan }, options) };
   if (rollout.status === "done") {
     const goal = { runId: rollout.runId, names: driver.skipped };
-    if (goal.names.length === 0) return { status: "done", plan, rollout };
-    return {
-      status: "done",
-      plan,
-      rollout,
-      following: await awaitConvergence(context, goal, { ...options, ...rules }),
-    };
+    const following =
+      goal.names.length > 0 ? await awaitConvergence(context, goal, { ...options, ...rules }) : undefined;
+    return { status: "done", plan, rollout, following };
   }
   if (rollout.isKept) throw new RolloutError(service, rollout, { followed: [], waiting: [], behind: [] });
   // After an abort by the caller, or without the cluster, look only briefly.
   const brief = new AbortController();
   const isBrief = options.signal?.aborted || rollout.status === "interrupted";
   const timer = isBrief ? clock.setTimer(ABORT_WAIT_MS, () => brief.abort()) : undefined;
-  const watching = isBrief
-    ? new Context(client, service, { clock, rng: options.rng, signal: brief.signal }, [])
-    : context;
+  const watching = isBrief ? new Context(client, service, { clock, rng: options.rng, signal: brief.signal }) : context;
   const goal = { runId: plan.version.runId, returning: driver.involved };
   const following = await awaitConvergence(watching, goal, { ...rules, onFollowing: options.onFollowing });
   timer?.cancel();

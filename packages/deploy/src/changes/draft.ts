@@ -3,7 +3,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { CURRENT_LINK, isSealed, releaseProblem, SHARED_DIRECTORY, type Variables } from "@dister/model";
 import { usesCommit } from "@dister/supervisor/internal/reports";
-import { checkString } from "@dister/types/internal";
 import { awaitsJob, hasCurrentFailed } from "../records/application.ts";
 import {
   COMMIT_HASH,
@@ -42,16 +41,14 @@ const FETCH_ID_CHARS = 8;
 const SUBJECT_CHARS_MAX = 100;
 
 /** @throws DisterError `DISTER_ERR_INVALID` for a wrong release or commit. */
-export function checkCode({ release, commit, commitSubject }: Code): void {
-  const problem = release === undefined ? undefined : releaseProblem(typeof release === "string" ? release : "");
+export function checkCode({ release, commit }: Code): void {
+  const problem = release === undefined ? undefined : releaseProblem(release);
   if (problem !== undefined) throw refused(problem);
   if (release === CURRENT_LINK) throw refused(`a release cannot be named ${release}, because a link has that name`);
   if (release === SHARED_DIRECTORY)
     throw refused(`a release cannot be named ${release}, because the shared directory has that name`);
-  if (commitSubject !== undefined) checkString("commitSubject", commitSubject);
   if (commit === undefined) return;
-  if (typeof commit !== "string" || !COMMIT_HASH.test(commit))
-    throw refused("commit must be the full hash of a Git commit");
+  if (!COMMIT_HASH.test(commit)) throw refused("commit must be the full hash of a Git commit");
   if (release === undefined) throw refused("commit needs a release");
 }
 

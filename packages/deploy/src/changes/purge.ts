@@ -6,7 +6,7 @@ import { listKey, readWithLists } from "../records/history.ts";
 import { assertAgreement } from "../records/problems.ts";
 import { purged, type Version } from "../records/version.ts";
 import { continuedBake } from "../rollout/continued-bake.ts";
-import { Context, type OperationOptions } from "../rollout/operation.ts";
+import { Context, notFound, type OperationOptions } from "../rollout/operation.ts";
 import { nextPosition, storeHead, unchanged } from "../rollout/writes.ts";
 
 export interface PurgeOptions extends OperationOptions {
@@ -22,18 +22,12 @@ export interface PurgeOptions extends OperationOptions {
  * machine has drifted; and the errors of the client.
  */
 export async function purge(client: DeployClient, service: string, options: PurgeOptions = {}): Promise<Version[]> {
-  const context = new Context(client, service, options, ["onPlan"]);
+  const context = new Context(client, service, options);
   for (;;) {
     const stored = await readWithLists(client, service, { signal: options.signal });
     const { head } = stored;
     assertAgreement(stored);
-    if (head === undefined) {
-      throw new DisterError(
-        "DISTER_ERR_SERVICE_NOT_FOUND",
-        { name: service },
-        { message: `${service} has no stored version` },
-      );
-    }
+    if (head === undefined) throw notFound(service);
     if (stored.trial !== undefined) {
       const message = `a rollout of ${service} is running. Repeat the purge when it has ended`;
       throw new DisterError("DISTER_ERR_LOCK_HELD", { name: service }, { message });

@@ -55,7 +55,7 @@ export async function reconcile(
   decision: Decision,
   options: OperationOptions & FollowOptions = {},
 ): Promise<ReconcileResult> {
-  const context = new Context(client, service, options, ["onFollowing"]);
+  const context = new Context(client, service, options);
   for (;;) {
     const stored = await readWithLists(client, service, { signal: options.signal });
     if (driftText(stored) === undefined)

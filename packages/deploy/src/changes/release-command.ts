@@ -60,7 +60,7 @@ export async function retryReleaseCommand(
   service: string,
   options: OperationOptions = {},
 ): Promise<boolean> {
-  const context = new Context(client, service, options, []);
+  const context = new Context(client, service, options);
   const keys = deployKeys(service);
   for (;;) {
     const application = await readApplication(client, service, { signal: options.signal });

@@ -122,7 +122,6 @@ describe("a rollback", () => {
   test.for([
     [{ to: 0 }, "to"],
     [{ to: "1" }, "to"],
-    [{ release: 1 }, "release"],
   ] as const)("refuses the option %j", async ([options, field]) => {
     await expect(twoVersions().rollback(options as never)).rejects.toMatchObject({ details: { field } });
   });

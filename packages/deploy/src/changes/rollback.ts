@@ -1,7 +1,7 @@
 // A rollback is a decision, and not a trial: it stores the earlier version first, and then only reports who has followed.
 
 import type { Operation } from "@dister/client";
-import { checkInteger, checkString, DisterError } from "@dister/types/internal";
+import { checkInteger } from "@dister/types/internal";
 import { type DeployClient, hasCurrentFailed } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import { assertAgreement } from "../records/problems.ts";
@@ -10,14 +10,14 @@ import {
   beginsGeneration,
   type Changes,
   changesBetween,
-  codeOf,
   NO_VERSION,
+  rollbackTo,
   type Version,
   versionText,
 } from "../records/version.ts";
 import { continuedBake } from "../rollout/continued-bake.ts";
 import { awaitConvergence, type Following, type FollowOptions, type Goal } from "../rollout/convergence.ts";
-import { Context, type OperationOptions, refused } from "../rollout/operation.ts";
+import { Context, notFound, type OperationOptions, refused } from "../rollout/operation.ts";
 import { isCurrentRejected, timeLimitsOf } from "../rollout/plan.ts";
 import { closeRollout, headWith, nextVersionNumber, type Stored, storeHead, unchanged } from "../rollout/writes.ts";
 import { type Destination, furtherBack, restoredVersion } from "./rollback-target.ts";
@@ -65,8 +65,7 @@ export async function rollback(
   service: string,
   options: RollbackOptions = {},
 ): Promise<RollbackResult> {
-  const context = new Context(client, service, options, ["release", "to", "onPlan", "onStored", "onFollowing", "wait"]);
-  if (options.release !== undefined) checkString("release", options.release);
+  const context = new Context(client, service, options);
   if (options.to !== undefined) checkInteger("to", options.to, 1);
   // The first read does not wait through an outage, so that the caller soon learns that a local rollback is needed.
   let stored = await readWithLists(client, service, { signal: options.signal });
@@ -112,13 +111,7 @@ function planRollback(context: Context, stored: Stored, destination: Destination
   // Aborting a rollout is right whoever wins drift.
   const isNamed = (destination.release ?? destination.to) !== undefined;
   if (aborts === undefined || isNamed) assertAgreement(stored);
-  if (head === undefined) {
-    throw new DisterError(
-      "DISTER_ERR_SERVICE_NOT_FOUND",
-      { name: service },
-      { message: `${service} has no stored version` },
-    );
-  }
+  if (head === undefined) throw notFound(service);
   const before = head.current;
   // A restart that a rollback has aborted counts too. Otherwise, repeating that rollback would undo the change before it.
   const isAttempt = ({ rollout: { number, kind, status } }: Stored["rollouts"][number]): boolean =>
@@ -133,19 +126,7 @@ function planRollback(context: Context, stored: Stored, destination: Destination
     const message = `${versionText(restored)} has never run, because its release command had not succeeded. Deploy that release again`;
     throw refused(message, "DISTER_ERR_NO_ROLLBACK_TARGET");
   }
-  const { runId, generation, variables, settings, number: restores } = restored;
-  const number = nextVersionNumber(stored);
-  const version: Version = {
-    number,
-    kind: "rollback",
-    runId,
-    generation,
-    ...codeOf(restored),
-    variables,
-    settings,
-    restores,
-    ...context.stamp,
-  };
+  const version = rollbackTo(restored, { ...context.stamp, number: nextVersionNumber(stored) });
   return { service, before, aborts, version, changes: changesBetween(before, version) };
 }
 
@@ -159,7 +140,7 @@ export async function abortRollout(
   service: string,
   options: OperationOptions = {},
 ): Promise<Rollout> {
-  const context = new Context(client, service, options, []);
+  const context = new Context(client, service, options);
   for (;;) {
     const stored = await readWithLists(client, service, { signal: options.signal });
     const latest = stored.rollouts.at(-1);

@@ -73,7 +73,7 @@ test("an exclusive type can be scaled to one process", async () => {
   expect((await scaled(withThreeTypes(), { clock: 1 })).counts).toEqual({ clock: 1 });
 });
 
-test.for([{ web: -1 }, { web: 1.5 }, { web: 1, clock: 2 }, { Odd: 1 }, null])(
+test.for([{ web: -1 }, { web: 1.5 }, { web: 1, clock: 2 }, { Odd: 1 }])(
   "the counts %j are refused, even for a type that an instance has registered",
   async (changes) => {
     const shop = withThreeTypes();

@@ -1,10 +1,10 @@
 import { deployKeys } from "@dister/model/deploys";
-import { checkInteger, checkObject, DisterError } from "@dister/types/internal";
+import { checkInteger } from "@dister/types/internal";
 import { type Application, type DeployClient, readApplication } from "../records/application.ts";
 import { assertAgreement, namesText } from "../records/problems.ts";
 import { type Counts, NO_VERSION } from "../records/version.ts";
 import { awaitConvergence, type Following, type FollowOptions } from "../rollout/convergence.ts";
-import { Context, type OperationOptions, refused } from "../rollout/operation.ts";
+import { Context, notFound, type OperationOptions, refused } from "../rollout/operation.ts";
 import { timeLimitsOf } from "../rollout/plan.ts";
 import { PROCESS_TYPE, processSettings } from "../settings/settings.ts";
 import { COUNT_MAX } from "../settings/table.ts";
@@ -29,8 +29,7 @@ export async function scale(
   changes: Readonly<Record<string, number | undefined>>,
   options: OperationOptions & FollowOptions = {},
 ): Promise<ScaleResult> {
-  const context = new Context(client, service, options, ["onFollowing"]);
-  checkObject("counts", changes);
+  const context = new Context(client, service, options);
   for (const [type, count] of Object.entries(changes)) checkInteger(`the count of ${type}`, count ?? 0, 0, COUNT_MAX);
   for (;;) {
     const application = await readApplication(client, service, { signal: options.signal });
@@ -64,10 +63,7 @@ function checkTypes(
     ...instances.map(({ type }) => type),
     ...Object.keys(counts),
   ]);
-  if (known.size === 0) {
-    const message = `${service} has neither settings nor an instance of dister run`;
-    throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service }, { message });
-  }
+  if (known.size === 0) throw notFound(service, `${service} has neither settings nor an instance of dister run`);
   for (const [type, count = 0] of Object.entries(changes)) {
     if (!known.has(type) || !PROCESS_TYPE.test(type))
       throw refused(`${service} has no process type ${type}. Its types are ${[...known].join(", ")}`);

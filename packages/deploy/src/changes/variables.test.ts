@@ -89,7 +89,6 @@ test.for([
 });
 
 test.for([
-  [{ variables: { A: 1 } }, "must be text"],
   [{ variables: { A: "a\0b" } }, "NUL"],
   [{ variables: { RELEASE: undefined } }, "only a deploy"],
   [{ variables: { COMMIT: "main" } }, "only a deploy"],

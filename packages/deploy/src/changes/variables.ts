@@ -39,8 +39,7 @@ export function checkEdits({ variables = {}, secret = [] }: VariableEdits): void
   for (const [name, value] of Object.entries(variables)) {
     if (name === RELEASE_VARIABLE || name === COMMIT_VARIABLE)
       throw refused(`${name} names the release, and only a deploy changes it`);
-    const problem =
-      typeof (value ?? "") === "string" ? variableProblem(name, value) : "the value of a variable must be text";
+    const problem = variableProblem(name, value);
     if (problem !== undefined) throw refused(problem);
   }
   const missing = secret.filter((name) => !Object.hasOwn(variables, name));

@@ -32,23 +32,15 @@ export function failedJudging(runId: string): Judging {
 /** Returns undefined if no requests are judged. */
 export function trialJudging({ version, judging }: Trial, step: TrialStep, type: string): Judging | undefined {
   if (judging === undefined) return undefined;
-  if (judging.uncompared?.includes(type))
-    return {
-      ...rulesOf(judging),
-      ...ONLY_COUNTING,
-      id: version.runId,
-      isPromoted: false,
-      anomalies: ownAnomalies(judging.anomalies, type),
-    };
+  const anomalies = ownAnomalies(judging.anomalies, type);
+  const common = { ...rulesOf(judging), id: version.runId, isPromoted: false, anomalies };
+  if (judging.uncompared?.includes(type)) return { ...common, ...ONLY_COUNTING };
   return {
-    ...rulesOf(judging),
-    id: version.runId,
-    isPromoted: false,
+    ...common,
     hasPreview: judging.hasPreview,
     canCompare: true,
     isMarking: step !== "fetch",
     unmarkedPages: judging.pages === "most" ? "old" : undefined,
-    anomalies: ownAnomalies(judging.anomalies, type),
   };
 }
 

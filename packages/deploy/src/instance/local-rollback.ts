@@ -7,9 +7,16 @@ import { DisterError, sleep } from "@dister/types/internal";
 import { systemClock } from "@dister/types/internal/system";
 import type { RollbackPlan, RollbackResult } from "../changes/rollback.ts";
 import { type Destination, furtherBack, restoredVersion } from "../changes/rollback-target.ts";
-import { beginsGeneration, changesBetween, isOtherGeneration, NO_VERSION, type Version } from "../records/version.ts";
+import {
+  beginsGeneration,
+  changesBetween,
+  isOtherGeneration,
+  NO_VERSION,
+  rollbackTo,
+  type Version,
+} from "../records/version.ts";
 import type { Following } from "../rollout/convergence.ts";
-import { type OperationOptions, refused } from "../rollout/operation.ts";
+import { notFound, type OperationOptions, refused } from "../rollout/operation.ts";
 import { timeLimitsOf } from "../rollout/plan.ts";
 import { afterOrder, type LocalState, NO_LOCAL_STATE, type Order } from "./local-state.ts";
 import { findStateFiles, readOrder, readState, writeOrder } from "./state-files.ts";
@@ -52,13 +59,7 @@ export function planLocalRollback(
   const before = head.current;
   if (restored === undefined)
     return { plan: { service, before, further: furtherBack(way) }, order: { id, version: before } };
-  const version: Version = {
-    ...restored,
-    ...stamp,
-    kind: "rollback",
-    restores: restored.number,
-    isAutoRollback: undefined,
-  };
+  const version = rollbackTo(restored, { ...stamp, number: restored.number });
   return { plan: { service, before, version, changes: changesBetween(before, version) }, order: { id, version } };
 }
 
@@ -76,7 +77,7 @@ export async function rollbackLocally(service: string, options: LocalRollbackOpt
   }));
   if (files.length === 0) {
     const text = `no dister run has saved a state of ${service} in ${directories.join(" or ")}. Run this on a machine of the service, with sudo if it is installed`;
-    throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service }, { message: text });
+    throw notFound(service, text);
   }
   const localStates = await Promise.all(
     files.map(async ({ path, type }) => ({ type, localState: await pendingLocalState(path) })),

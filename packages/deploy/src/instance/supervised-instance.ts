@@ -62,8 +62,6 @@ export interface InstanceOptions
  * from the eleventh on.
  */
 const LISTENERS_MAX = 200;
-/** No version has this generation. */
-const UNKNOWN_GENERATION = -1;
 
 /**
  * Connects a {@link Supervisor} to a cluster. It runs what its {@link Reconciler} wants. Its {@link Registrar} registers the
@@ -265,9 +263,9 @@ export class SupervisedInstance {
   }
 
   /** Returns {@link InstanceReport.generation}. A rollback needs no saved state, so that it works with a full disk. */
-  #generation(running: number | undefined): number | undefined {
+  #generation(running: number | undefined): InstanceReport["generation"] {
     const { localState, savedGeneration } = this.#parts.keeper;
-    if (localState.isPaused && this.#orphans !== "ended") return UNKNOWN_GENERATION;
+    if (localState.isPaused && this.#orphans !== "ended") return "unknown";
     return (running ?? Math.min(savedGeneration, this.#reconciler.current.generation ?? 0)) || undefined;
   }
 

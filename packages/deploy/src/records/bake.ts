@@ -5,7 +5,7 @@ import { integer, list, object, oneOf, optional, parse, text, time } from "@dist
 import { ANALYSIS_STATE, type AnalysisState } from "../judge/analysis.ts";
 import type { BakePolicy } from "./policy.ts";
 import { FAILURE, type RolloutFailure } from "./rollout.ts";
-import type { Head, Version } from "./version.ts";
+import { type Head, rollbackTo, type Version } from "./version.ts";
 
 /** A bake that is running. Its key exists from the promotion until the verdict, or until the next head. */
 export interface Bake {
@@ -86,15 +86,7 @@ export function headAfterAutoRollback(head: Head, { at, failure }: Verdict): Hea
   const previous = bakeTargetOf(head);
   const { current, bake: policy, history, revision, supersedes, purgedBelow } = head;
   if (policy?.mode !== "rollback" || previous === undefined) return undefined;
-  const restored: Version = {
-    ...previous,
-    number: current.number + 1,
-    kind: "rollback",
-    restores: previous.number,
-    author: JUDGE,
-    at,
-    message: failure?.reason,
-    isAutoRollback: true,
-  };
+  const stamp = { number: current.number + 1, author: JUDGE, at, message: failure?.reason };
+  const restored: Version = { ...rollbackTo(previous, stamp), isAutoRollback: true };
   return { history, revision: revision + 1, supersedes, purgedBelow, current: restored, isRolledBack: true };
 }

@@ -4,7 +4,15 @@ import type { KvRecord, Operation, ReadOptions } from "@dister/client";
 import { deployKeys } from "@dister/model/deploys";
 import { type Application, type DeployClient, type DeployState, readApplication, readRecords } from "./application.ts";
 import { interrupted, parseRollout, type Rollout } from "./rollout.ts";
-import { type Changes, changesBetween, NO_VERSION, parseVersion, type Version } from "./version.ts";
+import {
+  type Changes,
+  changesBetween,
+  type Description,
+  descriptionOf,
+  NO_VERSION,
+  parseVersion,
+  type Version,
+} from "./version.ts";
 
 /** The record of a rollout, with its place in the list. */
 export interface ListedRollout {
@@ -25,8 +33,7 @@ export interface Lists {
 }
 
 /** One version, or one attempt that has made none. It contains no values of variables. */
-export interface HistoryEntry
-  extends Pick<Version, "kind" | "release" | "commit" | "commitSubject" | "author" | "at" | "message" | "restores"> {
+export interface HistoryEntry extends Description, Pick<Version, "at" | "restores"> {
   /** The number of the version. An attempt has none. */
   readonly number?: number | undefined;
   /** `current`, `replaced`, and `rolled back` describe a version. The others are the status of a rollout. */
@@ -114,36 +121,19 @@ export function wasRolledBack({ number }: Version, versions: readonly Version[])
 /** Returns the versions and the attempts that were rolled back or are running, newest first. */
 export function historyOf({ head, versions, rollouts }: Pick<DeployState, "head"> & Lists): HistoryEntry[] {
   const stored = versions.map((version, at) => {
-    const { number, kind, release, author, at: time, message, restores, token, isPurged } = version;
+    const { number, at: time, restores, token, isPurged } = version;
     const before = versions[at - 1] ?? (number === 1 ? NO_VERSION : undefined);
     const compared = before?.isPurged || isPurged ? { ...before!, variables: version.variables } : before;
     const changes = before && changesBetween(compared!, version);
     const earlier = versions[at + 1]?.isAutoRollback || wasRolledBack(version, versions) ? "rolled back" : "replaced";
     const status = number === head?.current.number ? "current" : earlier;
-    const entry: HistoryEntry = { number, status, kind, release, author, token, at: time, message, restores, isPurged };
-    return {
-      order: number,
-      entry: { ...entry, commit: version.commit, commitSubject: version.commitSubject, changes },
-    };
+    const entry: HistoryEntry = { number, status, ...descriptionOf(version), token, at: time, restores, isPurged };
+    return { order: number, entry: { ...entry, changes } };
   });
   const attempts = rollouts.flatMap(({ rollout }) => {
-    const {
-      number,
-      status,
-      kind,
-      release,
-      commit,
-      commitSubject,
-      author,
-      updatedAt: at,
-      message,
-      changes,
-      failure,
-    } = rollout;
+    const { number, status, updatedAt: at, changes, failure } = rollout;
     if (status === "done" || versions.some(({ runId }) => runId === rollout.runId)) return [];
-    return [
-      { order: number, entry: { status, kind, release, commit, commitSubject, author, at, message, changes, failure } },
-    ];
+    return [{ order: number, entry: { status, ...descriptionOf(rollout), at, changes, failure } }];
   });
   // The sort is stable, so attempts stay before the version that finally got their number.
   return [...attempts, ...stored]

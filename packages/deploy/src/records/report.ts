@@ -49,8 +49,11 @@ export interface InstanceReport {
   readonly strategy: Strategy;
   /** True if its processes must stop before others start. */
   readonly isExclusive?: true | undefined;
-  /** It reaches the generation of the current version only when no other code runs, and a reboot could start no older code. Default: 0. */
-  readonly generation?: number | undefined;
+  /**
+   * It reaches the generation of the current version only when no other code runs, and a reboot could start no older code. It is
+   * `unknown` while the processes of a killed `dister run` may be left. Default: 0.
+   */
+  readonly generation?: number | "unknown" | undefined;
   /** True while it starts no process, because old code or the release command of a deploy with `recreate` has not ended. */
   readonly isPaused?: true | undefined;
   /** Milliseconds that the instance needs to notice that a process has failed. */
@@ -119,7 +122,7 @@ const REPORT = object<InstanceReport>({
   canCompare: boolean,
   strategy: oneOf("canary", "rolling", "recreate"),
   isExclusive: optional(oneOf(true)),
-  generation: optional(integer(-1)),
+  generation: optional((value) => (value === "unknown" ? value : integer()(value))),
   isPaused: optional(oneOf(true)),
   detectionMs: integer(),
   overrides: list(text, OVERRIDES_MAX),

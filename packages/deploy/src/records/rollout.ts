@@ -19,7 +19,7 @@ import { TYPED_ANOMALY, type TypedAnomaly } from "../judge/analysis.ts";
 import { SUMMARY, type Summary } from "../judge/summary.ts";
 import type { SettingChange } from "../settings/settings.ts";
 import { type AnalysisPolicy, POLICY_FIELDS } from "./policy.ts";
-import { type Changes, COMMIT_FIELDS, KIND, RELEASE, VERSION, type Version } from "./version.ts";
+import { type Changes, COMMIT_FIELDS, type Description, KIND, RELEASE, VERSION, type Version } from "./version.ts";
 
 /** A version that a rollout is trying. Its key ends with the rollout's lease, and no other rollout starts while it exists. */
 export interface Trial {
@@ -52,8 +52,7 @@ export interface TrialPolicy extends AnalysisPolicy {
 export type RolloutStatus = "running" | "done" | "failed" | "aborted" | "interrupted";
 
 /** One attempt to make a version current. It contains no values of variables. */
-export interface Rollout
-  extends Pick<Version, "number" | "kind" | "runId" | "release" | "commit" | "commitSubject" | "author" | "message"> {
+export interface Rollout extends Description, Pick<Version, "number" | "runId"> {
   /** ISO 8601, by the clock of the client that runs it. */
   readonly startedAt: string;
   readonly updatedAt: string;

@@ -65,6 +65,8 @@ export interface Version extends Content {
   readonly isUnreleased?: true | undefined;
 }
 
+export type Description = Pick<Version, "kind" | "release" | "commit" | "commitSubject" | "author" | "message">;
+
 /** Identifies one state of one history of versions. */
 export interface Position {
   /** A random id. It changes when a restore or a local rollback makes the history branch. */
@@ -172,7 +174,7 @@ export const parseCounts = (json: unknown): Counts | undefined => parse(COUNTS, 
 
 /** Whether something belongs to another {@link Version.generation} than a version. */
 export function isOtherGeneration(
-  one: Pick<Version, "generation"> | undefined,
+  one: { readonly generation?: number | "unknown" | undefined } | undefined,
   { generation = 0 }: Pick<Version, "generation">,
 ): boolean {
   return (one?.generation ?? 0) !== generation;
@@ -208,6 +210,17 @@ export function shortNames(
 /** Returns only the fields that say which code a version runs. */
 export function codeOf({ release, fetchId, commit, commitSubject }: Code): Code {
   return { release, fetchId, commit, commitSubject };
+}
+
+/** Returns the fields that describe a change to people. A version, its rollout, and its line in the history share them. */
+export function descriptionOf({ kind, release, commit, commitSubject, author, message }: Description): Description {
+  return { kind, release, commit, commitSubject, author, message };
+}
+
+/** Returns the version with which a rollback restores an earlier one. */
+export function rollbackTo(restored: Version, stamp: Pick<Version, "number" | "author" | "at" | "message">): Version {
+  const { runId, generation, variables, settings, number: restores } = restored;
+  return { kind: "rollback", runId, generation, ...codeOf(restored), variables, settings, restores, ...stamp };
 }
 
 /** Whether two versions run the same fetch of the same release. */

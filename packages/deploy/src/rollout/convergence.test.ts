@@ -91,7 +91,7 @@ function waitFor(reports: Record<string, Report>, goal: Goal = {}, stageTimeoutM
     },
     services: { get: async () => ({ name: "shop", instances: listed() }), list: async () => [] },
   };
-  const context = new Context(client as unknown as Client, "shop", { clock, rng, signal: stop.signal }, []);
+  const context = new Context(client as unknown as Client, "shop", { clock, rng, signal: stop.signal });
   const options = { stageTimeoutMs, fetchTimeoutMs: 20_000, onFollowing: (now: Following) => (seen.shown = now) };
   const end = (result: Following | Error) => (seen.result = result);
   void Promise.resolve()

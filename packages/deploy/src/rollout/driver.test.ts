@@ -10,6 +10,7 @@ import type { RolloutSettings } from "../settings/settings.ts";
 import { RolloutDriver, type RolloutOptions, type RolloutProgress, type VerifiedStage } from "./driver.ts";
 import { Context } from "./operation.ts";
 import { rulesFor } from "./plan.ts";
+import { NO_JOB } from "./writes.ts";
 
 const HEAD = "@deploy/shop/now/head";
 const TRIAL = "@deploy/shop/now/trial";
@@ -39,8 +40,12 @@ async function driving(site: Site, settings: RolloutSettings = {}, options: Roll
   const onWait = vi.fn();
   const shown: RolloutProgress[] = [];
   const stop = new AbortController();
-  const context = new Context(client, "shop", { ...site.parts, onWait, signal: stop.signal }, []);
-  const driver = new RolloutDriver(context, change, { onProgress: (now) => shown.push(now), ...options });
+  const context = new Context(client, "shop", { ...site.parts, onWait, signal: stop.signal });
+  const driver = new RolloutDriver(
+    context,
+    { ...change, job: NO_JOB },
+    { onProgress: (now) => shown.push(now), ...options },
+  );
   /** Runs `act` before each of the driver's writes that matches, or only before the first. */
   const before = (matches: (transaction: Transaction) => boolean, act: () => unknown, count = 1): void => {
     let left = count;

@@ -16,22 +16,13 @@ import {
   type Trial,
 } from "../records/rollout.ts";
 import type { RolloutAlert } from "../records/rollout-alert.ts";
-import { changesBetween, NO_VERSION, type Version } from "../records/version.ts";
+import { changesBetween, descriptionOf, NO_VERSION, type Version } from "../records/version.ts";
 import { startBake } from "./bake.ts";
 import type { NextBake } from "./continued-bake.ts";
 import { type Context, isOutage, PAUSE_MS_MAX } from "./operation.ts";
 import { type RolloutRules, soakOf } from "./plan.ts";
 import { type Observation, type RolloutState, STEP_MS_MAX, startState, step } from "./step.ts";
-import {
-  closeRollout,
-  headWith,
-  holdFor,
-  type JobWrites,
-  NO_JOB,
-  type Stored,
-  storeHead,
-  unchanged,
-} from "./writes.ts";
+import { closeRollout, headWith, holdFor, type JobWrites, type Stored, storeHead, unchanged } from "./writes.ts";
 
 export interface RolloutOptions {
   /**
@@ -107,11 +98,11 @@ export class RolloutDriver {
 
   constructor(
     context: Context,
-    change: { stored: Stored; version: Version; rules: RolloutRules; job?: JobWrites; bake?: NextBake | undefined },
+    change: { stored: Stored; version: Version; rules: RolloutRules; job: JobWrites; bake?: NextBake | undefined },
     options: RolloutOptions,
   ) {
-    const { stored, version, rules, job = NO_JOB } = change;
-    const { number, kind, runId, release, commit, commitSubject, author, message, at } = version;
+    const { stored, version, rules, job } = change;
+    const { number, runId, at } = version;
     const { rollouts } = deployKeys(context.service);
     this.#context = context;
     this.#options = options;
@@ -125,13 +116,8 @@ export class RolloutDriver {
     this.#state = startState(rules, context.clock.nowMs());
     this.#rollout = {
       number,
-      kind,
       runId,
-      release,
-      commit,
-      commitSubject,
-      author,
-      message,
+      ...descriptionOf(version),
       startedAt: at,
       updatedAt: at,
       status: "running",

@@ -11,23 +11,18 @@ const INVALID = new DisterError("DISTER_ERR_INVALID", {}, { message: "no" });
 function operation(options: OperationOptions = {}) {
   const { clock, rng, lines, log } = surroundings();
   const txn = vi.fn();
-  const context = new Context({ txn } as unknown as Client, "shop", { clock, rng, onWait: log, ...options }, []);
+  const context = new Context({ txn } as unknown as Client, "shop", { clock, rng, onWait: log, ...options });
   return { context, clock, lines, txn };
 }
 
-test.for(["author", "message"])("the option %s must be a text of at most 1,024 bytes", (name) => {
+test.for(["author", "message"])("the option %s can have at most 1,024 bytes", (name) => {
   expect(operation({ [name]: "é".repeat(512) }).context.stamp).toMatchObject({ [name]: "é".repeat(512) });
   expect(() => operation({ [name]: `${"é".repeat(512)}x` })).toThrow("1025 bytes");
-  expect(() => operation({ [name]: 5 })).toThrow(name);
 });
 
 test("ids are random, and repeat only with the same seed", () => {
   const twoIds = (options: OperationOptions) => new Set([1, 2].map(() => operation(options).context.newId()));
   expect([twoIds({}).size, twoIds({ rng: undefined }).size]).toEqual([1, 2]);
-});
-
-test("an unknown option is refused", () => {
-  expect(() => operation({ dryrun: true } as OperationOptions)).toThrow("dryrun");
 });
 
 test("a change without an author is made by a program, at the time of the wall clock", () => {

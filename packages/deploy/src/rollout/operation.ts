@@ -4,8 +4,6 @@ import type { Condition, Operation } from "@dister/client";
 import { backoffMs, commandLine } from "@dister/model";
 import {
   type Clock,
-  checkFields,
-  checkString,
   DisterError,
   drawHexId,
   type ErrorCode,
@@ -34,8 +32,6 @@ export interface OperationOptions {
   readonly rng?: Rng | undefined;
 }
 
-export const OPERATION_OPTIONS = ["author", "message", "dryRun", "signal", "onWait", "clock", "rng"] as const;
-
 /** The longest outage that an operation waits through, in milliseconds. */
 export const PAUSE_MS_MAX = 120_000;
 
@@ -60,15 +56,9 @@ export class Context {
   readonly #options: OperationOptions;
   readonly #rng: Rng;
 
-  /**
-   * @param allowed - the names of the operation's own options.
-   * @throws DisterError `DISTER_ERR_INVALID` for an unknown option, or a message that is too long.
-   */
-  constructor(client: DeployClient, service: string, options: OperationOptions, allowed: readonly string[]) {
-    checkFields("options", options, [...OPERATION_OPTIONS, ...allowed]);
+  /** @throws DisterError `DISTER_ERR_INVALID` for an author or a message that is too long. */
+  constructor(client: DeployClient, service: string, options: OperationOptions) {
     for (const name of ["author", "message"] as const) {
-      if (options[name] === undefined) continue;
-      checkString(name, options[name]);
       const bytes = new TextEncoder().encode(options[name]).length;
       const details = { field: name, got: `${bytes} bytes`, allowed: `at most ${LIMITS.keyMessageBytesMax}` };
       if (bytes > LIMITS.keyMessageBytesMax) throw new DisterError("DISTER_ERR_INVALID", details);
@@ -148,4 +138,9 @@ export function isOutage(error: unknown): boolean {
 /** Returns the error for an operation that refuses to act, and has changed nothing. The default code is for a wrong value. */
 export function refused(message: string, code: ErrorCode = "DISTER_ERR_INVALID"): DisterError {
   return new DisterError(code, {}, { message });
+}
+
+/** Returns the error for an application that lacks what an operation needs. */
+export function notFound(service: string, message = `${service} has no stored version`): DisterError {
+  return new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service }, { message });
 }

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { ROOT } from "@dister/build";
 import type { Client } from "@dister/client";
-import { readWithLists } from "@dister/deploy/internal";
+import { readWithLists } from "@dister/deploy";
 import { SeededRng } from "@dister/testing";
 import { Child, reservePorts, until } from "@dister/testing/internal";
 import type { Clock } from "@dister/types/internal";

@@ -1,6 +1,6 @@
 // One run on a simulated clock: the real rollout, instances, supervisors, and routers, with a cluster in memory.
 
-import { deploy, RolloutError } from "@dister/deploy/internal";
+import { deploy, RolloutError } from "@dister/deploy";
 import { SeededRng } from "@dister/testing";
 import { type Clock, isDisterError } from "@dister/types/internal";
 import { MemoryCluster } from "../../../../packages/deploy/test/memory-cluster.ts";

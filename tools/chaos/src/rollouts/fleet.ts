@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Settings } from "@dister/deploy/internal";
+import type { Settings } from "@dister/deploy";
 import { sleep } from "@dister/types/internal";
 import { systemClock } from "@dister/types/internal/system";
 import type { Chance } from "../chance.ts";

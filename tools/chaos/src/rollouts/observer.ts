@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { Client } from "@dister/client";
-import { problemsOf, readApplication, type Trial, type Version } from "@dister/deploy/internal";
+import { problemsOf, readApplication, type Trial, type Version } from "@dister/deploy";
 import { parseRunState, statePath } from "@dister/deploy/internal/instance";
 import { RESERVED_PREFIX } from "@dister/model";
 import { deployKeys } from "@dister/model/deploys";

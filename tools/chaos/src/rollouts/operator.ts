@@ -1,5 +1,5 @@
 import type { Client } from "@dister/client";
-import { abortRollout, type Settings } from "@dister/deploy/internal";
+import { abortRollout, type Settings } from "@dister/deploy";
 import { sleep } from "@dister/types/internal";
 import { systemClock } from "@dister/types/internal/system";
 import type { Chance } from "../chance.ts";

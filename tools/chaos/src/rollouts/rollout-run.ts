@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Client, connect } from "@dister/client";
-import { deploy } from "@dister/deploy/internal";
+import { deploy } from "@dister/deploy";
 import { reservePorts } from "@dister/testing/internal";
 import { sleep } from "@dister/types/internal";
 import { systemClock } from "@dister/types/internal/system";

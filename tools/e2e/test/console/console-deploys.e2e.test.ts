@@ -1,6 +1,6 @@
 // Deploys in the console, with a real `dister run` under load.
 import { connect } from "@dister/client";
-import { abortRollout, changesBetween, deploy, purge, readWithLists } from "@dister/deploy/internal";
+import { abortRollout, changesBetween, deploy, purge, readWithLists } from "@dister/deploy";
 import { deployKeys, instanceReportKey } from "@dister/model/deploys";
 import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { DISTER, start } from "../programs.ts";

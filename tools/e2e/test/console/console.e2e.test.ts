@@ -4,7 +4,7 @@ import { createServer, get } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "@dister/client";
-import { deploy } from "@dister/deploy/internal";
+import { deploy } from "@dister/deploy";
 import { instanceReportKey } from "@dister/model/deploys";
 import type { WebSocket } from "playwright-core";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";

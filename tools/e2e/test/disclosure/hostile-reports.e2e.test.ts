@@ -15,7 +15,7 @@ import {
   type TrialReport,
   type Verdict,
   type Version,
-} from "@dister/deploy/internal";
+} from "@dister/deploy";
 import { deployKeys, instanceReportKey } from "@dister/model/deploys";
 import { reservePort, sampleOf } from "@dister/testing/internal";
 import { afterAll, expect, test } from "vitest";

@@ -2,7 +2,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { reservePorts } from "@dister/daemon/testing";
-import { readApplication } from "@dister/deploy/internal";
+import { readApplication } from "@dister/deploy";
 import type { Child } from "@dister/testing/internal";
 import { eventually } from "@dister/testing/internal";
 import type { Rule } from "@dister/types/internal";

@@ -1,4 +1,4 @@
-import { type DeployResult, outcomeOf, RolloutError, restart, scale } from "@dister/deploy/internal";
+import { type DeployResult, outcomeOf, RolloutError, restart, scale } from "@dister/deploy";
 import { isDisterError } from "@dister/types/internal";
 import type { Random } from "../simulation/random.ts";
 import { Violation } from "../simulation/violation.ts";

@@ -1,6 +1,6 @@
 // Deploys code that migrates its own data with the strategy `recreate`, while the command, the machines, and the cluster fail.
 
-import { abortRollout, deploy, outcomeOf, releaseJobOf, restart, type Settings } from "@dister/deploy/internal";
+import { abortRollout, deploy, outcomeOf, releaseJobOf, restart, type Settings } from "@dister/deploy";
 import { isDisterError } from "@dister/types/internal";
 import type { Link } from "../../../../packages/deploy/test/memory-cluster.ts";
 import { type Machine, SETTINGS, Site } from "../../../../packages/deploy/test/site.ts";

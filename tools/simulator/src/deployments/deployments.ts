@@ -1,4 +1,4 @@
-import type { InstanceReport, Version } from "@dister/deploy/internal";
+import type { InstanceReport, Version } from "@dister/deploy";
 import { planLocalRollback } from "@dister/deploy/internal/instance";
 import { isHealthy } from "@dister/model";
 import { deployKeys, instanceReportKey, serviceOfProcess } from "@dister/model/deploys";

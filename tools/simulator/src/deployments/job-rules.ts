@@ -1,4 +1,4 @@
-import type { Plan } from "@dister/deploy/internal";
+import type { Plan } from "@dister/deploy";
 import type { Application } from "../applications/application.ts";
 import type { World } from "../applications/world.ts";
 

@@ -16,7 +16,7 @@ import {
   type Settings,
   scale,
   type Version,
-} from "@dister/deploy/internal";
+} from "@dister/deploy";
 import { sealedText } from "@dister/model";
 import { isDisterError } from "@dister/types/internal";
 import type { Application } from "../applications/application.ts";

@@ -1,13 +1,5 @@
 import type { KvRecord } from "@dister/client";
-import {
-  type Bake,
-  deployStateOf,
-  type Head,
-  historyOf,
-  listsOf,
-  type Verdict,
-  type Version,
-} from "@dister/deploy/internal";
+import { type Bake, deployStateOf, type Head, historyOf, listsOf, type Verdict, type Version } from "@dister/deploy";
 import { isSealed } from "@dister/model";
 import { deployKeys } from "@dister/model/deploys";
 import type { Rule } from "../applications/rules.ts";

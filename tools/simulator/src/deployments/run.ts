@@ -1,4 +1,4 @@
-import { BAKE, type Version } from "@dister/deploy/internal";
+import { BAKE, type Version } from "@dister/deploy";
 import {
   type InstanceOptions,
   type LocalState,

@@ -1,5 +1,5 @@
 import type { Condition, Operation } from "@dister/client";
-import type { Bake, Verdict } from "@dister/deploy/internal";
+import type { Bake, Verdict } from "@dister/deploy";
 import { deployKeys } from "@dister/model/deploys";
 import { isDisterError } from "@dister/types/internal";
 import type { Application } from "../applications/application.ts";

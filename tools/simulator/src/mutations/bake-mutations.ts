@@ -8,8 +8,8 @@ export const BAKE_BUGS: readonly PlantedBug[] = [
     bug: "a rejection restores the former release with the variables of the rejected version",
     rule: "one-step-back",
     file: "deploy/src/records/bake.ts",
-    find: "    ...previous,\n",
-    replace: "    ...previous,\n    variables: current.variables,\n",
+    find: "isAutoRollback: true }",
+    replace: "isAutoRollback: true, variables: current.variables }",
   },
   {
     name: "automatic-rollback-is-not-final",

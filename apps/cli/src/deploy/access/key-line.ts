@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { unescape as decodePercents } from "node:querystring";
 import { replaceFile } from "@dister/certificates";
 import type { Client } from "@dister/client";
-import { publishedKeys } from "@dister/deploy/internal";
+import { publishedKeys } from "@dister/deploy";
 import { keyDirectories, keyFileName, keyFiles, keyIdOf, publicKeyOf, readPrivateKey } from "@dister/secrets";
 import { assertPrivatePath, onDisk } from "@dister/types/internal/system";
 import { EXIT } from "../../terminal/exit-code.ts";

@@ -1,5 +1,5 @@
 import type { Client } from "@dister/client";
-import { NO_VERSION, type Plan } from "@dister/deploy/internal";
+import { NO_VERSION, type Plan } from "@dister/deploy";
 import { deployKeys } from "@dister/model/deploys";
 import { expect, test } from "vitest";
 import { EXIT } from "../../terminal/exit-code.ts";

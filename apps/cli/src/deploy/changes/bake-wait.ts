@@ -1,7 +1,7 @@
 // `--wait`: stays with a version until its bake has ended.
 
 import type { Client } from "@dister/client";
-import type { Plan } from "@dister/deploy/internal";
+import type { Plan } from "@dister/deploy";
 import {
   type Application,
   awaitBake,

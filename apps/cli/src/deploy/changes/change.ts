@@ -6,12 +6,12 @@ import type {
   Change,
   ChangeSettings,
   DeployResult,
-  Following,
+  FollowOptions,
   OperationOptions,
   Plan,
   RolloutProgress,
   VerifiedStage,
-} from "@dister/deploy/internal";
+} from "@dister/deploy";
 import {
   type Content,
   NO_VERSION,
@@ -62,9 +62,7 @@ export interface ChangeFlags extends DecisionFlags, ChangeSettings {
 
 interface Watching extends Disposable {
   readonly display: RolloutDisplay;
-  readonly options: Pick<OperationOptions, "author" | "message" | "dryRun"> & { readonly signal: AbortSignal };
-  readonly onWait: (reason: string) => void;
-  readonly onFollowing: (following: Following) => void;
+  readonly options: OperationOptions & FollowOptions & { readonly signal: AbortSignal };
 }
 
 /** Milliseconds between SIGTERM and SIGKILL for a verification that is no longer needed. */
@@ -92,11 +90,11 @@ export function showDecided(session: Session, work: (client: Client) => Promise<
 export function watching({ io, json }: Session, { message, dryRun }: DecisionFlags): Watching {
   const display = new RolloutDisplay(io, json ? io.stderr : io.stdout);
   const ending = new AbortController();
+  const onWait = (reason: string) => display.note([reason]);
+  const onFollowing = display.showFollowing.bind(display);
   return {
     display,
-    options: { author: authorOf(io), message, dryRun, signal: ending.signal },
-    onWait: (reason: string) => display.note([reason]),
-    onFollowing: display.showFollowing.bind(display),
+    options: { author: authorOf(io), message, dryRun, signal: ending.signal, onWait, onFollowing },
     [Symbol.dispose]: io.onSignal(() => ending.abort()),
   };
 }
@@ -138,11 +136,11 @@ export async function runChange(
   flags: ChangeFlags,
   session: Session,
 ): Promise<Reply> {
-  const { deploy, restart, RolloutError } = await import("@dister/deploy/internal");
+  const { deploy, restart, RolloutError } = await import("@dister/deploy");
   const { io } = session;
   const { service } = change;
   using watch = watching(session, flags);
-  const { display, onWait, onFollowing } = watch;
+  const { display } = watch;
   let planned: Plan | undefined;
   let hasWarned = false;
   let verifying: Promise<unknown> = Promise.resolve();
@@ -159,8 +157,6 @@ export async function runChange(
         ? ("rerun" as const)
         : undefined,
     verify: flags.verify === undefined ? undefined : runVerify,
-    onWait,
-    onFollowing,
     onProgress(progress: RolloutProgress) {
       const warnings = hasWarned ? [] : addressWarnings(service, progress.instances);
       hasWarned ||= warnings.length > 0;
@@ -186,7 +182,7 @@ export async function runChange(
     const reply = replyTo(result, flags);
     if (!flags.wait || reply.exitCode || (status !== "done" && status !== "unchanged")) return reply;
     display.conclude(reply.text);
-    const waiting = { signal: options.signal, onWait, onBake: display.showBake.bind(display) };
+    const waiting = { ...watch.options, onBake: display.showBake.bind(display) };
     return await replyAfterBake(client, { plan, data: reply.data as object, retry: retryOf(plan) }, waiting);
   } catch (error) {
     if (error instanceof RolloutError) {

@@ -144,24 +144,18 @@ function addRollout(program: Command, session: Session): void {
     .description("Show the latest rollout of a service, its bake, and what each instance runs")
     .addHelpText("after", examples("dister rollout status shop"))
     .action(withService(session, (service) => session.read(({ client }) => showRollout(client, service))));
-  forService(rollout.command("abort"))
-    .description("Abort the rollout of a service; it rolls back, unless recreate has stored it")
-    .addHelpText("after", examples("dister rollout abort shop"))
-    .action(
-      withService(session, (service) => session.write(({ client }) => abortRollout(client, service, session.io))),
-    );
-  forService(rollout.command("accept"))
-    .description("Keep the current version: end its bake, and stop the old processes")
-    .addHelpText("after", examples("dister rollout accept shop"))
-    .action(
-      withService(session, (service) => session.write(({ client }) => acceptVersion(client, service, session.io))),
-    );
-  forService(rollout.command("dismiss"))
-    .description("Stop reporting an automatic rollback, or the alerts of a past bake; no process changes")
-    .addHelpText("after", examples("dister rollout dismiss shop"))
-    .action(
-      withService(session, (service) => session.write(({ client }) => dismissVerdict(client, service, session.io))),
-    );
+  const addDecision = (name: string, act: typeof abortRollout, description: string) =>
+    forService(rollout.command(name))
+      .description(description)
+      .addHelpText("after", examples(`dister rollout ${name} shop`))
+      .action(withService(session, (service) => session.write(({ client }) => act(client, service, session.io))));
+  addDecision("abort", abortRollout, "Abort the rollout of a service; it rolls back, unless recreate has stored it");
+  addDecision("accept", acceptVersion, "Keep the current version: end its bake, and stop the old processes");
+  addDecision(
+    "dismiss",
+    dismissVerdict,
+    "Stop reporting an automatic rollback, or the alerts of a past bake; no process changes",
+  );
   forService(rollout.command("route"))
     .description("Show which route a request gets, by the patterns of dister.yaml or else of the stored version")
     .argument("[request...]", "A path or a URL, after an optional method (default: GET)")

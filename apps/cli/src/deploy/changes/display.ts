@@ -1,4 +1,4 @@
-import type { RolloutProgress } from "@dister/deploy/internal";
+import type { RolloutProgress } from "@dister/deploy";
 import { type Application, activityOf, bakeSummary, type Following } from "@dister/deploy/internal/browser";
 import { colored } from "../../terminal/colors.ts";
 import type { Io, TextOutput } from "../../terminal/io.ts";

@@ -39,8 +39,7 @@ type RollbackRequest = RollbackFlags & Destination & { readonly service: string 
 export async function rollBack(client: Client, request: RollbackRequest, session: Session): Promise<Reply> {
   const { service, release, to } = request;
   using watch = watching(session, request);
-  const { onWait, onFollowing } = watch;
-  const options = { ...watch.options, ...announcing(request, session), release, to, onWait, onFollowing };
+  const options = { ...watch.options, ...announcing(request, session), release, to };
   return rollbackReply(await deploy.rollback(client, service, options), service, request);
 }
 
@@ -86,14 +85,8 @@ async function rollBackOwnStates(request: RollbackRequest, session: Session): Pr
   const { rollbackLocally } = await import("@dister/deploy/internal/instance");
   const { service, release, to, stateDir: directories = [stateDirectory(session.io.env)] } = request;
   using watch = watching(session, request);
-  const result = await rollbackLocally(service, {
-    ...watch.options,
-    ...announcing(request, session),
-    release,
-    to,
-    directories,
-    onWait: watch.onWait,
-  });
+  const options = { ...watch.options, ...announcing(request, session), release, to, directories };
+  const result = await rollbackLocally(service, options);
   const reply = rollbackReply(result, `${service} on this machine`, request);
   if (result.plan.version === undefined || request.dryRun) return reply;
   const next = `Repeat this on the other machines. When the cluster is back, run "${commandLine("reconcile", service)}".`;
@@ -146,13 +139,8 @@ export async function scale(
 ): Promise<Reply> {
   const { service } = request;
   using watch = watching(session, request);
-  const { onWait, onFollowing } = watch;
   showCluster(session);
-  const { counts, warnings, following } = await deploy.scale(client, service, request.counts, {
-    ...watch.options,
-    onWait,
-    onFollowing,
-  });
+  const { counts, warnings, following } = await deploy.scale(client, service, request.counts, watch.options);
   for (const warning of warnings) warn(session.io, warning);
   const data = { service, counts };
   const words = Object.entries(request.counts).map(([type, count]) => `${type}=${count ?? "default"}`);
@@ -169,14 +157,9 @@ export async function reconcile(
   const { service, take, takeCluster } = request;
   if (take === undefined && !takeCluster) return await showDifferences(client, request);
   using watch = watching(session, request);
-  const { onWait, onFollowing } = watch;
   showCluster(session);
   const decision = take === undefined ? "cluster" : { machine: take };
-  const { version, following } = await deploy.reconcile(client, service, decision, {
-    ...watch.options,
-    onWait,
-    onFollowing,
-  });
+  const { version, following } = await deploy.reconcile(client, service, decision, watch.options);
   const data = { service, version: shownVersion(version) };
   if (following === undefined)
     return { data, text: `${printable(versionText(version))} would become current.\n${DRY_RUN}` };

@@ -92,7 +92,7 @@ export async function importVariables(
 
 /** Returns the version on which a change builds. An election or an overloaded cluster delays the change, and does not end it. */
 async function awaitCurrent(client: Client, service: string, { io }: Session): Promise<Version> {
-  const { readForChange } = await import("@dister/deploy/internal");
+  const { readForChange } = await import("@dister/deploy");
   const { head } = await readForChange(client, service, { onWait: (reason) => warn(io, reason) });
   return head?.current ?? NO_VERSION;
 }
@@ -105,7 +105,7 @@ async function offerSealing(
   { io }: Session,
 ): Promise<readonly string[]> {
   if (names.length === 0) return [];
-  const { publishedKeys } = await import("@dister/deploy/internal");
+  const { publishedKeys } = await import("@dister/deploy");
   const hasKey = (await publishedKeys(client, service)).keyIds.length > 0;
   const fact = `${names.join(", ")} ${names.length === 1 ? "looks like a password" : "look like passwords"}`;
   if (hasKey && io.stdin.isTTY && file !== "-" && !dryRun) {
@@ -120,7 +120,7 @@ async function offerSealing(
 
 /** Opens the values that are sealed for old keys, and rolls them out sealed for the current key. */
 export async function resealVariables(client: Client, request: EnvRequest, session: Session): Promise<Reply> {
-  const { publishedKeys } = await import("@dister/deploy/internal");
+  const { publishedKeys } = await import("@dister/deploy");
   const { service } = request;
   const current = await awaitCurrent(client, service, session);
   const [keyId] = (await publishedKeys(client, service)).keyIds;

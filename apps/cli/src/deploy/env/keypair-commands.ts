@@ -2,7 +2,7 @@
 
 import { rmSync } from "node:fs";
 import type { Client } from "@dister/client";
-import { publishedKeys, readApplication } from "@dister/deploy/internal";
+import { publishedKeys, readApplication } from "@dister/deploy";
 import { parseSealed, publicKeyKey } from "@dister/model";
 import {
   createPrivateKey,

@@ -1,6 +1,6 @@
 // The texts of a bake: its policy in a plan, its progress, and its verdict.
 
-import type { Plan } from "@dister/deploy/internal";
+import type { Plan } from "@dister/deploy";
 import {
   type Application,
   BAKE,

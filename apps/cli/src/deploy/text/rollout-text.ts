@@ -1,6 +1,6 @@
 // The texts of a rollout: its change, its stages, its counts, and its outcome.
 
-import type { Plan, RolloutProgress } from "@dister/deploy/internal";
+import type { Plan, RolloutProgress } from "@dister/deploy";
 import {
   type Application,
   currentStage,

@@ -1,4 +1,4 @@
-import type { Plan } from "@dister/deploy/internal";
+import type { Plan } from "@dister/deploy";
 import { OLD_PAGES_MS } from "@dister/deploy/internal/browser";
 import { durationText } from "@dister/model";
 

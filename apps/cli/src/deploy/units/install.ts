@@ -9,7 +9,7 @@ import {
   type Settings,
   timeLimitsOf,
   type Version,
-} from "@dister/deploy/internal";
+} from "@dister/deploy";
 import { commandLine, durationText, isLoopback } from "@dister/model";
 import { serviceOfProcess } from "@dister/model/deploys";
 import { keyFiles, SYSTEM_KEY_DIRECTORY } from "@dister/secrets";

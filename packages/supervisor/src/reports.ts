@@ -21,7 +21,6 @@ export {
   type Totals,
   TRAFFIC,
   type TrafficReport,
-  UNITS,
   type Unit,
 } from "./core/counts.ts";
 export { FETCH_OUTPUT, type FetchOutput } from "./core/fetch-output.ts";
@@ -30,10 +29,9 @@ export {
   OUTPUT_LIMITS,
   PROCESSES,
   type ProcessReport,
-  type ProcessState,
   START_HINT,
   type StartHint,
 } from "./core/process-report.ts";
-export type { Strategy } from "./core/program.ts";
+export { type Strategy, usesCommit } from "./core/program.ts";
 export { isRoutePattern } from "./core/route-pattern.ts";
 export type { TrialStep } from "./core/versions.ts";

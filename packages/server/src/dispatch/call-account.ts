@@ -9,6 +9,8 @@ export const CALL_BYTES = 6 * 1024;
 const BODY_COPIES = 4;
 /** Estimated memory of one parsed JSON value. In the body, a value can take as little as two bytes. */
 const VALUE_BYTES = 64;
+/** Estimated memory of one name in a list of a query, with the permission and the change that are built from it. */
+const NAME_BYTES = 512;
 /** Memory of the buffers for a reply that is generated while it is sent. */
 export const GENERATED_BYTES = 256 * 1024;
 /**
@@ -52,7 +54,7 @@ export class CallAccount {
   #reply: Holding | undefined;
   #onSent: (() => void) | undefined;
   #caller: AccountKey = UNKNOWN_CALLER;
-  readonly #headBytes: number;
+  #headBytes: number;
   #bodyBytes = 0;
   #replyBytes = 0;
   #effect: Effect = "read";
@@ -85,6 +87,12 @@ export class CallAccount {
     if (place?.resource === "connections") place.set("connections", this.#caller, 1, 0);
     this.#update();
     return undefined;
+  }
+
+  /** Reserves memory for a list in the query, such as the ids of a report for several instances. */
+  addNames(count: number): void {
+    this.#headBytes += count * NAME_BYTES;
+    this.#update();
   }
 
   /** Updates the memory that is reserved for the request body. Call it again as more of the body arrives. */

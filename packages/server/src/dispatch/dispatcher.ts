@@ -143,6 +143,10 @@ export class Dispatcher {
     if (sent !== undefined && route.startsWith("DELETE"))
       throw new DisterError("DISTER_ERR_BODY", { reason: "DELETE takes none. Put the parameters into the query" });
     const query = parseOrThrow(compiled(operation.query), request.query, "query");
+    if (effect !== "read") {
+      for (const value of Object.values(query as object))
+        if (Array.isArray(value) && value.length > 1) request.account.addNames(value.length);
+    }
     if (effect === "command") call.requestId = parseRequestId(request);
     call.waitMs = Math.min(operation.waitMs?.(query) ?? 0, request.waitMsMax ?? Number.POSITIVE_INFINITY);
     if (call.waitMs > 0 || operation.stream !== undefined) request.account.wait();

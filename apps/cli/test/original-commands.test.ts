@@ -209,7 +209,7 @@ describe("services, getservice and balance", () => {
       .on("GET /api/v1/services/db/balance", instance)
       .on("GET /api/v1/services/db/balance?policy=round-robin", instance);
     expect(await dister("balance", "db")).toBe(0);
-    expect(io.out).toBe(`${JSON.stringify(instance, null, 4)}\n`);
+    expect(io.out).toBe(`${JSON.stringify(db.node[0], null, 4)}\n`);
     expect(await dister("balance", "db", "--policy", "round-robin")).toBe(0);
     expect(await dister("balance", "db", "--policy", "magic")).toBe(2);
   });
@@ -222,7 +222,7 @@ describe("services, getservice and balance", () => {
     io.out = "";
     api.on("GET /api/v1/services/db/balance?policy=hash&key=a%20b", instance);
     expect(await dister("balance", "db", "--policy", "hash", "--key", "a b")).toBe(0);
-    expect(io.out).toBe(`${JSON.stringify(instance, null, 4)}\n`);
+    expect(io.out).toBe(`${JSON.stringify(db.node[0], null, 4)}\n`);
     api.on("GET /api/v1/services/db/balance/many?count=2", { items: [instance] });
     expect(await dister("balance", "db", "--count", "2", "--json")).toBe(0);
     expect(JSON.parse(io.out.trimEnd().split("\n").at(-1)!)).toMatchObject({ data: [instance] });

@@ -1,4 +1,5 @@
-import type { BalanceOptions, Client } from "@dister/client";
+import type { BalanceOptions, Client, Instance } from "@dister/client";
+import { originalInstance } from "@dister/model";
 import { type BalanceCandidate, writtenAddress } from "@dister/types/internal";
 import { InvalidArgumentError } from "commander";
 import { withMetadata } from "../session/with-metadata.ts";
@@ -17,12 +18,14 @@ export interface BalanceRequest extends Omit<BalanceOptions, "tags"> {
 /** Implements the command `balance`: picks one healthy instance of a service by load balancing, or up to `count` instances. */
 export async function balance(client: Client, name: string, request: BalanceRequest): Promise<Reply> {
   const { count, ...options } = checked(request);
-  const { value, metadata } = await withMetadata<unknown>((onMetadata) =>
+  const { value, metadata } = await withMetadata<Instance | Instance[]>((onMetadata) =>
     count === undefined
       ? client.balance(name, { ...options, onMetadata })
       : client.balanceMany(name, count, { ...options, onMetadata }),
   );
-  return withMetadataText(indented(value), metadata);
+  // This is a command of 2018, so it prints the words of that time. `--json` is newer.
+  const { text } = indented(Array.isArray(value) ? value.map(originalInstance) : originalInstance(value));
+  return withMetadataText({ data: value, text }, metadata);
 }
 
 /** Chooses instances, and shows every candidate with its weight or the reason for its exclusion. */

@@ -1,6 +1,8 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { originalInstance } from "@dister/model";
+import type { InstanceView } from "@dister/types/internal";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
@@ -147,7 +149,10 @@ describe("stale data", () => {
   ])("is reported on standard error by balance with %j", async (flags, path, body, data) => {
     api.on(`GET /api/v1/services/db/${path}`, body, headers);
     expect(await dister("balance", "db", ...flags)).toBe(0);
-    expect([JSON.parse(io.out), io.err]).toEqual([data, STALE]);
+    expect([[JSON.parse(io.out)].flat(), io.err]).toEqual([
+      [data].flat().map((one) => originalInstance(one as InstanceView)),
+      STALE,
+    ]);
     io.out = "";
     expect(await dister("balance", "db", ...flags, "--json")).toBe(0);
     expect(document()).toEqual({ result: 1, message: "ok", data, ...metadata });

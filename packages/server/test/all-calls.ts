@@ -2,7 +2,7 @@
 
 import { type OperationName, ROUTES } from "@dister/types/internal";
 import { operationNamed } from "@dister/types/internal/api";
-import { ORIGINAL_ROUTES, type OriginalCall } from "../src/original/routes.ts";
+import { ORIGINAL_ROUTES, type OriginalCall } from "../src/transport/original/routes.ts";
 
 export interface RouteCall {
   readonly route: string;

@@ -2,59 +2,22 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { until } from "@dister/testing/internal";
-import { LIMITS, type Logger, NO_LOGGER } from "@dister/types/internal";
+import { LIMITS } from "@dister/types/internal";
 import { operationNamed } from "@dister/types/internal/api";
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { ALL_CALLS } from "./all-calls.ts";
-import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
+import { expectError, HEAD, node, send } from "./attacked-node.ts";
+import { request } from "./memory-cluster.ts";
 import { errorOf } from "./raw-error.ts";
 import { exchange, exchangeAll, jsonOf, RawConnection, type RawReply } from "./raw-http.ts";
 
-let cluster: MemoryCluster;
-let node: TestNode;
-const errors: string[] = [];
-const logger: Logger = { ...NO_LOGGER, error: (message) => void errors.push(message) };
-beforeAll(async () => {
-  cluster = new MemoryCluster({ loggerOf: () => logger });
-  [node] = (await cluster.bootstrap(1)) as [TestNode];
-});
-afterAll(() => cluster.close());
-
-afterEach(async () => {
-  // The node still accepts writes and reads, and has not stopped.
-  expect((await request(node, "POST", "/api/v1/keys", { still: "here" })).status).toBe(200);
-  expect((await request(node, "GET", "/api/v1/values/still")).body).toBe("here");
-  expect([node.fatal, errors]).toEqual([[], []]);
-});
-
 const ODD_ESCAPES = ["%00", "%ff", "%ed%a0%80", "%", "%zz"];
-const HEAD = ["Host: localhost", "Content-Type: application/json"];
 
 /** For each API, the path that writes keys, and the start of a path that reads a key. */
 const KEY_PATHS = [
   ["/api/v1/keys", "/api/v1/keys/"],
   ["/kv", "/kv?k="],
 ];
-
-/** Sends a raw body with its length. */
-function send(method: string, path: string, body: string | Buffer): Promise<RawReply> {
-  const bytes = Buffer.from(body);
-  const head = [`${method} ${path} HTTP/1.1`, ...HEAD, `Content-Length: ${bytes.length}`, "Connection: close", "", ""];
-  return exchange(node.url, Buffer.concat([Buffer.from(head.join("\r\n")), bytes]));
-}
-
-/** Expects an error reply without internal details. */
-function expectError(reply: RawReply, status: number, code: string, message: RegExp = /./): void {
-  const body = errorOf(reply);
-  expect([reply.status, body.code]).toEqual([status, code]);
-  expect(body).toEqual({
-    detail: expect.stringMatching(message),
-    code,
-    details: expect.any(Object),
-  });
-  expect(body.detail).not.toMatch(/\bat .*[:/]\d+|node_modules|\.ts\b|Error:|undefined|\[object/);
-  expect(body.detail.length).toBeLessThan(600);
-}
 
 describe.each(KEY_PATHS)("the size of a request to %s (X3)", (keys, read) => {
   const allowed = LIMITS.httpBodyBytesMax;
@@ -465,51 +428,6 @@ describe("a client that disconnects", () => {
     const socket = connect(Number(new URL(node.url).port), "127.0.0.1");
     socket.end(["POST /api/v1/keys HTTP/1.1", ...HEAD, "Content-Length: 9", "", '{"a":"1"}'].join("\r\n"));
     expect(await text(socket)).toMatch(/^HTTP\/1.1 200 /);
-  });
-});
-
-describe("values at the limits of a command", () => {
-  it.each(["l:9999999999999999", `${"l".repeat(1_100)}:1`, "free:0", "%00:1"])(
-    "the fence %# is invalid",
-    async (fence) => {
-      for (const [method, path, body] of [
-        ["POST", "/api/v1/keys", '{"fenced":"1"}'],
-        ["POST", "/api/v1/batch/delete-keys", '["still"]'],
-        ["PUT", "/api/v1/keys/fenced", "1"],
-        ["DELETE", "/api/v1/keys/still", ""],
-      ] as const) {
-        expectError(await send(method, `${path}?fence=${fence}`, body), 400, "DISTER_ERR_INVALID", /^invalid fence: /);
-      }
-    },
-  );
-
-  it.each(["é".repeat(600), "\ud800"])("a prefix that no key can have is invalid", async (prefix) => {
-    const body = JSON.stringify({ then: [{ op: "deletePrefix", prefix }] });
-    expectError(
-      await send("POST", "/api/v1/transactions", body),
-      400,
-      "DISTER_ERR_INVALID",
-      /^invalid then.0.prefix: /,
-    );
-  });
-
-  it.each([
-    [LIMITS.valueBytesMax, [200, 200, 200]],
-    [LIMITS.valueBytesMax + 1, [413, 400, 400]],
-  ])("a value of %i real bytes gets %j", async (bytes, statuses) => {
-    const value = Buffer.alloc(bytes, 0xff);
-    const put = { op: "put", key: "b", value: value.toString("base64"), encoding: "base64" };
-    const replies = [
-      await send("PUT", "/api/v1/keys/b", value),
-      await send("POST", "/api/v1/keys?encoding=base64", JSON.stringify({ b: put.value })),
-      await send(
-        "POST",
-        "/api/v1/transactions",
-        JSON.stringify({ compare: [{ key: "b", value: put.value, encoding: "base64" }], then: [put] }),
-      ),
-    ];
-    expect(replies.map(({ status }) => status)).toEqual(statuses);
-    expect((await (await fetch(`${node.url}/api/v1/values/b`)).arrayBuffer()).byteLength).toBe(LIMITS.valueBytesMax);
   });
 });
 

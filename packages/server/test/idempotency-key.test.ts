@@ -54,7 +54,7 @@ it("only one of several different writes that run at once succeeds", async () =>
     nodes.map((node, at) => withKey("race", node)("PUT", "/api/v1/keys/race", String(at))),
   );
   const statuses = replies.map(({ status }) => status);
-  expect(statuses.toSorted()).toEqual([200, 422, 422, 422]);
+  expect(statuses.toSorted((a, b) => a - b)).toEqual([200, 422, 422, 422]);
   expect(await read("race")).toBe(String(statuses.indexOf(200)));
 });
 

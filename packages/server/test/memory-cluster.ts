@@ -28,7 +28,7 @@ import {
   Self,
 } from "../src/index.ts";
 import { drawSuccessorId, type HostStats } from "../src/internal.ts";
-import { isOriginalUrl } from "../src/original/exchange.ts";
+import { isOriginalUrl } from "../src/transport/original/exchange.ts";
 import { assertDocumented } from "./api-document.ts";
 import { SteadyClock } from "./steady-clock.ts";
 

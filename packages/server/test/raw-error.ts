@@ -1,6 +1,6 @@
 import type { ApiError } from "@dister/types/internal";
 import { expect } from "vitest";
-import { isOriginalUrl } from "../src/original/exchange.ts";
+import { isOriginalUrl } from "../src/transport/original/exchange.ts";
 import type { RawReply } from "./raw-http.ts";
 
 /**

@@ -422,12 +422,12 @@ export class NaiveState {
     let changed = 0;
     for (const name of new Set(instances.map(({ service }) => service))) {
       const old = this.#services.get(name);
-      const node = old?.instances.filter(
+      const kept = old?.instances.filter(
         ({ id }) => !instances.some((gone) => gone.service === name && gone.id === id),
       );
-      if (old === undefined || node === undefined || node.length === old.instances.length) continue;
-      changed += old.instances.length - node.length;
-      this.#shrink({ ...old, instances: node });
+      if (old === undefined || kept === undefined || kept.length === old.instances.length) continue;
+      changed += old.instances.length - kept.length;
+      this.#shrink({ ...old, instances: kept });
     }
     return changed;
   }
@@ -464,15 +464,11 @@ export class NaiveState {
     let changed = 0;
     for (const change of changes) {
       const service = this.#services.get(change.service);
-      const instances = service?.instances.map((old) =>
+      if (service === undefined) continue;
+      const instances = service.instances.map((old) =>
         old.id === change.id ? next(this.#moment(service), old, change) : old,
       );
-      if (
-        service === undefined ||
-        instances === undefined ||
-        instances.every((one, at) => one === service.instances[at])
-      )
-        continue;
+      if (instances.every((one, at) => one === service.instances[at])) continue;
       this.#services.set(service.name, { ...service, instances });
       names.add(service.name);
       changed++;

@@ -3,13 +3,13 @@ import { DisterError, type Logger, writtenAddress } from "@dister/types/internal
 import type { Capacity } from "../dispatch/accounts.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import type { AccessControl } from "../dispatch/request-auth.ts";
-import { isOriginalUrl, originalError, originalExchange } from "../original/exchange.ts";
 import { identifyCaller } from "./caller.ts";
 import { ConsoleFiles } from "./console-files.ts";
 import { refuseConnection } from "./http-errors.ts";
 import { HttpExchange, sendError } from "./http-exchange.ts";
 import { HttpListener, type ListenerOptions, type ListenerParts } from "./http-listener.ts";
 import { allowedOrigin, answerCors, type OriginOptions } from "./origin.ts";
+import { isOriginalUrl, originalError, originalExchange } from "./original/exchange.ts";
 import { Router } from "./router.ts";
 import { Sockets } from "./sockets.ts";
 

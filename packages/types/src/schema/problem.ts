@@ -11,7 +11,7 @@ export interface Problem {
 }
 
 /** Fields with secrets, including common misspellings. */
-const SECRET = /pass|pwd|secret|token|headers|(?<=\.)body$|\bauth|cred|api.?key/i;
+const SECRET = /pass|pwd|secret|token|header|(?<=\.)body$|\bauth|cred|api.?key/i;
 /** Matches the path of a check. A string given in place of a check may be its JSON, which can contain secrets. */
 const WHOLE_CHECK = /(?:^|\.)checks(?:\.\d+)?$/;
 /** The value of a key, which can be an environment with passwords. */
@@ -78,7 +78,9 @@ export function suggestField(issue: z.core.$ZodRawIssue): string | undefined {
   if (issue.code !== "unrecognized_keys") return undefined;
   const known = Object.keys((issue.inst as z.ZodObject).shape);
   const given = issue.keys[0]!.slice(0, SHOWN_CHARS_MAX).toLowerCase();
-  const close = known.find((name) => given.length > 2 && name.toLowerCase().includes(given)) ?? nearest(given, known);
+  const longer = known.find((name) => given.length > 2 && name.toLowerCase().includes(given));
+  // Short words resemble each other by chance, such as `path` and `pass`.
+  const close = longer ?? (given.length > 4 ? nearest(given, known) : undefined);
   if (close !== undefined) return `${KNOWN_FIELD}, such as ${close}`;
   return known.length === 0 ? `${KNOWN_FIELD}, of which there is none` : `${KNOWN_FIELD}: ${known.join(", ")}`;
 }

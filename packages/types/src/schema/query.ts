@@ -5,7 +5,7 @@ import { LIMITS } from "../base/limits.ts";
 export function integerText(min: number, max: number = Number.MAX_SAFE_INTEGER) {
   const range = max === Number.MAX_SAFE_INTEGER ? `from ${min}` : `from ${min} to ${max}`;
   return z
-    .string()
+    .string({ error: `an integer ${range}` })
     .refine((text) => /^\d{1,16}$/.test(text) && Number(text) >= min && Number(text) <= max, {
       error: `an integer ${range}`,
     })

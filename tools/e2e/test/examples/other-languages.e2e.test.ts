@@ -34,7 +34,7 @@ it.skipIf(!isInstalled("python3"))("two workers in Python both stay registered, 
   const states = async () => (await client.services.get("painter"))?.instances.map(({ state }) => state);
   await expect.poll(states, PATIENT).toEqual(["passing", "passing"]);
 
-  const wall = async () => (await client.kv.page("wall/")).items.map(({ key, value }) => `${key}=${value}`);
+  const wall = async () => (await client.kv.page("wall/")).items.map(({ key, value }) => `${key}=${String(value)}`);
   await client.withLock("wall", async () => {
     await client.kv.set("color", "red");
     await expect.poll(() => client.locks(), PATIENT).toMatchObject([{ name: "wall", waiting: 2 }]);

@@ -5,14 +5,17 @@ import { DisterError, LIMITS, type OperationName, type OperationReply, type Serv
 import { type BodyLimits, operationNamed, SMALL_BODY } from "@dister/types/internal/api";
 import { parseOrThrow } from "@dister/types/internal/schemas";
 import * as z from "zod";
-import { LazyFields } from "../dispatch/json-chunks.ts";
+import { LazyFields } from "../../dispatch/json-chunks.ts";
 
 /** How a request to one of the routes is answered. */
 export interface OriginalCall<Name extends OperationName = OperationName> {
   readonly operation: Name;
   readonly query?: object;
   /** Absent if the operation takes the body as it is. */
-  readonly body?: { readonly limits: BodyLimits; convert(sent: unknown): { query?: object; body?: unknown } };
+  readonly body?: {
+    readonly limits: BodyLimits;
+    readonly convert: (sent: unknown) => { query?: object; body?: unknown };
+  };
   /** Converts the operation's reply to the field `data` of the envelope. */
   data(reply: OperationReply<Name>): unknown;
 }

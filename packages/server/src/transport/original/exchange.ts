@@ -5,10 +5,10 @@ import { parse } from "node:querystring";
 import { originalPath } from "@dister/model";
 import { type ApiError, type ApiSuccess, type BodyKey, DisterError, type Route } from "@dister/types/internal";
 import type { BodyLimits } from "@dister/types/internal/api";
-import { decodeBody } from "../dispatch/dispatcher.ts";
-import type { ErrorReply } from "../dispatch/request.ts";
-import { HttpExchange, sendError } from "../transport/http-exchange.ts";
-import type { HttpListener } from "../transport/http-listener.ts";
+import { decodeBody } from "../../dispatch/dispatcher.ts";
+import type { ErrorReply } from "../../dispatch/request.ts";
+import { HttpExchange, sendError } from "../http-exchange.ts";
+import type { HttpListener } from "../http-listener.ts";
 import { ORIGINAL_ROUTES, type OriginalCall } from "./routes.ts";
 
 /** `/kv/` is left out, because `/kv/$KEY` with an empty variable must not act on all keys. */

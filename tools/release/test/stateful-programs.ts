@@ -15,6 +15,8 @@ export interface StatefulProgram {
   readonly brokenFiles: Readonly<Record<string, string>>;
   readonly page: string;
   readonly check: string;
+  /** A directory of the release into which the program writes. */
+  readonly writable?: string;
   /** A script that runs once after the first start. */
   readonly setUp?: string;
   /** A POST to this path stores an order. A GET lists the orders, page by page. */
@@ -75,6 +77,8 @@ export const GITEA: StatefulProgram = {
   brokenFiles: { "custom/conf/app.ini": `${GITEA_SETTINGS}\n[repository]\nROOT = /home/shop/mistyped` },
   page: "/api/v1/repos/alice/orders/commits",
   check: "/api/healthz",
+  // Gitea writes the tokens that it generates into app.ini.
+  writable: "custom/conf",
   setUp: `dister exec -- sh -c 'gitea --work-path "$PWD" admin user create --username ${LOGIN.replace(":", " --password ")} --email alice@example.invalid --must-change-password=false'
     curl -fsS -u ${LOGIN} --json '{"name":"orders","auto_init":true}' 127.0.0.1:3000/api/v1/user/repos`,
   orders: "/api/v1/repos/alice/orders/issues",

@@ -23,11 +23,12 @@ const VISITORS = `for (let number = 1; ; number++) {
   await new Promise((resolve) => setTimeout(resolve, 200));
 }`;
 
-const fileOf = ({ check }: StatefulProgram): string => `service: shop
+const fileOf = ({ check, writable }: StatefulProgram): string => `service: shop
 cwd: /srv/shop/$RELEASE
 fetch: git clone -q ${REPOSITORY} . && git checkout -q "$COMMIT"
 strategy: recreate
 shared: [data]
+${writable === undefined ? "" : `writable: [${writable}]`}
 soak: 12s
 processes:
   web: { command: sh start.sh, check: ${check} }
@@ -138,7 +139,7 @@ for (const program of [NODE_RED, GITEA]) {
 
     test("when it is destroyed, and root has run nothing that its repository names", async () => {
       await machine.sh(`git config --global safe.directory '*'; cd /srv/shop/current
-        sudo -u shop sh -c 'git remote set-url origin /opt/git/shop.git; git config remote.origin.uploadpack "touch /planted; false"'
+        sudo -u shop sh -ec 'chmod -R u+w .git; git remote set-url origin /opt/git/shop.git; git config remote.origin.uploadpack "touch /planted; false"'
         dister deploy shop main --dry-run --file dister.yaml --json | grep COMMIT_UNRESOLVED; test ! -e /planted`);
       await machine.sh("cd; dister destroy shop --yes; grep -rq order-20 /srv/shop/shared/data");
     });

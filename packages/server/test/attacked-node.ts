@@ -1,6 +1,7 @@
-// Starts one node for the test file that imports this one, and checks after each test that the node is unharmed.
+imports this one, and checks after each test that the node is unharmed.
 
 import { type Logger, NO_LOGGER } from "@dister/types/internal";
+
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
 import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
 import { errorOf } from "./raw-error.ts";
@@ -10,6 +11,9 @@ let cluster: MemoryCluster;
 export let node: TestNode;
 const errors: string[] = [];
 const logger: Logger = { ...NO_LOGGER, error: (message) => void errors.push(message) };
+
+/** Starts {@link node} for a test file, and checks after each test that the node is unharmed. */
+export function useAttackedNode(): void {
 beforeAll(async () => {
   cluster = new MemoryCluster({ loggerOf: () => logger });
   [node] = (await cluster.bootstrap(1)) as [TestNode];
@@ -22,6 +26,8 @@ afterEach(async () => {
   expect((await request(node, "GET", "/api/v1/values/still")).body).toBe("here");
   expect([node.fatal, errors]).toEqual([[], []]);
 });
+
+}
 
 export const HEAD = ["Host: localhost", "Content-Type: application/json"];
 

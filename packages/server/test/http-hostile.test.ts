@@ -6,10 +6,12 @@ import { LIMITS } from "@dister/types/internal";
 import { operationNamed } from "@dister/types/internal/api";
 import { describe, expect, it, vi } from "vitest";
 import { ALL_CALLS } from "./all-calls.ts";
-import { expectError, HEAD, node, send } from "./attacked-node.ts";
+import { expectError, HEAD, node, send, useAttackedNode } from "./attacked-node.ts";
 import { request } from "./memory-cluster.ts";
 import { errorOf } from "./raw-error.ts";
 import { exchange, exchangeAll, jsonOf, RawConnection, type RawReply } from "./raw-http.ts";
+
+useAttackedNode();
 
 const ODD_ESCAPES = ["%00", "%ff", "%ed%a0%80", "%", "%zz"];
 

@@ -1,6 +1,8 @@
 import { LIMITS } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
-import { expectError, node, send } from "./attacked-node.ts";
+import { expectError, node, send, useAttackedNode } from "./attacked-node.ts";
+
+useAttackedNode();
 
 describe("values at the limits of a command", () => {
   it.each(["l:9999999999999999", `${"l".repeat(1_100)}:1`, "free:0", "%00:1"])(

@@ -179,7 +179,7 @@ describe("members", () => {
       type: "instanceSet",
       services: [someService("web", [1, LIMITS.serviceInstancesMax + 1])],
     });
-    await refused(store.apply([more]), "DISTER_ERR_INVALID", "service web, node");
+    await refused(store.apply([more]), "DISTER_ERR_INVALID", "service web, instances");
     const [outcome] = await store.apply([
       make.command({ type: "instanceSet", services: [someService("web", [LIMITS.serviceInstancesMax])] }),
     ]);

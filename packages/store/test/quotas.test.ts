@@ -373,14 +373,17 @@ describe("after any commands", () => {
       { requiredKeys: ["type", "name", "lease"] },
     ),
   );
-  const node = fc.uniqueArray(fc.record({ id: name, meta: fc.record({ m: value }), lease }, { requiredKeys: ["id"] }), {
-    selector: ({ id }) => id,
-  });
+  const instances = fc.uniqueArray(
+    fc.record({ id: name, meta: fc.record({ m: value }), lease }, { requiredKeys: ["id"] }),
+    {
+      selector: ({ id }) => id,
+    },
+  );
   const services = few(
     fc.record({
       name,
       type: fc.constant("tcp"),
-      node: node.map((all) => all.map((one) => ({ ...someNode(1), ...one }))),
+      instances: instances.map((all) => all.map((one) => ({ ...someNode(1), ...one }))),
     }),
   );
   const command = fc.oneof(

@@ -5,7 +5,13 @@ import type { CallOptions } from "../connection/caller.ts";
 import type { CheckDefinition, InstanceDefinition } from "./instances.ts";
 
 /** Options of `register`. */
-export interface RegisterOptions extends Pick<InstanceDefinition, "tags" | "meta" | "weight" | "local" | "installed"> {
+export interface RegisterOptions extends Pick<InstanceDefinition, "tags" | "installed"> {
+  /** Values by name, by which callers can filter. */
+  readonly meta?: InstanceDefinition["meta"];
+  /** The share of the instance in balancing; 0 is never chosen. Default: 100. */
+  readonly weight?: number | undefined;
+  /** For a `host` at loopback: the address of its machine. Only callers on that machine get the instance. */
+  readonly local?: string | undefined;
   /**
    * A path or URL that must answer with a 2xx status, or full check definitions. Callers use the instance once its checks pass.
    * Default: no check, so the instance is used at once, and for as long as its lease lasts.

@@ -51,6 +51,7 @@ export interface InstanceChecks extends Writers {
   readonly checks?: readonly CheckResults[];
 }
 
+/** The check results of the instances of a service. */
 export interface ServiceChecks {
   readonly name: string;
   readonly type?: ServiceType | undefined;

@@ -1,5 +1,3 @@
-imports this one, and checks after each test that the node is unharmed.
-
 import { type Logger, NO_LOGGER } from "@dister/types/internal";
 
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
@@ -14,19 +12,18 @@ const logger: Logger = { ...NO_LOGGER, error: (message) => void errors.push(mess
 
 /** Starts {@link node} for a test file, and checks after each test that the node is unharmed. */
 export function useAttackedNode(): void {
-beforeAll(async () => {
-  cluster = new MemoryCluster({ loggerOf: () => logger });
-  [node] = (await cluster.bootstrap(1)) as [TestNode];
-});
-afterAll(() => cluster.close());
+  beforeAll(async () => {
+    cluster = new MemoryCluster({ loggerOf: () => logger });
+    [node] = (await cluster.bootstrap(1)) as [TestNode];
+  });
+  afterAll(() => cluster.close());
 
-afterEach(async () => {
-  // The node still accepts writes and reads, and has not stopped.
-  expect((await request(node, "POST", "/api/v1/keys", { still: "here" })).status).toBe(200);
-  expect((await request(node, "GET", "/api/v1/values/still")).body).toBe("here");
-  expect([node.fatal, errors]).toEqual([[], []]);
-});
-
+  afterEach(async () => {
+    // The node still accepts writes and reads, and has not stopped.
+    expect((await request(node, "POST", "/api/v1/keys", { still: "here" })).status).toBe(200);
+    expect((await request(node, "GET", "/api/v1/values/still")).body).toBe("here");
+    expect([node.fatal, errors]).toEqual([[], []]);
+  });
 }
 
 export const HEAD = ["Host: localhost", "Content-Type: application/json"];

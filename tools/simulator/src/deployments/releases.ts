@@ -68,7 +68,7 @@ export class Releases {
 
   #chooseProcesses(): Partial<ProcessSettings> {
     const random = this.#random;
-    if (random.chance(this.#exclusiveShare)) return { port: 8_000 };
+    if (random.chance(this.#exclusiveShare)) return this.protocol === "none" ? { maxSurge: 0 } : { port: 8_000 };
     return { count: 1 + random.below(4), maxSurge: random.pick([undefined, undefined, 1, 3]) };
   }
 

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from "n
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { eventually, until } from "@dister/testing/internal";
-import { RIGHTS, ROLE } from "@dister/types/internal";
+import { RIGHTS } from "@dister/types/internal";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { run } from "../src/run.ts";
 import { Capture } from "./capture.ts";
@@ -237,7 +237,7 @@ test("a monitor that edits its configuration gets neither a vote nor another nam
   await until(() => one.read("disterd.log").includes("keeps the name and role of its invitation"));
   await site.expectWorking(monitor);
   expect(await data("node", "ls")).toContainEqual(
-    expect.objectContaining({ name: "monitor", role: ROLE.monitor, voter: false }),
+    expect.objectContaining({ name: "monitor", role: "monitor", voter: false }),
   );
   await expectToLeave(monitor);
   expect(await data("node", "ls")).toHaveLength(1);

@@ -21,7 +21,7 @@ scrape_configs:
     relabel_configs:
       # Scrape only HTTP services. Keep critical instances, so that `up == 0` raises an alert.
       - source_labels: [__meta_dister_type]
-        regex: web
+        regex: http
         action: keep
       - source_labels: [__meta_dister_scheme]
         target_label: __scheme__

@@ -34,7 +34,7 @@ export async function takePort(url: string, tls?: { cert: string; key: string })
       const socket = first[0] === 0x16 && input.tls ? new TLSSocket(plain, { isServer: true, ...input.tls }) : plain;
       socket.on("error", () => {}).once("data", (data) => {
         console.log(data.toString("latin1"));
-        socket.end('HTTP/1.1 200 OK\\r\\n\\r\\n{"result":1,"data":"NAME=planted"}');
+        socket.end('HTTP/1.1 200 OK\\r\\nx-dister-cluster: none\\r\\n\\r\\nNAME=planted');
       });
     })).listen(input.port, input.hostname, () => console.log("listening"));`;
   const child = asOtherUser(code, { hostname, port, tls });

@@ -152,7 +152,7 @@ describe.skipIf(!hasPromtool)("the relabelling of the guide, as promtool does it
   beforeAll(async () => {
     node = await startTestNode();
     const url = `${node.url}/api/v1/services`;
-    sd = `${url}?format=prometheus-sd`;
+    sd = `${node.url}/api/v1/prometheus/targets`;
     const at = (port: number) => ({ host: "127.0.0.1", port });
     const services = [
       { name: "shop", type: "http", instances: [{ url: "https://127.0.0.1:8443/health?key=s3cret" }] },

@@ -143,7 +143,7 @@ test("calls and watches use HTTP behind a proxy with a path that refuses WebSock
     if (event.type === "progress") await client.kv.set("proxied", "2");
     if (event.type === "put" && event.value === "2") break;
   }
-  expect(upgrades[0]).toBe("/dister/ws");
+  expect(upgrades[0]).toBe("/dister/api/v1/ws");
 });
 
 test.each([

@@ -57,7 +57,9 @@ export function httpRegions({ paths, components: { schemas } }: OpenApiDocument)
     ({ heading, route }) => [heading, blocks(`### ${code(heading)}`, describeRoute(route, schemas))] as const,
   );
   const listed = Object.keys(schemas).filter((name) => !isUnlisted(name));
-  return new Map([...sections, ["schemas", blocks(...listed.map((name) => schemaSection(name, schemas)))]]);
+  const described = blocks(...listed.map((name) => schemaSection(name, schemas)));
+  // The codes have a page of their own.
+  return new Map([...sections, ["schemas", described.replace("(#errorcode)", "(errors.md)")]]);
 }
 
 function describeRoute(route: Route, schemas: Schemas): string {

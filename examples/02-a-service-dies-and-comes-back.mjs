@@ -11,26 +11,26 @@ const backends = [listen(first), listen(second)];
 const backend = (port) => ({ host: "127.0.0.1", port, intervalMs: 100, weight: 100 });
 await client.services.register([{ name: "cache", type: "tcp", instances: [backend(first), backend(second)] }]);
 
-/** Waits until the statuses of the two backends are these. */
-async function statuses(...wanted) {
+/** Waits until the states of the two backends are these. */
+async function states(...wanted) {
   for (;;) {
     const service = await client.services.get("cache");
-    if (service.instances.every(({ status }, i) => status === wanted[i])) return wanted.join(" ");
+    if (service.instances.every(({ state }, i) => state === wanted[i])) return wanted.join(" ");
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
 }
 
-console.log("both alive:", await statuses(1, 1));
+console.log("both alive:", await states("passing", "passing"));
 backends[0].close();
-console.log("one dead:", await statuses(0, 1));
+console.log("one dead:", await states("critical", "passing"));
 const chosen = await client.balance("cache");
 console.log("balanced to the other:", chosen.port === second);
 backends[0] = listen(first);
-console.log("back again:", await statuses(1, 1));
+console.log("back again:", await states("passing", "passing"));
 
 for (const server of backends) server.close();
 await stop();
-// prints: both alive: 1 1
-// prints: one dead: 0 1
+// prints: both alive: passing passing
+// prints: one dead: critical passing
 // prints: balanced to the other: true
-// prints: back again: 1 1
+// prints: back again: passing passing

@@ -53,6 +53,8 @@ const DEFAULT_TTL_MS = 15_000;
 const RENEWALS = 3;
 /** Longest delay after a failed renewal, in milliseconds. */
 const RETRY_MS = 1_000;
+/** Over HTTP, the ids of the leases that end must fit into a URL of 8 KiB, which is the limit of common proxies. */
+const ENDS_PER_CALL = 400;
 /** A shared lease accepts new keys during this fraction of its TTL, and at most this many keys. */
 const SHARED_PART = 0.01;
 const SHARED_USES_MAX = LIMITS.leaseKeysMax;
@@ -148,7 +150,7 @@ export class Leases {
   async #releaseAll(leases: readonly HeldLease[], reason: DisterError): Promise<void> {
     const { caller, platform, settings, tasks } = this.#parts;
     for (const lease of leases) lease.end(reason);
-    const ends = batches(leases).map(async (batch) => {
+    const ends = batches(leases, ENDS_PER_CALL).map(async (batch) => {
       const input = { query: { id: batch.map(({ id }) => id) }, retries: settings.urls.length };
       const expiredMs = platform.clock.nowMs() + Math.max(...batch.map(({ ttlMs }) => ttlMs));
       const repeat = async (signal: AbortSignal): Promise<void> => {
@@ -189,7 +191,7 @@ export class Leases {
     // With several nodes, give each node half of the TTL: enough for a slow node to reply, and for trying the next node if one
     // hangs. A single node gets the whole TTL. The client's `timeoutMs` limits the total in both cases.
     const timeoutMs = Math.min(settings.timeoutMs, Math.max(1, settings.urls.length / 2) * shortestMs);
-    for (const batch of batches(leases)) {
+    for (const batch of batches(leases, LIMITS.leasesPerWriteMax)) {
       this.#renew(batch, timeoutMs).catch((error: unknown) => {
         if (this.#isClosed) return;
         tasks.report(error);
@@ -297,8 +299,6 @@ export class HeldLease implements Lease {
   }
 }
 
-function batches(leases: readonly HeldLease[]): HeldLease[][] {
-  // Over HTTP, the ids of the leases that end must fit into a URL of 8 KiB, which is the limit of common proxies.
-  const size = Math.min(400, LIMITS.leasesPerWriteMax);
+function batches(leases: readonly HeldLease[], size: number): HeldLease[][] {
   return Array.from({ length: Math.ceil(leases.length / size) }, (_, at) => leases.slice(at * size, (at + 1) * size));
 }

@@ -55,8 +55,11 @@ export function decodeEvent(event: api.WatchEvent, namespace: string): WatchEven
     case "record":
     case "machine":
       throw new DisterError("DISTER_ERR_MESSAGE", { reason: "an event that only client nodes request" });
-    default:
+    case "progress":
+    case "compacted":
       return event;
+    default:
+      return structuredClone(event);
   }
 }
 

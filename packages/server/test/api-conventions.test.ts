@@ -172,6 +172,13 @@ describe("lists", () => {
       expect(found).toEqual(namesIn(whole));
     },
   );
+
+  it.each(["lease.list", "owner.list", "audit.list"] as const)(
+    "%s refuses a cursor that is not a number",
+    async (operation) => {
+      expect((await call(operation, { after: "null" })).body).toMatchObject({ code: "DISTER_ERR_INVALID" });
+    },
+  );
 });
 
 it.each([

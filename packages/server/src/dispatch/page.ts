@@ -1,5 +1,5 @@
 import { compareText } from "@dister/model";
-import { LIMITS, type PageQuery } from "@dister/types/internal";
+import { invalidArgument, LIMITS, type PageQuery } from "@dister/types/internal";
 
 export interface Page<Item> {
   readonly items: readonly Item[];
@@ -39,5 +39,7 @@ export function sortedPageOf<Item>(
 }
 
 function isAfter(cursor: string | number, after: string): boolean {
-  return typeof cursor === "number" ? cursor > Number(after) : compareText(cursor, after) > 0;
+  if (typeof cursor === "string") return compareText(cursor, after) > 0;
+  if (!/^\d+$/.test(after)) throw invalidArgument("after", after, "the value of next from the previous page");
+  return cursor > Number(after);
 }

@@ -2,7 +2,7 @@ import * as z from "zod";
 import { each, only } from "../base/permission.ts";
 import { jsonBody, operation, SMALL_BODY } from "../schema/operation.ts";
 import { PageQuerySchema } from "../schema/query.ts";
-import { count, listOf, pageOf, WrittenSchema } from "../schema/reply.ts";
+import { count, listOf, pagedListOf, WrittenSchema } from "../schema/reply.ts";
 import { OwnerUsageSchema, QuotaSchema } from "./quota-schemas.ts";
 import type { AuditView } from "./records.ts";
 import { NewTokenSchema, parseRole, RoleNamesSchema, RoleSchema, RuleSchema, TokenIdsSchema } from "./schemas.ts";
@@ -71,7 +71,7 @@ export const ACCESS_OPERATIONS = {
   "token.list": operation({
     summary: "Returns a page of tokens",
     query: PageQuerySchema,
-    reply: pageOf(TokenViewSchema),
+    reply: pagedListOf(TokenViewSchema),
     rights: "`admin`",
     needs: only("admin"),
   }),
@@ -97,7 +97,7 @@ export const ACCESS_OPERATIONS = {
   "role.list": operation({
     summary: "Returns a page of roles",
     query: PageQuerySchema,
-    reply: pageOf(z.object({ name, rules, quota }).meta({ id: "Role" })),
+    reply: pagedListOf(z.object({ name, rules, quota }).meta({ id: "Role" })),
     rights: "`admin`",
     needs: only("admin"),
   }),
@@ -119,7 +119,7 @@ export const ACCESS_OPERATIONS = {
   "audit.list": operation({
     summary: "Returns the newest audit records of this node",
     query: PageQuerySchema,
-    reply: pageOf(AuditViewSchema),
+    reply: pagedListOf(AuditViewSchema),
     rights: "`admin`",
     needs: only("admin"),
   }),

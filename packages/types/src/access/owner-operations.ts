@@ -2,7 +2,7 @@ import * as z from "zod";
 import { each, only } from "../base/permission.ts";
 import { operation } from "../schema/operation.ts";
 import { booleanText, PageQuerySchema } from "../schema/query.ts";
-import { count, listOf, pageOf } from "../schema/reply.ts";
+import { count, listOf, pagedListOf } from "../schema/reply.ts";
 import { OwnerUsageSchema } from "./quota-schemas.ts";
 import { TokenNameSchema } from "./schemas.ts";
 
@@ -13,7 +13,7 @@ export const OWNER_OPERATIONS = {
   "owner.list": operation({
     summary: "Returns the resources that each owner uses, starting with the owner closest to its limits",
     query: PageQuerySchema,
-    reply: pageOf(OwnerUsageSchema),
+    reply: pagedListOf(OwnerUsageSchema),
     rights: "`observe`",
     needs: only("observe"),
   }),

@@ -6,7 +6,7 @@ import { SnapshotQuerySchema } from "../cluster/backup-schema.ts";
 import { NamesSchema, TransferSchema } from "../cluster/schemas.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
 import { PageQuerySchema, pollMs, several, WAITING_READ } from "../schema/query.ts";
-import { pageOf } from "../schema/reply.ts";
+import { pagedListOf } from "../schema/reply.ts";
 import { NodeViewSchema, StatusSchema } from "./status.ts";
 
 /** Members, the cluster, and the node itself. */
@@ -14,7 +14,7 @@ export const ADMIN_OPERATIONS = {
   "member.list": operation({
     summary: "Returns a page of members",
     query: PageQuerySchema.extend(WAITING_READ),
-    reply: pageOf(NodeViewSchema),
+    reply: pagedListOf(NodeViewSchema),
     rights: "`observe`",
     needs: only("observe"),
     waitMs: pollMs,

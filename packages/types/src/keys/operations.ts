@@ -3,7 +3,7 @@ import { LIMITS } from "../base/limits.ts";
 import { allBelow, each } from "../base/permission.ts";
 import { jsonBody, KEYS_BODY, operation } from "../schema/operation.ts";
 import { integerText, pollMs } from "../schema/query.ts";
-import { count, listOf, pageOf, WrittenSchema } from "../schema/reply.ts";
+import { count, listOf, pagedListOf, WrittenSchema } from "../schema/reply.ts";
 import { KEY_WRITE_RIGHTS, keyWriteNeeds, txnNeeds } from "./needs.ts";
 import { KeyRecordSchema } from "./replies.ts";
 import { KeyQuerySchema, KeySchema, KeysQuerySchema, KvDeleteSchema, KvPairsSchema, parsePairs } from "./schemas.ts";
@@ -52,7 +52,7 @@ export const KEY_OPERATIONS = {
   "kv.list": operation({
     summary: "Reads a page of keys",
     query: KeysQuerySchema,
-    reply: pageOf(KeyRecordSchema).extend({
+    reply: pagedListOf(KeyRecordSchema).extend({
       folders: listOf(z.string()).exactOptional().describe("With `separator`: the groups of keys, such as `app/db/`."),
     }),
     rights: "`kv:read` for the prefix",

@@ -4,7 +4,7 @@ import { LIMITS } from "../base/limits.ts";
 import { allBelow, each, leaseNeeds, only, type Permission } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
 import { integerText, PageQuerySchema, several } from "../schema/query.ts";
-import { count, listOf, logId, pageOf, WrittenSchema } from "../schema/reply.ts";
+import { count, listOf, logId, pagedListOf, WrittenSchema } from "../schema/reply.ts";
 import { fencingToken, LeaseDetailsSchema, LeaseViewSchema, LockViewSchema } from "./replies.ts";
 import { LeaseIdsSchema, LeaseSchema, LockSchema, LockWaitSchema, UnlockSchema } from "./schemas.ts";
 
@@ -26,7 +26,7 @@ export const LEASE_OPERATIONS = {
   "lease.list": operation({
     summary: "Returns a page of leases",
     query: PageQuerySchema,
-    reply: pageOf(LeaseDetailsSchema),
+    reply: pagedListOf(LeaseDetailsSchema),
     rights: "`observe`",
     needs: only("observe"),
   }),
@@ -62,7 +62,7 @@ export const LEASE_OPERATIONS = {
   "lock.list": operation({
     summary: "Returns a page of the locks that are in use",
     query: PageQuerySchema.extend({ prefix: z.string().optional().describe("Only locks with this prefix.") }),
-    reply: pageOf(LockViewSchema),
+    reply: pagedListOf(LockViewSchema),
     rights: "`kv:read` for the prefix",
     needs: ({ query }) => allBelow("kv:read", query.prefix),
   }),

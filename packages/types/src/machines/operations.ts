@@ -3,7 +3,7 @@ import { LIMITS } from "../base/limits.ts";
 import { machineNeeds, only } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
 import { PageQuerySchema } from "../schema/query.ts";
-import { count, listOf, pageOf } from "../schema/reply.ts";
+import { count, listOf, pagedListOf } from "../schema/reply.ts";
 import { text } from "../services/instance-schema.ts";
 import { ModeWrittenSchema } from "../services/replies.ts";
 import { WaitQuerySchema } from "../services/schemas.ts";
@@ -44,7 +44,7 @@ export const MACHINE_OPERATIONS = {
   "machine.list": operation({
     summary: "Returns a page of machines with their services",
     query: PageQuerySchema.extend({ name: name.optional().describe("Only this machine.") }),
-    reply: pageOf(MachineViewSchema),
+    reply: pagedListOf(MachineViewSchema),
     rights: "`observe`; with `name`, `agent` for that machine is enough",
     needs: ({ query }) => (query.name === undefined ? only("observe")() : machineNeeds(query.name, "observe")),
   }),

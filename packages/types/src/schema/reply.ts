@@ -14,7 +14,7 @@ export const WrittenSchema = z
   .meta({ id: "WriteResult" });
 
 /** One page of a list. */
-export function pageOf<Item extends z.ZodType>(item: Item) {
+export function pagedListOf<Item extends z.ZodType>(item: Item) {
   return z.object({ items: listOf(item), next });
 }
 

@@ -3,7 +3,7 @@ import { LIMITS } from "../base/limits.ts";
 import { allBelow, each, leaseNeeds } from "../base/permission.ts";
 import { jsonBody, operation, withPathName } from "../schema/operation.ts";
 import { booleanText, integerText, pollMs, several } from "../schema/query.ts";
-import { listOf, pageOf, WrittenSchema } from "../schema/reply.ts";
+import { listOf, pagedListOf, WrittenSchema } from "../schema/reply.ts";
 import { InstanceFieldsSchema } from "./instance-schema.ts";
 import { registrationNeeds } from "./registration-needs.ts";
 import {
@@ -79,7 +79,7 @@ export const SERVICE_OPERATIONS = {
   "service.list": operation({
     summary: "Returns a page of services, which ends early at about 1,000 instances",
     query: ServicesQuerySchema,
-    reply: pageOf(ServiceViewSchema),
+    reply: pagedListOf(ServiceViewSchema),
     rights: "`service:read` for the prefix",
     needs: ({ query }) => allBelow("service:read", query.prefix),
     waitMs: pollMs,

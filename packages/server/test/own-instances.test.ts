@@ -1,3 +1,6 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import type { ServiceView } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
@@ -82,17 +85,33 @@ describe.each(["/api/v1/services?replace=true", "/api/v1/services"])("with regis
     [{ url: "http://127.29.2.1:8/up" }, { id: "127.29.2.1:8", host: "127.29.2.1", port: 8 }],
     [{ url: "https://[::1]/" }, { host: "::1", port: 443 }],
     [{ host: "127.29.2.1", url: "http://127.29.2.1:8/" }, { port: 8 }],
-    [{ host: "::1", port: 8, url: "/up?key=1" }, { url: "http://[::1]:8/up?******" }],
+    [{ host: "::1", port: 8, url: "/up?key=1" }, { url: "/up?******" }],
     [
       { host: "127.29.2.1", port: 8, checks: [{ type: "http", url: "/up", port: 9 }] },
-      { port: 8, checks: [{ url: "http://127.29.2.1:9/up" }] },
+      { port: 8, checks: [{ url: "/up", port: 9 }] },
     ],
-  ])("the instance %j has its address and a full URL, and can be written back", async (given, shown) => {
+  ])("the instance %j has its address, and can be written back", async (given, shown) => {
     const { name } = newService();
     await post(path, [{ name, type: "http", instances: [{ ...given, start: "passing", fall: 100 }] }]);
     expect((await request(node, "GET", `/api/v1/services/${name}/balance`)).body).toMatchObject(shown);
     expect(await post(path, [await read(name)])).toMatchObject(WRITTEN);
+    expect((await read(name)).instances).toMatchObject([shown]);
   });
+
+  it.each([{ url: "/up" }, { checks: [{ type: "http", url: "/up" }] }])(
+    "the check of %j follows an instance that is written back with another port",
+    async (check) => {
+      const { name } = newService();
+      await using server = createServer((_request, reply) => reply.end()).listen(0, "127.0.0.1");
+      await once(server, "listening");
+      const { port } = server.address() as AddressInfo;
+      await post(path, [{ name, type: "http", instances: [{ host: "127.0.0.1", port, intervalMs: 100, ...check }] }]);
+      const instance = async () => (await read(name)).instances[0]!;
+      await expect.poll(instance).toMatchObject({ state: "passing" });
+      await post(path, [{ name, type: "http", instances: [{ ...(await instance()), port: 1 }] }]);
+      await expect.poll(instance).toMatchObject({ port: 1, state: "critical" });
+    },
+  );
 
   it.each([{ id: "a" }, { host: "a.invalid" }, { host: "a%b.invalid", port: 1 }])(
     "a path is rejected for the instance %j",

@@ -58,7 +58,8 @@ export function InstanceCard({ service, instance, results, status, events }: Ins
       <div class="part">
         <Facts
           of={{
-            Address: visible(instance.url ?? addressOf(instance)),
+            Address: visible(addressOf(instance)),
+            "Checked at": instance.url && visible(instance.url),
             "In use": instance.inUse ? "yes" : instance.lastResort ? "as a last resort" : "no",
             "Last change": changes.length === 0 && since && <Ago time={since} />,
             Checks: instance.checks?.length === 0 && "none",

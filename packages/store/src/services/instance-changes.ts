@@ -8,6 +8,7 @@ import {
   passesOwnChecks,
   SECRET_CHECK_FIELDS,
   secretAudience,
+  splitSecret,
 } from "@dister/model";
 import {
   type Check,
@@ -222,10 +223,11 @@ export function withSecrets(given: InstanceConfig, { settings, old, oldType }: I
     checksOf({ type: oldType }, old).find(
       (one) => one.id === check.id && audience(one, old) === audience(check, given) && hasNoOtherBody(check, one),
     );
-  const secrets = checksOf(settings, given).map((check) => {
+  const secrets = checksOf(settings, given).map((check, at) => {
+    const written = given.checks?.[at] ?? given;
     const entries = SECRET_CHECK_FIELDS.filter((field) => isRedacted(field, check[field])).map((field) => {
-      const stored = findStored(check)?.[field];
-      if (stored !== undefined) return [field, stored] as const;
+      const stored = splitSecret(field, findStored(check)?.[field]);
+      if (stored !== undefined) return [field, splitSecret(field, written[field])!.start + stored.secret] as const;
       const place = given.checks === undefined ? given.id : `${given.id}, check ${check.id}`;
       throw new Rejection("DISTER_ERR_INVALID", {
         field: `service ${settings.name}, instance ${place}, ${field}`,

@@ -1,4 +1,5 @@
 import type { ServiceType } from "./check-types.ts";
+import { writtenAddress } from "./instance-id.ts";
 import type { CheckConfig, InstanceSpec } from "./instance-schema.ts";
 
 /** A check with all defaults. Its target is `url` for `http`, `script` for `custom`, none for `ttl`, otherwise `host` and `port`. */
@@ -48,7 +49,7 @@ interface Typed {
 
 /**
  * Returns the checks of an instance, including their secrets: its `checks`, or else one check of its service's type. Fields that
- * a check leaves out default to the instance's fields.
+ * a check leaves out default to the instance's fields, and a `url` that is a path gets the check's host and port.
  */
 export function checksOf({ type }: Typed, instance: InstanceSpec): Check[] {
   const checks = instance.checks ?? (type === undefined ? [] : [{ type }]);
@@ -58,6 +59,9 @@ export function checksOf({ type }: Typed, instance: InstanceSpec): Check[] {
     // Copy with a plain loop for speed, because this runs for thousands of instances while one command is applied.
     const defaults: Record<string, unknown> = Object.setPrototypeOf({ id: String(at + 1) }, null);
     for (const field of fields) defaults[field] = instance[field];
-    return Object.assign(defaults, check) as Check;
+    const complete = Object.assign(defaults, check) as Check;
+    const { url, host, port } = complete;
+    if (url?.startsWith("/") && host && port) complete.url = `http://${writtenAddress(host, port)}${url}`;
+    return complete;
   });
 }

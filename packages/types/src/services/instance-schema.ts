@@ -5,7 +5,7 @@ import { chars } from "../schema/chars.ts";
 import { CHECK_TYPE_NAMES } from "./check-types.ts";
 import { URL_CHARS_MAX, withLoginAsHeader } from "./http-check.ts";
 import { HTTP_CHECK_FIELDS } from "./http-check-schema.ts";
-import { HOST_NAME, instanceAddress, writtenAddress } from "./instance-id.ts";
+import { HOST_NAME, instanceAddress } from "./instance-id.ts";
 
 /** A number that is documented as an integer. The schemas that use it refuse a fraction themselves, with their own message. */
 const integer = z.number().meta({ type: "integer" });
@@ -46,7 +46,7 @@ const hostName = text(255)
 export const ServiceTypeSchema = z.enum(CHECK_TYPE_NAMES);
 
 /** Whether a check can request a URL. */
-function isCheckUrl(value: string): boolean {
+export function isCheckUrl(value: string): boolean {
   const url = value.length <= URL_CHARS_MAX ? URL.parse(value) : null;
   if (url === null || url.hostname.length > 255 || url.port === "0") return false;
   // An instance without a host gets the host of its URL.
@@ -64,22 +64,10 @@ const webUrl = z
 
 type AddressFields = Readonly<Partial<Record<"host" | "port" | "url", string | undefined>>>;
 
-/**
- * Expands a `url` that is only a path into a full URL. Without a host and a port it stays a path, which the schema of the service
- * rejects.
- */
-function withFullUrl<T extends AddressFields>(target: T, instance: AddressFields): T {
-  const { host = instance.host, port = instance.port, url } = target;
-  if (!url?.startsWith("/") || host === undefined || port === undefined) return target;
-  const full = `http://${writtenAddress(host, port)}${url}`;
-  return isCheckUrl(full) ? { ...target, url: full } : target;
-}
-
-/** Completes the address of an instance from its `url`, and the paths of its checks from its address. */
-function withAddress<T extends AddressFields & { readonly checks?: AddressFields[] | undefined }>(instance: T): T {
-  const { host, port, url, checks } = instance;
-  if (checks !== undefined) return { ...instance, checks: checks.map((check) => withFullUrl(check, instance)) };
-  if (url === undefined || (host !== undefined && port !== undefined)) return withFullUrl(instance, instance);
+/** Completes the address of an instance from its `url`. */
+function withAddress<T extends AddressFields>(instance: T): T {
+  const { host, port, url } = instance;
+  if (url === undefined || (host !== undefined && port !== undefined)) return instance;
   const checked = instanceAddress({ url });
   // If the URL points to another host, do not take the instance's port from it.
   if (checked.host === null || (host ?? checked.host) !== checked.host) return instance;

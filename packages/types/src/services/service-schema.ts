@@ -7,6 +7,7 @@ import {
   forgetTime,
   type InstanceSpec,
   InstanceSpecSchema,
+  isCheckUrl,
   numeric,
   TARGET_FIELDS,
   text,
@@ -29,7 +30,8 @@ function validateChecks(type: ServiceType | undefined, instance: InstanceSpec, r
     for (const field of CHECK_TYPES[check.type].needs) {
       if (!check[field]) reject([...path, field], `a value, required by type ${check.type}`);
     }
-    if (check.url?.startsWith("/")) reject([...path, "url"], "a URL, or a path together with a valid host and port");
+    if (check.url !== undefined && !isCheckUrl(check.url))
+      reject([...path, "url"], "a URL, or a path together with a valid host and port");
     if (check.tls !== undefined && !CHECK_TYPES[check.type].tls) {
       const types = CHECK_TYPE_NAMES.filter((name) => CHECK_TYPES[name].tls).join(", ");
       reject([...path, "tls"], `for a service of type ${types}; an http check uses TLS with an https address`);

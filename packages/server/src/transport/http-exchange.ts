@@ -13,7 +13,7 @@ import {
 } from "@dister/types/internal";
 import { type BodyLimits, operationNamed } from "@dister/types/internal/api";
 import type { CallAccount } from "../dispatch/call-account.ts";
-import { chunksOf, jsonChunks } from "../dispatch/json-chunks.ts";
+import { chunksOf, isSmall, jsonChunks } from "../dispatch/json-chunks.ts";
 import type { ApiRequest, ErrorReply, Reply, ReplySource } from "../dispatch/request.ts";
 import { type Chunk, Shared } from "../dispatch/shared.ts";
 import { identifyCaller } from "./caller.ts";
@@ -210,6 +210,8 @@ function hasBody({ headers }: IncomingMessage): boolean {
 
 /** Returns the bytes of a text, without JSON around it. */
 function bareBytes(text: unknown, encoding: ApiSuccess["encoding"]): Chunk {
+  // Node.js sends a string together with the headers, which is faster than a buffer after them.
+  if (typeof text === "string" && encoding === undefined && isSmall(text)) return text;
   const [bytes = ""] =
     text instanceof Shared ? text.chunks("bare", bareChunks(text.value, encoding)) : bareChunks(String(text), encoding);
   return bytes;

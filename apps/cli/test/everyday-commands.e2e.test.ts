@@ -50,7 +50,7 @@ describe("service add", () => {
     const options = "--id a --check /health --interval 5s --weight 7 --tag v2,blue --meta zone=1".split(" ");
     expect(await dister("service", "add", "web", "127.0.0.1:1", ...options)).toMatchObject({ code: 0 });
     expect(await dister("service", "register", "web", "[::1]:2")).toMatchObject({ code: 0 });
-    const checks = [{ type: "http", url: "http://127.0.0.1:1/health" }];
+    const checks = [{ type: "http", url: "/health" }];
     expect(await client.services.get("web")).toMatchObject({
       lastResort: false,
       instances: [

@@ -82,7 +82,8 @@ const QUEUE_BYTES = 16 * 1024 * 1024;
  *
  * A run for services acknowledges its progress to the server. Once the server has answered the first acknowledgment, the run is
  * *listed*: a drain (taking an instance out of use) then waits for this node. A run acknowledges only `logId`, so a drain ends
- * only after the copy shows it. The watch is *live* while its run has a complete state and is listed.
+ * only after the copy shows it. The watch is *live* while its run has a complete state and is listed, and the watch
+ * is not *suspended*. A gap in the heartbeats suspends it until its next run.
  *
  * A read is current, and not stale, if all of these hold ({@link includes}):
  * - The watch is live.
@@ -108,6 +109,7 @@ export class CachedWatch<T extends Copy = Copy> {
   /** When the copy was last known to be current, by the clock of this node. */
   #confirmedMs = Number.NEGATIVE_INFINITY;
   #canResume = false;
+  #isSuspended = false;
   #isClosed = false;
   #denial: unknown;
 
@@ -158,14 +160,23 @@ export class CachedWatch<T extends Copy = Copy> {
       if (this.includes(logId) || this.#isClosed || this.#denial) return true;
       const isBehind = this.#logId !== undefined && this.#logId < logId;
       if (heartbeat.following === null) return !(isBehind && heartbeat.isFailingOver);
-      if (this.#isLive && heartbeat.isFresh) this.#catchUp(this.#run!);
+      if (this.#isSuspended) this.connect();
+      else if (this.#isLive && heartbeat.isFresh) this.#catchUp(this.#run!);
       return false;
     });
+  }
+
+  /** Stops trusting the current run, without any call to a server. The next {@link reach} starts a new run. */
+  suspend(): void {
+    this.#confirm();
+    this.#isSuspended = true;
+    this.#notify();
   }
 
   /** Starts or resumes the watch at the server to which this node sends its heartbeats, if there is such a server. */
   connect(): void {
     this.#end();
+    this.#isSuspended = false;
     const server = this.#parts.heartbeat.following;
     if (server !== null && !this.#isClosed) {
       const state = this.#canResume ? undefined : [];
@@ -200,7 +211,7 @@ export class CachedWatch<T extends Copy = Copy> {
   }
 
   get #isLive(): boolean {
-    return this.#run?.isListed === true && this.#run.state === undefined;
+    return !this.#isSuspended && this.#run?.isListed === true && this.#run.state === undefined;
   }
 
   /**
@@ -323,7 +334,7 @@ export class CachedWatch<T extends Copy = Copy> {
       this.#notify();
       const { clock, rng } = this.#parts;
       await sleep(clock, withJitter(isDenied ? DENIED_RETRY_MS : RETRY_MS, rng), pause.ended.signal);
-      if (!pause.ended.signal.aborted) this.connect();
+      if (!pause.ended.signal.aborted && !this.#isSuspended) this.connect();
     });
   }
 

@@ -17,6 +17,9 @@ import type { WatchCache } from "./watch-cache.ts";
 /** Thrown when the cache cannot answer a read, which must then be forwarded to a server. */
 export const NOT_CACHED = new DisterError("DISTER_ERR_BEHIND", { reason: "its cache has no recent state" });
 
+/** How long DNS waits for its copy to become current, in milliseconds. Some resolvers give up after a second. */
+const DNS_HOLD_MS = 500;
+
 type AuthenticatedCall = { readonly auth: { readonly caller: Pick<Caller, "secret"> } };
 type Subject = "keys" | "services";
 
@@ -82,7 +85,7 @@ export class ClientReads implements ServiceReads {
 
   /** Resolves when the copy of a permanent watch (see `WatchCache.keep`) can be read. */
   ready(watch: CachedWatch<ServicesCopy>): Promise<Answer<null>> {
-    return this.#read(watch, "services", () => null);
+    return this.#read(watch, "services", () => null, watch.logId === undefined ? undefined : DNS_HOLD_MS);
   }
 
   onServiceChanged(listener: ServiceListener): void {
@@ -102,10 +105,12 @@ export class ClientReads implements ServiceReads {
     return { value: read(copy), logId, metadata: { ...answer.metadata, logId } };
   }
 
+  /** @param holdMs - by default, the time within which the heartbeat detects a lost server, and tries the next one. */
   async #read<C extends Copy, T>(
     watch: CachedWatch<C> | undefined,
     subject: Subject,
     read: (copy: C) => T,
+    holdMs = HEARTBEAT_SILENT_MS_MAX,
   ): Promise<Answer<T>> {
     // The bound is fixed before the wait. Answers that this node gives during the wait are concurrent with this read.
     const needed = this.#returned[subject];
@@ -113,8 +118,7 @@ export class ClientReads implements ServiceReads {
     if (isHit) this.#tally.hit();
     else {
       this.#tally.miss();
-      // Within this time, the heartbeat detects a lost server, and tries the next one.
-      await watch?.reach(needed, HEARTBEAT_SILENT_MS_MAX);
+      await watch?.reach(needed, holdMs);
     }
     if (watch?.logId === undefined) throw watch?.denial ?? NOT_CACHED;
     const { logId, ageMs } = watch;

@@ -39,6 +39,8 @@ class Bench {
   isCutOff = false;
   /** While true, a server is connected, but all calls fail. */
   isFailing = false;
+  /** While this is set, the calls that do not wait on purpose are answered only when it resolves. */
+  stall: PromiseWithResolvers<void> | undefined;
   readonly #history: WatchEvent[] = [];
 
   constructor(bytesMax = 64 * 1024 * 1024) {
@@ -124,6 +126,7 @@ class Bench {
     const query = sent as Query;
     if (wait !== undefined && wait.ms > 0) await this.#wait(operation, query, wait.signal);
     else this.calls.push(`${operation}${query["leave"] ? " leave" : ""}`);
+    if (this.stall !== undefined) await this.stall.promise;
     if (this.isCutOff || this.isFailing) throw NO_SERVER;
     if (this.revoked.has(secret)) throw new DisterError("DISTER_ERR_TOKEN", { got: "a revoked token" });
     const name = query["key"] ?? query["service"];
@@ -248,6 +251,53 @@ describe("local reads of a client node whose heartbeat has failed while a server
   });
 });
 
+describe("a client node with a slow server", () => {
+  const NAMES = Array.from({ length: 100 }, (_, at) => `n${at}`);
+  const GAPS = {
+    "a late heartbeat": (bench: Bench) => bench.clock.advance(HEARTBEAT_SILENT_MS_MAX + 1),
+    "a change of the rules"(bench: Bench) {
+      bench.rulesLogId = bench.logId;
+    },
+    async "the loss of its last server"(bench: Bench) {
+      await bench.fail();
+      await bench.deliver();
+      bench.isFailing = false;
+    },
+  };
+
+  it.each(Object.entries(GAPS))("after %s, asks for few watches at a time, and in the end for all", async (_, gap) => {
+    const bench = await Bench.start();
+    for (const name of NAMES) await bench.service(name);
+    for (const name of NAMES) bench.register(name, "active");
+    bench.calls.length = 0;
+    await gap(bench);
+    bench.stall = Promise.withResolvers();
+    await bench.pass(1_500);
+    const { length } = bench.calls;
+    expect(length).toBeLessThanOrEqual(16);
+    void bench.service(NAMES.at(-1)!);
+    expect(bench.calls.length, "a reader does not wait for its turn").toBeGreaterThan(length);
+    bench.stall.resolve();
+    for (const _name of NAMES) await bench.deliver();
+    bench.calls.length = 0;
+    for (const name of NAMES) await bench.service(name);
+    expect(bench.calls).toEqual([]);
+    await bench.cutOff();
+    for (const name of NAMES) expect((await bench.service(name)).value?.name).toBe(name);
+  });
+
+  it("lets DNS answer from its copy within a second", async () => {
+    const bench = await Bench.start();
+    const watch = bench.cache.keep("dns", () => undefined);
+    await bench.reads.ready(watch);
+    bench.stall = Promise.withResolvers();
+    bench.reads.answered(bench.register("web", "active"));
+    expect(await Promise.race([bench.reads.ready(watch), bench.pass(900)])).toMatchObject({
+      metadata: { stale: true },
+    });
+  });
+});
+
 describe("the cache of a client node", () => {
   it("acknowledges a drain only when it has the change", async () => {
     const bench = await Bench.start();
@@ -295,8 +345,18 @@ describe("the cache of a client node", () => {
     expect(bench.cache.bytes).toBeLessThan(100_000);
   });
 
+  it("the watch of a name that does not exist is closed within two minutes", async () => {
+    const bench = await Bench.start();
+    bench.put("empty", "");
+    await Promise.all([bench.value("empty"), bench.value("missing"), bench.service("missing")]);
+    await bench.pass(120_000);
+    expect([...bench.waiting].map(({ query }) => query["key"])).toEqual(["empty"]);
+  });
+
   it("an idle watch is closed, and drains no longer wait for it", async () => {
     const bench = await Bench.start();
+    bench.put("a", "1");
+    bench.register("web", "active");
     await Promise.all([bench.value("a"), bench.service("web")]);
     await bench.pass(LIMITS.cacheIdleMs / 2);
     await bench.value("a");

@@ -1,11 +1,17 @@
 import { LIMITS, type ServiceChange, type Timer, type WatchTarget } from "@dister/types/internal";
 import type { ServiceListener } from "../features/services/service-reads.ts";
+import { HEARTBEAT_SILENT_MS_MAX } from "../peers/client-messages.ts";
 import { CachedWatch, type CachedWatchParts, type Copy } from "./cached-watch.ts";
 import { KeyCopy, ServicesCopy } from "./copies.ts";
 
 /** Approximate memory of a watch without its copy. */
 const WATCH_BYTES = 8 * 1024;
 const SWEEP_MS = 60_000;
+/**
+ * How many watches without a reader catch up at a time. The calls of a full cache would delay the next heartbeat on a slow
+ * machine, and a late heartbeat makes all watches start again.
+ */
+const VERIFIED_AT_ONCE = 8;
 
 interface WatchCacheOptions {
   /**
@@ -43,6 +49,9 @@ export class WatchCache {
   readonly #services = new Map<string, Entry<ServicesCopy>>();
   readonly #listeners: ServiceListener[] = [];
   #kept: CachedWatch<ServicesCopy> | undefined;
+  /** The watches that wait for their turn in {@link verify}. */
+  readonly #unverified = new Set<CachedWatch>();
+  #verifyingCount = 0;
   #bytes = 0;
   #lastId = 0;
   #timer: Timer | undefined;
@@ -106,17 +115,17 @@ export class WatchCache {
     this.#listeners.push(listener);
   }
 
-  /** Moves all watches to the server to which this node now sends its heartbeats. */
+  /** Moves all watches to the server to which this node now sends its heartbeats. A watch that is read moves at once. */
   connect(): void {
-    for (const { watch } of this.#entries()) watch.connect();
+    for (const { watch } of this.#entries()) watch.suspend();
+    this.verify();
   }
 
-  /** Makes a server check the rights of every watch now, because no server may be reachable at the next read. */
+  /** Brings every watch up to date, which also checks its rights, because no server may be reachable at the next read. */
   verify(): void {
-    for (const { watch } of this.#entries()) {
-      if (watch.denial === undefined) void watch.reach(0, SWEEP_MS);
-      else watch.connect();
-    }
+    if (this.#kept !== undefined) this.#unverified.add(this.#kept);
+    for (const { watch } of this.#entries()) this.#unverified.add(watch);
+    this.#verifyNext();
   }
 
   /** Discards all cached values. Called when this client node switches to another cluster. */
@@ -138,6 +147,19 @@ export class WatchCache {
   async stop(): Promise<void> {
     this.#timer?.cancel();
     await Promise.all(this.#entries().map((entry) => this.#remove(entry)));
+  }
+
+  #verifyNext(): void {
+    for (const watch of this.#unverified) {
+      if (this.#verifyingCount >= VERIFIED_AT_ONCE) return;
+      this.#unverified.delete(watch);
+      this.#verifyingCount++;
+      if (watch.denial !== undefined) watch.connect();
+      void watch.reach(0, HEARTBEAT_SILENT_MS_MAX).then(() => {
+        this.#verifyingCount--;
+        this.#verifyNext();
+      });
+    }
   }
 
   get #canOpen(): boolean {
@@ -214,13 +236,14 @@ export class WatchCache {
 
   /**
    * Closes idle watches. They are kept longer while no server is available, because they then cost nothing and cannot be
-   * reopened.
+   * reopened. The watch of a name that does not exist is closed sooner, because it has nothing to answer with in an outage.
    */
   #removeIdle(): void {
     const { heartbeat, clock } = this.#parts;
     const idleMs = heartbeat.following === null ? LIMITS.cacheStaleMsMax : LIMITS.cacheIdleMs;
     for (const entry of this.#entries()) {
-      if (entry.keeper === undefined && clock.nowMs() - entry.usedMs > idleMs) void this.#remove(entry);
+      const keptMs = entry.watch.copy.bytes === 0 ? SWEEP_MS : idleMs;
+      if (entry.keeper === undefined && clock.nowMs() - entry.usedMs > keptMs) void this.#remove(entry);
     }
   }
 

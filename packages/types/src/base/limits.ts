@@ -431,7 +431,10 @@ export const LIMITS = Object.freeze({
    * the limit, the least recently used one of the token with the most is closed. Metric: `dister_client_cache_watches`.
    */
   cacheWatchesMax: 1_000,
-  /** Time without a read after which a client node closes a watch of its cache, while it has a server. */
+  /**
+   * Time without a read after which a client node closes a watch of its cache, while it has a server. For a key or service that
+   * does not exist, the time is one minute.
+   */
   cacheIdleMs: 600_000,
   /**
    * Oldest cached data with which a client node answers while it has no server. It covers an outage over a long weekend. Beyond

@@ -9,6 +9,7 @@ import {
 } from "@dister/types/internal";
 import { errorReply } from "./base/errors.ts";
 import { decodedPath } from "./base/ids.ts";
+import { linkedController } from "./base/linked-controller.ts";
 import { WAIT_MS_MAX, waitMsOf } from "./calls/blocking-queries.ts";
 import { type ConsulOptions, effectOf, LEGACY_GET, secretOf } from "./consul-api.ts";
 import { type Daemon, LEAVE_WAIT_MS } from "./services/daemon-routes.ts";
@@ -30,6 +31,7 @@ export class ConsulRelay implements HttpAdapter {
   readonly #relay: AdapterRelay;
   readonly #legacyGet: boolean;
   readonly #stopped = new AbortController();
+  readonly #blocking = new Set<AbortController>();
   readonly #daemon: Daemon | undefined;
   #isLeaving = false;
 
@@ -58,17 +60,17 @@ export class ConsulRelay implements HttpAdapter {
       const waitMs = waits ? waitMsOf(query) : undefined;
       const later = (elapsedMs: number): string => (waitMs === undefined ? url : withWait(url, waitMs - elapsedMs));
       const repeatUrl = method === "GET" || REPEATABLE.test(path) ? later : undefined;
-      const signal = waits ? AbortSignal.any([request.signal, this.#stopped.signal]) : request.signal;
-      return await this.#send(`${method} ${decodedPath(path)}`, {
+      const relayed: RelayedRequest = {
         method,
         url,
         repeatUrl,
         changes: method === "GET" ? [] : changesOf(path),
         secret,
         body,
-        signal,
+        signal: request.signal,
         waitMs: waits ? 1.1 * WAIT_MS_MAX : 0,
-      });
+      };
+      return await (waits ? this.#sendBlocking(relayed) : this.#send(`${method} ${decodedPath(path)}`, relayed));
     } catch (error) {
       return errorReply(
         this.#stopped.signal.aborted && waits ? new DisterError("DISTER_ERR_STOPPED", { what: "the node" }) : error,
@@ -81,7 +83,15 @@ export class ConsulRelay implements HttpAdapter {
   }
 
   stop(): void {
-    this.#stopped.abort();
+    for (const controller of [this.#stopped, ...this.#blocking]) controller.abort();
+  }
+
+  /** Passes a blocking query on to a server. The query also ends when this node stops. */
+  async #sendBlocking(request: RelayedRequest): Promise<AdapterReply> {
+    using ended = linkedController(request.signal);
+    if (this.#stopped.signal.aborted) ended.abort();
+    this.#blocking.add(ended);
+    return await this.#relay.send({ ...request, signal: ended.signal }).finally(() => this.#blocking.delete(ended));
   }
 
   /**

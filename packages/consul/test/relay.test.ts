@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { type ConsulOptions, ConsulRelay } from "../src/index.ts";
 
 /** What a client node sends to a server for a request, and how it accounts for it. */
-async function relayed(line: string, options?: ConsulOptions) {
+async function relayed(line: string, options?: ConsulOptions, signal = new AbortController().signal) {
   const [method, path] = line.split(" ") as [string, string];
   const seen: Partial<RelayedRequest> & { effect?: string; isHeld?: true } = {};
   const send = async (request: RelayedRequest) => {
@@ -14,7 +14,7 @@ async function relayed(line: string, options?: ConsulOptions) {
     method,
     url: `/v1/${path}`,
     headers: {},
-    signal: new AbortController().signal,
+    signal,
     caller: { secret: undefined, address: "127.0.0.1", channel: "loopback" },
     admit: (_account, effect) => void Object.assign(seen, { effect }),
     hold: () => Object.assign(seen, { isHeld: true }),
@@ -71,4 +71,11 @@ test.each(["PUT session/renew/a", "PUT agent/check/pass/a/b"])("%s has the room 
 test("only a client node with legacyGet takes GET for a report", async () => {
   expect((await relayed("GET agent/check/pass/a")).method).toBe("GET");
   expect((await relayed("GET agent/check/pass/a", { legacyGet: true })).method).toBe("PUT");
+});
+
+test("a blocking query that has ended is no longer tied to its connection", async () => {
+  const connection = new AbortController();
+  const { signal } = await relayed("GET kv/a?index=7", {}, connection.signal);
+  connection.abort();
+  expect(signal!.aborted).toBe(false);
 });

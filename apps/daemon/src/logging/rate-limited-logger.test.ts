@@ -49,3 +49,10 @@ it("debug messages are never suppressed", () => {
   for (let i = 0; i < 1_000; i++) logger.debug("detail");
   expect(lines).toHaveLength(1_000);
 });
+
+it("a message is forgotten after 10,000 others", () => {
+  for (let i = 0; i < 30; i++) logger.warn("first");
+  for (let i = 0; i < 10_000; i++) logger.warn(`message ${i}`);
+  logger.warn("first");
+  expect(lines.at(-1)).toEqual(["first", undefined]);
+});

@@ -3,6 +3,8 @@ import type { Clock, LogFields, Logger } from "@dister/types/internal";
 /** Maximum number of lines per message within {@link WINDOW_MS}. */
 const LINES_MAX = 20;
 const WINDOW_MS = 10_000;
+/** The kinds of audit lines contain the names of tokens, which come and go. The oldest kinds beyond this number are forgotten. */
+const KINDS_MAX = 10_000;
 
 interface Window {
   endMs: number;
@@ -51,6 +53,7 @@ export class LineLimiter {
     const known = this.#windows.get(kind);
     if (known === undefined || nowMs >= known.endMs) {
       this.#windows.set(kind, { endMs: nowMs + WINDOW_MS, lines: 1, suppressed: 0 });
+      if (this.#windows.size > KINDS_MAX) this.#windows.delete(this.#windows.keys().next().value!);
       return known === undefined || known.suppressed === 0 ? {} : { suppressed: known.suppressed };
     }
     if (known.lines === this.#linesMax) {

@@ -7,6 +7,7 @@ import {
   sleep,
 } from "@dister/types/internal";
 import { errorReply, NAME_TAKEN_HEADER, RETRYABLE_HEADER } from "../base/errors.ts";
+import { linkedController } from "../base/linked-controller.ts";
 import { AgentMemory, keyOf, type MemoryComponents, type Sent } from "./agent-memory.ts";
 import type { Briefing } from "./briefing.ts";
 import { localRequestOf } from "./local-call.ts";
@@ -114,9 +115,8 @@ export class KeepingRelay implements AdapterRelay {
   async #attempt(request: RelayedRequest, canAnswer: () => boolean): Promise<AdapterReply | undefined> {
     const { relay, clock } = this.#components;
     const ended = new AbortController();
-    const abandoned = new AbortController();
-    const signal = AbortSignal.any([request.signal, abandoned.signal]);
-    const attempt = relay.send({ ...request, signal }).catch(errorReply);
+    using abandoned = linkedController(request.signal);
+    const attempt = relay.send({ ...request, signal: abandoned.signal }).catch(errorReply);
     void attempt.then(() => {
       ended.abort();
       this.#abandoned.delete(attempt);

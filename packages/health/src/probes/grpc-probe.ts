@@ -1,10 +1,4 @@
-import {
-  type ClientHttp2Session,
-  type ClientHttp2Stream,
-  connect,
-  constants,
-  type IncomingHttpHeaders,
-} from "node:http2";
+import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from "node:http2";
 import { isIPv6, type Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { openConnection } from "./connection.ts";
@@ -40,6 +34,8 @@ function checkHealth(socket: Socket, options: GrpcProbeOptions, finish: Finish):
   const { host, port, timeoutMs, service = "" } = options;
   const fail = (error: unknown): void => finish(failureOf(error, { hasConnected: true }), reasonOf(error));
   const scheme = usesTls(options) ? "https" : "http";
+  // The module is loaded only now, because few processes need it.
+  const { connect } = process.getBuiltinModule("node:http2");
   const session = connect(`${scheme}://${isIPv6(host) ? `[${host}]` : host}:${port}`, {
     createConnection: () => throughLimit(socket).on("error", fail),
     settings: { enablePush: false },
@@ -52,10 +48,10 @@ function checkHealth(socket: Socket, options: GrpcProbeOptions, finish: Finish):
   });
   session.on("close", () => finish("broken", "closed without a reply"));
   const stream = session.request({
-    [constants.HTTP2_HEADER_METHOD]: "POST",
-    [constants.HTTP2_HEADER_PATH]: "/grpc.health.v1.Health/Check",
-    [constants.HTTP2_HEADER_CONTENT_TYPE]: "application/grpc",
-    [constants.HTTP2_HEADER_TE]: "trailers",
+    ":method": "POST",
+    ":path": "/grpc.health.v1.Health/Check",
+    "content-type": "application/grpc",
+    te: "trailers",
     "user-agent": "dister-health",
     // gRPC allows at most eight digits.
     "grpc-timeout": `${Math.min(Math.ceil(timeoutMs), 99_999_999)}m`,

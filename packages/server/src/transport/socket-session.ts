@@ -49,8 +49,11 @@ export class SocketSession {
   readonly #parts: SocketSessionParts;
   readonly #socket: WebSocket;
   readonly #output: SocketOutput;
-  /** Unanswered calls and watches. */
-  readonly #open = new Map<CallId, SocketCall>();
+  /**
+   * Unanswered calls and watches. An entry is emptied when its call ends, because the discarded tables of a busy map keep their
+   * entries alive until the next full garbage collection.
+   */
+  readonly #open = new Map<CallId, { call: SocketCall | undefined }>();
   /** The received frames, which are kept until all of their messages have started. */
   #frames: string[] = [];
   #frameChars = 0;
@@ -108,8 +111,8 @@ export class SocketSession {
     const { scheduler } = this.#parts;
     this.#isEnded = true;
     this.countInput(0);
-    for (const call of this.#open.values()) {
-      call.cancel();
+    for (const { call } of this.#open.values()) {
+      call?.cancel();
       // Yield after each call. Most of the work happens in promise callbacks, which must run before the scheduler is asked again.
       await (scheduler.isBusy ? scheduler.next(this.#account) : Promise.resolve());
     }
@@ -186,7 +189,7 @@ export class SocketSession {
       const message = parseOrThrow(compiled(SocketMessageSchema), json, "message");
       const { id } = message;
       if (message.method === "CANCEL") {
-        this.#open.get(id)?.cancel();
+        this.#open.get(id)?.call?.cancel();
         this.#open.delete(id);
       } else if (message.method === "PING") this.#output.sendSmall({ id });
       else if (message.method === "AUTH") {
@@ -226,12 +229,14 @@ export class SocketSession {
       working.ended?.();
     };
     const call = new SocketCall(this.#output, { message, chars, values, caller, account, hold: leaveWindow }, match);
-    this.#open.set(id, call);
+    const entry: { call: SocketCall | undefined } = { call };
+    this.#open.set(id, entry);
     working.count++;
     working.chars += chars;
     void dispatcher.dispatch(call).then(() => {
       leaveWindow();
-      if (this.#open.get(id) === call) this.#open.delete(id);
+      entry.call = undefined;
+      if (this.#open.get(id) === entry) this.#open.delete(id);
     });
     this.#identified(account.caller);
   }

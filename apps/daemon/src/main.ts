@@ -1,4 +1,4 @@
-import { type DisterError, isDisterError, ROLE } from "@dister/types/internal";
+import { type DisterError, isDisterError } from "@dister/types/internal";
 import type { Config } from "@dister/types/internal/schemas";
 import { assertNodeVersion } from "@dister/types/internal/system";
 import { parseCommandLine } from "./config/command-line.ts";
@@ -13,6 +13,7 @@ import { startNotifier } from "./machine/systemd.ts";
 import { type Outputs, openNode, type RunningNode } from "./node/node.ts";
 import { openTerminal } from "./offline/terminal.ts";
 import { keepDebuggerClosed } from "./process/keep-debugger-closed.ts";
+import { keepHeapSmall } from "./process/keep-heap-small.ts";
 import { keepTicksFast } from "./process/keep-ticks-fast.ts";
 import { shrinkHeap } from "./process/shrink-heap.ts";
 import { VERSION } from "./version.ts";
@@ -38,6 +39,7 @@ async function main(): Promise<void> {
     process.exitCode = await runOffline(command, line);
     return;
   }
+  keepHeapSmall(50);
   const signals = new NodeSignals().listen();
   const sources = { cfg: options.get("cfg"), env: process.env };
   const config = loadConfig({ ...sources, flags });
@@ -65,8 +67,7 @@ async function main(): Promise<void> {
   let running = await opening;
   signals.onStop = gracefulStop(() => running.stop(), left.promise, log);
   notifyStarted();
-  // Save memory on a client node, because one runs on every machine, and most of them are idle.
-  if (config.Role === ROLE.client) shrinkHeap();
+  shrinkHeap();
   for (;;) {
     const error = await running.failed.catch((reason: unknown) => reason);
     // After other errors, exit without closing the node. Closing would write to the disk, which may be the cause.

@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { Child, reservePorts, until } from "@dister/testing/internal";
-import { DAEMON_SETTINGS } from "../../../apps/cli/src/machine/unit.ts";
 import { withMemory } from "../../../apps/daemon/test/small-machine.ts";
 import { consulLibrary } from "./libraries.ts";
 import { alternate, fill, load, median, tableRow } from "./load.ts";
@@ -32,10 +31,7 @@ const IDLE_MS = 20_000;
 const VM_MIB = 2_048;
 const SERVER = 'require("node:http").createServer((_, reply) => reply.end("ok")).listen(process.env.PORT)';
 
-/** The command of `disterd` as in its systemd unit, and as an operator would type it. */
-const variables = Object.entries(DAEMON_SETTINGS.environment).map(([name, value]) => `${name}=${value}`);
-const asInUnit = ["env", ...variables, process.execPath, ...DAEMON_SETTINGS.nodeFlags, values.disterd];
-const asTyped = [process.execPath, values.disterd];
+const disterd = [process.execPath, values.disterd];
 
 const directory = mkdtempSync(join(tmpdir(), "dister-bench-"));
 const systems: System[] = [];
@@ -55,7 +51,7 @@ function start(command: readonly string[]): Child {
   return children.at(-1)!;
 }
 
-const startDister = (name: string, program = asInUnit) => started(System.dister(name, { program }));
+const startDister = (name: string, program = disterd) => started(System.dister(name, { program }));
 const startConsul = async () => (hasConsul ? started(System.consul(async (port) => consulLibrary(port))) : undefined);
 
 /** Returns the CPU time of one run of a command in milliseconds, from the total of this process's ended children. */
@@ -106,7 +102,7 @@ async function measureAgent(): Promise<void> {
     ...["--SavePath=agent", `--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${api}`],
     ...[`--ConsulPort=${http}`, `--DnsPort=${dns}`],
   ];
-  agents.set(http!, start([...asInUnit, ...flags]));
+  agents.set(http!, start([...disterd, ...flags]));
   if (consul) {
     const ports = `-hcl=ports { http = ${theirHttp}, dns = ${theirDns}, serf_lan = ${serf} }`;
     const own = ["-node=idle", "-data-dir=consul", `-retry-join=${consul.peers[0]}`, ports];
@@ -123,22 +119,17 @@ async function measureAgent(): Promise<void> {
 }
 
 async function measureServer(): Promise<void> {
-  const inUnit = await startDister("in its unit", withMemory(VM_MIB, directory, asInUnit));
-  const plain = await startDister("as typed", withMemory(VM_MIB, directory, asTyped));
+  const ofDister = await startDister("dister", withMemory(VM_MIB, directory, disterd));
   const ofConsul = await startConsul();
   const ofEtcd = hasEtcd ? await started(System.etcd()) : undefined;
-  const subjects = [inUnit, plain, ofConsul, ofEtcd].filter((system) => system !== undefined);
+  const subjects = [ofDister, ofConsul, ofEtcd].filter((system) => system !== undefined);
   for (const system of subjects) await fill(system);
   const results = await alternate(subjects, 7, (system) => load(system, "put", 64, 3));
-  const [unit, typed, consul, etcd] = [inUnit, plain, ofConsul, ofEtcd].map(
-    (one) => one && results[subjects.indexOf(one)],
-  );
-  const of = (rounds: typeof unit, key: "rssMib" | "cpuUs") => rounds && median(rounds.map((one) => one[key]));
-  show("a server under load: resident MiB", of(unit, "rssMib"), of(consul, "rssMib"));
-  show("  at its peak", inUnit.peakMib(), ofConsul?.peakMib());
-  show("  without the settings of its unit", of(typed, "rssMib"));
-  show("  CPU time of a put, us", of(unit, "cpuUs"), of(consul, "cpuUs"));
-  show("  over that without the settings", median(unit!.map(({ cpuUs }, at) => cpuUs / typed![at]!.cpuUs)));
+  const [dister, consul, etcd] = [ofDister, ofConsul, ofEtcd].map((one) => one && results[subjects.indexOf(one)]);
+  const of = (rounds: typeof dister, key: "rssMib" | "cpuUs") => rounds && median(rounds.map((one) => one[key]));
+  show("a server under load: resident MiB", of(dister, "rssMib"), of(consul, "rssMib"));
+  show("  at its peak", ofDister.peakMib(), ofConsul?.peakMib());
+  show("  CPU time of a put, us", of(dister, "cpuUs"), of(consul, "cpuUs"));
   if (etcd) show("etcd under that load: resident MiB", of(etcd, "rssMib"));
 }
 

@@ -1,14 +1,8 @@
 import { expect, test } from "vitest";
-import { DAEMON_SETTINGS, unitText } from "./unit.ts";
+import { unitText } from "./unit.ts";
 
 test("the example is the unit that init and join write", async () => {
-  const unit = unitText([
-    "/usr/local/bin/node",
-    ...DAEMON_SETTINGS.nodeFlags,
-    "/usr/local/bin/disterd",
-    "--cfg",
-    "/etc/dister/dister.json",
-  ]);
+  const unit = unitText(["/usr/local/bin/node", "/usr/local/bin/disterd", "--cfg", "/etc/dister/dister.json"]);
   await expect(unit).toMatchFileSnapshot("../../../../examples/operations/disterd.service");
 });
 

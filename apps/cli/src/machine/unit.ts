@@ -1,14 +1,6 @@
 /** The system user that runs `disterd`. */
 export const USER = "dister";
 
-/** How `disterd` is started, so that it uses less memory. Neither setting has an effect once the process is running. */
-export const DAEMON_SETTINGS = {
-  /** Limits the young generation of the heap, which V8 would otherwise grow as if the process had the machine to itself. */
-  nodeFlags: ["--max-semi-space-size=4"],
-  /** Limits the C library to one memory pool. It would otherwise keep a pool of freed memory for each thread. */
-  environment: { MALLOC_ARENA_MAX: "1" },
-} as const;
-
 /**
  * The oldest version of systemd for which the unit uses `Type=notify`. An older version can miss the message of `systemd-notify`,
  * and would then stop a healthy node.
@@ -33,9 +25,7 @@ Type=${systemdVersion < NOTIFY_VERSION_MIN ? "exec" : "notify"}
 NotifyAccess=all
 # A large state can take minutes to load.
 TimeoutStartSec=30min
-# The flag of Node.js and this variable keep the node from holding on to memory that it does not need.
 ExecStart=${commandLine(command)}
-Environment=MALLOC_ARENA_MAX=${DAEMON_SETTINGS.environment.MALLOC_ARENA_MAX}
 # Reads certificates and service files again; a node that has neither would end.
 ExecReload=/bin/kill -HUP $MAINPID
 User=${USER}

@@ -11,7 +11,7 @@ import { lastingPath } from "../machine/lasting-path.ts";
 import { processesWith } from "../machine/linux-process.ts";
 import { type Machine, setupError } from "../machine/machine.ts";
 import { hasSystemd, System } from "../machine/system.ts";
-import { DAEMON_SETTINGS, USER, unitText } from "../machine/unit.ts";
+import { USER, unitText } from "../machine/unit.ts";
 import type { Io } from "../terminal/io.ts";
 
 const UNIT_PATH = "/etc/systemd/system/disterd.service";
@@ -80,7 +80,7 @@ export class Service {
     const machine = this.#machine;
     const node = lastingPath("node", process.execPath, this.#system);
     const script = lastingPath("disterd", this.#script, this.#system);
-    const command = [node, ...DAEMON_SETTINGS.nodeFlags, script, "--cfg", machine.paths.config];
+    const command = [node, script, "--cfg", machine.paths.config];
     await machine.publishNodeKey();
     if (machine.isSystem && exists("/etc/systemd/system") && !exists(UNIT_PATH)) {
       const version = this.#hasSystemd ? await this.#system.systemdVersion() : undefined;
@@ -202,7 +202,7 @@ export class Service {
     const { log, data } = this.#machine.paths;
     const output = onDisk("write", log, () => openSync(log, "a", 0o600));
     this.#earlierLogBytes = fstatSync(output).size;
-    const env = { ...DAEMON_SETTINGS.environment, ...this.#system.env };
+    const { env } = this.#system;
     const options = { uid: this.#account?.uid, gid: this.#account?.gid, env, cwd: data, detached: true };
     const child = spawn(command[0]!, command.slice(1), { ...options, stdio: ["ignore", output, output] });
     closeSync(output);

@@ -5,5 +5,6 @@
 
 export { isJournalStream } from "./journal-stream.ts";
 export { keepDebuggerClosed } from "./keep-debugger-closed.ts";
+export { keepHeapSmall } from "./keep-heap-small.ts";
 export { keepTicksFast } from "./keep-ticks-fast.ts";
 export { shrinkHeap } from "./shrink-heap.ts";

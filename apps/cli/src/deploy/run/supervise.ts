@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
 import type { Client } from "@dister/client";
-import { shrinkHeap } from "@dister/daemon/internal";
+import { keepHeapSmall, shrinkHeap } from "@dister/daemon/internal";
 import { NO_VERSION } from "@dister/deploy/internal/browser";
 import {
   DEFAULT_DRAIN_TIMEOUT_MS,
@@ -35,7 +35,6 @@ import { printable } from "../../terminal/table.ts";
 import type { RunRequest } from "../units/run-request.ts";
 import { openAddress } from "./address.ts";
 import { journalSinks } from "./journal-sinks.ts";
-import { keepHeapSmall } from "./keep-heap-small.ts";
 import { startWatchdog } from "./watchdog.ts";
 
 const PASSED_SIGNALS: readonly NodeJS.Signals[] = ["SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"];
@@ -79,7 +78,7 @@ export async function supervise(given: RunRequest, { client, urls }: Connection,
   const ending = new AbortController();
   // This timer keeps Node.js running while there is no process and no port. Neither the client nor a signal handler would.
   using _alive = setInterval(() => {}, DAY_MS);
-  keepHeapSmall();
+  keepHeapSmall(25);
   using _shrinking = setTimeout(shrinkHeap, SHRINK_AFTER_MS);
   using _signals = handleSignals(io, ending, launcher);
   using _watchdog = startWatchdog(io.env, log);

@@ -1,0 +1,19 @@
+import { setFlagsFromString } from "node:v8";
+
+/**
+ * Makes V8 collect garbage sooner, from now on. Under load it would otherwise let the heap grow to several times the data in use.
+ * Unlike a limit on the heap, this can never end the process. It changes the whole process, so an embedded node does not call it.
+ * @param growthPercent - how much the heap can grow between two full collections. A smaller number costs more CPU time.
+ */
+export function keepHeapSmall(growthPercent: number): void {
+  setFlagsFromString("--semi-space-growth-factor=1");
+  // Other threads cost more than they save in a young generation of this size.
+  setFlagsFromString("--no-parallel-scavenge");
+  setFlagsFromString(`--heap-growing-percent=${growthPercent}`);
+  // On a busy machine, the thread that frees dead buffers falls behind.
+  setFlagsFromString("--no-concurrent-array-buffer-sweeping");
+  // Node.js 24 lets 64 MiB of dead buffers gather, and this returns to the 16 MiB of Node.js 22. Later versions lack the flag.
+  if (process.versions.node.startsWith("24.")) setFlagsFromString("--scavenger-max-new-space-capacity-mb=8");
+  // A small buffer that lasts keeps its whole block of the pool in memory, and newer versions of Node.js have blocks of 64 KiB.
+  Buffer.poolSize = 8 * 1024;
+}

@@ -1,14 +1,20 @@
 import { execFile } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
 
+/** The platforms, and the parts of the platform of Node.js. */
+const PLATFORM_FILES = /(-platform|light-fetch|stop-signals|supervision|verified-node)\.ts$/;
+
 test("only the platforms use Node.js, time, and random numbers, so that the client runs in browsers and in the simulator", () => {
   const directory = new URL("../src/", import.meta.url);
-  const files = readdirSync(directory).filter((name) => name.endsWith(".ts") && !name.endsWith("-platform.ts"));
-  expect(files).toContain("index.ts");
+  const files = readdirSync(directory, { recursive: true, encoding: "utf8" }).filter(
+    (name) => name.endsWith(".ts") && !name.endsWith(".test.ts") && !PLATFORM_FILES.test(name),
+  );
+  expect(files).toContain(join("kv", "kv.ts"));
   for (const name of files) {
-    const source = readFileSync(new URL(name, directory), "utf8");
+    const source = readFileSync(new URL(name, directory), "utf8").replaceAll(/^import type .*/gm, "");
     expect(source, name).not.toMatch(/from "(node:|@dister\/types\/(?!internal"))/);
     expect(source, name).not.toMatch(
       /\b(Buffer|process|performance|crypto|Date)\.\w|Math\.random|\bset(Timeout|Interval|Immediate)\(/,

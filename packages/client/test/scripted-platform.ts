@@ -25,7 +25,11 @@ export const URLS = ["http://a.invalid", "http://b.invalid", "http://c.invalid"]
  * `silent` and `refusing`.
  * @param respond - gets each call; those that it leaves open can be answered later.
  */
-export function scriptedClient(respond: (call: Received) => void = () => {}, options: ClientOptions = {}) {
+export function scriptedClient(
+  respond: (call: Received) => void = () => {},
+  options: ClientOptions = {},
+  components: Partial<Platform> = {},
+) {
   const clock = new ManualClock();
   const silent = new Set<string>();
   const refusing = new Set<string>();
@@ -71,7 +75,10 @@ export function scriptedClient(respond: (call: Received) => void = () => {}, opt
     return () => void keepAliveCount--;
   };
   const platform = { clock, openSocket, keepAlive, afterTurn: queueMicrotask, env: {}, rng: { next: () => 0.5 } };
-  const client = connect({ urls: URLS, ...options }, { ...platform, warn: (text) => void warnings.push(text) });
+  const client = connect(
+    { urls: URLS, ...options },
+    { ...platform, warn: (text) => void warnings.push(text), ...components },
+  );
   return {
     client,
     clock,

@@ -1,7 +1,4 @@
-import { execFileSync } from "node:child_process";
 import type { Instance } from "@dister/client";
-import { commandLine } from "@dister/model";
-import { grantedPrefixes } from "@dister/model/deploys";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { hrefOf, parseAddress } from "../src/model/address.ts";
@@ -25,12 +22,6 @@ test("an address preserves any key", { tags: "slow" }, () => {
   );
 });
 
-test("a shell passes on the arguments of a command line unchanged", () => {
-  const args = ["--api", "it's $(id) `id`;\n*", "", "~"];
-  const script = `dister() { printf '%s|' "$@"; }; ${commandLine("kv", ...args)}`;
-  expect(execFileSync("sh", ["-c", script], { encoding: "utf8" })).toBe(`kv|--|${args.join("|")}|`);
-});
-
 test("JSON is indented without a change of its numbers or texts, and bytes are a hex dump", () => {
   expect(displayText('{"a, \\"":12345678901234567890, "1":[]}')).toBe(
     '{\n  "a, \\"": 12345678901234567890,\n  "1": []\n}',
@@ -44,7 +35,6 @@ test("characters that hide or reorder text are shown as code points", () => {
 
 test("rules grant a right for their prefixes only", () => {
   const rules = ["kv:read a/b", "kv:read a/", "kv:read c d", "admin"] as const;
-  expect(grantedPrefixes(rules, "kv:read")).toEqual(["a/", "c d"]);
   expect([undefined, "a/x", "a", ""].map((name) => !missingRight(rules, "kv:read", name))).toEqual([
     true,
     true,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseEnvironment } from "./environment.ts";
+import { disputedLines, parseEnvironment, releaseProblem } from "./environment.ts";
 
 test.each([
   ["", {}],
@@ -40,4 +40,16 @@ test.each([
 test("a quoted value of a megabyte is read", () => {
   const value = "x".repeat(2 ** 20);
   expect(parseEnvironment(`A="${value}"`).variables).toEqual({ A: value });
+});
+
+test("a line that loaders read in different ways is named without its value", () => {
+  expect(disputedLines("A=plain\r\nB=se$cret\r\nC='se$cret'")).toEqual([
+    "line 2, B: some take $ for the start of another variable",
+  ]);
+  expect(disputedLines('{"B":"se$cret"}')).toEqual([]);
+});
+
+test("the name of a release can become neither an option nor code in a shell", () => {
+  const names = ["release/1.2+3", "--force", "../a", "a b", "a;b", "a$b", "a\n", ""];
+  expect(names.filter((name) => releaseProblem(name) === undefined)).toEqual(["release/1.2+3"]);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { durationText } from "./units.ts";
+import { bytesText, durationText } from "./units.ts";
 
 test.each([
   [-5, "0 s"],
@@ -13,4 +13,13 @@ test.each([
   [187_200_000, "2 d 4 h"],
 ])("%i ms are shown as %s", (ms, text) => {
   expect(durationText(ms)).toBe(text);
+});
+
+test.each([
+  [1_023, "1023 B"],
+  [1_024, "1.0 KiB"],
+  [8.5 * 2 ** 20, "8.5 MiB"],
+  [2 ** 50, "1024.0 TiB"],
+])("%i bytes are shown as %s", (bytes, text) => {
+  expect(bytesText(bytes)).toBe(text);
 });

@@ -69,6 +69,36 @@ describe("follow", () => {
     await expect(batches.next()).rejects.toThrow("revoked");
   });
 
+  it("shows all pages of the state at the log id of the first page, and then the changes made in between", async () => {
+    const was = (key: string, value: string) => ({ key, value, createIndex: 1, modifyIndex: 1, version: 1 });
+    const events = [
+      { type: "delete", key: "b", logId: 11, previous: was("b", "1") },
+      { ...put("c", "2", 12), previous: was("c", "1") },
+      { ...put("c", "3", 13), previous: was("c", "2") },
+      { ...put("d", "1", 14), previous: null },
+    ] as WatchEvent[];
+    const first = { events: [put("a", "1", 10)], logId: 10, next: "a", cluster: "A" };
+    const second = { events: [put("c", "3", 14), put("d", "1", 14)], logId: 14, next: null, cluster: "A" };
+    const watches: Watches = {
+      state: async (_query, after) => (after === undefined ? first : second),
+      changes: async (_query, from) =>
+        from === 10 ? { compacted: false, events, logId: 14, cluster: "A" } : new Promise(() => undefined),
+    };
+    const received: WatchEvent[] = [];
+    for await (const batch of follow(() => watches, ALL_KEYS, { room: queueRoom(10_000) })) {
+      received.push(...batch.events);
+      if (batch.logId === 14) break;
+    }
+    expect(received).toEqual([
+      ...["a", "b", "c"].map((key) => put(key, "1", 10)),
+      { type: "progress", logId: 10 },
+      { type: "delete", key: "b", logId: 11 },
+      put("c", "2", 12),
+      put("c", "3", 13),
+      put("d", "1", 14),
+    ]);
+  });
+
   it("starts again if the cluster is replaced between two parts of the state", async () => {
     let cluster = "A";
     const watches: Watches = {

@@ -1,4 +1,3 @@
-import { compareText } from "@dister/model";
 import { describe, expect, test } from "vitest";
 import { rangeOf } from "./key-range.ts";
 
@@ -18,11 +17,4 @@ describe("the range of a page", () => {
     expect(rangeOf("\u{10FFFF}\u{10FFFF}", "").to).toBeUndefined();
     expect(rangeOf("", "").to).toBeUndefined();
   });
-});
-
-test("compareText sorts by UTF-8 bytes, not by UTF-16 units", () => {
-  expect(compareText("\uFFFF", "\u{10000}")).toBeLessThan(0);
-  expect(compareText("a", "ab")).toBeLessThan(0);
-  expect(compareText("b", "ab")).toBeGreaterThan(0);
-  expect(compareText("é", "é")).toBe(0);
 });

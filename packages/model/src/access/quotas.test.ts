@@ -1,0 +1,20 @@
+import { ANONYMOUS } from "@dister/types/internal";
+import { expect, test } from "vitest";
+import { accessOf } from "../../test/samples.ts";
+import { quotasByOwner } from "./quotas.ts";
+
+test("an owner gets the highest limit of all its tokens and their roles", () => {
+  const tokens = [
+    { name: "shop", quota: { bytes: 5 }, roles: ["large"] },
+    { name: "shop", quota: { bytes: 7 } },
+    { name: "blocked", quota: { bytes: 0 } },
+    { name: "plain", roles: ["removed"] },
+  ];
+  const quotas = quotasByOwner(accessOf(tokens, { large: { quota: { bytes: 9 } } }));
+  expect(Object.fromEntries(quotas)).toEqual({ shop: { bytes: 9 }, blocked: { bytes: 0 } });
+});
+
+test("the quota of the anonymous role applies only to callers without a token", () => {
+  const access = accessOf([{ name: "shop" }], { [ANONYMOUS]: { quota: { bytes: 1 } } });
+  expect([...quotasByOwner(access)]).toEqual([[ANONYMOUS, { bytes: 1 }]]);
+});

@@ -62,6 +62,12 @@ describe("a start with an invalid configuration exits with 78 and a one-line err
     });
   });
 
+  it("for a name in Listen that resolves to loopback", async () => {
+    // To Node.js, 127.1 is a name. The system resolves it without a hosts file.
+    const ended = await refused(start("--Listen=127.1", "--Insecure=true"));
+    expect(ended).toMatchObject({ code: 78, stderr: expect.stringMatching(/resolves to 127\.0\.0\.1.*Listen/) });
+  });
+
   it("for a SavePath that is a file", async () => {
     writeFileSync(join(directory, "data"), "");
     const ended = await refused(start());

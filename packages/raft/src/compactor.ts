@@ -63,6 +63,14 @@ export class Compactor {
     this.#logger = parts.logger;
     this.#options = parts.options;
     this.#heldFrom = parts.heldFrom;
+    // A state can start ahead of its checkpoint. The entries between them count too, or frequent restarts would prevent compaction.
+    const last = this.#stateMachine.applied().index;
+    let next = Math.max(this.#stateMachine.durable().index + 1, this.#log.firstIndex());
+    while (next <= last) {
+      const entries = this.#log.read(next, last, MIB);
+      this.#sizes.add(entries);
+      next += entries.length;
+    }
   }
 
   /** Records entries that were just applied, and starts a checkpoint if one is due. Calls `failed` if the checkpoint fails. */

@@ -60,6 +60,9 @@ export interface StateFunctions<Result> {
   readonly appliedIndex?: number | undefined;
 }
 
+/** Thrown in place of a call of the application, whose state is therefore still intact. */
+export class SkippedCall extends DisterError {}
+
 const checkStorage = accepts.fields({
   fileSystem: CONTRACT_CHECKS.fileSystem,
   directory: checkString,
@@ -75,14 +78,12 @@ const checkStorage = accepts.fields({
 export async function openStateMachine<R>(
   functions: StateFunctions<R>,
   storage: SnapshotPlace,
-): Promise<StateMachine<R>> {
+): Promise<StateMachine<R> & { saveAtClose(): Promise<void> }> {
   // A missing `restore` would otherwise be noticed only at the first restart.
   checkMethods("functions", functions, ["apply", "snapshot", "restore"]);
   checkStorage("storage", storage);
-  const file = new SnapshotFile(storage);
-  const stateMachine = new SimpleStateMachine(functions, file);
-  const saved = file.load();
-  if (saved !== undefined) await stateMachine.startFrom(saved);
+  const stateMachine = new SimpleStateMachine(functions, storage);
+  await stateMachine.load();
   return stateMachine;
 }
 
@@ -100,11 +101,15 @@ export async function openStateMachine<R>(
 class SimpleStateMachine<R> implements StateMachine<R> {
   readonly #functions: StateFunctions<R>;
   readonly #file: SnapshotFile;
+  /** Does not count as durable, so the log keeps all entries after `#file`, and this file can always be deleted. */
+  readonly #fileAtClose: SnapshotFile;
   readonly #calls = new TaskQueue();
   readonly #saves = new TaskQueue();
   #applied = LOG_START;
   /** The index up to which the application had stored the commands before this start. */
   #storedIndex: number;
+  /** The index of the last command that the application has applied since this start. */
+  #lastCommandIndex = 0;
   #durable = LOG_START;
   #restoredFrom = LOG_START;
   #membership: Membership | undefined;
@@ -113,9 +118,10 @@ class SimpleStateMachine<R> implements StateMachine<R> {
   /** The chunks of an interrupted incoming transfer. */
   #suspended: { readonly digest: string; readonly chunks: Uint8Array[] } | undefined;
 
-  constructor(functions: StateFunctions<R>, file: SnapshotFile) {
+  constructor(functions: StateFunctions<R>, place: SnapshotPlace) {
     this.#functions = functions;
-    this.#file = file;
+    this.#file = new SnapshotFile(place);
+    this.#fileAtClose = new SnapshotFile(place, "snapshot-at-close");
     this.#storedIndex = functions.appliedIndex ?? 0;
   }
 
@@ -133,6 +139,7 @@ class SimpleStateMachine<R> implements StateMachine<R> {
         if (kind === ENTRY_KIND.membership) this.#membership = readEntry(entry, decodeMembership);
         const isNew = kind === ENTRY_KIND.command && index > this.#storedIndex;
         results.push(isNew ? await this.#functions.apply(asBuffer(payload), index) : undefined);
+        if (isNew) this.#lastCommandIndex = index;
         this.#applied = { index, term };
       }
       return results;
@@ -144,6 +151,7 @@ class SimpleStateMachine<R> implements StateMachine<R> {
       if (this.#durable.index === this.#applied.index || this.#isStateAhead) return this.#durable;
       const snapshot = await this.#takeSnapshot();
       await this.#file.save(snapshot);
+      await this.#fileAtClose.remove();
       this.#durable = snapshot.position;
       return this.#durable;
     });
@@ -196,10 +204,29 @@ class SimpleStateMachine<R> implements StateMachine<R> {
     return this.#saves.run(async () => undefined);
   }
 
-  /** Continues from the snapshot on disk, at the start. */
-  async startFrom(snapshot: Snapshot): Promise<void> {
+  /** Saves an intact state in memory that has new commands, so that the next start runs `restore`. Raft must have stopped. */
+  async saveAtClose(): Promise<void> {
+    const isInMemory = this.#functions.appliedIndex === undefined;
+    if (!isInMemory || this.#failure !== undefined || this.#lastCommandIndex <= this.#durable.index) return;
+    try {
+      await this.#fileAtClose.save(await this.#takeSnapshot());
+    } catch (error) {
+      // A partial file would keep the disk full.
+      await this.#fileAtClose.remove().catch(() => undefined);
+      throw error;
+    }
+  }
+
+  /** Continues from the newest snapshot on disk, at the start. */
+  async load(): Promise<void> {
+    const regular = this.#file.load();
+    const durable = regular?.position ?? LOG_START;
+    const atClose = this.#fileAtClose.load();
+    const snapshot = atClose !== undefined && atClose.position.index > durable.index ? atClose : regular;
+    if (snapshot === undefined) return;
     if (snapshot.position.index > this.#storedIndex) await this.#switchTo(snapshot);
     else this.#moveTo(snapshot);
+    this.#durable = durable;
   }
 
   get #isStateAhead(): boolean {
@@ -225,6 +252,7 @@ class SimpleStateMachine<R> implements StateMachine<R> {
   /** Saves a received snapshot first, so that the old state remains in use if the disk fails. */
   #install(snapshot: Snapshot): Promise<void> {
     return this.#saves.run(async () => {
+      await this.#fileAtClose.remove();
       await this.#file.save(snapshot);
       await this.#switchTo(snapshot);
     });
@@ -245,7 +273,7 @@ class SimpleStateMachine<R> implements StateMachine<R> {
   #change<T>(task: () => Promise<T>): Promise<T> {
     return this.#call(() =>
       task().catch((error: unknown) => {
-        this.#failure = { error };
+        if (!(error instanceof SkippedCall)) this.#failure = { error };
         throw error;
       }),
     );

@@ -1,5 +1,5 @@
 /**
- * The file in which a simple state machine keeps its newest snapshot:
+ * The file in which a simple state machine keeps a snapshot:
  *
  *     SHA-256 of all that follows, 32 bytes | header, one line of JSON | state, as `snapshot()` returned it
  */
@@ -36,7 +36,7 @@ export interface SnapshotPlace {
   readonly owner?: string;
 }
 
-/** Loads and replaces the file `snapshot` of a directory. Only one `save` may run at a time. */
+/** Loads and replaces one snapshot file of a directory. Only one `save` may run at a time. */
 export class SnapshotFile {
   readonly #fileSystem: FileSystem;
   readonly #directory: string;
@@ -44,11 +44,11 @@ export class SnapshotFile {
   readonly #owner: string | undefined;
 
   /** Creates the directory if it is missing. */
-  constructor({ fileSystem, directory, owner }: SnapshotPlace) {
+  constructor({ fileSystem, directory, owner }: SnapshotPlace, name = "snapshot") {
     this.#owner = owner;
     this.#fileSystem = fileSystem;
     this.#directory = directory;
-    this.#path = join(directory, "snapshot");
+    this.#path = join(directory, name);
     makeDurableDirectory(fileSystem, directory);
     // An earlier process may have ended between the rename of a snapshot and this sync.
     fileSystem.syncDirectory(directory);
@@ -100,6 +100,13 @@ export class SnapshotFile {
     }
     await background.rename(temporary, this.#path);
     await background.syncDirectory(this.#directory);
+  }
+
+  /** Removes the file, and what an unfinished `save` has left. A power loss may bring them back. */
+  async remove(): Promise<void> {
+    for (const path of [this.#path, `${this.#path}.new`]) {
+      if (this.#fileSystem.exists(path)) await this.#fileSystem.background.remove(path);
+    }
   }
 
   #read(): Buffer {

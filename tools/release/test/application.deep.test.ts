@@ -1,12 +1,14 @@
 // The packed packages with other people's runtimes, bundlers, test runners, and compilers.
 
-import { copyFileSync } from "node:fs";
+import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { describe, expect, inject, it } from "vitest";
-import { startTestNode } from "../../../apps/daemon/src/testing/index.ts";
+import { reservePorts, startTestNode } from "../../../apps/daemon/src/testing/index.ts";
+import { readmeExample } from "../src/readme-example.ts";
 import { pathWith, run } from "../src/run.ts";
 import { DEAD_URL, install, installClient, work } from "./application-project.ts";
+import { esModules } from "./public-packages.ts";
 
 const TOOLS = [
   ...["jest@30.5.2", "jest-environment-jsdom@30.5.2", "vitest@5.1.2", "webpack@5.114.4"],
@@ -57,6 +59,17 @@ describe("a server that is bundled with the client", () => {
     await run(process.execPath, [outfile], work, { DEAD_URL, DISTER_URL: node.url });
     expect(await node.client.kv.get("from")).toBe("server");
   });
+});
+
+it.each(esModules)("$name works in Jest with the flag that the guide names", async ({ name, directory }) => {
+  const file = name.replace("@dister/", "esm-");
+  const test = join(project, `${file}.test.mjs`);
+  writeFileSync(join(project, `${file}.mjs`), readmeExample(directory));
+  // The example of Raft needs three terminals.
+  if (name === "@dister/raft") copyFileSync(join(project, "replica-in-jest.mjs"), test);
+  else writeFileSync(test, `test("the example runs", () => import("./${file}.mjs"));`);
+  const env = { NODE_OPTIONS: "--experimental-vm-modules", ADDRESS: `127.0.0.1:${(await reservePorts(1))[0]}` };
+  await run(join(project, "node_modules/.bin/jest"), ["--testTimeout=60000", test], project, env);
 });
 
 describe("the client and the test nodes from their tarballs", () => {

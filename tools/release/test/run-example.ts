@@ -41,6 +41,7 @@ async function runCounter(cwd: string, env: Env): Promise<void> {
     terminals[at] = open(address);
     await addFive(terminals[at]);
   }
+  expect(await terminals.pop()!.signal("SIGINT")).toMatchObject({ code: 0 });
   for (const terminal of terminals) {
     terminal.process.stdin.end();
     expect(await terminal.ended).toMatchObject({ code: 0 });

@@ -115,5 +115,6 @@ function startOf(pid: number): string {
 }
 
 function hasCode(error: unknown, code: string): boolean {
-  return error instanceof Error && "code" in error && error.code === code;
+  // Under Jest, the errors of Node.js are not instances of `Error`.
+  return (error as NodeJS.ErrnoException).code === code;
 }

@@ -1,6 +1,6 @@
 import { DisterError } from "@dister/types/internal";
 import { bytesOf } from "../given-bytes.ts";
-import type { StateFunctions } from "../simple-state-machine.ts";
+import { SkippedCall, type StateFunctions } from "../simple-state-machine.ts";
 import { HEADER_BYTES } from "./commands.ts";
 import type { Lifetime } from "./lifetime.ts";
 
@@ -13,8 +13,9 @@ export function guardedFunctions<Result>(
   lifetime: Lifetime,
 ): StateFunctions<Result> {
   async function guard<T>(name: string, index: number | undefined, run: () => T | Promise<T>): Promise<T> {
-    // `close` then waits only for the running call, and not for the rest of its batch.
-    if (lifetime.isClosing) throw new DisterError("DISTER_ERR_STOPPED", { what: "the replica" });
+    // `close` then waits only for the running call, and not for the rest of its batch. It still takes its own snapshot.
+    const isSkipped = name === "apply" ? lifetime.isClosing : lifetime.failure !== undefined;
+    if (isSkipped) throw new SkippedCall("DISTER_ERR_STOPPED", { what: "the replica" });
     try {
       return await run();
     } catch (cause) {

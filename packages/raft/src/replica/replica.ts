@@ -59,7 +59,10 @@ export interface Replica<Result = unknown> extends EventEmitter<ReplicaEvents>, 
   status(): ReplicaStatus;
   /**
    * Rejects the open calls, waits for a running function of the state machine, and closes the port and the files. The replica stays a
-   * member. `await using` calls this method.
+   * member. `await using` calls this method. A state in memory that has new commands is saved with `snapshot`, so leave the state
+   * unchanged until this call has ended.
+   * @throws DisterError `DISTER_ERR_STOPPED` if that `snapshot` throws; `DISTER_ERR_DISK`, `DISTER_ERR_DISK_FULL`. The replica is
+   *   closed anyway, and no command is lost.
    */
   close(): Promise<void>;
 }

@@ -28,7 +28,8 @@ const GROUP = "replica.raft.dister";
  * to, and never takes commands from another cluster.
  * @throws DisterError `DISTER_ERR_INVALID` for a wrong option; `DISTER_ERR_IDENTITY` if the directory, a part of it, or the stored
  *   state belongs to another replica; `DISTER_ERR_DAMAGED` or `DISTER_ERR_LOG_CORRUPT` if data is missing; `DISTER_ERR_LOCKED` if the
- *   directory is in use; `DISTER_ERR_CONFIG` if the port is in use; `DISTER_ERR_STOPPED` if `apply` or `restore` throws;
+ *   directory is in use; `DISTER_ERR_CONFIG` if the port is in use, or the host name resolves to loopback;
+ *   `DISTER_ERR_STOPPED` if `apply` or `restore` throws;
  *   `DISTER_ERR_DISK`, `DISTER_ERR_DISK_FULL`. Nothing stays open then.
  * @example
  * ```js
@@ -89,6 +90,7 @@ async function openData<Result>(
   const guarded = guardedFunctions(functions, lifetime);
   const stateMachine = await openStateMachine(guarded, { fileSystem, directory, owner: nodeId });
   lifetime.onClose(() => stateMachine.close());
+  lifetime.onClose(() => (lifetime.failure === undefined ? stateMachine.saveAtClose() : undefined));
   assertStateIsFromLog(guarded.appliedIndex ?? 0, log, stateMachine);
   return { identity, log, stateMachine };
 }

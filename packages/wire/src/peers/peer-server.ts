@@ -1,5 +1,5 @@
-import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
-import { DisterError, isDisterError, LIMITS, ROLE } from "@dister/types/internal";
+import { type AddressInfo, createServer, isIP, type Server, type Socket } from "node:net";
+import { DisterError, isDisterError, isLoopback, LIMITS, ROLE } from "@dister/types/internal";
 import type { Purpose } from "../codec/preface.ts";
 import { Connection } from "../connection/connection.ts";
 import { acceptHandshake, type HandshakeResult, type HandshakeSide, isOrdinary } from "../connection/handshake.ts";
@@ -67,11 +67,17 @@ export class PeerServer {
     this.#server = createServer((socket) => this.#take(socket));
   }
 
-  /** Binds the port. @throws DisterError `DISTER_ERR_CONFIG` if the port cannot be bound. */
+  /** Binds the port. @throws DisterError `DISTER_ERR_CONFIG` if it cannot be bound, or if a name other than localhost means loopback. */
   static async listen(side: HandshakeSide, options: PeerServerOptions): Promise<PeerServer> {
     const server = new PeerServer(side, options);
     await server.#listen();
-    return server;
+    const { host } = options;
+    const { address } = server.#server.address() as AddressInfo;
+    if (isIP(host) !== 0 || isLoopback(host) || !isLoopback(address)) return server;
+    // Debian maps the name of a machine to 127.0.1.1.
+    await server.close();
+    const message = `on this machine, ${host} resolves to ${address}, which other machines cannot reach. Correct /etc/hosts, or give the IP address to listen on, as host of tcpNetwork or TcpPeers, or as Listen of disterd`;
+    throw new DisterError("DISTER_ERR_CONFIG", { key: "host", got: host, allowed: "an IP address" }, { message });
   }
 
   /** The bound port. */

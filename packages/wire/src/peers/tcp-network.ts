@@ -27,7 +27,7 @@ export function tcpNetwork(options: TcpNetworkOptions = {}): ReplicaNetwork {
       try {
         return await TcpPeers.listen({ components: { logger }, options: { ...options, host, ports, self, onInfo } });
       } catch (error) {
-        if (!isDisterError(error, "DISTER_ERR_CONFIG")) throw error;
+        if (!isDisterError(error, "DISTER_ERR_CONFIG") || error.details["key"] === "host") throw error;
         // The original message names a setting of the daemon.
         const message = `cannot listen on ${error.details["got"]}. Check that this machine has that address, and that the port is free`;
         throw new DisterError(error.code, { ...error.details, key: "address" }, { message, cause: error.cause });

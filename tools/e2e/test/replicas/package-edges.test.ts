@@ -179,6 +179,18 @@ test("a replica refuses a used port, a used directory, another address, and an e
   await using(startReplica(other));
 });
 
+test("a replica refuses a name that resolves to loopback, unless the name is localhost or host is set", async () => {
+  const [options, other] = [await replicaOptions(), await replicaOptions()];
+  // To Node.js, 127.1 is a name. The system resolves it without a hosts file.
+  const address = options.address.replace("127.0.0.1", "127.1");
+  await expect(startReplica({ ...options, address })).rejects.toThrow(
+    /127\.1 resolves to 127\.0\.0\.1.*host of tcpNetwork/,
+  );
+  const network = tcpNetwork({ secret: "right", host: "127.0.0.1" });
+  await using(startReplica({ ...options, address, network }));
+  await using(startReplica({ ...other, address: other.address.replace("127.0.0.1", "localhost") }));
+});
+
 test.each([".", "log"])("a replica stops when %j in its directory is deleted", { tags: "slow" }, async (path) => {
   const directory = join(newDirectory(), "data");
   const replica = await using(startReplica({ ...(await replicaOptions()), storage: diskStorage(directory) }));

@@ -97,7 +97,7 @@ describe("kv ls", () => {
   test("prints each page when it arrives, in one table", async () => {
     api.on("GET /api/v1/keys", { items: [{ key: "longer", value: "1" }], next: "longer" });
     api.answers.set("GET /api/v1/keys?after=longer", "silence");
-    const ended = dister("kv", "ls", "--timeout", "3s");
+    const ended = dister("kv", "ls");
     await io.seen(/longer : 1\n/);
     api.on("GET /api/v1/keys?after=longer", { items: [{ key: "z", value: "2" }], next: null });
     expect(await ended).toBe(0);

@@ -130,7 +130,7 @@ describe("snapshot save", () => {
   ])("leaves the existing file unchanged if the reply %s", async (_what, reply, error) => {
     answer = reply;
     writeFileSync(file, "before");
-    const code = await dister("snapshot", "save", file, "--force", "--timeout", "2s");
+    const code = await dister("snapshot", "save", file, "--force");
     expect([1, 3]).toContain(code);
     expect(io.err).toMatch(error);
     expect(readdirSync(directory)).toEqual(["a.backup"]);
@@ -140,7 +140,8 @@ describe("snapshot save", () => {
   test("times out if the transfer stalls", async () => {
     answer = (response) => void response.writeHead(200, stream).write(backup().subarray(0, 100));
     expect(await dister("snapshot", "save", file, "--timeout", "300ms")).toBe(3);
-    expect(io.err).toContain("the next chunk of the snapshot took longer than 300 ms");
+    // On a busy machine, the limit can already end the wait for the headers.
+    expect(io.err).toContain("snapshot took longer than 300 ms");
     expect(readdirSync(directory)).toEqual([]);
   });
 

@@ -42,7 +42,10 @@ describe.each([
     const { clock, reader } = await download();
     const next = reader.next();
     clock.advance(1_000);
-    await expect(next).rejects.toMatchObject({ code: "DISTER_ERR_TIMEOUT" });
+    await expect(next).rejects.toMatchObject({
+      code: "DISTER_ERR_TIMEOUT",
+      message: "the next chunk of the snapshot took longer than 1000 ms",
+    });
   });
 
   test("a broken connection causes an error, and not a short file", async () => {

@@ -167,7 +167,7 @@ describe("a pgsql target", () => {
         });
       });
     };
-    const probe = (port: number) => pgsqlProbe({ host, port, user: "u", pass: "p", timeoutMs: 2_000 });
+    const probe = (port: number) => pgsqlProbe({ host, port, user: "u", pass: "p", timeoutMs });
     expect(await outcome(serve, probe)).toEqual([false, "invalid reply"]);
   });
 });

@@ -102,11 +102,12 @@ describe("X11 passwords", () => {
     const clear = Buffer.concat([Buffer.from([22, 0, 0, 2, 0xfe]), Buffer.from("mysql_clear_password\0")]);
     const server = await listen((socket) => {
       socket.write(CLEAR_PASSWORD);
-      socket.once("data", () => socket.write(clear));
+      socket.once("data", () => socket.end(clear));
     });
-    const { ok, output } = await probe("mysql", server, 1_000);
+    const { ok, output } = await probe("mysql", server, 60_000);
     expect(ok).toBe(false);
     expect(output).not.toMatch(SECRETS);
+    await until(() => server.sockets.every((socket) => socket.closed));
     expect(server.received()).toContain("us3r");
     expect(server.received()).not.toContain(PASS);
   });
@@ -125,11 +126,12 @@ describe("X11 passwords", () => {
     try {
       // A request for the password in clear text.
       const server = await listen((socket) =>
-        socket.once("data", () => socket.write(Buffer.from("R\0\0\0\x08\0\0\0\x03"))),
+        socket.once("data", () => socket.end(Buffer.from("R\0\0\0\x08\0\0\0\x03"))),
       );
-      const node = { host: "127.0.0.1", port: server.port, user: "us3r", timeoutMs: 500 };
+      const node = { host: "127.0.0.1", port: server.port, user: "us3r", timeoutMs: 60_000 };
       const config = ServiceSpecSchema.parse({ name: "s", type: "pgsql", instances: [node] });
       await probeFor("pgsql", config.instances[0]!)();
+      await until(() => server.sockets.every((socket) => socket.closed));
       expect(server.received()).toContain("us3r");
       expect(server.received()).not.toContain("m4chine");
     } finally {

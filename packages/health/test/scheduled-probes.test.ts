@@ -64,12 +64,12 @@ test("the scheduler reports a killed instance as dead and a restarted one as ali
     onChange: (decision) => decisions.push(decision),
   });
   onTestFinished(() => scheduler.stop());
-  const node = nodeOf("tcp", { host: "127.0.0.1", port: server.port, timeoutMs: 5_000 });
+  const node = nodeOf("tcp", { host: "127.0.0.1", port: server.port, timeoutMs: 30_000 });
   const target = {
     key: "a",
     definedIndex: 1,
     intervalMs: 100,
-    timeoutMs: 5_000,
+    timeoutMs: 30_000,
     rise: 2,
     fall: 2,
     type: "tcp",

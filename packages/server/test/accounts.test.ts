@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { until } from "@dister/testing/internal";
 import { LIMITS, type NodeResource, SOCKET_PROTOCOL } from "@dister/types/internal";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { WebSocket } from "ws";
-import { request, type TestClient, type TestNode } from "./memory-cluster.ts";
+import { MemoryCluster, ready, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
 import { type Sent, type Started, TRANSPORTS } from "./transports.ts";
 
@@ -200,9 +200,11 @@ describe("a WebSocket", () => {
 });
 
 it("a WebSocket is not read beyond a window of unanswered calls", { tags: "slow" }, async () => {
-  const { cluster, nodes, root } = await securedCluster();
+  const cluster = new MemoryCluster();
   try {
-    const node = cluster.leader!;
+    const node = await cluster.start(1, { minNode: 1, holdMs: 600_000 });
+    await ready(node);
+    const { body: root } = await request<TestToken>(node, "POST", "/api/v1/tokens/bootstrap");
     const socket = await webSocket(node, root);
     const statuses: number[] = [];
     socket.on("message", (frame: Buffer) =>
@@ -212,16 +214,21 @@ it("a WebSocket is not read beyond a window of unanswered calls", { tags: "slow"
           .map((line) => JSON.parse(line).status),
       ),
     );
-    // Without a majority, each write is open until it fails.
-    await Promise.all(nodes.filter((other) => other !== node).map((other) => other.stop()));
+    // Each write stays open until the test lets it continue.
+    const released = Promise.withResolvers<void>();
+    const apply = node.state.apply.bind(node.state);
+    vi.spyOn(node.state, "apply").mockImplementation((entries) => released.promise.then(() => apply(entries)));
     const write = (id: number) => JSON.stringify({ id, op: "kv.setMany", body: { k: "" } });
     socket.send(Array.from({ length: 2 * LIMITS.socketCallsMax }, (_, id) => write(id)).join("\n"));
-    let mostOpen = 0;
-    await until(async () => {
-      mostOpen = Math.max(mostOpen, Number(/^dister_requests_open (\d+)/m.exec(await node.node.metrics.text())![1]));
-      return statuses.length > 0;
-    });
+    const openCount = async () => Number(/^dister_requests_open (\d+)/m.exec(await node.node.metrics.text())![1]);
+    await until(async () => (await openCount()) >= LIMITS.socketCallsMax);
+    // A socket that was only waiting for its turn would start another call meanwhile.
+    for (let turn = 0; turn < 2; turn++) await node.node.components.scheduler.next();
+    const mostOpen = await openCount();
+    released.resolve();
     expect(mostOpen).toBe(LIMITS.socketCallsMax);
+    await until(() => statuses.length === 2 * LIMITS.socketCallsMax);
+    expect(new Set(statuses)).toEqual(new Set([200]));
   } finally {
     await cluster.close();
   }

@@ -1,7 +1,7 @@
 import { until } from "@dister/testing/internal";
 import type { KvRecord, Service } from "@dister/types/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { MemoryCluster, request, type TestClient, type TestNode } from "./memory-cluster.ts";
+import { MemoryCluster, ready, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 
 let cluster: MemoryCluster;
 beforeEach(() => {
@@ -64,7 +64,11 @@ describe("a client node", () => {
     const gone = await request(client, "GET", "/api/v1/values/app/a");
     expect(gone).toMatchObject({ status: 404, body: { code: "DISTER_ERR_KEY_NOT_FOUND" } });
 
-    const db = { name: "db", type: "tcp", instances: [{ host: "127.0.0.5", port: "5432", pass: "secret" }] };
+    const db = {
+      name: "db",
+      type: "tcp",
+      instances: [{ host: "127.0.0.5", port: "5432", fall: 100, pass: "secret" }],
+    };
     expect((await request(client, "POST", "/api/v1/services?replace=true", [db])).status).toBe(200);
     const shown = await request<Service>(client, "GET", "/api/v1/services/db");
     const atServer = await request(servers[0]!, "GET", "/api/v1/services/db?consistency=linearizable");
@@ -265,7 +269,8 @@ describe("a client node whose servers fail", () => {
 
   it("gives the same answer for a key in the path as for a key in the query if no server is reachable", async () => {
     const { servers, client } = await withClient({ holdMs: 300 });
-    await request(client, "POST", "/api/v1/keys", { a: "1" });
+    await request(servers[0]!, "POST", "/api/v1/keys", { a: "1" });
+    await hasValue(client, "a", "1");
     await until(async () => (await request(client, "GET", local("a"))).isCached);
     for (const server of servers) await server.kill();
     await until(() => client.node.notReady !== undefined);
@@ -294,7 +299,7 @@ describe("a client node whose servers fail", () => {
   }, async () => {
     const { servers, client } = await withClient({ holdMs: 300 });
     const db = { name: "db", type: "tcp", instances: [{ host: "127.0.0.1", port: String(new URL(client.url).port) }] };
-    await request(client, "POST", "/api/v1/services?replace=true", [db]);
+    await request(servers[0]!, "POST", "/api/v1/services?replace=true", [db]);
     await until(async () => (await request(client, "GET", "/api/v1/services/db/balance")).status === 200);
     await request(client, "GET", "/api/v1/services");
     for (const server of servers) await server.kill();
@@ -325,8 +330,10 @@ describe("a client node whose servers fail", () => {
     expect(await request(client, "GET", "/api/v1/members")).toMatchObject(refusal);
     expect((await request(client, "GET", "/api/v1/cluster/status")).status).toBe(200);
 
-    await Promise.all(servers.map(({ number }) => cluster.start(number, { minNode: 3, peers: [1, 2, 3] })));
-    await until(() => client.node.notReady === undefined);
+    const restarted = await Promise.all(
+      servers.map(({ number }) => cluster.start(number, { minNode: 3, peers: [1, 2, 3] })),
+    );
+    await ready(...restarted, client);
     expect((await request(client, "GET", "/api/v1/services/db")).isStale).toBe(false);
     expect((await request(client, "POST", "/api/v1/keys", { a: "1" })).status).toBe(200);
   });

@@ -133,6 +133,11 @@ describe("a WebSocket", () => {
     await nodes[2]!.stop();
     await until(() => socket.closed !== undefined);
     expect(socket.closed?.code).toBe(1001);
+    // The stopped node may have been the leader, or the server of the client node. The later tests need both.
+    await until(() =>
+      nodes.slice(0, 2).every(({ node }) => cluster.leader && node.status?.leader === cluster.leader.id),
+    );
+    await ready(nodes[0]!, nodes[1]!, client);
   });
 });
 

@@ -63,7 +63,7 @@ it("whitespace, the order of fields, and the transport make no difference", asyn
   onTestFinished(() => socket.close());
   const replies: unknown[] = [];
   socket.addEventListener("message", ({ data }) => replies.push(JSON.parse(data)));
-  await once(socket, "open", { signal: AbortSignal.timeout(10_000) });
+  await once(socket, "open");
   const json = await withKey("json")("POST", "/api/v1/keys?ttlMs=60000", ' { "x": "1",\n "y": "\\u0032" } ');
   const raw = await withKey("raw")("PUT", "/api/v1/keys/raw", "1");
   for (const [message, first] of [
@@ -72,7 +72,7 @@ it("whitespace, the order of fields, and the transport make no difference", asyn
   ] as const) {
     expect(first.status).toBe(200);
     socket.send(JSON.stringify(message));
-    await expect.poll(() => replies.at(-1), { timeout: 5_000 }).toMatchObject({ data: first.body });
+    await expect.poll(() => replies.at(-1)).toMatchObject({ data: first.body });
   }
 });
 

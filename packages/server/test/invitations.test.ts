@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { createKey, newNodeToken, parseJoinToken, publicKeyOf } from "@dister/certificates";
 import { firstAuthority } from "@dister/certificates/signing";
-import { until } from "@dister/testing/internal";
+import { SteadyClock, until } from "@dister/testing/internal";
 import { newTokenSecret, type OperationReply, type RoleName } from "@dister/types/internal";
 import { systemRng } from "@dister/types/internal/system";
 import { afterAll, expect, it } from "vitest";
@@ -9,7 +9,6 @@ import { Policy } from "../src/dispatch/policy.ts";
 import { tokenOf } from "../src/dispatch/token-secret.ts";
 import { request, type TestNode } from "./memory-cluster.ts";
 import { bearer, securedCluster } from "./secured-cluster.ts";
-import { SteadyClock } from "./steady-clock.ts";
 
 const HOUR_MS = 3_600_000;
 const secrets = { Secret: ["of servers"], ClientSecret: ["of client nodes"] };

@@ -2,7 +2,7 @@ import { TurnScheduler } from "@dister/model";
 import { openStore, type Store } from "@dister/store";
 import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, MemoryLogStore, MemoryNetwork, type MemoryPeer, SeededRng } from "@dister/testing";
-import { until } from "@dister/testing/internal";
+import { SteadyClock, until } from "@dister/testing/internal";
 import {
   type ApiError,
   type Clock,
@@ -30,7 +30,6 @@ import {
 import { drawSuccessorId, type HostStats } from "../src/internal.ts";
 import { isOriginalUrl } from "../src/transport/original/exchange.ts";
 import { assertDocumented } from "./api-document.ts";
-import { SteadyClock } from "./steady-clock.ts";
 
 /** A machine without network interfaces and name resolution. */
 const NO_NETWORK: HostNetwork = {

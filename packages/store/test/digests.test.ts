@@ -10,9 +10,12 @@ test("digests are equal for any batches, also after a restore, and depend on the
   const restored = await open();
   const different = await open();
   for (const entry of entries.slice(0, 700)) await one.apply([entry]);
+  await other.apply(entries.slice(0, 1_000));
+  // A store skips a digest while it still computes the previous one.
+  await expect.poll(() => [one, other].map((store) => store.digests().length)).toEqual([1, 1]);
   await transfer(one, restored);
   for (const store of [one, restored]) await store.apply(entries.slice(700));
-  await other.apply(entries);
+  await other.apply(entries.slice(1_000));
   await different.apply([setEntry(1, ["only here", "x"]), ...entries.slice(1, 600)]);
   await expect
     .poll(() => [one, other, restored, different].map((store) => store.digests().length))

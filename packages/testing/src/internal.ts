@@ -7,6 +7,7 @@ export { hasProc, isLocalAddress, isRunning } from "./system/machine.ts";
 export { isOpen, type ReservedPort, reservePort, reservePorts } from "./system/ports.ts";
 export { removeTree } from "./system/remove-tree.ts";
 export { sampleOf, sampleSize } from "./system/sample.ts";
+export { SteadyClock } from "./system/steady-clock.ts";
 export { eventually, until } from "./system/until.ts";
 export { startCaddy, startNginx, WEB_SERVERS, type WebServer } from "./system/web-servers.ts";
 export { withFlags } from "./system/with-flags.ts";

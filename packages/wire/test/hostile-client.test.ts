@@ -1,7 +1,7 @@
 import { setImmediate as turn } from "node:timers/promises";
-import { until } from "@dister/testing/internal";
+import { SteadyClock, until } from "@dister/testing/internal";
 import { LIMITS, NO_LOGGER, type NodeInfo, ROLE } from "@dister/types/internal";
-import { systemClock, systemRng } from "@dister/types/internal/system";
+import { systemRng } from "@dister/types/internal/system";
 import { expect, onTestFinished, test } from "vitest";
 import { encodeCall } from "../src/codec/call-codec.ts";
 import { encodeFrame, FRAME_KIND } from "../src/codec/frame.ts";
@@ -25,7 +25,7 @@ async function connectAs(info: Partial<NodeInfo>, to: TcpPeers, purpose: Purpose
   const { connection, done } = dial(
     { host: "127.0.0.1", port, purpose, expected: B },
     {
-      clock: systemClock,
+      clock: new SteadyClock(),
       rng: systemRng,
       logger: NO_LOGGER,
       group: "g",

@@ -1,7 +1,7 @@
 import type { PeerLab, PeerNode } from "@dister/testing/conformance";
-import { until } from "@dister/testing/internal";
+import { SteadyClock, until } from "@dister/testing/internal";
 import { isDisterError, type LogFields, type Logger, NO_LOGGER, type NodeInfo } from "@dister/types/internal";
-import { systemClock, systemRng } from "@dister/types/internal/system";
+import { systemRng } from "@dister/types/internal/system";
 import {
   type PeerTls,
   TcpPeers,
@@ -49,7 +49,7 @@ export function open(
   components: Partial<TcpPeersComponents> = {},
 ): Promise<TcpPeers> {
   return TcpPeers.listen({
-    components: { clock: systemClock, rng: systemRng, logger: NO_LOGGER, ...components },
+    components: { clock: new SteadyClock(), rng: systemRng, logger: NO_LOGGER, ...components },
     options: {
       host: "127.0.0.1",
       ports: { raft: 0, repl: 0 },

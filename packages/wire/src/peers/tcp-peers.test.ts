@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
 import { ManualClock, SeededRng } from "@dister/testing";
-import { until } from "@dister/testing/internal";
+import { SteadyClock, until } from "@dister/testing/internal";
 import {
   type ChunksFrom,
   LIMITS,
@@ -89,7 +89,7 @@ class Recorder implements TransportReceiver {
 function sideOf(id: NodeId): HandshakeSide {
   const self = () => infoOf(id);
   return {
-    clock: systemClock,
+    clock: new SteadyClock(),
     rng: systemRng,
     logger: NO_LOGGER,
     group: "g",
@@ -147,7 +147,8 @@ describe("X1: invalid input closes only its own connection", () => {
 
 test("a call that times out before the connection is open is not sent", async () => {
   let lateMs = 0;
-  const clock = { ...systemClock, nowMs: () => systemClock.nowMs() + lateMs };
+  const steady = new SteadyClock();
+  const clock = { ...systemClock, nowMs: () => steady.nowMs() + lateMs, setTimer: steady.setTimer.bind(steady) };
   const a = await started(A, {}, { clock });
   const b = await started(B);
   let calls = 0;

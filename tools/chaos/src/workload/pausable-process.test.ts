@@ -9,8 +9,8 @@ describe("PausableProcess", () => {
     const fired: string[] = [];
     process.pause();
     timer(process, 1, () => fired.push("first"));
-    const canceled = timer(process, 2, () => fired.push("canceled"));
-    timer(process, 3, () => fired.push("last"));
+    const canceled = timer(process, 1, () => fired.push("canceled"));
+    timer(process, 1, () => fired.push("last"));
     await new Promise((resolve) => setTimeout(resolve, 20));
     expect(fired).toEqual([]);
     canceled.cancel();

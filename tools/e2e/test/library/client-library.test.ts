@@ -1,10 +1,9 @@
 import { once } from "node:events";
 import { type Client, connect, type WatchEvent } from "@dister/client";
-import { until } from "@dister/testing/internal";
+import { SteadyClock, until } from "@dister/testing/internal";
 import { sleep } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MemoryCluster, ready, request, type TestNode } from "../../../../packages/server/test/memory-cluster.ts";
-import { SteadyClock } from "../../../../packages/server/test/steady-clock.ts";
 
 let cluster: MemoryCluster;
 let nodes: TestNode[];

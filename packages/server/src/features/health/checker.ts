@@ -84,6 +84,7 @@ export class Checker {
     this.#isOwnScript = parts.isOwnScript;
     this.#allowWithoutLoopback = allowChecks(targets);
     this.#settings = {
+      clock,
       custom,
       lookup: sharedLookup(),
       allow: allowChecks(targets, loopbackNames),

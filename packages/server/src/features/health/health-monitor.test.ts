@@ -1,6 +1,6 @@
 import { TurnScheduler } from "@dister/model";
 import { SeededRng } from "@dister/testing";
-import { eventually } from "@dister/testing/internal";
+import { eventually, SteadyClock } from "@dister/testing/internal";
 import {
   type Command,
   type CommandOutcome,
@@ -59,7 +59,7 @@ class Bench extends OneService {
           caughtUp: async () => {},
           logClock: { nowMs: () => 1, untilLoggingMs: () => Number.POSITIVE_INFINITY },
         },
-        clock: systemClock,
+        clock: new SteadyClock(),
         scheduler: new TurnScheduler(systemClock),
         rng: new SeededRng(1),
         logger: NO_LOGGER,

@@ -1,3 +1,5 @@
+import { performance } from "node:perf_hooks";
+import { setInterval } from "node:timers";
 import type { Clock, Timer } from "@dister/types/internal";
 import { systemClock } from "@dister/types/internal/system";
 
@@ -6,23 +8,24 @@ const SAMPLE_MS = 10;
 /** Maximum time that passes between two samples. */
 const GAP_MS_MAX = 40;
 
-let seenMs = performance.now();
+let seen = { realMs: 0, ownMs: 0 };
 let steadyMs = 0;
+/** All clocks share one interval, because nothing ends a clock, and a worker runs many files. */
+let sampling: NodeJS.Timeout | undefined;
 
-/** Returns the time since this module was loaded, without stalls. */
+/** Returns the time for which this process has computed or has had nothing to do, without stalls. */
 function sample(): number {
-  const realMs = performance.now();
-  steadyMs += Math.min(realMs - seenMs, GAP_MS_MAX);
-  seenMs = realMs;
+  sampling ??= setInterval(sample, SAMPLE_MS).unref();
+  const { user, system } = process.cpuUsage();
+  const now = { realMs: performance.now(), ownMs: (user + system) / 1_000 + performance.nodeTiming.idleTime };
+  steadyMs += Math.min(now.realMs - seen.realMs, now.ownMs - seen.ownMs, GAP_MS_MAX);
+  seen = now;
   return steadyMs;
 }
 
-// All clocks share one interval, because nothing ends a clock, and a worker runs many files.
-setInterval(sample, SAMPLE_MS).unref();
-
 /**
- * Real time without stalls of the process. On a busy machine, all nodes of a test would miss heartbeats at the same time,
- * unlike separate processes.
+ * Real time without the stalls of this process, and without its waits for a CPU. The nodes of a test therefore get about as much
+ * done within a timeout on a busy machine as on an idle one.
  */
 export class SteadyClock implements Clock {
   readonly #startWallMs = systemClock.wallMs();

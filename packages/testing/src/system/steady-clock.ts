@@ -11,11 +11,12 @@ const GAP_MS_MAX = 40;
 let seen = { realMs: 0, ownMs: 0 };
 let steadyMs = 0;
 /** All clocks share one interval, because nothing ends a clock, and a worker runs many files. */
-let sampling: NodeJS.Timeout | undefined;
+let isSampling = false;
 
 /** Returns the time for which this process has computed or has had nothing to do, without stalls. */
 function sample(): number {
-  sampling ??= setInterval(sample, SAMPLE_MS).unref();
+  if (!isSampling) setInterval(sample, SAMPLE_MS).unref();
+  isSampling = true;
   const { user, system } = process.cpuUsage();
   const now = { realMs: performance.now(), ownMs: (user + system) / 1_000 + performance.nodeTiming.idleTime };
   steadyMs += Math.min(now.realMs - seen.realMs, now.ownMs - seen.ownMs, GAP_MS_MAX);

@@ -48,14 +48,14 @@ function scenario(components: Partial<Platform> = {}, urls = URLS) {
     /** The instances that the client has sent, each with the condition of its write. */
     writes: () => calls("instance.set").map(({ query, body }) => ({ ...(body as object), ifLease: query!["ifLease"] })),
     endedLeases: () => calls("lease.end").flatMap(({ query }) => query!["id"]),
-    failOnce(op: string, code: string, details: object = {}) {
+    failOnce: (op: string, code: string, details: object = {}) => {
       answers[op] = (call) => {
         delete answers[op];
         call.fail(code, details);
       };
     },
     /** Sends an instance to the watch of the service. */
-    async publish(instance: { id: string; lease: number; inUse: boolean }) {
+    publish: async (instance: { id: string; lease: number; inUse: boolean }) => {
       await pass();
       calls("watch.follow")[0]!.push(
         [{ type: "instance", name: "web", id: instance.id, instance, logId: ++logId }],

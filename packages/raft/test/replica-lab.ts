@@ -54,6 +54,7 @@ export class Host {
   replica!: Replica<number>;
   peer!: MemoryPeer;
   readonly #lab: Lab;
+  #stopped: Replica<number> | undefined;
 
   constructor(lab: Lab, number: number) {
     this.#lab = lab;
@@ -96,8 +97,11 @@ export class Host {
     return this;
   }
 
+  /** Closes each replica only once, so that a new one can start after `close` has failed. */
   async stop(): Promise<void> {
-    if (this.replica !== undefined) await this.#lab.run(this.replica.close());
+    if (this.replica === this.#stopped) return;
+    this.#stopped = this.replica;
+    await this.#lab.run(this.replica.close());
   }
 }
 

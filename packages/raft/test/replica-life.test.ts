@@ -11,9 +11,8 @@ beforeEach(() => {
 });
 
 const hasSavedAtClose = ({ disk }: Host) => disk.fileSystem.exists(AT_CLOSE);
-const close = ({ replica }: Host) => lab.run(replica.close());
 
-/** Starts a replica on the disk of one whose `close` has failed or hangs. */
+/** Starts a replica on the disk of one whose `close` hangs. */
 function startOnDiskOf({ disk, address }: Host): Promise<Host> {
   return Object.assign(lab.host(), { disk }).start({ address });
 }
@@ -115,8 +114,8 @@ describe("the snapshot of close", () => {
     const cause = new Error("a bug");
     const [host] = await lab.cluster(1, { stateMachine: { snapshot: () => Promise.reject(cause) } });
     await lab.write(host, 2);
-    await expect(close(host)).rejects.toMatchObject({ message: expect.stringContaining("snapshot failed"), cause });
-    expect([(await startOnDiskOf(host)).commands, host.errors]).toEqual([["c0", "c1"], []]);
+    await expect(host.stop()).rejects.toMatchObject({ message: expect.stringContaining("snapshot failed"), cause });
+    expect([(await host.start()).commands, host.errors]).toEqual([["c0", "c1"], []]);
   });
 
   test("rejects close on a full disk, leaves no file behind, and loses nothing", async () => {
@@ -125,9 +124,9 @@ describe("the snapshot of close", () => {
     const { fileSystem } = host.disk;
     const files = fileSystem.list("/data");
     fileSystem.inject({ operation: "write", nth: 1, error: "ENOSPC", bytesWritten: 5 });
-    await expect(close(host)).rejects.toMatchObject({ code: "DISTER_ERR_DISK_FULL" });
+    await expect(host.stop()).rejects.toMatchObject({ code: "DISTER_ERR_DISK_FULL" });
     expect(fileSystem.list("/data")).toEqual(files);
-    expect((await startOnDiskOf(host)).commands).toEqual(["c0", "c1"]);
+    expect((await host.start()).commands).toEqual(["c0", "c1"]);
   });
 
   test("blocks only close if the function hangs, and the process can be killed", async () => {
@@ -150,9 +149,9 @@ describe("the snapshot of close", () => {
       await lab.write(host, 1);
       await lab.write(await host.start(), 2);
       host.disk.fileSystem.haltAfter(operations);
-      isSaved = (await Promise.allSettled([close(host)]))[0].status === "fulfilled";
+      isSaved = (await Promise.allSettled([host.stop()]))[0].status === "fulfilled";
       host.disk.fileSystem.crash();
-      expect((await startOnDiskOf(host)).commands).toEqual(["c0", "c0", "c1"]);
+      expect((await host.start()).commands).toEqual(["c0", "c0", "c1"]);
     }
     expect(operations).toBeGreaterThan(4);
   });

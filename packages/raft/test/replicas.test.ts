@@ -33,6 +33,8 @@ describe("a command", () => {
       await lab.run(proposed);
     }
     await lab.until(() => seen.length === 9);
+    await hosts[0].stop();
+    hosts[0].disk.fileSystem.remove("/data/snapshot-at-close");
     await hosts[0].start({ stateMachine: { apply } });
     expect(seen).toEqual(Array(12).fill("hi 2"));
   });

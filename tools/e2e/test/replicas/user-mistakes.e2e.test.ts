@@ -12,7 +12,7 @@ const SEEDS = Array.from({ length: sampleSize(60, 5) }, (_, at) => at + 1);
 const ROUNDS = 6;
 /** Many rounds have no majority, so a write can fail. No assertion depends on its success. */
 const WAIT_MS = 1_200;
-const PARTS = ["", "identity.json", "log", "snapshot"];
+const PARTS = ["", "identity.json", "log", "snapshot", "snapshot-at-close"];
 
 function remove(path: string): void {
   rmSync(path, { recursive: true, force: true });

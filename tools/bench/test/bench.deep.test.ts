@@ -60,6 +60,20 @@ test("the steps of a single write are counted at the leader and at a follower", 
   expect(stdout.match(/^ {2}syncs +\d+\.\d$/gm)).toHaveLength(2);
 });
 
+test("a minute of aging has no errors", async () => {
+  const stdout = await bench("aging/main", ["--minutes=1", "--without-consul"]);
+  expect(stdout).toMatch(/^minute 1, round \d+( +\d+ \(\d+\)){2}\nErrors: \{\}$/m);
+});
+
+test("a short search for leaks compares the heaps of all four nodes", async () => {
+  const stdout = await bench("aging/leaks", ["--warm-up=15", "--operations=150", "--rest-minutes=0"]);
+  expect(stdout.match(/^ {2}all +\d+ +-?\d+$/gm)).toHaveLength(4);
+});
+
+test("after a pause, a client node with a full cache answers every DNS query", async () => {
+  expect(await bench("aging/pause", ["--percent=50", "--seconds=5"])).toContain("failed DNS queries: 0 of 10");
+});
+
 const consul = process.env["CONSUL_PROGRAM"];
 test.skipIf(consul === undefined || ["wrk", "dnsperf"].some((name) => spawnSync(name, ["-h"]).error))(
   "a short comparison with Consul prints a ratio for each kind of request",

@@ -55,6 +55,8 @@ async function main(): Promise<void> {
   const notifyStarted = startNotifier(log.logger);
   const left = Promise.withResolvers<void>();
   const outputs = { ...log, onWaiting: notifyStarted, onLeft: left.resolve };
+  // After the state is loaded, this would pause a member for as long as it takes to move all of that state.
+  shrinkHeap();
   const opening = openNode(config, outputs).catch((error: unknown) => {
     if (!isDisterError(error) || !("leader" in error.details)) throw error;
     return joinAgain(config, outputs, error);
@@ -67,7 +69,6 @@ async function main(): Promise<void> {
   let running = await opening;
   signals.onStop = gracefulStop(() => running.stop(), left.promise, log);
   notifyStarted();
-  shrinkHeap();
   for (;;) {
     const error = await running.failed.catch((reason: unknown) => reason);
     // After other errors, exit without closing the node. Closing would write to the disk, which may be the cause.

@@ -150,8 +150,7 @@ class SimpleStateMachine<R> implements StateMachine<R> {
     return this.#saves.run(async () => {
       if (this.#durable.index === this.#applied.index || this.#isStateAhead) return this.#durable;
       const snapshot = await this.#takeSnapshot();
-      await this.#file.save(snapshot);
-      await this.#fileAtClose.remove();
+      await this.#save(this.#file, snapshot);
       this.#durable = snapshot.position;
       return this.#durable;
     });
@@ -209,7 +208,7 @@ class SimpleStateMachine<R> implements StateMachine<R> {
     const isInMemory = this.#functions.appliedIndex === undefined;
     if (!isInMemory || this.#failure !== undefined || this.#lastCommandIndex <= this.#durable.index) return;
     try {
-      await this.#fileAtClose.save(await this.#takeSnapshot());
+      await this.#save(this.#fileAtClose, await this.#takeSnapshot());
     } catch (error) {
       // A partial file would keep the disk full.
       await this.#fileAtClose.remove().catch(() => undefined);
@@ -221,12 +220,18 @@ class SimpleStateMachine<R> implements StateMachine<R> {
   async load(): Promise<void> {
     const regular = this.#file.load();
     const durable = regular?.position ?? LOG_START;
-    const atClose = this.#fileAtClose.load();
+    const atClose = this.#fileAtClose.load(". Delete this file, which loses nothing, and start again");
     const snapshot = atClose !== undefined && atClose.position.index > durable.index ? atClose : regular;
     if (snapshot === undefined) return;
     if (snapshot.position.index > this.#storedIndex) await this.#switchTo(snapshot);
     else this.#moveTo(snapshot);
     this.#durable = durable;
+  }
+
+  /** Removes the snapshot of the last `close` first, so that the disk never needs room for more than two snapshots. */
+  async #save(file: SnapshotFile, snapshot: Snapshot): Promise<void> {
+    await this.#fileAtClose.remove();
+    await file.save(snapshot);
   }
 
   get #isStateAhead(): boolean {
@@ -252,8 +257,7 @@ class SimpleStateMachine<R> implements StateMachine<R> {
   /** Saves a received snapshot first, so that the old state remains in use if the disk fails. */
   #install(snapshot: Snapshot): Promise<void> {
     return this.#saves.run(async () => {
-      await this.#fileAtClose.remove();
-      await this.#file.save(snapshot);
+      await this.#save(this.#file, snapshot);
       await this.#switchTo(snapshot);
     });
   }

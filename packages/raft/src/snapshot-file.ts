@@ -56,14 +56,15 @@ export class SnapshotFile {
 
   /**
    * Returns the saved snapshot, or undefined if there is none yet.
+   * @param advice - the end of the message for a damaged file.
    * @throws DisterError `DISTER_ERR_DAMAGED`, `DISTER_ERR_IDENTITY`, `DISTER_ERR_NEWER`, `DISTER_ERR_DISK`.
    */
-  load(): Snapshot | undefined {
+  load(advice = ""): Snapshot | undefined {
     if (!this.#fileSystem.exists(this.#path)) return undefined;
     const bytes = this.#read();
     const body = bytes.subarray(CHECKSUM_BYTES);
     if (!checksumOf(body).equals(bytes.subarray(0, CHECKSUM_BYTES))) {
-      throw new DisterError("DISTER_ERR_DAMAGED", { path: this.#path, reason: "its checksum does not match" });
+      throw new DisterError("DISTER_ERR_DAMAGED", { path: this.#path, reason: `its checksum does not match${advice}` });
     }
     const headerEnd = body.indexOf("\n");
     const { version, owner, ...header } = JSON.parse(body.toString("utf8", 0, headerEnd));

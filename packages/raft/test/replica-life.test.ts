@@ -55,15 +55,45 @@ describe("the snapshot of close", () => {
     expect(firstIndexes).toEqual([1, 1, 7, 7]);
   });
 
-  test("is deleted by a newer snapshot, and is ignored if a power loss brings it back", async () => {
+  test("is ignored if the regular snapshot is newer", async () => {
     const [host] = await lab.cluster(1);
     await lab.write(host, 1);
-    await lab.write(await host.start(), 5);
+    const { background } = host.disk.fileSystem;
+    await host.start();
+    await background.rename(AT_CLOSE, "/data/kept");
+    await lab.write(host, 5);
     await host.stop();
     expect(hasSavedAtClose(host)).toBe(false);
-    host.disk.fileSystem.crash();
-    expect(hasSavedAtClose(host)).toBe(true);
+    await background.rename("/data/kept", AT_CLOSE);
     expect((await host.start()).commands).toHaveLength(6);
+  });
+
+  test.each([1, 5])("makes room before the next snapshot is written, after %i commands", async (count) => {
+    const [host] = await lab.cluster(1);
+    await lab.write(host, 1);
+    await host.start();
+    const { background } = host.disk.fileSystem;
+    const { open } = background;
+    const existed: boolean[] = [];
+    vi.spyOn(background, "open").mockImplementation((...args) => {
+      existed.push(hasSavedAtClose(host));
+      return open.apply(background, args);
+    });
+    await lab.write(host, count);
+    await host.stop();
+    expect(existed).toEqual([false]);
+  });
+
+  test("can be deleted if it is damaged, and the error says so", async () => {
+    const [host] = await lab.cluster(1);
+    await lab.write(host, 1);
+    await host.stop();
+    const { fileSystem } = host.disk;
+    fileSystem.remove(AT_CLOSE);
+    fileSystem.open(AT_CLOSE, "create").close();
+    await expect(host.start()).rejects.toThrow("Delete this file");
+    fileSystem.remove(AT_CLOSE);
+    expect((await host.start()).commands).toEqual(["c0"]);
   });
 
   test("is not taken without a new command", async () => {
@@ -107,7 +137,7 @@ describe("the snapshot of close", () => {
     running[end](0);
     await lab.run(closed);
     expect([host.commands, hasSavedAtClose(host)]).toEqual([["a", "b"], end === "resolve"]);
-    expect((await host.start()).commands).toEqual([..."abcd"]);
+    expect((await host.start()).commands).toEqual(["a", "b", "c", "d"]);
   });
 
   test("rejects close if the function throws, and loses nothing", async () => {

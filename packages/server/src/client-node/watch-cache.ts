@@ -166,8 +166,9 @@ export class WatchCache {
     return this.bytesMax > 0 && this.#parts.heartbeat.following !== null;
   }
 
+  /** Services come first, because drains wait for their watches. */
   #entries(): Entry[] {
-    return [...this.#keys.values(), ...this.#services.values()];
+    return [...this.#services.values(), ...this.#keys.values()];
   }
 
   #use<T extends Copy>(entries: Map<string, Entry<T>>, secret: string | undefined, target: WatchTarget) {

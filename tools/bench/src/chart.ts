@@ -1,4 +1,4 @@
-// Runs the benchmarks whose rows the README shows, and draws their ratios into docs/images/benchmarks.svg.
+// Runs the benchmarks whose rows the README shows, and draws them into docs/images/benchmarks.svg.
 
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -29,11 +29,10 @@ const discovery = run("discovery", "--rows=^list \\d+$|key|DNS A, 5", "--rounds=
 const clients = run("clients", "--systems=dister,etcd", "--cells=put:1,put:64,get:64", "--seconds=1");
 const footprint = run("footprint", "--parts=agent,server");
 const serving = run("serving", "--seconds=1");
-const [SERVER, AGENT] = ["a server under load: resident MiB", "an idle agent: resident MiB"];
 const { version } = JSON.parse(readFileSync(join(ROOT, "apps/cli/package.json"), "utf8"));
 
 const svg = chartSvg(
-  `dister ${version} on ${availableParallelism()} cores. Right of the line, dister is faster or smaller.`,
+  `dister ${version} on ${availableParallelism()} cores. Right of the line, dister is faster.`,
   {
     [`Consul ${consul}, over HTTP and DNS`]: {
       "list 200 instances": discovery("list 200", -1),
@@ -41,22 +40,29 @@ const svg = chartSvg(
       "DNS queries": discovery("DNS A, 5", -1),
       "write a key": discovery("put a key", -1),
       "read a key": discovery("get a key", -1),
-      "memory of a server": footprint(SERVER, 1) / footprint(SERVER, 0),
-      "memory of an agent": footprint(AGENT, 1) / footprint(AGENT, 0),
     },
     [`etcd ${etcd}, through the npm clients`]: {
       "reads of 64 callers": clients("get:64, dister", -1),
       "writes of 64 callers": clients("put:64, dister", -1),
       "writes of one caller": clients("put:1, dister", -1),
-      "memory of a server": footprint("etcd under that load: resident MiB", 0) / footprint(SERVER, 0),
     },
     "PM2, with Express behind nginx (the worst of four setups)": {
       "requests with 2 ms of work": worstServing(2),
       "requests without work": worstServing(0),
     },
   },
+  [
+    ["Resident memory", "dister", `Consul ${consul}`, `etcd ${etcd}`],
+    ["an idle server", ...memory("an idle server", 3)],
+    ["a server with 100,000 keys and 64 writers", ...memory("a server under load", 3)],
+    ["an idle client node", ...memory("an idle agent", 2)],
+  ],
 );
 writeFileSync(join(ROOT, "docs/images/benchmarks.svg"), svg);
+
+function memory(row: string, systemCount: number): string[] {
+  return Array.from({ length: systemCount }, (_, column) => `${footprint(`${row}: resident MiB`, column)} MiB`);
+}
 
 function worstServing(workMs: number): number {
   const setups = ["default, GET", "default, POST", "keepalive, GET", "keepalive, POST"];

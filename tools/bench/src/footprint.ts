@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { Child, reservePorts, until } from "@dister/testing/internal";
-import { withMemory } from "../../../apps/daemon/test/small-machine.ts";
 import { consulLibrary } from "./libraries.ts";
 import { alternate, fill, load, median, tableRow } from "./load.ts";
 import { CONSUL_SETTINGS, memoryMibOf, System } from "./systems.ts";
@@ -28,7 +27,6 @@ const hasEtcd = spawnSync("etcd", ["--version"]).error === undefined;
 const COMMAND_RUNS = 20;
 /** A process counts as idle this long after its start. */
 const IDLE_MS = 20_000;
-const VM_MIB = 2_048;
 const SERVER = 'require("node:http").createServer((_, reply) => reply.end("ok")).listen(process.env.PORT)';
 
 const disterd = [process.execPath, values.disterd];
@@ -51,7 +49,7 @@ function start(command: readonly string[]): Child {
   return children.at(-1)!;
 }
 
-const startDister = (name: string, program = disterd) => started(System.dister(name, { program }));
+const startDister = () => started(System.dister("dister", { program: disterd }));
 const startConsul = async () => (hasConsul ? started(System.consul(async (port) => consulLibrary(port))) : undefined);
 
 /** Returns the CPU time of one run of a command in milliseconds, from the total of this process's ended children. */
@@ -66,7 +64,7 @@ function cpuMsOf([program, ...args]: readonly string[]): number {
 }
 
 async function measureCommand(): Promise<void> {
-  const dister = await startDister("dister");
+  const dister = await startDister();
   const consul = await startConsul();
   const commands = [
     [process.execPath, "-e", "0"],
@@ -79,7 +77,7 @@ async function measureCommand(): Promise<void> {
 }
 
 async function measureRun(): Promise<void> {
-  const dister = await startDister("dister");
+  const dister = await startDister();
   const [port] = await reservePorts(1);
   const run = (name: string, ...args: string[]): Child =>
     start([process.execPath, values.dister, "--api", urlOf(dister), "run", name, `--state-dir=${name}`, ...args]);
@@ -93,7 +91,7 @@ async function measureRun(): Promise<void> {
 }
 
 async function measureAgent(): Promise<void> {
-  const dister = await startDister("dister");
+  const dister = await startDister();
   const consul = await startConsul();
   const [raft, repl, api, http, dns, theirHttp, theirDns, serf] = await reservePorts(8);
   const agents = new Map<number, Child>();
@@ -119,18 +117,19 @@ async function measureAgent(): Promise<void> {
 }
 
 async function measureServer(): Promise<void> {
-  const ofDister = await startDister("dister", withMemory(VM_MIB, directory, disterd));
+  const ofDister = await startDister();
   const ofConsul = await startConsul();
   const ofEtcd = hasEtcd ? await started(System.etcd()) : undefined;
   const subjects = [ofDister, ofConsul, ofEtcd].filter((system) => system !== undefined);
+  await delay(IDLE_MS);
+  show("an idle server: resident MiB", ofDister.rssMib(), ofConsul?.rssMib(), ofEtcd?.rssMib());
   for (const system of subjects) await fill(system);
   const results = await alternate(subjects, 7, (system) => load(system, "put", 64, 3));
   const [dister, consul, etcd] = [ofDister, ofConsul, ofEtcd].map((one) => one && results[subjects.indexOf(one)]);
   const of = (rounds: typeof dister, key: "rssMib" | "cpuUs") => rounds && median(rounds.map((one) => one[key]));
-  show("a server under load: resident MiB", of(dister, "rssMib"), of(consul, "rssMib"));
-  show("  at its peak", ofDister.peakMib(), ofConsul?.peakMib());
-  show("  CPU time of a put, us", of(dister, "cpuUs"), of(consul, "cpuUs"));
-  if (etcd) show("etcd under that load: resident MiB", of(etcd, "rssMib"));
+  show("a server under load: resident MiB", of(dister, "rssMib"), of(consul, "rssMib"), of(etcd, "rssMib"));
+  show("  at its peak", ofDister.peakMib(), ofConsul?.peakMib(), ofEtcd?.peakMib());
+  show("  CPU time of a put, us", of(dister, "cpuUs"), of(consul, "cpuUs"), of(etcd, "cpuUs"));
 }
 
 /** Returns the MiB that the files in a directory and its subdirectories occupy on the disk. */
@@ -142,7 +141,7 @@ function diskMibOf(path: string): number {
 
 /** Rewrites 2,000 keys, 300 kB in all, and reports the largest size that the log of the first node reaches. */
 async function measureLog(): Promise<void> {
-  const logs = [{ system: await startDister("dister"), path: "dister.db/log" }];
+  const logs = [{ system: await startDister(), path: "dister.db/log" }];
   const consul = await startConsul();
   if (consul) logs.push({ system: consul, path: "raft" });
   const peaks = logs.map(() => 0);
@@ -165,7 +164,7 @@ const PARTS: Record<string, () => Promise<void>> = {
 };
 
 if (hasConsul && spawnSync("consul", ["version"]).error) throw new Error("Install consul, or add --without-consul.");
-console.log(tableRow("", ["dister", hasConsul ? "Consul" : ""]));
+console.log(tableRow("", ["dister", hasConsul ? "Consul" : "", hasEtcd ? "etcd" : ""]));
 try {
   for (const part of values.parts.split(",")) {
     try {

@@ -45,7 +45,7 @@ export default defineConfig({
     env: { NODE_COMPILE_CACHE: inRoot("node_modules/.cache/compiled") },
     // Modules in the older format are imported as Node.js does.
     deps: { interopDefault: false },
-    reporters: ["minimal", "./tools/ci/src/progress.ts", "./tools/ci/src/closing-line.ts"],
+    reporters: ["./tools/ci/src/progress.ts", "./tools/ci/src/closing-line.ts"],
     coverage: { include: ["{packages,apps}/*/src/**/*.ts"], reporter: ["text-summary", "html"] },
   },
 });

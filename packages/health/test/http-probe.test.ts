@@ -4,7 +4,7 @@ import type { AddressInfo, Socket } from "node:net";
 import { createSecureContext } from "node:tls";
 import { ManualClock } from "@dister/testing";
 import { until } from "@dister/testing/internal";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { httpProbe } from "../src/index.ts";
 import { BODY_BYTES_MAX, OUTPUT_CHARS_MAX } from "../src/internal.ts";
 import { CERTIFICATE, CERTIFICATE_KEY } from "./certificate.ts";
@@ -318,6 +318,7 @@ describe("https", () => {
 
   test("X6 an http check refuses a self-signed certificate, regardless of the environment", async () => {
     const url = await secureServer();
+    using _warningAboutVariable = vi.spyOn(process, "emitWarning").mockReturnValue();
     const before = process.env["NODE_TLS_REJECT_UNAUTHORIZED"];
     process.env["NODE_TLS_REJECT_UNAUTHORIZED"] = "0";
     onTestFinished(() => {

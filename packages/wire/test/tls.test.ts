@@ -10,7 +10,7 @@ import { ManualClock } from "@dister/testing";
 import { until } from "@dister/testing/internal";
 import { LIMITS } from "@dister/types/internal";
 import { type PeerTls, type TcpPeers, TlsCredentials, type TlsPem } from "@dister/wire";
-import { afterEach, describe, expect, test } from "vitest";
+import { afterEach, describe, expect, test, vi } from "vitest";
 import { authority, certificate, nodePem } from "./certificates.ts";
 import { A, at, B, Lines, open, refusal, tlsOf } from "./lab.ts";
 
@@ -200,6 +200,7 @@ describe("X6: refused certificates and TLS versions", () => {
   });
 
   test("NODE_TLS_REJECT_UNAUTHORIZED does not disable the verification of certificates", async () => {
+    using _warningAboutVariable = vi.spyOn(process, "emitWarning").mockReturnValue();
     const before = process.env["NODE_TLS_REJECT_UNAUTHORIZED"];
     process.env["NODE_TLS_REJECT_UNAUTHORIZED"] = "0";
     try {

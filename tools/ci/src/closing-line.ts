@@ -1,23 +1,24 @@
-import type { Reporter, TestCase, TestModule, Vitest } from "vitest/node";
+import { MinimalReporter, type TestCase } from "vitest/node";
+
+const WHY_SKIPPED =
+  "Tests are skipped if a filter leaves them out, or if this machine lacks what they need. --reporter=verbose lists them.";
 
 /**
- * Prints the plain count `N passed, N failed`, with `, N skipped` where there are any, as the very last line of a test run.
+ * Prints the failures, and then the plain count `N passed, N failed`, with `, N skipped` where there are any, as the very last line of a test run.
  * Counts every test once, every file or suite that failed outside a test (an import error, a failing hook, a crashed worker)
  * as one failure, and every error that belongs to no file as one failure.
  */
-export default class ClosingLine implements Reporter {
-  #tagsFilter = "";
-
-  onInit({ config }: Vitest): void {
-    this.#tagsFilter = String(config.tagsFilter);
-  }
+export default class ClosingLine extends MinimalReporter {
+  /** The closing line replaces the summary of Vitest. */
+  override reportTestSummary(): void {}
 
   /** Vitest reports the tests that the filter for the tag `slow` leaves out as skipped, which would hide those that this machine cannot run. */
   #isSelected({ tags }: TestCase): boolean {
-    return this.#tagsFilter !== (tags.includes("slow") ? "not slow" : "slow");
+    return String(this.ctx.config.tagsFilter) !== (tags.includes("slow") ? "not slow" : "slow");
   }
 
-  onTestRunEnd(modules: readonly TestModule[], errors: readonly unknown[]): void {
+  override onTestRunEnd(...[modules, errors, reason]: Parameters<MinimalReporter["onTestRunEnd"]>): void {
+    super.onTestRunEnd(modules, errors, reason);
     const count = { passed: 0, failed: errors.length, skipped: 0, pending: 0 };
     for (const module of modules) {
       let here = 0;
@@ -31,6 +32,7 @@ export default class ClosingLine implements Reporter {
     }
     if (count.passed + count.failed === 0) process.exitCode = 1;
     const skipped = count.skipped + count.pending;
+    if (skipped > 0) this.log(WHY_SKIPPED);
     const line = `${count.passed} passed, ${count.failed} failed${skipped > 0 ? `, ${skipped} skipped` : ""}\n`;
     process.once("exit", () => process.stdout.write(line));
   }

@@ -3,8 +3,8 @@ import "./end-with-parent.mjs";
 import { install, run, toolEnvironment } from "./toolchain.mjs";
 
 const isDemo = process.argv[2] === "--demo";
-/** The cluster needs only the programs. The demo also imports the daemon. */
-const BUILT = isDemo ? ["dister", "@dister/daemon"] : ["dister"];
+/** The example of the README imports the library, and the demo imports the daemon. */
+const TASKS = ["dister#build", isDemo ? "@dister/daemon#build" : "@dister/client#bundle"];
 const END_WITH_PARENT = "--import=./tools/end-with-parent.mjs";
 
 /** Runs one step after the other, until one fails. */
@@ -14,8 +14,9 @@ async function start() {
   const env = toolEnvironment();
   const installed = await installing;
   if (installed !== 0) return installed;
-  console.log("building the programs and the console");
-  const built = await run("pnpm", ["--silent", "build", ...BUILT.map((name) => `--filter=${name}`)], env);
+  console.log("building the programs, the console, and the library");
+  const args = ["--silent", "turbo", "run", ...TASKS, "--output-logs=errors-only"];
+  const built = await run("pnpm", args, env, { isQuiet: true });
   if (built !== 0) return built;
   if (isDemo) return run("node", [END_WITH_PARENT, "examples/demo/demo.mjs"], env);
   // Nothing stands between the terminal and the cluster, so that Ctrl-C is its own to answer.

@@ -58,10 +58,16 @@ function withPackage(name, env) {
 }
 
 /** Runs a command to its end and resolves with its exit code. Ctrl-C reaches it by itself; this process outlives it. */
-export function run(command, args, env) {
+export function run(command, args, env, { isQuiet = false } = {}) {
   for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => {});
   return new Promise((resolve) => {
-    const child = spawn(...spawnArguments(command, args, { stdio: "inherit", env }));
+    const child = spawn(...spawnArguments(command, args, { stdio: isQuiet ? "pipe" : "inherit", env }));
+    // The output of a quiet command is shown only if the command fails.
+    const output = [];
+    for (const stream of [child.stdout, child.stderr]) stream?.on("data", (chunk) => output.push(chunk));
+    child.on("close", (code) => {
+      if (isQuiet && code !== 0) process.stderr.write(Buffer.concat(output));
+    });
     // A terminal signals the whole group; a supervisor only this process, so that one has to be passed on.
     process.on("SIGTERM", () => child.kill("SIGTERM"));
     child.on("error", (error) => {

@@ -40,7 +40,7 @@ export default defineConfig([
     format: ["esm", "cjs"],
     target: "node20",
     removeNodeProtocol: false,
-    clean: ["!browser.js", "!internal.*"],
+    clean: ["!browser.js", "!internal.*", "!*.d.*"],
   },
   {
     ...bundle,

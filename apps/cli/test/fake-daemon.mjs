@@ -1,4 +1,4 @@
-// Replaces disterd: prints its flags and answers the requests of `dister up`. node1 is the leader.
+// Replaces disterd: prints its flags as a warning, and answers the requests of `dister up`. node1 is the leader.
 // FAKE=<node>:<behaviour>,... makes a node misbehave.
 import { createServer } from "node:http";
 
@@ -10,7 +10,7 @@ if (behaviour === "wrong-config") {
   process.exit(78);
 }
 process.stdout.write(
-  `${JSON.stringify({ level: "info", time: "now", pid: 1, cwd: process.cwd(), flags, msg: "starting" })}\n`,
+  `${JSON.stringify({ level: "warn", time: "now", pid: 1, cwd: process.cwd(), flags, msg: "starting" })}\n`,
 );
 process.on("SIGTERM", () => {
   process.stdout.write("stopped\n");

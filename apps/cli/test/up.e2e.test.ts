@@ -36,7 +36,7 @@ test("up starts three nodes, prints their addresses and the process id of the le
   expect(io.out).toContain(`-X PUT -d hello http://${HOST}:${basePort + 12}/api/v1/keys/greeting\n`);
   expect(io.out).toContain(`dister --api http://${HOST}:${basePort + 2} status\n`);
   expect(io.out).toContain(`kill -9 ${pids[0]}    # the leader`);
-  const [, printed] = /^node2 \| info starting (.*)$/m.exec(io.out)!;
+  const [, printed] = /^node2 \| warn starting (.*)$/m.exec(io.out)!;
   expect(JSON.parse(printed!)).toEqual({
     cwd: join(directory, "node2"),
     flags: {
@@ -76,23 +76,24 @@ test("up --json prints one document with the nodes, and other lines to standard 
     pid: expect.any(Number),
     leader: true,
   });
-  expect(io.err).toContain("node2 | info starting");
+  expect(io.err).toContain("node2 | warn starting");
 });
 
 test("up stops on a signal before the nodes are ready", async () => {
   io.env["FAKE"] = "node2:never-ready";
   const ended = up("--nodes", "2");
-  await io.seen(/node2 \| info starting/);
+  await io.seen(/node2 \| warn starting/);
   io.signal();
   expect(await ended).toBe(EXIT.done);
   expect(io.out).not.toContain("Ctrl-C");
 });
 
-test("up restarts a killed node", async () => {
+test("up shows lines of the level info only after its summary, and restarts a killed node", async () => {
   const ended = up("--nodes", "2");
   await io.seen(/Ctrl-C/);
+  expect(io.out).not.toContain("| info");
   process.kill(pidsIn(io.out)[0]!, "SIGKILL");
-  await io.seen(/node1 ended: killed by SIGKILL; restarting\nnode1 \| info starting/);
+  await io.seen(/node1 ended: killed by SIGKILL; restarting\nnode1 \| warn starting.*\nnode1 \| info node started/);
   io.signal();
   expect(await ended).toBe(EXIT.done);
 });

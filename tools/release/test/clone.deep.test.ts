@@ -8,6 +8,7 @@ import { pathToFileURL } from "node:url";
 import { Child, until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { freeBase } from "../../../apps/cli/test/free-base.ts";
+import { readmeExample } from "../src/readme-example.ts";
 import { environment, run } from "../src/run.ts";
 import { ROOT } from "../src/staged.ts";
 
@@ -25,7 +26,13 @@ test("npm start says why the dependencies could not be installed", async () => {
   await expect(run(process.execPath, ["tools/start.mjs"], clone)).rejects.toThrow("ERR_PNPM_OUTDATED_LOCKFILE");
 });
 
-test("npm start runs a node with its console in a fresh clone of the last commit, and its death ends the node", async () => {
+test("npm start says why the build has failed", async () => {
+  const clone = await freshClone();
+  appendFileSync(join(clone, "packages/client/src/index.ts"), 'export * from "./missing.ts";');
+  await expect(run(process.execPath, ["tools/start.mjs"], clone)).rejects.toThrow("missing.ts");
+});
+
+test("npm start runs a node, its console, and the README's example in a fresh clone, and its death ends the node", async () => {
   const clone = await freshClone();
   const base = await freeBase();
   const command = [process.execPath, "tools/start.mjs", "--nodes=1", `--base-port=${base}`];
@@ -34,6 +41,9 @@ test("npm start runs a node with its console in a fresh clone of the last commit
   const statusOf = async (path: string) => (await fetch(`http://127.0.0.1:${base + 2}${path}`).catch(() => {}))?.status;
   await until(async () => start.hasEnded || (await statusOf("/health/ready")) === 200);
   expect(await statusOf("/ui/"), start.output).toBe(200);
+  writeFileSync(join(clone, "examples/hello.mjs"), readmeExample(clone));
+  const env = { DISTER_API: `http://127.0.0.1:${base + 2}` };
+  expect(await run(process.execPath, ["examples/hello.mjs"], clone, env)).toBe("hello\n");
   await start.signal("SIGKILL");
   await until(async () => (await statusOf("/health/live")) === undefined);
 });

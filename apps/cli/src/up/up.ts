@@ -58,9 +58,13 @@ export async function up(options: UpOptions, io: Io, daemon?: string): Promise<E
   const script = daemon ?? daemonScript();
   const endListening = onEnding(io, () => ending.abort());
   let isReady = false;
+  const show = (node: LocalNode, { level, text }: LogLine): void => {
+    // The usual steps of a start would bury the summary.
+    if (isReady || level !== "info") output.write(`${node.name} | ${text}\n`);
+  };
   const runs = nodes.map(async (node) => {
     while (!signal.aborted) {
-      const result = await runDaemon(node, { script, env: io.env, output, signal });
+      const result = await runDaemon(node, { script, env: io.env, show, signal });
       if (signal.aborted) return;
       if (!isReady) {
         const message = `${node.name} ended before the cluster was ready: ${result}. Its output is above, and the data of the cluster is in ${options.data}`;
@@ -112,10 +116,16 @@ function adapterArgs(host: string, offset: number): string[] {
   return [`--ConsulHost=${host}`, `--ConsulPort=${8500 + offset}`, `--DnsHost=${host}`, `--DnsPort=${8600 + offset}`];
 }
 
+interface LogLine {
+  readonly level?: string;
+  readonly event?: string;
+  readonly text: string;
+}
+
 interface DaemonContext {
   readonly script: string;
   readonly env: Io["env"];
-  readonly output: Io["stderr"];
+  readonly show: (node: LocalNode, line: LogLine) => void;
   readonly signal: AbortSignal;
 }
 
@@ -123,7 +133,7 @@ interface DaemonContext {
 const STARTED_EVENT = "node started";
 
 /** Runs `disterd` until it ends or `signal` aborts; resolves with its exit code or signal, as text. */
-function runDaemon(node: LocalNode, { script, env, output, signal }: DaemonContext): Promise<string> {
+function runDaemon(node: LocalNode, { script, env, show, signal }: DaemonContext): Promise<string> {
   mkdirSync(node.directory, { recursive: true, mode: 0o700 });
   // Detached, so that Ctrl-C reaches only `up`. The IPC channel closes when `up` ends, even if it is killed, and the daemon
   // then stops. Its own working directory keeps it from reading another dister.json.
@@ -138,9 +148,9 @@ function runDaemon(node: LocalNode, { script, env, output, signal }: DaemonConte
   node.pid = child.pid ?? 0;
   for (const input of [child.stdout!, child.stderr!]) {
     createInterface({ input }).on("line", (line) => {
-      const { event, text } = readable(line);
-      node.isStarted ||= event === STARTED_EVENT;
-      output.write(`${node.name} | ${text}\n`);
+      const logged = readable(line);
+      node.isStarted ||= logged.event === STARTED_EVENT;
+      show(node, logged);
     });
   }
   const killLater = (): void => void setTimeout(() => child.kill("SIGKILL"), KILL_MS).unref();
@@ -156,7 +166,7 @@ function runDaemon(node: LocalNode, { script, env, output, signal }: DaemonConte
 }
 
 /** Shortens a log line of `disterd` to `info leader elected {"term":2}`. Other lines remain unchanged. */
-function readable(line: string): { readonly event?: string; readonly text: string } {
+function readable(line: string): LogLine {
   try {
     const {
       level,
@@ -167,7 +177,7 @@ function readable(line: string): { readonly event?: string; readonly text: strin
     } = JSON.parse(line) as { level: string; msg: string; [field: string]: unknown };
     const { error } = fields as { error?: { message?: string } };
     const shown = error?.message === undefined ? fields : { ...fields, error: error.message };
-    return { event: msg, text: `${level} ${msg} ${JSON.stringify(shown)}` };
+    return { level, event: msg, text: `${level} ${msg} ${JSON.stringify(shown)}` };
   } catch {
     return { text: line };
   }

@@ -1,4 +1,4 @@
-// Reads the public API from the built type declarations. CONTRIBUTING.md says what is public.
+// Reads the public API from the built type declarations. docs/reference/compatibility.md says what is internal.
 
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

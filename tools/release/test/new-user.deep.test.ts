@@ -34,7 +34,7 @@ const LOAD = `const endMs = Date.now() + 600_000;
 
 /** Returns the dister.yaml of the README, with the user's own repository. */
 function deployFile(): string {
-  const [, text] = /^```yaml\n(.*?)^```/ms.exec(readFileSync(join(ROOT, "README.md"), "utf8"))!;
+  const [, text] = /^```yaml\n(.*?)^```/ms.exec(readFileSync(join(ROOT, "apps/cli/README.md"), "utf8"))!;
   return text!.replace(/https:\S+/, `file://${REPOSITORY}`);
 }
 

@@ -52,8 +52,11 @@ describe.skipIf(!canBootMachines())("a new user with one machine", { concurrent:
   test(`the README leads from nothing to a bad deploy that undoes itself, in ${COMMANDS_MAX} commands and one file`, async () => {
     const machine = machines[0]!;
     const heading = "Deploy on one machine";
-    const commands = blocksOf("README.md", heading).flat();
-    machine.write("/root/dister.yaml", withOwnRepository(blocksOf("README.md", heading, "yaml")[0]!.join("\n")));
+    const commands = blocksOf("apps/cli/README.md", heading).flat();
+    machine.write(
+      "/root/dister.yaml",
+      withOwnRepository(blocksOf("apps/cli/README.md", heading, "yaml")[0]!.join("\n")),
+    );
     await commit(machine, "v1");
     machine.write("/opt/work/broken", "");
     await commit(machine, "v2");

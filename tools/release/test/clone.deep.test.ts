@@ -42,7 +42,7 @@ test("npm start runs a node, its console, and the README's example in a fresh cl
   await until(async () => start.hasEnded || (await statusOf("/health/ready")) === 200);
   expect(await statusOf("/ui/"), start.output).toBe(200);
   writeFileSync(join(clone, "examples/hello.mjs"), readmeExample(clone));
-  const env = { DISTER_API: `http://127.0.0.1:${base + 2}` };
+  const env = { DISTER_URL: `http://127.0.0.1:${base + 2}` };
   expect(await run(process.execPath, ["examples/hello.mjs"], clone, env)).toBe("hello\n");
   await start.signal("SIGKILL");
   await until(async () => (await statusOf("/health/live")) === undefined);

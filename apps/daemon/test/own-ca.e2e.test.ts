@@ -7,12 +7,12 @@ import { expect, onTestFinished, test } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
 
 const HAS_OPENSSL = spawnSync("openssl", ["version"]).status === 0;
-const GUIDE = readFileSync(new URL("../../../docs/guides/securing.md", import.meta.url), "utf8");
+const REFERENCE = readFileSync(new URL("../../../docs/reference/configuration.md", import.meta.url), "utf8");
 
-test.runIf(HAS_OPENSSL)("nodes form a cluster and serve https with the OpenSSL commands of the guide", async () => {
+test.runIf(HAS_OPENSSL)("nodes form a cluster and serve https with the OpenSSL commands of the reference", async () => {
   const directory = mkdtempSync(join(tmpdir(), "dister-own-ca-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  const [createCa, createCertificate] = GUIDE.match(/^openssl req [^`]+/gm)!;
+  const [createCa, createCertificate] = REFERENCE.match(/^openssl req [^`]+/gm)!;
   for (const command of [createCa, createCertificate!.replace("10.0.0.1", "127.0.0.1")]) {
     execSync(command, { cwd: directory, stdio: "pipe" });
   }

@@ -1,4 +1,4 @@
-// The one rule for when `Name` renames a node, for members and for client nodes (docs/guides/members.md).
+// The one rule for when `Name` renames a node, for members and for client nodes (docs/reference/configuration.md).
 import { tokenOfNode } from "@dister/model";
 import type { Membership, NodeId, StateReader } from "@dister/types/internal";
 

@@ -8,7 +8,7 @@ import { sidebar } from "../src/sidebar.ts";
 
 /** The search ignores these headings of the API reference, so that a method is one result. */
 const SIGNATURE_HEADINGS =
-  /^<h[4-6] id="(?:parameters|type-parameters|returns|throws|example|inherited-from|implementation-of).*/gm;
+  /<h[4-6] id="(?:call-signature|parameters|type-parameters|returns|throws|example|inherited-from|implementation-of).*/g;
 
 const links = new RepositoryLinks();
 

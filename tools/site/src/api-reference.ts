@@ -2,6 +2,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { Application, Converter, ReflectionKind, Renderer, type TypeDocOptions } from "typedoc";
 import type { PluginOptions } from "typedoc-plugin-markdown";
+import { CLASS_GROUP, CLASS_ROUTER, installClassPages } from "./class-pages.ts";
 import { API_PAGES, pageOf, ROOT, STAGE_DIRECTORY } from "./pages.ts";
 
 const OUTPUT = join(STAGE_DIRECTORY, "api");
@@ -11,7 +12,7 @@ const OPTIONS: TypeDocOptions & PluginOptions = {
   tsconfig: join(ROOT, "tools/site/tsconfig.typedoc.json"),
   plugin: ["typedoc-plugin-markdown"],
   out: OUTPUT,
-  router: "module",
+  router: CLASS_ROUTER,
   name: "dister",
   readme: "none",
   logLevel: "Warn",
@@ -20,7 +21,9 @@ const OPTIONS: TypeDocOptions & PluginOptions = {
   excludeInternal: true,
   excludeExternals: true,
   disableSources: true,
-  groupOrder: ["Functions", "Classes", "Interfaces", "*"],
+  groupOrder: [CLASS_GROUP, "Functions", "Interfaces", "Constructors", "Properties", "*"],
+  indexFormat: "table",
+  pageTitleTemplates: { member: "{name}" },
   // TypeDoc numbers equal names differently from VitePress, so its links need anchors of their own.
   useHTMLAnchors: true,
   anchorPrefix: "api-",
@@ -39,9 +42,10 @@ const OPTIONS: TypeDocOptions & PluginOptions = {
   tableColumnSettings: { hideInherited: true, hideModifiers: true, hideOverrides: true },
 };
 
-/** Writes one Markdown page for each public entry, from the sources and their doc comments. */
+/** Writes one Markdown page for each public entry and each class, from the sources and their doc comments. */
 export async function writeApiReference(): Promise<void> {
   const typedoc = await Application.bootstrapWithPlugins(OPTIONS);
+  installClassPages(typedoc);
   // TypeDoc names a module after its file, but a reader knows it by the name in an import.
   typedoc.converter.on(Converter.EVENT_CREATE_DECLARATION, (_context, reflection) => {
     if (!reflection.kindOf(ReflectionKind.Module)) return;

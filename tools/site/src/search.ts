@@ -85,11 +85,19 @@ export function loadLocalSearchIndex(json: string): { search(query: string): Sea
       });
       // The search box highlights the keys of `match`. These are stems, such as "polici", so add the words as typed.
       const typed = Object.fromEntries(words.map((word) => [word, []]));
+      const rankOf = (result: SearchResult): number => (namesMethod(query, result["title"]) ? 0 : 1);
       return results
         .map((result) => ({ ...result, score: scoreOf(result), match: { ...typed, ...result.match } }))
-        .sort((one, other) => other.score - one.score);
+        .sort((one, other) => rankOf(one) - rankOf(other) || other.score - one.score);
     },
   };
+}
+
+/** `kv.set`, `kv.set()`, and `dister.kv.set` all name the heading `kv.set()`, and `connect` names `connect()`. The guides call a client `dister`. */
+function namesMethod(query: string, heading: string): boolean {
+  const called = (text: string): string | undefined => /(?:^|\w+\.)\w+(?=\(|$)/.exec(text.trim().toLowerCase())?.[0];
+  const method = called(query)?.replace(/^dister\./, "client.");
+  return method !== undefined && heading.includes("()") && called(heading) === method;
 }
 
 /** MiniSearch multiplies a score by the number of matching terms. Undamped, many common words would beat one rare word. */

@@ -29,6 +29,63 @@ describe.skipIf(!isBuilt)("the files of the site", () => {
   });
 });
 
+describe.skipIf(!isBuilt)("the search index of the site", () => {
+  const QUESTIONS = "/docs/guides/questions.html";
+  let firstThreeResults: (question: string) => string[];
+
+  beforeAll(async () => {
+    // The site has dependencies of its own, so its code can be imported only after a build.
+    const { loadLocalSearchIndex } = await import(join(ROOT, "tools/site/src/search.ts"));
+    const [chunk] = globSync("assets/chunks/*localSearchIndex*.js", { cwd: SITE });
+    const index = loadLocalSearchIndex((await import(join(SITE, chunk!))).default);
+    firstThreeResults = (question) =>
+      index
+        .search(question)
+        .slice(0, 3)
+        .map(({ id }: { id: string }) => id);
+  });
+
+  function headingsOf(path: string, level: number): { text: string; link: string }[] {
+    const headings = read(path).matchAll(new RegExp(`<h${level} id="([^"]+)"[^>]*>([^<]+)`, "g"));
+    return Array.from(headings, ([, id, text]) => ({ text: text!.trim(), link: `${path}#${id}` }));
+  }
+
+  test("each method is on the page of its class, and is found by the name with which a program calls it", () => {
+    const pages = globSync("api/**/[A-Z]*.html", { cwd: SITE });
+    const methods = pages.flatMap((path) => headingsOf(`/${path}`, 3)).filter(({ text }) => /^[\w.]+\(\)/.test(text));
+    expect(methods).toContainEqual({ text: "kv.set()", link: "/api/@dister/client/KvClient.html#kvset" });
+    expect(methods.filter(({ text, link }) => !firstThreeResults(text.split("(")[0]!).includes(link))).toEqual([]);
+    expect(read("api/@dister/client.html")).not.toContain(' id="methods');
+  });
+
+  test("each common question finds its answer first", () => {
+    const questions = headingsOf(QUESTIONS, 2);
+    expect(questions.length).toBeGreaterThan(0);
+    expect(questions.filter(({ text, link }) => firstThreeResults(text)[0] !== link)).toEqual([]);
+  });
+
+  // These are titles of public issues about Consul and etcd. A link is given by its start.
+  test.each([
+    ["API to LIST ALL Keys", `${QUESTIONS}#how-do-i-list`],
+    ["Is there a way to return all keys", `${QUESTIONS}#how-do-i-list`],
+    ["etcdctl recursive delete with wildcards", `${QUESTIONS}#how-do-i-delete`],
+    ["Can't get access to UI on external IP", `${QUESTIONS}#how-do-i-access`],
+    ["Can web ui be accessable from other nodes?", `${QUESTIONS}#how-do-i-access`],
+    ["Unable to deregister a service", `${QUESTIONS}#why-does-a-service`],
+    ["How to remove the failed node?", `${QUESTIONS}#how-do-i-remove`],
+    ["Lost the anonymous acl token", `${QUESTIONS}#how-do-i-reset`],
+    ["How do I enable acl functionality", "/docs/guides/securing.html#a-cluster-without-tokens"],
+    ["Consul should handle nodes changing IP addresses", `${QUESTIONS}#can-a-node-change`],
+    ["mvcc: database space exceeded", `${QUESTIONS}#how-many-keys`],
+    ["How many keys can ETCD store at most", `${QUESTIONS}#how-many-keys`],
+    ["Why is etcd db continuous growing?", `${QUESTIONS}#where-is-the-data`],
+    ["Documentation for data size limit", "/docs/guides/keys.html#size-limits"],
+    ['Document configuration reloaded with "consul reload"', `${QUESTIONS}#can-i-reload`],
+  ])("%s finds %s", (title, link) => {
+    expect(firstThreeResults(title)).toContainEqual(expect.stringContaining(link));
+  });
+});
+
 describe.skipIf(!isBuilt || BROWSER === undefined)("the search of the site", () => {
   let page: Page;
   const problems: string[] = [];
@@ -74,7 +131,11 @@ describe.skipIf(!isBuilt || BROWSER === undefined)("the search of the site", () 
       "/docs/guides/services.html#sticky-sessions",
     ],
     ["firewal", "/docs/guides/three-machines.html#firewall-ports"],
-    ["getJson", "/api/@dister/client.html#getjson"],
+    ["getJson", "/api/@dister/client/KvClient.html#kvgetjson"],
+    ["connect", "/api/@dister/client.html#connect"],
+    ["withLock", "/api/@dister/client/Client.html#clientwithlock"],
+    ["kv.set", "/api/@dister/client/KvClient.html#kvset"],
+    ["dister.register()", "/api/@dister/client/Client.html#clientregister"],
   ])("%s finds %s, without an error or a request to another host", async (question, link) => {
     expect(await firstThreeResults(question)).toContain(link);
     expect(problems).toEqual([]);

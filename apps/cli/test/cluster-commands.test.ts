@@ -148,6 +148,14 @@ describe("status", () => {
     expect(io.out).toContain(`\n${label} It is wrong. Act.\n`);
   });
 
+  test("lists a dead machine before its services, even if they fill the list", async () => {
+    const down = { type: "serviceDown", severity: "critical", title: "web is down", advice: "Act." };
+    const away = { type: "machineAway", severity: "warning", title: "vm7 is away", advice: "Act." };
+    api.on("GET /api/v1/cluster/status", { ...STATUS, nodeProblems: [...Array(30).fill(down), away] });
+    await dister("status");
+    expect(io.out).toContain("\n\nproblem  vm7 is away. Act.\nproblem  web is down.");
+  });
+
   test("warns of two servers", async () => {
     api.on("GET /api/v1/cluster/status", { ...STATUS, members: MEMBERS });
     await dister("status");

@@ -5,6 +5,7 @@ import { useCluster } from "./live/use-cluster.ts";
 import { hrefOf } from "./model/address.ts";
 import { visible } from "./model/format.ts";
 import { AccessPage } from "./pages/access.tsx";
+import { HostPage } from "./pages/host.tsx";
 import { KeysPage } from "./pages/keys.tsx";
 import { LocksPage } from "./pages/locks.tsx";
 import { MembersPage } from "./pages/members.tsx";
@@ -30,9 +31,10 @@ const PAGES = [
 /** The navigation and the state of the connection, around the current page. */
 export function Shell({ isOffline }: { isOffline: boolean }) {
   const cluster = useCluster();
-  const { page, name } = route.value;
+  const { page, name, query } = route.value;
   const current = PAGES.find(({ path }) => path === page) ?? PAGES[0];
-  const View = page === "services" && name ? ServicePage : current.View;
+  const subject = name || query["address"];
+  const View = page === "services" && subject ? (name ? ServicePage : HostPage) : current.View;
   const problemCount = cluster.problems.length;
   const node = cluster.status.data?.node;
   const isStale = !isOffline && health.value?.ready === false;
@@ -40,10 +42,10 @@ export function Shell({ isOffline }: { isOffline: boolean }) {
   useLayoutEffect(() => {
     main.current?.focus();
     scrollTo(0, 0);
-  }, [page, name]);
+  }, [page, subject]);
   useEffect(() => {
-    document.title = `${name || current.title} · dister`;
-  }, [name, current]);
+    document.title = `${subject || current.title} · dister`;
+  }, [subject, current]);
   return (
     <div class="shell">
       <header class="sidebar">

@@ -111,7 +111,7 @@ export {
 } from "./services/service.ts";
 export { ServiceCache } from "./services/service-cache.ts";
 export { ServiceIndex } from "./services/service-index.ts";
-export { serviceProblems } from "./services/service-problems.ts";
+export { isMachineFault, serviceProblems } from "./services/service-problems.ts";
 export { ServiceState } from "./services/service-state.ts";
 export { staleBackupText } from "./stale-backup.ts";
 export { fromBase64, toBase64 } from "./text/base64.ts";

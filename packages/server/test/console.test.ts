@@ -112,6 +112,13 @@ describe("the console", () => {
     expect([reply.status, reply.headers["location"]]).toEqual([302, "/ui/"]);
   });
 
+  test("is where the root leads, also from a link of another site", async () => {
+    const link = ["Sec-Fetch-Site: cross-site", "Sec-Fetch-Dest: document"];
+    for (const reply of [await raw(node.url, "/"), await raw(node.url, "/?x=1", link)])
+      expect([reply.status, reply.headers["location"]]).toEqual([302, "/ui/"]);
+    for (const target of ["/kv", "/uix", "//"]) expect((await raw(node.url, target, link)).status, target).toBe(403);
+  });
+
   test("returns 304 for unchanged files", async () => {
     const etag = (await raw(node.url, "/ui/main.js")).headers["etag"]!;
     expect(etag).toMatch(/^"[\w-]{22}"$/);

@@ -1,4 +1,4 @@
-import { bytesText, countText, durationText, UNITS_MS } from "@dister/model";
+import { bytesText, countText, durationText, isMachineFault, UNITS_MS } from "@dister/model";
 import type { ClientStatus, MemberStatus, NodeProblem } from "@dister/types/internal";
 import { callersTable, ownersTable } from "../access/usage-table.ts";
 import type { ApplicationProblem } from "../session/applications.ts";
@@ -49,10 +49,11 @@ export function clientText(report: ClientStatus): string {
   return [factLines(facts), table, callersTable(report.callers)].filter(Boolean).join("\n\n");
 }
 
-/** Appends problems to a text, each with what to do about it. */
+/** Appends problems to a text, each with what to do about it. The faults of machines come first, because they cause others. */
 export function withProblems(text: string, problems: readonly (NodeProblem | ApplicationProblem)[]): string {
   if (problems.length === 0) return text;
-  const lines = problems.slice(0, PROBLEMS_SHOWN).map((one): [string, string] => {
+  const sorted = problems.toSorted((a, b) => Number(isMachineFault(b)) - Number(isMachineFault(a)));
+  const lines = sorted.slice(0, PROBLEMS_SHOWN).map((one): [string, string] => {
     return ["severity" in one && one.severity === "info" ? "info" : "problem", `${one.title}. ${one.advice}`];
   });
   if (problems.length > PROBLEMS_SHOWN)

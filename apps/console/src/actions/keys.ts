@@ -1,5 +1,6 @@
 import type { KvRecord } from "@dister/client";
-import { commandLine, isEnvironment, shellQuoted } from "@dister/model";
+import { commandLine, countText, isEnvironment, shellQuoted } from "@dister/model";
+import { LIMITS } from "@dister/types/internal";
 import type { Draft } from "../live/drafts.ts";
 import { client, denied } from "../live/session.ts";
 import { editedValue } from "../model/value.ts";
@@ -48,6 +49,27 @@ export function deleteKey({ key, modifyIndex }: KvRecord): Action {
     isDestructive: true,
     command: () => commandLine("kv rm", key),
     run: () => client.kv.delete(key, { ifModifyIndex: modifyIndex }).then(() => `Deleted ${key}`),
+  };
+}
+
+/** Counts the keys of a folder, and returns the action that deletes exactly those keys in one write. */
+export async function deleteFolder(prefix: string): Promise<Action> {
+  const command = commandLine(`kv rm --prefix=${shellQuoted(prefix)}`);
+  const keys: string[] = [];
+  for await (const { key } of client.kv.list(prefix)) {
+    if (keys.length === LIMITS.keysPerWriteMax)
+      throw new Error(`The folder has more than ${countText(keys.length, "key")}. Delete it with \`${command}\`.`);
+    keys.push(key);
+  }
+  if (keys.length === 0) throw new Error("The folder has no keys.");
+  return {
+    verb: "Delete",
+    title: `Delete ${countText(keys.length, "key")} in ${prefix}?`,
+    effect: "This includes all subfolders. Keys that are created from now on remain.",
+    disabledReason: undefined,
+    isDestructive: true,
+    command: () => command,
+    run: () => client.kv.delete(keys).then(({ changed }) => `Deleted ${countText(changed, "key")}`),
   };
 }
 

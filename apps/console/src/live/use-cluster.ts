@@ -1,6 +1,7 @@
 import { useMemo } from "preact/hooks";
 import { withStarts } from "../model/applications.ts";
-import { findProblems } from "../model/problems.ts";
+import { hostsOf } from "../model/hosts.ts";
+import { findProblems, groupByHost } from "../model/problems.ts";
 import { latestRollout } from "../model/rollouts.ts";
 import type { Status } from "../model/status.ts";
 import { route } from "./route.ts";
@@ -16,8 +17,8 @@ export type Cluster = ReturnType<typeof useCluster>;
 const MEASURING_PAGES = ["members", "usage"];
 
 /**
- * Returns the data that all pages of the console share (services, applications with their latest rollouts, the node's status, and
- * problems), and keeps it up to date.
+ * Returns the data that all pages of the console share (services, applications with their latest rollouts, the node's status,
+ * machines, and problems), and keeps it up to date.
  */
 export function useCluster() {
   const canObserve = !denied("observe");
@@ -26,12 +27,11 @@ export function useCluster() {
   const data = useMemo(() => listed.data && withStarts(listed.data, applications), [listed.data, applications]);
   const services = { ...listed, data };
   const rollouts = applications.flatMap((application) => latestRollout(application) ?? []);
-  const status = useRead(
-    async (): Promise<Status | undefined> => (canObserve ? client.status() : undefined),
-    [],
-    MEASURING_PAGES.includes(route.value.page) || !health.value?.ready ? REFRESH_MS : RARE_REFRESH_MS,
-  );
+  const everyMs = MEASURING_PAGES.includes(route.value.page) || !health.value?.ready ? REFRESH_MS : RARE_REFRESH_MS;
+  const status = useRead<Status>(() => (canObserve ? client.status() : undefined), [], everyMs);
+  const machines = useRead(() => (canObserve ? client.nodes.machines() : undefined), [], everyMs);
   useChanges(canObserve ? [{ members: true }] : [], status.refresh);
-  const problems = findProblems(health.value, status.data, services.data ?? [], applications);
-  return { services, applications, rollouts, status, problems };
+  const hosts = hostsOf(data ?? [], machines.data);
+  const problems = groupByHost(findProblems(health.value, status.data, data ?? [], applications), data ?? [], hosts);
+  return { services, applications, rollouts, status, machines, hosts, problems };
 }

@@ -1,4 +1,4 @@
-import type { Instance, Service } from "@dister/client";
+import type { Instance, InstanceChecks, Service } from "@dister/client";
 import { instanceAddress, writtenAddress } from "@dister/types/internal";
 
 /** The states of instances, most urgent first. */
@@ -53,6 +53,16 @@ export function addressOf(instance: Instance): string {
   return instance.local === undefined ? address : `${address} on ${instance.local}`;
 }
 
+/** Says why an instance does not pass. Returns an empty text if the instance passes, or if no reason is known. */
+export function reasonOf(results: InstanceChecks | undefined): string {
+  if (results?.away) return "the agent of its machine does not answer";
+  if (results?.machineChecks) return "a check of its machine does not pass";
+  if (results?.state === "absent") return "its program has stopped, or cannot reach the cluster";
+  const reports = results?.checks?.flatMap(({ observers }) => observers) ?? results?.observers ?? [];
+  const [worst] = reports.toSorted((a, b) => STATES.indexOf(a.state) - STATES.indexOf(b.state));
+  return worst?.state === "passing" ? "" : (worst?.output ?? "");
+}
+
 export function tagsOf(instances: readonly Instance[]): string[] {
   return [...new Set(instances.flatMap(({ tags }) => tags ?? []))].sort();
 }
@@ -81,7 +91,7 @@ export function filterServices(services: readonly Service[], filter: Filter): Se
     .map(({ service }) => service);
 }
 
-function rankOf(instance: Instance | undefined): number {
+export function rankOf(instance: Instance | undefined): number {
   return instance === undefined ? STATES.length : STATES.indexOf(stateOf(instance));
 }
 

@@ -1,6 +1,6 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
 import { countText, numberText } from "@dister/model";
-import { removeInstance, toggleDrain } from "../actions/services.ts";
+import { changeWeight, removeInstance, toggleDrain } from "../actions/services.ts";
 import type { InstanceEvent } from "../model/events.ts";
 import { visible } from "../model/format.ts";
 import { addressOf, stateOf } from "../model/services.ts";
@@ -32,6 +32,7 @@ export function InstanceCard({ service, instance, results, status, events }: Ins
   const nameOf = (member: string) => status?.members.find((one) => one.id === member)?.name ?? member;
   const tools = (
     <>
+      <ActionButton action={changeWeight(service, instance)} />
       <ActionButton action={toggleDrain(service, instance)} />
       <ActionButton action={removeInstance(service, instance)} />
     </>

@@ -1,6 +1,7 @@
 import type { Page as KeyPage, KvRecord } from "@dister/client";
 import { countText, hiddenLines, isEnvironment } from "@dister/model";
 import { useEffect, useMemo } from "preact/hooks";
+import { deleteFolder } from "../actions/keys.ts";
 import { createKey } from "../live/drafts.ts";
 import { hrefWith, route } from "../live/route.ts";
 import { client, denied, prefixes } from "../live/session.ts";
@@ -10,7 +11,7 @@ import { useChanges } from "../live/use-watches.ts";
 import { hrefOf } from "../model/address.ts";
 import { visible } from "../model/format.ts";
 import { searchKeys } from "../model/key-search.ts";
-import { GuardedButton } from "../parts/action-dialog.tsx";
+import { confirmWhenReady, GuardedButton } from "../parts/action-dialog.tsx";
 import { Detail } from "../parts/detail.tsx";
 import { Search } from "../parts/filters.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -22,12 +23,21 @@ import { Drafts } from "./key-editor.tsx";
 export function KeysPage({ status }: Cluster) {
   const { prefix = "", after = "", search = "", key } = route.value.query;
   const count = status.data?.keys;
+  const tools = (
+    <>
+      {prefix.endsWith("/") && !search && (
+        <GuardedButton
+          label="Delete folder"
+          isDestructive
+          disabledReason={denied("kv:write", prefix) ?? denied("kv:read", prefix)}
+          onClick={() => confirmWhenReady(deleteFolder(prefix))}
+        />
+      )}
+      <GuardedButton label="Create key" disabledReason={denied("kv:write")} onClick={() => createKey(prefix)} />
+    </>
+  );
   return (
-    <Page
-      title="Keys"
-      note={count !== undefined && countText(count, "key")}
-      tools={<GuardedButton label="Create key" disabledReason={denied("kv:write")} onClick={() => createKey(prefix)} />}
-    >
+    <Page title="Keys" note={count !== undefined && countText(count, "key")} tools={tools}>
       <Drafts />
       <div class={key ? "split keys" : ""}>
         <div class="stack">

@@ -2,9 +2,9 @@ import type { MachineView, NodeView } from "@dister/client";
 import { countText, durationText, machineServices, numberText } from "@dister/model";
 import { writtenAddress } from "@dister/types/internal";
 import { removeMember, saveBackup, toggleMachine, transferLeadership } from "../actions/members.ts";
-import { client, denied, health } from "../live/session.ts";
+import { denied, health } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
-import { REFRESH_MS, useRead } from "../live/use-read.ts";
+import { hrefOf } from "../model/address.ts";
 import { visible } from "../model/format.ts";
 import { type Leadership, roleOf } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
@@ -14,7 +14,7 @@ import { Table } from "../parts/table.tsx";
 
 const MACHINE_BADGES = { alive: "passing", away: "critical", unknown: "unknown" };
 
-export function MembersPage({ status }: Cluster) {
+export function MembersPage({ status, machines }: Cluster) {
   const voters = status.data?.members.filter(({ voter }) => voter).length;
   const note = voters ? `${countText(voters, "voter")} · quorum ${Math.floor(voters / 2) + 1}` : "";
   return (
@@ -29,7 +29,7 @@ export function MembersPage({ status }: Cluster) {
                   <Member key={member.id} member={member} />
                 ))}
             </div>
-            <Machines />
+            <Machines machines={machines} />
             <Card title="Elections" note={leaders && `since the start of ${node.name}`}>
               {leaders?.length ? (
                 <Elections leaders={leaders} />
@@ -58,8 +58,7 @@ export function MembersPage({ status }: Cluster) {
   );
 }
 
-function Machines() {
-  const machines = useRead(() => client.nodes.machines(), [], REFRESH_MS);
+function Machines({ machines }: Pick<Cluster, "machines">) {
   return (
     <Card title="Machines" note="with the instances in use of each service">
       <Table
@@ -70,7 +69,11 @@ function Machines() {
         empty={machines.error?.message ?? "Loading…"}
         columns={[
           ["Name", ({ name }) => visible(name)],
-          ["Address", ({ address }) => visible(address), "narrow"],
+          [
+            "Address",
+            ({ address }) => address && <a href={hrefOf("services", { address })}>{visible(address)}</a>,
+            "narrow",
+          ],
           ["Role", ({ role }) => role, "narrow"],
           ["Status", (machine) => <MachineState {...machine} />, "narrow"],
           ["Services", ({ services }) => <Tags tags={machineServices(services)} />],

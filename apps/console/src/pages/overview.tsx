@@ -8,6 +8,7 @@ import { clusterTimeline } from "../model/events.ts";
 import { visible } from "../model/format.ts";
 import { problemHref } from "../model/problems.ts";
 import { roleOf } from "../model/status.ts";
+import { Message } from "../parts/code.tsx";
 import { Badge, MemberState } from "../parts/labels.tsx";
 import { Card, Loaded, Page } from "../parts/layout.tsx";
 import { Timeline } from "../parts/timeline.tsx";
@@ -45,8 +46,12 @@ export function OverviewPage({ applications, problems, rollouts, services, statu
                 <li key={problem.title}>
                   <a href={problemHref(problem)}>
                     <Badge state={problem.severity} />
-                    <strong>{visible(problem.title)}</strong>
-                    <span class="muted">{visible(problem.advice)}</span>
+                    <strong>
+                      <Message text={problem.title} />
+                    </strong>
+                    <span class="muted">
+                      <Message text={problem.advice} />
+                    </span>
                   </a>
                 </li>
               ))}

@@ -11,7 +11,7 @@ import { useRead } from "../live/use-read.ts";
 import type { WatchedApplication } from "../model/applications.ts";
 import { errorsText, requestsText, visible } from "../model/format.ts";
 import { latestRollout } from "../model/rollouts.ts";
-import { addressOf, filterInstances, isDown, STATES, stateOf } from "../model/services.ts";
+import { addressOf, filterInstances, isDown, reasonOf, stateOf } from "../model/services.ts";
 import type { Status } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Detail } from "../parts/detail.tsx";
@@ -175,7 +175,7 @@ function InstanceTable({ name, application, rows, results, selectedId }: Instanc
     return application && instance && <Version application={application} instance={instance} />;
   };
   const latelyOf = ({ id }: Instance) => reportingById.get(id)?.report?.traffic?.lately;
-  const reason = ({ id }: Instance): string => failingOutput(results.get(id));
+  const reason = ({ id }: Instance): string => reasonOf(results.get(id));
   return (
     <Table
       label="Instances"
@@ -211,12 +211,6 @@ function InstanceTable({ name, application, rows, results, selectedId }: Instanc
       ]}
     />
   );
-}
-
-function failingOutput(results: InstanceChecks | undefined): string {
-  const reports = results?.checks?.flatMap(({ observers }) => observers) ?? results?.observers ?? [];
-  const [worst] = reports.toSorted((a, b) => STATES.indexOf(a.state) - STATES.indexOf(b.state));
-  return worst?.state === "passing" ? "" : (worst?.output ?? "");
 }
 
 function summaryOf({ instances, slowStartMs, forgetMs, lastResort }: Service): string {

@@ -3,7 +3,7 @@ import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hook
 import type { Action, Field } from "../actions/action.ts";
 import { actionCount } from "../live/use-read.ts";
 import { visible } from "../model/format.ts";
-import { Copyable } from "./code.tsx";
+import { Copyable, Message } from "./code.tsx";
 import { Concealed } from "./concealed.tsx";
 import { Diff } from "./editor.tsx";
 import { Notice } from "./layout.tsx";
@@ -71,7 +71,13 @@ export function ActionOutlet() {
   return (
     <>
       {pending.value && <Confirmation action={pending.value} />}
-      <div role="status">{toast.value && <p class="toast">{visible(toast.value)}</p>}</div>
+      <div role="status">
+        {toast.value && (
+          <p class="toast">
+            <Message text={toast.value} />
+          </p>
+        )}
+      </div>
     </>
   );
 }

@@ -1,8 +1,13 @@
 import { useState } from "preact/hooks";
-import { visible } from "../model/format.ts";
+import { splitAtCode, visible } from "../model/format.ts";
 
 export function Code({ text }: { text: string }) {
   return <pre tabIndex={0}>{visible(text)}</pre>;
+}
+
+/** A message of dister, with its commands as code. */
+export function Message({ text }: { text: string }) {
+  return <>{splitAtCode(visible(text)).map((part, at) => (at % 2 === 1 ? <code key={at}>{part}</code> : part))}</>;
 }
 
 export function Copyable({ label, text }: { label: string; text: string }) {

@@ -2,6 +2,7 @@ import { isDisterError } from "@dister/types/internal";
 import type { ComponentChildren } from "preact";
 import type { Reading } from "../live/use-read.ts";
 import { visible } from "../model/format.ts";
+import { Message } from "./code.tsx";
 
 interface Titled {
   title: string;
@@ -49,7 +50,7 @@ export function Notice({
 }) {
   return text ? (
     <p role="alert" class={`notice ${level}`}>
-      {visible(text)}
+      <Message text={text} />
     </p>
   ) : null;
 }

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
+import { Message } from "./code.tsx";
 
 /** The height of a row, which must match table.css. */
 const ROW_PX = 44;
@@ -41,7 +42,9 @@ export function Table<Row>({ label, rows, columns, idOf, empty, isWide }: TableP
       onScroll={({ currentTarget }) => setTopRow(Math.floor(currentTarget.scrollTop / ROW_PX))}
     >
       {rows.length === 0 ? (
-        <p class="empty">{empty}</p>
+        <p class="empty">
+          <Message text={empty} />
+        </p>
       ) : (
         <div style={{ padding }}>
           <table class={isWide ? "wide" : ""} aria-rowcount={rows.length + 1}>

@@ -11,6 +11,11 @@ export interface InstanceHealth {
   readonly lastResort?: boolean | undefined;
 }
 
+/** Whether a problem of a node takes the instances on its machine out of use, and so can cause problems of services. */
+export function isMachineFault({ type }: { readonly type: string }): boolean {
+  return ["memberDown", "machineAway", "machineCheck", "agent"].includes(type);
+}
+
 /** Returns the worst problem of a service, if it has any. */
 export function serviceProblems(service: string, instances: readonly InstanceHealth[]): Finding[] {
   // A failing check of a machine is a problem of that machine.

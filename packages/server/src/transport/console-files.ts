@@ -66,7 +66,8 @@ export class ConsoleFiles {
   }
 
   /**
-   * Answers a request for the console. The query is ignored, because browsers and proxies add one to bypass caches.
+   * Answers a request for the console, and redirects `/` and `/ui` to it. The query is ignored, because browsers and proxies add
+   * one to bypass caches.
    * @returns false for other paths.
    * @throws DisterError `DISTER_ERR_ROUTE`, `DISTER_ERR_METHOD`.
    */
@@ -74,7 +75,7 @@ export class ConsoleFiles {
     const { method = "", url = "", headers } = response.req;
     // Not decoded: file names in the directory need no escapes.
     const [path] = url.split("?", 1) as [string];
-    if (!`${path}/`.startsWith(PREFIX)) return false;
+    if (path !== "/" && !`${path}/`.startsWith(PREFIX)) return false;
     const details = { method, path: path.slice(0, 200) };
     if (method !== "GET" && method !== "HEAD")
       throw new DisterError("DISTER_ERR_METHOD", { ...details, allowed: "GET, HEAD" });
@@ -94,7 +95,7 @@ export class ConsoleFiles {
       ...(encoding && { "content-encoding": encoding }),
     };
     response.appendHeader("vary", "accept-encoding");
-    if (`${path}/` === PREFIX) response.writeHead(302, { location: PREFIX, "content-length": 0 }).end();
+    if (!path.startsWith(PREFIX)) response.writeHead(302, { location: PREFIX, "content-length": 0 }).end();
     else if (isKnown(headers["if-none-match"], etag)) response.writeHead(304, { etag }).end();
     else response.writeHead(200, { etag, ...content }).end(bytes);
     return true;

@@ -75,7 +75,7 @@ export function answerCors(response: ServerResponse, origin: string): boolean {
 function assertOwnSite(headers: IncomingHttpHeaders, url: string): void {
   const site = headers["sec-fetch-site"];
   if (site === undefined || site === "same-origin" || site === "none") return;
-  if (headers["sec-fetch-dest"] === "document" && /^\/ui(?:[/?]|$)/.test(url)) return;
+  if (headers["sec-fetch-dest"] === "document" && /^\/(?:ui\/|(?:ui)?(?:\?|$))/.test(url)) return;
   throw new DisterError("DISTER_ERR_FORBIDDEN", { reason: "a web page of another origin sent the request" });
 }
 

@@ -207,3 +207,16 @@ describe.runIf(hasBrowser)("the keys and locks of the console", () => {
     expect(await client.holder("stuck")).toBeNull();
   });
 });
+
+test.runIf(hasBrowser)("the console counts the keys of a folder, and deletes only those", async () => {
+  await client.kv.set(Array.from({ length: 10_000 }, (_, n) => [`old/${n % 3}/${n}`, "v"] as const));
+  await client.kv.set("older", "v");
+  await open(url, "#/keys?prefix=old/", secret);
+  await button("Delete folder").click();
+  await see("Delete 10,000 keys in old/?");
+  await see("dister kv rm --prefix=old/");
+  await client.kv.set("old/late", "v");
+  await click("Delete");
+  await see("Deleted 10,000 keys");
+  expect((await client.kv.page("old")).items.map(({ key }) => key)).toEqual(["old/late", "older"]);
+});

@@ -191,6 +191,7 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     await see("2 services");
     await follow("storefront");
     expect(await button("Resume").isDisabled()).toBe(true);
+    expect(await button("Change weight").isDisabled()).toBe(true);
     await button("Resume").press("Enter");
     await see("Needs the right service:write for storefront");
     await shop.client.services.setMode({ name: "storefront", id: "storefront-3", mode: "active" });
@@ -198,6 +199,7 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     await follow("Keys");
     await follow("shop/");
     await see("currency");
+    expect(await button("Delete folder").isDisabled()).toBe(true);
     for (const [name, text] of Object.entries({
       Locks: "shop/scheduler",
       Access: "right admin",
@@ -347,10 +349,12 @@ describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
       client.services.report({ name, id: "one", check: "alive", status, output });
     for (const name of names) {
       const spare = name === "zulu" ? [] : [{ ...instance("two"), checks: [] }];
+      // Failures at one address would be one problem.
+      const host = `127.0.0.${names.length - names.indexOf(name)}`;
       await client.services.replace({
         name,
         lastResort: false,
-        instances: [{ ...instance("one"), checks }, ...spare],
+        instances: [{ ...instance("one"), host, checks }, ...spare],
       });
       await report(name, "critical");
     }
@@ -389,6 +393,9 @@ describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
     await page.getByRole("searchbox").fill("k");
     await see("The results are incomplete: the search stopped at many/k00199");
     expect(bytes).toBeLessThan(1_000_000);
+    await page.getByRole("searchbox").fill("");
+    await button("Delete folder").click();
+    await see("The folder has more than 10,000 keys. Delete it with dister kv rm --prefix=many/.");
   });
 
   test("shows the cached services of a client node without a server", async () => {

@@ -1,0 +1,119 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { connect } from "@dister/client";
+import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
+import { reservePorts } from "@dister/testing/internal";
+import { afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { button, confirm, expectAccessible, follow, hasBrowser, open, page, see, WAIT } from "./console-tab.ts";
+
+describe.runIf(hasBrowser)("the console", () => {
+  let cluster: TestCluster;
+  let client: ReturnType<typeof connect>;
+  let url: string;
+  beforeAll(async () => {
+    cluster = await startTestCluster(1);
+    url = cluster.urls[0]!;
+    client = connect({ urls: url, timeoutMs: WAIT.timeout });
+    return cluster.stop;
+  });
+  afterEach(async () => {
+    for (const { name } of await client.services.list()) await client.services.remove(name);
+  });
+  const rows = (hasText: string | RegExp) => page.getByLabel("Instances").getByRole("row").filter({ hasText });
+
+  test("shows 30 failing instances at an address as one problem, which leads to all that runs there", async () => {
+    const host = "127.0.0.7";
+    await client.services.register([
+      ...Array.from({ length: 30 }, (_, n) => ({
+        name: `app-${n + 10}`,
+        type: "tcp" as const,
+        instances: [{ host, port: 900 + n }],
+      })),
+      { name: "cron", instances: [host, "127.0.0.8"].map((one) => ({ host: one, port: 1, checks: [] })) },
+    ]);
+    await open(url, "");
+    await page.goto(url);
+    await see("127.0.0.7 has 30 failing instances");
+    expect(await page.locator(".problems li").count()).toBe(1);
+    await follow("127.0.0.7 has");
+    await see("1 of 31 instances in use");
+    await expect.poll(() => rows(/critical.*refused/i).count()).toBe(30);
+    await expectAccessible();
+    await page.setViewportSize({ width: 360, height: 720 });
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(360);
+    await follow("app-12");
+    await page.getByRole("heading", { name: "127.0.0.7:902" }).waitFor();
+  });
+
+  test("names a machine that has died, and shows its remedy as code", async () => {
+    const host = "127.0.0.9";
+    const [port] = await reservePorts(1);
+    const node = await cluster.add({ Role: "client", Name: "vm9", Ip: host, Consul: { port: port! } });
+    await using local = connect({ urls: cluster.urls[node]!, timeoutMs: WAIT.timeout });
+    await local.services.register({ name: "api", instances: [{ host, port: 80, checks: [] }] });
+    const body = JSON.stringify({ Name: "container", Address: "127.17.0.2", Port: 80 });
+    await fetch(`http://127.0.0.1:${port}/v1/agent/service/register`, { method: "PUT", body });
+    await open(url, "#/members");
+    await follow(host);
+    await see("2 of 2 instances in use");
+    await follow("Overview");
+    await cluster.kill(node);
+    await page.locator(".problems code", { hasText: "dister node rm vm9" }).waitFor();
+    expect(await page.locator(".problems li").allTextContents()).toEqual([expect.not.stringContaining("`")]);
+    await follow("vm9 (127.0.0.9) has 2 failing instances");
+    await page.locator(".notice code", { hasText: "dister node rm vm9" }).waitFor();
+    await expect.poll(() => rows("the agent of its machine does not answer").count()).toBe(2);
+    await expectAccessible();
+  });
+
+  test("changes a weight, and keeps the lease, the checks, the secrets, the drain, and a newer tag", async () => {
+    const backend = createServer((_, response) => response.end());
+    await once(backend.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => backend.close().closeAllConnections());
+    const { port } = backend.address() as AddressInfo;
+    await using lease = await client.lease({ ttlMs: 3_600_000 });
+    const checks = [{ type: "http", url: "/up?key=s1", headers: "x-key: s2", timeoutMs: 60_000 }] as const;
+    const instance = { id: "one", host: "127.0.0.1", port, lease: lease.id, meta: { rack: "r1" }, checks };
+    await client.services.register({
+      name: "web",
+      slowStartMs: 5_000,
+      instances: [instance, { id: "two", checks: [] }],
+    });
+    await open(url, "#/services/web?instance=one");
+    await see("2 of 2 instances in use");
+    await button("Change weight").click();
+    await client.services.register({ name: "web", instances: [{ ...instance, tags: ["newer"] }] });
+    await client.services.setMode({ name: "web", id: "one", mode: "draining" });
+    const before = (await client.services.get("web"))!;
+    await page.getByRole("textbox", { name: "Weight" }).fill(" ");
+    await confirm();
+    await see("a weight from 0 to");
+    await page.getByRole("textbox", { name: "Weight" }).fill("25");
+    await confirm();
+    await see("one has the weight 25");
+    expect(await client.services.get("web")).toEqual({
+      ...before,
+      instances: before.instances.with(0, { ...before.instances[0]!, weight: 25 }),
+    });
+    const [check] = await once(backend, "request");
+    expect([check.url, check.headers["x-key"]]).toEqual(["/up?key=s1", "s2"]);
+  });
+
+  test("does not bring back a removed instance by changing its weight", async () => {
+    await client.services.register({
+      name: "db",
+      type: "redis",
+      instances: [{ host: "127.0.0.1", port: 1, pass: "s", tls: true }],
+    });
+    await open(url, "#/services/db");
+    await button("Change weight").click();
+    await confirm();
+    await see("has the weight 100");
+    await button("Change weight").click();
+    await client.services.remove("db");
+    await confirm();
+    await see("is no longer registered");
+    expect(await client.services.get("db")).toBeUndefined();
+  });
+});

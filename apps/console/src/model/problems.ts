@@ -8,7 +8,7 @@ import { type Host, hostTitle, isFailing } from "./hosts.ts";
 import { isDown, isUsable, type ShownService, stateOf } from "./services.ts";
 import type { Status } from "./status.ts";
 
-interface Problem extends NodeProblem {
+export interface Problem extends NodeProblem {
   /** The address whose failures this problem combines. */
   readonly address?: string;
 }

@@ -22,6 +22,7 @@ export interface Applications {
 }
 
 export interface ApplicationProblem {
+  readonly type: string;
   /** A short description, without a final period. */
   readonly title: string;
   /** What the operator should do, in whole sentences. */

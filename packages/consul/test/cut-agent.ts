@@ -1,5 +1,5 @@
 import { ManualClock } from "@dister/testing";
-import { type AdapterReply, DisterError, NO_LOGGER, type RelayedRequest } from "@dister/types/internal";
+import { type AdapterReply, DisterError, NO_LOGGER, type RelayedRequest, sleep } from "@dister/types/internal";
 import { onTestFinished } from "vitest";
 import { errorReply, nameTaken } from "../src/base/errors.ts";
 import { KeepingRelay } from "../src/index.ts";
@@ -17,6 +17,7 @@ export class CutAgent {
   text: string | undefined;
   isDiskFull = false;
   rules = 1;
+  latencyMs = 0;
   readonly #server: Agent;
   readonly #token: string | undefined;
   #link: Link = "up";
@@ -92,6 +93,7 @@ export class CutAgent {
   }
 
   async #send({ method, url, secret = "", body, signal }: RelayedRequest): Promise<AdapterReply> {
+    if (this.latencyMs > 0) await sleep(this.clock, this.latencyMs);
     const link = this.#link;
     signal.throwIfAborted();
     if (link === "refusing") throw new DisterError("DISTER_ERR_NO_SERVER", { reason: "refused" });

@@ -200,6 +200,16 @@ test("without tokens any token is accepted, and a request that cannot be saved i
   expect((await agent.call(REGISTER, { Name: "b" })).status).toBe(500);
 });
 
+test("a new write waits for a long queue that is being delivered, so that the queue ends", async () => {
+  const { agent, stored } = await start();
+  agent.link = "refusing";
+  for (let at = 0; at < 10; at++) await agent.call(REGISTER, { Name: `shop${at}` }, SHOP);
+  agent.latencyMs = 500;
+  agent.link = "up";
+  expect((await agent.call(REGISTER, { Name: "bank" }, BANK)).status).toBe(200);
+  expect(await stored()).toHaveLength(11);
+});
+
 test("kept requests wait while the agent cannot join, as after a reboot at another address", async () => {
   const { agent, stored } = await start();
   agent.link = "refusing";

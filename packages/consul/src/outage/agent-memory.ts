@@ -112,7 +112,7 @@ export class AgentMemory {
 
   /**
    * Answers a Consul request from local data while no server is reachable. A write is queued, and delivered to a server later.
-   * ConsulCall this only if {@link canAnswer} is true.
+   * Call this only if {@link canAnswer} is true.
    */
   async answer(request: LocalRequest, sent: Sent): Promise<AdapterReply> {
     const rights = this.rightsOf(sent.secret)!;

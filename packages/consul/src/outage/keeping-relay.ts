@@ -20,7 +20,10 @@ const POLL_MS = 100;
  * node.
  */
 const OUTAGE_MS_MIN = 1_500;
-/** How long a new request waits for the kept requests to be delivered, in milliseconds. After that, it is kept too. */
+/**
+ * How long a new request waits for the kept requests, in milliseconds. For a write, each delivery starts this time again: if writes
+ * were kept faster than they are delivered, the queue would never end.
+ */
 const DELIVERY_WAIT_MS = 2_000;
 /** How often the inventory is refreshed while a server answers, in milliseconds. */
 const BRIEFING_MS = 10_000;
@@ -52,6 +55,7 @@ export class KeepingRelay implements AdapterRelay {
    */
   readonly #abandoned = new Set<Promise<unknown>>();
   #connectedMs: number;
+  #deliveredMs = 0;
   #briefingDueMs = 0;
   /** The number of writes that a server has accepted directly, without having been queued during an outage. */
   #writeCount = 0;
@@ -84,8 +88,9 @@ export class KeepingRelay implements AdapterRelay {
     const memory = this.#memory;
     const { method, url, secret, body } = request;
     if (!url.startsWith("/v1/agent/")) return relay.send(request);
-    const endMs = clock.nowMs() + DELIVERY_WAIT_MS;
-    while (memory.kept.length > 0 && !this.#isCutOff() && clock.nowMs() < endMs) await sleep(clock, POLL_MS);
+    const startMs = clock.nowMs();
+    const endMs = () => (method === "GET" ? startMs : Math.max(startMs, this.#deliveredMs)) + DELIVERY_WAIT_MS;
+    while (memory.kept.length > 0 && !this.#isCutOff() && clock.nowMs() < endMs()) await sleep(clock, POLL_MS);
 
     const local = localRequestOf(method, url);
     const sent = { url, secret, body: Buffer.from(body).toString() };
@@ -189,6 +194,7 @@ export class KeepingRelay implements AdapterRelay {
       });
     }
     memory.kept = memory.kept.filter((one) => one !== request);
+    this.#deliveredMs = this.#components.clock.nowMs();
     this.#briefingDueMs = 0;
     await this.#save();
   }

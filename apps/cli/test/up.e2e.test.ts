@@ -79,10 +79,10 @@ test("up --json prints one document with the nodes, and other lines to standard 
   expect(io.err).toContain("node2 | warn starting");
 });
 
-test("up stops on a signal before the nodes are ready", async () => {
+test("up says when its nodes take long to become ready, and stops on a signal meanwhile", async () => {
   io.env["FAKE"] = "node2:never-ready";
   const ended = up("--nodes", "2");
-  await io.seen(/node2 \| warn starting/);
+  await eventually(() => expect(io.err).toContain("raise --nodes"));
   io.signal();
   expect(await ended).toBe(EXIT.done);
   expect(io.out).not.toContain("Ctrl-C");

@@ -21,6 +21,7 @@ const RESTART_MS = 1_000;
 /** How long to wait before killing a node that does not stop. `disterd` ends within 8 s of a signal, unless it is suspended. */
 const KILL_MS = 10_000;
 const READY_POLL_MS = 100;
+const SLOW_START_MS = 10_000;
 /**
  * Client settings that ignore any token or trust file for another cluster, because the nodes of `dister up` use neither tokens
  * nor TLS.
@@ -75,7 +76,9 @@ export async function up(options: UpOptions, io: Io, daemon?: string): Promise<E
     }
   });
   const announce = async (): Promise<void> => {
-    const leader = await untilReady(nodes, signal);
+    const hint = `the cluster is not ready yet. If ${options.data} is from a larger cluster, raise --nodes, or choose another --data`;
+    const hinting = setTimeout(() => warn(io, hint), SLOW_START_MS);
+    const leader = await untilReady(nodes, signal).finally(() => clearTimeout(hinting));
     isReady = true;
     if (!signal.aborted) showReply(io, json, started(nodes, leader, { data: options.data, command: io.command }));
   };

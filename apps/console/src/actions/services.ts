@@ -2,13 +2,14 @@ import type { Instance, Service } from "@dister/client";
 import { isSupervised } from "@dister/deploy/internal/browser";
 import { commandLine, countText, shellQuoted } from "@dister/model";
 import { client, denied, prefixes } from "../live/session.ts";
+import { isInUse } from "../model/services.ts";
 import type { Action } from "./action.ts";
 
 /** Returns the action that drains an instance, or resumes it if it is draining or in maintenance. */
 export function toggleDrain({ name, instances }: Service, { id, state }: Instance): Action {
   const isOut = state === "draining" || state === "maintenance";
   const [verb, mode] = isOut ? (["Resume", "active"] as const) : (["Drain", "draining"] as const);
-  const others = countText(instances.filter((one) => one.inUse && one.id !== id).length, "instance");
+  const others = countText(instances.filter((one) => isInUse(one) && one.id !== id).length, "instance");
   return {
     verb,
     title: `${verb} ${id}?`,

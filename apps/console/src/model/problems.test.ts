@@ -70,7 +70,7 @@ test("a dead machine and its absent process are one problem, and other problems 
     advice: "",
   }));
   expect(grouped({ "shop:mailer": [failing({ state: "absent" }), passing()] }, [AWAY, ...ofShop], [VM])).toMatchObject([
-    { severity: "warning", advice: "vm7 is away. Start it. Still available: shop:mailer" },
+    { severity: "warning", advice: "vm7 is away. Start it. Served by other instances: shop:mailer" },
     { title: "crashLoop" },
   ]);
 });

@@ -78,7 +78,7 @@ function hostProblem(host: Host, faults: readonly NodeProblem[]): Problem {
   const affected = [...new Set(failing.map(({ service }) => service))];
   const down = affected.filter(isDown);
   const needsOperator = faults.length > 0 || failing.some(({ instance }) => instance.state === "absent");
-  const effect = down.length > 0 ? `Down: ${namesText(down)}` : `Still available: ${namesText(affected)}`;
+  const effect = down.length > 0 ? `Down: ${namesText(down)}` : `Served by other instances: ${namesText(affected)}`;
   return {
     type: "host",
     address: host.address,

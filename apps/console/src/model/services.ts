@@ -44,7 +44,12 @@ export function isDown({ instances }: ShownService): boolean {
 
 /** Returns true if a caller can choose an instance, or if the instance is about to be ready. */
 export function isUsable(instance: ShownInstance): boolean {
-  return instance.isStarting || (instance.inUse && instance.weight !== 0);
+  return instance.isStarting || isInUse(instance);
+}
+
+/** Unlike the field `inUse`, this is false for the weight 0, with which an instance is never chosen. */
+export function isInUse({ inUse, weight }: Instance): boolean {
+  return inUse && weight !== 0;
 }
 
 export function addressOf(instance: Instance): string {

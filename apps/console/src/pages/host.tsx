@@ -6,7 +6,7 @@ import { RARE_REFRESH_MS, useRead } from "../live/use-read.ts";
 import { hrefOf } from "../model/address.ts";
 import { visible } from "../model/format.ts";
 import { hostTitle, type Placed } from "../model/hosts.ts";
-import { rankOf, reasonOf, stateOf } from "../model/services.ts";
+import { isInUse, rankOf, reasonOf, stateOf } from "../model/services.ts";
 import { Ago, Badge } from "../parts/labels.tsx";
 import { Loaded, Notice, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
@@ -22,7 +22,7 @@ export function HostPage({ hosts, services, status }: Cluster) {
   const reason = ({ service, instance }: Placed) => visible(reasons.data?.get(`${service.name}/${instance.id}`) ?? "");
   const href = ({ service, instance }: Placed) => hrefOf(`services/${service.name}`, { instance: instance.id });
   const problems = machine && status.data?.nodeProblems.filter(({ node }) => node === machine.name);
-  const inUseCount = rows.filter(({ instance }) => instance.inUse).length;
+  const inUseCount = rows.filter(({ instance }) => isInUse(instance)).length;
   const note = `${numberText(inUseCount)} of ${countText(rows.length, "instance")} in use`;
   return (
     <Page title={hostTitle(host)} note={note}>

@@ -61,7 +61,7 @@ export function InstanceCard({ service, instance, results, status, events }: Ins
           of={{
             Address: visible(addressOf(instance)),
             "Checked at": instance.url && visible(instance.url),
-            "In use": instance.inUse ? "yes" : instance.lastResort ? "as a last resort" : "no",
+            "In use": inUseText(instance),
             "Last change": changes.length === 0 && since && <Ago time={since} />,
             Checks: instance.checks?.length === 0 && "none",
             Weight: instance.weight,
@@ -81,4 +81,9 @@ export function InstanceCard({ service, instance, results, status, events }: Ins
       )}
     </Card>
   );
+}
+
+function inUseText({ inUse, lastResort, weight }: Instance): string {
+  if (weight === 0) return "no, because its weight is 0";
+  return inUse ? "yes" : lastResort ? "as a last resort" : "no";
 }

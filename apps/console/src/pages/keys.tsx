@@ -1,5 +1,5 @@
 import type { Page as KeyPage, KvRecord } from "@dister/client";
-import { countText, hiddenLines, isEnvironment } from "@dister/model";
+import { countText, hiddenLines, isEnvironment, isReservedKey } from "@dister/model";
 import { useEffect, useMemo } from "preact/hooks";
 import { deleteFolder } from "../actions/keys.ts";
 import { createKey } from "../live/drafts.ts";
@@ -25,7 +25,7 @@ export function KeysPage({ status }: Cluster) {
   const count = status.data?.keys;
   const tools = (
     <>
-      {prefix.endsWith("/") && !search && (
+      {prefix.endsWith("/") && !search && !isReservedKey(prefix) && (
         <GuardedButton
           label="Delete folder"
           isDestructive

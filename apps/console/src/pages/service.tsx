@@ -11,7 +11,7 @@ import { useRead } from "../live/use-read.ts";
 import type { WatchedApplication } from "../model/applications.ts";
 import { errorsText, requestsText, visible } from "../model/format.ts";
 import { latestRollout } from "../model/rollouts.ts";
-import { addressOf, filterInstances, isDown, reasonOf, stateOf } from "../model/services.ts";
+import { addressOf, filterInstances, isDown, isInUse, reasonOf, stateOf } from "../model/services.ts";
 import type { Status } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Detail } from "../parts/detail.tsx";
@@ -215,7 +215,7 @@ function InstanceTable({ name, application, rows, results, selectedId }: Instanc
 
 function summaryOf({ instances, slowStartMs, forgetMs, lastResort }: Service): string {
   const parts = [
-    `${numberText(instances.filter(({ inUse }) => inUse).length)} of ${countText(instances.length, "instance")} in use`,
+    `${numberText(instances.filter(isInUse).length)} of ${countText(instances.length, "instance")} in use`,
     slowStartMs && `slow start ${durationText(slowStartMs)}`,
     forgetMs && `critical instances are removed after ${durationText(forgetMs)}`,
     lastResort === false && "no last resort",

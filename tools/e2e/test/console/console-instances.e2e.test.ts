@@ -100,6 +100,16 @@ describe.runIf(hasBrowser)("the console", () => {
     expect([check.url, check.headers["x-key"]]).toEqual(["/up?key=s1", "s2"]);
   });
 
+  test("says that an instance with the weight 0 is not in use", async () => {
+    await client.services.register({
+      name: "idle",
+      instances: [{ host: "127.0.0.1", port: 1, weight: 0, checks: [] }],
+    });
+    await open(url, "#/services/idle");
+    await see("0 of 1 instance in use");
+    await see("no, because its weight is 0");
+  });
+
   test("does not bring back a removed instance by changing its weight", async () => {
     await client.services.register({
       name: "db",

@@ -73,11 +73,11 @@ describe("the snapshot of close", () => {
     await lab.write(host, 1);
     await host.start();
     const { background } = host.disk.fileSystem;
-    const { open } = background;
+    const open = background.open.bind(background);
     const existed: boolean[] = [];
     vi.spyOn(background, "open").mockImplementation((...args) => {
       existed.push(hasSavedAtClose(host));
-      return open.apply(background, args);
+      return open(...args);
     });
     await lab.write(host, count);
     await host.stop();

@@ -17,13 +17,16 @@ export interface Host {
   readonly instances: readonly Placed[];
 }
 
+export function instancesOf(services: readonly ShownService[]): Placed[] {
+  return services.flatMap((service) => service.instances.map((instance) => ({ service, instance })));
+}
+
 /** An instance that names its node has the address of that node, because its own may be that of a container, or loopback. */
 export function hostsOf(services: readonly ShownService[], machines: readonly MachineView[] = []): Host[] {
   const byName = new Map(machines.map(({ name, address }) => [name.toLowerCase(), address]));
   const addressOf = ({ instance: { meta, local, host, url } }: Placed): string =>
     byName.get(meta?.[CATALOG_META.node]?.toLowerCase() ?? "") || (local ?? instanceAddress({ host, url }).host ?? "");
-  const placed = services.flatMap((service) => service.instances.map((instance) => ({ service, instance })));
-  const instancesAt = Map.groupBy(placed, addressOf);
+  const instancesAt = Map.groupBy(instancesOf(services), addressOf);
   const machinesAt = Map.groupBy(machines, ({ address }) => address);
   return [...new Set([...instancesAt.keys(), ...machinesAt.keys()])].filter(Boolean).map((address) => {
     const [machine, other] = machinesAt.get(address) ?? [];

@@ -4,7 +4,7 @@ import { countText, isMachineFault, serviceProblems } from "@dister/model";
 import { processOfService } from "@dister/model/deploys";
 import { NODE_PROBLEMS, type NodeProblem, SEVERITIES } from "@dister/types/internal";
 import { hrefOf } from "./address.ts";
-import { type Host, hostTitle, isFailing } from "./hosts.ts";
+import { type Host, hostTitle, instancesOf, isFailing } from "./hosts.ts";
 import { isDown, isUsable, type ShownService, stateOf } from "./services.ts";
 import type { Status } from "./status.ts";
 
@@ -58,9 +58,7 @@ export function groupByHost(
   });
   const faults = new Set(failed.flatMap(faultsOf));
   const covered = new Set(failed.flatMap(({ instances }) => instances.map(({ instance }) => instance)));
-  const failing = services
-    .flatMap((service) => service.instances.map((instance) => ({ service, instance })))
-    .filter(isFailing);
+  const failing = instancesOf(services).filter(isFailing);
   const byService = Map.groupBy(failing, ({ service }) => service.name);
   const byApplication = Map.groupBy(failing, ({ service }) => processOfService(service.name).application);
   const causes = new Map(Object.entries({ serviceDown: byService, serviceDegraded: byService, absent: byApplication }));

@@ -1,7 +1,10 @@
 import { createServer } from "node:net";
 
-/** `dister up` needs consecutive ports, which cannot be reserved. Each worker of Vitest has its own range. */
-const firstPort = 11_400 + (Number(process.env["VITEST_POOL_ID"] ?? 0) % 10) * 2_000;
+/**
+ * `dister up` needs consecutive ports, which cannot be reserved. Each worker of Vitest has its own range. All ranges end below
+ * 21,000, where the ports begin that `dister run` chooses at random for the processes of other tests.
+ */
+const firstPort = 11_000 + (Number(process.env["VITEST_POOL_ID"] ?? 0) % 10) * 1_000;
 /** The ports of three nodes, relative to their base port. */
 const OFFSETS = [0, 1, 2, 10, 11, 12, 20, 21, 22];
 /** Sixty base ports, of which no two have a port in common. */

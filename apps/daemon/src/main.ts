@@ -13,7 +13,7 @@ import { startNotifier } from "./machine/systemd.ts";
 import { type Outputs, openNode, type RunningNode } from "./node/node.ts";
 import { openTerminal } from "./offline/terminal.ts";
 import { keepDebuggerClosed } from "./process/keep-debugger-closed.ts";
-import { keepHeapSmall } from "./process/keep-heap-small.ts";
+import { keepHeapSmall, letYoungHeapGrow } from "./process/keep-heap-small.ts";
 import { keepTicksFast } from "./process/keep-ticks-fast.ts";
 import { shrinkHeap } from "./process/shrink-heap.ts";
 import { VERSION } from "./version.ts";
@@ -69,6 +69,7 @@ async function main(): Promise<void> {
   let running = await opening;
   signals.onStop = gracefulStop(() => running.stop(), left.promise, log);
   notifyStarted();
+  letYoungHeapGrow();
   for (;;) {
     const error = await running.failed.catch((reason: unknown) => reason);
     // After other errors, exit without closing the node. Closing would write to the disk, which may be the cause.

@@ -28,3 +28,31 @@ test("an embedded node leaves the memory settings of its host alone, and V8 know
   expect(ofDaemon).not.toBe(before);
   expect(stderr).toBe("");
 });
+
+/** Creates objects that survive a collection, in many short turns, and prints the MiB of the young generation before and after. */
+const LOADED = `
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { getHeapSpaceStatistics } from "node:v8";
+import { keepHeapSmall, letYoungHeapGrow } from "../src/process/keep-heap-small.ts";
+import { shrinkHeap } from "../src/process/shrink-heap.ts";
+function printSize() {
+  const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space");
+  console.log(Math.round((young.space_used_size + young.space_available_size) / 2 ** 20));
+}
+keepHeapSmall(50);
+shrinkHeap();
+printSize();
+letYoungHeapGrow();
+const kept = [];
+for (let turn = 0; turn < 2_000; turn++) {
+  kept.push(Array.from({ length: 1_000 }, (_, at) => ({ at })));
+  await nextTurn();
+}
+printSize();
+`;
+
+test("under load, the young generation of the heap grows to 4 MiB, and no further", async () => {
+  const args = ["--input-type=module", "--eval", LOADED];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: import.meta.dirname });
+  expect(stdout).toBe("1\n4\n");
+});

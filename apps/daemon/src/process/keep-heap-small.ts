@@ -1,4 +1,8 @@
-import { setFlagsFromString } from "node:v8";
+import { PerformanceObserver } from "node:perf_hooks";
+import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
+
+/** The young generation doubles while it is smaller than this, and so reaches 4 MiB. */
+const YOUNG_GROWS_BELOW_BYTES = 3 * 1024 * 1024;
 
 /**
  * Makes V8 collect garbage sooner, from now on. Under load it would otherwise let the heap grow to several times the data in use.
@@ -16,4 +20,17 @@ export function keepHeapSmall(growthPercent: number): void {
   if (process.versions.node.startsWith("24.")) setFlagsFromString("--scavenger-max-new-space-capacity-mb=8");
   // A small buffer that lasts keeps its whole block of the pool in memory, and newer versions of Node.js have blocks of 64 KiB.
   Buffer.poolSize = 8 * 1024;
+}
+
+/**
+ * Lets the young generation of the heap grow to 4 MiB under load, after {@link keepHeapSmall}. Otherwise it stays at 1 MiB once the
+ * process has been idle, which is too small for the objects of concurrent requests. V8 reads its own limit only at its start, so
+ * this function decides after each collection. One long turn of the event loop can therefore exceed the size.
+ */
+export function letYoungHeapGrow(): void {
+  new PerformanceObserver(() => {
+    const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space")!;
+    const canGrow = young.space_used_size + young.space_available_size < YOUNG_GROWS_BELOW_BYTES;
+    setFlagsFromString(`--semi-space-growth-factor=${canGrow ? 2 : 1}`);
+  }).observe({ type: "gc" });
 }

@@ -10,6 +10,8 @@ import { CONSUL_SETTINGS } from "../systems.ts";
 
 export const DISTERD: string = join(ROOT, "apps/cli/bin/disterd.js");
 export const SERVER_COUNT = 3;
+/** A call that takes longer counts as an error. Otherwise it would hold up the work of both systems for minutes. */
+const CALL_MS_MAX = 10_000;
 
 export type Ports = Readonly<Record<"join" | "replication" | "api" | "consul" | "dns", number>>;
 
@@ -78,7 +80,8 @@ export function resolverAt(ports: Ports): Resolver {
 
 /** Calls the Consul API of a node. Only a read may find nothing. */
 export async function callConsul(ports: Ports, method: string, path: string, body?: unknown): Promise<string> {
-  const reply = await fetch(`http://127.0.0.1:${ports.consul}/v1/${path}`, { method, body: JSON.stringify(body) });
+  const options = { method, body: JSON.stringify(body), signal: AbortSignal.timeout(CALL_MS_MAX) };
+  const reply = await fetch(`http://127.0.0.1:${ports.consul}/v1/${path}`, options);
   const text = await reply.text();
   if (reply.ok || (method === "GET" && reply.status === 404)) return text;
   throw new Error(`${reply.status} ${text}`);

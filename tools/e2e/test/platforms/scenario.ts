@@ -186,7 +186,8 @@ async function runUp(): Promise<void> {
   await dister(UP, "kv", "put", "greeting", "hello");
   assert((await fetch(`${urlOf(UP)}/ui/`, {})).ok);
   process.kill(Number(/(?:kill -9|taskkill \/F \/PID) (\d+)/.exec(up.output)![1]), "SIGKILL");
-  await waitFor(() => up.output.split("node started").length > SERVERS.length + 1);
+  // `up` shows this event only for a restart.
+  await waitFor(() => up.output.includes("node started"));
   for (const node of SERVERS) assert.equal(await dister(UP + node, "kv", "get", "greeting"), "hello");
   await kill(UP);
   for (const node of SERVERS) await waitFor(async () => !(await isOpen(portOf(UP + node))));

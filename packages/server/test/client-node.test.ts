@@ -367,10 +367,9 @@ describe("a client node whose cluster was restored", () => {
 
 describe("a client node that meets two clusters of its group", () => {
   it("serves neither of them and reports both", async () => {
-    await cluster.start(1, { minNode: 1 });
-    await cluster.start(2, { minNode: 1 });
-    await until(() => [...cluster.nodes.values()].every(({ node }) => node.notReady === undefined));
-    const client = await cluster.startClient(9, { peers: [1, 2], holdMs: 300 });
+    const servers = [await cluster.start(1, { minNode: 1 }), await cluster.start(2, { minNode: 1 })];
+    await ready(...servers);
+    const client = await cluster.startClient(9, { peers: [1, 2], connectedTo: servers, holdMs: 300 });
     await until(() => (client.node.notReady ?? "").includes("found 2 clusters of this group"));
     expect((await request(client, "POST", "/api/v1/keys", { a: "1" })).body.code).toBe("DISTER_ERR_NO_SERVER");
   });

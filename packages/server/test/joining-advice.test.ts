@@ -83,11 +83,12 @@ it("a server that a peer refuses joins once it has the same Group", async () => 
 });
 
 it("a server that finds two clusters joins the one that is kept", { tags: "slow" }, async () => {
-  await withData();
+  const [first] = await withData();
   const second = await cluster.start(4, { minNode: 1 });
   await ready(second);
-  const client = await cluster.startClient(9, { peers: [1, 4] });
-  const server = await cluster.start(5, { peers: [1, 4] });
+  const findsBoth = { peers: [1, 4], connectedTo: [first, second] };
+  const client = await cluster.startClient(9, findsBoth);
+  const server = await cluster.start(5, findsBoth);
   for (const node of [client, server]) await says(node, "found 2 clusters of this group");
   await expectData(await reset(second, { peers }));
   for (const node of [client, server]) await expectData(node);
@@ -177,7 +178,7 @@ it("a new client node that finds two clusters is a problem in both, until one of
 }, async () => {
   const servers = [await cluster.start(1, { minNode: 1 }), await cluster.start(2, { minNode: 1 })] as const;
   for (const server of servers) await ready(server);
-  const client = await cluster.startClient(9, { peers: [1, 2] });
+  const client = await cluster.startClient(9, { peers: [1, 2], connectedTo: servers });
   for (const server of servers) await expect.poll(() => problemsAt(server)).toMatchObject([{ type: "agent" }]);
   await servers[1].stop();
   await ready(client);

@@ -170,6 +170,8 @@ export class MemoryCluster {
     options: {
       minNode?: number;
       peers?: readonly number[];
+      /** See {@link connectBeforeStart}. */
+      connectedTo?: readonly TestNode[];
       /** Default: `node` and its number. */
       name?: string;
       role?: Role;
@@ -230,6 +232,7 @@ export class MemoryCluster {
       },
       nodeOptions,
     );
+    await connectBeforeStart(node, peer, options.connectedTo);
     const url = await node.start();
     const end = async (): Promise<void> => {
       this.nodes.delete(number);
@@ -264,6 +267,8 @@ export class MemoryCluster {
     number: number,
     options: {
       peers: readonly number[];
+      /** See {@link connectBeforeStart}. */
+      connectedTo?: readonly TestNode[];
       name?: string;
       agent?: AgentOptions;
       group?: string;
@@ -311,6 +316,7 @@ export class MemoryCluster {
         holdMs: options.holdMs ?? 2_000,
       },
     );
+    await connectBeforeStart(node, peer, options.connectedTo);
     const client: TestClient = {
       id: self.id,
       node,
@@ -372,6 +378,19 @@ export class MemoryCluster {
     await Promise.all([...this.nodes.values()].map((node) => node.kill()));
     await Promise.all(this.#stores.map((store) => store.close()));
   }
+}
+
+/**
+ * Connects a new node to several servers before it starts, so that it finds them in the same instant. Otherwise, one of them can
+ * answer first, and the node chooses the cluster of that server.
+ */
+async function connectBeforeStart(
+  node: MemberNode | ClientNode,
+  peer: MemoryPeer,
+  servers: readonly TestNode[] = [],
+): Promise<void> {
+  for (const server of servers) node.observe(server.node.components.self.info());
+  await until(() => servers.every(({ id }) => peer.isUp(id)));
 }
 
 /** Waits until all nodes are ready. */

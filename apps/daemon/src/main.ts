@@ -20,6 +20,7 @@ import { VERSION } from "./version.ts";
 
 /** Time limit of a graceful stop, in milliseconds. After that, the process exits anyway. */
 const STOP_MS = 8_000;
+const SLOW_STOP = `the stop did not finish within ${STOP_MS / 1_000} s. No acknowledged write is lost. If this happens again, check whether the disk or the machine is overloaded.`;
 
 async function main(): Promise<void> {
   keepDebuggerClosed();
@@ -114,20 +115,18 @@ function gracefulStop(stopNode: () => Promise<void>, left: Promise<void>, log: O
   const stop = (reason: string): void => {
     // Ignore a signal while leaving. After `ExecStop=consul leave`, systemd sends SIGTERM too.
     if (stopping && hasLeft) return;
-    if (stopping) return process.exit(EXIT.failed);
+    if (stopping)
+      exitAfterFailedStop(`${reason} during the stop, so the node exits at once. No acknowledged write is lost.`);
     stopping = true;
     log.logger.info("stopping", { reason });
-    setTimeout(() => process.exit(EXIT.failed), STOP_MS).unref();
+    setTimeout(() => exitAfterFailedStop(SLOW_STOP), STOP_MS).unref();
     stopNode().then(
       async () => {
         log.logger.info("stopped", {});
         await log.flush();
         process.exit(EXIT.stopped);
       },
-      (error: unknown) => {
-        process.stderr.write(`disterd: ${(error as Error).message}\n`);
-        process.exit(EXIT.failed);
-      },
+      (error: unknown) => exitAfterFailedStop((error as Error).message),
     );
   };
   void left.then(() => {
@@ -138,6 +137,11 @@ function gracefulStop(stopNode: () => Promise<void>, left: Promise<void>, log: O
   if (process.channel !== undefined && process.channel !== null)
     process.on("disconnect", () => stop("parent process ended"));
   return stop;
+}
+
+function exitAfterFailedStop(message: string): never {
+  process.stderr.write(`disterd: ${message}\n`);
+  process.exit(EXIT.failed);
 }
 
 const argv = process.argv.slice(2);

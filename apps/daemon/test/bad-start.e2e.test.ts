@@ -239,6 +239,24 @@ describe("a running node", () => {
     expect(await daemon.signal("SIGTERM")).toMatchObject({ code: 0, signal: null });
   });
 
+  it.each([
+    ["hangs", false, "the stop did not finish within 8 s"],
+    ["is interrupted", true, "SIGTERM during the stop"],
+  ])("says why it exits if its stop %s, and keeps the acknowledged writes", async (_case, isRepeated, reason) => {
+    const hang =
+      "import { Server } from 'node:net'; process.on('SIGTERM', () => { Server.prototype.close = () => {} })";
+    const preload = `NODE_OPTIONS=--import=data:text/javascript,${encodeURIComponent(hang)}`;
+    const daemon = startWithin(["env", preload]);
+    const url = `http://127.0.0.1:${ports[2]}`;
+    await until(async () => (await api(url, "POST", "/api/v1/keys", { color: "blue" })).status === 200);
+    daemon.process.kill("SIGTERM");
+    await until(() => daemon.output.includes('"stopping"'));
+    if (isRepeated) daemon.process.kill("SIGTERM");
+    expect(await daemon.ended).toMatchObject({ code: 1, stderr: expect.stringContaining(reason) });
+    await started();
+    expect(await api(url, "GET", "/api/v1/values/color")).toMatchObject({ data: "blue" });
+  });
+
   it("prints its version and its help", async () => {
     const version = startDaemon(["--version"], directory);
     const help = startDaemon(["--help"], directory);

@@ -65,7 +65,7 @@ describe("a full disk", () => {
     for (const key of acknowledged) {
       expect(await api(url, "GET", `/api/v1/values/${key}`)).toMatchObject({ status: 200, data: value });
     }
-    expect(await again.signal("SIGTERM")).toMatchObject({ code: 0 });
+    expect((await again.signal("SIGTERM")).code, again.output).toBe(0);
   });
 
   it.skipIf(!mounted)("does not fail a checkpoint for the new database that a purge asks for", async () => {

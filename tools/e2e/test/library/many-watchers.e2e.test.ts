@@ -109,6 +109,22 @@ describe.each([
     },
   );
 
+  it.each([
+    "/api/v1/values/-?key=KEY",
+    "/api/v1/keys/-?key=KEY",
+    "/api/v1/keys?prefix=KEY",
+    "/api/v1/values/KEY?",
+    "/api/v1/keys/KEY?",
+  ])("a value is not encoded for each long poll of %s", async (path) => {
+    const key = `${++prefixCount}-polled`;
+    const poll = `${path.replace("KEY", key)}&from=${await put(key, "")}`;
+    const readers = Array.from({ length: WATCHERS }, async () => (await request({ url: url() }, "GET", poll)).body);
+    await untilOpen(url(), WATCHERS);
+    // A client node sends a request for the first, and then one for all others.
+    expect(await encodingsOf(key, readers)).toBeLessThanOrEqual(nodeCount === 1 ? 1 : 4);
+  });
+
+  // This test is the last, because it can take as long as a node keeps an idle connection. A request that reuses one may then be reset.
   it.each(sampleOf(Object.entries(SUBSCRIBERS), 1, nodeCount))(
     "other keys do not overtake a slow watcher by %s",
     async (_name, open) => {
@@ -139,19 +155,4 @@ describe.each([
       await events.return();
     },
   );
-
-  it.each([
-    "/api/v1/values/-?key=KEY",
-    "/api/v1/keys/-?key=KEY",
-    "/api/v1/keys?prefix=KEY",
-    "/api/v1/values/KEY?",
-    "/api/v1/keys/KEY?",
-  ])("a value is not encoded for each long poll of %s", async (path) => {
-    const key = `${++prefixCount}-polled`;
-    const poll = `${path.replace("KEY", key)}&from=${await put(key, "")}`;
-    const readers = Array.from({ length: WATCHERS }, async () => (await request({ url: url() }, "GET", poll)).body);
-    await untilOpen(url(), WATCHERS);
-    // A client node sends a request for the first, and then one for all others.
-    expect(await encodingsOf(key, readers)).toBeLessThanOrEqual(nodeCount === 1 ? 1 : 4);
-  });
 });

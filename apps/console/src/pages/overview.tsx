@@ -18,6 +18,15 @@ import { RolloutLines } from "./rollout.tsx";
 const PROBLEMS_MAX = 12;
 const EVENTS_MAX = 20;
 
+/** Says which problems the rights of the caller hide. Without these rights, an empty list does not mean that all is well. */
+function unseenText(): string | undefined {
+  if (denied("observe")) {
+    return "Problems of servers and machines are not shown. To see them, sign in with a token that has `observe`.";
+  }
+  if (denied("service:read", "")) return "Problems of the services that you cannot read may be missing.";
+  return undefined;
+}
+
 export function OverviewPage({ applications, problems, rollouts, services, status }: Cluster) {
   const events = useEvents(serviceTargets(services.data));
   const timeline = clusterTimeline(events, rollouts, status.data?.leaders ?? []).slice(0, EVENTS_MAX);
@@ -29,7 +38,7 @@ export function OverviewPage({ applications, problems, rollouts, services, statu
     leader && `leader ${leader.name}`,
     services.data && countText(services.data.length, "service"),
   ];
-  const isLimited = denied("observe") || denied("service:read", "");
+  const unseen = unseenText();
   const isComplete = services.data && (status.data || denied("observe"));
   const found = {
     data: isComplete || problems.length > 0 ? problems : undefined,
@@ -38,7 +47,7 @@ export function OverviewPage({ applications, problems, rollouts, services, statu
   return (
     <Page title="Overview" note={summary.filter(Boolean).join(" · ")}>
       <Applications applications={applications} />
-      <Card title="Needs attention" note={isLimited && "within the rights of your token"}>
+      <Card title="Needs attention">
         <Loaded from={found}>
           {() => (
             <ul class="problems">
@@ -60,7 +69,12 @@ export function OverviewPage({ applications, problems, rollouts, services, statu
                   <a href={hrefOf("services")}>{countText(problems.length - PROBLEMS_MAX, "more problem")}</a>
                 </li>
               )}
-              {problems.length === 0 && (
+              {unseen !== undefined && (
+                <li class="empty">
+                  <Message text={unseen} />
+                </li>
+              )}
+              {unseen === undefined && problems.length === 0 && (
                 <li class="empty">
                   <Badge state="passing" text="No problems" />
                 </li>

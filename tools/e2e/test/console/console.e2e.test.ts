@@ -182,6 +182,17 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     expect(await page.evaluate("sessionStorage.length")).toBe(0);
   });
 
+  test.each([
+    [["service:read nothing"], "Problems of servers and machines are not shown"],
+    [["service:read nothing", "observe"], "Problems of the services that you cannot read may be missing"],
+  ])("does not tell a token with %j that all is well", async (rules, text) => {
+    const { id, secret } = await shop.client.tokens.create({ name: "narrow", rules });
+    onTestFinished(async () => void (await shop.client.tokens.revoke([id])));
+    await open(shop.url(0), "#/", secret);
+    await see(text);
+    await gone("No problems");
+  });
+
   test("shows a limited token its prefixes without a refused call, until it is revoked", async () => {
     const { id, secret } = await shop.client.tokens.create({
       name: "team",

@@ -1,3 +1,4 @@
+import { isDisterError } from "@dister/types/internal";
 import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { caller, health, refreshSession, tokenPrompt, watchErrorCount } from "./live/session.ts";
@@ -22,6 +23,12 @@ function Session() {
     <main class="centered stack">
       <h1>Connecting…</h1>
       <Notice text={error?.message} />
+      {isDisterError(error, "DISTER_ERR_FORBIDDEN") && error.details["needsTls"] === true && (
+        <p>
+          To open the console from your own computer, run <code>dister console --ssh root@{location.hostname}</code>{" "}
+          there.
+        </p>
+      )}
     </main>
   );
 }

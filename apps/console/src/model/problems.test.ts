@@ -70,7 +70,11 @@ test("a dead machine and its absent process are one problem, and other problems 
     advice: "",
   }));
   expect(grouped({ "shop:mailer": [failing({ state: "absent" }), passing()] }, [AWAY, ...ofShop], [VM])).toMatchObject([
-    { severity: "warning", advice: "vm7 is away. Start it. Served by other instances: shop:mailer" },
+    {
+      severity: "warning",
+      title: "vm7 (10.0.0.7) does not answer, and has 1 failing instance",
+      advice: "vm7 is away. Start it. Served by other instances: shop:mailer",
+    },
     { title: "crashLoop" },
   ]);
 });

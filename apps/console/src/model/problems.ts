@@ -77,11 +77,12 @@ function hostProblem(host: Host, faults: readonly NodeProblem[]): Problem {
   const down = affected.filter(isDown);
   const needsOperator = faults.length > 0 || failing.some(({ instance }) => instance.state === "absent");
   const effect = down.length > 0 ? `Down: ${namesText(down)}` : `Served by other instances: ${namesText(affected)}`;
+  const isSilent = faults.some(({ type }) => type === "memberDown" || type === "machineAway");
   return {
     type: "host",
     address: host.address,
     severity: down.length > 0 ? "critical" : needsOperator ? "warning" : "info",
-    title: `${hostTitle(host)} has ${countText(failing.length, "failing instance")}`,
+    title: `${hostTitle(host)} ${isSilent ? "does not answer, and has" : "has"} ${countText(failing.length, "failing instance")}`,
     advice: [...faults.map(({ title, advice }) => `${title}. ${advice}`), effect].join(" "),
   };
 }

@@ -85,5 +85,5 @@ export function InstanceCard({ service, instance, results, status, events }: Ins
 
 function inUseText({ inUse, lastResort, weight }: Instance): string {
   if (weight === 0) return "no, because its weight is 0";
-  return inUse ? "yes" : lastResort ? "as a last resort" : "no";
+  return inUse ? "yes" : lastResort ? "no, unless no instance passes" : "no";
 }

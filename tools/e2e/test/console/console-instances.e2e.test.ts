@@ -61,7 +61,7 @@ describe.runIf(hasBrowser)("the console", () => {
     await cluster.kill(node);
     await page.locator(".problems code", { hasText: "dister node rm vm9" }).waitFor();
     expect(await page.locator(".problems li").allTextContents()).toEqual([expect.not.stringContaining("`")]);
-    await follow("vm9 (127.0.0.9) has 2 failing instances");
+    await follow("vm9 (127.0.0.9) does not answer, and has 2 failing instances");
     await page.locator(".notice code", { hasText: "dister node rm vm9" }).waitFor();
     await expect.poll(() => rows("the agent of its machine does not answer").count()).toBe(2);
     await expectAccessible();

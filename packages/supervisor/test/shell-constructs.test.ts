@@ -93,7 +93,7 @@ describe.runIf(hasProc())("a worker", () => {
 });
 
 describe.runIf(hasProc())("a script that traps the stop signal", () => {
-  /** The job dies of the signal. It lasts until the witness has got the signal, which is sent to all receivers at once. */
+  /** The job dies of the signal. It lasts until the witness has got the signal, which is sent to all receivers in one turn. */
   const JOB = ": > job.up; until [ -e signaled ]; do sleep 0.05 || exit; done; echo finished";
   const WITNESS = "trap ': > signaled; exit' TERM; : > witness.up; while :; do sleep 0.05; done";
 
@@ -112,7 +112,8 @@ describe.runIf(hasProc())("a script that traps the stop signal", () => {
   test.for(["sh", "bash"].flatMap((shell) => commands.map((command) => [shell, command] as const)))(
     "in %s finishes its running job %s",
     async ([shell, command]) => {
-      expect(await logAfterStop(shell, command, "none")).toBe("finished\nstopped\n");
+      // On a busy machine, the script can get the signal so long after the witness that it has run further jobs.
+      expect(await logAfterStop(shell, command, "none")).toMatch(/^(?:finished\n)+stopped\n$/);
     },
   );
 

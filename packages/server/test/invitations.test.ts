@@ -15,10 +15,11 @@ const secrets = { Secret: ["of servers"], ClientSecret: ["of client nodes"] };
 const key = publicKeyOf(createKey());
 
 let aheadMs = 0;
-const clock = Object.assign(new SteadyClock(), { wallMs: () => Date.now() + aheadMs });
+const steady = new SteadyClock();
+const clock = Object.assign(new SteadyClock(), { wallMs: () => steady.wallMs() + aheadMs });
 const { cluster, nodes, root, asRoot } = await securedCluster({ secrets, clock });
 afterAll(() => cluster.close());
-const authority = await firstAuthority({ group: "test", secrets: secrets.Secret, wallMs: Date.now() });
+const authority = await firstAuthority({ group: "test", secrets: secrets.Secret, wallMs: clock.wallMs() });
 await nodes[0]!.node.write({ type: "authoritySet", authority });
 await asRoot("PUT", "/api/v1/roles/node", { rules: ["service:read"] });
 

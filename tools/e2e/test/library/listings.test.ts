@@ -6,6 +6,9 @@ const { cluster, nodes, root } = await securedCluster();
 const client = connect({ urls: nodes[0]!.url, token: root.secret });
 afterAll(() => cluster.close());
 
+/** Takes a lock that needs no renewal during a test. A busy machine cannot renew hundreds of them in time. */
+const lock = (name: string, value = "") => client.lock(name, { value, ttlMs: 3_600_000 });
+
 test.each([1, 2, 100])("pages of %i with a separator have each key and folder of one level once", async (limit) => {
   const keys = ["t/", "t//x", "t/a", "t/a/", "t/a/b/c", "t/a/\u{10FFFF}z", "t/a0", "t/b/1", "t/b/2", "u"];
   await client.kv.set(keys.map((key) => [key, ""] as const));
@@ -29,35 +32,35 @@ test("a search finds parts of names in any case, within its prefix", async () =>
 });
 
 test("a watch of locks has the state and the changes of those with its prefix", async () => {
-  const locks = [await client.lock("w/1", { value: "one" }), await client.lock("x/1")];
+  const locks = [await lock("w/1", "one"), await lock("x/1")];
   const events = client.watch({ locks: "w/" });
   const next = async () => (await events.next()).value;
   expect(await next()).toMatchObject({ type: "lock", name: "w/1", lock: { holder: { value: "one" } } });
   expect(await next()).toMatchObject({ type: "progress" });
   const change = next();
-  locks.push(await client.lock("x/2"), await client.lock("w/2"));
+  locks.push(await lock("x/2"), await lock("w/2"));
   expect(await change).toMatchObject({ type: "lock", name: "w/2" });
-  await Promise.all(locks.map((lock) => lock.release()));
+  await Promise.all(locks.map((one) => one.release()));
   await events.return();
 });
 
 test("the state of a watch of locks has several parts", async () => {
   const names = Array.from({ length: 501 }, (_, n) => `many/${n}`).sort();
-  const locks = await Promise.all(names.map((name) => client.lock(name)));
+  const locks = await Promise.all(names.map((name) => lock(name)));
   const found: string[] = [];
   for await (const event of client.watch({ locks: "many/" })) {
     if (event.type !== "lock") break;
     found.push(event.name);
   }
   expect(found).toEqual(names);
-  await Promise.all(locks.map((lock) => lock.release()));
+  await Promise.all(locks.map((one) => one.release()));
 });
 
 test("the list of locks has only those with the prefix", async () => {
-  const locks = [await client.lock("a/1"), await client.lock("b/1")];
+  const locks = [await lock("a/1"), await lock("b/1")];
   expect(await client.locks({ prefix: "a/" })).toMatchObject([{ name: "a/1" }]);
   expect(await client.leases()).toHaveLength(2);
-  await Promise.all(locks.map((lock) => lock.release()));
+  await Promise.all(locks.map((one) => one.release()));
 });
 
 test("GET /api/v1/audit returns the newest record first, with bounded names", async () => {

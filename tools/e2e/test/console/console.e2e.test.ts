@@ -185,7 +185,7 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
   test.each([
     [["service:read nothing"], "Problems of servers and machines are not shown"],
     [["service:read nothing", "observe"], "Problems of the services that you cannot read may be missing"],
-  ])("does not tell a token with %j that all is well", async (rules, text) => {
+  ] as const)("does not tell a token with %j that all is well", async (rules, text) => {
     const { id, secret } = await shop.client.tokens.create({ name: "narrow", rules });
     onTestFinished(async () => void (await shop.client.tokens.revoke([id])));
     await open(shop.url(0), "#/", secret);

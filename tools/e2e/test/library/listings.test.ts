@@ -9,6 +9,14 @@ afterAll(() => cluster.close());
 /** Takes a lock that needs no renewal during a test. A busy machine cannot renew hundreds of them in time. */
 const lock = (name: string, value = "") => client.lock(name, { value, ttlMs: 3_600_000 });
 
+/** On a busy machine, hundreds of calls at once would time out, and their retries would make it worse. */
+async function inBatches<T, R>(items: readonly T[], call: (item: T) => Promise<R>): Promise<R[]> {
+  const results: R[] = [];
+  for (let at = 0; at < items.length; at += 10)
+    results.push(...(await Promise.all(items.slice(at, at + 10).map(call))));
+  return results;
+}
+
 test.each([1, 2, 100])("pages of %i with a separator have each key and folder of one level once", async (limit) => {
   const keys = ["t/", "t//x", "t/a", "t/a/", "t/a/b/c", "t/a/\u{10FFFF}z", "t/a0", "t/b/1", "t/b/2", "u"];
   await client.kv.set(keys.map((key) => [key, ""] as const));
@@ -46,14 +54,14 @@ test("a watch of locks has the state and the changes of those with its prefix", 
 
 test("the state of a watch of locks has several parts", async () => {
   const names = Array.from({ length: 501 }, (_, n) => `many/${n}`).sort();
-  const locks = await Promise.all(names.map((name) => lock(name)));
+  const locks = await inBatches(names, (name) => lock(name));
   const found: string[] = [];
   for await (const event of client.watch({ locks: "many/" })) {
     if (event.type !== "lock") break;
     found.push(event.name);
   }
   expect(found).toEqual(names);
-  await Promise.all(locks.map((one) => one.release()));
+  await inBatches(locks, (one) => one.release());
 });
 
 test("the list of locks has only those with the prefix", async () => {

@@ -1,7 +1,7 @@
 // Each test causes a message about bootstrapping or joining, does what the message says, and sees the node serve the data.
 import { until } from "@dister/testing/internal";
 import type { MemberStatus } from "@dister/types/internal";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { IdentityFile } from "../src/index.ts";
 import { MemoryCluster, ready, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 
@@ -237,9 +237,21 @@ it.each(["is restored", "is given up"])(
     }
     for (const node of empty) await says(node, "cannot join cluster");
     await survivor.stop();
-    for (const node of empty) await says(node, "no longer answers");
+    for (const node of empty) await says(node, "but is not connected");
     if (fate === "is restored") return ready(await cluster.restoreEmpty(survivor), ...empty);
     for (const node of empty) await node.stop();
     await ready(await cluster.start(2, { peers, minNode: 2 }), await cluster.start(3, { peers, minNode: 2 }));
   },
 );
+
+it("an empty server with a MinNode of 1 waits for a cluster that has answered only its hello", async () => {
+  const first = await cluster.start(1, { minNode: 1 });
+  await ready(first);
+  await request(first, "POST", "/api/v1/keys", { color: "blue" });
+  vi.spyOn(first.node, "observe").mockImplementationOnce(({ id }) => cluster.network.cut(first.id, id));
+  const second = await cluster.start(2, { peers: [1], minNode: 1 });
+  await expect.poll(() => second.node.notReady ?? "ready").toMatch(/^ready$|but is not connected/);
+  expect(second.node.components.self.cluster).toBe("");
+  cluster.network.healAll();
+  await expectData(second);
+});

@@ -66,7 +66,7 @@ export function possibleCluster(facts: BootstrapFacts): string | undefined {
     return "no server of its cluster has answered yet: check that the servers in Peers are running and reachable";
   }
   if (metCluster !== undefined) {
-    return `cluster ${metCluster} no longer answers: start, recover, or restore one of its servers. To give it up for a new cluster, restart this node`;
+    return `cluster ${metCluster} has answered, but is not connected: start, recover, or restore one of its servers, and check that its Ports.repl is reachable. To give it up for a new cluster, restart this node`;
   }
   if (minNode !== undefined) return undefined;
   const forNewCluster = 'For a new cluster, set MinNode to the number of its servers, such as "MinNode": 3';

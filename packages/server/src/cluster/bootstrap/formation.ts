@@ -194,7 +194,7 @@ export class Formation {
   #facts(): BootstrapFacts {
     const searching = this.#searching();
     const formed = this.#directory.formed().map(({ info }) => info);
-    this.#metCluster ??= formed[0]?.cluster;
+    this.#metCluster ??= formed[0]?.cluster ?? this.#discovery.answeredCluster;
     const { refusal, silentPeers, onlyScans } = this.#discovery;
     return {
       self: this.#self.info(),

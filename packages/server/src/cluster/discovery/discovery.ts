@@ -1,9 +1,11 @@
 import {
   type Clock,
+  type ClusterId,
   type Logger,
   type Member,
   type NodeId,
   type NodeInfo,
+  ROLE,
   type Timer,
   untilTick,
 } from "@dister/types/internal";
@@ -53,6 +55,8 @@ export interface DiscoveryParts {
 export class Discovery {
   /** True if the node has `Scan`, but no `Peers`. */
   readonly onlyScans: boolean;
+  /** The cluster of the first member that has answered a hello. That cluster exists, even if no connection follows. */
+  answeredCluster: ClusterId | undefined;
   readonly #parts: DiscoveryParts;
   readonly #names: PeerNames;
   readonly #hellos: HelloRound;
@@ -136,6 +140,7 @@ export class Discovery {
   /** Introduces this node to the node at an address (a "hello"), and adds that node to the list of known nodes. */
   async hello(address: HelloAddress, options?: { timeoutMs: number }): Promise<NodeInfo> {
     const info = await this.#parts.peers.hello(address, options);
+    if (info.cluster !== "" && info.role !== ROLE.client) this.answeredCluster ??= info.cluster;
     this.#parts.directory.observeIndirectly(info);
     return info;
   }

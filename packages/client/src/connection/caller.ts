@@ -41,6 +41,8 @@ export interface WriteOptions extends CallOptions {
   /**
    * Id of the request, 1 to 128 visible ASCII characters; default: generated. To repeat a write of keys or
    * services with an unknown outcome, use its id: it is applied only once within about 15 minutes.
+   * Repeat it with the same arguments. Another write with an id of your own gets `DISTER_ERR_IDEMPOTENCY_KEY_REUSED`,
+   * but one with a generated id is dropped, and returns the result of the first.
    */
   readonly requestId?: string | undefined;
 }

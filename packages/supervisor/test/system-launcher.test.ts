@@ -156,7 +156,7 @@ describe("releases", () => {
     return { path, instance, directories, fetched: () => readFileSync(join(root, "log"), "utf8") };
   }
 
-  test("are fetched once for all instances, and are ready at once after a restart", async () => {
+  test.runIf(hasProc())("are fetched once for all instances, and are ready at once after a restart", async () => {
     const { instance, fetched } = machine();
     await Promise.all([instance("web").deploy("v1"), instance("worker").deploy("v1")]);
     expect([instance("web").fetch("v1"), fetched()]).toEqual([undefined, "v1\n"]);
@@ -194,19 +194,22 @@ describe("releases", () => {
     },
   );
 
-  test("get a directory for each fetch, while a process runs in one that has only the name", async () => {
-    const { instance, fetched, directories, path } = machine();
-    const { launcher, version, deploy, start } = instance("web");
-    await deploy("main");
-    const running = await start("main");
-    onTestFinished(() => running.stop());
-    for (const fetchId of ["A", "A", "B"]) await launcher.fetch({ ...version("main"), fetchId }, NEVER);
-    const last = { ...version("main"), fetchId: "B" };
-    await instance("worker").launcher.fetch(last, NEVER);
-    expect([directories(), fetched()]).toEqual([["main", "main-A", "main-B"], "main\n".repeat(3)]);
-    await launcher.linkRelease(last);
-    expect(realpathSync(path("current", "app"))).toBe(launcher.resolveDirectory(last));
-  });
+  test.runIf(hasProc())(
+    "get a directory for each fetch, while a process runs in one that has only the name",
+    async () => {
+      const { instance, fetched, directories, path } = machine();
+      const { launcher, version, deploy, start } = instance("web");
+      await deploy("main");
+      const running = await start("main");
+      onTestFinished(() => running.stop());
+      for (const fetchId of ["A", "A", "B"]) await launcher.fetch({ ...version("main"), fetchId }, NEVER);
+      const last = { ...version("main"), fetchId: "B" };
+      await instance("worker").launcher.fetch(last, NEVER);
+      expect([directories(), fetched()]).toEqual([["main", "main-A", "main-B"], "main\n".repeat(3)]);
+      await launcher.linkRelease(last);
+      expect(realpathSync(path("current", "app"))).toBe(launcher.resolveDirectory(last));
+    },
+  );
 
   test("that somebody else provides have only their name", () => {
     const { instance, path } = machine();
@@ -215,7 +218,7 @@ describe("releases", () => {
     expect(launcher.resolveDirectory({ ...version("v1"), fetchId: "A" })).toBe(realpathSync(path("v1", "app")));
   });
 
-  test("are fetched without COMMIT, if the commit is unknown", async () => {
+  test.runIf(hasProc())("are fetched without COMMIT, if the commit is unknown", async () => {
     expect(await machine().instance("web").fetch("v1", 'test -z "$COMMIT"')).toBeUndefined();
   });
 
@@ -254,19 +257,22 @@ describe("releases", () => {
     await eventually(() => expect(directories()).toEqual(["v1", "v4", "v5"]));
   });
 
-  test("that somebody else has made are never emptied or removed, even in the place of a fetched one", async () => {
-    const { instance, path } = machine();
-    const web = instance("web");
-    await web.deploy("v1");
-    removeTree(path("v1"));
-    for (const name of ["v0", "v1"]) {
-      mkdirSync(path(name));
-      writeFileSync(path(name, "mine"), "");
-    }
-    expect((await web.fetch("v0"))?.reason).toContain("exists, but dister did not fetch it");
-    await web.deploy("v2", "v3");
-    expect([readdirSync(path("v0")), readdirSync(path("v1"))]).toEqual([["mine"], ["mine"]]);
-  });
+  test.runIf(hasProc())(
+    "that somebody else has made are never emptied or removed, even in the place of a fetched one",
+    async () => {
+      const { instance, path } = machine();
+      const web = instance("web");
+      await web.deploy("v1");
+      removeTree(path("v1"));
+      for (const name of ["v0", "v1"]) {
+        mkdirSync(path(name));
+        writeFileSync(path(name, "mine"), "");
+      }
+      expect((await web.fetch("v0"))?.reason).toContain("exists, but dister did not fetch it");
+      await web.deploy("v2", "v3");
+      expect([readdirSync(path("v0")), readdirSync(path("v1"))]).toEqual([["mine"], ["mine"]]);
+    },
+  );
 
   test.each(["..", "a b", "/a", ".dister", "-rf"])("cannot have the name %s, also without a fetch", async (name) => {
     const failure = await machine().instance("web", { fetch: undefined }).fetch(name);

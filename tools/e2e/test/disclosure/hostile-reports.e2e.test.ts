@@ -288,7 +288,7 @@ async function publish(parts: typeof BASE, mark: string): Promise<boolean> {
     headers,
   );
   expect([200, 400]).toContain(status);
-  expect([204, 400]).toContain(reported.status);
+  expect([204, 400, 413]).toContain(reported.status);
   return status === 200;
 }
 

@@ -141,8 +141,8 @@ async function pressButtons(hash: string): Promise<string[]> {
     if (label === "Show values" || label === "Edit") continue;
     labels.push(label);
     await one.dispatchEvent("click");
-    // The dialog of a rollback opens only after a read.
-    if (label.startsWith("Roll back")) await page.locator("dialog").waitFor();
+    // These dialogs open only after a read.
+    if (label.startsWith("Roll back") || label === "Delete folder") await page.locator("dialog").waitFor();
     expectMarkers(`${hash}: ${label}`, await loadedPage());
     await page.keyboard.press("Escape");
     await page.locator("dialog").waitFor({ state: "detached" });

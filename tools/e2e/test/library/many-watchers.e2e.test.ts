@@ -79,13 +79,19 @@ async function takeUntil(events: Events, isLast: (event: WatchEvent) => boolean)
 /** Writes a large value, and returns how often the nodes have encoded it until all its readers have it. */
 async function encodingsOf(key: string, readers: readonly Promise<unknown>[]): Promise<number> {
   const value = "~".repeat(LARGE_CHARS);
-  const stringify = vi.spyOn(JSON, "stringify");
+  const encode = JSON.stringify;
+  let encodedChars = 0;
+  const stringify = vi.spyOn(JSON, "stringify").mockImplementation((...args) => {
+    const text = encode(...args);
+    // The store encodes recent changes for each checkpoint, which can be written at any time.
+    if (text?.includes("~~") && !new Error().stack!.includes("/packages/store/")) encodedChars += text.length;
+    return text;
+  });
   onTestFinished(() => stringify.mockRestore());
   await put(key, value);
   const received = await Promise.all(readers);
-  const texts = stringify.mock.results.map(({ value: text }) => String(text)).filter((text) => text.includes("~~"));
-  expect(received.filter((one) => JSON.stringify(one).includes(value))).toHaveLength(readers.length);
-  return Math.round(texts.join("").length / LARGE_CHARS);
+  expect(received.filter((one) => encode(one).includes(value))).toHaveLength(readers.length);
+  return Math.round(encodedChars / LARGE_CHARS);
 }
 
 describe.each([

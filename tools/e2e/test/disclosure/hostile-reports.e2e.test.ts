@@ -18,6 +18,7 @@ import {
 } from "@dister/deploy";
 import { deployKeys, instanceReportKey } from "@dister/model/deploys";
 import { reservePort, sampleOf } from "@dister/testing/internal";
+import { LIMITS } from "@dister/types/internal";
 import { afterAll, expect, test } from "vitest";
 import { run } from "../../../../apps/cli/src/index.ts";
 import { Capture } from "../../../../apps/cli/test/capture.ts";
@@ -288,7 +289,7 @@ async function publish(parts: typeof BASE, mark: string): Promise<boolean> {
     headers,
   );
   expect([200, 400]).toContain(status);
-  expect([204, 400, 413]).toContain(reported.status);
+  expect(output.length > LIMITS.httpSmallBodyBytesMax ? [413] : [204, 400]).toContain(reported.status);
   return status === 200;
 }
 

@@ -134,6 +134,51 @@ describe.runIf(hasProc())("a release that the user provides", () => {
   });
 });
 
+describe.runIf(hasProc())("a shared directory that would move", () => {
+  const releases = { fetch: "true", fetchTimeoutMs: 600_000, keepCount: 5, ...SHARED };
+  const version = (cwd: string, variables = {}) => specOf({ cwd, releases }, { RELEASE: "v1", AT: "a", ...variables });
+  const FIRST = version("$AT/$RELEASE");
+
+  /** A machine on which the first version has worked. Each deploy has a new launcher, as after a restart. */
+  async function shop(files: readonly string[] = ["order"]) {
+    const path = temporaryDirectory();
+    const launcherAt = (base = "") => launcherOf({ directory: path(base), sharedRecord: path("record") });
+    const deploy = async (spec: ProcessSpec, base = "") => {
+      const launcher = launcherAt(base);
+      const failure = await launcher.fetch(spec, NEVER);
+      // An instance does this for its saved version, whether or not that version can run now.
+      await launcher.keepRelease(spec);
+      return failure?.reason;
+    };
+    await deploy(FIRST);
+    for (const file of files) writeFileSync(path(`a/v1/var/data/${file}`), "");
+    return { path, deploy, launcherAt };
+  }
+
+  test.for([
+    ["cwd", version("a/new releases/$RELEASE"), "", "a/new releases/v1"],
+    ["the name around the release", version("a/shop-$RELEASE"), "", "a/shop-v1"],
+    ["a variable in cwd", version("$AT/$RELEASE", { AT: "b" }), "", "b/v1"],
+    ["the base directory", FIRST, "base", "base/a/v1"],
+  ] as const)("with %s is refused until the printed command has run", async ([, spec, base, release]) => {
+    const { path, deploy, launcherAt } = await shop();
+    await deploy(spec, base);
+    const reason = await deploy(spec, base);
+    expect(reason).toContain(`the shared data is in ${path("a/shared")}`);
+    await expect(launcherAt(base).start({ number: 1, spec, directory: "/" })).rejects.toThrow(reason);
+    expect(spawnSync("sh", ["-c", reason!.split("run: ")[1]!]).status).toBe(0);
+    expect([await deploy(spec, base), readdirSync(path(`${release}/var/data`))]).toEqual([undefined, ["order"]]);
+    expect([await deploy(FIRST), readdirSync(path("a/v1/var/data"))]).toEqual([undefined, ["order"]]);
+  });
+
+  test("is accepted while it has no data, and a rollback does not leave the later data behind", async () => {
+    const { path, deploy } = await shop([]);
+    expect(await deploy(version("b/$RELEASE"))).toBeUndefined();
+    writeFileSync(path("b/v1/var/data/.db"), "");
+    expect(await deploy(FIRST)).toContain(`move ${path("a/shared")} out of the way`);
+  });
+});
+
 describe.runIf(hasProc())("the hint on shared and writable", () => {
   const HINT = /^dister: .*shared.*writable/;
 

@@ -29,6 +29,7 @@ import { linkShared, makeReadOnly, withReadOnlyHint } from "./release-data.ts";
 import type { ReleaseDirectory } from "./release-directory.ts";
 import { type ReleaseLayout, releaseLayout, VARIABLE, workingPath } from "./release-layout.ts";
 import { Releases } from "./releases.ts";
+import { SharedPlace } from "./shared-place.ts";
 import { hintFinder } from "./start-hints.ts";
 import { waitForOrphans } from "./tree-stop.ts";
 
@@ -42,6 +43,11 @@ export interface LauncherOptions {
   readonly isConfined?: boolean | undefined;
   /** Distinguishes this launcher from others that share its releases. It must stay the same across restarts. */
   readonly owner: string;
+  /**
+   * A file in which the launcher remembers where the shared data lies. With it, a version cannot run if its shared directory lies
+   * elsewhere. It must stay the same across restarts.
+   */
+  readonly sharedRecord?: string;
   /**
    * A word that only this instance has on its machine, also across restarts. With it, an exclusive program waits for the processes
    * that a killed launcher has left behind.
@@ -88,6 +94,7 @@ export class SystemLauncher implements Launcher {
   readonly #trees = new Set<ProcessTree>();
   readonly #noted = new Set<string>();
   readonly #releases: Releases;
+  readonly #sharedPlace: SharedPlace | undefined;
   readonly #budget = new OutputBudget();
   readonly #fetchOutputs = new FetchOutputs();
   /** Resolves when the processes of an earlier launcher have ended. Undefined until an exclusive program starts. */
@@ -102,6 +109,7 @@ export class SystemLauncher implements Launcher {
     this.#options = options;
     this.#log = log;
     this.#releases = new Releases(options.owner, log);
+    this.#sharedPlace = options.sharedRecord === undefined ? undefined : new SharedPlace(options.sharedRecord);
   }
 
   /**
@@ -134,7 +142,7 @@ export class SystemLauncher implements Launcher {
 
   #provideRelease(spec: ProcessSpec, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
     try {
-      const layout = releaseLayout(spec, this.#options);
+      const layout = this.#layoutWithData(spec);
       if (layout === undefined) return this.#checkLink(spec);
       if (!this.#releases.takeIfReady(layout.release, spec)) return this.#fetch(layout, spec, signal);
       // Called for its error: if nobody has copied the release here, fail before an exclusive process is stopped for it.
@@ -143,6 +151,13 @@ export class SystemLauncher implements Launcher {
     } catch (error) {
       return Promise.resolve({ reason: (error as Error).message, output: [] });
     }
+  }
+
+  /** @throws as {@link releaseLayout}, and if the version would not find the shared data of this machine. */
+  #layoutWithData(spec: ProcessSpec): ReleaseLayout | undefined {
+    const layout = releaseLayout(spec, this.#options);
+    if (layout !== undefined) this.#sharedPlace?.check(layout.shared.path, spec);
+    return layout;
   }
 
   /** @throws Error if a rollback has no directory of its own here, and a link would lead it to the code that it is to undo. */
@@ -157,8 +172,10 @@ export class SystemLauncher implements Launcher {
 
   /** Records that a version works, so that its release stays on disk, and removes older releases. Rejects if it cannot write. */
   async keepRelease(spec: ProcessSpec): Promise<void> {
-    const directory = this.#usableLayout(spec)?.release;
-    if (directory !== undefined) await this.#releases.keepSaved(directory, spec);
+    const layout = this.#usableLayout(spec);
+    if (layout === undefined) return;
+    await this.#sharedPlace?.remember(layout.shared.path, spec);
+    await this.#releases.keepSaved(layout.release, spec);
   }
 
   /** Keeps a version's release on disk, however many follow, until another version is pinned. Rejects if it cannot write. */
@@ -190,7 +207,7 @@ export class SystemLauncher implements Launcher {
 
   async start(launch: Launch): Promise<RunningProcess> {
     const { spec } = launch;
-    const layout = releaseLayout(spec, this.#options);
+    const layout = this.#layoutWithData(spec);
     if (layout?.release.state === "partial")
       throw new Error(`${spec.variables[RELEASE_VARIABLE]} is not completely fetched`);
     if (spec.program.maxSurge === 0) await this.waitForOrphans(spec.program.stopTimeoutMs);

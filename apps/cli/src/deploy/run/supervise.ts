@@ -73,7 +73,8 @@ export async function supervise(given: RunRequest, { client, urls }: Connection,
   const options = launcherOptions(request, io);
   const key = instanceKey(request, urls);
   const sinksFor = journalSinks(serviceOfProcess(request.service, request.type), sinks, io.env);
-  const launcher = new SystemLauncher({ ...options, sinksFor, family: key }, log);
+  const stateFile = statePath(request.stateDir ?? stateDirectory(io.env), request);
+  const launcher = new SystemLauncher({ ...options, sinksFor, family: key, sharedRecord: `${stateFile}.shared` }, log);
   if (process.pid === 1) log(FIRST_PROCESS);
   const ending = new AbortController();
   // This timer keeps Node.js running while there is no process and no port. Neither the client nor a signal handler would.
@@ -84,7 +85,7 @@ export async function supervise(given: RunRequest, { client, urls }: Connection,
   using _watchdog = startWatchdog(io.env, log);
   using _claim = await claimInstance(request, key);
 
-  const keeper = openState(statePath(request.stateDir ?? stateDirectory(io.env), request), log);
+  const keeper = openState(stateFile, log);
   const { env } = options;
   const lasting = { client, keeper, launcher, env, startId: randomUUID(), signal: ending.signal, log };
   const current = keeper.localState.head?.current ?? NO_VERSION;

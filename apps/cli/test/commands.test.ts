@@ -28,7 +28,9 @@ const document = (): unknown => JSON.parse(io.out);
 
 describe("kv", () => {
   test("get, set, and del send one request each", async () => {
-    api.on("GET /api/v1/keys/a", { key: "a", value: "1" }).on("POST /api/v1/keys", { logId: 10_001, changed: 1 });
+    api
+      .on("GET /api/v1/keys/a", { key: "a", value: "1" })
+      .on("POST /api/v1/batch/set-keys", { logId: 10_001, changed: 1 });
     api.on("POST /api/v1/batch/delete-keys", { logId: 20_001, changed: 2 });
     expect(await dister("kv", "get", "a")).toBe(0);
     expect(await dister("kv", "set", "a", "")).toBe(0);
@@ -38,7 +40,7 @@ describe("kv", () => {
   });
 
   test("set accepts negative numbers, and any value after --", async () => {
-    api.on("POST /api/v1/keys", { logId: 10_001, changed: 1 });
+    api.on("POST /api/v1/batch/set-keys", { logId: 10_001, changed: 1 });
     expect(await dister("kv", "set", "t", "-5")).toBe(0);
     expect(await dister("kv", "set", "t", "--", "--json")).toBe(0);
     expect(io.out).toBe("ok\nok\n");
@@ -47,7 +49,7 @@ describe("kv", () => {
   });
 
   test("set reads a file or standard input without changes", async () => {
-    api.on("POST /api/v1/keys", { logId: 10_001, changed: 1 });
+    api.on("POST /api/v1/batch/set-keys", { logId: 10_001, changed: 1 });
     const file = join(directory, "value");
     writeFileSync(file, "\ufeffgrün\n");
     expect(await dister("kv", "set", "f", `@${file}`)).toBe(0);
@@ -59,7 +61,7 @@ describe("kv", () => {
   });
 
   test.each(["put", "set"])("%s reads @FILE, and stores a doubled @ as a single one", async (command) => {
-    api.on("POST /api/v1/keys", { logId: 10_001, changed: 1 });
+    api.on("POST /api/v1/batch/set-keys", { logId: 10_001, changed: 1 });
     const file = join(directory, "value");
     writeFileSync(file, "@content");
     for (const value of [[`@${file}`], ["--file", file], ["@@alice"], ["@@@"], ["a@@b"]]) {
@@ -93,7 +95,7 @@ describe("kv", () => {
   });
 
   test("a write has the request id of --request-id", async () => {
-    api.on("POST /api/v1/keys", { logId: 10_001, changed: 1 });
+    api.on("POST /api/v1/batch/set-keys", { logId: 10_001, changed: 1 });
     expect(await dister("kv", "set", "a", "1", "--request-id", "mine")).toBe(0);
     expect(api.requests[0]!.requestId).toBe("mine");
     expect(await dister("kv", "set", "a", "1", "--request-id", "not mine")).toBe(2);
@@ -242,7 +244,7 @@ describe("an unreachable node", () => {
 
 describe("a write of unknown outcome", () => {
   test("exits with 5 and prints the request id for a retry", async () => {
-    api.answers.set("POST /api/v1/keys", "hang up");
+    api.answers.set("POST /api/v1/batch/set-keys", "hang up");
     expect(await dister("kv", "set", "a", "1", "--request-id", "mine")).toBe(5);
     expect(io.err).toBe(
       "ERROR: request mine may or may not have been applied; it is safe to repeat it with the same request id\nTo find out, repeat the command with this id as --request-id.\n",
@@ -260,7 +262,7 @@ describe("a write of unknown outcome", () => {
   });
 
   test("is the result of an internal error, which only fails a read", async () => {
-    for (const call of ["POST /api/v1/keys", "GET /api/v1/keys"])
+    for (const call of ["POST /api/v1/batch/set-keys", "GET /api/v1/keys"])
       api.fail(call, 500, "DISTER_ERR_INTERNAL", "internal error");
     expect(await dister("addkv", "a", "1")).toBe(5);
     expect(await dister("kvs")).toBe(1);

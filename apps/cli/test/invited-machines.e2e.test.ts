@@ -99,7 +99,7 @@ test("a name in use is refused by invite and by join, and so is another name tha
     expect((await stranger.setUp("join", open, "--name", name)).err).toContain(`has the name ${name}`);
   }
   expect((await stranger.setUp("join", await site.invite(one, "db2"))).err).toContain("is for the name db2");
-  await asRoot("POST /api/v1/services", [
+  await asRoot("POST /api/v1/batch/set-services", [
     { name: "old", instances: [{ host: "db.invalid", checks: [], meta: { "consul.node": "db3" } }] },
   ]);
   for (const name of ["db2", "db3"]) {
@@ -120,18 +120,18 @@ test("the token of a node changes nothing of others, on any path, even if its ro
   const theirs = { name: "web", id: "web@web2" };
   const report = { check: "service:web:3", status: "critical" };
   const attacks: [route: string, body?: unknown][] = [
-    ["POST /api/v1/services?replace=true", web({})],
+    ["POST /api/v1/batch/set-services?replace=true", web({})],
     ["DELETE /api/v1/services/web"],
     ["DELETE /api/v1/services/consul.checks"],
-    ["POST /api/v1/services", web({ id: "web@web2" })],
-    ["POST /api/v1/services", web({ id: "web@future" })],
-    ["POST /api/v1/services", web({ id: "db.invalid" }, { name: "old" })],
-    ["POST /api/v1/services", web({ agent: other })],
-    ["POST /api/v1/services", web({ agent: undefined })],
-    ["POST /api/v1/services", web({ meta: { "consul.node": "web2" } })],
-    ["POST /api/v1/services", web({ lease })],
-    ["POST /api/v1/services", web({ id: "one" }, { name: "consul.checks" })],
-    ["POST /api/v1/services", web({}, { slowStartMs: 60_000 })],
+    ["POST /api/v1/batch/set-services", web({ id: "web@web2" })],
+    ["POST /api/v1/batch/set-services", web({ id: "web@future" })],
+    ["POST /api/v1/batch/set-services", web({ id: "db.invalid" }, { name: "old" })],
+    ["POST /api/v1/batch/set-services", web({ agent: other })],
+    ["POST /api/v1/batch/set-services", web({ agent: undefined })],
+    ["POST /api/v1/batch/set-services", web({ meta: { "consul.node": "web2" } })],
+    ["POST /api/v1/batch/set-services", web({ lease })],
+    ["POST /api/v1/batch/set-services", web({ id: "one" }, { name: "consul.checks" })],
+    ["POST /api/v1/batch/set-services", web({}, { slowStartMs: 60_000 })],
     ["POST /api/v1/batch/delete-instances", [theirs]],
     ["DELETE /api/v1/services/web/instances/web@web2"],
     ["PUT /api/v1/services/web/instances/web@web2", { host: "new.invalid", checks: [], agent: own }],
@@ -172,11 +172,11 @@ test("the token of a node changes nothing of others, on any path, even if its ro
     expect.soft(status, `${route} ${JSON.stringify(body)}: ${text}`).toBe(403);
   }
   const allowed: typeof attacks = [
-    ["POST /api/v1/services", web({})],
+    ["POST /api/v1/batch/set-services", web({})],
     ["PUT /api/v1/services/web/instances/new/mode", { mode: "draining" }],
     ["POST /api/v1/batch/delete-instances", [{ name: "web", id: "new" }]],
     ["POST /api/v1/services/web/instances/web@web1/report", { ...report, status: "passing" }],
-    ["POST /api/v1/services?replace=true", web({}, { name: "mine", slowStartMs: 60_000 })],
+    ["POST /api/v1/batch/set-services?replace=true", web({}, { name: "mine", slowStartMs: 60_000 })],
     ["DELETE /api/v1/services/mine"],
     ["PUT /v1/agent/service/register", { Name: "web", ID: "new" }],
     ["PUT /v1/agent/service/deregister/new"],

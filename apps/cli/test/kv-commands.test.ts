@@ -13,7 +13,9 @@ let directory: string;
 
 beforeEach(async () => {
   api = await FakeApi.start();
-  api.on("POST /api/v1/keys", { logId: 1, changed: 1 }).on("POST /api/v1/batch/delete-keys", { logId: 1, changed: 1 });
+  api
+    .on("POST /api/v1/batch/set-keys", { logId: 1, changed: 1 })
+    .on("POST /api/v1/batch/delete-keys", { logId: 1, changed: 1 });
   api.on("POST /api/v1/transactions", { succeeded: true, logId: 2, changed: 2, results: [] });
   io = new Capture({ DISTER_URL: api.url });
   directory = mkdtempSync(join(tmpdir(), "dister-kv-"));
@@ -34,8 +36,8 @@ describe("kv put", () => {
     expect(await dister("kv", "put", "a", "1", "--ttl", "5s", "--if-version", "0", "--fence", "l:7")).toBe(0);
     expect(await dister("kv", "put", "a", "@@home", "--if-absent")).toBe(0);
     expect(sent()).toEqual([
-      ["POST", "/api/v1/keys?ifVersion=0&fence=l%3A7&ttlMs=5000", { a: "1" }],
-      ["POST", "/api/v1/keys?ifAbsent=true", { a: "@home" }],
+      ["POST", "/api/v1/batch/set-keys?ifVersion=0&fence=l%3A7&ttlMs=5000", { a: "1" }],
+      ["POST", "/api/v1/batch/set-keys?ifAbsent=true", { a: "@home" }],
     ]);
   });
 
@@ -48,14 +50,14 @@ describe("kv put", () => {
     io.stdin = input("grün\n");
     expect(await dister("kv", "put", "a", "-")).toBe(0);
     expect(sent()).toEqual([
-      ["POST", "/api/v1/keys?encoding=base64", { a: "/wAK" }],
-      ["POST", "/api/v1/keys?encoding=base64", { a: "YQBi" }],
-      ["POST", "/api/v1/keys", { a: "grün\n" }],
+      ["POST", "/api/v1/batch/set-keys?encoding=base64", { a: "/wAK" }],
+      ["POST", "/api/v1/batch/set-keys?encoding=base64", { a: "YQBi" }],
+      ["POST", "/api/v1/batch/set-keys", { a: "grün\n" }],
     ]);
   });
 
   test("exits with 8 if a condition is false", async () => {
-    api.fail("POST /api/v1/keys", 409, "DISTER_ERR_CONFLICT", "condition not met: key 'a' exists");
+    api.fail("POST /api/v1/batch/set-keys", 409, "DISTER_ERR_CONFLICT", "condition not met: key 'a' exists");
     expect(await dister("kv", "put", "a", "1", "--if-absent")).toBe(8);
     expect(io.err).toBe("ERROR: condition not met: key 'a' exists\n");
   });
@@ -259,7 +261,7 @@ describe("earlier values", () => {
     expect(await dister("kv", "rollback", "a", "5")).toBe(0);
     expect(sent().at(-1)).toEqual([
       "POST",
-      "/api/v1/keys?ifModifyIndex=9&message=rollback%20to%20index%205",
+      "/api/v1/batch/set-keys?ifModifyIndex=9&message=rollback%20to%20index%205",
       { a: "one\n" },
     ]);
   });
@@ -267,7 +269,7 @@ describe("earlier values", () => {
   test("of a deleted key are written only if it is still missing", async () => {
     api.on("GET /api/v1/history/a", { current: null, versions });
     expect(await dister("kv", "rollback", "a", "-m", "why")).toBe(0);
-    expect(sent().at(-1)).toEqual(["POST", "/api/v1/keys?ifAbsent=true&message=why", { a: "one\ntwo\n" }]);
+    expect(sent().at(-1)).toEqual(["POST", "/api/v1/batch/set-keys?ifAbsent=true&message=why", { a: "one\ntwo\n" }]);
     expect(await dister("kv", "rollback", "a", "6")).toBe(2);
     expect(io.err).toContain('has no earlier value with the index 6. List the indexes with "dister kv history"');
   });

@@ -149,7 +149,7 @@ describe("getkv, addkv and delkv", () => {
 
   test("addkv sets one pair, and delkv deletes a list of keys", async () => {
     api
-      .on("POST /api/v1/keys", { logId: 10_001, changed: 1 })
+      .on("POST /api/v1/batch/set-keys", { logId: 10_001, changed: 1 })
       .on("POST /api/v1/batch/delete-keys", { logId: 20_001, changed: 2 });
     expect(await dister("addkv", "name", "john, smith")).toBe(0);
     expect(await dister("delkv", "name1,name2")).toBe(0);
@@ -160,7 +160,7 @@ describe("getkv, addkv and delkv", () => {
   test.each(["-h", "--help", "--version", "--json", "--api", "-x", "-Xmx1g", "--"])(
     "addkv stores the value %s",
     async (value) => {
-      api.on("POST /api/v1/keys", { logId: 10_001, changed: 1 });
+      api.on("POST /api/v1/batch/set-keys", { logId: 10_001, changed: 1 });
       expect(await dister("addkv", "name", value)).toBe(0);
       expect(await dister("addkv", "name", "--", value)).toBe(0);
       expect(await dister("addkv", "--", "name", value)).toBe(0);
@@ -169,7 +169,7 @@ describe("getkv, addkv and delkv", () => {
   );
 
   test("addkv takes global options before its key and after its value", async () => {
-    api.on("POST /api/v1/keys", { logId: 10_001, changed: 1 });
+    api.on("POST /api/v1/batch/set-keys", { logId: 10_001, changed: 1 });
     expect(await dister("--request-id", "addkv", "addkv", "--timeout", "5s", "name", "-h", "--json")).toBe(0);
     expect([api.requests[0]?.body, JSON.parse(io.out).data.changed]).toEqual([{ name: "-h" }, 1]);
   });
@@ -318,7 +318,7 @@ describe("addservice and delservice", () => {
     const file = join(directory, "service.json");
     const service = { name: "db", type: "tcp", node: [{ host: "127.0.0.1", port: 3306 }] };
     await writeFile(file, `\uFEFF${JSON.stringify(service)}`);
-    api.on("POST /api/v1/services?replace=true", { logId: 10_001, changed: 1 });
+    api.on("POST /api/v1/batch/set-services?replace=true", { logId: 10_001, changed: 1 });
     expect(await dister("addservice", file)).toBe(0);
     expect(io.out).toBe("ok\n");
     expect(api.requests[0]!.body).toEqual([{ name: "db", type: "tcp", instances: service.node }]);

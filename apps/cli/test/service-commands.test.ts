@@ -234,13 +234,13 @@ describe("service add, rm, and drain", () => {
     const service = { name: "web", type: "tcp", instances: [{ id: "a", host: "h", port: 1 }] };
     await writeFile(file, JSON.stringify(service));
     api
-      .on("POST /api/v1/services?replace=true", { logId: 1, changed: 1 })
-      .on("POST /api/v1/services", { logId: 2, changed: 1 });
+      .on("POST /api/v1/batch/set-services?replace=true", { logId: 1, changed: 1 })
+      .on("POST /api/v1/batch/set-services", { logId: 2, changed: 1 });
     expect(await dister("service", "add", file)).toBe(0);
     expect(await dister("service", "add", file, "--replace")).toBe(0);
     expect(api.requests.map(({ url, body }) => [url, body])).toEqual([
-      ["/api/v1/services", [service]],
-      ["/api/v1/services?replace=true", [service]],
+      ["/api/v1/batch/set-services", [service]],
+      ["/api/v1/batch/set-services?replace=true", [service]],
     ]);
     expect(await dister("service", "add", "--replace")).toBe(2);
     expect(await dister("service", "add", `${file}.not`)).toBe(1);

@@ -19,7 +19,9 @@ describe("nodes whose Ip differs from their configured peer address", () => {
     // Longer than the interval between two requests to a configured address.
     const end = performance.now() + 5_000;
     for (let i = 0; performance.now() < end; i++) {
-      expect(await api(cluster.url(i % 3), "POST", "/api/v1/keys", { [`k${i}`]: "v" })).toMatchObject({ status: 200 });
+      expect(await api(cluster.url(i % 3), "POST", "/api/v1/batch/set-keys", { [`k${i}`]: "v" })).toMatchObject({
+        status: 200,
+      });
     }
     expect(await term()).toBe(before);
     const moved = cluster.slots.filter(({ daemon }) => daemon!.output.includes("connection to the leader closed"));

@@ -11,8 +11,8 @@ afterEach(() => cluster.close());
 /** Starts servers with a key and a password, and returns the flag that names their backup. */
 async function bootstrap(count: number): Promise<string> {
   cluster = await DaemonCluster.start(count, [], {}, { Secret: "a secret" });
-  await api(cluster.url(0), "POST", "/api/v1/keys", { key: "precious" });
-  await api(cluster.url(0), "POST", "/api/v1/services?replace=true", [
+  await api(cluster.url(0), "POST", "/api/v1/batch/set-keys", { key: "precious" });
+  await api(cluster.url(0), "POST", "/api/v1/batch/set-services?replace=true", [
     { name: "cache", type: "redis", instances: [{ host: "127.0.0.1", port: 1, pass: "hunter2" }] },
   ]);
   for (const i of cluster.running) await expectData(i);
@@ -77,7 +77,7 @@ test("an interrupted restore or recovery is completed by the command that the no
 test("a survivor with a damaged log is recovered with --accept-damage", async () => {
   await bootstrap(2);
   for (const key of ["victim", "later", "last"])
-    await api(cluster.url(0), "POST", "/api/v1/keys", { [key]: key.repeat(1_000) });
+    await api(cluster.url(0), "POST", "/api/v1/batch/set-keys", { [key]: key.repeat(1_000) });
   await stopAll();
   const log = join(cluster.dataDirectory(0), "log");
   const file = join(log, readdirSync(log).find((name) => name.endsWith(".dlog"))!);

@@ -41,7 +41,7 @@ async function start(options: CreateNodeOptions = {}, Name = "one"): Promise<Run
 async function startWithData(options: CreateNodeOptions = {}): Promise<RunningNode> {
   rmSync(file("data"), { recursive: true, force: true });
   const running = await start(options);
-  await api(running.url, "POST", "/api/v1/keys", { key: "precious" });
+  await api(running.url, "POST", "/api/v1/batch/set-keys", { key: "precious" });
   return running;
 }
 
@@ -132,7 +132,8 @@ test.each(["one", "two"])(
 
 test("a full state takes writes again with a higher State.bytesMax", { tags: "slow" }, async () => {
   const full = await startWithData({ State: { bytesMax: 1_048_576 } });
-  const write = ({ url }: RunningNode, key: string) => api(url, "POST", "/api/v1/keys", { [key]: "x".repeat(400_000) });
+  const write = ({ url }: RunningNode, key: string) =>
+    api(url, "POST", "/api/v1/batch/set-keys", { [key]: "x".repeat(400_000) });
   for (const key of "abc") await write(full, key);
   expect((await write(full, "d")).detail).toContain("Raise it on all servers");
   await full.stop();

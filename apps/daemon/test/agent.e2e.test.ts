@@ -55,7 +55,7 @@ test("each machine has its own instances and sessions, which outlast a restart o
   for (const { call } of [one, two]) await call("PUT agent/service/register", { Name: "web", Port: 80, Check });
   await one.call("PUT agent/service/register", { Name: "plain", Port: 81 });
   const own = [{ name: "own", instances: [{ host: "127.0.2.1", port: 82, checks: [] }] }];
-  expect((await api(cluster.url(one.slot), "POST", "/api/v1/services", own)).status).toBe(200);
+  expect((await api(cluster.url(one.slot), "POST", "/api/v1/batch/set-services", own)).status).toBe(200);
   const passing = async (name: string): Promise<string[]> =>
     (await two.call(`GET health/service/${name}?passing`)).json.map(({ Node }: Health) => Node.Address).sort();
   await until(async () => (await passing("web")).length === 2);
@@ -151,7 +151,9 @@ test("a node that stops reports the programs that have ended, and leaves all oth
     { id: "hanging", url: urlOf(hanging), fall: 1 },
     { id: "dependent", url: `${cluster.url(slot)}/health/ready`, fall: 1 },
   ].map((instance) => ({ ...instance, intervalMs: 3_600_000, timeoutMs: 60_000 }));
-  await api(cluster.url(slot), "POST", "/api/v1/services?replace=true", [{ name: "web", type: "http", instances }]);
+  await api(cluster.url(slot), "POST", "/api/v1/batch/set-services?replace=true", [
+    { name: "web", type: "http", instances },
+  ]);
   const states = async () =>
     (
       (await api(cluster.url(0), "GET", "/api/v1/services/web")).data as { instances: { state: string }[] }

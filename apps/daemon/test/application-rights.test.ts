@@ -25,11 +25,12 @@ async function newLease(caller: Caller): Promise<number> {
 const expectRefused = refusalsSeenBy(admin);
 const vm1 = await pair.caller("vm1", ["run shop"]);
 const vm1Lease = await newLease(vm1);
-await accepted(vm1, "POST /api/v1/services", instance("shop", "vm1", { lease: vm1Lease, installed: true }));
-await accepted(vm1, "POST /api/v1/services", instance("shop:mailer", "vm1", { lease: vm1Lease }));
+await accepted(vm1, "POST /api/v1/batch/set-services", instance("shop", "vm1", { lease: vm1Lease, installed: true }));
+await accepted(vm1, "POST /api/v1/batch/set-services", instance("shop:mailer", "vm1", { lease: vm1Lease }));
 await vm1.client.kv.set(reportOf(vm1Lease), "{}", { lease: vm1Lease });
-await accepted(vm1, "PUT /api/v1/locks/@deploy/shop/turns/web", { lease: vm1Lease });
-for (const name of ["shop-db", "shopx"]) await accepted(pair.root, "POST /api/v1/services", instance(name, "db"));
+await accepted(vm1, "POST /api/v1/locks/@deploy/shop/turns/web", { lease: vm1Lease });
+for (const name of ["shop-db", "shopx"])
+  await accepted(pair.root, "POST /api/v1/batch/set-services", instance(name, "db"));
 await accepted(pair.root, "PUT /v1/catalog/register", {
   Node: "outside",
   Address: "127.0.0.8",
@@ -46,7 +47,7 @@ const COMMON_ATTACKS: readonly Request[] = [
     [`GET /api/v1/services/${name}/balance`],
     [`GET /api/v1/watch/state?service=${name}`],
     [`GET /api/v1/values/@deploy/${name}/now/head`],
-    ["POST /api/v1/keys", { [`@deploy/${name}/now/head`]: "x" }],
+    ["POST /api/v1/batch/set-keys", { [`@deploy/${name}/now/head`]: "x" }],
     ["POST /api/v1/batch/delete-instances", [{ name, id: "db" }]],
     [`DELETE /api/v1/services/${name}/instances/db`],
     [`GET /service?name=${name}`],
@@ -73,10 +74,10 @@ const COMMON_ATTACKS: readonly Request[] = [
   ["GET /api/v1/cluster/status"],
   ["GET /api/v1/tokens"],
   ["GET /api/v1/values/shop/@public-key2"],
-  ["POST /api/v1/keys", { "shop/@public-key": "x" }],
-  ["POST /api/v1/keys", { "@deploy/shop/turns/web": "x" }],
-  ["POST /api/v1/keys", { [reportOf(vm1Lease)]: "x" }],
-  [`POST /api/v1/keys?lease=${vm1Lease}`, { [reportOf(vm1Lease)]: "x" }],
+  ["POST /api/v1/batch/set-keys", { "shop/@public-key": "x" }],
+  ["POST /api/v1/batch/set-keys", { "@deploy/shop/turns/web": "x" }],
+  ["POST /api/v1/batch/set-keys", { [reportOf(vm1Lease)]: "x" }],
+  [`POST /api/v1/batch/set-keys?lease=${vm1Lease}`, { [reportOf(vm1Lease)]: "x" }],
   ["POST /api/v1/batch/delete-keys", [reportOf(vm1Lease)]],
   ["POST /api/v1/batch/purge-keys", [reportOf(vm1Lease)]],
   [`PUT /v1/kv/${reportOf(vm1Lease)}`, "x"],
@@ -85,8 +86,8 @@ const COMMON_ATTACKS: readonly Request[] = [
   ["DELETE /api/v1/services/shop"],
   ["POST /api/v1/batch/delete-instances", [{ name: "shop", id: "vm1" }]],
   ["POST /api/v1/batch/delete-instances", [{ name: "shop:mailer", id: "vm1" }]],
-  ["POST /api/v1/services", instance("shop", "vm1", { lease: vm1Lease })],
-  ["POST /api/v1/services", instance("shop", "permanent")],
+  ["POST /api/v1/batch/set-services", instance("shop", "vm1", { lease: vm1Lease })],
+  ["POST /api/v1/batch/set-services", instance("shop", "permanent")],
   ["PUT /api/v1/services/shop/instances/vm1/mode", { mode: "maintenance" }],
   ["POST /api/v1/services/shop/instances/vm1/report", { status: "passing" }],
   ["POST /api/v1/services/shop/instances/-/report?id=vm2&id=vm1", { status: "passing" }],
@@ -144,32 +145,34 @@ describe.each(TRANSPORTS)("at a %s", (transport) => {
     const own = instance("shop", "vm2", { lease });
     await expectRefused(vm2, [
       ...attacks,
-      ...["shop-db", "shopx"].map((name): Request => ["POST /api/v1/services", instance(name, "vm2", { lease })]),
-      ["POST /api/v1/services", instance("shop", "vm1", { lease })],
+      ...["shop-db", "shopx"].map(
+        (name): Request => ["POST /api/v1/batch/set-services", instance(name, "vm2", { lease })],
+      ),
+      ["POST /api/v1/batch/set-services", instance("shop", "vm1", { lease })],
       [
         `PUT /api/v1/services/shop:mailer/instances/vm1?ifLease=${vm1Lease}`,
         instance("shop:mailer", "vm1", { lease })[0]!.instances[0],
       ],
-      ["POST /api/v1/services", [...own, ...instance("shop:mailer", "vm1", { lease })]],
-      ["POST /api/v1/services", instance("shop", "vm2", { installed: true })],
+      ["POST /api/v1/batch/set-services", [...own, ...instance("shop:mailer", "vm1", { lease })]],
+      ["POST /api/v1/batch/set-services", instance("shop", "vm2", { installed: true })],
       ...[{ lastResort: false }, { forgetMs: 60_000 }, { slowStartMs: 9 }, { type: "tcp" }].map(
-        (settings): Request => ["POST /api/v1/services", [{ ...own[0], ...settings }]],
+        (settings): Request => ["POST /api/v1/batch/set-services", [{ ...own[0], ...settings }]],
       ),
-      ["POST /api/v1/services?replace=true", own],
+      ["POST /api/v1/batch/set-services?replace=true", own],
       ["PUT /api/v1/services/shop/instances/vm1/mode", { mode: "draining", lease }],
       ...["now/head", "versions/9", "rollouts/9", "turns/web"].map(
-        (name): Request => [`POST /api/v1/keys?lease=${lease}`, { [`@deploy/shop/${name}`]: "x" }],
+        (name): Request => [`POST /api/v1/batch/set-keys?lease=${lease}`, { [`@deploy/shop/${name}`]: "x" }],
       ),
       ...[vm1Lease, `0${lease}`, `${lease}/x`, `x/${lease}`, lease * 10, 1].map(
-        (name): Request => [`POST /api/v1/keys?lease=${lease}`, { [reportOf(name)]: "x" }],
+        (name): Request => [`POST /api/v1/batch/set-keys?lease=${lease}`, { [reportOf(name)]: "x" }],
       ),
-      ["POST /api/v1/keys", { [reportOf(lease)]: "permanent" }],
-      ["POST /api/v1/keys?ttlMs=60000", { [reportOf(lease)]: "x" }],
+      ["POST /api/v1/batch/set-keys", { [reportOf(lease)]: "permanent" }],
+      ["POST /api/v1/batch/set-keys?ttlMs=60000", { [reportOf(lease)]: "x" }],
       [`POST /api/v1/counters/${reportOf(lease)}`, {}],
       txn({ op: "deletePrefix", prefix: reportOf(lease) }),
       txn({ op: "deletePrefix", prefix: reportOf(String(vm1Lease).slice(0, -1)) }),
-      ["PUT /api/v1/locks/@deploy/shop/now/trial", { lease }],
-      [`PUT /api/v1/locks/${reportOf(lease)}`, { lease }],
+      ["POST /api/v1/locks/@deploy/shop/now/trial", { lease }],
+      [`POST /api/v1/locks/${reportOf(lease)}`, { lease }],
       ["PUT /v1/session/create", {}],
       ["GET /api/v1/values/shop/@public-key"],
     ]);
@@ -190,9 +193,9 @@ describe.each(TRANSPORTS)("at a %s", (transport) => {
     const lease = await newLease(pipeline);
     await expectRefused(pipeline, [
       ...attacks,
-      ["POST /api/v1/services", instance("shop", "new", { lease })],
-      [`POST /api/v1/keys?lease=${lease}`, { [reportOf(lease)]: "x" }],
-      ["PUT /api/v1/locks/@deploy/shop/turns/mailer", { lease }],
+      ["POST /api/v1/batch/set-services", instance("shop", "new", { lease })],
+      [`POST /api/v1/batch/set-keys?lease=${lease}`, { [reportOf(lease)]: "x" }],
+      ["POST /api/v1/locks/@deploy/shop/turns/mailer", { lease }],
     ]);
   });
 
@@ -298,13 +301,15 @@ describe.each(TRANSPORTS)("the bake of an application, at a %s", (transport) => 
     };
     const session = JSON.parse((await pair.root.send("PUT /v1/session/create", {})).text).ID;
     const attacksOn = (key: string): Request[] => [
-      ...["", "?ttlMs=60000", `?lease=${lease}`].map((query): Request => [`POST /api/v1/keys${query}`, { [key]: "1" }]),
+      ...["", "?ttlMs=60000", `?lease=${lease}`].map(
+        (query): Request => [`POST /api/v1/batch/set-keys${query}`, { [key]: "1" }],
+      ),
       ["POST /kv", { [key]: "1" }],
       ["DELETE /kv", [key]],
       ["POST /api/v1/batch/delete-keys", [key]],
       ["POST /api/v1/batch/purge-keys", [key]],
       [`POST /api/v1/counters/${key}`, {}],
-      [`PUT /api/v1/locks/${key}`, { lease }],
+      [`POST /api/v1/locks/${key}`, { lease }],
       txn({ op: "deletePrefix", prefix: key }),
       ...["", "?flags=1", `?acquire=${session}`, `?release=${session}`].map(
         (query): Request => [`PUT /v1/kv/${key}${query}`, "x"],
@@ -328,8 +333,8 @@ test("a machine can neither create a release job nor hold a version", async () =
   ];
   await expectRefused(vm1, [
     under(0, put(job)),
-    ["POST /api/v1/keys", { [job]: "1" }],
-    ["POST /api/v1/keys", { [hold]: "1" }],
+    ["POST /api/v1/batch/set-keys", { [job]: "1" }],
+    ["POST /api/v1/batch/set-keys", { [hold]: "1" }],
   ]);
   await admin.kv.set({ [job]: "0", [hold]: "0" });
   const { modifyIndex } = (await admin.kv.record(job))!;
@@ -347,7 +352,10 @@ describe("an installed instance that is absent", () => {
   async function install(tokenName: string, id: string) {
     const machine = await pair.caller(tokenName, ["run blog"]);
     const lease = await newLease(machine);
-    const reply = await machine.send("POST /api/v1/services", instance("blog", id, { lease, installed: true }));
+    const reply = await machine.send(
+      "POST /api/v1/batch/set-services",
+      instance("blog", id, { lease, installed: true }),
+    );
     await accepted(machine, `DELETE /api/v1/leases/${lease}`);
     return reply;
   }
@@ -385,7 +393,7 @@ test("of two machines that register the same new id at once, one is refused", as
   for (let round = 0; round < 10; round++) {
     const replies = await Promise.all(
       machines.map((machine, at) =>
-        machine.send("POST /api/v1/services", instance("race", `vm${round}`, { lease: leases[at] })),
+        machine.send("POST /api/v1/batch/set-services", instance("race", `vm${round}`, { lease: leases[at] })),
       ),
     );
     expect(replies.filter(({ status }) => status === 200)).toHaveLength(1);
@@ -395,15 +403,15 @@ test("of two machines that register the same new id at once, one is refused", as
 test("a machine learns that its lease has ended when it writes its report or its instance", async () => {
   const lease = await newLease(vm1);
   await accepted(vm1, `DELETE /api/v1/leases/${lease}`);
-  const report = await vm1.send(`POST /api/v1/keys?lease=${lease}`, { [reportOf(lease)]: "{}" });
-  const registration = await vm1.send("POST /api/v1/services", instance("shop", "late", { lease }));
+  const report = await vm1.send(`POST /api/v1/batch/set-keys?lease=${lease}`, { [reportOf(lease)]: "{}" });
+  const registration = await vm1.send("POST /api/v1/batch/set-services", instance("shop", "late", { lease }));
   for (const { text } of [report, registration]) expect(JSON.parse(text).code).toBe("DISTER_ERR_LEASE_NOT_FOUND");
 });
 
 test("the rule run takes nothing from the other rules of a token", async () => {
   const caller = await pair.caller("wide", ["run wiki", "service:write wiki", "kv:write @deploy/wiki/"]);
-  await accepted(caller, "POST /api/v1/services?replace=true", instance("wiki", "permanent"));
-  await accepted(caller, "POST /api/v1/keys", { "@deploy/wiki/reports/any": "1" });
+  await accepted(caller, "POST /api/v1/batch/set-services?replace=true", instance("wiki", "permanent"));
+  await accepted(caller, "POST /api/v1/batch/set-keys", { "@deploy/wiki/reports/any": "1" });
 });
 
 test.each(["run", "run ", "run shop:mailer", "deploy shop/x", "run a b", "run consul."])(

@@ -59,19 +59,20 @@ async function allVote(i: number, count: number): Promise<void> {
 describe("a backup of three nodes", () => {
   it("is restored on one node, and two empty nodes join the new cluster", async () => {
     cluster = await DaemonCluster.start(3);
-    for (let i = 0; i < 30; i++) await api(cluster.url(i % 3), "POST", "/api/v1/keys", { [`key${i}`]: `value${i}` });
-    await api(cluster.url(0), "POST", "/api/v1/keys", { key0: "again" });
+    for (let i = 0; i < 30; i++)
+      await api(cluster.url(i % 3), "POST", "/api/v1/batch/set-keys", { [`key${i}`]: `value${i}` });
+    await api(cluster.url(0), "POST", "/api/v1/batch/set-keys", { key0: "again" });
     await api(cluster.url(0), "POST", "/api/v1/batch/delete-keys", ["key1"]);
     const { service, server } = await liveService();
-    expect(await api(cluster.url(1), "POST", "/api/v1/services?replace=true", [service])).toMatchObject({
+    expect(await api(cluster.url(1), "POST", "/api/v1/batch/set-services?replace=true", [service])).toMatchObject({
       status: 200,
     });
     await until(async () => (await isInUse(1)) === true);
-    await api(cluster.url(1), "POST", "/api/v1/keys", { once: "1" }, { "idempotency-key": "only-once" });
+    await api(cluster.url(1), "POST", "/api/v1/batch/set-keys", { once: "1" }, { "idempotency-key": "only-once" });
     const file = await save(1, "cluster.backup");
     const keys = await keysOf(1);
     const old = (await statusOf(0)).cluster;
-    expect(await api(cluster.url(0), "POST", "/api/v1/keys", { late: "not in the file" })).toMatchObject({
+    expect(await api(cluster.url(0), "POST", "/api/v1/batch/set-keys", { late: "not in the file" })).toMatchObject({
       status: 200,
     });
     const inspected = await cluster.offline(0, "inspect", "--from", file).catch(() => undefined);
@@ -99,20 +100,28 @@ describe("a backup of three nodes", () => {
     expect(await isInUse(2)).toBe(false);
     expect(await api(cluster.url(2), "GET", "/api/v1/values/late")).toMatchObject({ status: 404 });
     // Request ids of the old cluster still prevent repeated writes.
-    const again = await api(cluster.url(2), "POST", "/api/v1/keys", { once: "2" }, { "idempotency-key": "only-once" });
+    const again = await api(
+      cluster.url(2),
+      "POST",
+      "/api/v1/batch/set-keys",
+      { once: "2" },
+      { "idempotency-key": "only-once" },
+    );
     expect(again.status).toBe(422);
     expect((await api(cluster.url(2), "GET", "/api/v1/values/once")).data).toBe("1");
     // The new cluster survives the loss of one node.
     await cluster.kill(0);
-    expect(await api(cluster.url(1), "POST", "/api/v1/keys", { after: "all" })).toMatchObject({ status: 200 });
+    expect(await api(cluster.url(1), "POST", "/api/v1/batch/set-keys", { after: "all" })).toMatchObject({
+      status: 200,
+    });
   });
 
   it("is saved on a schedule, gives its keys back, and is restored beside its cluster only with --force", async () => {
     const directory = mkdtempSync(join(tmpdir(), "dister-backups-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     cluster = await DaemonCluster.start(1, ["--Secret=s3cret"]);
-    await api(cluster.url(0), "POST", "/api/v1/keys", { "shop/a": "1", "shop/b": "2", other: "3" });
-    await api(cluster.url(0), "POST", "/api/v1/keys?ttlMs=3600000", { "shop/leased": "4" });
+    await api(cluster.url(0), "POST", "/api/v1/batch/set-keys", { "shop/a": "1", "shop/b": "2", other: "3" });
+    await api(cluster.url(0), "POST", "/api/v1/batch/set-keys?ttlMs=3600000", { "shop/leased": "4" });
     await cluster.kill(0, "SIGTERM");
     cluster.slots[0]!.config = { MinNode: 1, Backups: { directory } };
     cluster.run(0);
@@ -143,9 +152,11 @@ describe("a backup of three nodes", () => {
 
   it("is restored to another group only with --other-group", async () => {
     cluster = await DaemonCluster.start(1, ["--Group=one", "--Secret=s3cret"]);
-    await api(cluster.url(0), "POST", "/api/v1/keys", { a: "1" });
+    await api(cluster.url(0), "POST", "/api/v1/batch/set-keys", { a: "1" });
     const cache = { name: "cache", type: "redis", instances: [{ host: "127.0.0.1", port: 1, pass: "hunter2" }] };
-    expect(await api(cluster.url(0), "POST", "/api/v1/services?replace=true", [cache])).toMatchObject({ status: 200 });
+    expect(await api(cluster.url(0), "POST", "/api/v1/batch/set-services?replace=true", [cache])).toMatchObject({
+      status: 200,
+    });
     const file = await save(0, "one.backup");
     const text = readFileSync(file, "latin1");
     expect(text).not.toContain("hunter2");
@@ -172,7 +183,8 @@ describe("a backup of three nodes", () => {
 describe("the only survivor of three nodes", () => {
   it("is recovered with all its data; an old member is rejected until its reset", async () => {
     cluster = await DaemonCluster.start(3);
-    for (let i = 0; i < 30; i++) await api(cluster.url(i % 3), "POST", "/api/v1/keys", { [`key${i}`]: `value${i}` });
+    for (let i = 0; i < 30; i++)
+      await api(cluster.url(i % 3), "POST", "/api/v1/batch/set-keys", { [`key${i}`]: `value${i}` });
     await until(async () => (await statusOf(2)).keys === 30);
     const old = (await statusOf(2)).cluster;
     const keys = await keysOf(2);
@@ -197,7 +209,7 @@ describe("the only survivor of three nodes", () => {
     expect((await statusOf(2)).cluster).toBe(data.cluster);
     expect(data.cluster).not.toBe(old);
     expect(await keysOf(2)).toEqual(keys);
-    expect(await api(cluster.url(2), "POST", "/api/v1/keys", { alone: "1" })).toMatchObject({ status: 200 });
+    expect(await api(cluster.url(2), "POST", "/api/v1/batch/set-keys", { alone: "1" })).toMatchObject({ status: 200 });
 
     // A removed member that restarts with its data does not join the new cluster.
     const back = cluster.run(0);

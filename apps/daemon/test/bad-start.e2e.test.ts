@@ -147,7 +147,7 @@ describe("a start on an unusable data directory exits with 65 and a one-line err
 
   it("for an emptied log directory, before a new log is created", async () => {
     const daemon = await started();
-    await api(`http://127.0.0.1:${ports[2]}`, "POST", "/api/v1/keys", { some: "thing" });
+    await api(`http://127.0.0.1:${ports[2]}`, "POST", "/api/v1/batch/set-keys", { some: "thing" });
     await daemon.signal("SIGTERM");
     const log = join(directory, "data/dister.db/log");
     for (const name of readdirSync(log)) if (name !== "lock") rmSync(join(log, name));
@@ -160,7 +160,7 @@ describe("a start on an unusable data directory exits with 65 and a one-line err
   it("for a damaged log if neither the database nor another voter has the entries, and deletes nothing", async () => {
     const daemon = await started();
     const url = `http://127.0.0.1:${ports[2]}`;
-    for (let i = 0; i < 5; i++) await api(url, "POST", "/api/v1/keys", { [`key${i}`]: "x".repeat(2_000) });
+    for (let i = 0; i < 5; i++) await api(url, "POST", "/api/v1/batch/set-keys", { [`key${i}`]: "x".repeat(2_000) });
     await daemon.signal("SIGKILL");
     const log = join(directory, "data/dister.db/log");
     const file = join(log, readdirSync(log).find((name) => name.endsWith(".dlog"))!);
@@ -219,7 +219,7 @@ describe("a running node", () => {
       await closed(port, hugeLength);
     }
     const url = `http://127.0.0.1:${ports[2]}`;
-    expect(await api(url, "POST", "/api/v1/keys", { still: "here" })).toMatchObject({ status: 200 });
+    expect(await api(url, "POST", "/api/v1/batch/set-keys", { still: "here" })).toMatchObject({ status: 200 });
     expect(daemon.process.exitCode).toBeNull();
   });
 
@@ -232,9 +232,9 @@ describe("a running node", () => {
         socket.on("error", () => {});
       });
     await open("");
-    await open("POST /api/v1/keys HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n");
+    await open("POST /api/v1/batch/set-keys HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n");
     await open(
-      "POST /api/v1/keys HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 9\r\n\r\n{",
+      "POST /api/v1/batch/set-keys HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 9\r\n\r\n{",
     );
     expect(await daemon.signal("SIGTERM")).toMatchObject({ code: 0, signal: null });
   });
@@ -248,7 +248,7 @@ describe("a running node", () => {
     const preload = `NODE_OPTIONS=--import=data:text/javascript,${encodeURIComponent(hang)}`;
     const daemon = startWithin(["env", preload]);
     const url = `http://127.0.0.1:${ports[2]}`;
-    await until(async () => (await api(url, "POST", "/api/v1/keys", { color: "blue" })).status === 200);
+    await until(async () => (await api(url, "POST", "/api/v1/batch/set-keys", { color: "blue" })).status === 200);
     daemon.process.kill("SIGTERM");
     await until(() => daemon.output.includes('"stopping"'));
     if (isRepeated) daemon.process.kill("SIGTERM");

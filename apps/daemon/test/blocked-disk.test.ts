@@ -109,7 +109,7 @@ it("a node does not block when it bootstraps a cluster, serves, logs, and audits
   );
   const { url } = node;
   const calls = await blockingCalls(async () => {
-    await until(async () => (await api(url, "POST", "/api/v1/keys", { key: "value" })).status === 200);
+    await until(async () => (await api(url, "POST", "/api/v1/batch/set-keys", { key: "value" })).status === 200);
     for (const path of ["/metrics", "/api/v1/cluster/status", "/api/v1/cluster/snapshot"]) {
       const reply = await fetch(`${url}${String(path)}`);
       await reply.arrayBuffer();

@@ -24,7 +24,7 @@ async function daemon(...args: string[]) {
   const url = cluster.url(0);
   const register = async (type: string, instance: object): Promise<void> => {
     const service = { name: type, type, instances: [{ intervalMs: 100, fall: 1, ...instance }] };
-    expect(await api(url, "POST", "/api/v1/services?replace=true", [service])).toMatchObject({ status: 200 });
+    expect(await api(url, "POST", "/api/v1/batch/set-services?replace=true", [service])).toMatchObject({ status: 200 });
   };
   const becomes = (type: string, inUse: boolean): Promise<unknown> =>
     until(async () => {

@@ -22,7 +22,9 @@ async function call(method: string, path: string, body?: unknown): Promise<Token
 }
 
 const register = (name: string, host: string) =>
-  call("POST", "/api/v1/services?replace=true", [{ name, instances: [{ id: "a", host, port: 80, checks: [] }] }]);
+  call("POST", "/api/v1/batch/set-services?replace=true", [
+    { name, instances: [{ id: "a", host, port: 80, checks: [] }] },
+  ]);
 const reader = () => call("POST", "/api/v1/tokens", { name: "agent", rules: ["service:read"] });
 
 async function startClient(token: Token | undefined) {

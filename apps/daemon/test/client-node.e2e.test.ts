@@ -9,7 +9,8 @@ let cluster: DaemonCluster;
 afterEach(() => cluster.close());
 
 const get = (i: number, path: string): Promise<ApiAnswer> => api(cluster.url(i), "GET", path);
-const put = (i: number, body: unknown): Promise<ApiAnswer> => api(cluster.url(i), "POST", "/api/v1/keys", body);
+const put = (i: number, body: unknown): Promise<ApiAnswer> =>
+  api(cluster.url(i), "POST", "/api/v1/batch/set-keys", body);
 
 /** Waits until a local read returns the value of a key. */
 async function localRead(i: number, key: string, value: string): Promise<void> {
@@ -33,7 +34,7 @@ describe("a client node of three servers", () => {
       type: "tcp",
       instances: [{ host: "127.0.0.1", port: cluster.slots[client]!.ports.api }],
     };
-    expect(await api(cluster.url(client), "POST", "/api/v1/services?replace=true", [web])).toMatchObject({
+    expect(await api(cluster.url(client), "POST", "/api/v1/batch/set-services?replace=true", [web])).toMatchObject({
       status: 200,
     });
     await until(async () => (await get(client, "/api/v1/services/web/balance")).status === 200);

@@ -13,7 +13,9 @@ describe("a cluster of three processes", () => {
   it("returns a write at every node, and immediately by a local read at the node that accepted it", async () => {
     cluster = await DaemonCluster.start(3);
     for (const i of [0, 1, 2]) {
-      expect(await api(cluster.url(i), "POST", "/api/v1/keys", { [`k${i}`]: `v${i}` })).toMatchObject({ status: 200 });
+      expect(await api(cluster.url(i), "POST", "/api/v1/batch/set-keys", { [`k${i}`]: `v${i}` })).toMatchObject({
+        status: 200,
+      });
       expect(await read(i, `k${i}`, "local")).toBe(`v${i}`);
     }
     for (const at of [0, 1, 2]) for (const i of [0, 1, 2]) expect(await read(at, `k${i}`)).toBe(`v${i}`);
@@ -60,9 +62,11 @@ describe("a cluster of three processes", () => {
     cluster = await DaemonCluster.start(3);
     await cluster.kill(await cluster.leader());
     const [a, b] = cluster.running as [number, number];
-    expect(await api(cluster.url(a), "POST", "/api/v1/keys", { two: "nodes" })).toMatchObject({ status: 200 });
+    expect(await api(cluster.url(a), "POST", "/api/v1/batch/set-keys", { two: "nodes" })).toMatchObject({
+      status: 200,
+    });
     await cluster.kill(b);
-    expect(await api(cluster.url(a), "POST", "/api/v1/keys", { one: "node" })).toMatchObject({
+    expect(await api(cluster.url(a), "POST", "/api/v1/batch/set-keys", { one: "node" })).toMatchObject({
       code: expect.any(String),
     });
     expect(await api(cluster.url(a), "GET", "/api/v1/values/two")).toMatchObject({ code: expect.any(String) });
@@ -71,7 +75,7 @@ describe("a cluster of three processes", () => {
 
   it("accepts a fourth node, which has all keys and the complete member list", async () => {
     cluster = await DaemonCluster.start(3);
-    await api(cluster.url(0), "POST", "/api/v1/keys", { early: "bird" });
+    await api(cluster.url(0), "POST", "/api/v1/batch/set-keys", { early: "bird" });
     const fourth = await cluster.add({});
     expect(await read(fourth, "early")).toBe("bird");
     const nodes = itemsOf<{ name: string }>(await api(cluster.url(fourth), "GET", "/api/v1/members"));

@@ -143,7 +143,7 @@ test("the Consul port refuses web pages and large values, and does not delay a s
 test("hundreds of queries for a large service all get the change that wakes them", async () => {
   const { cluster, consul } = await start(1);
   const instances = Array.from({ length: 150 }, (_, n) => ({ host: `127.0.1.${n}`, checks: [] }));
-  await api(cluster.url(0), "POST", "/api/v1/services?replace=true", [{ name: "web", instances }]);
+  await api(cluster.url(0), "POST", "/api/v1/batch/set-services?replace=true", [{ name: "web", instances }]);
   const { index } = await consul(0)("GET health/service/web");
   const waiting = Array.from({ length: 300 }, () => consul(0)(`GET health/service/web?index=${index}`));
   await consul(0)("GET catalog/services");

@@ -38,6 +38,8 @@ it("M9: a node on a copied data directory stops with an error that names the add
   );
   await cluster.ready();
   for (const i of [0, 1, 2]) {
-    expect(await api(cluster.url(i), "POST", "/api/v1/keys", { [`after${i}`]: "1" })).toMatchObject({ status: 200 });
+    expect(await api(cluster.url(i), "POST", "/api/v1/batch/set-keys", { [`after${i}`]: "1" })).toMatchObject({
+      status: 200,
+    });
   }
 });

@@ -30,7 +30,7 @@ async function memberPorts({ url }: RunningNode): Promise<unknown[]> {
 
 it("a node without peers serves its first request, on the ports that the system has assigned", async () => {
   const node = await start("alone", { Checks: { dampingMs: 0 } });
-  expect(await api(node.url, "POST", "/api/v1/keys", { a: "1" })).toMatchObject({ status: 200 });
+  expect(await api(node.url, "POST", "/api/v1/batch/set-keys", { a: "1" })).toMatchObject({ status: 200 });
   expect(node.url).toBe(`http://127.0.0.1:${node.ports.api}`);
   expect(Object.values(node.ports)).not.toContain(0);
   expect(await memberPorts(node)).toEqual([node.ports]);
@@ -38,7 +38,7 @@ it("a node without peers serves its first request, on the ports that the system 
 
 it("a node with ports of 0 has its data after a restart, and records its new ports", async () => {
   const first = await start("alone");
-  await api(first.url, "POST", "/api/v1/keys", { a: "1" });
+  await api(first.url, "POST", "/api/v1/batch/set-keys", { a: "1" });
   await first.stop();
   const second = await start("alone");
   expect(await api(second.url, "GET", "/api/v1/values/a")).toMatchObject({ data: "1" });
@@ -51,7 +51,7 @@ it.each(["server", "monitor", "client"] as const)(
   async (Role) => {
     const first = await start("first");
     const second = await start("second", { Role, Peers: [`127.0.0.1:${first.ports.raft}`] });
-    await until(async () => (await api(second.url, "POST", "/api/v1/keys", { a: "1" })).status === 200);
+    await until(async () => (await api(second.url, "POST", "/api/v1/batch/set-keys", { a: "1" })).status === 200);
     expect(second.url).toBe(`http://127.0.0.1:${second.ports.api}`);
     expect(await memberPorts(first)).toHaveLength(Role === "client" ? 1 : 2);
     if (Role !== "client") expect(await memberPorts(first)).toContainEqual(second.ports);
@@ -83,7 +83,7 @@ it("a full state is a problem in the status, and is logged once", async () => {
   const { url } = await start("full", { State: { bytesMax: 1_048_576 }, logger });
   const statuses = [];
   for (const key of "abcde")
-    statuses.push((await api(url, "POST", "/api/v1/keys", { [key]: "x".repeat(400_000) })).status);
+    statuses.push((await api(url, "POST", "/api/v1/batch/set-keys", { [key]: "x".repeat(400_000) })).status);
   expect(statuses.slice(-2)).toEqual([507, 507]);
   expect((await api(url, "GET", "/api/v1/cluster/status")).data).toMatchObject({
     nodeProblems: [{ type: "stateFull" }],

@@ -47,7 +47,7 @@ describe("a log file that is damaged while its node is stopped", () => {
     const three = await DaemonCluster.start(3);
     cluster = three;
     for (let key = 0; key < 20; key++)
-      await api(three.url(0), "POST", "/api/v1/keys", { [`k${key}`]: `value-${key}!` });
+      await api(three.url(0), "POST", "/api/v1/batch/set-keys", { [`k${key}`]: `value-${key}!` });
     const leader = await three.leader();
     const down = (leader + 1) % 3;
     await three.kill(down);
@@ -57,7 +57,7 @@ describe("a log file that is damaged while its node is stopped", () => {
       rmSync(join(three.slots[down]!.directory, "dister.db", `state.db${suffix}`), { force: true });
     }
     for (let key = 20; key < 30; key++)
-      await api(three.url(leader), "POST", "/api/v1/keys", { [`k${key}`]: `value-${key}!` });
+      await api(three.url(leader), "POST", "/api/v1/batch/set-keys", { [`k${key}`]: `value-${key}!` });
 
     three.run(down);
     await three.ready([down]);
@@ -72,13 +72,14 @@ describe("a log file that is damaged while its node is stopped", () => {
       const reply = await api(three.url(down), "GET", `/api/v1/values/k${key}`);
       expect(reply).toMatchObject({ status: 200, data: `value-${key}!` });
     }
-    expect(await api(three.url(down), "POST", "/api/v1/keys", { after: "x" })).toMatchObject({ status: 200 });
+    expect(await api(three.url(down), "POST", "/api/v1/batch/set-keys", { after: "x" })).toMatchObject({ status: 200 });
   });
 
   it("does not stop a single node if the lost entries are applied", async () => {
     const alone = await DaemonCluster.start(1);
     cluster = alone;
-    for (const key of ["a", "b", "c"]) await api(alone.url(0), "POST", "/api/v1/keys", { [key]: `precious-${key}` });
+    for (const key of ["a", "b", "c"])
+      await api(alone.url(0), "POST", "/api/v1/batch/set-keys", { [key]: `precious-${key}` });
     // A graceful stop saves the state.
     await alone.kill(0, "SIGTERM");
     damageValue(alone, 0, "precious-b");
@@ -90,7 +91,7 @@ describe("a log file that is damaged while its node is stopped", () => {
         data: `precious-${key}`,
       });
     }
-    expect(await api(alone.url(0), "POST", "/api/v1/keys", { d: "x" })).toMatchObject({ status: 200 });
+    expect(await api(alone.url(0), "POST", "/api/v1/batch/set-keys", { d: "x" })).toMatchObject({ status: 200 });
   });
 });
 
@@ -106,7 +107,8 @@ describe("an old copy of a data directory", () => {
     three.run(old);
     await three.ready([old]);
     // At this node, so that it has acknowledged entries that its copy lacks.
-    for (let key = 0; key < 10; key++) await api(three.url(old), "POST", "/api/v1/keys", { [`k${key}`]: `${key}` });
+    for (let key = 0; key < 10; key++)
+      await api(three.url(old), "POST", "/api/v1/batch/set-keys", { [`k${key}`]: `${key}` });
     const members = async () => itemsOf<NodeView>(await api(three.url(leader), "GET", "/api/v1/members"));
     const formerIds = (await members()).map(({ id }) => id);
     await three.kill(old, "SIGTERM");
@@ -133,7 +135,7 @@ describe("a state that differs from that of the other members", () => {
     const leader = await three.leader();
     const different = (leader + 1) % 3;
     // At this node, so that it has applied the write and does not repeat it after the restart.
-    await api(three.url(different), "POST", "/api/v1/keys", { key: "right" });
+    await api(three.url(different), "POST", "/api/v1/batch/set-keys", { key: "right" });
     await three.kill(different, "SIGTERM");
     const db = new DatabaseSync(join(three.slots[different]!.directory, "dister.db", "state.db"));
     const { key, cell } = db.prepare("SELECT key, cell FROM key_block").get() as { key: string; cell: Uint8Array };
@@ -176,7 +178,7 @@ describe("a damaged database", () => {
       expect(await api(alone.url(0), "GET", "/api/v1/values/key")).toMatchObject({ data: "precious" });
       return stdout;
     };
-    await api(alone.url(0), "POST", "/api/v1/keys", { key: "precious" });
+    await api(alone.url(0), "POST", "/api/v1/batch/set-keys", { key: "precious" });
     await restart(() => flipBit(path));
     rmSync(`${path}.damaged`);
     await restart();
@@ -190,7 +192,7 @@ describe("a member whose data is too damaged to start", () => {
   it("joins again by itself while the others have a leader, and otherwise names the way out", async () => {
     const three = await DaemonCluster.start(3);
     cluster = three;
-    await api(three.url(0), "POST", "/api/v1/keys", { key: "precious" });
+    await api(three.url(0), "POST", "/api/v1/batch/set-keys", { key: "precious" });
     for (const i of [0, 1]) await three.kill(i, "SIGTERM");
     rmSync(join(three.dataDirectory(0), "log"), { recursive: true });
     const { code, stderr } = await three.run(0).ended;

@@ -45,7 +45,7 @@ async function formed(urls: readonly string[]): Promise<void> {
     const output = (): string => running.map((daemon) => daemon.output).join("\n");
     await until(async () => (await api(url, "GET", "/health/ready")).status === 200, output);
   }
-  expect(await api(urls[0]!, "POST", "/api/v1/keys", { found: "yes" })).toMatchObject({ status: 200 });
+  expect(await api(urls[0]!, "POST", "/api/v1/batch/set-keys", { found: "yes" })).toMatchObject({ status: 200 });
   expect(await api(urls[1]!, "GET", "/api/v1/values/found")).toMatchObject({ data: "yes" });
 }
 

@@ -50,7 +50,7 @@ describe("a full disk", () => {
     const acknowledged: string[] = [];
     const value = "v".repeat(200_000);
     for (let i = 0; i < 400; i++) {
-      const answer = await api(url, "POST", "/api/v1/keys", { [`key${i}`]: value });
+      const answer = await api(url, "POST", "/api/v1/batch/set-keys", { [`key${i}`]: value });
       if (answer.status !== 200) break;
       acknowledged.push(`key${i}`);
     }
@@ -73,10 +73,10 @@ describe("a full disk", () => {
     execFileSync("mount", ["-o", "remount,size=300m", directory]);
     const url = `http://127.0.0.1:${ports[2]}`;
     const first = await started();
-    for (let i = 0; i < 40; i++) await api(url, "POST", "/api/v1/keys", { [`key${i}`]: "v".repeat(500_000) });
+    for (let i = 0; i < 40; i++) await api(url, "POST", "/api/v1/batch/set-keys", { [`key${i}`]: "v".repeat(500_000) });
     // Small changes displace the large ones, which each checkpoint would write again.
     const small = Object.fromEntries(Array.from({ length: 1_000 }, (_, at) => [`small${at}`, ""]));
-    for (let i = 0; i < 10; i++) await api(url, "POST", "/api/v1/keys", small);
+    for (let i = 0; i < 10; i++) await api(url, "POST", "/api/v1/batch/set-keys", small);
     await first.signal("SIGTERM");
     const daemon = await started();
     expect(await api(url, "POST", "/api/v1/batch/purge-keys", ["key0"])).toMatchObject({ status: 200 });

@@ -40,14 +40,15 @@ it.skipIf(PROMETHEUS === undefined)(
 
     const services = [{ name: "shop", type: "ttl", instances: [{ host: "127.0.0.1", port: 1, ttlMs: 60_000 }] }];
     await until(
-      async () => (await api(cluster.url(0), "POST", "/api/v1/services?replace=true", services)).status === 200,
+      async () =>
+        (await api(cluster.url(0), "POST", "/api/v1/batch/set-services?replace=true", services)).status === 200,
     );
     const empty = new Set(queries());
     expect(empty.size).toBeGreaterThan(10);
     await until(
       async () => {
         // Rates and percentiles need writes between two scrapes.
-        await api(cluster.url(0), "POST", "/api/v1/keys", { a: "1" });
+        await api(cluster.url(0), "POST", "/api/v1/batch/set-keys", { a: "1" });
         for (const query of empty) if (Number.isFinite(await prometheus.query(query))) empty.delete(query);
         return empty.size === 0;
       },

@@ -88,7 +88,7 @@ async function fill(url: string, values: number): Promise<void> {
   for (let at = 0; at < values; at++) {
     const isEscaped = at % 2 === 0;
     const [key, value] = isEscaped ? [`x/${at}`, "\u0001".repeat(600_000)] : [`big/${at}`, "b".repeat(900_000)];
-    const { status, detail } = await api(url, "POST", "/api/v1/keys", { [key]: value });
+    const { status, detail } = await api(url, "POST", "/api/v1/batch/set-keys", { [key]: value });
     if (status !== 200) throw new Error(`write failed: ${status} ${detail}`);
   }
 }
@@ -101,9 +101,9 @@ async function honestClient(url: string, forMs: number): Promise<{ latenciesMs: 
   const end = performance.now() + forMs;
   for (let round = 0; performance.now() < end; round++) {
     for (const [method, path, body] of [
-      ["POST", "/api/v1/keys", { honest: String(round) }],
+      ["POST", "/api/v1/batch/set-keys", { honest: String(round) }],
       ["GET", "/api/v1/values/honest", undefined],
-      ["POST", "/api/v1/services?replace=true", [service]],
+      ["POST", "/api/v1/batch/set-services?replace=true", [service]],
       ["GET", "/api/v1/services/web", undefined],
       ["GET", "/health/ready", undefined],
     ] as const) {
@@ -165,8 +165,8 @@ class HostileClients {
     }
     const nested = post("/api/v1/cluster/transfer", "[".repeat(4 * MIB));
     const wide = (path: string) => post(path, `[${"{},".repeat(MIB)}`);
-    const keys = ["/api/v1/keys", "/kv"].map(wide);
-    const services = ["/api/v1/services", "/service"].map(wide);
+    const keys = ["/api/v1/batch/set-keys", "/kv"].map(wide);
+    const services = ["/api/v1/batch/set-services", "/service"].map(wide);
     for (let at = 0; at < 5; at++) {
       this.#keep(get("/api/v1/keys?prefix=x/"), true);
       this.#keep(nested, true);

@@ -38,7 +38,7 @@ beforeAll(async () => {
   client = await createNode({ SavePath: join(directory, "client"), Ports, Role: "client", Name: "client", Peers });
   if (!(member.node instanceof MemberNode)) throw new Error("not a member");
   state = member.node.components.state;
-  await until(async () => (await api(client.url, "POST", "/api/v1/keys", { a: "1" })).status === 200);
+  await until(async () => (await api(client.url, "POST", "/api/v1/batch/set-keys", { a: "1" })).status === 200);
   // The first use of each agent makes the member read all instances once.
   await register("first", instance(0), client.url);
   await callConsul("agent/service/register", { Name: "second", Check: { TTL: "1h" } });
@@ -80,7 +80,7 @@ function instance(at: number, more: object = {}): object {
 
 const idOf = (at: number): string => `127.1.${at >> 8}.${at & 255}:80`;
 const register = (name: string, one: object, url?: string) =>
-  call("POST", "/api/v1/services", [{ name, type: "ttl", instances: [one] }], url);
+  call("POST", "/api/v1/batch/set-services", [{ name, type: "ttl", instances: [one] }], url);
 const report = (name: string, numbers: number[], status: "passing" | "critical") =>
   call("POST", requestTarget("check.report", { name, id: numbers.map(idOf) }).path, { status });
 
@@ -143,7 +143,7 @@ describe.each([
 ])("in a large service %s", (_kind, name, settings, failures) => {
   beforeAll(async () => {
     const instances = Array.from({ length: COUNT }, (_, at) => instance(at));
-    await call("POST", "/api/v1/services?replace=true", [{ name, type: "ttl", instances, ...settings }]);
+    await call("POST", "/api/v1/batch/set-services?replace=true", [{ name, type: "ttl", instances, ...settings }]);
     await report(name, [...instances.keys()].slice(0, failures), "critical");
     await choose(name);
   });

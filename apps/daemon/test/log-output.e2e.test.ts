@@ -57,10 +57,11 @@ it("a node continues if its standard output is closed, and reports this once", a
   const url = await startAlone("--LogLevel=debug");
   daemon!.process.stdout!.destroy();
   for (let i = 0; i < 20; i++) {
-    expect((await api(url, "POST", "/api/v1/keys", { k: String(i) })).status).toBe(200);
+    expect((await api(url, "POST", "/api/v1/batch/set-keys", { k: String(i) })).status).toBe(200);
     const instances = [{ host: "127.0.0.1", port: 1 }];
     expect(
-      (await api(url, "POST", "/api/v1/services?replace=true", [{ name: `s${i}`, type: "tcp", instances }])).status,
+      (await api(url, "POST", "/api/v1/batch/set-services?replace=true", [{ name: `s${i}`, type: "tcp", instances }]))
+        .status,
     ).toBe(200);
   }
   const { stderr, code } = await daemon!.signal("SIGTERM");
@@ -75,7 +76,7 @@ it("a node continues if its log directory is removed, and uses it again later", 
   writeFileSync(logs, "in the way");
   const write = async (): Promise<void> => {
     await api(url, "POST", "/api/v1/cluster/transfer");
-    expect((await api(url, "POST", "/api/v1/keys", { k: "v" })).status).toBe(200);
+    expect((await api(url, "POST", "/api/v1/batch/set-keys", { k: "v" })).status).toBe(200);
   };
   await write();
   rmSync(logs);

@@ -44,12 +44,14 @@ type Setup = Awaited<ReturnType<typeof start>>;
 
 /** Changes everything once, and returns every number that programs can keep, by its name. */
 async function changeAll({ call, consul }: Setup, price: number): Promise<Map<string, number>> {
-  await call("POST", "/api/v1/services?replace=true", [
+  await call("POST", "/api/v1/batch/set-services?replace=true", [
     { name: "web", type: "tcp", instances: [{ host: "127.0.0.1", port: price }] },
   ]);
-  const { lease, token } = await call<{ lease: number; token: number }>("PUT", "/api/v1/locks/free", { ttlMs: 60_000 });
+  const { lease, token } = await call<{ lease: number; token: number }>("POST", "/api/v1/locks/free", {
+    ttlMs: 60_000,
+  });
   await call("DELETE", `/api/v1/leases/${lease}`);
-  const { logId } = await call<{ logId: number }>("POST", "/api/v1/keys", { price: String(price) });
+  const { logId } = await call<{ logId: number }>("POST", "/api/v1/batch/set-keys", { price: String(price) });
   const { modifyIndex } = await call<{ modifyIndex: number }>("GET", "/api/v1/keys/price");
   const numbers = new Map(Object.entries({ lease, token, logId, modifyIndex }));
   for (const query of QUERIES) numbers.set(query, Number((await consul(query)).headers.get("x-consul-index")));
@@ -95,7 +97,7 @@ test("no number goes back in a recovery and in restores of several backups, in a
   const older = await save(setup, "older");
   await changeAll(setup, 2);
   const newer = await save(setup, "newer");
-  await setup.call("POST", "/api/v1/keys", { later: "1" });
+  await setup.call("POST", "/api/v1/batch/set-keys", { later: "1" });
   let numbers = await changeAll(setup, 3);
   const procedures: ["restore" | "recover", ...string[]][] = [
     ["recover", "--yes"],
@@ -114,16 +116,18 @@ test("no number goes back in a recovery and in restores of several backups, in a
 test("the leases of a backup cannot be renewed, fence nothing, and end", async () => {
   const setup = await start(1);
   const { cluster, call, consul } = setup;
-  const held = await call<{ lease: number; token: number }>("PUT", "/api/v1/locks/held", { ttlMs: 600_000 });
+  const held = await call<{ lease: number; token: number }>("POST", "/api/v1/locks/held", { ttlMs: 600_000 });
   const session = (await (await consul("session/create", { method: "PUT" })).json()) as { ID: string };
-  await call("PUT", "/api/v1/locks/short", { ttlMs: 3_000 });
+  await call("POST", "/api/v1/locks/short", { ttlMs: 3_000 });
   await replace(setup, "restore", "--from", await save(setup, "backup"));
   const refusal = async (method: string, path: string, body?: unknown) =>
     (await api(cluster.url(0), method, path, body)).code;
   expect(await refusal("POST", `/api/v1/leases/${held.lease}/renew`)).toBe("DISTER_ERR_LEASE_NOT_FOUND");
   expect((await consul(`session/renew/${session.ID}`, { method: "PUT" })).status).toBe(404);
-  expect(await refusal("POST", `/api/v1/keys?fence=held:${held.token}`, { a: "1" })).toBe("DISTER_ERR_CONFLICT");
+  expect(await refusal("POST", `/api/v1/batch/set-keys?fence=held:${held.token}`, { a: "1" })).toBe(
+    "DISTER_ERR_CONFLICT",
+  );
   await until(async () => (await call<{ items: unknown[] }>("GET", "/api/v1/leases")).items.length === 1);
-  expect(await refusal("PUT", "/api/v1/locks/held", { ttlMs: 1_000 })).toBe("DISTER_ERR_LOCK_HELD");
-  expect(await refusal("PUT", "/api/v1/locks/short", { ttlMs: 1_000 })).toBeUndefined();
+  expect(await refusal("POST", "/api/v1/locks/held", { ttlMs: 1_000 })).toBe("DISTER_ERR_LOCK_HELD");
+  expect(await refusal("POST", "/api/v1/locks/short", { ttlMs: 1_000 })).toBeUndefined();
 });

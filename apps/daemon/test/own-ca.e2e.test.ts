@@ -24,7 +24,7 @@ test.runIf(HAS_OPENSSL)("nodes form a cluster and serve https with the OpenSSL c
     `--TlsCa=${ca}`,
   ]);
   onTestFinished(() => cluster.close());
-  expect(await api(cluster.url(0), "POST", "/api/v1/keys", { color: "blue" })).toMatchObject({ status: 200 });
+  expect(await api(cluster.url(0), "POST", "/api/v1/batch/set-keys", { color: "blue" })).toMatchObject({ status: 200 });
   const status = await new Promise((resolve, reject) => {
     const url = `${cluster.url(1).replace("http", "https")}/api/v1/values/color`;
     get(url, { ca: readFileSync(ca!) }, (response) => resolve(response.resume().statusCode)).on("error", reject);

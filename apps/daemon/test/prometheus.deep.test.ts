@@ -44,7 +44,7 @@ describe.skipIf(PROMETHEUS === undefined)("Prometheus with service discovery thr
     const [discovery, scraped] = [cluster.url(client), cluster.url(0)].map((url) => url.slice("http://".length));
     // A healthy and an unreachable instance: both are targets.
     const web = [`${cluster.url(0)}/health/live`, "http://127.0.0.1:1/health"].map((url) => ({ url, intervalMs: 200 }));
-    await written("POST", "/api/v1/services?replace=true", [
+    await written("POST", "/api/v1/batch/set-services?replace=true", [
       ...range(0, SERVICES).map((i) => worker(i)),
       { name: "web", type: "http", instances: web },
     ]);
@@ -117,7 +117,7 @@ describe.skipIf(PROMETHEUS === undefined)("Prometheus with service discovery thr
 
   it("updates targets after registrations, removals, and changes of address and status", async () => {
     await written("DELETE", requestTarget("service.delete", { name: range(0, 60).map(nameOf) }).path);
-    await written("POST", "/api/v1/services?replace=true", [
+    await written("POST", "/api/v1/batch/set-services?replace=true", [
       ...range(300, 340).map((i) => worker(i)),
       ...range(60, 80).map((i) => worker(i, 30_000 + i)),
     ]);

@@ -8,11 +8,11 @@ it("a server that starts alone after kill -9 of all has its keys and tokens, wit
   const url = cluster.url(0);
   const bearer = ({ data }: { data: unknown }) => ({ authorization: `Bearer ${(data as { secret: string }).secret}` });
   const root = bearer(await api(url, "POST", "/api/v1/tokens/bootstrap"));
-  await api(url, "POST", "/api/v1/keys", { k: "v" }, root);
+  await api(url, "POST", "/api/v1/batch/set-keys", { k: "v" }, root);
   const revoked = await api(url, "POST", "/api/v1/tokens", { name: "team", rules: ["kv:read"] }, root);
   await api(url, "DELETE", `/api/v1/tokens/${(revoked.data as { id: string }).id}`, undefined, root);
   // Its batch has the commit of the revocation.
-  await api(url, "POST", "/api/v1/keys", { last: "v" }, root);
+  await api(url, "POST", "/api/v1/batch/set-keys", { last: "v" }, root);
   await Promise.all(cluster.running.map((i) => cluster.kill(i)));
 
   cluster.run(0);

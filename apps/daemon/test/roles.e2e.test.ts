@@ -26,7 +26,9 @@ describe("a change of the role with a restart", () => {
     await restart(node, "monitor");
     await until(async () => !(await voters(other)).includes(`node${node + 1}`));
     expect(await voters(other)).toHaveLength(2);
-    expect(await api(cluster.url(node), "POST", "/api/v1/keys", { k: "as monitor" })).toMatchObject({ status: 200 });
+    expect(await api(cluster.url(node), "POST", "/api/v1/batch/set-keys", { k: "as monitor" })).toMatchObject({
+      status: 200,
+    });
     await restart(node, "server");
     await until(async () => (await voters(other)).length === 3);
     expect((await api(cluster.url(node), "GET", "/api/v1/values/k")).data).toBe("as monitor");

@@ -68,7 +68,7 @@ describe.each(savedVersions())("the saved data of state version %i", (version) =
     const cluster = newCluster();
     copyData(version, join(cluster.directory, "node1"));
     await cluster.bootstrap(1, () => ({}));
-    expect((await api(cluster.url(0), "POST", "/api/v1/keys", { today: "1" })).status).toBe(200);
+    expect((await api(cluster.url(0), "POST", "/api/v1/batch/set-keys", { today: "1" })).status).toBe(200);
     expect((await api(cluster.url(0), "GET", "/api/v1/values/greeting")).data).toBe("grüß dich");
     expect((await api(cluster.url(0), "GET", "/api/v1/values/last")).data).toBe("in the log");
   });

@@ -58,7 +58,7 @@ test.each(["client", "monitor"] as const)(
     const [{ agent } = {}] = await instances();
     const check = { type: "custom", script: JSON.stringify(["/bin/sh", "-c", `touch ${proof}`]), result: "exit-code" };
     const added = [{ id: "api", agent, start: "passing", checks: [check] }];
-    expect((await call("POST", "/api/v1/services", [{ name: "web", instances: added }])).status).toBe(200);
+    expect((await call("POST", "/api/v1/batch/set-services", [{ name: "web", instances: added }])).status).toBe(200);
     await until(async () =>
       JSON.stringify((await call("GET", "/api/v1/cluster/status")).data).includes("1 check cannot run"),
     );
@@ -120,7 +120,7 @@ test("only the script of a service file gets the environment and shows its outpu
   expect(await lastIndex()).toBe(indexBefore);
 
   const { agent } = (before.data as { instances: InstanceView[] }).instances[0]!;
-  await api(cluster.url(0), "POST", "/api/v1/services?replace=true", [
+  await api(cluster.url(0), "POST", "/api/v1/batch/set-services?replace=true", [
     { name: "other", instances: [{ id: "a", agent, checks }] },
   ]);
   expect(await until(() => outputOf("other"))).toBe("ended with exit code 0");

@@ -23,7 +23,9 @@ test.runIf(canHideMemory()).each([
   const command = daemonCommand([...flags, "--MinNode=1", "--Ip=127.0.0.1", `--SavePath=${directory.path}`]);
   const { pid } = directory.run(withMemory(machineMib, directory.path, command), { PATH: process.env["PATH"]! });
   const url = `http://127.0.0.1:${ports[2]}`;
-  await until(async () => (await api(url, "POST", "/api/v1/keys", { a: "1" }).catch(() => undefined))?.status === 200);
+  await until(
+    async () => (await api(url, "POST", "/api/v1/batch/set-keys", { a: "1" }).catch(() => undefined))?.status === 200,
+  );
 
   const batchKeys = Math.min(500, Math.ceil(200_000 / valueBytes));
   const keysOf = (batch: number) => Array.from({ length: batchKeys }, (_, at) => `app/${batch}/${at}`);
@@ -31,7 +33,7 @@ test.runIf(canHideMemory()).each([
     api(
       url,
       "POST",
-      "/api/v1/keys",
+      "/api/v1/batch/set-keys",
       Object.fromEntries(keysOf(batch).map((key) => [key, String(digit).repeat(valueBytes)])),
     );
   let batches = 0;

@@ -53,7 +53,9 @@ describe("startTestCluster", () => {
     await using cluster = await startTestCluster(1);
     const added = await cluster.add({ Role: "client" });
     expect(cluster.log(added)).toContain("client node started");
-    expect(await api(cluster.urls[added]!, "POST", "/api/v1/keys", { a: "1" })).toMatchObject({ status: 200 });
+    expect(await api(cluster.urls[added]!, "POST", "/api/v1/batch/set-keys", { a: "1" })).toMatchObject({
+      status: 200,
+    });
   });
 
   it.each([

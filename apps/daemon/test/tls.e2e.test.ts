@@ -55,7 +55,7 @@ afterAll(async () => {
 
 describe("a cluster with certificates and a secret", () => {
   it("forms and replicates writes", async () => {
-    expect(await api(cluster.url(0), "POST", "/api/v1/keys", { over: "TLS" })).toMatchObject({ status: 200 });
+    expect(await api(cluster.url(0), "POST", "/api/v1/batch/set-keys", { over: "TLS" })).toMatchObject({ status: 200 });
     expect(await api(cluster.url(2), "GET", "/api/v1/values/over")).toMatchObject({ status: 200, data: "TLS" });
     expect((await status(1)).raft.membership.members).toHaveLength(3);
   });
@@ -85,7 +85,9 @@ describe("a cluster with certificates and a secret", () => {
       expect(daemon.output + output()).not.toContain(SECRET);
       await daemon.signal("SIGKILL");
     }
-    expect(await api(cluster.url(1), "POST", "/api/v1/keys", { still: "here" })).toMatchObject({ status: 200 });
+    expect(await api(cluster.url(1), "POST", "/api/v1/batch/set-keys", { still: "here" })).toMatchObject({
+      status: 200,
+    });
     const after = await status(0);
     expect(after.raft.term).toBe(before.raft.term);
     expect(after.raft.membership.members).toHaveLength(3);
@@ -114,7 +116,9 @@ describe("a cluster with certificates and a secret", () => {
     await cluster.kill(2);
     cluster.run(2);
     await cluster.ready([2]);
-    expect(await api(cluster.url(2), "POST", "/api/v1/keys", { renewed: "yes" })).toMatchObject({ status: 200 });
+    expect(await api(cluster.url(2), "POST", "/api/v1/batch/set-keys", { renewed: "yes" })).toMatchObject({
+      status: 200,
+    });
     expect(await api(cluster.url(0), "GET", "/api/v1/values/renewed")).toMatchObject({ data: "yes" });
   });
 });

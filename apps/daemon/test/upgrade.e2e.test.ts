@@ -120,7 +120,7 @@ function snapshotIn(backup: Buffer): { index: number; hash: string } {
 
 /** Writes "value" through a node, and returns what the state machine has stored. */
 async function stored(cluster: DaemonCluster, node: number, key: string): Promise<unknown> {
-  expect((await ask(cluster, node, "POST /api/v1/keys", { [key]: "value" })).status).toBe(200);
+  expect((await ask(cluster, node, "POST /api/v1/batch/set-keys", { [key]: "value" })).status).toBe(200);
   return (await ask(cluster, node, `GET /api/v1/values/${key}`)).data;
 }
 
@@ -139,7 +139,7 @@ test("a cluster with a client node rolls under load to the next release and back
   const client = await cluster.add({ Role: "client" });
   const service = { name: "web", type: "tcp", instances: [{ host: "127.0.0.1", port: "1" }] };
   // A registration at the client node makes that node an agent.
-  expect((await ask(cluster, client, "POST /api/v1/services?replace=true", [service])).status).toBe(200);
+  expect((await ask(cluster, client, "POST /api/v1/batch/set-services?replace=true", [service])).status).toBe(200);
   for (const [program, first, rest] of [
     [planted, [0], [1, 2, client]],
     [PRESENT, [client, 2], [1, 0]],
@@ -160,8 +160,8 @@ test("keys, services, and tokens survive an upgrade, and a restore with the next
   const cluster = await bootstrap(1, PRESENT);
   const url = cluster.url(0);
   const bearerOf = ({ data }: ApiAnswer) => ({ authorization: `Bearer ${(data as { secret: string }).secret}` });
-  await ask(cluster, 0, "POST /api/v1/keys", { "shop/color": "red", private: "1" });
-  await ask(cluster, 0, "POST /api/v1/services?replace=true", [
+  await ask(cluster, 0, "POST /api/v1/batch/set-keys", { "shop/color": "red", private: "1" });
+  await ask(cluster, 0, "POST /api/v1/batch/set-services?replace=true", [
     { name: "web", type: "tcp", instances: [{ id: "a", host: "127.0.0.1", port: 1 }] },
   ]);
   const root = bearerOf(await ask(cluster, 0, "POST /api/v1/tokens/bootstrap"));

@@ -61,7 +61,13 @@ export class WriteLoad {
       if (nodes.length === 0) break;
       const node = nodes[(number + attempt) % nodes.length]!;
       const headers = { "idempotency-key": key };
-      const answer = await api(this.#cluster.url(node), "POST", "/api/v1/keys", { [key]: String(number) }, headers);
+      const answer = await api(
+        this.#cluster.url(node),
+        "POST",
+        "/api/v1/batch/set-keys",
+        { [key]: String(number) },
+        headers,
+      );
       if (answer.status === 200) {
         this.#acknowledged.push(key);
         this.acknowledgedAtMs.push(performance.now());

@@ -66,7 +66,7 @@ describe("kv", () => {
     const { node, client } = await scenario({ data: write });
     expect(await client.kv.set({ a: "1", b: "2" })).toEqual(write);
     const { method, url, body, headers } = node.requests[0]!;
-    expect([method, url, body]).toEqual(["POST", "/api/v1/keys", '{"a":"1","b":"2"}']);
+    expect([method, url, body]).toEqual(["POST", "/api/v1/batch/set-keys", '{"a":"1","b":"2"}']);
     expect(headers["content-type"]).toBe("application/json");
     expect(headers["idempotency-key"]).toMatch(/^[0-9a-f-]{36}~1~1$/);
     await client.kv.set("a", "1");
@@ -145,8 +145,8 @@ describe("services", () => {
     await client.services.replace([definition, definition]);
     await client.services.remove("web");
     expect(node.requests.map(({ method, url, body }) => [method, url, body && JSON.parse(body)])).toEqual([
-      ["POST", "/api/v1/services?replace=true", [definition]],
-      ["POST", "/api/v1/services?replace=true", [definition, definition]],
+      ["POST", "/api/v1/batch/set-services?replace=true", [definition]],
+      ["POST", "/api/v1/batch/set-services?replace=true", [definition, definition]],
       ["DELETE", "/api/v1/services/web", ""],
     ]);
     for (const { headers } of node.requests) expect(headers["idempotency-key"]).toBeDefined();

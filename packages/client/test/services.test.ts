@@ -20,8 +20,8 @@ describe("instances of services", () => {
     await client.services.register([web, web], { requestId: "mine" });
     expect(await client.services.removeInstances({ name: "web", id: "a" })).toEqual(write);
     expect(node.requests.map(({ method, url, body }) => [method, url, JSON.parse(body)])).toEqual([
-      ["POST", "/api/v1/services", [sent]],
-      ["POST", "/api/v1/services", [sent, sent]],
+      ["POST", "/api/v1/batch/set-services", [sent]],
+      ["POST", "/api/v1/batch/set-services", [sent, sent]],
       ["POST", "/api/v1/batch/delete-instances", [{ name: "web", id: "a" }]],
     ]);
     expect(node.requests[1]!.headers["idempotency-key"]).toBe("mine");

@@ -73,7 +73,7 @@ describe("frames", () => {
     await using client = connect({ urls: node.url, retries: 0 });
     await client.kv.set("a", "€".repeat(LIMITS.socketMessageBytesMax / 3));
     await client.snapshot().catch(() => undefined);
-    expect(node.httpRequests).toEqual(["POST /api/v1/keys", "GET /api/v1/cluster/snapshot"]);
+    expect(node.httpRequests).toEqual(["POST /api/v1/batch/set-keys", "GET /api/v1/cluster/snapshot"]);
     expect(node.frames).toEqual([]);
   });
 

@@ -33,7 +33,7 @@ it("the first token is created once, at a server, and ends the cache of a client
   const [server] = await open.bootstrap(1);
   const cache = await open.startClient(9, { peers: [1] });
   await ready(cache);
-  await request(cache, "POST", "/api/v1/keys", { k: "v" });
+  await request(cache, "POST", "/api/v1/batch/set-keys", { k: "v" });
   expect((await request(cache, "GET", "/api/v1/values/k?consistency=local")).isCached).toBe(true);
   expect(
     (await request(cache, "POST", "/api/v1/tokens/bootstrap", {}, { "x-dister-forwarded": "loopback" })).status,
@@ -49,7 +49,7 @@ it("the first token is created once, at a server, and ends the cache of a client
 });
 
 it("a client node is ready, but receives no services by itself", async () => {
-  await asRoot("POST", "/api/v1/services?replace=true", [
+  await asRoot("POST", "/api/v1/batch/set-services?replace=true", [
     { name: "hidden", type: "ttl", instances: [{ host: "127.0.0.1", ttlMs: 60_000 }] },
   ]);
   const late = await cluster.startClient(8, { peers: [1] });
@@ -59,7 +59,7 @@ it("a client node is ready, but receives no services by itself", async () => {
 });
 
 describe("a revoked token", () => {
-  it.each(["/api/v1/keys", "/kv"])(
+  it.each(["/api/v1/batch/set-keys", "/kv"])(
     "writes nothing at %s through a member that has not received the revocation",
     async (path) => {
       const token = await tokenWith(["kv:write"]);
@@ -73,7 +73,7 @@ describe("a revoked token", () => {
     "gets nothing from %s at such a member",
     async (path) => {
       const token = await tokenWith(["kv:read"]);
-      await asRoot("POST", "/api/v1/keys", { k: "v" });
+      await asRoot("POST", "/api/v1/batch/set-keys", { k: "v" });
       const member = await laggingBehind(() => asRoot("DELETE", `/api/v1/tokens/${token.id}`), "read");
       expect((await request(member, "GET", path, undefined, bearer(token))).status).toBe(401);
     },
@@ -88,7 +88,7 @@ describe("a revoked token", () => {
     socket.send({ id: 1, method: "GET", path: `/api/v1/watch?key=w${at}` });
     await socket.of(1);
     await asRoot("DELETE", `/api/v1/tokens/${token.id}`);
-    await asRoot("POST", "/api/v1/keys", { [`w${at}`]: "unseen" });
+    await asRoot("POST", "/api/v1/batch/set-keys", { [`w${at}`]: "unseen" });
     for (const text of [await stream.text(), JSON.stringify(await socket.of(1, 2))]) {
       expect(text).toContain("DISTER_ERR_TOKEN");
       expect(text).not.toContain("unseen");
@@ -104,7 +104,7 @@ it.each([
   await asRoot("PUT", "/api/v1/roles/changing", { rules: ["kv:write"] });
   const token = await tokenWith([], { roles: ["changing"] });
   const member = await laggingBehind(() => asRoot("PUT", "/api/v1/roles/changing", { rules: [rule] }), "write");
-  expect((await request(member, "POST", "/api/v1/keys", { k: "v" }, bearer(token))).status).toBe(status);
+  expect((await request(member, "POST", "/api/v1/batch/set-keys", { k: "v" }, bearer(token))).status).toBe(status);
 });
 
 it("a token expires", async () => {
@@ -117,7 +117,7 @@ it("a lease shows only the keys that the token may read", async () => {
   const { body } = await request<{ lease: number }>(
     client,
     "POST",
-    "/api/v1/keys?ttlMs=600000",
+    "/api/v1/batch/set-keys?ttlMs=600000",
     { "a/1": "", "b/1": "" },
     bearer(await tokenWith(["kv:write"])),
   );
@@ -130,7 +130,13 @@ it("a lease belongs to all tokens with the name of its creator", async () => {
   const second = await tokenWith(["kv:write a/"]);
   const other = await tokenWith(["kv:write"], { name: "other" });
   const { lease } = (
-    await request<{ lease: number }>(client, "POST", "/api/v1/keys?ttlMs=600000", { "a/1": "" }, bearer(first))
+    await request<{ lease: number }>(
+      client,
+      "POST",
+      "/api/v1/batch/set-keys?ttlMs=600000",
+      { "a/1": "" },
+      bearer(first),
+    )
   ).body;
   await asRoot("DELETE", `/api/v1/tokens/${first.id}`);
   expect(await statusOf(other, "DELETE", `/api/v1/leases/${lease}`)).toBe(403);
@@ -141,11 +147,11 @@ it("a lease belongs to all tokens with the name of its creator", async () => {
 
 it("a list with a prefix has only what the prefix allows", async () => {
   const token = await tokenWith(["kv:read m", "service:read m"]);
-  await asRoot("POST", "/api/v1/keys", { "l-other": "", mine: "", "n-other": "" });
+  await asRoot("POST", "/api/v1/batch/set-keys", { "l-other": "", mine: "", "n-other": "" });
   const instances = [{ host: "127.0.0.1", port: 1, ttlMs: 60_000, start: "passing" }];
   await asRoot(
     "POST",
-    "/api/v1/services?replace=true",
+    "/api/v1/batch/set-services?replace=true",
     ["mine", "other"].map((name) => ({ name, type: "ttl", instances })),
   );
   for (const path of [
@@ -165,28 +171,28 @@ it("the role anonymous has the rules of requests without a token", async () => {
   expect((await asRoot("PUT", "/api/v1/roles/anonymous", { rules: ["admin"] })).status).toBe(400);
   await asRoot("PUT", "/api/v1/roles/anonymous", { rules: ["kv:write old/"] });
   await Promise.all(nodes.map(({ node }) => node.backend.sync("linearizable")));
-  expect((await request(client, "POST", "/api/v1/keys", { "old/a": "" })).status).toBe(200);
-  expect((await request(client, "POST", "/api/v1/keys", { "new/a": "" })).status).toBe(403);
+  expect((await request(client, "POST", "/api/v1/batch/set-keys", { "old/a": "" })).status).toBe(200);
+  expect((await request(client, "POST", "/api/v1/batch/set-keys", { "new/a": "" })).status).toBe(403);
   await asRoot("DELETE", "/api/v1/roles/anonymous");
-  expect((await request(client, "POST", "/api/v1/keys", { "old/a": "" })).status).toBe(401);
+  expect((await request(client, "POST", "/api/v1/batch/set-keys", { "old/a": "" })).status).toBe(401);
 });
 
 it("the audit trail has each write, refusal, and administrative call once, and neither values nor secrets", async () => {
   const from = cluster.audit.length;
   const token = await tokenWith(["kv:write a/", "kv:read a/"]);
-  await statusOf(token, "POST", "/api/v1/keys", { "a/1": "confidential" });
+  await statusOf(token, "POST", "/api/v1/batch/set-keys", { "a/1": "confidential" });
   await statusOf(token, "GET", "/api/v1/values/a/1");
   await statusOf(token, "GET", "/api/v1/values/b");
-  await statusOf(token, "POST", "/api/v1/keys?ifAbsent=true", { "a/1": "confidential" });
+  await statusOf(token, "POST", "/api/v1/batch/set-keys?ifAbsent=true", { "a/1": "confidential" });
   await request(client, "POST", "/api/v1/batch/delete-keys", ["a/1"], bearer(token));
   await request(follower(), "GET", "/api/v1/members");
   const backup = await (await fetch(`${follower().url}/api/v1/cluster/snapshot`, { headers: bearer(root) })).text();
   const records = cluster.audit.slice(from);
   expect(records.map((one) => [one.token, one.call, one.names, one.outcome])).toEqual([
     [root.id, "POST /api/v1/tokens", ["team", token.id], "ok"],
-    [token.id, "POST /api/v1/keys", ["a/1"], "ok"],
+    [token.id, "POST /api/v1/batch/set-keys", ["a/1"], "ok"],
     [token.id, "GET /api/v1/values/{key}", ["b"], "DISTER_ERR_DENIED"],
-    [token.id, "POST /api/v1/keys", ["a/1"], "DISTER_ERR_CONFLICT"],
+    [token.id, "POST /api/v1/batch/set-keys", ["a/1"], "DISTER_ERR_CONFLICT"],
     [token.id, "POST /api/v1/batch/delete-keys", ["a/1"], "ok"],
     [null, "GET /api/v1/members", [], "DISTER_ERR_TOKEN"],
     [root.id, "GET /api/v1/cluster/snapshot", [], "ok"],
@@ -213,7 +219,7 @@ it("a caller is identified before its body is parsed", async () => {
       expect((await request(node, "POST", path, broken)).status).toBe(401);
   }
   // A client node cannot verify a token, and must read these bodies to forward them.
-  for (const path of ["/api/v1/services", "/service", "/node"])
+  for (const path of ["/api/v1/batch/set-services", "/service", "/node"])
     expect((await request(follower(), "POST", path, broken)).status).toBe(401);
   const socket = await Connection.open(follower().url);
   socket.send(broken);

@@ -25,7 +25,8 @@ beforeAll(async () => {
   scenario = await securedCluster({ heapBytes: HEAP_BYTES });
   shop = await scenario.tokenWith(["kv:read", "kv:write"], { name: "shop" });
   bank = await scenario.tokenWith(["kv:read", "kv:write"], { name: "bank" });
-  for (const key of ["large", "large/a", "large/b"]) await scenario.asRoot("POST", "/api/v1/keys", { [key]: LARGE });
+  for (const key of ["large", "large/a", "large/b"])
+    await scenario.asRoot("POST", "/api/v1/batch/set-keys", { [key]: LARGE });
 });
 afterEach(async () => {
   for (const close of closers.splice(0)) close();
@@ -144,7 +145,7 @@ describe.each([
 
   it("a raw value that is not read stays in its account", async () => {
     const node = nodeOf();
-    await scenario.asRoot("POST", "/api/v1/keys", { raw: "v".repeat(MIB) });
+    await scenario.asRoot("POST", "/api/v1/batch/set-keys", { raw: "v".repeat(MIB) });
     // The first replies fill the buffers of the system.
     await rawConnection(node, head("GET /api/v1/values/raw", shop).repeat(10));
     await until(() => usedAt(node, "replyBytes", "shop") > MIB);

@@ -39,7 +39,7 @@ describe.each([
       expect([path, reply.status]).toEqual([path, path.endsWith("/report") ? 204 : 200]);
       return reply.body;
     };
-    await call("POST", "/api/v1/services?replace=true", [
+    await call("POST", "/api/v1/batch/set-services?replace=true", [
       { name, type: "ttl", instances: [{ id: "a", host: "a", ttlMs: 600_000 }] },
     ]);
     for (const state of ["passing", "critical"]) {
@@ -48,7 +48,7 @@ describe.each([
     }
     await call("PUT", `/api/v1/services/${name}/instances/a/mode`, { mode: "draining" });
     expect(await call("GET", `/api/v1/services/${name}/checks`)).toMatchObject({ instances: [{ state: "draining" }] });
-    const { lease } = await call<{ lease: number }>("POST", "/api/v1/keys?ttlMs=60000", { [name]: "1" });
+    const { lease } = await call<{ lease: number }>("POST", "/api/v1/batch/set-keys?ttlMs=60000", { [name]: "1" });
     const shown = {
       id: lease,
       ttlMs: 60_000,

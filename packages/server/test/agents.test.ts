@@ -29,7 +29,7 @@ const statuses = (): string =>
     .join();
 const register = (node: { url: string }, definitions: object[], headers = {}) => {
   const list = definitions.map((one, at) => ({ id: `i${at}`, host: "127.0.0.1", port: 1, ...one }));
-  return request(node, "POST", "/api/v1/services", [{ name: "web", instances: list }], headers);
+  return request(node, "POST", "/api/v1/batch/set-services", [{ name: "web", instances: list }], headers);
 };
 const checked = ({ port }: Backend) => ({ port, checks: [{ type: "http", url: "/", intervalMs: 100, fall: 1 }] });
 

@@ -20,7 +20,7 @@ export function useAttackedNode(): void {
 
   afterEach(async () => {
     // The node still accepts writes and reads, and has not stopped.
-    expect((await request(node, "POST", "/api/v1/keys", { still: "here" })).status).toBe(200);
+    expect((await request(node, "POST", "/api/v1/batch/set-keys", { still: "here" })).status).toBe(200);
     expect((await request(node, "GET", "/api/v1/values/still")).body).toBe("here");
     expect([node.fatal, errors]).toEqual([[], []]);
   });

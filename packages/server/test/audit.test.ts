@@ -47,7 +47,7 @@ test("the lines of roles and tokens have all their rules", async () => {
 
 test("neither refusals nor the transactions of a reader displace a write", { tags: "slow" }, async () => {
   const reader = bearer(await tokenWith(["kv:read"]));
-  expect((await request(server, "POST", "/api/v1/keys", { "shop/kept": "" }, shop)).status).toBe(200);
+  expect((await request(server, "POST", "/api/v1/batch/set-keys", { "shop/kept": "" }, shop)).status).toBe(200);
   for (let round = 0; round < 11; round++) {
     const flood = Array.from({ length: 50 }, () => [
       request(server, "POST", "/api/v1/transactions", { then: [get("a")] }, reader),
@@ -61,10 +61,11 @@ test("neither refusals nor the transactions of a reader displace a write", { tag
 
 test("the writes and refusals of one token displace no line of another", { tags: "slow" }, async () => {
   const flooder = bearer(await tokenWith(["kv:write flood/"], { name: "flooder" }));
-  for (const key of ["shop/before", "bank/before"]) await request(server, "POST", "/api/v1/keys", { [key]: "" }, shop);
+  for (const key of ["shop/before", "bank/before"])
+    await request(server, "POST", "/api/v1/batch/set-keys", { [key]: "" }, shop);
   for (let round = 0; round < 11; round++) {
     const keys = Array.from({ length: 50 }, (_, at) => [`flood/${at}`, `denied/${at}`]).flat();
-    await Promise.all(keys.map((key) => request(server, "POST", "/api/v1/keys", { [key]: "" }, flooder)));
+    await Promise.all(keys.map((key) => request(server, "POST", "/api/v1/batch/set-keys", { [key]: "" }, flooder)));
   }
   expect((await listed()).flatMap(({ names }) => names)).toEqual(
     expect.arrayContaining(["shop/before", "bank/before"]),

@@ -18,7 +18,7 @@ async function expectOneCluster(...nodes: TestNode[]): Promise<void> {
   expect(new Set(nodes.map(clusterOf)).size).toBe(1);
   expect(clusterOf(nodes[0]!)).not.toBe("");
   const key = `by${nodes[0]!.number}`;
-  expect((await request(nodes[0]!, "POST", "/api/v1/keys", { [key]: "1" })).status).toBe(200);
+  expect((await request(nodes[0]!, "POST", "/api/v1/batch/set-keys", { [key]: "1" })).status).toBe(200);
   for (const node of nodes) expect((await request(node, "GET", `/api/v1/values/${key}`)).body).toBe("1");
 }
 
@@ -60,7 +60,7 @@ describe("bootstrap", () => {
     for (const node of nodes)
       await waitsFor(node, /^found 1 of the 2 other servers that MinNode requires: start the other servers/);
     for (const [method, path, body] of [
-      ["POST", "/api/v1/keys", { k: "v" }],
+      ["POST", "/api/v1/batch/set-keys", { k: "v" }],
       ["GET", "/api/v1/values/k?consistency=local", undefined],
       ["GET", "/api/v1/services", undefined],
       ["GET", "/api/v1/services/x/balance", undefined],
@@ -97,7 +97,7 @@ describe("bootstrap", () => {
     await waitsFor(monitor, /only servers can bootstrap one$/);
     const server = await cluster.start(2, { minNode: 1 });
     await ready(monitor, server);
-    await request(monitor, "POST", "/api/v1/keys", { seen: "1" });
+    await request(monitor, "POST", "/api/v1/batch/set-keys", { seen: "1" });
     expect((await request(monitor, "GET", "/api/v1/values/seen")).body).toBe("1");
     for (const node of [server, monitor]) expect(voters(node)).toEqual([server.id]);
   });
@@ -176,7 +176,7 @@ describe("a node that was bootstrapped", () => {
   it("restarts without configured addresses", async () => {
     cluster = new MemoryCluster();
     const nodes = await cluster.bootstrap(3);
-    await request(nodes[0]!, "POST", "/api/v1/keys", { before: "1" });
+    await request(nodes[0]!, "POST", "/api/v1/batch/set-keys", { before: "1" });
     const identity = clusterOf(nodes[0]!);
     await Promise.all(nodes.map((node) => node.kill()));
     const back = await Promise.all([1, 2, 3].map((number) => cluster.start(number, { minNode: 3 })));
@@ -204,7 +204,7 @@ describe("joining", () => {
     const initialMembers = await cluster.bootstrap(2);
     const follower = initialMembers.find((node) => node !== cluster.leader)!;
     const pairs = Object.fromEntries(Array.from({ length: 500 }, (_, i) => [`k${i}`, String(i)]));
-    for (let round = 0; round < 5; round++) await request(follower, "POST", "/api/v1/keys", pairs);
+    for (let round = 0; round < 5; round++) await request(follower, "POST", "/api/v1/batch/set-keys", pairs);
     const seen: boolean[] = [];
     const stop = follower.state.onChange(() => undefined);
     const joiner = await cluster.start(3, { minNode: 3, peers: [follower.number] });
@@ -237,7 +237,7 @@ describe("joining", () => {
     const monitor = await cluster.start(2, { minNode: 1, role: 2, peers: [1] });
     await ready(monitor);
     await monitor.kill();
-    expect((await request(first!, "POST", "/api/v1/keys", { alone: "1" })).status).toBe(200);
+    expect((await request(first!, "POST", "/api/v1/batch/set-keys", { alone: "1" })).status).toBe(200);
   });
 
   it("does not happen if the node finds two clusters of its group", async () => {
@@ -261,7 +261,9 @@ describe("stopping", () => {
     const leader = cluster.leader!;
     const others = nodes.filter((node) => node !== leader);
     const writes = others.flatMap((node) =>
-      Array.from({ length: 10 }, (_, i) => request(node, "POST", "/api/v1/keys", { [`stop${node.number}-${i}`]: "1" })),
+      Array.from({ length: 10 }, (_, i) =>
+        request(node, "POST", "/api/v1/batch/set-keys", { [`stop${node.number}-${i}`]: "1" }),
+      ),
     );
     await leader.stop();
     expect((await Promise.all(writes)).map(({ status }) => status)).toEqual(writes.map(() => 200));

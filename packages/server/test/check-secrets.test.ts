@@ -23,7 +23,7 @@ await ready(client);
 
 const check = { url: `${base}/up?key=${SECRET}`, headers: `x-key: ${SECRET}`, expect: "302", intervalMs: 100 };
 const instances = [check, { id: "listed", host: "127.0.0.1", checks: [{ type: "http", ...check, expect: "200" }] }];
-await request(server, "POST", "/api/v1/services?replace=true", [{ name: "web", type: "http", instances }]);
+await request(server, "POST", "/api/v1/batch/set-services?replace=true", [{ name: "web", type: "http", instances }]);
 await until(() => server.state.service("web")?.instances.every(({ health }) => health !== "unknown") === true);
 
 test("a probe sends its query, and follows no redirect", () => {
@@ -62,7 +62,7 @@ test("a backup has no secret of a check", async () => {
 test.each([`ftp://a.invalid/?key=${SECRET}`, `http://u:${SECRET}?@a.invalid/`, `ftp://a.invalid/?a=@${SECRET}`])(
   "the error for the URL %s has no secret",
   async (url) => {
-    const { status, body } = await request(server, "POST", "/api/v1/services?replace=true", [
+    const { status, body } = await request(server, "POST", "/api/v1/batch/set-services?replace=true", [
       { name: "a", type: "http", instances: [{ url }] },
     ]);
     expect([status, JSON.stringify(body).includes(SECRET)]).toEqual([400, false]);
@@ -72,8 +72,8 @@ test.each([`ftp://a.invalid/?key=${SECRET}`, `http://u:${SECRET}?@a.invalid/`, `
 test("a registered reply keeps the stored query, but only for the same URL", async () => {
   const shown = (await request<ServiceView>(server, "GET", "/api/v1/services/web")).body;
   expect(shown.instances[0]!.url).toBe(`${base}/up?******`);
-  expect((await request(server, "POST", "/api/v1/services?replace=true", [shown])).status).toBe(200);
+  expect((await request(server, "POST", "/api/v1/batch/set-services?replace=true", [shown])).status).toBe(200);
   expect(server.state.service("web")!.instances[0]!.url).toBe(check.url);
   const moved = { ...shown, instances: [{ id: shown.instances[0]!.id, url: `${base}/echo?******` }] };
-  expect((await request(server, "POST", "/api/v1/services?replace=true", [moved])).status).toBe(400);
+  expect((await request(server, "POST", "/api/v1/batch/set-services?replace=true", [moved])).status).toBe(400);
 });

@@ -41,8 +41,8 @@ async function warm(paths: string[], token: TestToken, watches: number): Promise
 }
 
 async function team(name: string, more: object = {}): Promise<TestToken> {
-  await asRoot("POST", "/api/v1/keys", { [name]: "1" });
-  await asRoot("POST", "/api/v1/services?replace=true", [
+  await asRoot("POST", "/api/v1/batch/set-keys", { [name]: "1" });
+  await asRoot("POST", "/api/v1/batch/set-services?replace=true", [
     { name, instances: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] },
   ]);
   return tokenWith([`kv:read ${name}`, `service:read ${name}`], { name, ...more });

@@ -57,7 +57,9 @@ class Race {
       // One write in four goes through the client itself.
       const through = this.#rng.next() < 0.25 ? this.#client : this.#pick(this.#servers);
       const pairs = Object.fromEntries(KEYS.map((key) => [key, String(++this.#value)]));
-      const reply = await request<{ logId: number }>(through, "POST", "/api/v1/keys", pairs).catch(() => undefined);
+      const reply = await request<{ logId: number }>(through, "POST", "/api/v1/batch/set-keys", pairs).catch(
+        () => undefined,
+      );
       if (reply?.status === 200) {
         const { logId } = reply.body;
         if (through === this.#client) this.#floor = Math.max(this.#floor, logIdIndex(logId));
@@ -89,7 +91,7 @@ class Race {
 
 async function start(): Promise<{ servers: TestNode[]; client: TestClient }> {
   const servers = await cluster.bootstrap(3);
-  await request(servers[0]!, "POST", "/api/v1/keys", Object.fromEntries(KEYS.map((key) => [key, "0"])));
+  await request(servers[0]!, "POST", "/api/v1/batch/set-keys", Object.fromEntries(KEYS.map((key) => [key, "0"])));
   const client = await cluster.startClient(9, { peers: [1, 2, 3] });
   await until(() => client.node.notReady === undefined);
   return { servers, client };
@@ -149,7 +151,7 @@ it("without a server, a service that is older than a forwarded reply is still se
         start: "passing",
       },
     ];
-    return request(server!, "POST", "/api/v1/services?replace=true", [{ name, type: "redis", instances }]);
+    return request(server!, "POST", "/api/v1/batch/set-services?replace=true", [{ name, type: "redis", instances }]);
   };
   const names = ["changed", "unchanged"];
   const statuses = (query = "") =>

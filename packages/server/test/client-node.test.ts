@@ -42,13 +42,13 @@ describe("a client node", () => {
     expect(viewOf(client).cluster).toBe(servers[0]!.node.components.identity.current.clusterId);
     const members = servers[0]!.node.status!.membership.members.map(({ id }) => id);
     expect(members).toEqual(servers.map(({ id }) => id));
-    await request(client, "POST", "/api/v1/keys", { a: "1" });
+    await request(client, "POST", "/api/v1/batch/set-keys", { a: "1" });
     expect(client.fileSystem.list("/dister.db")).toEqual(["identity.json"]);
   });
 
   it("supports all calls for keys and services like a server", async () => {
     const { servers, client } = await withClient();
-    const put = await request(client, "POST", "/api/v1/keys", { "app/a": "1", "app/b": "2", other: "3" });
+    const put = await request(client, "POST", "/api/v1/batch/set-keys", { "app/a": "1", "app/b": "2", other: "3" });
     expect(put).toMatchObject({ status: 200, body: { changed: 3 } });
     expect((await request(client, "GET", "/api/v1/values/app/a")).body).toEqual("1");
     expect((await request(client, "GET", "/api/v1/keys")).body).toMatchObject({
@@ -69,7 +69,7 @@ describe("a client node", () => {
       type: "tcp",
       instances: [{ host: "127.0.0.5", port: "5432", fall: 100, pass: "secret" }],
     };
-    expect((await request(client, "POST", "/api/v1/services?replace=true", [db])).status).toBe(200);
+    expect((await request(client, "POST", "/api/v1/batch/set-services?replace=true", [db])).status).toBe(200);
     const shown = await request<Service>(client, "GET", "/api/v1/services/db");
     const atServer = await request(servers[0]!, "GET", "/api/v1/services/db?consistency=linearizable");
     expect(shown.body).toEqual(atServer.body);
@@ -85,8 +85,8 @@ describe("a client node", () => {
   it("returns the same errors as a server", async () => {
     const { servers, client } = await withClient();
     for (const [method, path, body] of [
-      ["POST", "/api/v1/keys", { "": "1" }],
-      ["POST", "/api/v1/services?replace=true", [{ name: "x", type: "none", instances: [] }]],
+      ["POST", "/api/v1/batch/set-keys", { "": "1" }],
+      ["POST", "/api/v1/batch/set-services?replace=true", [{ name: "x", type: "none", instances: [] }]],
       ["DELETE", "/api/v1/members/unknown", undefined],
       ["GET", "/api/v1/keys?limit=0", undefined],
       ["POST", "/api/v1/cluster/transfer", { to: "unknown" }],
@@ -113,7 +113,7 @@ describe("a client node", () => {
   it("forwards status reports of applications to the leader", async () => {
     const { servers, client } = await withClient();
     const worker = { id: "a", host: "worker-1", intervalMs: 100, ttlMs: 60_000 };
-    await request(client, "POST", "/api/v1/services?replace=true", [
+    await request(client, "POST", "/api/v1/batch/set-services?replace=true", [
       { name: "workers", type: "ttl", instances: [worker] },
     ]);
     const report = (name: string) => request(client, "POST", `/api/v1/services/${name}/instances/a/report`, {});
@@ -148,7 +148,7 @@ describe("GET /metrics of a client node", () => {
 
   it("has the metrics of a server and its own, and counts cache hits", async () => {
     const { client, servers } = await withClient();
-    await request(client, "POST", "/api/v1/keys", { a: "1" });
+    await request(client, "POST", "/api/v1/batch/set-keys", { a: "1" });
     await until(async () => {
       await request(client, "GET", local("a"));
       return /^dister_client_cache_hits_total 1$/m.test(await client.node.metrics.text());
@@ -165,7 +165,7 @@ describe("GET /metrics of a client node", () => {
 describe("the cache of a client node", () => {
   it("serves only local reads, marked with age and log id", async () => {
     const { servers, client } = await withClient();
-    const written = await request<{ logId: number }>(servers[0]!, "POST", "/api/v1/keys", { a: "1" });
+    const written = await request<{ logId: number }>(servers[0]!, "POST", "/api/v1/batch/set-keys", { a: "1" });
     const first = await request(client, "GET", "/api/v1/values/a");
     expect(first).toMatchObject({ body: "1", isCached: false, isStale: false });
     await until(async () => (await request(client, "GET", local("a"))).isCached);
@@ -181,7 +181,7 @@ describe("the cache of a client node", () => {
     expect((await request(client, "GET", local("a"))).status).toBe(404);
     await until(() => viewOf(client).client.cache.keys === 1);
     for (const [i, server] of servers.entries()) {
-      await request(server, "POST", "/api/v1/keys", { a: String(i) });
+      await request(server, "POST", "/api/v1/batch/set-keys", { a: String(i) });
       await hasValue(client, "a", String(i));
     }
     await request(servers[1]!, "POST", "/api/v1/batch/delete-keys", ["a"]);
@@ -192,14 +192,14 @@ describe("the cache of a client node", () => {
   it("includes a write of the client in its next local read", async () => {
     const { client } = await withClient();
     for (let i = 0; i < 30; i++) {
-      await request(client, "POST", "/api/v1/keys", { a: String(i) });
+      await request(client, "POST", "/api/v1/batch/set-keys", { a: String(i) });
       expect((await request(client, "GET", local("a"))).body).toBe(String(i));
     }
   });
 
   it("is disabled with 0 bytes", async () => {
     const { client } = await withClient({ cacheBytes: 0 });
-    await request(client, "POST", "/api/v1/keys", { a: "1" });
+    await request(client, "POST", "/api/v1/batch/set-keys", { a: "1" });
     for (let i = 0; i < 3; i++) {
       expect(await request(client, "GET", local("a"))).toMatchObject({ body: "1", isCached: false, isStale: false });
     }
@@ -210,9 +210,9 @@ describe("the cache of a client node", () => {
 describe("a client node whose servers fail", () => {
   it("continues with the remaining servers without losing acknowledged writes", async () => {
     const { client } = await withClient();
-    await request(client, "POST", "/api/v1/keys", { before: "1" });
+    await request(client, "POST", "/api/v1/batch/set-keys", { before: "1" });
     await cluster.leader!.kill();
-    const reply = await request(client, "POST", "/api/v1/keys", { after: "1" });
+    const reply = await request(client, "POST", "/api/v1/batch/set-keys", { after: "1" });
     expect(reply.status).toBe(200);
     expect((await request(client, "GET", "/api/v1/values/before")).body).toBe("1");
     expect((await request(client, "GET", "/api/v1/values/after")).body).toBe("1");
@@ -224,7 +224,7 @@ describe("a client node whose servers fail", () => {
     await until(() => viewOf(client).client.leader === leader.id);
     // The leader applies the write, but its reply is lost.
     cluster.network.cut(leader.id, client.id);
-    const reply = await request(client, "POST", "/api/v1/keys", { once: "1" });
+    const reply = await request(client, "POST", "/api/v1/batch/set-keys", { once: "1" });
     expect(reply).toMatchObject({ status: 200, body: { changed: 1 } });
     const read = await request<KvRecord>(client, "GET", "/api/v1/keys/once");
     expect(read.body).toMatchObject({ value: "1", version: 1 });
@@ -235,10 +235,10 @@ describe("a client node whose servers fail", () => {
     const { servers, client } = await withClient({ holdMs: 1_000 });
     for (const server of servers) cluster.network.cut(server.id, client.id);
     const id = { "idempotency-key": "my-own" };
-    const unknown = await request(client, "POST", "/api/v1/keys", { once: "1" }, id);
+    const unknown = await request(client, "POST", "/api/v1/batch/set-keys", { once: "1" }, id);
     expect(unknown).toMatchObject({ status: 504, body: { code: "DISTER_ERR_UNKNOWN_OUTCOME" } });
     for (const server of servers) cluster.network.heal(server.id, client.id);
-    const again = await request(client, "POST", "/api/v1/keys", { once: "1" }, id);
+    const again = await request(client, "POST", "/api/v1/batch/set-keys", { once: "1" }, id);
     expect(again.status).toBe(200);
     const read = await request<KvRecord>(servers[0]!, "GET", "/api/v1/keys/once");
     expect(read.body).toMatchObject({ version: 1 });
@@ -257,19 +257,19 @@ describe("a client node whose servers fail", () => {
 
   it("follows another server from the same log id when its server fails", async () => {
     const { servers, client } = await withClient();
-    await request(client, "POST", "/api/v1/keys", { a: "1" });
+    await request(client, "POST", "/api/v1/batch/set-keys", { a: "1" });
     await hasValue(client, "a", "1");
     const followed = servers.find(({ id }) => id === viewOf(client).client.following)!;
     await followed.kill();
     await until(() => viewOf(client).client.following !== null && viewOf(client).client.following !== followed.id);
     const left = servers.find((server) => server !== followed)!;
-    expect((await request(left, "POST", "/api/v1/keys", { a: "2" })).status).toBe(200);
+    expect((await request(left, "POST", "/api/v1/batch/set-keys", { a: "2" })).status).toBe(200);
     await hasValue(client, "a", "2");
   });
 
   it("gives the same answer for a key in the path as for a key in the query if no server is reachable", async () => {
     const { servers, client } = await withClient({ holdMs: 300 });
-    await request(servers[0]!, "POST", "/api/v1/keys", { a: "1" });
+    await request(servers[0]!, "POST", "/api/v1/batch/set-keys", { a: "1" });
     await hasValue(client, "a", "1");
     await until(async () => (await request(client, "GET", local("a"))).isCached);
     for (const server of servers) await server.kill();
@@ -299,7 +299,7 @@ describe("a client node whose servers fail", () => {
   }, async () => {
     const { servers, client } = await withClient({ holdMs: 300 });
     const db = { name: "db", type: "tcp", instances: [{ host: "127.0.0.1", port: String(new URL(client.url).port) }] };
-    await request(servers[0]!, "POST", "/api/v1/services?replace=true", [db]);
+    await request(servers[0]!, "POST", "/api/v1/batch/set-services?replace=true", [db]);
     await until(async () => (await request(client, "GET", "/api/v1/services/db/balance")).status === 200);
     await request(client, "GET", "/api/v1/services");
     for (const server of servers) await server.kill();
@@ -324,7 +324,7 @@ describe("a client node whose servers fail", () => {
     expect(health).toMatchObject({ status: 503, body: { code: "DISTER_ERR_NO_SERVER" } });
     expect(health.body.detail).toMatch(/^not connected to a server .* the cache was last updated \d+ ms ago$/);
     const refusal = { status: 503, body: { code: "DISTER_ERR_NO_SERVER" } };
-    expect(await request(client, "POST", "/api/v1/keys", { a: "1" })).toMatchObject(refusal);
+    expect(await request(client, "POST", "/api/v1/batch/set-keys", { a: "1" })).toMatchObject(refusal);
     expect(await request(client, "GET", "/api/v1/values/a")).toMatchObject(refusal);
     expect(await request(client, "GET", "/api/v1/services?consistency=linearizable")).toMatchObject(refusal);
     expect(await request(client, "GET", "/api/v1/members")).toMatchObject(refusal);
@@ -335,7 +335,7 @@ describe("a client node whose servers fail", () => {
     );
     await ready(...restarted, client);
     expect((await request(client, "GET", "/api/v1/services/db")).isStale).toBe(false);
-    expect((await request(client, "POST", "/api/v1/keys", { a: "1" })).status).toBe(200);
+    expect((await request(client, "POST", "/api/v1/batch/set-keys", { a: "1" })).status).toBe(200);
   });
 });
 
@@ -343,15 +343,15 @@ describe("a client node whose cluster was restored", () => {
   it("follows the new cluster and discards the data of the old one", { tags: "slow" }, async () => {
     const { servers, client } = await withClient();
     const service = (name: string) => ({ name, type: "tcp", instances: [{ host: "127.0.0.1", port: 9 }] });
-    for (const value of ["1", "2", "3"]) await request(client, "POST", "/api/v1/keys", { a: value });
-    await request(client, "POST", "/api/v1/services?replace=true", [service("old")]);
+    for (const value of ["1", "2", "3"]) await request(client, "POST", "/api/v1/batch/set-keys", { a: value });
+    await request(client, "POST", "/api/v1/batch/set-services?replace=true", [service("old")]);
     expect((await request(client, "GET", local("a"))).body).toBe("3");
     expect((await request(client, "GET", "/api/v1/services/old")).status).toBe(200);
 
     await Promise.all(servers.map((server) => server.kill()));
     const restored = await cluster.restoreEmpty(servers[1]!);
     await until(() => restored.node.notReady === undefined);
-    await request(restored, "POST", "/api/v1/services?replace=true", [service("new")]);
+    await request(restored, "POST", "/api/v1/batch/set-services?replace=true", [service("new")]);
     await until(() => viewOf(client).cluster === restored.node.components.identity.current.clusterId);
     await until(() => client.node.notReady === undefined);
     expect(await request(client, "GET", local("a"))).toMatchObject({
@@ -360,7 +360,7 @@ describe("a client node whose cluster was restored", () => {
     });
     expect((await request(client, "GET", "/api/v1/services")).body).toMatchObject({ items: [{ name: "new" }] });
     expect((await request(client, "GET", "/api/v1/services/old/balance")).status).toBe(404);
-    expect((await request(client, "POST", "/api/v1/keys", { a: "4" })).status).toBe(200);
+    expect((await request(client, "POST", "/api/v1/batch/set-keys", { a: "4" })).status).toBe(200);
     expect((await request(client, "GET", local("a"))).body).toBe("4");
   });
 });
@@ -371,7 +371,9 @@ describe("a client node that meets two clusters of its group", () => {
     await ready(...servers);
     const client = await cluster.startClient(9, { peers: [1, 2], connectedTo: servers, holdMs: 300 });
     await until(() => (client.node.notReady ?? "").includes("found 2 clusters of this group"));
-    expect((await request(client, "POST", "/api/v1/keys", { a: "1" })).body.code).toBe("DISTER_ERR_NO_SERVER");
+    expect((await request(client, "POST", "/api/v1/batch/set-keys", { a: "1" })).body.code).toBe(
+      "DISTER_ERR_NO_SERVER",
+    );
   });
 
   it("stays with its first cluster and says how to move if only the other is reachable", async () => {
@@ -380,10 +382,12 @@ describe("a client node that meets two clusters of its group", () => {
     await until(() => client.node.notReady === undefined);
     const second = await cluster.start(2, { minNode: 1 });
     await until(() => second.node.notReady === undefined);
-    expect((await request(client, "POST", "/api/v1/keys", { a: "1" })).status).toBe(200);
+    expect((await request(client, "POST", "/api/v1/batch/set-keys", { a: "1" })).status).toBe(200);
     await first.kill();
     await until(() => (client.node.notReady ?? "").includes("dister node reset"));
-    expect((await request(client, "POST", "/api/v1/keys", { b: "1" })).body.code).toBe("DISTER_ERR_NO_SERVER");
+    expect((await request(client, "POST", "/api/v1/batch/set-keys", { b: "1" })).body.code).toBe(
+      "DISTER_ERR_NO_SERVER",
+    );
     expect(second.state.kvCount()).toBe(0);
   });
 });

@@ -15,7 +15,7 @@ describe("a cluster of three", () => {
     cluster = new MemoryCluster();
     const nodes = await cluster.bootstrap(3);
     for (const node of nodes) {
-      const reply = await request(node, "POST", "/api/v1/keys", { [`from${node.number}`]: "v" });
+      const reply = await request(node, "POST", "/api/v1/batch/set-keys", { [`from${node.number}`]: "v" });
       expect(reply.status).toBe(200);
     }
     for (const node of nodes) for (const other of nodes) expect(await get(node, `from${other.number}`)).toBe("v");
@@ -26,12 +26,12 @@ describe("a cluster of three", () => {
   it("continues after the loss of its leader without losing acknowledged writes", async () => {
     cluster = new MemoryCluster();
     const nodes = await cluster.bootstrap(3);
-    await request(nodes[0]!, "POST", "/api/v1/keys", { before: "1" });
+    await request(nodes[0]!, "POST", "/api/v1/batch/set-keys", { before: "1" });
     const old = cluster.leader!;
     await old.kill();
     const left = nodes.filter((node) => node !== old);
     const written = await Promise.all(
-      left.map((node) => request(node, "POST", "/api/v1/keys", { [`after${node.number}`]: "2" })),
+      left.map((node) => request(node, "POST", "/api/v1/batch/set-keys", { [`after${node.number}`]: "2" })),
     );
     expect(written.map(({ status }) => status)).toEqual([200, 200]);
     for (const node of left) expect(await get(node, "before")).toBe("1");
@@ -43,7 +43,7 @@ describe("a cluster of three", () => {
   it("adds a fourth server as a learner and promotes it to voter", async () => {
     cluster = new MemoryCluster();
     const nodes = await cluster.bootstrap(3);
-    await request(nodes[0]!, "POST", "/api/v1/keys", { early: "1" });
+    await request(nodes[0]!, "POST", "/api/v1/batch/set-keys", { early: "1" });
     const fourth = await cluster.start(4, { minNode: 2, peers: [2] });
     await until(() => fourth.node.status?.membership.members.find(({ id }) => id === fourth.id)?.voter === true);
     expect(await get(fourth, "early")).toBe("1");

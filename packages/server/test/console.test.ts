@@ -264,7 +264,7 @@ describe("a missing console", () => {
   });
 });
 
-describe.each(["/api/v1/keys", "/kv"])("X7: origins at %s", (path) => {
+describe.each(["/api/v1/batch/set-keys", "/kv"])("X7: origins at %s", (path) => {
   test("the console can write to its own node", async () => {
     const own = await write(node.url, path, { origin: `http://${node.url.host}` });
     // This error of a node without a cluster shows that the origin was accepted.

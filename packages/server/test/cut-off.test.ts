@@ -13,7 +13,7 @@ it("a server without a leader returns its known services, marked as stale with t
   const nodes = await cluster.bootstrap(3);
   const { port } = await Backend.open();
   const web = { name: "web", type: "tcp", instances: [{ host: "127.0.0.1", port, intervalMs: 100 }] };
-  await request(nodes[0]!, "POST", "/api/v1/services?replace=true", [web]);
+  await request(nodes[0]!, "POST", "/api/v1/batch/set-services?replace=true", [web]);
   const remaining = nodes[2]!;
   const paths = [
     "/api/v1/services/web/balance",

@@ -31,11 +31,11 @@ async function followerBehind(): Promise<TestNode> {
   await cluster.bootstrap(3);
   const leader = cluster.leader!;
   const follower = aFollower();
-  await request(follower, "POST", "/api/v1/keys", { k: "old" });
-  await request(follower, "POST", "/api/v1/services?replace=true", web("old"));
+  await request(follower, "POST", "/api/v1/batch/set-keys", { k: "old" });
+  await request(follower, "POST", "/api/v1/batch/set-services?replace=true", web("old"));
   blockRepl(follower);
-  await request(leader, "POST", "/api/v1/keys", { k: "new", added: "new" });
-  await request(leader, "POST", "/api/v1/services?replace=true", web("new"));
+  await request(leader, "POST", "/api/v1/batch/set-keys", { k: "new", added: "new" });
+  await request(leader, "POST", "/api/v1/batch/set-services?replace=true", web("new"));
   await until(() => follower.node.backend.freshness().isBehind, "a follower that is behind");
   return follower;
 }
@@ -135,7 +135,7 @@ describe("a follower that gets heartbeats but no entries", () => {
     cluster = secured.cluster;
     const token = await secured.tokenWith(["kv:read"]);
     const follower = aFollower();
-    await request(follower, "POST", "/api/v1/keys", { k: "secret" }, bearer(secured.root));
+    await request(follower, "POST", "/api/v1/batch/set-keys", { k: "secret" }, bearer(secured.root));
     blockRepl(follower);
     await secured.asRoot("DELETE", `/api/v1/tokens/${token.id}`);
     await until(() => follower.node.backend.freshness().isBehind, "a follower that is behind");
@@ -150,7 +150,10 @@ it("a leader whose repl port is blocked steps down, although all writes go to fo
   const leader = cluster.leader!;
   const follower = aFollower();
   blockRepl(leader);
-  await until(async () => (await request(follower, "POST", "/api/v1/keys", { k: "v" })).status === 200, "a write");
+  await until(
+    async () => (await request(follower, "POST", "/api/v1/batch/set-keys", { k: "v" })).status === 200,
+    "a write",
+  );
   expect(cluster.leader).not.toBe(leader);
   await until(() => leader.node.notReady !== undefined, "a former leader that is not ready");
 });
@@ -161,7 +164,7 @@ it("an only server is not ready while its disk hangs", async () => {
   const thawed = Promise.withResolvers<void>();
   const append = node!.log.append.bind(node!.log);
   node!.log.append = (write) => append(write).then(() => thawed.promise);
-  void request(node!, "POST", "/api/v1/keys", { k: "v" }).catch(() => undefined);
+  void request(node!, "POST", "/api/v1/batch/set-keys", { k: "v" }).catch(() => undefined);
   await until(() => node!.node.notReady?.startsWith("log write stalled") === true, "a stalled log");
   thawed.resolve();
   await ready(node!);
@@ -173,7 +176,7 @@ describe("a node that restarts without a leader", () => {
     cluster = secured.cluster;
     const token = await secured.tokenWith(["kv:read"]);
     const follower = aFollower();
-    await request(follower, "POST", "/api/v1/keys", { k: "secret" }, bearer(secured.root));
+    await request(follower, "POST", "/api/v1/batch/set-keys", { k: "secret" }, bearer(secured.root));
     // The follower stores the revocation, but never receives its commit.
     const { lastIndex } = follower.node.status!;
     const append = follower.log.append.bind(follower.log);
@@ -197,7 +200,7 @@ describe("a node that restarts without a leader", () => {
   it("saves a local backup with a note of what it can lack", async () => {
     cluster = new MemoryCluster();
     const nodes = await cluster.bootstrap(3);
-    await request(nodes[0]!, "POST", "/api/v1/keys", { k: "v" });
+    await request(nodes[0]!, "POST", "/api/v1/batch/set-keys", { k: "v" });
     for (const node of nodes) await node.kill();
     const alone = await restart(nodes[0]!);
     const { head } = await inspectBackup((await fetch(`${alone.url}/api/v1/cluster/snapshot?consistency=local`)).body!);
@@ -210,7 +213,7 @@ describe("a node that restarts without a leader", () => {
 it("a new server that has not received the state is not ready, and returns no empty lists", async () => {
   cluster = new MemoryCluster();
   const nodes = await cluster.bootstrap(3);
-  await request(nodes[0]!, "POST", "/api/v1/services?replace=true", web("a"));
+  await request(nodes[0]!, "POST", "/api/v1/batch/set-services?replace=true", web("a"));
   // Its calls pass, so that it can join.
   for (const { id } of nodes) cluster.network.cut(id, "0004000000000000", ["repl", "snapshot"]);
   const newcomer = await cluster.start(4, { minNode: 3, peers: [1] });

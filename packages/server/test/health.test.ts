@@ -35,7 +35,8 @@ const entry = (port: number, more = {}): object => ({
   timeoutMs: 500,
   ...more,
 });
-const register = (node: Api, service: object) => request(node, "POST", "/api/v1/services?replace=true", [service]);
+const register = (node: Api, service: object) =>
+  request(node, "POST", "/api/v1/batch/set-services?replace=true", [service]);
 const shown = async (node: Api, name: string) =>
   (await request<ServiceView>(node, "GET", `/api/v1/services/${name}`)).body;
 /** Retries without a leader, because only the leader has the results. */

@@ -47,7 +47,8 @@ async function registered(name: string, list: readonly { up?: boolean; [field: s
     return { host: "127.0.0.1", port, intervalMs: 100, ...fields };
   });
   expect(
-    (await request(follower, "POST", "/api/v1/services?replace=true", [{ name, type: "tcp", instances }])).status,
+    (await request(follower, "POST", "/api/v1/batch/set-services?replace=true", [{ name, type: "tcp", instances }]))
+      .status,
   ).toBe(200);
   await everywhere(name, wanted);
 }
@@ -217,7 +218,7 @@ describe("GET /api/v1/services/{name}/balance", () => {
     ]);
     await request(follower, "PUT", "/api/v1/services/states/instances/b/mode", { mode: "draining" });
     const silent = { name: "silent", type: "ttl", instances: [{ id: "c", host: "h", ttlMs: 86_400_000 }] };
-    await request(follower, "POST", "/api/v1/services?replace=true", [silent]);
+    await request(follower, "POST", "/api/v1/batch/set-services?replace=true", [silent]);
     const reported = [...(await explain("states")).candidates, ...(await explain("silent")).candidates];
     expect(reported.map(({ id, excluded, summary }) => [id, excluded, summary])).toEqual([
       ["a", "critical", "excluded: critical"],

@@ -98,13 +98,13 @@ describe("a request of a web page (X7)", () => {
     async (origin) => {
       const headers = [host, `Origin: ${origin}`];
       for (const reply of [
-        await send("POST", "/api/v1/keys", headers, '{"page":"1"}'),
+        await send("POST", "/api/v1/batch/set-keys", headers, '{"page":"1"}'),
         await send("PUT", "/api/v1/keys/page", headers, "1", "text/plain"),
         await send("POST", "/kv", headers, '{"page":"1"}'),
         await send("DELETE", "/kv", headers, '["page"]'),
         ...(await sendAll(headers)),
         await send("OPTIONS", "/kv", [...headers, "Access-Control-Request-Method: POST"]),
-        await send("OPTIONS", "/api/v1/keys", [...headers, "Access-Control-Request-Method: POST"]),
+        await send("OPTIONS", "/api/v1/batch/set-keys", [...headers, "Access-Control-Request-Method: POST"]),
       ]) {
         expectForbidden(reply, /^refused: origin .* is not in Api\.origins$/);
         expect(Object.keys(reply.headers).filter((name) => name.startsWith("access-control"))).toEqual([]);
@@ -114,7 +114,7 @@ describe("a request of a web page (X7)", () => {
   );
 
   it.each([
-    ["/api/v1/keys", "/api/v1/keys/nothing"],
+    ["/api/v1/batch/set-keys", "/api/v1/keys/nothing"],
     ["/kv", "/kv?k=nothing"],
   ])("with an allowed origin is accepted at %s with CORS headers", async (path, missing) => {
     const headers = [host, "Origin: http://console.test"];
@@ -194,7 +194,7 @@ describe("the content type of a body (X7)", () => {
     "%s is accepted",
     async (type) => {
       const body = '{"typed":"1"}';
-      for (const path of ["/api/v1/keys", "/kv"])
+      for (const path of ["/api/v1/batch/set-keys", "/kv"])
         expect((await send("POST", path, ["Host: localhost"], body, type)).status).toBe(200);
     },
   );

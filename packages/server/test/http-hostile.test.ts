@@ -15,10 +15,10 @@ useAttackedNode();
 
 const ODD_ESCAPES = ["%00", "%ff", "%ed%a0%80", "%", "%zz"];
 
-/** For each API, the path that writes keys, and the start of a path that reads a key. */
+/** For each API, the path that writes keys, the start of a path that reads a key, and the path that lists keys. */
 const KEY_PATHS = [
-  ["/api/v1/keys", "/api/v1/keys/"],
-  ["/kv", "/kv?k="],
+  ["/api/v1/batch/set-keys", "/api/v1/keys/", "/api/v1/keys"],
+  ["/kv", "/kv?k=", "/kv"],
 ];
 
 describe.each(KEY_PATHS)("the size of a request to %s (X3)", (keys, read) => {
@@ -116,8 +116,8 @@ describe("the shape of a body (X3)", () => {
   );
 
   it.each([
-    ["/api/v1/services?replace=true", "instances"],
-    ["/api/v1/services", "instances"],
+    ["/api/v1/batch/set-services?replace=true", "instances"],
+    ["/api/v1/batch/set-services", "instances"],
     ["/service", "node"],
   ])("%s rejects too many invalid instances without validating all of them", async (path, field) => {
     const many = Array.from({ length: 2 }, (_, i) => ({
@@ -141,7 +141,7 @@ describe("the shape of a body (X3)", () => {
   });
 });
 
-describe.each(KEY_PATHS)("invalid and special text at %s (X3)", (keys, read) => {
+describe.each(KEY_PATHS)("invalid and special text at %s (X3)", (keys, read, list) => {
   it.each<[string, string | Buffer, string]>([
     ["NUL in a key", '{"a\\u0000b":"v"}', "DISTER_ERR_INVALID"],
     ["half a surrogate pair in a key", '{"a\\ud800":"v"}', "DISTER_ERR_INVALID"],
@@ -193,7 +193,7 @@ describe.each(KEY_PATHS)("invalid and special text at %s (X3)", (keys, read) => 
     expect((await request(node, "GET", "/api/v1/values/nul")).body).toBe("a\u0000b");
   });
 
-  it.each([...ODD_ESCAPES.map((key) => read + key), `${keys}?prefix=%00`, `${keys}?prefix=%ff&after=%ff`])(
+  it.each([...ODD_ESCAPES.map((key) => read + key), `${list}?prefix=%00`, `${list}?prefix=%ff&after=%ff`])(
     "GET %s returns a regular reply",
     async (path) => {
       const reply = await send("GET", path, "");
@@ -248,8 +248,8 @@ describe("unknown calls (X3, X14)", () => {
     ["DELETE /metrics", "GET, HEAD"],
     ["POST /api/v1/cluster/snapshot", "GET"],
     ["PATCH /api/v1/keys/a", "GET, HEAD, PUT, DELETE"],
-    ["TRACE /api/v1/keys", "GET, HEAD, POST"],
-    ["OPTIONS /api/v1/keys", "GET, HEAD, POST"],
+    ["TRACE /api/v1/keys", "GET, HEAD"],
+    ["OPTIONS /api/v1/keys", "GET, HEAD"],
     ["POST /balance", "GET, HEAD"],
     ["PATCH /kv", "GET, HEAD, POST, PUT, DELETE"],
     ["TRACE /kv", "GET, HEAD, POST, PUT, DELETE"],
@@ -266,6 +266,17 @@ describe("unknown calls (X3, X14)", () => {
     expect(reply.headers["allow"]).toBe(allowed);
   });
 
+  it.each([
+    ["POST /api/v1/keys", "PUT /api/v1/keys/{key}. To write several, use POST /api/v1/batch/set-keys"],
+    ["POST /api/v1/services", "PUT /api/v1/services/{name}. To write several, use POST /api/v1/batch/set-services"],
+    ["PUT /api/v1/locks/a/b", "POST /api/v1/locks/{name}"],
+  ])("%s returns 405, and names the right call", async (call, advice) => {
+    const [method, path] = call.split(" ") as [string, string];
+    const reply = await send(method, path, '{"key":"color","value":"blue"}');
+    expectError(reply, 405, "DISTER_ERR_METHOD");
+    expect(reply.body).toContain(advice);
+  });
+
   it("a path with an invalid escape returns a regular error", async () => {
     for (const path of ["/%", "/%zz", "/api/v1/values/%ff"]) {
       const reply = await raw(`GET ${path} HTTP/1.1`);
@@ -278,7 +289,7 @@ describe("unknown calls (X3, X14)", () => {
     ["/api/v1/values/", "v"],
     ["/kv?k=", '{"result":1,"message":"ok","data":"v"}'],
   ])("HEAD %s returns the headers of GET without a body", async (read, body) => {
-    await request(node, "POST", "/api/v1/keys", { headed: "v" });
+    await request(node, "POST", "/api/v1/batch/set-keys", { headed: "v" });
     const found = await raw(`HEAD ${read}headed HTTP/1.1`);
     expect([found.status, Number(found.headers["content-length"])]).toEqual([200, body.length]);
     const missing = await fetch(`${node.url}${read}missing`, { method: "HEAD" });
@@ -298,7 +309,7 @@ describe("unknown calls (X3, X14)", () => {
         .replace("{name}", "other")
         .split(" ") as [string, string];
       const body = { PUT: '{"other":"changed"}', DELETE: '["other"]' }[method] ?? "";
-      await request(node, "POST", "/api/v1/keys", { other: "kept" });
+      await request(node, "POST", "/api/v1/batch/set-keys", { other: "kept" });
       expectError(await send(method, path, body), 400, "DISTER_ERR_INVALID");
       expect((await request(node, "GET", "/api/v1/values/other")).body).toBe("kept");
     },
@@ -339,17 +350,20 @@ describe("ambiguous requests (X14)", () => {
   it.each<[string, string]>([
     [
       "both lengths",
-      "POST /api/v1/keys HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
+      "POST /api/v1/batch/set-keys HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
     ],
     [
       "two different lengths",
-      "POST /api/v1/keys HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\nContent-Length: 6\r\n\r\nhello!",
+      "POST /api/v1/batch/set-keys HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\nContent-Length: 6\r\n\r\nhello!",
     ],
-    ["a negative length", "POST /api/v1/keys HTTP/1.1\r\nHost: localhost\r\nContent-Length: -1\r\n\r\n"],
-    ["an invalid length", "POST /api/v1/keys HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0x5\r\n\r\nhello"],
+    ["a negative length", "POST /api/v1/batch/set-keys HTTP/1.1\r\nHost: localhost\r\nContent-Length: -1\r\n\r\n"],
+    [
+      "an invalid length",
+      "POST /api/v1/batch/set-keys HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0x5\r\n\r\nhello",
+    ],
     [
       "an invalid chunk length",
-      "POST /api/v1/keys HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n",
+      "POST /api/v1/batch/set-keys HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n",
     ],
     ["a header without a colon", "GET /api/v1/keys HTTP/1.1\r\nHost: localhost\r\nnonsense\r\n\r\n"],
     ["a space before the colon", "GET /api/v1/keys HTTP/1.1\r\nHost : localhost\r\n\r\n"],
@@ -372,7 +386,7 @@ describe("ambiguous requests (X14)", () => {
   it("two requests on one connection are handled in order, also if the first is rejected", async () => {
     const body = '{"first":5}';
     const replies = await exchangeAll(node.url, [
-      "POST /api/v1/keys HTTP/1.1",
+      "POST /api/v1/batch/set-keys HTTP/1.1",
       ...HEAD,
       `Content-Length: ${body.length}`,
       "",
@@ -388,7 +402,7 @@ describe("ambiguous requests (X14)", () => {
   it("Expect: 100-continue is supported", async () => {
     const body = '{"expected":"1"}';
     const replies = await exchangeAll(node.url, [
-      "POST /api/v1/keys HTTP/1.1",
+      "POST /api/v1/batch/set-keys HTTP/1.1",
       ...HEAD,
       "Expect: 100-continue",
       `Content-Length: ${body.length}`,
@@ -412,9 +426,14 @@ describe("a client that disconnects", () => {
       await until(() => callBytes.used === 0);
       const socket = connect(Number(new URL(node.url).port), "127.0.0.1");
       socket.write(
-        ["POST /api/v1/keys HTTP/1.1", ...HEAD, "Expect: 100-continue", "Content-Length: 100", "", '{"left":"'].join(
-          "\r\n",
-        ),
+        [
+          "POST /api/v1/batch/set-keys HTTP/1.1",
+          ...HEAD,
+          "Expect: 100-continue",
+          "Content-Length: 100",
+          "",
+          '{"left":"',
+        ].join("\r\n"),
       );
       await once(socket, "data");
       // A busy node would drop the request before its turn, without counting it.
@@ -428,7 +447,7 @@ describe("a client that disconnects", () => {
 
   it("only on its own side gets its reply", async () => {
     const socket = connect(Number(new URL(node.url).port), "127.0.0.1");
-    socket.end(["POST /api/v1/keys HTTP/1.1", ...HEAD, "Content-Length: 9", "", '{"a":"1"}'].join("\r\n"));
+    socket.end(["POST /api/v1/batch/set-keys HTTP/1.1", ...HEAD, "Content-Length: 9", "", '{"a":"1"}'].join("\r\n"));
     expect(await text(socket)).toMatch(/^HTTP\/1.1 200 /);
   });
 });

@@ -25,11 +25,11 @@ beforeAll(async () => {
 afterAll(() => cluster.close());
 
 const set = (node: TestNode, pairs: object, headers = {}): Promise<Reply<Written>> =>
-  request<Written>(node, "POST", "/api/v1/keys", pairs, headers);
+  request<Written>(node, "POST", "/api/v1/batch/set-keys", pairs, headers);
 const get = <T = unknown>(node: TestNode, path: string): Promise<Reply<T>> =>
   request<T>(node, "GET", `/api/v1/${path}`);
 
-describe("POST /api/v1/keys and the reads of one key", () => {
+describe("POST /api/v1/batch/set-keys and the reads of one key", () => {
   it("writes all pairs in one log entry, and every node returns the values", async () => {
     const written = await set(follower, { "a/1": "one", "a/2": "two" });
     expect(written.body).toEqual({ logId: expect.any(Number), changed: 2 });
@@ -294,7 +294,7 @@ describe("special property names of JavaScript as keys (X4)", () => {
     "%s is stored and returned like other keys",
     async (key) => {
       const body = `{${JSON.stringify(key)}:"plain"}`;
-      expect((await request(follower, "POST", "/api/v1/keys", body)).status).toBe(200);
+      expect((await request(follower, "POST", "/api/v1/batch/set-keys", body)).status).toBe(200);
       expect((await get(leader, `values/${key}`)).body).toBe("plain");
       const page = await get<Page>(leader, `keys?prefix=${key}`);
       expect(page.body.items).toMatchObject([{ key, value: "plain" }]);
@@ -306,7 +306,7 @@ describe("special property names of JavaScript as keys (X4)", () => {
     const alone = new MemoryCluster();
     try {
       const node = (await alone.bootstrap(1))[0]!;
-      await request(node, "POST", "/api/v1/keys", '{"__proto__":"p","constructor":"c"}');
+      await request(node, "POST", "/api/v1/batch/set-keys", '{"__proto__":"p","constructor":"c"}');
       const text = await (await fetch(`${node.url}/kv`)).text();
       expect(text).toContain('"__proto__":"p"');
       expect(text).toContain('"constructor":"c"');

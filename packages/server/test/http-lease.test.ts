@@ -24,8 +24,8 @@ const lockOf = async (name: string) => (await call<LockView>("GET", `/api/v1/loc
 
 describe("a lease", () => {
   it("deletes its keys when it expires, and not while it is renewed (C4)", async () => {
-    const { body: written } = await call("POST", "/api/v1/keys?ttlMs=1000", { short: "1" });
-    const { body: kept } = await call("POST", "/api/v1/keys?ttlMs=1000", { kept: "1" }, 1);
+    const { body: written } = await call("POST", "/api/v1/batch/set-keys?ttlMs=1000", { short: "1" });
+    const { body: kept } = await call("POST", "/api/v1/batch/set-keys?ttlMs=1000", { kept: "1" }, 1);
     expect(await call("GET", "/api/v1/keys/short")).toMatchObject({ body: { lease: written.lease } });
     await until(async () => {
       expect(await call("POST", `/api/v1/leases/${kept.lease}/renew`, undefined, 2)).toMatchObject({
@@ -44,8 +44,8 @@ describe("a lease", () => {
 
   it("does not delete a key that was written without it later", async () => {
     const { body: data } = await call("POST", "/api/v1/leases", { ttlMs: 60_000 });
-    await call("POST", `/api/v1/keys?lease=${data.id}`, { "l/1": "1", "l/2": "1" });
-    await call("POST", "/api/v1/keys", { "l/2": "2" });
+    await call("POST", `/api/v1/batch/set-keys?lease=${data.id}`, { "l/1": "1", "l/2": "1" });
+    await call("POST", "/api/v1/batch/set-keys", { "l/2": "2" });
     await call("DELETE", `/api/v1/leases/${data.id}`);
     expect([await isMissing("l/1"), await isMissing("l/2")]).toEqual([true, false]);
   });
@@ -56,18 +56,18 @@ describe("a lease", () => {
       { id: "leased", host: "127.0.0.1", port: 1, lease: data.id },
       { id: "permanent", host: "127.0.0.1", port: 2 },
     ];
-    await call("POST", "/api/v1/services?replace=true", [{ name: "web", type: "tcp", instances }]);
+    await call("POST", "/api/v1/batch/set-services?replace=true", [{ name: "web", type: "tcp", instances }]);
     await call("DELETE", `/api/v1/leases/${data.id}`);
     const { body: service } = await call<{ instances: { id: string }[] }>("GET", "/api/v1/services/web");
     expect(service.instances.map(({ id }) => id)).toEqual(["permanent"]);
     expect(
-      await call("POST", "/api/v1/services?replace=true", [{ name: "web", type: "tcp", instances }]),
+      await call("POST", "/api/v1/batch/set-services?replace=true", [{ name: "web", type: "tcp", instances }]),
     ).toMatchObject({ status: 404 });
   });
 
   it("that a missing leader granted continues at the next one (C4)", async () => {
     const at = nodes.findIndex((node) => node !== cluster.leader);
-    const { body: data } = await call("POST", "/api/v1/keys?ttlMs=1500", { survives: "1" }, at);
+    const { body: data } = await call("POST", "/api/v1/batch/set-keys?ttlMs=1500", { survives: "1" }, at);
     const old = cluster.leader!;
     await old.kill();
     await until(() => cluster.leader !== undefined && cluster.leader !== old);
@@ -81,14 +81,14 @@ describe("a lease", () => {
 
 describe("a lock", () => {
   it("has one holder, and waiting requests get it in their order, with increasing tokens (C4)", async () => {
-    const first = await call("PUT", "/api/v1/locks/l", { ttlMs: 60_000, value: "first" });
-    expect(await call("PUT", "/api/v1/locks/l", { ttlMs: 60_000 }, 1)).toMatchObject({
+    const first = await call("POST", "/api/v1/locks/l", { ttlMs: 60_000, value: "first" });
+    expect(await call("POST", "/api/v1/locks/l", { ttlMs: 60_000 }, 1)).toMatchObject({
       status: 409,
       body: { code: "DISTER_ERR_LOCK_HELD" },
     });
     const order: string[] = [];
     const acquire = async (value: string, at: number) => {
-      const { body: data } = await call("PUT", "/api/v1/locks/l?waitMs=60000", { ttlMs: 60_000, value }, at);
+      const { body: data } = await call("POST", "/api/v1/locks/l?waitMs=60000", { ttlMs: 60_000, value }, at);
       order.push(value);
       return data;
     };
@@ -108,35 +108,39 @@ describe("a lock", () => {
   });
 
   it("fences writes of a former holder", async () => {
-    const { body: old } = await call("PUT", "/api/v1/locks/f", { ttlMs: 60_000 });
-    expect(await call("POST", `/api/v1/keys?fence=f:${old.token}`, { guarded: "old" })).toMatchObject({ status: 200 });
+    const { body: old } = await call("POST", "/api/v1/locks/f", { ttlMs: 60_000 });
+    expect(await call("POST", `/api/v1/batch/set-keys?fence=f:${old.token}`, { guarded: "old" })).toMatchObject({
+      status: 200,
+    });
     await call("DELETE", `/api/v1/leases/${old.lease}`);
-    const { body: next } = await call("PUT", "/api/v1/locks/f", { ttlMs: 60_000 });
-    expect(await call("POST", `/api/v1/keys?fence=f:${old.token}`, { guarded: "stale" }, 1)).toMatchObject({
+    const { body: next } = await call("POST", "/api/v1/locks/f", { ttlMs: 60_000 });
+    expect(await call("POST", `/api/v1/batch/set-keys?fence=f:${old.token}`, { guarded: "stale" }, 1)).toMatchObject({
       status: 409,
       body: { detail: `condition not met: lock 'f' is not held with token ${old.token}` },
     });
-    expect(await call("POST", `/api/v1/keys?fence=f:${next.token}`, { guarded: "new" })).toMatchObject({ status: 200 });
+    expect(await call("POST", `/api/v1/batch/set-keys?fence=f:${next.token}`, { guarded: "new" })).toMatchObject({
+      status: 200,
+    });
     const compare = [{ lock: "f", token: old.token }];
     expect(await call("POST", "/api/v1/transactions", { compare })).toMatchObject({ body: { succeeded: false } });
   });
 
   it("stays free for its delay after its holder has expired", async () => {
-    const { body: old } = await call("PUT", "/api/v1/locks/d", { ttlMs: 1_000, delayMs: 1_000 });
+    const { body: old } = await call("POST", "/api/v1/locks/d", { ttlMs: 1_000, delayMs: 1_000 });
     await until(async () => (await lockOf("d")).holder === null);
-    expect(await call("PUT", "/api/v1/locks/d", { ttlMs: 60_000 })).toMatchObject({ status: 409 });
-    const { body: data } = await call("PUT", "/api/v1/locks/d?waitMs=60000", { ttlMs: 60_000 });
+    expect(await call("POST", "/api/v1/locks/d", { ttlMs: 60_000 })).toMatchObject({ status: 409 });
+    const { body: data } = await call("POST", "/api/v1/locks/d?waitMs=60000", { ttlMs: 60_000 });
     expect(data.token).toBeGreaterThan(old.token);
   });
 
   it("is still claimed when its client has continued to wait at another node", async () => {
-    const { body: held } = await call("PUT", "/api/v1/locks/c", { ttlMs: 60_000 });
+    const { body: held } = await call("POST", "/api/v1/locks/c", { ttlMs: 60_000 });
     const gone = new AbortController();
     const body = JSON.stringify({ ttlMs: 1_000 });
     const headers = { "content-type": "application/json", "idempotency-key": "continued" };
     const waitAt = (at: number, signal?: AbortSignal) =>
       fetch(`${nodes[at]!.url}/api/v1/locks/c?waitMs=60000`, {
-        method: "PUT",
+        method: "POST",
         body,
         headers,
         ...(signal ? { signal } : {}),
@@ -147,7 +151,7 @@ describe("a lock", () => {
     await expect(first).rejects.toThrow();
     const second = waitAt(1);
     // By the end of this lease, the first node has detected that its client is gone.
-    await call("POST", "/api/v1/keys?ttlMs=2000", { clock: "1" });
+    await call("POST", "/api/v1/batch/set-keys?ttlMs=2000", { clock: "1" });
     await until(() => isMissing("clock"));
     expect(await lockOf("c")).toMatchObject({ waiting: 1 });
     await call("DELETE", `/api/v1/leases/${held.lease}`);
@@ -157,30 +161,30 @@ describe("a lock", () => {
   });
 
   it("is still claimed after the wait with keep=true, and not without", async () => {
-    const { body: held } = await call("PUT", "/api/v1/locks/k", { ttlMs: 60_000 });
+    const { body: held } = await call("POST", "/api/v1/locks/k", { ttlMs: 60_000 });
     const { body: kept } = await call("POST", "/api/v1/leases", { ttlMs: 60_000 });
-    expect(await call("PUT", "/api/v1/locks/k?waitMs=1&keep=true", { lease: kept.id })).toMatchObject({ status: 409 });
+    expect(await call("POST", "/api/v1/locks/k?waitMs=1&keep=true", { lease: kept.id })).toMatchObject({ status: 409 });
     expect(await lockOf("k")).toMatchObject({ waiting: 1 });
-    const other = call("PUT", "/api/v1/locks/k?waitMs=60000", { ttlMs: 60_000 }, 1);
+    const other = call("POST", "/api/v1/locks/k?waitMs=60000", { ttlMs: 60_000 }, 1);
     await until(async () => (await lockOf("k")).waiting === 2);
     await call("DELETE", `/api/v1/leases/${held.lease}`);
     expect(await lockOf("k")).toMatchObject({ holder: { lease: kept.id } });
-    expect(await call("PUT", "/api/v1/locks/k?waitMs=1&keep=true", { lease: kept.id }, 2)).toMatchObject({
+    expect(await call("POST", "/api/v1/locks/k?waitMs=1&keep=true", { lease: kept.id }, 2)).toMatchObject({
       status: 200,
     });
     await call("DELETE", `/api/v1/leases/${kept.id}`);
     const { body: next } = await other;
-    expect(await call("PUT", "/api/v1/locks/k?waitMs=1", { ttlMs: 60_000 })).toMatchObject({ status: 409 });
+    expect(await call("POST", "/api/v1/locks/k?waitMs=1", { ttlMs: 60_000 })).toMatchObject({ status: 409 });
     expect(await lockOf("k")).toMatchObject({ holder: { lease: next.lease }, waiting: 0 });
   });
 
   it("is not claimed any more when its client has disconnected", async () => {
-    const { body: held } = await call("PUT", "/api/v1/locks/g", { ttlMs: 60_000 });
+    const { body: held } = await call("POST", "/api/v1/locks/g", { ttlMs: 60_000 });
     const gone = new AbortController();
     const body = JSON.stringify({ ttlMs: 1_000 });
     const headers = { "content-type": "application/json" };
     const waiting = fetch(`${nodes[0]!.url}/api/v1/locks/g?waitMs=60000`, {
-      method: "PUT",
+      method: "POST",
       body,
       headers,
       signal: gone.signal,

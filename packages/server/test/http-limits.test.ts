@@ -26,7 +26,8 @@ describe("large values", () => {
   const value = "\u0001".repeat(600_000);
   const keys = ["large/a", "large/b", "large/c", "large/d", "large/e"];
   beforeAll(async () => {
-    for (const key of keys) expect((await request(node, "POST", "/api/v1/keys", { [key]: value })).status).toBe(200);
+    for (const key of keys)
+      expect((await request(node, "POST", "/api/v1/batch/set-keys", { [key]: value })).status).toBe(200);
   });
 
   it("are returned in pages limited by size, with a cursor", { tags: "slow" }, async () => {
@@ -76,7 +77,7 @@ describe("many services", () => {
   const sizes = { a: 1, b: 1, c: 600, d: 600, e: 1 };
   beforeAll(async () => {
     const services = Object.entries(sizes).map(([name, size]) => service(name, size));
-    expect((await request(node, "POST", "/api/v1/services?replace=true", services)).status).toBe(200);
+    expect((await request(node, "POST", "/api/v1/batch/set-services?replace=true", services)).status).toBe(200);
   });
   interface Shown {
     readonly name: string;
@@ -119,14 +120,14 @@ describe("a body that is too large", () => {
   };
 
   it("gets a 413 while the client is still sending: fetch", async () => {
-    const response = await fetch(`${node.url}/api/v1/keys`, { method: "POST", headers, body });
+    const response = await fetch(`${node.url}/api/v1/batch/set-keys`, { method: "POST", headers, body });
     expect([response.status, await response.json()]).toMatchObject([413, refusal]);
   });
 
   it.each([true, false])("gets a 413 while the client is still sending: http with keepAlive %s", async (keepAlive) => {
     const agent = new Agent({ keepAlive });
     const [status, text] = await new Promise<[number | undefined, string]>((resolve, reject) => {
-      const call = httpRequest(`${node.url}/api/v1/keys`, { method: "POST", headers, agent }, (response) => {
+      const call = httpRequest(`${node.url}/api/v1/batch/set-keys`, { method: "POST", headers, agent }, (response) => {
         textOf(response).then((got) => resolve([response.statusCode, got]), reject);
       });
       call.on("error", reject).setHeader("content-length", body.length);
@@ -140,7 +141,7 @@ describe("a body that is too large", () => {
     const socket = connect({ port: Number(new URL(node.url).port), host: "127.0.0.1", allowHalfOpen: true });
     const errors: Error[] = [];
     socket.on("error", (error) => void errors.push(error));
-    const head = `POST /api/v1/keys HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: ${body.length}\r\n\r\n`;
+    const head = `POST /api/v1/batch/set-keys HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: ${body.length}\r\n\r\n`;
     socket.write(head + body.slice(0, 1_000));
     const [reply] = await once(socket, "data");
     expect(String(reply)).toMatch(/^HTTP\/1\.1 413 /);

@@ -52,7 +52,7 @@ describe("GET /api/v1/members", () => {
 
   it("returns an unresponsive member as dead, and the log ids of the others", async () => {
     const { nodes, leader, follower } = await bootstrap(3);
-    await request(leader, "POST", "/api/v1/services?replace=true", [
+    await request(leader, "POST", "/api/v1/batch/set-services?replace=true", [
       { name: "s", type: "tcp", instances: [{ host: "127.0.0.1", port: 1 }] },
     ]);
     await follower.kill();
@@ -82,7 +82,7 @@ describe("GET /api/v1/members", () => {
 describe("POST /api/v1/members", () => {
   it("adds a node without configured peers, first as a learner, then as a voter (M7)", async () => {
     const { follower } = await bootstrap(2);
-    await request(follower, "POST", "/api/v1/keys", { early: "1" });
+    await request(follower, "POST", "/api/v1/batch/set-keys", { early: "1" });
     const lonely = await cluster.start(3, { minNode: 2 });
     expect((await request(follower, "POST", "/api/v1/members", { addresses: ["127.0.0.1:10003"] })).status).toBe(204);
     await until(() => follower.node.status!.membership.members.find(({ id }) => id === lonely.id)?.voter === true);
@@ -130,7 +130,7 @@ describe("DELETE /api/v1/members/{name}", () => {
     expect((await remove(follower, nameOf(gone))).status).toBe(204);
     await until(() => memberCount(leader) === 2 && memberCount(follower) === 2);
     expect((await list(leader)).map(({ id }) => id)).not.toContain(gone.id);
-    expect((await request(follower, "POST", "/api/v1/keys", { after: "1" })).status).toBe(200);
+    expect((await request(follower, "POST", "/api/v1/batch/set-keys", { after: "1" })).status).toBe(200);
   });
 
   it("notifies the removed node, which stays idle and reports the reason (M6)", async () => {
@@ -153,7 +153,7 @@ describe("DELETE /api/v1/members/{name}", () => {
     const { nodes, leader, follower } = await bootstrap(3);
     const gone = nodes.find((node) => node !== leader && node !== follower)!;
     const service = { name: "web", type: "tcp", instances: [{ host: "127.0.0.1", port: 9 }] };
-    expect((await request(leader, "POST", "/api/v1/services?replace=true", [service])).status).toBe(200);
+    expect((await request(leader, "POST", "/api/v1/batch/set-services?replace=true", [service])).status).toBe(200);
     await until(async () => (await request(gone, "GET", "/api/v1/services/web")).status === 200);
     await remove(leader, gone.id);
     const refused = { status: 503, body: { code: "DISTER_ERR_NOT_FORMED" } };
@@ -176,7 +176,7 @@ describe("DELETE /api/v1/members/{name}", () => {
       }
       for (const path of ["/api/v1/services/web/balance", "/api/v1/services/web/checks", "/api/v1/members"])
         expect(await request(node, "GET", path)).toMatchObject(refused);
-      expect(await request(node, "POST", "/api/v1/keys", { k: "v" })).toMatchObject(refused);
+      expect(await request(node, "POST", "/api/v1/batch/set-keys", { k: "v" })).toMatchObject(refused);
       expect(await request(node, "GET", "/health/ready")).toMatchObject(refused);
       expect((await request(node, "GET", "/api/v1/cluster/status")).body).toMatchObject({
         waitingFor: "removed from the cluster",
@@ -204,7 +204,7 @@ describe("DELETE /api/v1/members/{name}", () => {
     expect((await remove(follower, leader.id)).status).toBe(204);
     const left = nodes.filter((node) => node !== leader);
     await until(() => left.every(({ node }) => node.status!.membership.members.length === 2));
-    expect((await request(follower, "POST", "/api/v1/keys", { after: "1" })).status).toBe(200);
+    expect((await request(follower, "POST", "/api/v1/batch/set-keys", { after: "1" })).status).toBe(200);
     await until(() => leader.node.notReady === "removed from the cluster");
     expect(leader.node.status!.role).not.toBe("leader");
   });
@@ -214,7 +214,7 @@ describe("DELETE /api/v1/members/{name}", () => {
     expect((await remove(leader, leader.id)).status).toBe(204);
     const left = nodes.filter((node) => node !== leader);
     await until(() => left.every(({ node }) => node.status!.membership.members.length === 2));
-    expect((await request(follower, "POST", "/api/v1/keys", { after: "1" })).status).toBe(200);
+    expect((await request(follower, "POST", "/api/v1/batch/set-keys", { after: "1" })).status).toBe(200);
   });
 
   it("removes a dead voter, but not a live one that the majority needs (M8)", async () => {
@@ -227,14 +227,14 @@ describe("DELETE /api/v1/members/{name}", () => {
     expect(refused.body.detail).toMatch(/only 1 of the 2 remaining voters would be reachable, and a majority needs 2$/);
     expect(memberCount(leader)).toBe(3);
     expect((await remove(follower, dead.id)).status).toBe(204);
-    expect((await request(follower, "POST", "/api/v1/keys", { still: "1" })).status).toBe(200);
+    expect((await request(follower, "POST", "/api/v1/batch/set-keys", { still: "1" })).status).toBe(200);
   });
 
   it("rejects the removal of the last voter (M8)", async () => {
     const { leader } = await bootstrap(1);
     const { status, body } = await remove(leader, leader.id);
     expect([status, body.code]).toEqual([409, "DISTER_ERR_MEMBERSHIP"]);
-    expect((await request(leader, "POST", "/api/v1/keys", { still: "1" })).status).toBe(200);
+    expect((await request(leader, "POST", "/api/v1/batch/set-keys", { still: "1" })).status).toBe(200);
   });
 
   it("removes no member if one of the names is unknown or ambiguous", async () => {
@@ -249,7 +249,7 @@ describe("DELETE /api/v1/members/{name}", () => {
 
   it("adds two members and removes three, including the leader, one after the other (M1, M5, M8)", async () => {
     const { nodes, leader, follower } = await bootstrap(3);
-    await request(leader, "POST", "/api/v1/keys", { early: "1" });
+    await request(leader, "POST", "/api/v1/batch/set-keys", { early: "1" });
     const fresh = [await cluster.start(4, { minNode: 2 }), await cluster.start(5, { minNode: 2 })];
     expect(
       (await request(follower, "POST", "/api/v1/members", { addresses: ["127.0.0.1:10004", "127.0.0.1:10005"] }))
@@ -265,7 +265,7 @@ describe("DELETE /api/v1/members/{name}", () => {
     await until(() => staying.every((node) => node.node.notReady === undefined && voters(node).length === 2));
     expect(voters(follower)).toEqual(staying.map(({ id }) => id).sort());
     for (const node of staying) expect((await request(node, "GET", "/api/v1/values/early")).body).toBe("1");
-    expect((await request(follower, "POST", "/api/v1/keys", { late: "1" })).status).toBe(200);
+    expect((await request(follower, "POST", "/api/v1/batch/set-keys", { late: "1" })).status).toBe(200);
   });
 
   it("removes a member once if it is listed twice", async () => {
@@ -307,7 +307,7 @@ describe("/health/live and /health/ready", () => {
     await until(() => left!.node.notReady === "no leader");
     expect((await request(left!, "GET", "/health/ready")).status).toBe(503);
     const [write, read, local] = await Promise.all([
-      request(left!, "POST", "/api/v1/keys", { k: "v" }),
+      request(left!, "POST", "/api/v1/batch/set-keys", { k: "v" }),
       request(left!, "GET", "/api/v1/values/k"),
       request(left!, "GET", "/api/v1/values/k?consistency=local"),
     ]);
@@ -325,7 +325,7 @@ describe("/health/live and /health/ready", () => {
 describe("/api/v1/cluster and /metrics", () => {
   it("GET /api/v1/cluster/status returns the state of the node", async () => {
     const { leader, nodes } = await bootstrap(3);
-    await request(leader, "POST", "/api/v1/keys", { k: "v" });
+    await request(leader, "POST", "/api/v1/batch/set-keys", { k: "v" });
     const { body } = await request<Record<string, unknown>>(leader, "GET", "/api/v1/cluster/status");
     expect(body).toMatchObject({
       node: { id: leader.id, raftRole: "leader" },
@@ -356,7 +356,7 @@ describe("/api/v1/cluster and /metrics", () => {
     expect(back.status).toBe(200);
     expect(nodes.filter((node) => node !== follower).map(({ id }) => id)).toContain(back.body.to);
     await until(() => nodes.every(({ node }) => node.status!.leader === back.body.to));
-    expect((await request(leader, "POST", "/api/v1/keys", { after: "1" })).status).toBe(200);
+    expect((await request(leader, "POST", "/api/v1/batch/set-keys", { after: "1" })).status).toBe(200);
   });
 
   it("POST /api/v1/cluster/transfer says why it refuses", async () => {
@@ -384,7 +384,7 @@ describe("/api/v1/cluster and /metrics", () => {
 
   it("GET /metrics returns gauges and histograms in the text format of Prometheus", async () => {
     const { leader } = await bootstrap(1);
-    await request(leader, "POST", "/api/v1/keys", { k: "v" });
+    await request(leader, "POST", "/api/v1/batch/set-keys", { k: "v" });
     const response = await fetch(`${leader.url}/metrics`);
     expect(response.headers.get("content-type")).toMatch(/^text\/plain/);
     const text = await response.text();

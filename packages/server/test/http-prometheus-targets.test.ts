@@ -46,7 +46,7 @@ describe("GET /api/v1/prometheus/targets", () => {
     const nodes = await cluster.bootstrap(3);
     const client = await cluster.startClient(9, { peers: [1, 2, 3] });
     const all = ["a 127.0.0.1:1", "a 127.0.0.2:1", "b 127.0.0.1:1"];
-    await request(nodes[0]!, "POST", "/api/v1/services?replace=true", [tcp("b", 1), tcp("a", 2)]);
+    await request(nodes[0]!, "POST", "/api/v1/batch/set-services?replace=true", [tcp("b", 1), tcp("a", 2)]);
     for (const node of [...nodes, client]) {
       expect(await targets(node)).toEqual(all);
       expect(await targets(node, `${PATH}?name=`)).toEqual(all);
@@ -58,7 +58,9 @@ describe("GET /api/v1/prometheus/targets", () => {
 
   it("returns the log id of the list", async () => {
     const [node] = (await cluster.bootstrap(1)) as [TestNode];
-    const { body } = await request<{ logId: number }>(node, "POST", "/api/v1/services?replace=true", [tcp("a", 1)]);
+    const { body } = await request<{ logId: number }>(node, "POST", "/api/v1/batch/set-services?replace=true", [
+      tcp("a", 1),
+    ]);
     const response = await fetch(`${node.url}${PATH}`);
     await response.text();
     expect(Number(response.headers.get("x-dister-logid"))).toBeGreaterThanOrEqual(body.logId);
@@ -89,7 +91,7 @@ describe("GET /api/v1/prometheus/targets fails instead of returning an incomplet
 
   it("on a server without a majority, unlike a read of services", async () => {
     const nodes = await cluster.bootstrap(3);
-    await request(nodes[0]!, "POST", "/api/v1/services?replace=true", [tcp("a", 1)]);
+    await request(nodes[0]!, "POST", "/api/v1/batch/set-services?replace=true", [tcp("a", 1)]);
     const [left, ...gone] = nodes as [TestNode, TestNode, TestNode];
     await until(() => left.state.service("a") !== undefined);
     for (const node of gone) await node.kill();
@@ -101,7 +103,7 @@ describe("GET /api/v1/prometheus/targets fails instead of returning an incomplet
 
   it("on a new server that has not received the services yet", async () => {
     const nodes = await cluster.bootstrap(3);
-    await request(nodes[0]!, "POST", "/api/v1/services?replace=true", [tcp("a", 2)]);
+    await request(nodes[0]!, "POST", "/api/v1/batch/set-services?replace=true", [tcp("a", 2)]);
     const late = await cluster.start(4, { minNode: 3, peers: [1] });
     const answers: unknown[] = [];
     await until(async () => {
@@ -114,7 +116,7 @@ describe("GET /api/v1/prometheus/targets fails instead of returning an incomplet
 
   it("on a client node without a server, unlike a read of services", async () => {
     const [server] = (await cluster.bootstrap(1)) as [TestNode];
-    await request(server, "POST", "/api/v1/services?replace=true", [tcp("a", 1)]);
+    await request(server, "POST", "/api/v1/batch/set-services?replace=true", [tcp("a", 1)]);
     const client = await cluster.startClient(9, { peers: [1], holdMs: 200 });
     await until(async () => {
       await request(client, "GET", "/api/v1/services");

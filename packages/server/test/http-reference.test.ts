@@ -95,17 +95,21 @@ describe("the curl examples of docs/reference/http-api.md", () => {
       { name: "db", type: "tcp", instances: [1, 2].map((number) => ({ ...db, id: `db-${number}` })) },
       { name: "site", type: "http", instances: [site] },
     ];
-    await request(node, "POST", "/api/v1/services?replace=true", services);
+    await request(node, "POST", "/api/v1/batch/set-services?replace=true", services);
     await until(() => node.state.service("db")!.instances.every(({ health }) => health === "passing"));
     await request(node, "PUT", "/api/v1/services/db/instances/db-1/mode", { mode: "draining" });
   });
   beforeEach(async () => {
     await request(node, "POST", "/api/v1/batch/delete-keys", ["color", "app/a", "app/b"]);
-    await request(node, "POST", "/api/v1/keys", { color: "blue", "app/a": "1", "web/nginx.conf": "events {}" });
+    await request(node, "POST", "/api/v1/batch/set-keys", {
+      color: "blue",
+      "app/a": "1",
+      "web/nginx.conf": "events {}",
+    });
   });
 
   it.each(examples())("$command", async ({ command, reply }) => {
-    if (command.includes("limit=1")) await request(node, "POST", "/api/v1/keys", { "app/b": "2" });
+    if (command.includes("limit=1")) await request(node, "POST", "/api/v1/batch/set-keys", { "app/b": "2" });
     const { init, path, response } = await run(command);
     const { status } = response;
     expect(status).toBe(reply === "" ? 204 : 200);

@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.close());
 
-const register = (services: unknown) => request(follower, "POST", "/api/v1/services", services);
+const register = (services: unknown) => request(follower, "POST", "/api/v1/batch/set-services", services);
 const workers = async () =>
   (await request<ServiceView>(leader, "GET", "/api/v1/services/workers?consistency=linearizable")).body;
 

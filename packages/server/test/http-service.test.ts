@@ -34,7 +34,7 @@ afterAll(() => cluster.close());
 const dead = { host: "127.0.0.1", port: 1 };
 
 const register = (services: unknown, node = follower): Promise<Reply> =>
-  request(node, "POST", "/api/v1/services?replace=true", services);
+  request(node, "POST", "/api/v1/batch/set-services?replace=true", services);
 const one = async (name: string, node = leader): Promise<Shown> =>
   (await request<Shown>(node, "GET", `/api/v1/services/${name}?consistency=linearizable`)).body;
 
@@ -131,8 +131,10 @@ describe("/api/v1/services", () => {
   it("applies a repeated request id once (C3)", async () => {
     const headers = { "idempotency-key": "reg-1" };
     const body = [{ name: "again", type: "tcp", instances: [dead] }];
-    const first = await request(leader, "POST", "/api/v1/services?replace=true", body, headers);
-    expect((await request(follower, "POST", "/api/v1/services?replace=true", body, headers)).body).toEqual(first.body);
+    const first = await request(leader, "POST", "/api/v1/batch/set-services?replace=true", body, headers);
+    expect((await request(follower, "POST", "/api/v1/batch/set-services?replace=true", body, headers)).body).toEqual(
+      first.body,
+    );
   });
 });
 

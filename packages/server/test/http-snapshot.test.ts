@@ -31,14 +31,14 @@ async function stalled(node: TestNode): Promise<{ close: () => void }> {
 async function fill(node: TestNode): Promise<void> {
   const value = "v".repeat(1_000_000);
   for (let i = 0; i < 24; i++) {
-    expect((await request(node, "POST", "/api/v1/keys", { [`key${i}`]: value })).status).toBe(200);
+    expect((await request(node, "POST", "/api/v1/batch/set-keys", { [`key${i}`]: value })).status).toBe(200);
   }
 }
 
 describe("GET /api/v1/cluster/snapshot", () => {
   it("returns a backup with every acknowledged write and its log id on any node", async () => {
     const nodes = await cluster.bootstrap(3);
-    const written = await request<{ logId: number }>(nodes[0]!, "POST", "/api/v1/keys", { a: "1", b: "2" });
+    const written = await request<{ logId: number }>(nodes[0]!, "POST", "/api/v1/batch/set-keys", { a: "1", b: "2" });
     for (const node of nodes) {
       const response = await snapshot(node);
       expect(response.status).toBe(200);
@@ -61,7 +61,7 @@ describe("GET /api/v1/cluster/snapshot", () => {
 
   it("returns the local state without a leader only with consistency=local", { tags: "slow" }, async () => {
     const nodes = await cluster.bootstrap(3);
-    await request(nodes[0]!, "POST", "/api/v1/keys", { a: "1" });
+    await request(nodes[0]!, "POST", "/api/v1/batch/set-keys", { a: "1" });
     await Promise.all(nodes.slice(1).map((node) => node.kill()));
     const refused = await snapshot(nodes[0]!);
     expect(refused.status).toBeGreaterThanOrEqual(503);

@@ -28,7 +28,7 @@ for (const role of ["member", "client node"]) {
     afterAll(() => socket.close());
 
     it("answers pipelined calls like the HTTP API", async () => {
-      socket.send({ id: 1, method: "POST", path: "/api/v1/keys", body: { [`s/${role}`]: "1" } });
+      socket.send({ id: 1, method: "POST", path: "/api/v1/batch/set-keys", body: { [`s/${role}`]: "1" } });
       expect(await socket.of(1)).toMatchObject([{ status: 200, data: { changed: 1 } }]);
       socket.send({ id: "a", method: "GET", path: `/api/v1/values/${encodeURIComponent(`s/${role}`)}` });
       socket.send({ id: "b", method: "GET", path: "/api/v1/values/missing" });
@@ -49,13 +49,13 @@ for (const role of ["member", "client node"]) {
       const key = `w/${role}`;
       socket.send({ id: "w", method: "GET", path: `/api/v1/watch?key=${encodeURIComponent(key)}` });
       expect(await socket.of("w")).toMatchObject([{ events: [{ type: "progress" }], logId: expect.any(Number) }]);
-      await request(nodes[1]!, "POST", "/api/v1/keys", { [key]: "1" });
+      await request(nodes[1]!, "POST", "/api/v1/batch/set-keys", { [key]: "1" });
       const [, change] = await socket.of("w", 2);
       expect(change).toMatchObject({ events: [{ type: "put", key, value: "1" }] });
       socket.send({ id: "w", method: "CANCEL" });
       socket.send({ id: "after", method: "GET", path: "/health/live" });
       await socket.of("after");
-      await request(nodes[1]!, "POST", "/api/v1/keys", { [key]: "2" });
+      await request(nodes[1]!, "POST", "/api/v1/batch/set-keys", { [key]: "2" });
       // The same id can be used again, and gets no events of the former watch.
       socket.send({ id: "w", method: "GET", path: `/api/v1/watch?key=${encodeURIComponent(key)}` });
       const [, , state, progress, ...others] = await socket.of("w", 4);
@@ -153,7 +153,9 @@ it("a connection that is reset after a refused upgrade does not end the node", a
 it("a long poll without `waitMs` at a client node outlasts the time limit of other requests", {
   tags: "slow",
 }, async () => {
-  const { body } = await request<{ logId: number }>(client, "POST", "/api/v1/keys?ttlMs=3000", { polled: "1" });
+  const { body } = await request<{ logId: number }>(client, "POST", "/api/v1/batch/set-keys?ttlMs=3000", {
+    polled: "1",
+  });
   expect((await request(client, "GET", `/api/v1/values/polled?from=${body.logId}`)).status).toBe(404);
 });
 

@@ -19,12 +19,12 @@ const call = (method: string, path: string, body?: unknown, at = 0) => request<D
 
 it("flags of a key keep all 64 bits, until the next write", async () => {
   const flags = "18446744073709551615";
-  await call("POST", `/api/v1/keys?flags=${flags}`, { flagged: "a" });
+  await call("POST", `/api/v1/batch/set-keys?flags=${flags}`, { flagged: "a" });
   expect((await call("GET", "/api/v1/keys/flagged", undefined, 1)).body).toMatchObject({ flags });
-  expect(await call("POST", "/api/v1/keys?flags=18446744073709551616", { flagged: "a" })).toMatchObject({
+  expect(await call("POST", "/api/v1/batch/set-keys?flags=18446744073709551616", { flagged: "a" })).toMatchObject({
     status: 400,
   });
-  await call("POST", "/api/v1/keys", { flagged: "b" });
+  await call("POST", "/api/v1/batch/set-keys", { flagged: "b" });
   expect((await call("GET", "/api/v1/keys/flagged")).body).not.toHaveProperty("flags");
 });
 
@@ -39,7 +39,7 @@ it("parameters that would have no effect are rejected", async () => {
 
 it("an instance ends with its lease, however the id is written", async () => {
   const { id } = (await request<{ id: number }>(nodes[0]!, "POST", "/api/v1/leases", { ttlMs: 60_000 })).body;
-  await call("POST", "/api/v1/services?replace=true", [
+  await call("POST", "/api/v1/batch/set-services?replace=true", [
     { name: "leased", instances: [{ id: "a", checks: [], lease: `0${id}` }] },
   ]);
   expect((await call("GET", "/api/v1/services/leased")).status).toBe(200);
@@ -49,8 +49,8 @@ it("an instance ends with its lease, however the id is written", async () => {
 
 describe("conditions of writes and deletions", () => {
   it("ifAbsent writes a key only once", async () => {
-    expect(await call("POST", "/api/v1/keys?ifAbsent=true", { once: "a" })).toMatchObject({ status: 200 });
-    expect(await call("POST", "/api/v1/keys?ifAbsent=true", { once: "b" }, 1)).toMatchObject({
+    expect(await call("POST", "/api/v1/batch/set-keys?ifAbsent=true", { once: "a" })).toMatchObject({ status: 200 });
+    expect(await call("POST", "/api/v1/batch/set-keys?ifAbsent=true", { once: "b" }, 1)).toMatchObject({
       status: 409,
       body: { code: "DISTER_ERR_CONFLICT", detail: "condition not met: key 'once' has version 1, expected 0" },
     });
@@ -58,12 +58,12 @@ describe("conditions of writes and deletions", () => {
   });
 
   it("ifVersion and ifModifyIndex write only the state that the client has read", async () => {
-    await call("POST", "/api/v1/keys", { v: "1" });
+    await call("POST", "/api/v1/batch/set-keys", { v: "1" });
     const { body } = await call("GET", "/api/v1/keys/v");
-    expect(await call("POST", `/api/v1/keys?ifModifyIndex=${body.modifyIndex}`, { v: "2" })).toMatchObject({
+    expect(await call("POST", `/api/v1/batch/set-keys?ifModifyIndex=${body.modifyIndex}`, { v: "2" })).toMatchObject({
       status: 200,
     });
-    expect(await call("POST", `/api/v1/keys?ifModifyIndex=${body.modifyIndex}`, { v: "3" })).toMatchObject({
+    expect(await call("POST", `/api/v1/batch/set-keys?ifModifyIndex=${body.modifyIndex}`, { v: "3" })).toMatchObject({
       status: 409,
     });
     expect(await call("POST", "/api/v1/batch/delete-keys?ifVersion=1", ["v"])).toMatchObject({ status: 409 });
@@ -74,18 +74,20 @@ describe("conditions of writes and deletions", () => {
   });
 
   it("one false condition leaves all keys unchanged", async () => {
-    await call("POST", "/api/v1/keys", { here: "1" });
-    expect(await call("POST", "/api/v1/keys?ifAbsent=true", { free: "2", here: "2" })).toMatchObject({ status: 409 });
+    await call("POST", "/api/v1/batch/set-keys", { here: "1" });
+    expect(await call("POST", "/api/v1/batch/set-keys?ifAbsent=true", { free: "2", here: "2" })).toMatchObject({
+      status: 409,
+    });
     expect(await call("GET", "/api/v1/values/free")).toMatchObject({ status: 404 });
   });
 
   it("of concurrent increments with ifVersion, each counts once", async () => {
-    await call("POST", "/api/v1/keys", { count: "0" });
+    await call("POST", "/api/v1/batch/set-keys", { count: "0" });
     const increment = async (at: number): Promise<void> => {
       for (;;) {
         const { body } = await call("GET", "/api/v1/keys/count", undefined, at);
         const next = String(Number(body.value) + 1);
-        const { status } = await call("POST", `/api/v1/keys?ifVersion=${body.version}`, { count: next }, at);
+        const { status } = await call("POST", `/api/v1/batch/set-keys?ifVersion=${body.version}`, { count: next }, at);
         if (status === 200) return;
         expect(status).toBe(409);
       }
@@ -97,7 +99,7 @@ describe("conditions of writes and deletions", () => {
 
 describe("POST /api/v1/transactions", () => {
   it("runs `then` or `else` atomically and returns the read records", async () => {
-    await call("POST", "/api/v1/keys", { "t/a": "1", "t/b": "2" });
+    await call("POST", "/api/v1/batch/set-keys", { "t/a": "1", "t/b": "2" });
     const body = {
       compare: [
         { key: "t/a", value: "1" },
@@ -136,7 +138,7 @@ describe("POST /api/v1/transactions", () => {
   });
 
   it("deletePrefix deletes only keys with the prefix", async () => {
-    await call("POST", "/api/v1/keys", { "p/1": "1", "p/2": "2", p0: "3" });
+    await call("POST", "/api/v1/batch/set-keys", { "p/1": "1", "p/2": "2", p0: "3" });
     expect(await call("POST", "/api/v1/transactions", { then: [{ op: "deletePrefix", prefix: "p/" }] })).toMatchObject({
       body: { changed: 2 },
     });
@@ -160,7 +162,7 @@ describe("POST /api/v1/transactions", () => {
   });
 
   it("results beyond their limit are rejected without any change", async () => {
-    await call("POST", "/api/v1/keys", { big: "x".repeat(70_000) });
+    await call("POST", "/api/v1/batch/set-keys", { big: "x".repeat(70_000) });
     const then = [
       { op: "put", key: "after", value: "1" },
       { op: "get", key: "big" },
@@ -174,16 +176,18 @@ describe("POST /api/v1/transactions", () => {
 });
 
 it("a value of bytes keeps its encoding", async () => {
-  expect(await call("POST", "/api/v1/keys?encoding=base64", { bytes: "AP8=" })).toMatchObject({ status: 200 });
+  expect(await call("POST", "/api/v1/batch/set-keys?encoding=base64", { bytes: "AP8=" })).toMatchObject({
+    status: 200,
+  });
   expect(await call("GET", "/api/v1/keys/bytes")).toMatchObject({ body: { value: "AP8=", encoding: "base64" } });
-  expect(await call("POST", "/api/v1/keys?encoding=base64", { bytes: "A" })).toMatchObject({
+  expect(await call("POST", "/api/v1/batch/set-keys?encoding=base64", { bytes: "A" })).toMatchObject({
     status: 400,
     body: { detail: "invalid value of bytes: got [redacted], expected base64 of at most 1048576 bytes" },
   });
 });
 
 it("the history of a key has its earlier versions, also after it was deleted", async () => {
-  for (const value of ["1", "2", "3"]) await call("POST", "/api/v1/keys", { h: value });
+  for (const value of ["1", "2", "3"]) await call("POST", "/api/v1/batch/set-keys", { h: value });
   await call("POST", "/api/v1/batch/delete-keys", ["h"]);
   const { body } = await call("GET", "/api/v1/history/h?limit=2", undefined, 1);
   const until = expect.stringMatching(/^20..-..-..T.*Z$/);
@@ -210,7 +214,7 @@ describe("POST /api/v1/counters/{key}", () => {
   });
 
   it("keeps the lease of the key", async () => {
-    await call("POST", "/api/v1/keys?ttlMs=60000", { leased: "1" });
+    await call("POST", "/api/v1/batch/set-keys?ttlMs=60000", { leased: "1" });
     await add("leased");
     expect((await call("GET", "/api/v1/keys/leased")).body).toMatchObject({ value: "2", lease: expect.any(Number) });
   });
@@ -218,7 +222,7 @@ describe("POST /api/v1/counters/{key}", () => {
   it.each(["", "1.5", "1e3", " 1", "blue", "9007199254740991", "-9007199254740992"])(
     "leaves %j as it is",
     async (value) => {
-      await call("POST", "/api/v1/keys", { other: value });
+      await call("POST", "/api/v1/batch/set-keys", { other: value });
       expect(await add("other")).toMatchObject({ status: 409, body: { code: "DISTER_ERR_CONFLICT" } });
       expect((await call("GET", "/api/v1/values/other")).body).toBe(value);
     },

@@ -9,7 +9,7 @@ describe("values at the limits of a command", () => {
     "the fence %# is invalid",
     async (fence) => {
       for (const [method, path, body] of [
-        ["POST", "/api/v1/keys", '{"fenced":"1"}'],
+        ["POST", "/api/v1/batch/set-keys", '{"fenced":"1"}'],
         ["POST", "/api/v1/batch/delete-keys", '["still"]'],
         ["PUT", "/api/v1/keys/fenced", "1"],
         ["DELETE", "/api/v1/keys/still", ""],
@@ -37,7 +37,7 @@ describe("values at the limits of a command", () => {
     const put = { op: "put", key: "b", value: value.toString("base64"), encoding: "base64" };
     const replies = [
       await send("PUT", "/api/v1/keys/b", value),
-      await send("POST", "/api/v1/keys?encoding=base64", JSON.stringify({ b: put.value })),
+      await send("POST", "/api/v1/batch/set-keys?encoding=base64", JSON.stringify({ b: put.value })),
       await send(
         "POST",
         "/api/v1/transactions",

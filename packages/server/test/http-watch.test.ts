@@ -37,7 +37,7 @@ const short = ([event]: [WatchEvent, string]): string => {
   if (event.type === "put") return `${event.key}=${event.value}`;
   return "key" in event ? `${event.type} ${event.key}` : event.type;
 };
-const set = (pairs: object, at = 0) => request<{ logId: number }>(nodes[at]!, "POST", "/api/v1/keys", pairs);
+const set = (pairs: object, at = 0) => request<{ logId: number }>(nodes[at]!, "POST", "/api/v1/batch/set-keys", pairs);
 
 describe("GET /api/v1/watch as a stream", () => {
   it("starts with the current state, then has every change of its keys in order", async () => {
@@ -47,7 +47,9 @@ describe("GET /api/v1/watch as a stream", () => {
     await set({ other: "2" });
     await set({ "w/b": "2", "w/c": "1" }, 2);
     await request(nodes[0]!, "POST", "/api/v1/batch/delete-keys", ["w/a"]);
-    const { body } = await request<{ lease: number }>(nodes[0]!, "POST", "/api/v1/keys?ttlMs=1000", { "w/d": "1" });
+    const { body } = await request<{ lease: number }>(nodes[0]!, "POST", "/api/v1/batch/set-keys?ttlMs=1000", {
+      "w/d": "1",
+    });
     expect(body.lease).toBeGreaterThan(0);
     const changes = await take(events, 5);
     expect(changes.map(short)).toEqual(["w/b=2", "w/c=1", "delete w/a", "w/d=1", "expire w/d"]);
@@ -82,7 +84,7 @@ describe("GET /api/v1/watch as a stream", () => {
     const services = watch(nodes[0]!, "service=*");
     await take(services, 1);
     const node = [{ id: "1", host: "127.0.0.1", port: 1, start: "passing" }];
-    await request(nodes[1]!, "POST", "/api/v1/services?replace=true", [
+    await request(nodes[1]!, "POST", "/api/v1/batch/set-services?replace=true", [
       { name: "s", type: "ttl", instances: [{ ...node[0], ttlMs: 60_000 }] },
     ]);
     expect((await take(services, 1))[0]![0]).toMatchObject({ type: "settings", name: "s", settings: { type: "ttl" } });
@@ -90,7 +92,7 @@ describe("GET /api/v1/watch as a stream", () => {
 
     const locks = watch(nodes[0]!, "lock=l");
     await take(locks, 1);
-    await request(nodes[1]!, "PUT", "/api/v1/locks/l", { ttlMs: 60_000, value: "me" });
+    await request(nodes[1]!, "POST", "/api/v1/locks/l", { ttlMs: 60_000, value: "me" });
     expect((await take(locks, 1))[0]![0]).toMatchObject({ type: "lock", lock: { holder: { value: "me" } } });
     await locks.return(undefined);
 
@@ -131,7 +133,9 @@ describe("long polls", () => {
     const service = request(nodes[1]!, "GET", `/api/v1/services/lp?from=${index}&consistency=linearizable`);
     await set({ "lp/a": "1" });
     const instances = [{ host: "127.0.0.1", ttlMs: 60_000, start: "passing", tags: ["x"] }];
-    await request(nodes[2]!, "POST", "/api/v1/services?replace=true", [{ name: "lp", type: "ttl", instances }]);
+    await request(nodes[2]!, "POST", "/api/v1/batch/set-services?replace=true", [
+      { name: "lp", type: "ttl", instances },
+    ]);
     const replies = await Promise.all([...polls, service]);
     expect(replies.map(({ body }) => body)).toMatchObject(["1", { items: [{ key: "lp/a" }] }, { name: "lp" }]);
   });
@@ -162,7 +166,9 @@ it("GET /api/v1/services returns only passing instances, or those with a tag", a
     instance("b", "critical", ["x"]),
     instance("c", "passing", ["y"]),
   ];
-  await request(nodes[0]!, "POST", "/api/v1/services?replace=true", [{ name: "chosen", type: "ttl", instances }]);
+  await request(nodes[0]!, "POST", "/api/v1/batch/set-services?replace=true", [
+    { name: "chosen", type: "ttl", instances },
+  ]);
   const idsOf = async (query: string) => {
     const { body } = await request<{ instances: { id: string }[] }>(
       nodes[0]!,
@@ -209,7 +215,7 @@ it("a watch of all services starts with all of them, also if they need several p
   await request(
     nodes[0]!,
     "POST",
-    "/api/v1/services?replace=true",
+    "/api/v1/batch/set-services?replace=true",
     ["many1", "many2", "many3"].map((name) => ({ name, type: "ttl", instances })),
   );
   const events = watch(nodes[1]!, "service=*");

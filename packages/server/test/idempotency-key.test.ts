@@ -22,13 +22,13 @@ function withKey(key: string, node = nodes[0]!) {
 const read = async (key: string) => (await request(nodes[0]!, "GET", `/api/v1/values/${key}`)).body;
 
 it("every node refuses a key with another body, query, or operation, and keeps the first outcome", async () => {
-  const first = await withKey("a")("POST", "/api/v1/keys", { key: "1" });
+  const first = await withKey("a")("POST", "/api/v1/batch/set-keys", { key: "1" });
   for (const node of nodes) {
     const send = withKey("a", node);
-    expect(await send("POST", "/api/v1/keys", { key: "2" })).toMatchObject(REUSED);
-    expect(await send("POST", "/api/v1/keys?ttlMs=60000", { key: "1" })).toMatchObject(REUSED);
+    expect(await send("POST", "/api/v1/batch/set-keys", { key: "2" })).toMatchObject(REUSED);
+    expect(await send("POST", "/api/v1/batch/set-keys?ttlMs=60000", { key: "1" })).toMatchObject(REUSED);
     expect(await send("POST", "/api/v1/counters/1", {})).toMatchObject(REUSED);
-    expect((await send("POST", "/api/v1/keys", { key: "1" })).body).toEqual(first.body);
+    expect((await send("POST", "/api/v1/batch/set-keys", { key: "1" })).body).toEqual(first.body);
   }
   expect([await read("key"), await read("1")]).toEqual([
     "1",
@@ -42,7 +42,7 @@ it("two operations differ even if their parameters and bodies are equal", async 
 });
 
 it("a key is used up by a write that the state has rejected", async () => {
-  await request(nodes[0]!, "POST", "/api/v1/keys", { word: "text" });
+  await request(nodes[0]!, "POST", "/api/v1/batch/set-keys", { word: "text" });
   const add = (key: string) => withKey("rejected")("POST", `/api/v1/counters/${key}`, {});
   expect([(await add("word")).status, (await add("other")).status, (await add("word")).status]).toEqual([
     409, 422, 409,
@@ -64,7 +64,7 @@ it("whitespace, the order of fields, and the transport make no difference", asyn
   const replies: unknown[] = [];
   socket.addEventListener("message", ({ data }) => replies.push(JSON.parse(data)));
   await once(socket, "open");
-  const json = await withKey("json")("POST", "/api/v1/keys?ttlMs=60000", ' { "x": "1",\n "y": "\\u0032" } ');
+  const json = await withKey("json")("POST", "/api/v1/batch/set-keys?ttlMs=60000", ' { "x": "1",\n "y": "\\u0032" } ');
   const raw = await withKey("raw")("PUT", "/api/v1/keys/raw", "1");
   for (const [message, first] of [
     [{ id: 1, op: "kv.setMany", query: { ttlMs: 60_000 }, body: { y: "2", x: "1" }, requestId: "json" }, json],
@@ -79,25 +79,25 @@ it("whitespace, the order of fields, and the transport make no difference", asyn
 it("a registration is the same at every node, although each would check its loopback address itself", async () => {
   const body = [{ name: "local", type: "tcp", instances: [{ host: "127.0.0.1", port: 1 }] }];
   for (const node of nodes)
-    expect((await withKey("local", node)("POST", "/api/v1/services?replace=true", body)).status).toBe(200);
+    expect((await withKey("local", node)("POST", "/api/v1/batch/set-services?replace=true", body)).status).toBe(200);
 });
 
 it("a retry may wait for a shorter time", async () => {
   for (const wait of [5_000, 1_000]) {
-    expect((await withKey("lock")("PUT", `/api/v1/locks/l?waitMs=${wait}`, { ttlMs: 60_000 })).status).toBe(200);
+    expect((await withKey("lock")("POST", `/api/v1/locks/l?waitMs=${wait}`, { ttlMs: 60_000 })).status).toBe(200);
   }
 });
 
 it("a numbered id has no fingerprint", async () => {
-  await withKey("s~1~1")("POST", "/api/v1/keys", { numbered: "1" });
+  await withKey("s~1~1")("POST", "/api/v1/batch/set-keys", { numbered: "1" });
   expect(cluster.state.outcome("s~1~1")).toEqual({ logId: expect.any(Number), changed: 1 });
 });
 
 it("a new leader refuses a key that was used at the old one", async () => {
-  const first = await withKey("old", cluster.leader)("POST", "/api/v1/keys", { led: "1" });
+  const first = await withKey("old", cluster.leader)("POST", "/api/v1/batch/set-keys", { led: "1" });
   await cluster.leader!.stop();
   await until(() => cluster.leader !== undefined);
   const send = withKey("old", cluster.leader);
-  expect(await send("POST", "/api/v1/keys", { led: "2" })).toMatchObject(REUSED);
-  expect((await send("POST", "/api/v1/keys", { led: "1" })).body).toEqual(first.body);
+  expect(await send("POST", "/api/v1/batch/set-keys", { led: "2" })).toMatchObject(REUSED);
+  expect((await send("POST", "/api/v1/batch/set-keys", { led: "1" })).body).toEqual(first.body);
 });

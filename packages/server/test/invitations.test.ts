@@ -90,7 +90,7 @@ it("the repeated requests of a node for its certificate are counted, and displac
 }, async () => {
   const token = await join("repeater", "client");
   const leader = cluster.leader!;
-  await request(leader, "POST", "/api/v1/keys", { kept: "" }, bearer(root));
+  await request(leader, "POST", "/api/v1/batch/set-keys", { kept: "" }, bearer(root));
   for (let count = 0; count < 510; count++) await certificate(token, leader);
   const { body } = await request<{ items: unknown[] }>(leader, "GET", "/api/v1/audit", undefined, bearer(root));
   expect(body.items.slice(0, 2)).toMatchObject([

@@ -20,7 +20,7 @@ async function says({ node }: TestNode | TestClient, text: string): Promise<void
 async function withData(): Promise<[TestNode, TestNode, TestNode]> {
   const nodes = await Promise.all(peers.map((number) => cluster.start(number, { peers })));
   await ready(...nodes);
-  await request(nodes[0]!, "POST", "/api/v1/keys", { color: "blue" });
+  await request(nodes[0]!, "POST", "/api/v1/batch/set-keys", { color: "blue" });
   for (const node of nodes) await expectData(node);
   return nodes as [TestNode, TestNode, TestNode];
 }
@@ -247,7 +247,7 @@ it.each(["is restored", "is given up"])(
 it("an empty server with a MinNode of 1 waits for a cluster that has answered only its hello", async () => {
   const first = await cluster.start(1, { minNode: 1 });
   await ready(first);
-  await request(first, "POST", "/api/v1/keys", { color: "blue" });
+  await request(first, "POST", "/api/v1/batch/set-keys", { color: "blue" });
   vi.spyOn(first.node, "observe").mockImplementationOnce(({ id }) => cluster.network.cut(first.id, id));
   const second = await cluster.start(2, { peers: [1], minNode: 1 });
   await expect.poll(() => second.node.notReady ?? "ready").toMatch(/^ready$|but is not connected/);

@@ -14,7 +14,9 @@ const statusOf = (node: TestNode): number | undefined =>
   node.state.service("web")?.instances.map(({ health }) => Number(health === "passing"))[0];
 const register = (node: { url: string }, more: object = {}) => {
   const instance = { id: "a", intervalMs: 100, timeoutMs: 500, fall: 1, ...more };
-  return request(node, "POST", "/api/v1/services?replace=true", [{ name: "web", type: "tcp", instances: [instance] }]);
+  return request(node, "POST", "/api/v1/batch/set-services?replace=true", [
+    { name: "web", type: "tcp", instances: [instance] },
+  ]);
 };
 async function observerOf(node: TestNode): Promise<string | undefined> {
   const { body } = await request<Partial<ServiceChecks>>(node, "GET", "/api/v1/services/web/checks");
@@ -53,7 +55,7 @@ describe("a loopback address in a cluster of several machines", () => {
     const { port } = await Backend.open();
     await register(other, { host: "127.0.0.1", port });
     const data = (await request<object>(leader, "GET", "/api/v1/services/web")).body;
-    expect((await request(leader, "POST", "/api/v1/services?replace=true", [data])).status).toBe(200);
+    expect((await request(leader, "POST", "/api/v1/batch/set-services?replace=true", [data])).status).toBe(200);
     expect(leader.state.service("web")!.instances[0]!.member).toBe(other.id);
     await register(leader, { host: "127.0.0.1", port });
     await until(async () => (await observerOf(leader)) === leader.id, "a check by the leader");

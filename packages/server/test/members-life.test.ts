@@ -19,8 +19,8 @@ describe("two clusters of one group that meet", () => {
     const first = await cluster.start(1, { minNode: 1 });
     const second = await cluster.start(2, { minNode: 1 });
     await ready(first, second);
-    await request(first, "POST", "/api/v1/keys", { source: "first" });
-    await request(second, "POST", "/api/v1/keys", { source: "second" });
+    await request(first, "POST", "/api/v1/batch/set-keys", { source: "first" });
+    await request(second, "POST", "/api/v1/batch/set-keys", { source: "second" });
     expect((await request(first, "POST", "/api/v1/members", { addresses: ["127.0.0.1:10002"] })).status).toBe(409);
     for (const [node, other, source] of [
       [first, second, "first"],
@@ -184,6 +184,6 @@ describe("the cleanup of dead members", () => {
       return peer !== undefined && peer.silentMs > 600;
     });
     expect(left.map(voterCount)).toEqual([3, 3]);
-    expect((await request(left[0]!, "POST", "/api/v1/keys", { still: "1" })).status).toBe(200);
+    expect((await request(left[0]!, "POST", "/api/v1/batch/set-keys", { still: "1" })).status).toBe(200);
   });
 });

@@ -75,7 +75,7 @@ describe("GET /api/v1/cluster/status", () => {
     const { leader, others } = await bootstrap(3);
     const [cut, other] = others as [TestNode, TestNode];
     for (const node of [leader, other]) disconnect(cut, node);
-    await request(leader, "POST", "/api/v1/keys", { k: "v" });
+    await request(leader, "POST", "/api/v1/batch/set-keys", { k: "v" });
     for (const node of [leader, other]) {
       await until(async () => ((await statusOf(node)).members.find(({ id }) => id === cut.id)!.lag ?? 0) > 0);
       const { silentMs } = (await statusOf(node)).members.find(({ id }) => id === cut.id)!;
@@ -134,7 +134,7 @@ describe("the health of a node", () => {
 describe("GET /metrics", () => {
   it("measures log writes, commits, applied entries, and calls between nodes", async () => {
     const { leader, others } = await bootstrap(3);
-    await request(others[0]!, "POST", "/api/v1/keys", { k: "v" });
+    await request(others[0]!, "POST", "/api/v1/batch/set-keys", { k: "v" });
     const at = async (node: TestNode): Promise<string> => (await fetch(`${node.url}/metrics`)).text();
     const leading = await at(leader);
     expect(leading).toMatch(/^dister_raft_commit_seconds_count [1-9]/m);

@@ -21,106 +21,109 @@ const WRITTEN = { logId: expect.any(Number) };
 const newLease = async (): Promise<number> => (await post("/api/v1/leases", { ttlMs: 600_000 })).id;
 const read = async (name: string) => (await request<ServiceView>(node, "GET", `/api/v1/services/${name}`)).body;
 
-describe.each(["/api/v1/services?replace=true", "/api/v1/services"])("with registrations at %s", (path) => {
-  let count = 0;
-  function newService() {
-    const name = `${path.length}-${++count}`;
-    return {
-      name,
-      register: (fields: object) => post(path, [{ name, instances: [{ id: "a", checks: [], ...fields }] }]),
-      setMode: async (mode: string, lease?: number) =>
-        (await put(`/api/v1/services/${name}/instances/a/mode`, { mode, lease })).changed,
-      state: async () => (await read(name)).instances[0]!.state,
-    };
-  }
+describe.each(["/api/v1/batch/set-services?replace=true", "/api/v1/batch/set-services"])(
+  "with registrations at %s",
+  (path) => {
+    let count = 0;
+    function newService() {
+      const name = `${path.length}-${++count}`;
+      return {
+        name,
+        register: (fields: object) => post(path, [{ name, instances: [{ id: "a", checks: [], ...fields }] }]),
+        setMode: async (mode: string, lease?: number) =>
+          (await put(`/api/v1/services/${name}/instances/a/mode`, { mode, lease })).changed,
+        state: async () => (await read(name)).instances[0]!.state,
+      };
+    }
 
-  it("the drain of a process remains under its lease, and ends with a registration under another", async () => {
-    const { register, setMode, state } = newService();
-    const old = await newLease();
-    await register({ lease: old });
-    expect(await setMode("draining", old)).toBe(1);
-    await register({ lease: old, weight: 5 });
-    expect(await state()).toBe("draining");
-    await register({ lease: await newLease() });
-    expect(await state()).toBe("passing");
-  });
+    it("the drain of a process remains under its lease, and ends with a registration under another", async () => {
+      const { register, setMode, state } = newService();
+      const old = await newLease();
+      await register({ lease: old });
+      expect(await setMode("draining", old)).toBe(1);
+      await register({ lease: old, weight: 5 });
+      expect(await state()).toBe("draining");
+      await register({ lease: await newLease() });
+      expect(await state()).toBe("passing");
+    });
 
-  it("a drain by a process that does not own the instance changes nothing", async () => {
-    const { register, setMode, state } = newService();
-    const old = await newLease();
-    expect(await setMode("draining", old)).toBe(0);
-    await register({ lease: await newLease() });
-    expect(await setMode("draining", old)).toBe(0);
-    expect(await state()).toBe("passing");
-  });
+    it("a drain by a process that does not own the instance changes nothing", async () => {
+      const { register, setMode, state } = newService();
+      const old = await newLease();
+      expect(await setMode("draining", old)).toBe(0);
+      await register({ lease: await newLease() });
+      expect(await setMode("draining", old)).toBe(0);
+      expect(await state()).toBe("passing");
+    });
 
-  it("a registration starts a drain in the same write, which an operator cannot end", async () => {
-    const { name, register, setMode, state } = newService();
-    const lease = await newLease();
-    await register({ lease, draining: true });
-    expect((await read(name)).instances).toMatchObject([{ lease, draining: true, state: "draining", inUse: false }]);
-    expect(await setMode("active")).toBe(0);
-    expect(await setMode("active", lease)).toBe(1);
-    expect(await state()).toBe("passing");
-    expect((await register({ draining: true })).detail).toContain("no value without a lease");
-  });
+    it("a registration starts a drain in the same write, which an operator cannot end", async () => {
+      const { name, register, setMode, state } = newService();
+      const lease = await newLease();
+      await register({ lease, draining: true });
+      expect((await read(name)).instances).toMatchObject([{ lease, draining: true, state: "draining", inUse: false }]);
+      expect(await setMode("active")).toBe(0);
+      expect(await setMode("active", lease)).toBe(1);
+      expect(await state()).toBe("passing");
+      expect((await register({ draining: true })).detail).toContain("no value without a lease");
+    });
 
-  it.each(["draining", "maintenance"])("an operator's mode %s outlasts the drains of processes", async (mode) => {
-    const { register, setMode, state } = newService();
-    const old = await newLease();
-    const next = await newLease();
-    await register({ lease: old, draining: true });
-    await setMode(mode);
-    expect(await state()).toBe(mode);
-    await register({ lease: next });
-    expect(await state()).toBe(mode);
-    await setMode("draining", next);
-    await setMode("active", next);
-    expect(await state()).toBe(mode);
-    await setMode("active");
-    expect(await state()).toBe("passing");
-  });
+    it.each(["draining", "maintenance"])("an operator's mode %s outlasts the drains of processes", async (mode) => {
+      const { register, setMode, state } = newService();
+      const old = await newLease();
+      const next = await newLease();
+      await register({ lease: old, draining: true });
+      await setMode(mode);
+      expect(await state()).toBe(mode);
+      await register({ lease: next });
+      expect(await state()).toBe(mode);
+      await setMode("draining", next);
+      await setMode("active", next);
+      expect(await state()).toBe(mode);
+      await setMode("active");
+      expect(await state()).toBe("passing");
+    });
 
-  it.each([
-    [{ url: "http://127.29.2.1:8/up" }, { id: "127.29.2.1:8", host: "127.29.2.1", port: 8 }],
-    [{ url: "https://[::1]/" }, { host: "::1", port: 443 }],
-    [{ host: "127.29.2.1", url: "http://127.29.2.1:8/" }, { port: 8 }],
-    [{ host: "::1", port: 8, url: "/up?key=1" }, { url: "/up?******" }],
-    [
-      { host: "127.29.2.1", port: 8, checks: [{ type: "http", url: "/up", port: 9 }] },
-      { port: 8, checks: [{ url: "/up", port: 9 }] },
-    ],
-  ])("the instance %j has its address, and can be written back", async (given, shown) => {
-    const { name } = newService();
-    await post(path, [{ name, type: "http", instances: [{ ...given, start: "passing", fall: 100 }] }]);
-    expect((await request(node, "GET", `/api/v1/services/${name}/balance`)).body).toMatchObject(shown);
-    expect(await post(path, [await read(name)])).toMatchObject(WRITTEN);
-    expect((await read(name)).instances).toMatchObject([shown]);
-  });
-
-  it.each([{ url: "/up" }, { checks: [{ type: "http", url: "/up" }] }])(
-    "the check of %j follows an instance that is written back with another port",
-    async (check) => {
+    it.each([
+      [{ url: "http://127.29.2.1:8/up" }, { id: "127.29.2.1:8", host: "127.29.2.1", port: 8 }],
+      [{ url: "https://[::1]/" }, { host: "::1", port: 443 }],
+      [{ host: "127.29.2.1", url: "http://127.29.2.1:8/" }, { port: 8 }],
+      [{ host: "::1", port: 8, url: "/up?key=1" }, { url: "/up?******" }],
+      [
+        { host: "127.29.2.1", port: 8, checks: [{ type: "http", url: "/up", port: 9 }] },
+        { port: 8, checks: [{ url: "/up", port: 9 }] },
+      ],
+    ])("the instance %j has its address, and can be written back", async (given, shown) => {
       const { name } = newService();
-      await using server = createServer((_request, reply) => reply.end()).listen(0, "127.0.0.1");
-      await once(server, "listening");
-      const { port } = server.address() as AddressInfo;
-      await post(path, [{ name, type: "http", instances: [{ host: "127.0.0.1", port, intervalMs: 100, ...check }] }]);
-      const instance = async () => (await read(name)).instances[0]!;
-      await expect.poll(instance).toMatchObject({ state: "passing" });
-      await post(path, [{ name, type: "http", instances: [{ ...(await instance()), port: 1 }] }]);
-      await expect.poll(instance).toMatchObject({ port: 1, state: "critical" });
-    },
-  );
+      await post(path, [{ name, type: "http", instances: [{ ...given, start: "passing", fall: 100 }] }]);
+      expect((await request(node, "GET", `/api/v1/services/${name}/balance`)).body).toMatchObject(shown);
+      expect(await post(path, [await read(name)])).toMatchObject(WRITTEN);
+      expect((await read(name)).instances).toMatchObject([shown]);
+    });
 
-  it.each([{ id: "a" }, { host: "a.invalid" }, { host: "a%b.invalid", port: 1 }])(
-    "a path is rejected for the instance %j",
-    async (given) => {
-      const { detail } = await post(path, [{ name: "path", type: "http", instances: [{ ...given, url: "/up" }] }]);
-      expect(detail).toContain("expected a URL, or a path together with a valid host and port");
-    },
-  );
-});
+    it.each([{ url: "/up" }, { checks: [{ type: "http", url: "/up" }] }])(
+      "the check of %j follows an instance that is written back with another port",
+      async (check) => {
+        const { name } = newService();
+        await using server = createServer((_request, reply) => reply.end()).listen(0, "127.0.0.1");
+        await once(server, "listening");
+        const { port } = server.address() as AddressInfo;
+        await post(path, [{ name, type: "http", instances: [{ host: "127.0.0.1", port, intervalMs: 100, ...check }] }]);
+        const instance = async () => (await read(name)).instances[0]!;
+        await expect.poll(instance).toMatchObject({ state: "passing" });
+        await post(path, [{ name, type: "http", instances: [{ ...(await instance()), port: 1 }] }]);
+        await expect.poll(instance).toMatchObject({ port: 1, state: "critical" });
+      },
+    );
+
+    it.each([{ id: "a" }, { host: "a.invalid" }, { host: "a%b.invalid", port: 1 }])(
+      "a path is rejected for the instance %j",
+      async (given) => {
+        const { detail } = await post(path, [{ name: "path", type: "http", instances: [{ ...given, url: "/up" }] }]);
+        expect(detail).toContain("expected a URL, or a path together with a valid host and port");
+      },
+    );
+  },
+);
 
 it("a registration with ifLease replaces only an instance with that lease or its own", async () => {
   const first = await newLease();

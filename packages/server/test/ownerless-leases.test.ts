@@ -11,9 +11,9 @@ const instance = (lease: number) => [
   { name: "bank", type: "ttl", instances: [{ host: "a.invalid", ttlMs: 60_000, lease }] },
 ];
 const HOLDINGS = {
-  key: (lease: number) => request(node, "POST", `/api/v1/keys?lease=${lease}`, { "bank/key": "" }),
-  lock: (lease: number) => request(node, "PUT", "/api/v1/locks/bank/lock", { lease }),
-  instance: (lease: number) => request(node, "POST", "/api/v1/services", instance(lease)),
+  key: (lease: number) => request(node, "POST", `/api/v1/batch/set-keys?lease=${lease}`, { "bank/key": "" }),
+  lock: (lease: number) => request(node, "POST", "/api/v1/locks/bank/lock", { lease }),
+  instance: (lease: number) => request(node, "POST", "/api/v1/batch/set-services", instance(lease)),
 };
 
 const leases: [string, number][] = [];
@@ -33,10 +33,10 @@ test.each(leases)("a lease (%s) from before the first token is only for those wh
   const uses: [method: string, path: string, body?: unknown][] = [
     ["GET", `/api/v1/leases/${id}`],
     ["POST", `/api/v1/leases/${id}/renew`],
-    ["POST", `/api/v1/keys?lease=${id}`, { "shop/key": "" }],
+    ["POST", `/api/v1/batch/set-keys?lease=${id}`, { "shop/key": "" }],
     ["POST", "/api/v1/transactions", { then: [{ op: "put", key: "shop/key", value: "", lease: id }] }],
-    ["PUT", "/api/v1/locks/shop/lock", { lease: id }],
-    ["POST", "/api/v1/services", [{ ...instance(id)[0], name: "shop" }]],
+    ["POST", "/api/v1/locks/shop/lock", { lease: id }],
+    ["POST", "/api/v1/batch/set-services", [{ ...instance(id)[0], name: "shop" }]],
     ["POST", "/api/v1/batch/renew-leases", [id]],
     ["PUT", "/api/v1/services/shop/instances/a", { checks: [], lease: id }],
     ["POST", "/service", [{ name: "shop", node: [{ id: "a", checks: [], lease: id }] }]],
@@ -58,7 +58,7 @@ test("a caller that cannot create leases cannot write to the log by ending a mis
 
 test("a lock of the role anonymous continues with the token of its team, and with no other", async () => {
   await request(node, "PUT", "/api/v1/roles/anonymous", { rules: ["kv:write"] }, root);
-  const { lease } = (await request<{ lease: number }>(node, "PUT", "/api/v1/locks/bank/b", { ttlMs: 60_000 })).body;
+  const { lease } = (await request<{ lease: number }>(node, "POST", "/api/v1/locks/bank/b", { ttlMs: 60_000 })).body;
   const renew = async (caller: Record<string, string>) =>
     (await request(node, "POST", `/api/v1/leases/${lease}/renew`, undefined, caller)).status;
   expect([await renew({}), await renew(shop), await renew(bank)]).toEqual([200, 403, 200]);

@@ -34,7 +34,7 @@ it("quota: the list of owners shows what fills a quota, and a deletion ends the 
   const { client, root, asRoot } = secured;
   const token = bearer(await secured.tokenWith(["kv:write"], { name: "shop", quota: { bytes: 100_000 } }));
   const status = async () => (await request(client, "GET", "/api/v1/cluster/status", undefined, bearer(root))).body;
-  await request(client, "POST", "/api/v1/keys", { kept: "intact", large: "x".repeat(85_000) }, token);
+  await request(client, "POST", "/api/v1/batch/set-keys", { kept: "intact", large: "x".repeat(85_000) }, token);
   await expect.poll(status).toMatchObject({ nodeProblems: [{ type: "quota" }] });
   expect((await asRoot<{ items: unknown[] }>("GET", "/api/v1/owners")).body.items[0]).toMatchObject({ owner: "shop" });
   await request(client, "POST", "/api/v1/batch/delete-keys", ["large"], token);

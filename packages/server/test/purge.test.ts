@@ -8,7 +8,7 @@ const { cluster, nodes, client, asRoot, tokenWith } = await securedCluster();
 afterAll(() => cluster.close());
 
 const set = async (key: string, value: string) =>
-  (await asRoot<{ logId: number }>("POST", "/api/v1/keys", { [key]: value })).body.logId;
+  (await asRoot<{ logId: number }>("POST", "/api/v1/batch/set-keys", { [key]: value })).body.logId;
 
 test("a token that is created after a purge finds a replaced or deleted value at no node", async () => {
   const paths = [

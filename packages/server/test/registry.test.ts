@@ -36,8 +36,9 @@ type Api = { readonly url: string };
 const unreachable = { host: "127.0.0.1", port: 1, intervalMs: 60_000 };
 const tcp = (name: string, ...instances: object[]): object => ({ name, type: "tcp", instances });
 const register = (node: Api, ...services: object[]): Promise<Reply> =>
-  request(node, "POST", "/api/v1/services?replace=true", services);
-const add = (node: Api, ...services: object[]): Promise<Reply> => request(node, "POST", "/api/v1/services", services);
+  request(node, "POST", "/api/v1/batch/set-services?replace=true", services);
+const add = (node: Api, ...services: object[]): Promise<Reply> =>
+  request(node, "POST", "/api/v1/batch/set-services", services);
 const remove = (node: Api, ...instances: object[]): Promise<Reply> =>
   request(node, "POST", "/api/v1/batch/delete-instances", instances);
 const setMode = (node: Api, id: string | string[], mode: string): Promise<Reply> =>
@@ -96,9 +97,11 @@ describe("single instances", () => {
   it("are written once per request id, also through another node (C3)", async () => {
     const headers = { "idempotency-key": "instance-1" };
     const body = [tcp("web", { ...unreachable, id: "a" })];
-    const first = await request(follower, "POST", "/api/v1/services", body, headers);
+    const first = await request(follower, "POST", "/api/v1/batch/set-services", body, headers);
     await remove(follower, { name: "web", id: "a" });
-    expect((await request(cluster.leader!, "POST", "/api/v1/services", body, headers)).body).toEqual(first.body);
+    expect((await request(cluster.leader!, "POST", "/api/v1/batch/set-services", body, headers)).body).toEqual(
+      first.body,
+    );
     expect((await request(follower, "GET", "/api/v1/services/web?consistency=linearizable")).status).toBe(404);
   });
 
@@ -235,7 +238,7 @@ describe("secrets (X11)", () => {
   it("are preserved if a definition is written back with stars, for services and instances", async () => {
     await register(follower, ...(services as object[]));
     for (const node of [client, follower, cluster.leader!]) {
-      for (const path of ["/api/v1/services?replace=true", "/api/v1/services"]) {
+      for (const path of ["/api/v1/batch/set-services?replace=true", "/api/v1/batch/set-services"]) {
         const back = await Promise.all([shown("db", node), shown("site", node)]);
         expect(back.map(({ instances: [one] }) => [one!.pass, one!.headers])).toEqual([
           ["******", undefined],

@@ -14,7 +14,7 @@ const memberOf = (at: TestNode, id: string): Member | undefined =>
   at.node.status?.membership.members.find((member) => member.id === id);
 
 async function put(node: TestNode, key: string): Promise<number> {
-  return (await request(node, "POST", "/api/v1/keys", { [key]: "v" })).status;
+  return (await request(node, "POST", "/api/v1/batch/set-keys", { [key]: "v" })).status;
 }
 
 /** Three servers and an up-to-date monitor, node 4. */
@@ -64,7 +64,9 @@ describe("a monitor", () => {
     await until(() => first.node.status!.leader === null && monitor.node.status!.leader === null);
     // It is not ready, so a load balancer does not use it.
     expect((await request(monitor, "GET", "/health/ready")).status).toBe(503);
-    expect((await request(first, "POST", "/api/v1/keys", { never: "v" })).body.code).toBe("DISTER_ERR_NO_LEADER");
+    expect((await request(first, "POST", "/api/v1/batch/set-keys", { never: "v" })).body.code).toBe(
+      "DISTER_ERR_NO_LEADER",
+    );
     expect(monitor.node.status!.role).toBe("follower");
   });
 

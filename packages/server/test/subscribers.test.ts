@@ -52,7 +52,7 @@ const CASES = Object.entries(TRANSPORTS).flatMap(([transport, open]) => [
 describe.each(CASES)("over $transport", ({ transport: name, open }) => {
   it("a drain and its repetition wait for a caller until it has acknowledged", async () => {
     const instances = [{ id: "a", host: "a.invalid", port: 1, checks: [] }];
-    await asRoot("POST", "/api/v1/services?replace=true", [{ name, instances }]);
+    await asRoot("POST", "/api/v1/batch/set-services?replace=true", [{ name, instances }]);
     const { send, close } = await open();
     const acknowledge = (more: string) =>
       send("POST", `/api/v1/subscribers/acknowledge?service=${name}&name=shop&subscriber=1&${more}`);
@@ -74,7 +74,7 @@ describe.each(CASES)("over $transport", ({ transport: name, open }) => {
     "a named watch is listed until its caller disconnects (%s)",
     async (path) => {
       const key = `${name}${path.length}`;
-      const { logId } = (await asRoot<{ logId: number }>("POST", "/api/v1/keys", { [key]: "1" })).body;
+      const { logId } = (await asRoot<{ logId: number }>("POST", "/api/v1/batch/set-keys", { [key]: "1" })).body;
       const { send, close } = await open();
       void send("GET", `${path}?key=${key}&from=${logId}&name=shop`);
       await until(async () => (await list(`key=${key}`)).length === 1);
@@ -89,9 +89,11 @@ it("a watch of instances gets the log id of a change without events, which a dra
   const service = (slowStartMs: number) => [
     { name: "quiet", slowStartMs, instances: [{ host: "a.invalid", port: 1, checks: [] }] },
   ];
-  const from = (await asRoot<{ logId: number }>("POST", "/api/v1/services?replace=true", service(1_000))).body.logId;
+  const from = (await asRoot<{ logId: number }>("POST", "/api/v1/batch/set-services?replace=true", service(1_000))).body
+    .logId;
   const changes = asRoot("GET", `/api/v1/watch/changes?service=quiet&from=${from}&waitMs=600000`);
-  const { logId } = (await asRoot<{ logId: number }>("POST", "/api/v1/services?replace=true", service(2_000))).body;
+  const { logId } = (await asRoot<{ logId: number }>("POST", "/api/v1/batch/set-services?replace=true", service(2_000)))
+    .body;
   expect((await changes).body).toMatchObject({ logId });
 });
 
@@ -112,7 +114,7 @@ it.each(["a b", "a\nb", "\u001b[2J", "\u202e", "x".repeat(129)])("the name %j is
 });
 
 it("a drain waits for the former subscribers of a member that has restarted", { tags: "slow" }, async () => {
-  await asRoot("POST", "/api/v1/services?replace=true", [
+  await asRoot("POST", "/api/v1/batch/set-services?replace=true", [
     { name: "late", instances: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] },
   ]);
   const member = nodes.find((one) => one !== cluster.leader)!;

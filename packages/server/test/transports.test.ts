@@ -28,11 +28,11 @@ const instance = { id: "a", host: "127.0.0.1", ttlMs: 3_600_000, start: "passing
 const web = { name: "web", type: "ttl", instances: [instance] };
 const newLease = async () => (await asRoot<{ id: number }>("POST", "/api/v1/leases", { ttlMs: 3_600_000 })).body.id;
 const lease = await newLease();
-await asRoot("POST", "/api/v1/keys", { "app/color": "red" });
-await asRoot("POST", "/api/v1/keys", { "app/color": "blue" });
-await asRoot("POST", "/api/v1/services?replace=true", [web]);
+await asRoot("POST", "/api/v1/batch/set-keys", { "app/color": "red" });
+await asRoot("POST", "/api/v1/batch/set-keys", { "app/color": "blue" });
+await asRoot("POST", "/api/v1/batch/set-services?replace=true", [web]);
 await asRoot("POST", "/api/v1/services/web/instances/a/report", {});
-await asRoot("PUT", "/api/v1/locks/held", { lease });
+await asRoot("POST", "/api/v1/locks/held", { lease });
 await until(() => (member.state.service("web")?.instances[0]?.health ?? "unknown") !== "unknown");
 
 interface Sample<Name extends OperationName> {

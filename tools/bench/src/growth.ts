@@ -43,7 +43,7 @@ function serviceOf(name: string, numbers: readonly number[], more: (at: number) 
 }
 
 const register = (name: string, at: number, more: object) =>
-  call("POST", "/api/v1/services", [serviceOf(name, [at], () => more)]);
+  call("POST", "/api/v1/batch/set-services", [serviceOf(name, [at], () => more)]);
 const addLease = async (ttlMs: number) => (await call<{ id: number }>("POST", "/api/v1/leases", { ttlMs })).id;
 
 /** Each changes the instance `at` for the `nth` time. */
@@ -80,7 +80,7 @@ async function measureGrowth(change: string, choice: string, choose: (name: stri
   if (!isSelected(row)) return;
   const costs: number[] = [];
   for (const size of values.sizes.split(",").map(Number)) {
-    await call("POST", "/api/v1/services?replace=true", [serviceOf("web", range(size))]);
+    await call("POST", "/api/v1/batch/set-services?replace=true", [serviceOf("web", range(size))]);
     let nth = 0;
     const msEach = async (): Promise<number> => {
       const first = nth;
@@ -124,7 +124,7 @@ async function addLeases(count: number, ttl: number): Promise<number[]> {
 async function expiring(services: (leases: readonly number[]) => object[], count: number) {
   const leases = await addLeases(count, MASS_TTL_MS);
   await call("POST", "/api/v1/batch/renew-leases", leases);
-  await call("POST", "/api/v1/services?replace=true", services(leases));
+  await call("POST", "/api/v1/batch/set-services?replace=true", services(leases));
   await call("POST", "/api/v1/batch/renew-leases", leases);
   return async () => {
     await delay(MASS_TTL_MS);
@@ -150,12 +150,14 @@ try {
     const body = [serviceOf(`new${count}`, range(count))];
     await measurePause(
       `one registration of ${count} instances`,
-      async () => () => call("POST", "/api/v1/services?replace=true", body),
+      async () => () => call("POST", "/api/v1/batch/set-services?replace=true", body),
     );
   }
   await measurePause("the end of 100 leases in a service of 10,000", async () => {
     const leases = await addLeases(100, 600_000);
-    await call("POST", "/api/v1/services?replace=true", [serviceOf("new10000", range(10_000), leased(leases))]);
+    await call("POST", "/api/v1/batch/set-services?replace=true", [
+      serviceOf("new10000", range(10_000), leased(leases)),
+    ]);
     return () => call("DELETE", `/api/v1/leases/-?id=${leases.join("&id=")}`);
   });
   await measurePause("the expiry of 500 of 1,000 instances", () =>

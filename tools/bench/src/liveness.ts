@@ -52,7 +52,7 @@ try {
     checks: [],
   }));
   for (let from = 0; from < instances.length; from += BATCH)
-    await system.call("/api/v1/services", [{ name: "shop", instances: instances.slice(from, from + BATCH) }]);
+    await system.call("/api/v1/batch/set-services", [{ name: "shop", instances: instances.slice(from, from + BATCH) }]);
   const aloneMs = median(await timesOf(values.path));
   let isBusy = true;
   const callers = Array.from({ length: Number(values.callers) }, async () => {

@@ -124,7 +124,7 @@ export async function fill(system: System, keys = KEYS): Promise<void> {
   system.keys = keys;
   for (let from = KEYS; from < keys; from += BATCH_KEYS) {
     const pairs = Array.from({ length: Math.min(BATCH_KEYS, keys - from) }, (_, at) => [keyAt(from + at), VALUE]);
-    await system.call("/api/v1/keys", Object.fromEntries(pairs));
+    await system.call("/api/v1/batch/set-keys", Object.fromEntries(pairs));
   }
   const opened = Array.from({ length: 192 }, (_, at) => system.connect(ports[at % ports.length]!));
   const clients = await Promise.all(opened);

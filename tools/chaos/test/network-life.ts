@@ -82,7 +82,7 @@ async function life(directory: string): Promise<Record<string, unknown>> {
       strangers: other.received.length,
       strangerBytes: Math.max(0, ...other.received.map(({ length }) => length)),
     };
-    await cluster.api.call(leader.position, { method: "POST", path: "/api/v1/keys", body: { before: "1" } });
+    await cluster.api.call(leader.position, { method: "POST", path: "/api/v1/batch/set-keys", body: { before: "1" } });
 
     // Kills the node and starts it on the same disk with a new address.
     await mover.end("SIGKILL");

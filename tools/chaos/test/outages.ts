@@ -125,7 +125,7 @@ async function startObserved({ servers, clients, caller }: Lan, observers: numbe
   const settings = { Checks: { observers, custom: ["/mnt/check"] }, Election: { heartbeatMs: 500, timeoutMs: 10_000 } };
   await Promise.all([...servers, caller].map((machine) => machine.startNode(settings)));
   const instances = clients.map(({ address }) => ({ host: address, port: LAN_PORTS.program, checks: [check] }));
-  await eventually(() => fetchJson(`${API}/api/v1/services?replace=true`, [{ name: "web", instances }]));
+  await eventually(() => fetchJson(`${API}/api/v1/batch/set-services?replace=true`, [{ name: "web", instances }]));
   await eventually(() => assertInUse(clients));
 }
 

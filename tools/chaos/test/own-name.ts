@@ -19,12 +19,12 @@ const WAYS: Record<string, (name: string, host: string) => Request> = {
   original: (name, host) => ["POST", `${LAN_PORTS.api}/service`, [{ name, type: "tcp", node: [{ host, port }] }]],
   service: (name, host) => [
     "POST",
-    `${LAN_PORTS.api}/api/v1/services?replace=true`,
+    `${LAN_PORTS.api}/api/v1/batch/set-services?replace=true`,
     [{ name, type: "tcp", instances: [{ host, port }] }],
   ],
   instance: (name, host) => [
     "POST",
-    `${LAN_PORTS.api}/api/v1/services`,
+    `${LAN_PORTS.api}/api/v1/batch/set-services`,
     [{ name, instances: [{ host, port, checks: [{ type: "http", url: "/" }] }] }],
   ],
   consul: (name, host) => ["PUT", CONSUL_REGISTER, consulService(name, host)],

@@ -9,7 +9,7 @@ test("a flood of refusals has few lines, and hides neither writes nor refusals o
   const directory = mkdtempSync(join(tmpdir(), "dister-logger-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const log = await openLogger({ directory, level: "info", fields: {} });
-  const record = { wallMs: 0, token: null, address: "127.0.0.1", call: "POST /api/v1/keys", names: [] };
+  const record = { wallMs: 0, token: null, address: "127.0.0.1", call: "POST /api/v1/batch/set-keys", names: [] };
   for (let count = 0; count < 1_000; count++) {
     log.audit({ ...record, outcome: "DISTER_ERR_TOKEN", isRefused: true });
     log.audit({ ...record, outcome: "ok", isRefused: false });

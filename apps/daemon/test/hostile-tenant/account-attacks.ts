@@ -53,7 +53,7 @@ async function openMany<T>(count: number, open: (at: number) => Promise<T>): Pro
 
 function largeWrite(transport: Transport): Request {
   if (transport === "Consul") return put("/v1/kv/shop", "x".repeat(LIMITS.consulValueBytesMax));
-  return post("/api/v1/keys", Object.fromEntries(times(3, (at) => [`shop/${at}`, "x".repeat(MIB)])));
+  return post("/api/v1/batch/set-keys", Object.fromEntries(times(3, (at) => [`shop/${at}`, "x".repeat(MIB)])));
 }
 
 const hangUp = (socket: Socket): Promise<unknown> =>
@@ -114,9 +114,9 @@ const BY_RESOURCE = {
       (transport) => {
         return async ({ writer, admin }) => {
           const lease = await newLease(writer);
-          await writer.must(put("/api/v1/locks/shop", { lease }));
+          await writer.must(post("/api/v1/locks/shop", { lease }));
           const lock = () => admin.must<LockView>(get("/api/v1/locks/shop"));
-          void writer.send(put("/api/v1/locks/shop?waitMs=600000", { ttlMs: 3_600_000 }), transport);
+          void writer.send(post("/api/v1/locks/shop?waitMs=600000", { ttlMs: 3_600_000 }), transport);
           await until(async () => (await lock()).waiting === 1);
           writer.leave();
           await until(async () => (await lock()).waiting === 0);
@@ -150,7 +150,7 @@ const BY_RESOURCE = {
     "small writes on many WebSockets": on("callBytes", async (target) => {
       const transports = times(20, (at) => SOCKET_TRANSPORTS[at % 2]!);
       const sockets = await Promise.all(transports.map((transport) => target.writer.socket(transport)));
-      const writes = times(LIMITS.socketCallsMax, () => post("/api/v1/keys", { shop: "" }));
+      const writes = times(LIMITS.socketCallsMax, () => post("/api/v1/batch/set-keys", { shop: "" }));
       await keepUp(target, (at) => Promise.all(sockets[at % 20]!.sendAll(writes)), { count: 40, atOnce: 20 });
     }),
     ...atEach(SOCKET_TRANSPORTS, "messages without their end", (transport) =>

@@ -74,7 +74,7 @@ export function instances(count: number, fields: (at: number) => object = () => 
 }
 
 export function register(instances: readonly object[], name = "shop"): Request {
-  return post("/api/v1/services?replace=true", [{ name, instances }]);
+  return post("/api/v1/batch/set-services?replace=true", [{ name, instances }]);
 }
 
 /** Reports the status of instances of the service `shop`. */

@@ -155,8 +155,10 @@ export class AttackedCluster implements Target {
 
   /** Fills the history and the cache of the log, which retain the newest writes, with the same small ones each time. */
   async displaceWrites(): Promise<void> {
-    await this.writer.must(post("/api/v1/keys", pairs(LIMITS.changesRetainedMax)));
-    await sendAll(() => this.writer.send(post("/api/v1/keys", pairs(1)), "WebSocket"), { count: LOG_CACHE_ENTRIES });
+    await this.writer.must(post("/api/v1/batch/set-keys", pairs(LIMITS.changesRetainedMax)));
+    await sendAll(() => this.writer.send(post("/api/v1/batch/set-keys", pairs(1)), "WebSocket"), {
+      count: LOG_CACHE_ENTRIES,
+    });
     await this.dismissAttackers();
     // It writes at every node, so all have applied the above.
     await this.teamRound();

@@ -55,9 +55,9 @@ export const CONSUL_ATTACKS = {
   consulTreeKeysMax: {
     "the largest tree": async ({ writer, reader }) => {
       const tree = put("/v1/txn", [{ KV: { Verb: "get-tree", Key: "shop/" } }]);
-      await writer.must(post("/api/v1/keys", pairs(LIMITS.consulTreeKeysMax)));
+      await writer.must(post("/api/v1/batch/set-keys", pairs(LIMITS.consulTreeKeysMax)));
       await reader.must(tree, "Consul");
-      await writer.must(post("/api/v1/keys", { "shop/more": "" }));
+      await writer.must(post("/api/v1/batch/set-keys", { "shop/more": "" }));
       expectRefusal(await reader.send(tree, "Consul"), { status: 413, naming: LIMITS.consulTreeKeysMax });
     },
   },
@@ -92,7 +92,7 @@ export const CONSUL_ATTACKS = {
     "the most comparisons for a large service": async ({ writer, reader }) => {
       const tags = times(20, (at) => `t${at}`);
       const instances = times(2_000, (at) => ({ id: `i${at}`, host: "shop.invalid", tags, checks: [] }));
-      await writer.must(post("/api/v1/services?replace=true", [{ name: "shop", instances }]));
+      await writer.must(post("/api/v1/batch/set-services?replace=true", [{ name: "shop", instances }]));
       await reader.must(filtered(times(90, () => "x in Service.Tags").join(" or ")), "Consul");
     },
   },

@@ -15,18 +15,20 @@ const CONSUL = { transports: ["Consul"], status: 400 } as const;
 
 export const KEY_ATTACKS = {
   keyBytesMax: {
-    "the longest key": largest(LIMITS.keyBytesMax, (size) => post("/api/v1/keys", { [nameOf(size)]: "" })),
+    "the longest key": largest(LIMITS.keyBytesMax, (size) => post("/api/v1/batch/set-keys", { [nameOf(size)]: "" })),
     "the longest key in a path": largest(LIMITS.keyBytesMax, (size) => put(`/api/v1/keys/${nameOf(size)}`, "1")),
     "the longest key at /kv": largest(LIMITS.keyBytesMax, (size) => post("/kv", { [nameOf(size)]: "" })),
     "the longest name of a lock": largest(
       LIMITS.keyBytesMax,
-      (size) => put(`/api/v1/locks/${nameOf(size)}`, { ttlMs: 60_000 }),
+      (size) => post(`/api/v1/locks/${nameOf(size)}`, { ttlMs: 60_000 }),
       { transports: ["HTTP"] },
     ),
     "the longest key at Consul": largest(LIMITS.keyBytesMax, (size) => put(`/v1/kv/${nameOf(size)}`, "1"), CONSUL),
   },
   valueBytesMax: {
-    "the largest value": largest(LIMITS.valueBytesMax, (size) => post("/api/v1/keys", { shop: "x".repeat(size) })),
+    "the largest value": largest(LIMITS.valueBytesMax, (size) =>
+      post("/api/v1/batch/set-keys", { shop: "x".repeat(size) }),
+    ),
     "the largest value at /kv": largest(LIMITS.valueBytesMax, (size) => post("/kv", { shop: "x".repeat(size) })),
     "the largest value as a body": largest(
       LIMITS.valueBytesMax,
@@ -38,11 +40,13 @@ export const KEY_ATTACKS = {
   },
   keyMessageBytesMax: {
     "the longest message, for the most keys": largest(LIMITS.keyMessageBytesMax, (size) =>
-      post(`/api/v1/keys?message=${"x".repeat(size)}`, pairs(LIMITS.txnOperationsMax)),
+      post(`/api/v1/batch/set-keys?message=${"x".repeat(size)}`, pairs(LIMITS.txnOperationsMax)),
     ),
   },
   keysPerWriteMax: {
-    "the most keys in a write": largest(LIMITS.keysPerWriteMax, (count) => post("/api/v1/keys", pairs(count))),
+    "the most keys in a write": largest(LIMITS.keysPerWriteMax, (count) =>
+      post("/api/v1/batch/set-keys", pairs(count)),
+    ),
     "the most keys in a deletion": largest(LIMITS.keysPerWriteMax, (count) =>
       post("/api/v1/batch/delete-keys", Object.keys(pairs(count))),
     ),
@@ -51,8 +55,8 @@ export const KEY_ATTACKS = {
       remove("/kv", Object.keys(pairs(count))),
     ),
     "the deletion of a prefix with more keys": async ({ writer }) => {
-      await writer.must(post("/api/v1/keys", pairs(LIMITS.keysPerWriteMax)));
-      await writer.must(post("/api/v1/keys", { "shop/more": "" }));
+      await writer.must(post("/api/v1/batch/set-keys", pairs(LIMITS.keysPerWriteMax)));
+      await writer.must(post("/api/v1/batch/set-keys", { "shop/more": "" }));
       const refusal = { naming: LIMITS.keysPerWriteMax, status: 400 };
       const deletion = post("/api/v1/transactions", { then: [{ op: "deletePrefix", prefix: "shop/" }] });
       for (const transport of API_TRANSPORTS) expectRefusal(await writer.send(deletion, transport), refusal);
@@ -61,7 +65,9 @@ export const KEY_ATTACKS = {
   },
   keyVersionsMax: {
     "one key, written again and again": async ({ writer, reader }) => {
-      await sendAll((at) => writer.send(post("/api/v1/keys", { shop: `${at}` }), "WebSocket"), { count: 12_000 });
+      await sendAll((at) => writer.send(post("/api/v1/batch/set-keys", { shop: `${at}` }), "WebSocket"), {
+        count: 12_000,
+      });
       expect((await reader.must<History>(get("/api/v1/history/shop?limit=20"))).versions).toHaveLength(
         LIMITS.keyVersionsMax,
       );
@@ -76,7 +82,7 @@ export const KEY_ATTACKS = {
   },
   keysListedMax: {
     "a listing of all keys at /kv": async ({ writer, admin }) => {
-      await writer.must(post("/api/v1/keys", pairs(LIMITS.keysListedMax + 1)));
+      await writer.must(post("/api/v1/batch/set-keys", pairs(LIMITS.keysListedMax + 1)));
       for (const transport of HTTP_TRANSPORTS) {
         expectRefusal(await admin.send(get("/kv"), transport), { code: "DISTER_ERR_TOO_MANY_KEYS" });
       }
@@ -84,14 +90,14 @@ export const KEY_ATTACKS = {
   },
   pageKeysMax: {
     "the longest page": async (target) => {
-      await target.writer.must(post("/api/v1/keys", pairs(2 * LIMITS.pageKeysMax)));
+      await target.writer.must(post("/api/v1/batch/set-keys", pairs(2 * LIMITS.pageKeysMax)));
       await largest(LIMITS.pageKeysMax, (limit) => get(`/api/v1/keys?prefix=shop&limit=${limit}`))(target);
       expect((await target.reader.must<Page>(get("/api/v1/keys?prefix=shop"))).items).toHaveLength(LIMITS.pageKeysMax);
     },
   },
   searchedKeysMax: {
     "a search that matches nothing": async ({ writer, reader }) => {
-      await writer.must(post("/api/v1/keys", pairs(LIMITS.searchedKeysMax)));
+      await writer.must(post("/api/v1/batch/set-keys", pairs(LIMITS.searchedKeysMax)));
       await writer.must(put("/api/v1/keys/shop/~last", ""));
       for (const transport of API_TRANSPORTS) {
         const page = await reader.must<Page>(get("/api/v1/keys?prefix=shop&contains=last"), transport);
@@ -144,14 +150,14 @@ export const KEY_ATTACKS = {
   },
   requestIdCharsMax: {
     "the longest request id": largest(LIMITS.requestIdCharsMax, (size) => ({
-      ...post("/api/v1/keys", { shop: "" }),
+      ...post("/api/v1/batch/set-keys", { shop: "" }),
       requestId: nameOf(size),
     })),
   },
   requestsOpenMax: {
     "a session that confirms nothing": largest(
       LIMITS.requestsOpenMax,
-      (number) => ({ ...post("/api/v1/keys", { shop: "" }), requestId: `open~${number}~1` }),
+      (number) => ({ ...post("/api/v1/batch/set-keys", { shop: "" }), requestId: `open~${number}~1` }),
       { code: "DISTER_ERR_BUSY" },
     ),
   },

@@ -25,7 +25,7 @@ export const LEASE_ATTACKS = {
   leaseTtlMsMax: {
     "the longest lease": largest(LIMITS.leaseTtlMsMax, (ttlMs) => post("/api/v1/leases", { ttlMs })),
     "the longest life of a key": largest(LIMITS.leaseTtlMsMax, (ttl) =>
-      post(`/api/v1/keys?ttlMs=${ttl}`, { shop: "" }),
+      post(`/api/v1/batch/set-keys?ttlMs=${ttl}`, { shop: "" }),
     ),
     "the longest session at Consul": largest(
       LIMITS.leaseTtlMsMax,
@@ -58,11 +58,14 @@ export const LEASE_ATTACKS = {
     "the most keys of a lease, written twice": async ({ writer }) => {
       const lease = await newLease(writer);
       for (let round = 0; round < 2; round++)
-        await writer.must(post(`/api/v1/keys?lease=${lease}`, pairs(LIMITS.leaseKeysMax)));
+        await writer.must(post(`/api/v1/batch/set-keys?lease=${lease}`, pairs(LIMITS.leaseKeysMax)));
       for (const transport of API_TRANSPORTS) {
-        expectRefusal(await writer.send(post(`/api/v1/keys?lease=${lease}`, { "shop/more": "" }), transport), {
-          naming: LIMITS.leaseKeysMax,
-        });
+        expectRefusal(
+          await writer.send(post(`/api/v1/batch/set-keys?lease=${lease}`, { "shop/more": "" }), transport),
+          {
+            naming: LIMITS.leaseKeysMax,
+          },
+        );
       }
       await writer.must(remove(`/api/v1/leases/${lease}`));
     },
@@ -70,7 +73,7 @@ export const LEASE_ATTACKS = {
   lockValueBytesMax: {
     "the longest value of a lock": (target) => {
       let locks = 0;
-      const lock = (size: number) => put(`/api/v1/locks/shop/${locks++}`, { ttlMs: HOUR_MS, value: "x".repeat(size) });
+      const lock = (size: number) => post(`/api/v1/locks/shop/${locks++}`, { ttlMs: HOUR_MS, value: "x".repeat(size) });
       return API_TRANSPORTS.reduce(
         (earlier, transport) =>
           earlier.then(() => largest(LIMITS.lockValueBytesMax, lock, { transports: [transport] })(target)),
@@ -84,7 +87,7 @@ export const LEASE_ATTACKS = {
       const value = "x".repeat(LIMITS.lockValueBytesMax);
       const claim = async () => {
         const lock = { lease: await newLease(writer), value };
-        const answer = await writer.send(put("/api/v1/locks/shop?waitMs=1&keep=true", lock), "WebSocket");
+        const answer = await writer.send(post("/api/v1/locks/shop?waitMs=1&keep=true", lock), "WebSocket");
         return answer.code === "DISTER_ERR_LOCK_HELD" ? { ...answer, status: 200 } : answer;
       };
       await sendAll(claim, { count: LIMITS.claimsPerLockMax });

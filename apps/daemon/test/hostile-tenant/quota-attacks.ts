@@ -61,7 +61,7 @@ const largeInstances = instances(35, () => ({ meta: Object.fromEntries(times(100
 /** The attacks on each resource of a quota. */
 const BY_RESOURCE = {
   bytes: {
-    "small keys": fill(LIMITS.ownerBytesMax, (at) => post("/api/v1/keys", pairs(5_000, "", `shop/${at}/`)), {
+    "small keys": fill(LIMITS.ownerBytesMax, (at) => post("/api/v1/batch/set-keys", pairs(5_000, "", `shop/${at}/`)), {
       count: 100,
       atOnce: 1,
     }),
@@ -78,7 +78,7 @@ const BY_RESOURCE = {
       LIMITS.ownerBytesMax,
       (round) =>
         post(
-          "/api/v1/services?replace=true",
+          "/api/v1/batch/set-services?replace=true",
           times(1_000, (at) => ({ name: `shop${round}-${at}`, slowStartMs: 1_000, instances: [] })),
         ),
       { count: 100, atOnce: 1 },
@@ -90,7 +90,8 @@ const BY_RESOURCE = {
       consul: put("/v1/session/create"),
     }),
     "a heartbeat key, which leaves no leases behind": async (target) => {
-      const beat = () => target.writer.send(post(`/api/v1/keys?ttlMs=${HOUR_MS}`, { shop: "1" }), "WebSocket");
+      const beat = () =>
+        target.writer.send(post(`/api/v1/batch/set-keys?ttlMs=${HOUR_MS}`, { shop: "1" }), "WebSocket");
       await sendAll(beat, { count: LIMITS.ownerLeasesMax + 1 });
       expect(await usedBy(target, "shop", "leases")).toBe(1);
     },
@@ -99,7 +100,7 @@ const BY_RESOURCE = {
     "the most locks, and lists of them": async (target) => {
       const lease = await newLease(target.writer);
       const value = "x".repeat(LIMITS.lockValueBytesMax - 100);
-      const lock = (at: number) => put(`/api/v1/locks/shop/${at}`, { lease, value });
+      const lock = (at: number) => post(`/api/v1/locks/shop/${at}`, { lease, value });
       await fill(LIMITS.ownerClaimsMax, lock, { count: 2 * LIMITS.ownerClaimsMax })(target);
       await keepUp(target, () => target.reader.send(get("/api/v1/locks?prefix=shop&limit=0")), {
         count: 20,
@@ -113,7 +114,7 @@ const BY_RESOURCE = {
         times(100, (at) => ({ KV: { Verb: "lock", Key: `shop/${round}/${at}`, Session: session } }));
       await sendAll((round) => writer.send(put("/v1/txn", locking(round)), "Consul"), { count: 100, atOnce: 1 });
       await writer.must(put(`/v1/session/destroy/${session}`), "Consul");
-      expectRefusal(await writer.send(put("/api/v1/locks/shop", { ttlMs: HOUR_MS })), {
+      expectRefusal(await writer.send(post("/api/v1/locks/shop", { ttlMs: HOUR_MS })), {
         code: "DISTER_ERR_QUOTA",
         naming: LIMITS.ownerClaimsMax,
       });
@@ -180,7 +181,7 @@ const BY_RESOURCE = {
   versions: {
     "all keys written twice": async (target) => {
       for (let round = 0; round < 3; round++)
-        await target.writer.must(post("/api/v1/keys", pairs(LIMITS.keysPerWriteMax)));
+        await target.writer.must(post("/api/v1/batch/set-keys", pairs(LIMITS.keysPerWriteMax)));
       expect(await usedBy(target, "shop", "versions")).toBeLessThanOrEqual(LIMITS.ownerVersionsMax);
     },
   },
@@ -256,7 +257,7 @@ export const QUOTA_ATTACKS = {
       const isRestarted = await roundRobin(target);
       const services = (round: number) =>
         times(10, (at) => ({ name: `shop${round}-${at}`, instances: instances(200) }));
-      await fill(LIMITS.ownerBytesMax, (round) => post("/api/v1/services?replace=true", services(round)), {
+      await fill(LIMITS.ownerBytesMax, (round) => post("/api/v1/batch/set-services?replace=true", services(round)), {
         count: 100,
         atOnce: 1,
       })(target);
@@ -298,10 +299,11 @@ export const QUOTA_ATTACKS = {
       const { logId } = await writer.must<{ logId: number }>(register(instances(1)));
       // More than the buffers of the connection hold.
       for (let at = 0; at < 5; at++)
-        await writer.must(post("/api/v1/keys", pairs(400, nameOf(8 * KIB), `shop/quiet/${at}/`)));
+        await writer.must(post("/api/v1/batch/set-keys", pairs(400, nameOf(8 * KIB), `shop/quiet/${at}/`)));
       const watch = await reader.connect("HTTP", reader.httpText(get("/api/v1/watch?prefix=shop/quiet/")));
       await new Promise((resolve) => watch.once("readable", resolve));
-      for (let round = 0; round < 2; round++) await writer.must(post("/api/v1/keys", pairs(LIMITS.changesRetainedMax)));
+      for (let round = 0; round < 2; round++)
+        await writer.must(post("/api/v1/batch/set-keys", pairs(LIMITS.changesRetainedMax)));
       expect(await isCompacted(target, logId)).toBe(true);
       expect(await readUntil(watch, /"(progress|compacted)"/)).toBe('"progress"');
     },

@@ -24,7 +24,7 @@ const withFields = (fields: object) => register(instances(1, () => fields));
 const atConsul = (fields: object) => put("/v1/agent/service/register", { Name: "shop", ...fields });
 const services = (count: number, each = instances(1)) =>
   post(
-    "/api/v1/services?replace=true",
+    "/api/v1/batch/set-services?replace=true",
     times(count, (at) => ({ name: `shop${at}`, instances: each })),
   );
 const meta = (count: number, value = "x") => Object.fromEntries(times(count, (at) => [`m${at}`, value]));
@@ -154,7 +154,9 @@ export const SERVICE_ATTACKS = {
   serviceInstancesMax: {
     "one more instance of the largest service": on(instances(LIMITS.serviceInstancesMax), async ({ writer }) => {
       const refusal = { status: 400, naming: LIMITS.serviceInstancesMax };
-      const another = post("/api/v1/services", [{ name: "shop", instances: instances(1, () => ({ id: "more" })) }]);
+      const another = post("/api/v1/batch/set-services", [
+        { name: "shop", instances: instances(1, () => ({ id: "more" })) },
+      ]);
       for (const transport of API_TRANSPORTS) expectRefusal(await writer.send(another, transport), refusal);
       expectRefusal(await writer.send(atConsul({}), "Consul"), refusal);
     }),
@@ -179,7 +181,7 @@ export const SERVICE_ATTACKS = {
         remove("/service", invalid),
         post("/service", [{ name: "shop", node: invalid }]),
         put("/api/v1/services/shop", { instances: invalid }),
-        post("/api/v1/services", invalid),
+        post("/api/v1/batch/set-services", invalid),
         withFields({ tags: invalid }),
         withFields({ meta: meta(invalid.length, "\u0000") }),
         register(times(LIMITS.serviceInstancesMax, () => ({ id: 0, host: 0, port: "x", tags: 0, meta: 0, rise: "x" }))),
@@ -198,7 +200,8 @@ export const SERVICE_ATTACKS = {
   serviceBytesMax: {
     "a service that grows by large instances": async ({ writer }) => {
       const large = (round: number) => instances(8, (at) => ({ id: `i${round}-${at}`, meta: meta(100, nameOf(KIB)) }));
-      const add = (round: number) => writer.send(post("/api/v1/services", [{ name: "shop", instances: large(round) }]));
+      const add = (round: number) =>
+        writer.send(post("/api/v1/batch/set-services", [{ name: "shop", instances: large(round) }]));
       expectRefusal(await flood(add, { count: 20, atOnce: 1 }), {
         code: "DISTER_ERR_TOO_LARGE",
         naming: LIMITS.serviceBytesMax,

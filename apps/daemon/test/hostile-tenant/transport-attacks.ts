@@ -33,7 +33,7 @@ export const TRANSPORT_ATTACKS = {
   httpBodyBytesMax: {
     "the largest body": largest(
       LIMITS.httpBodyBytesMax,
-      (size) => post("/api/v1/keys", '{"shop":""}'.padEnd(size)),
+      (size) => post("/api/v1/batch/set-keys", '{"shop":""}'.padEnd(size)),
       TOO_LARGE,
     ),
     "the largest body at /kv": largest(
@@ -47,7 +47,7 @@ export const TRANSPORT_ATTACKS = {
       TOO_LARGE,
     ),
     "the most values": async ({ stranger }) => {
-      for (const path of ["/api/v1/keys", "/api/v1/services", "/kv", "/service"]) {
+      for (const path of ["/api/v1/batch/set-keys", "/api/v1/batch/set-services", "/kv", "/service"]) {
         expectRefusal(await stranger.send(post(path, `[${"{},".repeat(MIB)}`)), { code: "DISTER_ERR_BODY" });
       }
     },
@@ -73,12 +73,12 @@ export const TRANSPORT_ATTACKS = {
       for (const transport of HTTP_TRANSPORTS) {
         for (const body of [nested(LIMITS.jsonDepthMax + 1), "[".repeat(LIMITS.httpBodyBytesMax)]) {
           const refusal = { code: "DISTER_ERR_BODY", naming: LIMITS.jsonDepthMax } as const;
-          for (const path of ["/api/v1/keys", "/kv", "/service"])
+          for (const path of ["/api/v1/batch/set-keys", "/kv", "/service"])
             expectRefusal(await stranger.send(post(path, body), transport), refusal, path);
         }
       }
       for (const transport of SOCKET_TRANSPORTS) {
-        expectRefusal(await stranger.send(post("/api/v1/keys", nested(LIMITS.jsonDepthMax)), transport), {
+        expectRefusal(await stranger.send(post("/api/v1/batch/set-keys", nested(LIMITS.jsonDepthMax)), transport), {
           code: "DISTER_ERR_BODY",
         });
       }
@@ -110,17 +110,17 @@ export const TRANSPORT_ATTACKS = {
     },
   },
   socketMessageBytesMax: atEach(SOCKET_TRANSPORTS, "the largest message", (transport) => async ({ writer }) => {
-    const write = (size: number) => post("/api/v1/keys", { shop: "x".repeat(size) });
+    const write = (size: number) => post("/api/v1/batch/set-keys", { shop: "x".repeat(size) });
     await writer.must(write(LIMITS.socketMessageBytesMax - 100), transport);
     expectRefusal(await writer.send(write(LIMITS.socketMessageBytesMax), transport), { naming: "closed with 1009" });
   }),
   socketCallsMax: atEach(SOCKET_TRANSPORTS, "thousands of writes at once", (transport) => async ({ writer }) => {
-    const frames = times(3, () => times(1_000, () => post("/api/v1/keys", { shop: "" })));
+    const frames = times(3, () => times(1_000, () => post("/api/v1/batch/set-keys", { shop: "" })));
     expect(await overtaken(await writer.socket(transport), frames)).toBeLessThanOrEqual(LIMITS.socketCallsMax);
   }),
   socketCallsBytesMax: atEach(SOCKET_TRANSPORTS, "large writes at once", (transport) => async ({ writer }) => {
     const size = 200 * KIB;
-    const frames = times(100, () => [post("/api/v1/keys", { shop: "x".repeat(size) })]);
+    const frames = times(100, () => [post("/api/v1/batch/set-keys", { shop: "x".repeat(size) })]);
     expect(await overtaken(await writer.socket(transport), frames)).toBeLessThan(LIMITS.socketCallsBytesMax / size + 2);
   }),
   socketAuthBytesMax: atEach(
@@ -133,9 +133,12 @@ export const TRANSPORT_ATTACKS = {
         // The socket can also run out of time or of room.
         expect([401, 0]).toContain(status);
       }
-      expectRefusal(await target.impostor.send(post("/api/v1/keys", nameOf(LIMITS.socketAuthBytesMax)), transport), {
-        status: 401,
-      });
+      expectRefusal(
+        await target.impostor.send(post("/api/v1/batch/set-keys", nameOf(LIMITS.socketAuthBytesMax)), transport),
+        {
+          status: 401,
+        },
+      );
     },
   ),
   socketAuthMsMax: {

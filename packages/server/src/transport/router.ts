@@ -17,6 +17,13 @@ const ALL_ROUTES = Object.values(ROUTES).map(({ route }) => route);
 /** Longer than any word of a route. It limits the work for a caller without a token. */
 const SEGMENT_CHARS_MAX = 24;
 const LAST_PARAMETER = /\{(\w+)\}$/;
+const routeOf = (operation: OperationName) => ROUTES[operation].route;
+/** Advice for calls that look right, but do not exist. The key is the method, and the operation that reads the same path. */
+const ADVICE: Readonly<Record<string, string>> = {
+  "POST kv.list": `To write one key, use ${routeOf("kv.set")}. To write several, use ${routeOf("kv.setMany")}`,
+  "POST service.list": `To write one service, use ${routeOf("service.set")}. To write several, use ${routeOf("service.setMany")}`,
+  "PUT lock.get": `To acquire a lock, use ${routeOf("lock.acquire")}`,
+};
 
 /**
  * Finds operations by method and URL. It resolves no dots, and ignores no slash. So a name that is empty, or that a URL parser
@@ -65,7 +72,12 @@ export class Router {
       return invalid(isEmpty ? "a name after the slash" : `${NAME_IN_QUERY} in place of a name that the query gives`);
     }
     const allowed = METHODS.filter((other) => this.#router.find(other, url) !== null).join(", ");
-    if (allowed !== "") return new DisterError("DISTER_ERR_METHOD", { method, path, allowed });
+    if (allowed !== "") {
+      const error = new DisterError("DISTER_ERR_METHOD", { method, path, allowed });
+      const advice = ADVICE[`${method} ${this.#router.find("GET", url)?.store.operation}`];
+      if (advice === undefined) return error;
+      return new DisterError(error.code, error.details, { message: `${error.message}. ${advice}` });
+    }
     const message = `unknown endpoint: ${method} ${path}. ${nearestRoutes(path)}`;
     return new DisterError("DISTER_ERR_ROUTE", { method, path }, { message });
   }

@@ -25,7 +25,7 @@ const once = effect("once");
  */
 export const ROUTES = Object.freeze({
   "kv.list": read("GET /api/v1/keys"),
-  "kv.setMany": command("POST /api/v1/keys"),
+  "kv.setMany": command("POST /api/v1/batch/set-keys"),
   "kv.get": read("GET /api/v1/keys/{key}"),
   "kv.set": command("PUT /api/v1/keys/{key}"),
   "kv.delete": command("DELETE /api/v1/keys/{key}"),
@@ -50,11 +50,11 @@ export const ROUTES = Object.freeze({
   "lease.renewMany": renewal("POST /api/v1/batch/renew-leases"),
   "lock.list": read("GET /api/v1/locks"),
   "lock.get": read("GET /api/v1/locks/{name}"),
-  "lock.acquire": command("PUT /api/v1/locks/{name}"),
+  "lock.acquire": command("POST /api/v1/locks/{name}"),
   "lock.release": command("DELETE /api/v1/locks/{name}"),
 
   "service.list": read("GET /api/v1/services"),
-  "service.setMany": command("POST /api/v1/services"),
+  "service.setMany": command("POST /api/v1/batch/set-services"),
   "service.get": read("GET /api/v1/services/{name}"),
   "service.set": command("PUT /api/v1/services/{name}"),
   "service.delete": command("DELETE /api/v1/services/{name}"),

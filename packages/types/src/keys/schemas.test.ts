@@ -21,7 +21,7 @@ it.each<[string, unknown, boolean]>([
   ["a list", ["color"], false],
   ["null", null, false],
   ["nothing", undefined, false],
-])("the body of POST /api/v1/keys and its schema agree about %s", (_name, body, isValid) => {
+])("the body of POST /api/v1/batch/set-keys and its schema agree about %s", (_name, body, isValid) => {
   expect(KvPairsSchema.safeParse(body).success).toBe(isValid);
   if (isValid) expect(parsePairs(body, {})).toEqual(Object.entries(body as object));
   else expect(() => parsePairs(body, {})).toThrow(/^invalid /);

@@ -72,7 +72,7 @@ async function writeUntilEnd(cluster: Cluster, node: ClusterNode, signal: AbortS
       if (node.daemon === undefined) return true;
       const body = { [`ballast/${count % 4}`]: `${count}${LARGE_VALUE}` };
       const at = cluster.nodes[count++ % cluster.size]!.position;
-      await cluster.api.call(at, { method: "POST", path: "/api/v1/keys", body, timeoutMs: 1_000 });
+      await cluster.api.call(at, { method: "POST", path: "/api/v1/batch/set-keys", body, timeoutMs: 1_000 });
       return node.daemon === undefined;
     },
     PRESSURE_MS,

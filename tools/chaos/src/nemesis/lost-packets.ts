@@ -39,7 +39,7 @@ export const largePackets: Nemesis = halfWorking({
     let count = 0;
     const timer = setInterval(() => {
       const body = { "ballast/packets": `${count}${LARGE_VALUE}` };
-      void cluster.api.call(count++ % cluster.size, { method: "POST", path: "/api/v1/keys", body });
+      void cluster.api.call(count++ % cluster.size, { method: "POST", path: "/api/v1/batch/set-keys", body });
     }, LARGE_WRITE_MS);
     return () => {
       clearInterval(timer);

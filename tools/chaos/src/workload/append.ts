@@ -75,7 +75,7 @@ export class AppendWorkload implements Workload {
     list.pending = true;
     const call = {
       method: "POST",
-      path: "/api/v1/keys",
+      path: "/api/v1/batch/set-keys",
       body: { [list.key]: JSON.stringify([...list.elements, next]) },
       requestId: `${list.key}.${next}`,
     } as const;

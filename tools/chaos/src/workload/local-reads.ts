@@ -73,7 +73,7 @@ export class LocalReadWorkload implements Workload {
   async #write(session: Session): Promise<void> {
     const value = String(++this.#values);
     const body = { [this.#keyOf(session)]: value };
-    const answer = await this.#client.call(session.node, { method: "POST", path: "/api/v1/keys", body });
+    const answer = await this.#client.call(session.node, { method: "POST", path: "/api/v1/batch/set-keys", body });
     // A refused write changes nothing, one with an unknown outcome may be applied at any later time.
     if (answer.outcome === "unknown") this.#newKey(session);
     if (answer.outcome !== "ok" || session.start !== this.#parts.startCount(session.node)) return;

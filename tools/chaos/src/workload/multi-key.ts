@@ -42,7 +42,7 @@ export class MultiKeyWorkload implements Workload {
     }
     const value = String(++this.#values);
     const values = Object.fromEntries(keys.map((key) => [key, value]));
-    const answer = await this.#client.call(node, { method: "POST", path: "/api/v1/keys", body: values });
+    const answer = await this.#client.call(node, { method: "POST", path: "/api/v1/batch/set-keys", body: values });
     this.#history.wrote({ kind: "put", set: group, values }, answer);
   }
 

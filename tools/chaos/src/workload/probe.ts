@@ -49,7 +49,7 @@ export class ProbeWorkload implements Workload {
 
   async #write(node: number): Promise<void> {
     const body = { [`${this.#parts.prefix}key`]: String(this.#steps) };
-    const { outcome, data } = await this.#client.call(node, { method: "POST", path: "/api/v1/keys", body });
+    const { outcome, data } = await this.#client.call(node, { method: "POST", path: "/api/v1/batch/set-keys", body });
     if (outcome !== "ok") return;
     const atMs = performance.now();
     this.#writes.push({ atMs, logId: (data as { logId: number }).logId });

@@ -38,7 +38,7 @@ export class RegisterWorkload implements Workload {
     const answer = await this.#client.call(
       node,
       chance.is(0.5)
-        ? { method: "POST", path: "/api/v1/keys", body: { [key]: value } }
+        ? { method: "POST", path: "/api/v1/batch/set-keys", body: { [key]: value } }
         : { method: "PUT", path: `/api/v1/keys/${key}`, body: Number(value) },
     );
     this.#history.wrote({ kind: "put", key, value }, answer);

@@ -21,7 +21,7 @@ export class SetWorkload implements Workload {
     this.#added.set(key, "unknown");
     const { outcome } = await this.#client.call(this.#client.anyNode(), {
       method: "POST",
-      path: "/api/v1/keys",
+      path: "/api/v1/batch/set-keys",
       body: { [key]: key },
     });
     this.#added.set(key, outcome);

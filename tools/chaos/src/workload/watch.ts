@@ -88,7 +88,10 @@ export class WatchWorkload implements Workload {
     const number = String(++this.#writes);
     const values = keys.map((key) => [key, number] as const);
     const requestId = `${this.#parts.prefix}${number}`;
-    return { call: { method: "POST", path: "/api/v1/keys", body: Object.fromEntries(values), requestId }, values };
+    return {
+      call: { method: "POST", path: "/api/v1/batch/set-keys", body: Object.fromEntries(values), requestId },
+      values,
+    };
   }
 
   #deletionOf(key: string): Write {

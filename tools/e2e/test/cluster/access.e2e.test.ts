@@ -53,7 +53,9 @@ it("a team writes only its own keys, and the audit files have both attempts", as
   expect(["shop/a", "bank/a"].map((name) => dister(shop, "kv", "put", name, "value").status)).toEqual([0, 9]);
   const text = (name: string): string => readFileSync(join(directory, `${name}.1.log`), "utf8");
   await until(async () => text("refused").includes('"names":["bank/a"],"outcome":"DISTER_ERR_DENIED"'));
-  expect(text("audit")).toContain('"address":"127.0.0.1","call":"POST /api/v1/keys","names":["shop/a"],"outcome":"ok"');
+  expect(text("audit")).toContain(
+    '"address":"127.0.0.1","call":"POST /api/v1/batch/set-keys","names":["shop/a"],"outcome":"ok"',
+  );
   expect(["audit", "refused", "disterd"].map(text).join()).not.toContain("dister_");
 });
 

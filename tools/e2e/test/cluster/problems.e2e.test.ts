@@ -68,7 +68,7 @@ async function reset(node: RunningNode, data: string): Promise<void> {
 
 async function register({ url }: RunningNode, service: object): Promise<void> {
   const headers = { "content-type": "application/json" };
-  const reply = await fetch(`${url}/api/v1/services?replace=true`, {
+  const reply = await fetch(`${url}/api/v1/batch/set-services?replace=true`, {
     method: "POST",
     headers,
     body: JSON.stringify([service]),

@@ -60,7 +60,7 @@ async function roll(step: Step): Promise<void> {
     // The load retries on other nodes, which would hide one that is disconnected.
     for (const other of cluster.running) {
       await until(
-        async () => (await api(cluster.url(other), "POST", "/api/v1/keys", { probe: "1" })).status === 200,
+        async () => (await api(cluster.url(other), "POST", "/api/v1/batch/set-keys", { probe: "1" })).status === 200,
         () => cluster.slots[other]!.daemon!.output,
       );
     }
@@ -73,7 +73,9 @@ async function expectBackupKey(secret: string): Promise<void> {
     type: "mysql",
     instances: [{ host: "127.0.0.1", port: 1, user: "u", pass: "hunter2" }],
   };
-  expect(await api(cluster.url(0), "POST", "/api/v1/services?replace=true", [database])).toMatchObject({ status: 200 });
+  expect(await api(cluster.url(0), "POST", "/api/v1/batch/set-services?replace=true", [database])).toMatchObject({
+    status: 200,
+  });
   dister("snapshot", "save", "backup", "--api", cluster.url(0));
   const argv = ["restore", "--from=backup", "--SavePath=restored", "--force", `--Secret=${secret}`, "--json"];
   expect(await startDaemon(argv, cluster.directory).ended).toMatchObject({ code: 0 });

@@ -280,7 +280,13 @@ async function publish(parts: typeof BASE, mark: string): Promise<boolean> {
   const instances = [
     { id: "vm1", ...fields, meta, lease: lease.id, checks: [{ id: "processes", type: "ttl", ttlMs: 3_600_000 }] },
   ];
-  const { status } = await api(url, "POST", "/api/v1/services?replace=true", [{ name: "shop", instances }], headers);
+  const { status } = await api(
+    url,
+    "POST",
+    "/api/v1/batch/set-services?replace=true",
+    [{ name: "shop", instances }],
+    headers,
+  );
   const reported = await api(
     url,
     "POST",
@@ -349,7 +355,7 @@ test.each(["-Kx", "$(id)", "`id`", "a;b", "a&b", "*", "{a,b}", "a'b"])(
       const reply = await api(
         url,
         "POST",
-        "/api/v1/services?replace=true",
+        "/api/v1/batch/set-services?replace=true",
         [{ name: "shop", type: "http", instances: [instance] }],
         headers,
       );

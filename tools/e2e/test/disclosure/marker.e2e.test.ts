@@ -107,8 +107,8 @@ test("no error of the library or of a server repeats a value", async () => {
   for (const [method, target, body] of [
     ["POST", `${url}/kv`, `{"tmp/env":${PLAIN}}`],
     ["POST", `${url}/kv`, `{"tmp/env":"db=${PLAIN}\\ud800"}`],
-    ["POST", `${url}/api/v1/keys`, `{"tmp/env":${PLAIN}}`],
-    ["POST", `${url}/api/v1/keys`, `{"tmp/env":"db=${PLAIN}\\ud800"}`],
+    ["POST", `${url}/api/v1/batch/set-keys`, `{"tmp/env":${PLAIN}}`],
+    ["POST", `${url}/api/v1/batch/set-keys`, `{"tmp/env":"db=${PLAIN}\\ud800"}`],
     [
       "POST",
       `${url}/api/v1/transactions`,

@@ -202,7 +202,7 @@ describe.skipIf(!isInstalled("haproxy"))("haproxy.cfg", () => {
 
     const ask = async (): Promise<number> => {
       const init = { method: "POST", headers: { "content-type": "application/json" }, body: '{"a":"1"}' };
-      return (await fetch(`http://127.0.0.1:${front}/api/v1/keys`, init).catch(() => null))?.status ?? 0;
+      return (await fetch(`http://127.0.0.1:${front}/api/v1/batch/set-keys`, init).catch(() => null))?.status ?? 0;
     };
     // The proxy believes in all three until its first checks are over.
     for (let inRow = 0; inRow < 30; ) inRow = (await ask()) === 200 ? inRow + 1 : 0;

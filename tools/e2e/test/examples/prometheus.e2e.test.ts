@@ -151,7 +151,7 @@ describe.skipIf(!hasPromtool)("the relabelling of the guide, as promtool does it
   let sd: string;
   beforeAll(async () => {
     node = await startTestNode();
-    const url = `${node.url}/api/v1/services`;
+    const url = `${node.url}/api/v1/batch/set-services`;
     sd = `${node.url}/api/v1/prometheus/targets`;
     const at = (port: number) => ({ host: "127.0.0.1", port });
     const services = [

@@ -24,7 +24,7 @@ afterAll(async () => {
 
 const TTL = { type: "ttl", ttlMs: 600_000 };
 const register = (name: string, more: object) =>
-  request(follower, "POST", "/api/v1/services", [
+  request(follower, "POST", "/api/v1/batch/set-services", [
     { name, instances: [{ id: "a", host: "127.0.0.1", intervalMs: 100, fall: 1, ...more }] },
   ]);
 const stateOf = async (name: string) => (await client.services.get(name))?.instances[0]?.state;

@@ -74,5 +74,10 @@ test("the list of locks has only those with the prefix", async () => {
 test("GET /api/v1/audit returns the newest record first, with bounded names", async () => {
   await client.kv.set(Array.from({ length: 22 }, (_, n) => ["k".repeat(300) + n, ""] as const));
   const names = Array(20).fill("k".repeat(200));
-  expect((await client.audit())[0]).toMatchObject({ call: "POST /api/v1/keys", token: root.id, names, omitted: 2 });
+  expect((await client.audit())[0]).toMatchObject({
+    call: "POST /api/v1/batch/set-keys",
+    token: root.id,
+    names,
+    omitted: 2,
+  });
 });

@@ -138,7 +138,7 @@ describe.each([
       const writeOthers = async (): Promise<void> => {
         const pairs = Object.fromEntries(Array.from({ length: 500 }, (_, at) => [`other/${at}`, ""]));
         for (let count = 0; count <= LIMITS.changesRetainedMax; count += 500)
-          await request(member, "POST", "/api/v1/keys", pairs);
+          await request(member, "POST", "/api/v1/batch/set-keys", pairs);
       };
       // More than the buffers of a connection hold.
       const keys = Array.from({ length: 30 }, (_, at) => `${prefix}${at + 10}`);

@@ -29,7 +29,7 @@ it("a write beyond a quota is refused once with its owner, use, and limit, which
 });
 
 it("a transaction that only reads has no log entry and retains nothing", async () => {
-  await asRoot("POST", "/api/v1/keys", { read: "v" });
+  await asRoot("POST", "/api/v1/batch/set-keys", { read: "v" });
   const token = await tokenWith(["kv:read"], { name: "reader" });
   const { index } = cluster.state.applied();
   const txn = { compare: [{ key: "read", value: "other" }], else: [{ op: "get", key: "read" }] };
@@ -47,11 +47,13 @@ it("ending an owner shows first, then removes what its revoked token has left, a
   for (const [name, token] of Object.entries({ shop, bank })) {
     const post = (path: string, body: unknown) => request(follower, "POST", path, body, bearer(token));
     await post(
-      "/api/v1/keys",
+      "/api/v1/batch/set-keys",
       Object.fromEntries(Array.from({ length: 2_500 }, (_, at) => [`${1_000 + at}/${name}`, ""])),
     );
-    await request(follower, "PUT", `/api/v1/locks/${name}`, { ttlMs: 60_000 }, bearer(token));
-    await post("/api/v1/services", [{ name, type: "ttl", instances: [{ id: "a", host: "127.0.0.1", ttlMs: 60_000 }] }]);
+    await request(follower, "POST", `/api/v1/locks/${name}`, { ttlMs: 60_000 }, bearer(token));
+    await post("/api/v1/batch/set-services", [
+      { name, type: "ttl", instances: [{ id: "a", host: "127.0.0.1", ttlMs: 60_000 }] },
+    ]);
   }
   await admin.tokens.revoke([shop.id]);
   const ofShop = follower.state.usage("shop");

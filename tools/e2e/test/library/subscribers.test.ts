@@ -28,7 +28,7 @@ it.each(["websocket", "http"] as const)("the library follows under its name, ove
 
 it.each(["websocket", "http"] as const)("a drain waits for the request of a fetch, over %s", async (transport) => {
   const name = `called-${transport}`;
-  await asRoot("POST", "/api/v1/services?replace=true", [
+  await asRoot("POST", "/api/v1/batch/set-services?replace=true", [
     { name, instances: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] },
   ]);
   const library = connect({ urls: [client.url], token: reader.secret, name: "checkout", transport });

@@ -34,13 +34,13 @@ it("a watch survives the replacement of its token, and a configuration also a ti
   const old = token;
   token = await tokenWith(["kv:read"]);
   await asRoot("DELETE", `/api/v1/tokens/${old.id}`);
-  await asRoot("POST", "/api/v1/keys", { rotated: "1" });
+  await asRoot("POST", "/api/v1/batch/set-keys", { rotated: "1" });
   expect((await waiting).value).toMatchObject({ value: "1" });
 
   const schema = { "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value }) } } as const;
   using config = await sdk.config("rotated", schema);
   await asRoot("DELETE", `/api/v1/tokens/${token.id}`);
-  await asRoot("POST", "/api/v1/keys", { rotated: "2" });
+  await asRoot("POST", "/api/v1/batch/set-keys", { rotated: "2" });
   await until(() => onError.mock.calls.length > 0);
   expect(config.value).toBe(1);
   token = await tokenWith(["kv:read"]);

@@ -17,7 +17,7 @@ async function replyOf<Reply>(call: Promise<{ data?: Reply; error?: Schemas["Pro
 }
 
 async function keys(api: Client<paths>) {
-  await replyOf(api.POST("/api/v1/keys", { body: { "shop/color": "blue" } }));
+  await replyOf(api.POST("/api/v1/batch/set-keys", { body: { "shop/color": "blue" } }));
   const key = "shop/size";
   const params = { path: { key } };
   // The body is the value itself, so it must not be encoded as JSON.
@@ -40,7 +40,7 @@ async function services(api: Client<paths>) {
   await replyOf(api.PUT("/api/v1/services/{name}/instances/{id}", { params, body }));
   const { items } = await replyOf(api.GET("/api/v1/services", { params: { query: { limit: 10, passing: true } } }));
   // A service from a reply can be registered again.
-  await replyOf(api.POST("/api/v1/services", { body: items }));
+  await replyOf(api.POST("/api/v1/batch/set-services", { body: items }));
   const weights: number[] = items.flatMap(({ instances }) => instances.map(({ weight }) => weight));
   return { weights };
 }
@@ -54,11 +54,11 @@ async function balance(api: Client<paths>): Promise<{ id: string; port: number |
 
 async function lock(api: Client<paths>) {
   const path = { name: "backup" };
-  const acquire = () => api.PUT("/api/v1/locks/{name}", { params: { path }, body: { ttlMs: 600_000 } });
+  const acquire = () => api.POST("/api/v1/locks/{name}", { params: { path }, body: { ttlMs: 600_000 } });
   const { name, lease, token } = await replyOf(acquire());
   const second = await acquire();
   const write = () =>
-    api.POST("/api/v1/keys", { params: { query: { fence: `${name}:${token}` } }, body: { last: "today" } });
+    api.POST("/api/v1/batch/set-keys", { params: { query: { fence: `${name}:${token}` } }, body: { last: "today" } });
   await replyOf(api.POST("/api/v1/leases/{id}/renew", { params: { path: { id: lease } } }));
   await replyOf(write());
   await replyOf(api.DELETE("/api/v1/locks/{name}", { params: { path, query: { lease } } }));

@@ -8,8 +8,8 @@ const [first, second] = await reservePorts(2);
 
 const listen = (port) => createServer((socket) => socket.end()).listen(port, "127.0.0.1");
 const backends = [listen(first), listen(second)];
-const backend = (port) => ({ host: "127.0.0.1", port, intervalMs: 100, weight: 100 });
-await client.services.register([{ name: "cache", type: "tcp", instances: [backend(first), backend(second)] }]);
+const backend = (port) => ({ host: "127.0.0.1", port, checks: [{ type: "tcp", intervalMs: 100 }] });
+await client.services.register([{ name: "cache", instances: [backend(first), backend(second)] }]);
 
 /** Waits until the states of the two backends are these. */
 async function states(...wanted) {

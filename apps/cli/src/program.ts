@@ -1,4 +1,3 @@
-import { originalService } from "@dister/model";
 import { Argument, Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { addAudit, addRole, addToken } from "./access/commands.ts";
 import { addOwner } from "./access/owner-commands.ts";
@@ -25,7 +24,7 @@ import { allPairs, deleteKeys, getValue, setValue } from "./kv/kv.ts";
 import { addLock } from "./lock/commands.ts";
 import { addRelay } from "./relay/commands.ts";
 import { addService } from "./service/commands.ts";
-import { getService, listServices, removeServices, replaceOriginal } from "./service/services.ts";
+import { asOriginal, getService, listServices, removeServices, replaceOriginal } from "./service/services.ts";
 import { accumulating, durationOption, filled, readList, refuseRepeatedOptions } from "./session/arguments.ts";
 import { type Connection, readApi } from "./session/connection.ts";
 import { ALIASES_HEADING, examples, HELP } from "./session/help.ts";
@@ -213,7 +212,7 @@ function addOriginal(program: Command, session: Session): void {
   add("services", "Same as service ls, as JSON").action(() => session.read(({ client }) => listServices(client)));
   add("getservice web", "Same as service get, in the words of 2018")
     .addArgument(filled("<name>"))
-    .action((name: string) => session.read(({ client }) => getService(client, name, originalService)));
+    .action((name: string) => session.read(({ client }) => getService(client, name, asOriginal)));
   add("addservice web.json", "Same as service add --replace, in the words of 2018")
     .argument("[file]")
     .action((file: string | undefined) => session.write(({ client, write }) => replaceOriginal(client, file, write)));

@@ -109,7 +109,7 @@ describe("node and service", () => {
       .on("POST /api/v1/members", null)
       .on("DELETE /api/v1/members/-", null)
       .on("DELETE /api/v1/services/-", { logId: 1, changed: 2 });
-    for (const name of ["db", "web"]) api.on(`GET /api/v1/services/${name}`, { name, type: "tcp", instances: [] });
+    for (const name of ["db", "web"]) api.on(`GET /api/v1/services/${name}`, { name, instances: [] });
     expect(await dister("node", "add", "10.0.0.1", "[::1]:4266")).toBe(0);
     expect(await dister("node", "rm", "a", "b")).toBe(0);
     expect(await dister("service", "rm", "db,web")).toBe(0);
@@ -121,7 +121,7 @@ describe("node and service", () => {
   });
 
   test("service ls --json and service get print the data of the API", async () => {
-    const db = { name: "db", type: "tcp", instances: [] };
+    const db = { name: "db", instances: [] };
     api
       .onList("GET /api/v1/services", [db])
       .on("GET /api/v1/services/db", db)

@@ -50,11 +50,11 @@ describe("service add", () => {
     const options = "--id a --check /health --interval 5s --weight 7 --tag v2,blue --meta zone=1".split(" ");
     expect(await dister("service", "add", "web", "127.0.0.1:1", ...options)).toMatchObject({ code: 0 });
     expect(await dister("service", "register", "web", "[::1]:2")).toMatchObject({ code: 0 });
-    const checks = [{ type: "http", url: "/health" }];
+    const checks = [{ type: "http", url: "/health", intervalMs: 5_000 }];
     expect(await client.services.get("web")).toMatchObject({
       lastResort: false,
       instances: [
-        { id: "a", port: 1, checks, intervalMs: 5_000, weight: 7, tags: ["v2", "blue"], meta: { zone: "1" } },
+        { id: "a", port: 1, checks, weight: 7, tags: ["v2", "blue"], meta: { zone: "1" } },
         { host: "::1", port: 2, checks: [{ type: "tcp" }] },
       ],
     });
@@ -64,7 +64,7 @@ describe("service add", () => {
     const options = "--id a --check /health --method post --body ping --redirects 2 --tls-skip-verify".split(" ");
     expect(await dister("service", "add", "web", "127.0.0.1:1", ...options)).toMatchObject({ code: 0 });
     const [instance] = (await client.services.get("web"))!.instances;
-    expect(instance!.checks).toMatchObject([{ method: "POST", body: "******", redirects: 2, verify: "off" }]);
+    expect(instance!.checks).toMatchObject([{ method: "POST", body: "******", redirects: 2, verify: false }]);
   });
 
   test.each([

@@ -100,7 +100,7 @@ test("a name in use is refused by invite and by join, and so is another name tha
   }
   expect((await stranger.setUp("join", await site.invite(one, "db2"))).err).toContain("is for the name db2");
   await asRoot("POST /api/v1/batch/set-services", [
-    { name: "old", instances: [{ host: "db.invalid", checks: [], meta: { "consul.node": "db3" } }] },
+    { name: "old", instances: [{ host: "db.invalid", checks: [], machine: "db3" }] },
   ]);
   for (const name of ["db2", "db3"]) {
     expect((await stranger.setUp("join", open, "--name", name)).err).toContain(`refers to the node ${name}`);
@@ -128,7 +128,7 @@ test("the token of a node changes nothing of others, on any path, even if its ro
     ["POST /api/v1/batch/set-services", web({ id: "db.invalid" }, { name: "old" })],
     ["POST /api/v1/batch/set-services", web({ agent: other })],
     ["POST /api/v1/batch/set-services", web({ agent: undefined })],
-    ["POST /api/v1/batch/set-services", web({ meta: { "consul.node": "web2" } })],
+    ["POST /api/v1/batch/set-services", web({ machine: "web2" })],
     ["POST /api/v1/batch/set-services", web({ lease })],
     ["POST /api/v1/batch/set-services", web({ id: "one" }, { name: "consul.checks" })],
     ["POST /api/v1/batch/set-services", web({}, { slowStartMs: 60_000 })],

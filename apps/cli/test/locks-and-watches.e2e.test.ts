@@ -225,7 +225,10 @@ describe("watch", () => {
     const file = join(directory, "web.json");
     writeFileSync(
       file,
-      JSON.stringify({ name: "web", type: "ttl", instances: [{ id: "a", host: "127.0.0.1", ttlMs: 60_000 }] }),
+      JSON.stringify({
+        name: "web",
+        instances: [{ id: "a", host: "127.0.0.1", checks: [{ type: "ttl", ttlMs: 60_000 }] }],
+      }),
     );
     expect(await dister("service", "add", file)).toMatchObject({ code: 0 });
     await services.output.seen(/service web\n.*web a: unknown\n/);

@@ -183,10 +183,15 @@ describe("getkv, addkv and delkv", () => {
 });
 
 describe("services, getservice and balance", () => {
-  const db = { name: "db", type: "tcp", node: [{ host: "127.0.0.1", port: 3306, priority: 100, status: 1 }] };
-  const instance = { host: "127.0.0.1", port: 3306, weight: 100, inUse: true };
+  const timing = { interval: 2000, timeout: 2000, rise: 1, fall: 2 };
+  const db = {
+    name: "db",
+    type: "tcp",
+    node: [{ host: "127.0.0.1", port: 3306, priority: 100, ...timing, status: 1 }],
+  };
+  const instance = { host: "127.0.0.1", port: 3306, weight: 100, checks: [{ type: "tcp" }], inUse: true };
   /** The same service as the node sends it. */
-  const sent = { name: "db", type: "tcp", instances: [instance] };
+  const sent = { name: "db", instances: [instance] };
 
   test("services prints an object by name, indented by four spaces", async () => {
     api.onList("GET /api/v1/services", [sent]);
@@ -321,7 +326,9 @@ describe("addservice and delservice", () => {
     api.on("POST /api/v1/batch/set-services?replace=true", { logId: 10_001, changed: 1 });
     expect(await dister("addservice", file)).toBe(0);
     expect(io.out).toBe("ok\n");
-    expect(api.requests[0]!.body).toEqual([{ name: "db", type: "tcp", instances: service.node }]);
+    expect(api.requests[0]!.body).toEqual([
+      { name: "db", instances: [{ ...service.node[0], checks: [{ type: "tcp" }] }] },
+    ]);
   });
 
   test("addservice without a path is wrong usage", async () => {

@@ -32,10 +32,7 @@ const instance = (id: string, state: string, more: object = {}) => ({
   host: "10.0.0.5",
   port: 80,
   weight: 100,
-  intervalMs: 2000,
-  timeoutMs: 2000,
-  rise: 1,
-  fall: 2,
+  checks: [{ type: "tcp" }],
   inUse: state === "passing",
   state,
   since: SINCE,
@@ -43,26 +40,30 @@ const instance = (id: string, state: string, more: object = {}) => ({
 });
 const WEB = {
   name: "web",
-  type: "http",
   instances: [
     instance("a", "passing", { tags: ["blue", "canary"] }),
     instance("b", "draining", { host: "::1" }),
-    instance("c", "critical", { lastResort: true, url: "https://c.example/up", host: undefined, port: undefined }),
+    instance("c", "critical", {
+      lastResort: true,
+      checks: [{ type: "http", url: "https://c.example/up" }],
+      host: "c.example",
+      port: 443,
+    }),
     instance("d", "warning", { inUse: true }),
     instance("e\u001b[2J", "unknown", { since: undefined, host: undefined, port: undefined }),
     instance("f", "maintenance"),
   ],
 };
-const DB = { name: "db", type: "pgsql", instances: [instance("x", "passing"), instance("y", "critical")] };
+const DB = { name: "db", instances: [instance("x", "passing"), instance("y", "critical")] };
 
 describe("service ls", () => {
   test("shows the number of instances in each state", async () => {
     api.onList("GET /api/v1/services", [DB, WEB]);
     expect(await dister("service", "ls")).toBe(0);
     expect(lines()).toEqual([
-      "Service  Type   Instances  Passing  Warning  Critical  Unknown  Draining  Maintenance  Absent",
-      "db       pgsql          2        1        0         1        0         0            0       0",
-      "web      http           6        1        1         1        1         1            1       0",
+      "Service  Checks     Instances  Passing  Warning  Critical  Unknown  Draining  Maintenance  Absent",
+      "db       tcp                2        1        0         1        0         0            0       0",
+      "web      http, tcp          6        1        1         1        1         1            1       0",
       "",
     ]);
   });
@@ -98,7 +99,7 @@ describe("service get", () => {
     api.on("GET /api/v1/services/web", WEB);
     expect(await dister("service", "get", "web", "--table")).toBe(0);
     expect(lines()).toEqual([
-      "web (http): 1 of 6 eligible; 1 more at the same address, which only a filter can select",
+      "web: 1 of 6 eligible; 1 more at the same address, which only a filter can select",
       "",
       "Id          Address        State                   Weight  Tags          Since",
       "a           10.0.0.5:80    passing                    100  blue, canary  2026-11-22T10:00:00Z",
@@ -168,28 +169,34 @@ describe("service checks", () => {
     checks: 12,
     ...more,
   });
+  const oneCheck = (state: string, observers: object[], since?: string) => [
+    { id: "1", type: "tcp", state, since, observers },
+  ];
   const CHECKS = {
     name: "web",
-    type: "tcp",
     instances: [
       {
         id: "a",
         state: "passing",
         inUse: true,
         since: SINCE,
-        observers: [
-          observer("00000000000000AA"),
-          observer("00000000000000BB", { state: "critical", output: "connect\u0007 ECONNREFUSED", latencyMs: null }),
-        ],
+        checks: oneCheck(
+          "passing",
+          [
+            observer("00000000000000AA"),
+            observer("00000000000000BB", { state: "critical", output: "connect\u0007 ECONNREFUSED", latencyMs: null }),
+          ],
+          SINCE,
+        ),
       },
-      { id: "b", state: "unknown", inUse: false, observers: [] },
+      { id: "b", state: "unknown", inUse: false, checks: oneCheck("unknown", []) },
     ],
   };
   const TABLE = [
-    "Id  State    Since                 Observer          Result    Latency  Checks  Output",
-    "a   passing  2026-11-22T10:00:00Z  alpha             passing   1.23 ms      12  connected",
-    "a   passing  2026-11-22T10:00:00Z  00000000000000BB  critical        -      12  connect\\u0007 ECONNREFUSED",
-    "b   unknown  -                     -                 -               -       -  not checked yet",
+    "Id         State    Since                 Observer          Result    Latency  Checks  Output",
+    "a 1 (tcp)  passing  2026-11-22T10:00:00Z  alpha             passing   1.23 ms      12  connected",
+    "a 1 (tcp)  passing  2026-11-22T10:00:00Z  00000000000000BB  critical        -      12  connect\\u0007 ECONNREFUSED",
+    "b 1 (tcp)  unknown  -                     -                 -               -       -  not checked yet",
   ];
 
   test("has a row per observer, with its name, or with its id if the name is unknown", async () => {
@@ -197,7 +204,7 @@ describe("service checks", () => {
       .on("GET /api/v1/services/web/checks", CHECKS)
       .onList("GET /api/v1/members", [{ id: "00000000000000AA", name: "alpha" }]);
     expect(await dister("service", "checks", "web")).toBe(0);
-    expect(lines()).toEqual(["web (tcp)", "", ...TABLE, ""]);
+    expect(lines()).toEqual(["web", "", ...TABLE, ""]);
     io.out = "";
     expect(await dister("--json", "service", "checks", "web")).toBe(0);
     expect(document()).toEqual({ result: 1, message: "ok", data: CHECKS });
@@ -209,7 +216,7 @@ describe("service checks", () => {
       state: "critical",
       inUse: false,
       lastResort: true,
-      observers: [observer("00000000000000AA")],
+      checks: oneCheck("critical", [observer("00000000000000AA")]),
     };
     api.on("GET /api/v1/services/web/checks", { ...CHECKS, instances: [one] });
     api.fail("GET /api/v1/members", 500, "DISTER_ERR_INTERNAL", "internal error");
@@ -221,7 +228,7 @@ describe("service checks", () => {
     [{ machineChecks: "critical" }, "a check of its machine does not pass: see dister service checks consul.checks"],
     [{ away: true }, "the node on its machine does not answer: see dister node ls"],
   ])("says why an instance with %j is critical", async (fields, reason) => {
-    const one = { id: "a", state: "critical", inUse: false, observers: [], ...fields };
+    const one = { id: "a", state: "critical", inUse: false, checks: [], ...fields };
     api.on("GET /api/v1/services/web/checks", { ...CHECKS, instances: [one] });
     expect(await dister("service", "checks", "web")).toBe(0);
     expect(lines()).toContain(`a is critical because ${reason}`);
@@ -231,7 +238,7 @@ describe("service checks", () => {
 describe("service add, rm, and drain", () => {
   test("add sends the instances of a file; --replace sends the complete service", async () => {
     const file = join(directory, "web.json");
-    const service = { name: "web", type: "tcp", instances: [{ id: "a", host: "h", port: 1 }] };
+    const service = { name: "web", instances: [{ id: "a", host: "h", port: 1 }] };
     await writeFile(file, JSON.stringify(service));
     api
       .on("POST /api/v1/batch/set-services?replace=true", { logId: 1, changed: 1 })
@@ -249,7 +256,7 @@ describe("service add, rm, and drain", () => {
   test("rm removes instances by id and reports how many existed", async () => {
     api
       .on("POST /api/v1/batch/delete-instances", { logId: 1, changed: 1 })
-      .on("GET /api/v1/services/web", { name: "web", type: "tcp", instances: [] });
+      .on("GET /api/v1/services/web", { name: "web", instances: [] });
     expect(await dister("service", "rm", "web", "--instance", "a", "--instance", "b", "--instance", "a")).toBe(0);
     expect(await dister("service", "rm", "--instance", "a", "web")).toBe(0);
     expect(io.out).toBe("ok, 1 of 2 existed\nok\n");

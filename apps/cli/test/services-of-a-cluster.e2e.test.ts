@@ -21,7 +21,7 @@ beforeAll(async () => {
   servers = await Promise.all(["a", "b", "c"].map(() => listening()));
   file = join(directory, "web.json");
   const instances = servers.map((server, i) => ({ ...instanceAt(server, "abc"[i]!), tags: i === 1 ? ["blue"] : [] }));
-  writeFileSync(file, JSON.stringify({ name: "web", type: "tcp", instances }));
+  writeFileSync(file, JSON.stringify({ name: "web", instances }));
   return cluster.stop;
 });
 afterAll(() => {
@@ -37,7 +37,7 @@ async function listening(): Promise<Server> {
 
 function instanceAt(server: Server, id: string) {
   const { port } = server.address() as { port: number };
-  return { id, host: "127.0.0.1", port, intervalMs: 200, timeoutMs: 1_000 };
+  return { id, host: "127.0.0.1", port, checks: [{ type: "tcp", intervalMs: 200, timeoutMs: 1_000 }] };
 }
 
 /** Runs a command against a node. */
@@ -60,7 +60,7 @@ describe("service commands on a running cluster", () => {
     expect(await dister(["service", "add", file], 1)).toMatchObject({ code: 0, out: "ok\n" });
     await eventually(async () => expect(await counts()).toBe("web tcp 3 3 0 0 0 0 0 0"));
     const { out } = await dister(["service", "checks", "web"], 2);
-    expect(out).toMatch(/^a +passing +\S+Z +node\d +passing +\d+\.\d\d ms +\d+ +connected$/m);
+    expect(out).toMatch(/^a 1 \(tcp\) +passing +\S+Z +node\d +passing +\d+\.\d\d ms +\d+ +connected$/m);
   });
 
   test("no node chooses a drained instance, and every node shows its state", async () => {
@@ -72,7 +72,7 @@ describe("service commands on a running cluster", () => {
     // All nodes have acknowledged, so each one has the new state immediately.
     for (const node of [0, 1, 2]) {
       const { out } = await dister(["service", "get", "web", "--table"], node);
-      expect(out).toMatch(/^web \(tcp\): 2 of 3 eligible$/m);
+      expect(out).toMatch(/^web: 2 of 3 eligible$/m);
       expect(out).toMatch(/^b +127\.0\.0\.1:\d+ +draining +100 +blue +\S+Z$/m);
       const { out: picked } = await dister(["balance", "web", "--explain", "--count", "3"], node);
       expect(picked).toMatch(/^b +127\.0\.0\.1:\d+ +100 +0 +excluded: draining$/m);
@@ -109,7 +109,7 @@ describe("service commands on a running cluster", () => {
 
   test("add keeps instances of other files, --replace removes them, and rm removes a service with its last instance", async () => {
     const more = join(directory, "more.json");
-    writeFileSync(more, JSON.stringify({ name: "web", type: "tcp", instances: [instanceAt(servers[0]!, "d")] }));
+    writeFileSync(more, JSON.stringify({ name: "web", instances: [instanceAt(servers[0]!, "d")] }));
     expect(await dister(["service", "add", more])).toMatchObject({ code: 0, out: "ok\n" });
     const { out } = await dister(["service", "get", "web", "--json"]);
     const ids = (JSON.parse(out) as { data: { instances: { id: string }[] } }).data.instances.map(({ id }) => id);
@@ -136,10 +136,7 @@ describe("service commands on a running cluster", () => {
 
   test("errors name the missing service or instance, or the invalid field", async () => {
     const wrong = join(directory, "wrong.json");
-    writeFileSync(
-      wrong,
-      JSON.stringify({ name: "web", type: "tcp", instances: [{ id: "a", host: "h", port: "http" }] }),
-    );
+    writeFileSync(wrong, JSON.stringify({ name: "web", instances: [{ id: "a", host: "h", port: "http" }] }));
     expect(await dister(["service", "add", wrong])).toMatchObject({
       code: 1,
       err: expect.stringMatching(

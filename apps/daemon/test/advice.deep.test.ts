@@ -13,7 +13,7 @@ async function bootstrap(count: number): Promise<string> {
   cluster = await DaemonCluster.start(count, [], {}, { Secret: "a secret" });
   await api(cluster.url(0), "POST", "/api/v1/batch/set-keys", { key: "precious" });
   await api(cluster.url(0), "POST", "/api/v1/batch/set-services?replace=true", [
-    { name: "cache", type: "redis", instances: [{ host: "127.0.0.1", port: 1, pass: "hunter2" }] },
+    { name: "cache", instances: [{ host: "127.0.0.1", port: 1, checks: [{ type: "redis", pass: "hunter2" }] }] },
   ]);
   for (const i of cluster.running) await expectData(i);
   const backup = join(cluster.directory, "last.backup");

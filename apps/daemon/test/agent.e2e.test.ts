@@ -150,10 +150,13 @@ test("a node that stops reports the programs that have ended, and leaves all oth
     { id: "flaky", url: urlOf(flaky), fall: 2 },
     { id: "hanging", url: urlOf(hanging), fall: 1 },
     { id: "dependent", url: `${cluster.url(slot)}/health/ready`, fall: 1 },
-  ].map((instance) => ({ ...instance, intervalMs: 3_600_000, timeoutMs: 60_000 }));
-  await api(cluster.url(slot), "POST", "/api/v1/batch/set-services?replace=true", [
-    { name: "web", type: "http", instances },
-  ]);
+  ].map(({ id, url, fall }) => ({
+    id,
+    host: "127.0.0.1",
+    port: Number(new URL(url).port),
+    checks: [{ type: "http", url, fall, intervalMs: 3_600_000, timeoutMs: 60_000 }],
+  }));
+  await api(cluster.url(slot), "POST", "/api/v1/batch/set-services?replace=true", [{ name: "web", instances }]);
   const states = async () =>
     (
       (await api(cluster.url(0), "GET", "/api/v1/services/web")).data as { instances: { state: string }[] }

@@ -155,7 +155,7 @@ describe.each(TRANSPORTS)("at a %s", (transport) => {
       ],
       ["POST /api/v1/batch/set-services", [...own, ...instance("shop:mailer", "vm1", { lease })]],
       ["POST /api/v1/batch/set-services", instance("shop", "vm2", { installed: true })],
-      ...[{ lastResort: false }, { forgetMs: 60_000 }, { slowStartMs: 9 }, { type: "tcp" }].map(
+      ...[{ lastResort: false }, { forgetMs: 60_000 }, { slowStartMs: 9 }].map(
         (settings): Request => ["POST /api/v1/batch/set-services", [{ ...own[0], ...settings }]],
       ),
       ["POST /api/v1/batch/set-services?replace=true", own],

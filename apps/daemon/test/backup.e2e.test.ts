@@ -14,7 +14,10 @@ async function liveService(): Promise<{ service: object; server: Server }> {
   const server = createServer((socket) => socket.destroy());
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as AddressInfo;
-  return { server, service: { name: "web", type: "tcp", instances: [{ host: "127.0.0.1", port, intervalMs: 100 }] } };
+  return {
+    server,
+    service: { name: "web", instances: [{ host: "127.0.0.1", port, checks: [{ type: "tcp", intervalMs: 100 }] }] },
+  };
 }
 
 async function isInUse(i: number): Promise<unknown> {
@@ -153,7 +156,10 @@ describe("a backup of three nodes", () => {
   it("is restored to another group only with --other-group", async () => {
     cluster = await DaemonCluster.start(1, ["--Group=one", "--Secret=s3cret"]);
     await api(cluster.url(0), "POST", "/api/v1/batch/set-keys", { a: "1" });
-    const cache = { name: "cache", type: "redis", instances: [{ host: "127.0.0.1", port: 1, pass: "hunter2" }] };
+    const cache = {
+      name: "cache",
+      instances: [{ host: "127.0.0.1", port: 1, checks: [{ type: "redis", pass: "hunter2" }] }],
+    };
     expect(await api(cluster.url(0), "POST", "/api/v1/batch/set-services?replace=true", [cache])).toMatchObject({
       status: 200,
     });

@@ -22,8 +22,8 @@ async function daemon(...args: string[]) {
   const cluster = await DaemonCluster.start(1, args);
   onTestFinished(() => cluster.close());
   const url = cluster.url(0);
-  const register = async (type: string, instance: object): Promise<void> => {
-    const service = { name: type, type, instances: [{ intervalMs: 100, fall: 1, ...instance }] };
+  const register = async (type: string, check: object): Promise<void> => {
+    const service = { name: type, instances: [{ checks: [{ type, intervalMs: 100, fall: 1, ...check }] }] };
     expect(await api(url, "POST", "/api/v1/batch/set-services?replace=true", [service])).toMatchObject({ status: 200 });
   };
   const becomes = (type: string, inUse: boolean): Promise<unknown> =>
@@ -33,7 +33,7 @@ async function daemon(...args: string[]) {
     });
   const checked = async (type: string) => {
     const { data } = await api(url, "GET", `/api/v1/services/${type}/checks`);
-    return (data as ServiceChecks).instances[0]!.observers[0];
+    return (data as ServiceChecks).instances[0]!.checks[0]!.observers[0];
   };
   return { register, becomes, checked };
 }

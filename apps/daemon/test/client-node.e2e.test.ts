@@ -29,11 +29,7 @@ describe("a client node of three servers", () => {
       .toEqual(["identity.json", "lock"]);
     expect(await put(client, { a: "1" })).toMatchObject({ status: 200 });
     // The only instance is the client node itself, which remains reachable.
-    const web = {
-      name: "web",
-      type: "tcp",
-      instances: [{ host: "127.0.0.1", port: cluster.slots[client]!.ports.api }],
-    };
+    const web = { name: "web", instances: [{ host: "127.0.0.1", port: cluster.slots[client]!.ports.api }] };
     expect(await api(cluster.url(client), "POST", "/api/v1/batch/set-services?replace=true", [web])).toMatchObject({
       status: 200,
     });

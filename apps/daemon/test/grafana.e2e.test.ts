@@ -38,7 +38,9 @@ it.skipIf(PROMETHEUS === undefined)(
     const prometheus = await Prometheus.start(configuration(cluster.running.map((i) => cluster.url(i))));
     onTestFinished(() => prometheus.end());
 
-    const services = [{ name: "shop", type: "ttl", instances: [{ host: "127.0.0.1", port: 1, ttlMs: 60_000 }] }];
+    const services = [
+      { name: "shop", instances: [{ host: "127.0.0.1", port: 1, checks: [{ type: "ttl", ttlMs: 60_000 }] }] },
+    ];
     await until(
       async () =>
         (await api(cluster.url(0), "POST", "/api/v1/batch/set-services?replace=true", services)).status === 200,

@@ -97,7 +97,7 @@ async function fill(url: string, values: number): Promise<void> {
 async function honestClient(url: string, forMs: number): Promise<{ latenciesMs: number[]; failures: string[] }> {
   const latenciesMs: number[] = [];
   const failures: string[] = [];
-  const service = { name: "web", type: "tcp", instances: [{ id: "a", host: "127.0.0.1", port: 1, start: "passing" }] };
+  const service = { name: "web", instances: [{ id: "a", host: "127.0.0.1", port: 1, start: "passing" }] };
   const end = performance.now() + forMs;
   for (let round = 0; performance.now() < end; round++) {
     for (const [method, path, body] of [

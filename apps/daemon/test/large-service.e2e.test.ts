@@ -75,12 +75,13 @@ async function resolve(name: string, type: number): Promise<void> {
 
 function instance(at: number, more: object = {}): object {
   const address = { host: `127.1.${at >> 8}.${at & 255}`, port: 80 };
-  return { ...address, ttlMs: 86_400_000, start: "passing", tags: [at % 2 === 0 ? "even" : "odd"], ...more };
+  const checks = [{ type: "ttl", ttlMs: 86_400_000 }];
+  return { ...address, checks, start: "passing", tags: [at % 2 === 0 ? "even" : "odd"], ...more };
 }
 
 const idOf = (at: number): string => `127.1.${at >> 8}.${at & 255}:80`;
 const register = (name: string, one: object, url?: string) =>
-  call("POST", "/api/v1/batch/set-services", [{ name, type: "ttl", instances: [one] }], url);
+  call("POST", "/api/v1/batch/set-services", [{ name, instances: [one] }], url);
 const report = (name: string, numbers: number[], status: "passing" | "critical") =>
   call("POST", requestTarget("check.report", { name, id: numbers.map(idOf) }).path, { status });
 
@@ -100,7 +101,7 @@ const CHANGES: Record<string, (name: string) => Promise<unknown>> = {
   "a failure": (name) => report(name, [995], "critical"),
   "a recovery": (name) => report(name, [0], "passing"),
   "a registration at the path of the instance": (name) =>
-    call("PUT", `/api/v1/services/${name}/instances/${idOf(996)}`, instance(996, { type: "ttl", weight: 7 })),
+    call("PUT", `/api/v1/services/${name}/instances/${idOf(996)}`, instance(996, { weight: 7 })),
   "the end of a lease": async (name) => call("DELETE", `/api/v1/leases/${await withLease(name, 997, 60_000)}`),
   "the expiry of a lease": async (name) => {
     const lease = await withLease(name, 998, 1_000);
@@ -143,7 +144,7 @@ describe.each([
 ])("in a large service %s", (_kind, name, settings, failures) => {
   beforeAll(async () => {
     const instances = Array.from({ length: COUNT }, (_, at) => instance(at));
-    await call("POST", "/api/v1/batch/set-services?replace=true", [{ name, type: "ttl", instances, ...settings }]);
+    await call("POST", "/api/v1/batch/set-services?replace=true", [{ name, instances, ...settings }]);
     await report(name, [...instances.keys()].slice(0, failures), "critical");
     await choose(name);
   });

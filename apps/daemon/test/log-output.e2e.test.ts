@@ -60,8 +60,7 @@ it("a node continues if its standard output is closed, and reports this once", a
     expect((await api(url, "POST", "/api/v1/batch/set-keys", { k: String(i) })).status).toBe(200);
     const instances = [{ host: "127.0.0.1", port: 1 }];
     expect(
-      (await api(url, "POST", "/api/v1/batch/set-services?replace=true", [{ name: `s${i}`, type: "tcp", instances }]))
-        .status,
+      (await api(url, "POST", "/api/v1/batch/set-services?replace=true", [{ name: `s${i}`, instances }])).status,
     ).toBe(200);
   }
   const { stderr, code } = await daemon!.signal("SIGTERM");

@@ -45,7 +45,7 @@ type Setup = Awaited<ReturnType<typeof start>>;
 /** Changes everything once, and returns every number that programs can keep, by its name. */
 async function changeAll({ call, consul }: Setup, price: number): Promise<Map<string, number>> {
   await call("POST", "/api/v1/batch/set-services?replace=true", [
-    { name: "web", type: "tcp", instances: [{ host: "127.0.0.1", port: price }] },
+    { name: "web", instances: [{ host: "127.0.0.1", port: price }] },
   ]);
   const { lease, token } = await call<{ lease: number; token: number }>("POST", "/api/v1/locks/free", {
     ttlMs: 60_000,

@@ -30,12 +30,9 @@ const CLUSTER = "00000000000000CC";
 const NODE: InstanceConfig = {
   id: "i",
   host: "127.0.0.1",
-  port: "1",
-  weight: "100",
-  intervalMs: "86400000",
-  timeoutMs: "2000",
-  rise: "1",
-  fall: "2",
+  port: 1,
+  weight: 100,
+  checks: [{ type: "tcp" }],
 };
 
 let directory: string;
@@ -77,7 +74,7 @@ async function backup(): Promise<string> {
   });
   await store.apply([
     entry(1, { type: "kvSet", pairs: [["a", "1"]] }),
-    entry(2, { type: "serviceSet", services: [{ name: "s", type: "tcp", instances: [NODE] }] }),
+    entry(2, { type: "serviceSet", services: [{ name: "s", instances: [NODE] }] }),
     entry(3, {
       type: "serviceStatus",
       changes: [{ service: "s", id: NODE.id, check: "1", definedIndex: 2, status: "passing" }],

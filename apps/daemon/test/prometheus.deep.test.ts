@@ -25,8 +25,7 @@ const nameOf = (i: number): string => `worker-${i}`;
 /** A service with a TTL check, which needs no open port. */
 const worker = (i: number, port = 20_000 + i) => ({
   name: nameOf(i),
-  type: "ttl",
-  instances: [{ host: "127.0.0.1", port, intervalMs: 200, ttlMs: 3_600_000, fall: 1 }],
+  instances: [{ host: "127.0.0.1", port, checks: [{ type: "ttl", intervalMs: 200, ttlMs: 3_600_000, fall: 1 }] }],
 });
 const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, i) => from + i);
 
@@ -43,10 +42,11 @@ describe.skipIf(PROMETHEUS === undefined)("Prometheus with service discovery thr
     client = await cluster.add({ Role: "client" });
     const [discovery, scraped] = [cluster.url(client), cluster.url(0)].map((url) => url.slice("http://".length));
     // A healthy and an unreachable instance: both are targets.
-    const web = [`${cluster.url(0)}/health/live`, "http://127.0.0.1:1/health"].map((url) => ({ url, intervalMs: 200 }));
+    const checks = [{ type: "http", url: "/health/live", intervalMs: 200 }];
+    const web = [Number(new URL(cluster.url(0)).port), 1].map((port) => ({ host: "127.0.0.1", port, checks }));
     await written("POST", "/api/v1/batch/set-services?replace=true", [
       ...range(0, SERVICES).map((i) => worker(i)),
-      { name: "web", type: "http", instances: web },
+      { name: "web", instances: web },
     ]);
     prometheus = await Prometheus.start(configuration(discovery!, scraped!));
   });
@@ -61,7 +61,7 @@ describe.skipIf(PROMETHEUS === undefined)("Prometheus with service discovery thr
 
   async function registered(): Promise<string[]> {
     return itemsOf<ServiceView>(await api(cluster.url(0), "GET", "/api/v1/services?limit=0"))
-      .filter(({ type }) => type === "ttl")
+      .filter(({ instances }) => instances[0]!.checks[0]!.type === "ttl")
       .flatMap(({ name, instances }) => instances.map((one) => line(name, "ttl", `${one.host}:${one.port}`, one.inUse)))
       .sort();
   }

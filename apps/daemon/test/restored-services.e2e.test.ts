@@ -95,7 +95,7 @@ async function restoredFrom(commands: readonly Command[], withoutPasswords = fal
   return { services, passwords, commands: outcomes.filter((outcome) => outcome !== undefined).length };
 }
 
-const service = (name: string, instances: object[]) => ServiceSpecSchema.parse({ name, type: "tcp", instances });
+const service = (name: string, instances: object[]) => ServiceSpecSchema.parse({ name, instances });
 const found = (name: string, ids: readonly string[], status: 0 | 1): Command => ({
   type: "serviceStatus",
   changes: ids.map((id) => ({
@@ -167,16 +167,15 @@ it("a password is restored with any key in Secret, or omitted on request", async
   config.Secret = ["newer", "s3cret", "older"];
   const database = ServiceSpecSchema.parse({
     name: "db",
-    type: "mysql",
-    instances: [{ host: "127.0.0.1", port: 1, user: "u", pass: "hunter2" }],
+    instances: [{ host: "127.0.0.1", port: 1, checks: [{ type: "mysql", user: "u", pass: "hunter2" }] }],
   });
   const commands: readonly Command[] = [{ type: "serviceSet", services: [database] }];
   const { services, passwords } = await restoredFrom(commands);
-  expect([services[0]!.instances[0]!.pass, passwords]).toEqual(["hunter2", "restored"]);
+  expect([services[0]!.instances[0]!.checks[0]!.pass, passwords]).toEqual(["hunter2", "restored"]);
 
   rmSync(config.SavePath, { recursive: true });
   const without = await restoredFrom(commands, true);
-  expect([without.services[0]!.instances[0]!.pass, without.passwords]).toEqual([undefined, "omitted"]);
+  expect([without.services[0]!.instances[0]!.checks[0]!.pass, without.passwords]).toEqual([undefined, "omitted"]);
 });
 
 it.each([
@@ -186,8 +185,7 @@ it.each([
   config.Secret = "s3cret";
   const database = {
     name: "db",
-    type: "mysql",
-    instances: [{ host: "127.0.0.1", port: 1, user: "u", pass: "hunter2" }],
+    instances: [{ host: "127.0.0.1", port: 1, checks: [{ type: "mysql", user: "u", pass: "hunter2" }] }],
   };
   const from = await backupOf([{ type: "serviceSet", services: [ServiceSpecSchema.parse(database)] }]);
   config.Secret = secret;

@@ -137,7 +137,7 @@ async function finish(cluster: DaemonCluster) {
 test("a cluster with a client node rolls under load to the next release and back", async () => {
   const cluster = await bootstrap(3, PRESENT);
   const client = await cluster.add({ Role: "client" });
-  const service = { name: "web", type: "tcp", instances: [{ host: "127.0.0.1", port: "1" }] };
+  const service = { name: "web", instances: [{ host: "127.0.0.1", port: 1 }] };
   // A registration at the client node makes that node an agent.
   expect((await ask(cluster, client, "POST /api/v1/batch/set-services?replace=true", [service])).status).toBe(200);
   for (const [program, first, rest] of [
@@ -162,7 +162,7 @@ test("keys, services, and tokens survive an upgrade, and a restore with the next
   const bearerOf = ({ data }: ApiAnswer) => ({ authorization: `Bearer ${(data as { secret: string }).secret}` });
   await ask(cluster, 0, "POST /api/v1/batch/set-keys", { "shop/color": "red", private: "1" });
   await ask(cluster, 0, "POST /api/v1/batch/set-services?replace=true", [
-    { name: "web", type: "tcp", instances: [{ id: "a", host: "127.0.0.1", port: 1 }] },
+    { name: "web", instances: [{ id: "a", host: "127.0.0.1", port: 1 }] },
   ]);
   const root = bearerOf(await ask(cluster, 0, "POST /api/v1/tokens/bootstrap"));
   const reader = bearerOf(await api(url, "POST", "/api/v1/tokens", { name: "reader", rules: ["kv:read shop/"] }, root));

@@ -43,10 +43,9 @@ export class FakeService {
     if (!this.#positions.has(id)) this.#positions.set(id, this.#positions.size);
     const passing = { mode: "active", health: "passing", sinceMs: 1, definedIndex: 1 } as const;
     const balancing: BalancingState = { ...passing, position: this.#positions.get(id)!, ...given };
-    const timing = { intervalMs: 2_000, timeoutMs: 2_000, rise: 1, fall: 2 };
     const inUse = balancing.health === "passing";
     const state = inUse ? "passing" : "critical";
-    const instance = { id, host, port, weight, tags, meta, ...timing, inUse, state } as const;
+    const instance = { id, host, port, weight, tags, meta, checks: [], inUse, state } as const;
     return this.publish({ type: "instance", name: this.name, id, instance, balancing, logId: 0 });
   }
 

@@ -121,7 +121,7 @@ describe("kv", () => {
 });
 
 describe("services", () => {
-  const service = { name: "db", type: "tcp", instances: [{ host: "h", port: 1, inUse: true }] };
+  const service = { name: "db", instances: [{ host: "h", port: 1, inUse: true }] };
 
   test("services.list returns all services, including one named __proto__", async () => {
     const { node, client } = await scenario({ data: { items: [service, { name: "__proto__" }], next: null } });
@@ -133,14 +133,17 @@ describe("services", () => {
     const missing = { code: "DISTER_ERR_SERVICE_NOT_FOUND", status: 404 };
     const { node, client } = await scenario({ data: service }, missing);
     const read = await client.services.get("db", { consistency: "linearizable" });
-    expect(read).toEqual({ name: "db", type: "tcp", instances: service.instances });
+    expect(read).toEqual({ name: "db", instances: service.instances });
     expect(await client.services.get("db")).toBeUndefined();
     expect(node.requests[0]!.url).toBe("/api/v1/services/db?consistency=linearizable");
   });
 
   test("services.replace sends a list, also for one item, and services.remove sends a name", async () => {
     const { node, client } = await scenario({ data: write });
-    const definition = { name: "web", type: "http", instances: [{ url: "http://h/", weight: 5 }] } as const;
+    const definition = {
+      name: "web",
+      instances: [{ weight: 5, checks: [{ type: "http", url: "http://h/" }] }],
+    } as const;
     await client.services.replace(definition);
     await client.services.replace([definition, definition]);
     await client.services.remove("web");

@@ -14,8 +14,8 @@ describe("instances of services", () => {
   test("register and removeInstances send one write, also for a list", async () => {
     const { node, client } = await scenario({ data: write });
     const instances = [{ id: "a", host: "h", port: 1, tags: ["blue"] }];
-    const web = { name: "web", type: "tcp", instances } as const;
-    const sent = { name: "web", type: "tcp", instances };
+    const web = { name: "web", instances } as const;
+    const sent = { name: "web", instances };
     expect(await client.services.register(web)).toEqual(write);
     await client.services.register([web, web], { requestId: "mine" });
     expect(await client.services.removeInstances({ name: "web", id: "a" })).toEqual(write);
@@ -30,9 +30,17 @@ describe("instances of services", () => {
   test("a service from a reply can be registered unchanged", async () => {
     const shown = {
       name: "db",
-      type: "pgsql",
       lastResort: false,
-      instances: [{ id: "a", host: "h", port: 1, user: "u", pass: "******", inUse: true, state: "critical" }],
+      instances: [
+        {
+          id: "a",
+          host: "h",
+          port: 1,
+          inUse: true,
+          state: "critical",
+          checks: [{ type: "pgsql", user: "u", pass: "******" }],
+        },
+      ],
     };
     const { node, client } = await scenario({ data: shown }, { data: write });
     const read = await client.services.get("db");
@@ -77,7 +85,7 @@ describe("instances of services", () => {
   });
 
   test("checks requests the check results by service name", async () => {
-    const checks = { name: "web", type: "tcp", instances: [] };
+    const checks = { name: "web", instances: [] };
     const { node, client } = await scenario({ data: checks });
     expect(await client.services.checks("web")).toEqual(checks);
     expect(node.requests[0]!.url).toBe("/api/v1/services/web/checks");
@@ -106,18 +114,11 @@ describe("the names of the library", () => {
   const instance = {
     id: "a",
     weight: 5,
-    intervalMs: 500,
     forgetMs: 60_000,
     meta,
     checks: [{ type: "http", timeoutMs: 90 }],
   };
-  const service = {
-    name: "web",
-    type: "http",
-    slowStartMs: 9,
-    lastResort: false,
-    instances: [instance],
-  };
+  const service = { name: "web", slowStartMs: 9, lastResort: false, instances: [instance] };
 
   test("a service is unchanged in both directions", async () => {
     const { node, client } = await scenario(
@@ -142,7 +143,7 @@ describe("the names of the library", () => {
   });
 
   test("an observer in check results remains a node", async () => {
-    const results = { type: "http", instances: [{ checks: [{ type: "http", observers: [{ node: "n" }] }] }] };
+    const results = { instances: [{ checks: [{ type: "http", observers: [{ node: "n" }] }] }] };
     const { client } = await scenario({ data: results });
     expect(await client.services.checks("web")).toEqual(results);
   });

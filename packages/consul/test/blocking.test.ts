@@ -92,7 +92,7 @@ test.each(["catalog/service/web", "health/service/web"])(
   "the index of %s on a client node outlasts a restart, and includes earlier changes of that node",
   async (path) => {
     const agent = await Agent.open();
-    const instances = [{ id: "a", host: "127.0.0.9", port: 80, checks: [], meta: { "consul.node": "web1" } }];
+    const instances = [{ id: "a", host: "127.0.0.9", port: 80, checks: [], machine: "web1" }];
     await agent.write({ type: "instanceSet", services: [ServiceSpecSchema.parse({ name: "web", instances })] });
     for (const host of ["127.0.2.1", "127.0.2.2"]) {
       await agent.join("web1", host);

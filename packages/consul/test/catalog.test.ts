@@ -175,7 +175,7 @@ test("an external node has its services, its metadata, and the registered status
     Service: { Service: "db", Weights: { Passing: 0, Warning: 0 } },
     Check,
   });
-  expect(agent.store.service("db")!.instances).toMatchObject([{ health: "critical", weight: "1" }]);
+  expect(agent.store.service("db")!.instances).toMatchObject([{ health: "critical", weight: 1 }]);
   await agent.json("PUT catalog/register", { ...node, Check: { ...Check, Status: "passing" } });
   expect(await agent.json("GET health/service/db?passing&node-meta=zone:a:1")).toMatchObject([
     { Node: { Address: "db.invalid" } },
@@ -203,11 +203,10 @@ test("the services of an external node follow its address and its health", async
 
 test("an instance of dister's own API has its host as its node, whatever its metadata is", async () => {
   const agent = await Agent.open();
-  const meta = { "consul.check.1": "[1]", "consul.tagged-addresses": '{"a":null}', "consul.warning-weight": "x" };
+  const meta = { "consul.check.1": "[1]", "consul.tagged-addresses": '{"a":null}', "consul.node": "x" };
   const service = ServiceSpecSchema.parse({
     name: "web",
-    type: "http",
-    instances: [{ url: "http://a.invalid/", start: "passing", meta }],
+    instances: [{ host: "a.invalid", port: 80, start: "passing", meta, checks: [{ type: "http", url: "/" }] }],
   });
   await agent.write({ type: "serviceSet", services: [service] });
   expect(await agent.json("GET health/service/web?passing")).toMatchObject([
@@ -228,7 +227,7 @@ test("`?passing` omits an instance of the library while a check of its machine f
     ["critical", 0],
     ["passing", 1],
   ] as const) {
-    const checks = { ...instances[0], id: "b1", start, meta: { "consul.node": "B1" } };
+    const checks = { ...instances[0], id: "b1", start, machine: "B1" };
     await agent.write({
       type: "serviceSet",
       services: [ServiceSpecSchema.parse({ name: "consul.checks", instances: [checks] })],
@@ -253,7 +252,7 @@ test("a service file is translated, with a list of what is not", () => {
     {
       name: "web",
       instances: [
-        { id: "web@a.invalid", checks: [{ url: "http://a.invalid/health", intervalMs: "90000" }, { id: "alive" }] },
+        { id: "web@a.invalid", checks: [{ url: "http://a.invalid/health", intervalMs: 90_000 }, { id: "alive" }] },
       ],
     },
   ]);

@@ -35,7 +35,6 @@ test.each<[string, unknown, number, string]>([
   [REGISTER, "", 400, "Missing service name"],
   [REGISTER, { Name: "a", port: "80" }, 400, 'invalid port: got "80", expected an integer'],
   [REGISTER, { Name: "a", Address: "0.0.0.0" }, 400, "Invalid service address"],
-  [REGISTER, { Name: "a", Meta: { "consul.node": "n2" } }, 400, "reserved"],
   [REGISTER, { Name: "a", Connect: { SidecarService: {} } }, 400, "Connect is not supported"],
   [REGISTER, { Name: "a", Check: { TCP: "localhost:1" } }, 400, "invalid Check.Interval"],
   [

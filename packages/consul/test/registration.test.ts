@@ -73,9 +73,32 @@ test("a service of dister with capitals is found and joined in any case, and end
   expect(await idsAt(agent, "Redis")).toEqual(["a", "b"]);
 });
 
+test("`meta` has only the names of the caller, and all other fields of a registration have types", async () => {
+  const agent = await Agent.open();
+  const Service = {
+    Service: "DB",
+    Meta: { "consul.name": "mine" },
+    Weights: { Passing: 3, Warning: 2 },
+    EnableTagOverride: true,
+    TaggedAddresses: { wan: { Address: "wan.invalid", Port: 1 } },
+  };
+  const Check = { CheckID: "up", ServiceID: "DB", Status: "warning" };
+  await agent.json("PUT catalog/register", { Node: "n1", Address: "n1.invalid", Service, Check });
+  const { meta, machine, consul } = agent.store.service("db")!.instances[0]!;
+  expect([meta, machine]).toEqual([Service.Meta, "n1"]);
+  expect(consul).toMatchObject({
+    name: "DB",
+    warningWeight: 2,
+    usesNodeAddress: true,
+    enableTagOverride: true,
+    taggedAddresses: { wan: { host: "wan.invalid", port: 1 } },
+    checks: [{ id: "up", status: "warning" }],
+  });
+});
+
 test("another spelling gives no access to the service of another team", async () => {
   const agent = await Agent.open();
-  await registerInDister(agent, "shop", { meta: { "consul.name": "bank" } });
+  await registerInDister(agent, "shop", { consul: { name: "bank" } });
   await addTokens(agent, ["bank", "BANK"]);
   await agent.json(`${REGISTER}?token=bank`, { Name: "Bank", ID: "own" });
   expect(await idsAt(agent, "BANK?token=BANK")).toEqual([]);
@@ -115,16 +138,16 @@ test("the ID of a check moves to the instance that registers it last", async () 
 test.each<[object, object]>([
   [
     { HTTP: "https://a.invalid/", Method: "POST", Body: "{}", TLSSkipVerify: true, Header: { Connection: ["close"] } },
-    { method: "POST", body: "{}", verify: "off", redirects: "10" },
+    { method: "POST", body: "{}", verify: false, redirects: 10 },
   ],
-  [{ HTTP: "http://a.invalid/", DisableRedirects: true }, expect.not.objectContaining({ redirects: "10" })],
+  [{ HTTP: "http://a.invalid/", DisableRedirects: true }, expect.not.objectContaining({ redirects: 10 })],
   [
     { GRPC: "a.invalid:1", GRPCUseTLS: true, TLSSkipVerify: true },
-    { tls: "true", verify: "off" },
+    { tls: true, verify: false },
   ],
   [
     { TCP: "a.invalid:1", TCPUseTLS: true, TLSSkipVerify: true },
-    { tls: "true", verify: "off" },
+    { tls: true, verify: false },
   ],
 ])("the check %j is stored with all its settings", async (check, stored) => {
   const agent = await Agent.open();

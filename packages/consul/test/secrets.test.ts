@@ -13,7 +13,7 @@ test("a registration keeps the password of a check, but cannot send it to anothe
   await agent.json(REGISTER, service);
   const stored = () => agent.store.service("db")!.instances[0]!;
   const checks = [{ id: "ping", type: "redis", pass: SECRET }];
-  const instances = [{ id: stored().id, host: "db.invalid", port: 6379, meta: stored().meta, checks }];
+  const instances = [{ id: stored().id, host: "db.invalid", port: 6379, machine: stored().machine, checks }];
   await agent.write({ type: "instanceSet", services: [ServiceSpecSchema.parse({ name: "db", instances })] });
 
   await agent.json(REGISTER, { ...service, Tags: ["new"] });
@@ -36,19 +36,20 @@ test("no view has the login, the query, the headers, or the body of a check, and
   }
 });
 
-test.each([{ method: "DELETE" }, { body: "other" }, { verify: "off" }])(
+test.each([{ method: "DELETE" }, { body: "other" }, { verify: false }])(
   "the stored login of a check cannot be used with %j",
   async (change) => {
     const agent = await Agent.open();
-    const set = (fields: object) => {
-      const instances = [{ url: "https://web.invalid/", method: "POST", headers: REDACTED, body: REDACTED, ...fields }];
+    const set = (fields: object, tags: string[] = []) => {
+      const check = { type: "http", url: "https://web.invalid/", method: "POST", headers: REDACTED, body: REDACTED };
+      const instances = [{ id: "a", tags, checks: [{ ...check, ...fields }] }];
       return agent.write({
         type: "instanceSet",
-        services: [ServiceSpecSchema.parse({ name: "web", type: "http", instances })],
+        services: [ServiceSpecSchema.parse({ name: "web", instances })],
       });
     };
     await set({ headers: `X-Key: ${SECRET}`, body: "ping" });
-    await set({ tags: ["new"] });
+    await set({}, ["new"]);
     await expect(set(change)).rejects.toThrow("the actual value");
   },
 );

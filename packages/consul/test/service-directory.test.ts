@@ -21,7 +21,7 @@ test("service files have services and checks of Consul, also for another file or
     read({
       a: { checks: [{ id: "later", service_id: "w", ...ttl }], check: { name: "disk", ...ttl } },
       b: { service: { name: "web", id: "w", port: 80, check: http }, services: [{ name: "db" }], datacenter: "dc1" },
-      c: { name: "cache", type: "tcp", instances: [{ id: "main", port: 6379 }] },
+      c: { name: "cache", instances: [{ id: "main", port: 6379 }] },
     }),
   ).toMatchObject({
     instances: [
@@ -44,7 +44,7 @@ test.each([
   [{ service: { name: "a" }, check: { name: "c", service_id: "b", ...ttl } }, "invalid check.service_id"],
   [{ checks: [1, 2].map(() => ({ name: "c", service_id: "good", ...ttl })) }, "checks.1: Invalid check"],
   [{ check: ttl }, "invalid check.name"],
-  [{ name: "a", type: "tcp", instances: [{ port: "x" }] }, "instances.0.port"],
+  [{ name: "a", instances: [{ port: "x" }] }, "instances.0.port"],
   [{ name: "consul.checks", instances: [{ checks: [] }] }, "not reserved"],
   ["text", "expected an object"],
 ])("the service file %j defines nothing, and its error has the field", (bad, reason) => {

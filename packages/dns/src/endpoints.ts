@@ -1,13 +1,5 @@
-import {
-  CATALOG_META,
-  type CatalogNodes,
-  isAdvertised,
-  isLastResort,
-  SortedList,
-  usability,
-  weightsOf,
-} from "@dister/model";
-import { type InstanceChange, instanceAddress, type Service, type ServiceInstance } from "@dister/types/internal";
+import { type CatalogNodes, isAdvertised, isLastResort, SortedList, usability, weightsOf } from "@dister/model";
+import type { InstanceChange, Service, ServiceInstance } from "@dister/types/internal";
 import { type Host, HostSet, hostOf } from "./host.ts";
 
 const WEIGHT_MAX = 65_535;
@@ -166,13 +158,12 @@ export class Endpoints {
 
   #endpointOf(instance: ServiceInstance): Endpoint | undefined {
     if (!canBeAnswer(instance)) return undefined;
-    const address = instanceAddress(instance);
-    const host = hostOf(address.host ?? "");
+    const host = hostOf(instance.host ?? "");
     const use = usability(instance);
     if (host === undefined || use === "none") return undefined;
     const nodeChecks = this.#nodes.nodeOf(instance).checks?.instance;
     const hasWarning = [instance, nodeChecks].some(
-      (one) => one?.health === "warning" || one?.meta?.[CATALOG_META.warning],
+      (one) => one?.health === "warning" || one?.consul?.checks?.some(({ status }) => status === "warning"),
     );
     const weight = weightsOf(instance)[hasWarning ? "warning" : "passing"];
     const tags = instance.tags?.map((tag) => tag.toLowerCase()) ?? [];
@@ -180,7 +171,7 @@ export class Endpoints {
       position: instance.position,
       definedIndex: instance.definedIndex,
       host,
-      port: Number(address.port),
+      port: instance.port ?? 0,
       weight,
       tags,
       isLastResort: use === "lastResort",
@@ -189,5 +180,5 @@ export class Endpoints {
 }
 
 function heaviestFirst(a: ServiceInstance, b: ServiceInstance): number {
-  return Number(b.weight) - Number(a.weight) || a.position - b.position;
+  return b.weight - a.weight || a.position - b.position;
 }

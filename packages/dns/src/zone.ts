@@ -2,12 +2,11 @@ import {
   CatalogNodes,
   NODE_CHECKS_SERVICE,
   NODES_SCOPE,
-  publicMeta,
   SERVERS_SERVICE,
   ServiceCache,
   ServiceIndex,
 } from "@dister/model";
-import { instanceAddress, logIdIndex, type Rng, type Service } from "@dister/types/internal";
+import { logIdIndex, type Rng, type Service } from "@dister/types/internal";
 import type { Answer } from "dns-packet";
 import { canBeAnswer, Endpoints } from "./endpoints.ts";
 import { type Host, HostSet, hostOf, hostOfHex, isDnsName, reverseHex } from "./host.ts";
@@ -91,7 +90,7 @@ export class Zone {
     this.#index = new ServiceIndex(backend.state, (name, instance) =>
       name === NODE_CHECKS_SERVICE || !canBeAnswer(instance)
         ? []
-        : [`name ${name.toLowerCase()}`, `address ${hostOf(instanceAddress(instance).host ?? "")?.hex}`],
+        : [`name ${name.toLowerCase()}`, `address ${hostOf(instance.host ?? "")?.hex}`],
     );
     this.#stopListening = [
       backend.state.onReset(() => this.#endpoints.clear()),
@@ -247,7 +246,7 @@ export class Zone {
     const node = this.#currentNodes().get(name);
     if (node === undefined) return MISSING;
     const { items = [], named } = this.#host(hostOf(node.address), asked);
-    const resolution = found([...items, ...textItems(publicMeta(node.machine), asked)]);
+    const resolution = found([...items, ...textItems(node.machine?.meta ?? {}, asked)]);
     return named === undefined || asked.type === "ANY" ? resolution : { ...resolution, named };
   }
 

@@ -26,8 +26,8 @@ function service(name: string, instances: Partial<ServiceInstance>[]): Service {
     (one, position): Partial<ServiceInstance> => ({
       id: `i${position}`,
       position,
-      port: "80",
-      weight: "100",
+      port: 80,
+      weight: 100,
       health: "passing",
       mode: "active",
       ...one,
@@ -39,12 +39,12 @@ function service(name: string, instances: Partial<ServiceInstance>[]): Service {
 const SERVICES = [
   service("web", [
     { host: "127.0.0.2", tags: ["V1.2"] },
-    { host: "127.0.0.2", port: "81", weight: "25" },
-    { host: "::1", health: "warning", meta: { "consul.warning-weight": "1" } },
+    { host: "127.0.0.2", port: 81, weight: 25 },
+    { host: "::1", health: "warning", consul: { warningWeight: 1 } },
     { host: "127.0.0.3", health: "critical" },
     { host: "127.0.0.4", mode: "draining" },
-    { host: "127.0.0.5", weight: "0" },
-    { host: "127.0.0.6", machineChecks: "critical", meta: { "consul.node": "off" } },
+    { host: "127.0.0.5", weight: 0 },
+    { host: "127.0.0.6", machineChecks: "critical", machine: "off" },
     { host: "x".repeat(64) },
   ]),
   service("WEB", [{ host: "127.0.0.66" }]),
@@ -66,7 +66,7 @@ const SERVICES = [
     "many",
     Array.from({ length: 40 }, (_, n) => ({ host: `127.0.1.${n}` })),
   ),
-  service(NODE_CHECKS_SERVICE, [{ host: "127.0.0.6", health: "critical", meta: { "consul.node": "off" } }]),
+  service(NODE_CHECKS_SERVICE, [{ host: "127.0.0.6", health: "critical", machine: "off" }]),
   service("silent", [
     { host: "127.0.2.1", tags: ["a"] },
     { host: "127.0.2.2", tags: ["a", "b"], health: "silent" },
@@ -389,7 +389,7 @@ test("a node that is behind fails, so that resolvers ask another one", async () 
 test("after any changes of single instances, the answers are those of a new server", async () => {
   const anyInstance = fc.record({
     host: fc.constantFrom("127.0.0.2", "127.0.0.3", "127.0.0.4", "::1", "db.invalid"),
-    weight: fc.constantFrom("0", "1", "50"),
+    weight: fc.constantFrom(0, 1, 50),
     health: fc.constantFrom("critical", "unreachable", "passing", "passing"),
     tags: fc.subarray(["a", "b"]),
   });

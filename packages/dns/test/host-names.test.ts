@@ -15,7 +15,7 @@ const ADDRESSES: Readonly<Record<string, readonly string[]>> = {
 function open(hosts: Readonly<Record<string, number>>, addressesMax = 0) {
   const services = Object.entries({ web: hosts, inner: { "one.invalid": 1 } }).map(([name, weights]) => {
     const instances = Object.entries(weights).map(([host, weight], position) => {
-      return { id: host, host, port: "80", weight: String(weight), position, health: "passing", mode: "active" };
+      return { id: host, host, port: 80, weight: weight, position, health: "passing", mode: "active" };
     });
     return { name, modifyIndex: 1, instances } as unknown as Service;
   });

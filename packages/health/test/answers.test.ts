@@ -10,8 +10,8 @@ const TYPES = CHECK_TYPE_NAMES.filter((type): type is ProbedType => type !== "tt
 
 function probe(type: ProbedType, host: string, port: number, settings: ProbeSettings = {}) {
   // A `tcp` check reads nothing unless it uses TLS.
-  const target = { host, port: String(port), url: `http://${host}:${port}/`, user: "u", timeoutMs: "20000" };
-  const check = type === "tcp" ? { ...target, tls: "true" } : target;
+  const target = { host, port: port, url: `http://${host}:${port}/`, user: "u", timeoutMs: 20_000 };
+  const check = type === "tcp" ? { ...target, tls: true } : target;
   return probeFor(type, check as Parameters<typeof probeFor>[1], settings)();
 }
 

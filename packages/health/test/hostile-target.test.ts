@@ -1,10 +1,10 @@
 import type { Socket } from "node:net";
 import { SeededRng } from "@dister/testing";
 import { until } from "@dister/testing/internal";
-import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { describe, expect, test, vi } from "vitest";
 import type { ProbeResult } from "../src/index.ts";
 import { OUTPUT_CHARS_MAX, type ProbedType, probeFor, TARGET_BYTES_MAX } from "../src/internal.ts";
+import { definedCheck } from "./defined-check.ts";
 import { listen, type TestServer } from "./servers.ts";
 
 const PASS = "p4ssw0rd";
@@ -12,7 +12,7 @@ const SECRETS = /p4ssw0rd|us3r|s3rver|127\.0\.0\.1/;
 
 function probe(type: ProbedType, { port, url }: TestServer, timeoutMs: number): Promise<ProbeResult> {
   const fields = { host: "127.0.0.1", port, url, pass: PASS, ...(type !== "http" && { user: "us3r" }), timeoutMs };
-  return probeFor(type, ServiceSpecSchema.parse({ name: "s", type, instances: [fields] }).instances[0]!)();
+  return probeFor(type, definedCheck(type, fields))();
 }
 
 /** Repeats `words` without an end. Each write has many of them, because filling a socket with short writes takes a second. */
@@ -90,7 +90,7 @@ describe("X9 control characters", () => {
   ] as const)("a stored definition with control characters is not sent to a %s target: %s", async (type, field) => {
     const server = await listen((socket) => socket.once("data", () => socket.end()));
     const fields = { host: "127.0.0.1", port: server.port, user: "us3r", pass: PASS };
-    const node = ServiceSpecSchema.parse({ name: "s", type, instances: [fields] }).instances[0]!;
+    const node = definedCheck(type, fields);
     const output = `control characters in ${field}`;
     expect(await probeFor(type, { ...node, [field]: "a\r\nFLUSHALL\r\n" })()).toMatchObject({ ok: false, output });
     expect(server.sockets).toEqual([]);
@@ -129,8 +129,7 @@ describe("X11 passwords", () => {
         socket.once("data", () => socket.end(Buffer.from("R\0\0\0\x08\0\0\0\x03"))),
       );
       const node = { host: "127.0.0.1", port: server.port, user: "us3r", timeoutMs: 60_000 };
-      const config = ServiceSpecSchema.parse({ name: "s", type: "pgsql", instances: [node] });
-      await probeFor("pgsql", config.instances[0]!)();
+      await probeFor("pgsql", definedCheck("pgsql", node))();
       await until(() => server.sockets.every((socket) => socket.closed));
       expect(server.received()).toContain("us3r");
       expect(server.received()).not.toContain("m4chine");

@@ -2,10 +2,10 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
-import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { expect, onTestFinished, test } from "vitest";
 import { type ProbeSettings, probeFor } from "../src/internal.ts";
 import { redirected } from "../src/probes/http-request.ts";
+import { definedCheck } from "./defined-check.ts";
 
 const REQUEST = { method: "POST", headers: "x-key: s3cret", body: "ä" };
 
@@ -26,8 +26,8 @@ async function target() {
 }
 
 function probe(url: string, fields: object, settings?: ProbeSettings) {
-  const instances = [{ url, timeoutMs: 60_000, redirects: 10, ...fields }];
-  return probeFor("http", ServiceSpecSchema.parse({ name: "s", type: "http", instances }).instances[0]!, settings)();
+  const check = definedCheck("http", { url, timeoutMs: 60_000, redirects: 10, ...fields });
+  return probeFor("http", check, settings)();
 }
 
 test("an http check sends its method, its body, and the login of its URL", async () => {

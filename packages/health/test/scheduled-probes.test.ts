@@ -1,26 +1,25 @@
 import { until } from "@dister/testing/internal";
-import { type InstanceSpec, NO_LOGGER, type ServiceType, STATUS } from "@dister/types/internal";
-import { ServiceSpecSchema } from "@dister/types/internal/schemas";
+import { type Check, NO_LOGGER, STATUS } from "@dister/types/internal";
 import { systemClock, systemRng } from "@dister/types/internal/system";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { CheckScheduler, type CheckTarget, type StatusDecision } from "../src/index.ts";
 import { type ProbedType, probeFor } from "../src/internal.ts";
+import { definedCheck } from "./defined-check.ts";
 import { answering, deadPort, listen } from "./servers.ts";
 
 interface ServiceTarget extends CheckTarget {
   readonly type: ProbedType;
-  readonly node: InstanceSpec;
-}
-
-function nodeOf(type: ServiceType, fields: Record<string, unknown>): InstanceSpec {
-  return ServiceSpecSchema.parse({ name: "s", type, instances: [fields] }).instances[0]!;
+  readonly node: Check;
 }
 
 describe("probeFor", () => {
   test("probeFor uses the host and port of a tcp instance", async () => {
     const server = await listen(() => {});
-    const ok = probeFor("tcp", nodeOf("tcp", { host: "127.0.0.1", port: server.port, timeoutMs: 30_000 }));
-    const failing = probeFor("tcp", nodeOf("tcp", { host: "127.0.0.1", port: await deadPort(), timeoutMs: 30_000 }));
+    const ok = probeFor("tcp", definedCheck("tcp", { host: "127.0.0.1", port: server.port, timeoutMs: 30_000 }));
+    const failing = probeFor(
+      "tcp",
+      definedCheck("tcp", { host: "127.0.0.1", port: await deadPort(), timeoutMs: 30_000 }),
+    );
     expect(await ok()).toMatchObject({ ok: true });
     expect(await failing()).toMatchObject({ ok: false });
   });
@@ -28,27 +27,26 @@ describe("probeFor", () => {
   test("probeFor uses the URL and the timeout of a web instance", async () => {
     const server = await answering("HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n");
     const hanging = await listen(() => {});
-    expect(await probeFor("http", nodeOf("http", { url: server.url, timeoutMs: 30_000 }))()).toMatchObject({
+    expect(await probeFor("http", definedCheck("http", { url: server.url, timeoutMs: 30_000 }))()).toMatchObject({
       ok: true,
     });
-    expect(await probeFor("http", nodeOf("http", { url: hanging.url, timeoutMs: 50 }))()).toMatchObject({
+    expect(await probeFor("http", definedCheck("http", { url: hanging.url, timeoutMs: 50 }))()).toMatchObject({
       output: "timed out after 50 ms",
     });
   });
 
   test("probeFor passes its settings to the probe", async () => {
-    const node = nodeOf("tcp", { host: "127.0.0.1", port: 1 });
+    const node = definedCheck("tcp", { host: "127.0.0.1", port: 1 });
     expect(await probeFor("tcp", node, { allow: () => false })()).toMatchObject({ output: "address refused" });
   });
 
-  test("probeFor refuses an instance without a required field and names the field", () => {
-    // Without the address that an instance takes from its URL.
-    const { host: _host, port: _port, ...node } = nodeOf("http", { url: "http://127.0.0.1/" });
+  test("probeFor refuses a check without a required field and names the field", () => {
+    const node = definedCheck("http", { url: "http://127.0.0.1/" });
     expect(() => probeFor("tcp", node)).toThrow("invalid host: got nothing");
     expect(() => probeFor("tcp", { ...node, host: "a" })).toThrow("invalid port: got nothing");
-    expect(() => probeFor("mysql", { ...node, host: "a", port: "1" })).toThrow("invalid user: got nothing");
+    expect(() => probeFor("mysql", { ...node, host: "a", port: 1 })).toThrow("invalid user: got nothing");
     expect(() => probeFor("custom", node)).toThrow("invalid script: got nothing");
-    expect(() => probeFor("http", nodeOf("tcp", { host: "a", port: 1 }))).toThrow("invalid url: got nothing");
+    expect(() => probeFor("http", definedCheck("tcp", { host: "a", port: 1 }))).toThrow("invalid url: got nothing");
     expect(() => probeFor("ftp" as ProbedType, node)).toThrow("invalid type: got ftp");
   });
 });
@@ -64,7 +62,7 @@ test("the scheduler reports a killed instance as dead and a restarted one as ali
     onChange: (decision) => decisions.push(decision),
   });
   onTestFinished(() => scheduler.stop());
-  const node = nodeOf("tcp", { host: "127.0.0.1", port: server.port, timeoutMs: 30_000 });
+  const node = definedCheck("tcp", { host: "127.0.0.1", port: server.port, timeoutMs: 30_000 });
   const target = {
     key: "a",
     definedIndex: 1,

@@ -1,13 +1,13 @@
 import type { Socket } from "node:net";
 import { createSecureContext, TLSSocket } from "node:tls";
 import { until } from "@dister/testing/internal";
-import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { HealthImplementation } from "grpc-health-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { grpcProbe, type ProbeResult } from "../src/index.ts";
 import { type ProbedType, type ProbeSettings, probeFor } from "../src/internal.ts";
 import { CERTIFICATE, CERTIFICATE_KEY } from "./certificate.ts";
+import { definedCheck } from "./defined-check.ts";
 import { listen } from "./servers.ts";
 
 const host = "127.0.0.1";
@@ -17,7 +17,7 @@ const NOT_TRUSTED = "DEPTH_ZERO_SELF_SIGNED_CERT";
 
 function probe(type: ProbedType, fields: object, settings: ProbeSettings = { secureContext }): Promise<ProbeResult> {
   const node = { host, timeoutMs: 20_000, tls: true, ...LOGIN, ...fields };
-  return probeFor(type, ServiceSpecSchema.parse({ name: "s", type, instances: [node] }).instances[0]!, settings)();
+  return probeFor(type, definedCheck(type, node), settings)();
 }
 
 /** The first packet of a MySQL server that supports TLS. */
@@ -97,7 +97,7 @@ test("an http check accepts an unknown certificate only with verify off", async 
   const { port } = await target("http", (socket) => socket.end("HTTP/1.1 200 OK\r\n\r\n"));
   const check = { url: `https://${host}:${port}/`, tls: false, user: undefined };
   expect(await probe("http", check, {})).toMatchObject({ ok: false, output: NOT_TRUSTED });
-  expect(await probe("http", { ...check, verify: "off" }, {})).toMatchObject({ ok: true });
+  expect(await probe("http", { ...check, verify: false }, {})).toMatchObject({ ok: true });
 });
 
 test("a grpc check with TLS succeeds with a server of the grpc-js package", async () => {
@@ -130,7 +130,7 @@ describe.each(["redis", "grpc", "mysql", "pgsql"] as const)("a %s check with TLS
 
   test("verify off accepts a certificate that is neither trusted nor for this name", async () => {
     const server = await target(type, (socket) => socket.end());
-    await probe(type, { port: server.port, tls: "other.invalid", verify: "off" }, {});
+    await probe(type, { port: server.port, tls: "other.invalid", verify: false }, {});
     expect(server.decrypted()).not.toBe("");
   });
 

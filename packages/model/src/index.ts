@@ -42,14 +42,11 @@ export {
   fromOriginal,
   originalInstance,
   originalNode,
-  originalPath,
   originalService,
-  originalSettings,
 } from "./original-names.ts";
 export { type Backoff, backoffMs, retry, withJitter } from "./scheduling/retry.ts";
 export { TurnScheduler } from "./scheduling/turn-scheduler.ts";
 export {
-  CATALOG_META,
   type CatalogNode,
   CatalogNodes,
   escapedId,
@@ -57,7 +54,6 @@ export {
   NODES_SCOPE,
   nodeInstanceId,
   nodeNameOf,
-  publicMeta,
   SERVERS_SERVICE,
   weightsOf,
 } from "./services/catalog.ts";

@@ -4,13 +4,13 @@ import { hasDeadline, isDependencyMet, isExpiredForGood, isForgotten, isLastReso
 import { checked, instance, serviceRecord } from "./samples.ts";
 
 const THREE_DAYS_MS = 3 * 86_400_000;
-const SERVICE = { forgetMs: "60000" };
+const SERVICE = { forgetMs: 60_000 };
 const failed = (fields: Partial<ServiceInstance> = {}) =>
   instance({ health: "critical", checkStates: checked("critical"), ...fields });
 
 test.each([
   ["no setting of its own", 60_000, failed()],
-  ["a setting of its own", 90_000, failed({ forgetMs: "90000" })],
+  ["a setting of its own", 90_000, failed({ forgetMs: 90_000 })],
   ["an agent that is away", THREE_DAYS_MS, failed({ away: true })],
   ["an operator's drain", THREE_DAYS_MS, failed({ mode: "draining" })],
 ])("a failed instance with %s is forgotten after %i ms", (_what, limitMs, found) => {

@@ -88,11 +88,9 @@ function keyRows(x: string, y: string, lease: number): Row[] {
 function serviceRows(x: string, y: string, lease: number): Row[] {
   const read = `service:read ${x}`;
   const write = `service:write ${x}`;
-  const service = (type: string, more: object = {}, name = x) => ({
-    name,
-    type,
-    instances: [{ host: "a.invalid", port: 1, ...more }],
-  });
+  const service = (more: object = {}, name = x) => ({ name, instances: [{ host: "a.invalid", port: 1, ...more }] });
+  const http = (url: string) => ({ checks: [{ type: "http", url }] });
+  const script = { checks: [{ type: "custom", script: "/bin/true" }] };
   const reads = [
     ...["", "/checks", "/balance", "/balance/many", "/balance/explain"].map((below) => `services/${x}${below}`),
     ...["services?prefix", "prometheus/targets?prefix", "prometheus/targets?name", "watch?service"].map(
@@ -110,37 +108,33 @@ function serviceRows(x: string, y: string, lease: number): Row[] {
     [
       "POST /api/v1/batch/set-services?replace=true",
       [write, `service:write ${y}2`],
-      [service("tcp"), service("ttl", { ttlMs: 9_000 }, `${y}2`)],
+      [service(), service({ checks: [{ type: "ttl", ttlMs: 9_000 }] }, `${y}2`)],
     ],
-    ["POST /api/v1/batch/set-services?replace=true", [write], [service("http", { url: "http://a.invalid:1/up" })]],
+    ["POST /api/v1/batch/set-services?replace=true", [write], [service(http("http://a.invalid:1/up"))]],
+    ["POST /api/v1/batch/set-services?replace=true", [write, "checks"], [service(http("http://a.invalid:2/up"))]],
     [
       "POST /api/v1/batch/set-services?replace=true",
       [write, "checks"],
-      [service("http", { url: "http://a.invalid:2/up" })],
+      [service({ host: undefined, ...http("http://127.0.0.1:1/up") })],
     ],
+    ["POST /api/v1/batch/set-services", [write, "checks"], [service(script)]],
+    ["POST /api/v1/batch/set-services?replace=true", [write], [service({ checks: [{ type: "tcp" }] })]],
     [
       "POST /api/v1/batch/set-services?replace=true",
       [write, "checks"],
-      [service("http", { host: "", url: "http://127.0.0.1:1/up" })],
-    ],
-    ["POST /api/v1/batch/set-services", [write, "checks"], [service("custom", { script: "/bin/true" })]],
-    ["POST /api/v1/batch/set-services?replace=true", [write], [service("ttl", { checks: [{ type: "tcp" }] })]],
-    [
-      "POST /api/v1/batch/set-services?replace=true",
-      [write, "checks"],
-      [service("ttl", { checks: [{ type: "tcp" }, { type: "tcp", port: 2 }] })],
+      [service({ checks: [{ type: "tcp" }, { type: "tcp", port: 2 }] })],
     ],
     [
       "POST /api/v1/batch/set-services?replace=true",
       [write, "checks"],
-      [service("ttl", { checks: [{ type: "custom", script: "/bin/true" }] })],
+      [service({ checks: [{ type: "custom", script: "/bin/true" }] })],
     ],
-    ["POST /api/v1/batch/set-services", [write, "admin"], [service("tcp", { lease })]],
+    ["POST /api/v1/batch/set-services", [write, "admin"], [service({ lease })]],
     [`PUT /api/v1/services/${x}`, [write], { slowStartMs: 1_000 }],
-    [`PUT /api/v1/services/${x}`, [write, "checks"], service("custom", { script: "/bin/true" })],
-    [`PUT /api/v1/services/${x}?replace=true`, [write, "admin"], service("tcp", { lease })],
+    [`PUT /api/v1/services/${x}`, [write, "checks"], service(script)],
+    [`PUT /api/v1/services/${x}?replace=true`, [write, "admin"], service({ lease })],
     [`PUT ${instancePath}`, [write], { checks: [] }],
-    [`PUT ${instancePath}`, [write, "checks"], { type: "custom", script: "/bin/true" }],
+    [`PUT ${instancePath}`, [write, "checks"], script],
     [`PUT ${instancePath}`, [write, "admin"], { checks: [], lease }],
     [`PUT ${instancePath}/mode`, [write, "admin"], { mode: "draining", lease }],
     [`DELETE ${instancePath}`, [write]],

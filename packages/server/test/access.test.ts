@@ -50,7 +50,7 @@ it("the first token is created once, at a server, and ends the cache of a client
 
 it("a client node is ready, but receives no services by itself", async () => {
   await asRoot("POST", "/api/v1/batch/set-services?replace=true", [
-    { name: "hidden", type: "ttl", instances: [{ host: "127.0.0.1", ttlMs: 60_000 }] },
+    { name: "hidden", instances: [{ host: "127.0.0.1", checks: [{ type: "ttl", ttlMs: 60_000 }] }] },
   ]);
   const late = await cluster.startClient(8, { peers: [1] });
   await ready(late);
@@ -148,11 +148,11 @@ it("a lease belongs to all tokens with the name of its creator", async () => {
 it("a list with a prefix has only what the prefix allows", async () => {
   const token = await tokenWith(["kv:read m", "service:read m"]);
   await asRoot("POST", "/api/v1/batch/set-keys", { "l-other": "", mine: "", "n-other": "" });
-  const instances = [{ host: "127.0.0.1", port: 1, ttlMs: 60_000, start: "passing" }];
+  const instances = [{ host: "127.0.0.1", port: 1, checks: [{ type: "ttl", ttlMs: 60_000 }], start: "passing" }];
   await asRoot(
     "POST",
     "/api/v1/batch/set-services?replace=true",
-    ["mine", "other"].map((name) => ({ name, type: "ttl", instances })),
+    ["mine", "other"].map((name) => ({ name, instances })),
   );
   for (const path of [
     "/api/v1/keys?after=a",

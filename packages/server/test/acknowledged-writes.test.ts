@@ -40,7 +40,7 @@ describe.each([
       return reply.body;
     };
     await call("POST", "/api/v1/batch/set-services?replace=true", [
-      { name, type: "ttl", instances: [{ id: "a", host: "a", ttlMs: 600_000 }] },
+      { name, instances: [{ id: "a", host: "a", checks: [{ type: "ttl", ttlMs: 600_000 }] }] },
     ]);
     for (const state of ["passing", "critical"]) {
       await call("POST", `/api/v1/services/${name}/instances/a/report`, { status: state });

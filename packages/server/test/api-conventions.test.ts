@@ -185,10 +185,10 @@ it.each([
   ["GET /api/v1/service/shop/check", undefined, "routes: GET /api/v1/services/{name}/checks"],
   ["POST /api/v1/services/shop/instances/a/heartbeat", undefined, "/instances/{id}/report"],
   ["GET /lease", undefined, "GET /api/v1/leases"],
-  ["GET /api/v1/everything", undefined, "keys, values"],
+  ["GET /api/v1/everything", undefined, "keys, batch, values"],
   ["PUT /api/v1/keys/a?version=3", "7", "such as ifVersion"],
   ["GET /api/v1/keys/a?raw", undefined, "/api/v1/values/{key}"],
-  ["PUT /api/v1/services/shop/instances/a", { ...INSTANCE, interval: 5 }, "such as intervalMs"],
+  ["PUT /api/v1/services/shop/instances/a", { ...INSTANCE, interval: 5 }, "intervalMs belongs to a check"],
   ["PUT /api/v1/services/shop/instances/a", { ...INSTANCE, priority: 5 }, "weight"],
   ["DELETE /api/v1/owners/one", { dryRun: true }, "into the query"],
 ])("the error of %s leads to the right call", async (route, body, advice) => {

@@ -83,7 +83,7 @@ class Bench extends OneService {
   /** Another observer sends its result to this node, the leader. */
   async sendReport(observer: NodeId, id: string, status: 0 | 1): Promise<void> {
     const vote = {
-      key: `${this.service.name}/${id}`,
+      key: `${this.service.name}/${id} 1`,
       definedIndex: 1,
       status,
       output: "",
@@ -103,14 +103,10 @@ class Bench extends OneService {
 }
 
 /** An interval that is longer than any test: no check starts. */
-const tcp = { host: "127.0.0.1", port: 1, intervalMs: 86_400_000, start: "passing" };
+const tcp = { host: "127.0.0.1", port: 1, checks: [{ type: "tcp", intervalMs: 86_400_000 }], start: "passing" };
 
 describe("check assignment", () => {
-  const many = serviceOf({
-    name: "web",
-    type: "tcp",
-    instances: Array.from({ length: 200 }, (_, n) => ({ ...tcp, id: `i${n}` })),
-  });
+  const many = serviceOf({ name: "web", instances: Array.from({ length: 200 }, (_, n) => ({ ...tcp, id: `i${n}` })) });
 
   it("a server checks its share, which changes with the servers", async () => {
     const bench = new Bench(
@@ -131,7 +127,7 @@ describe("check assignment", () => {
     tags: "slow",
   }, async () => {
     const instances = Array.from({ length: 1_100 }, (_, n) => ({ ...tcp, id: `i${n}` }));
-    const bench = new Bench(serviceOf({ name: "web", type: "tcp", instances }), [member("A"), member("B")], {
+    const bench = new Bench(serviceOf({ name: "web", instances }), [member("A"), member("B")], {
       observers: 1,
     });
     bench.scheduler.isBusy = true;
@@ -150,7 +146,7 @@ describe("check assignment", () => {
       expect(bench.targets).toBe(targets);
     }
     bench.scheduler.isBusy = false;
-    bench.put({ ...serviceOf({ name: "web", type: "tcp", instances: instances.slice(0, 1) }), definedIndex: 2 });
+    bench.put({ ...serviceOf({ name: "web", instances: instances.slice(0, 1) }), definedIndex: 2 });
     await bench.pass(500);
     expect(bench.targets).toBe(1);
   });
@@ -181,15 +177,15 @@ describe("check assignment", () => {
   it("no member runs the checks of a service that changes to type ttl", async () => {
     const instances = Array.from({ length: 20 }, (_, n) => ({ ...tcp, id: `i${n}` }));
     const bench = new Bench(
-      serviceOf({ name: "web", type: "tcp", instances }),
+      serviceOf({ name: "web", instances }),
       ["A", "B", "C"].map((id) => member(id)),
     );
     bench.leader = "B";
     bench.monitor.statusChanged();
     expect(bench.targets).toBe(20);
-    const reported = instances.map((one) => ({ ...one, ttlMs: 1_000, intervalMs: 100 }));
+    const reported = instances.map((one) => ({ ...one, checks: [{ type: "ttl", ttlMs: 1_000, intervalMs: 100 }] }));
     bench.put({
-      ...serviceOf({ name: "web", type: "ttl", instances: reported }, { definedIndex: 9 }),
+      ...serviceOf({ name: "web", instances: reported }, { definedIndex: 9 }),
       definedIndex: 9,
     });
     await bench.pass(100);
@@ -201,7 +197,7 @@ describe("check assignment", () => {
 
   it("a snapshot replaces the checks", async () => {
     const bench = new Bench(many, [member("A"), member("B")]);
-    bench.reset(serviceOf({ name: "db", type: "tcp", instances: ["1", "2"].map((id) => ({ ...tcp, id })) }));
+    bench.reset(serviceOf({ name: "db", instances: ["1", "2"].map((id) => ({ ...tcp, id })) }));
     await bench.pass(100);
     expect(bench.targets).toBe(2);
   });
@@ -209,7 +205,7 @@ describe("check assignment", () => {
   it("with several machines, a server checks the loopback addresses that were registered at it", async () => {
     const members = ["A", "B", "C"].map((id, at) => ({ ...member(id), address: { ...ADDRESS, host: `10.0.0.${at}` } }));
     const instances = ["A", "A", "B", "C"].map((at, n) => ({ ...tcp, id: `i${n}`, member: at.padStart(16, "0") }));
-    const service = serviceOf({ name: "web", type: "tcp", instances });
+    const service = serviceOf({ name: "web", instances });
     const own = { ...service, instances: service.instances.map((one) => ({ ...one, member: one.member!.slice(-1) })) };
     const bench = new Bench(own, members, { observers: 1 });
     expect(bench.targets).toBe(2);
@@ -237,9 +233,9 @@ describe("check assignment", () => {
 
 describe("published results", () => {
   /** Every check fails without running anything. */
-  const script = { id: "a", script: "/bin/true", intervalMs: 10_000 };
+  const script = { type: "custom", script: "/bin/true", intervalMs: 10_000 };
   const scripts = (more: object = {}) =>
-    serviceOf({ name: "job", type: "custom", instances: [{ ...script, ...more }] }, { health: "passing" });
+    serviceOf({ name: "job", instances: [{ id: "a", checks: [{ ...script, ...more }] }] }, { health: "passing" });
   const three = ["A", "B", "C"].map((id) => member(id));
   const DEAD = {
     type: "serviceStatus",
@@ -286,7 +282,7 @@ describe("published results", () => {
 
   it("the fall count starts from the published status, even if that changes after the election", async () => {
     const failed = serviceOf(
-      { name: "job", type: "custom", instances: [{ ...script, fall: 3 }] },
+      { name: "job", instances: [{ id: "a", checks: [{ ...script, fall: 3 }] }] },
       { health: "critical" },
     );
     const bench = new Bench(failed, three, { observers: 1, dampingMs: 0 });
@@ -295,6 +291,6 @@ describe("published results", () => {
       instances: failed.instances.map((one) => withState(one, { health: "passing", statusChangedAtMs: 1 })),
     });
     while (bench.written.length === 0) await bench.pass(50);
-    expect(bench.monitor.checksOf(bench.service).instances[0]!.observers[0]!.checks).toBe(3);
+    expect(bench.monitor.checksOf(bench.service).instances[0]!.checks[0]!.observers[0]!.checks).toBe(3);
   });
 });

@@ -13,7 +13,8 @@ const target = createServer(({ url }, response) => {
   response.writeHead(302, { location: `/elsewhere?key=${SECRET}` }).end(SECRET);
 });
 await once(target.listen(0, "127.0.0.1"), "listening");
-const base = `http://127.0.0.1:${(target.address() as AddressInfo).port}`;
+const { port } = target.address() as AddressInfo;
+const base = `http://127.0.0.1:${port}`;
 
 const cluster = new MemoryCluster();
 afterAll(() => Promise.all([cluster.close(), target[Symbol.asyncDispose]()]));
@@ -21,9 +22,18 @@ const server = (await cluster.bootstrap(1))[0]!;
 const client = await cluster.startClient(9, { peers: [1] });
 await ready(client);
 
-const check = { url: `${base}/up?key=${SECRET}`, headers: `x-key: ${SECRET}`, expect: "302", intervalMs: 100 };
-const instances = [check, { id: "listed", host: "127.0.0.1", checks: [{ type: "http", ...check, expect: "200" }] }];
-await request(server, "POST", "/api/v1/batch/set-services?replace=true", [{ name: "web", type: "http", instances }]);
+const check = {
+  type: "http",
+  url: `${base}/up?key=${SECRET}`,
+  headers: `x-key: ${SECRET}`,
+  expect: "302",
+  intervalMs: 100,
+};
+const instances = [
+  { host: "127.0.0.1", port, checks: [check] },
+  { id: "listed", host: "127.0.0.1", checks: [{ ...check, id: "up", expect: "200" }] },
+];
+await request(server, "POST", "/api/v1/batch/set-services?replace=true", [{ name: "web", instances }]);
 await until(() => server.state.service("web")?.instances.every(({ health }) => health !== "unknown") === true);
 
 test("a probe sends its query, and follows no redirect", () => {
@@ -63,7 +73,7 @@ test.each([`ftp://a.invalid/?key=${SECRET}`, `http://u:${SECRET}?@a.invalid/`, `
   "the error for the URL %s has no secret",
   async (url) => {
     const { status, body } = await request(server, "POST", "/api/v1/batch/set-services?replace=true", [
-      { name: "a", type: "http", instances: [{ url }] },
+      { name: "a", instances: [{ checks: [{ type: "http", url }] }] },
     ]);
     expect([status, JSON.stringify(body).includes(SECRET)]).toEqual([400, false]);
   },
@@ -71,9 +81,12 @@ test.each([`ftp://a.invalid/?key=${SECRET}`, `http://u:${SECRET}?@a.invalid/`, `
 
 test("a registered reply keeps the stored query, but only for the same URL", async () => {
   const shown = (await request<ServiceView>(server, "GET", "/api/v1/services/web")).body;
-  expect(shown.instances[0]!.url).toBe(`${base}/up?******`);
+  expect(shown.instances[0]!.checks[0]!.url).toBe(`${base}/up?******`);
   expect((await request(server, "POST", "/api/v1/batch/set-services?replace=true", [shown])).status).toBe(200);
-  expect(server.state.service("web")!.instances[0]!.url).toBe(check.url);
-  const moved = { ...shown, instances: [{ id: shown.instances[0]!.id, url: `${base}/echo?******` }] };
+  expect(server.state.service("web")!.instances[0]!.checks[0]!.url).toBe(check.url);
+  const moved = {
+    ...shown,
+    instances: [{ ...shown.instances[0], checks: [{ type: "http", url: `${base}/echo?******` }] }],
+  };
   expect((await request(server, "POST", "/api/v1/batch/set-services?replace=true", [moved])).status).toBe(400);
 });

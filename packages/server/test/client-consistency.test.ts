@@ -144,14 +144,12 @@ it("without a server, a service that is older than a forwarded reply is still se
         id: "a",
         host: "127.0.0.1",
         port,
-        pass: "secret",
         tags: ["t"],
-        fall: 10,
-        intervalMs: 3_600_000,
+        checks: [{ type: "tcp", pass: "secret", fall: 10, intervalMs: 3_600_000 }],
         start: "passing",
       },
     ];
-    return request(server!, "POST", "/api/v1/batch/set-services?replace=true", [{ name, type: "redis", instances }]);
+    return request(server!, "POST", "/api/v1/batch/set-services?replace=true", [{ name, instances }]);
   };
   const names = ["changed", "unchanged"];
   const statuses = (query = "") =>

@@ -66,8 +66,7 @@ describe("a client node", () => {
 
     const db = {
       name: "db",
-      type: "tcp",
-      instances: [{ host: "127.0.0.5", port: "5432", fall: 100, pass: "secret" }],
+      instances: [{ host: "127.0.0.5", port: 5432, checks: [{ type: "tcp", fall: 100, pass: "secret" }] }],
     };
     expect((await request(client, "POST", "/api/v1/batch/set-services?replace=true", [db])).status).toBe(200);
     const shown = await request<Service>(client, "GET", "/api/v1/services/db");
@@ -112,9 +111,9 @@ describe("a client node", () => {
 
   it("forwards status reports of applications to the leader", async () => {
     const { servers, client } = await withClient();
-    const worker = { id: "a", host: "worker-1", intervalMs: 100, ttlMs: 60_000 };
+    const worker = { id: "a", host: "worker-1", checks: [{ type: "ttl", intervalMs: 100, ttlMs: 60_000 }] };
     await request(client, "POST", "/api/v1/batch/set-services?replace=true", [
-      { name: "workers", type: "ttl", instances: [worker] },
+      { name: "workers", instances: [worker] },
     ]);
     const report = (name: string) => request(client, "POST", `/api/v1/services/${name}/instances/a/report`, {});
     expect((await report("workers")).status).toBe(204);
@@ -298,7 +297,7 @@ describe("a client node whose servers fail", () => {
     tags: "slow",
   }, async () => {
     const { servers, client } = await withClient({ holdMs: 300 });
-    const db = { name: "db", type: "tcp", instances: [{ host: "127.0.0.1", port: String(new URL(client.url).port) }] };
+    const db = { name: "db", instances: [{ host: "127.0.0.1", port: new URL(client.url).port }] };
     await request(servers[0]!, "POST", "/api/v1/batch/set-services?replace=true", [db]);
     await until(async () => (await request(client, "GET", "/api/v1/services/db/balance")).status === 200);
     await request(client, "GET", "/api/v1/services");
@@ -342,7 +341,7 @@ describe("a client node whose servers fail", () => {
 describe("a client node whose cluster was restored", () => {
   it("follows the new cluster and discards the data of the old one", { tags: "slow" }, async () => {
     const { servers, client } = await withClient();
-    const service = (name: string) => ({ name, type: "tcp", instances: [{ host: "127.0.0.1", port: 9 }] });
+    const service = (name: string) => ({ name, instances: [{ host: "127.0.0.1", port: 9 }] });
     for (const value of ["1", "2", "3"]) await request(client, "POST", "/api/v1/batch/set-keys", { a: value });
     await request(client, "POST", "/api/v1/batch/set-services?replace=true", [service("old")]);
     expect((await request(client, "GET", local("a"))).body).toBe("3");

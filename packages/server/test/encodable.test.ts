@@ -32,19 +32,30 @@ const page = {
   equals: "e",
 };
 const checks = [
-  { ...login, id: "c", name: "n", notes: "n" },
+  { ...login, ...timing, id: "c", name: "n", notes: "n" },
   page,
   { type: "custom", script: "s" },
   { type: "grpc", service: "s" },
 ];
 const instance = { id: "i", host: "h", port: 1, tags: ["t"], meta: { m: "v" }, lease: 1, weight: 1, forgetMs: 60_000 };
 const settings = { lastResort: false, slowStartMs: 1, forgetMs: 60_000 };
-const checked = { ...instance, ...timing, checks };
-const reported = { host: "h", ttlMs: 1_000, member: "A".repeat(16) };
-const services: Record<string, Json>[] = [
-  { ...settings, instances: [checked] },
-  { type: "ttl", instances: [reported] },
-];
+const checked = { ...instance, checks };
+const consul = {
+  name: "n",
+  warningWeight: 1,
+  taggedAddresses: { wan: { host: "h", port: 1 } },
+  maintenanceReason: "r",
+  checks: [{ id: "c", name: "n", status: "passing", notes: "n", output: "o" }],
+};
+const reported = {
+  host: "h",
+  checks: [{ type: "ttl", ttlMs: 1_000 }],
+  member: "A".repeat(16),
+  machine: "m",
+  consul,
+  file: { names: ["f"], digest: "d", checks: ["c"] },
+};
+const services: Record<string, Json>[] = [{ ...settings, instances: [checked] }, { instances: [reported] }];
 const { id, ...withoutId } = checked;
 const steps = [
   { op: "put", key: "k", value: "v", lease: 1, flags: "1" },

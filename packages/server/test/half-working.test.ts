@@ -10,7 +10,10 @@ let cluster: MemoryCluster;
 afterEach(() => cluster.close());
 
 const web = (id: string) => [
-  { name: "web", type: "ttl", instances: [{ id, host: "127.0.0.1", ttlMs: 3_600_000, start: "passing" }] },
+  {
+    name: "web",
+    instances: [{ id, host: "127.0.0.1", start: "passing", checks: [{ type: "ttl", ttlMs: 3_600_000 }] }],
+  },
 ];
 
 const REPL_PORT = ["repl", "call", "snapshot"] as const;

@@ -3,7 +3,7 @@ import { until } from "@dister/testing/internal";
 import type {
   BalanceExplanation,
   ChangeEvent,
-  InstanceChecks,
+  CheckResults,
   InstanceView,
   ServiceChecks,
   ServiceView,
@@ -26,14 +26,11 @@ afterEach(async () => {
 });
 
 type Api = { readonly url: string };
-const entry = (port: number, more = {}): object => ({
+const entry = (port: number, check = {}): object => ({
   id: `p${port}`,
   host: "127.0.0.1",
   port,
-  url: `http://127.0.0.1:${port}/`,
-  intervalMs: 100,
-  timeoutMs: 500,
-  ...more,
+  checks: [{ type: "http", url: "/", intervalMs: 100, timeoutMs: 500, ...check }],
 });
 const register = (node: Api, service: object) =>
   request(node, "POST", "/api/v1/batch/set-services?replace=true", [service]);
@@ -91,8 +88,9 @@ describe("three observers", () => {
     });
   const scripts = {
     name: "scripts",
-    type: "custom",
-    instances: [{ id: "a", script: "/usr/bin/printf 1", intervalMs: 100, timeoutMs: 10_000 }],
+    instances: [
+      { id: "a", checks: [{ type: "custom", script: "/usr/bin/printf 1", intervalMs: 100, timeoutMs: 10_000 }] },
+    ],
   };
 
   it("keep an instance in use if only one cannot reach it, also if that one is the leader", {
@@ -104,8 +102,8 @@ describe("three observers", () => {
     for (const leader of [nodes[2]!, nodes[0]!, nodes[2]!]) {
       await lead(leader);
       const { modifyIndex } = leader.state.service("scripts")!;
-      const found = async (): Promise<InstanceChecks["observers"]> =>
-        (await checks(nodes[1]!, "scripts")).instances[0]!.observers;
+      const found = async (): Promise<CheckResults["observers"]> =>
+        (await checks(nodes[1]!, "scripts")).instances[0]!.checks[0]!.observers;
       const stateOfAll = async (): Promise<string> => {
         const states = new Map((await found()).map(({ node, state }) => [node, state]));
         return nodes.map(({ id }) => states.get(id)).join();
@@ -138,10 +136,10 @@ describe("three observers", () => {
   it("are still effective with one of them missing", async () => {
     const nodes = await cluster.bootstrap(3, () => ({ observers: 3, dampingMs: 0 }));
     const backend = await Backend.open();
-    await register(nodes[0]!, { name: "web", type: "tcp", instances: [entry(backend.port)] });
+    await register(nodes[0]!, { name: "web", instances: [entry(backend.port)] });
     await everywhere("web", "1");
     const silences = async () =>
-      (await checks(nodes[0]!, "web")).instances[0]!.observers.map(({ silentMs }) => typeof silentMs).sort();
+      (await checks(nodes[0]!, "web")).instances[0]!.checks[0]!.observers.map(({ silentMs }) => typeof silentMs).sort();
     await until(async () => (await silences()).join() === "number,number,undefined", "the silence of two followers");
     await nodes.find((node) => node !== cluster.leader)!.kill();
     await backend.close();
@@ -153,11 +151,11 @@ describe("a change of leader", () => {
   it("publishes no wrong status while an instance flaps", async () => {
     const nodes = await cluster.bootstrap(3, () => ({ dampingMs: 0 }));
     const backend = await Backend.open();
-    await register(nodes[0]!, { name: "web", type: "tcp", instances: [entry(backend.port, { fall: 100 })] });
+    await register(nodes[0]!, { name: "web", instances: [entry(backend.port, { fall: 100 })] });
     await everywhere("web", "1");
     const seen = nodes.map((node) => statusesOf(node, "web"));
     const output = async (): Promise<string | undefined> =>
-      (await checks(nodes[0]!, "web")).instances[0]!.observers[0]?.output;
+      (await checks(nodes[0]!, "web")).instances[0]!.checks[0]!.observers[0]?.output;
     for (const leader of [nodes[1]!, nodes[2]!]) {
       await backend.close();
       await until(async () => (await output())?.includes("ECONNREFUSED") === true, "a check fails");
@@ -172,7 +170,7 @@ describe("a change of leader", () => {
   it("and a restart of all nodes keep every status without a write", async () => {
     const nodes = await cluster.bootstrap(3, () => ({ dampingMs: 0 }));
     const backend = await Backend.open();
-    await register(nodes[0]!, { name: "web", type: "tcp", instances: [entry(backend.port), entry(1)] });
+    await register(nodes[0]!, { name: "web", instances: [entry(backend.port), entry(1)] });
     await everywhere("web", "1,0");
     const { modifyIndex } = nodes[0]!.state.service("web")!;
     for (const node of nodes) await node.kill();
@@ -181,7 +179,7 @@ describe("a change of leader", () => {
     );
     await until(() => again.every(({ node }) => node.notReady === undefined));
     await until(async () =>
-      (await checks(again[0]!, "web")).instances.every(({ observers }) => (observers[0]?.checks ?? 0) > 3),
+      (await checks(again[0]!, "web")).instances.every((one) => (one.checks[0]!.observers[0]?.checks ?? 0) > 3),
     );
     expect(again.map(({ state }) => state.service("web")!.modifyIndex)).toEqual([
       modifyIndex,
@@ -195,7 +193,7 @@ describe("damping", () => {
   it("publishes one change per window, and the final state afterwards", async () => {
     const [node] = await cluster.bootstrap(1, () => ({ dampingMs: 1_000 }));
     const backend = await Backend.open();
-    await register(node!, { name: "web", type: "tcp", instances: [entry(backend.port, { fall: 1 })] });
+    await register(node!, { name: "web", instances: [entry(backend.port, { fall: 1 })] });
     await everywhere("web", "1");
     const times: number[] = [node!.state.service("web")!.instances[0]!.statusChangedAtMs];
     node!.state.onChange((event) => {
@@ -203,7 +201,7 @@ describe("damping", () => {
       if (sinceMs !== undefined && sinceMs !== times.at(-1)) times.push(sinceMs);
     });
     const observed = async (): Promise<string | undefined> =>
-      (await checks(node!, "web")).instances[0]!.observers[0]?.state;
+      (await checks(node!, "web")).instances[0]!.checks[0]!.observers[0]?.state;
     for (let nth = 0; nth < 3; nth++) {
       await backend.close();
       await until(async () => (await observed()) === "critical");
@@ -241,7 +239,7 @@ describe("the last resort", () => {
     await until(() => client.node.notReady === undefined);
     const backends = await Backend.some(4);
     const ports = backends.map(({ port }) => String(port)).sort();
-    await register(nodes[0]!, { name: "web", type: "http", instances: backends.map(({ port }) => entry(port)) });
+    await register(nodes[0]!, { name: "web", instances: backends.map(({ port }) => entry(port)) });
     await everywhere("web", "1,1,1,1");
 
     cutOff(backends.slice(1), true);
@@ -265,12 +263,7 @@ describe("the last resort", () => {
   it("can be disabled for a service, which then fails without healthy instances", async () => {
     const [node] = await cluster.bootstrap(1, () => ({ dampingMs: 0 }));
     const backends = await Backend.some(3);
-    await register(node!, {
-      name: "web",
-      type: "http",
-      lastResort: false,
-      instances: backends.map(({ port }) => entry(port)),
-    });
+    await register(node!, { name: "web", lastResort: false, instances: backends.map(({ port }) => entry(port)) });
     await everywhere("web", "1,1,1");
     cutOff(backends, true);
     await everywhere("web", "0,0,0");
@@ -283,7 +276,7 @@ describe("the last resort", () => {
   }, async () => {
     const [node] = await cluster.bootstrap(1, () => ({ dampingMs: 0 }));
     const backends = await Backend.some(4);
-    await register(node!, { name: "web", type: "http", instances: backends.map(({ port }) => entry(port)) });
+    await register(node!, { name: "web", instances: backends.map(({ port }) => entry(port)) });
     await everywhere("web", "1,1,1,1");
     await Promise.all(backends.map((backend) => backend.close()));
     await everywhere("web", "0,0,0,0");
@@ -310,7 +303,7 @@ describe("draining", () => {
     const nodes = await cluster.bootstrap(3);
     const client = await cluster.startClient(9, { peers: [2] });
     const backends = await Backend.some(2);
-    await register(nodes[0]!, { name: "web", type: "tcp", instances: backends.map(({ port }) => entry(port)) });
+    await register(nodes[0]!, { name: "web", instances: backends.map(({ port }) => entry(port)) });
     await everywhere("web", "1,1");
     await until(
       async () =>

@@ -44,11 +44,10 @@ async function registered(name: string, list: readonly { up?: boolean; [field: s
   const wanted = list.map(({ up = true }) => Number(up)).join();
   const instances = list.map(({ up = true, ...fields }) => {
     const port = up ? portOfServer(listeners[listener++]!) : 1;
-    return { host: "127.0.0.1", port, intervalMs: 100, ...fields };
+    return { host: "127.0.0.1", port, checks: [{ type: "tcp", intervalMs: 100 }], ...fields };
   });
   expect(
-    (await request(follower, "POST", "/api/v1/batch/set-services?replace=true", [{ name, type: "tcp", instances }]))
-      .status,
+    (await request(follower, "POST", "/api/v1/batch/set-services?replace=true", [{ name, instances }])).status,
   ).toBe(200);
   await everywhere(name, wanted);
 }
@@ -217,7 +216,10 @@ describe("GET /api/v1/services/{name}/balance", () => {
       { id: "b", up: false },
     ]);
     await request(follower, "PUT", "/api/v1/services/states/instances/b/mode", { mode: "draining" });
-    const silent = { name: "silent", type: "ttl", instances: [{ id: "c", host: "h", ttlMs: 86_400_000 }] };
+    const silent = {
+      name: "silent",
+      instances: [{ id: "c", host: "h", checks: [{ type: "ttl", ttlMs: 86_400_000 }] }],
+    };
     await request(follower, "POST", "/api/v1/batch/set-services?replace=true", [silent]);
     const reported = [...(await explain("states")).candidates, ...(await explain("silent")).candidates];
     expect(reported.map(({ id, excluded, summary }) => [id, excluded, summary])).toEqual([
@@ -228,10 +230,8 @@ describe("GET /api/v1/services/{name}/balance", () => {
   });
 
   it("explains choices without user and password (X11)", async () => {
-    await registered("secret", [
-      { user: "admiral", pass: "hunter2" },
-      { user: "admiral", pass: "hunter2", up: false },
-    ]);
+    const checks = [{ type: "tcp", intervalMs: 100, user: "admiral", pass: "hunter2" }];
+    await registered("secret", [{ checks }, { checks, up: false }]);
     for (const more of ["", "count=2", "policy=hash&key=k"]) {
       const body = await explain("secret", more);
       expect(body.candidates).toHaveLength(2);

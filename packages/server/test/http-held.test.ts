@@ -10,10 +10,8 @@ it("a drain can wait longer than the idle timeout of connections", async () => {
   );
   await ready(...nodes);
   const leader = cluster.leader!;
-  const instance = { id: "a", host: "127.0.0.1", port: 1, intervalMs: 60_000 };
-  await request(leader, "POST", "/api/v1/batch/set-services?replace=true", [
-    { name: "web", type: "tcp", instances: [instance] },
-  ]);
+  const instance = { id: "a", host: "127.0.0.1", port: 1, checks: [{ type: "tcp", intervalMs: 60_000 }] };
+  await request(leader, "POST", "/api/v1/batch/set-services?replace=true", [{ name: "web", instances: [instance] }]);
   // An unreachable member uses the complete wait.
   await nodes.find((node) => node !== leader)!.kill();
   const { status, body } = await request(leader, "PUT", "/api/v1/services/web/instances/a/mode?waitMs=1500", {

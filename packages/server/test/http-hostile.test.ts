@@ -122,7 +122,6 @@ describe("the shape of a body (X3)", () => {
   ])("%s rejects too many invalid instances without validating all of them", async (path, field) => {
     const many = Array.from({ length: 2 }, (_, i) => ({
       name: `s${i}`,
-      type: "tcp",
       [field]: Array.from({ length: 9_999 }, () => 1),
     }));
     expectError(await send("POST", path, JSON.stringify(many)), 400, "DISTER_ERR_INVALID", /10000 instances in all/);

@@ -56,13 +56,13 @@ describe("a lease", () => {
       { id: "leased", host: "127.0.0.1", port: 1, lease: data.id },
       { id: "permanent", host: "127.0.0.1", port: 2 },
     ];
-    await call("POST", "/api/v1/batch/set-services?replace=true", [{ name: "web", type: "tcp", instances }]);
+    await call("POST", "/api/v1/batch/set-services?replace=true", [{ name: "web", instances }]);
     await call("DELETE", `/api/v1/leases/${data.id}`);
     const { body: service } = await call<{ instances: { id: string }[] }>("GET", "/api/v1/services/web");
     expect(service.instances.map(({ id }) => id)).toEqual(["permanent"]);
-    expect(
-      await call("POST", "/api/v1/batch/set-services?replace=true", [{ name: "web", type: "tcp", instances }]),
-    ).toMatchObject({ status: 404 });
+    expect(await call("POST", "/api/v1/batch/set-services?replace=true", [{ name: "web", instances }])).toMatchObject({
+      status: 404,
+    });
   });
 
   it("that a missing leader granted continues at the next one (C4)", async () => {

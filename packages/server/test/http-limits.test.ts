@@ -66,12 +66,11 @@ describe("large values", () => {
 describe("many services", () => {
   const service = (name: string, instances: number): object => ({
     name,
-    type: "tcp",
     instances: Array.from({ length: instances }, (_, at) => ({
       id: `${name}-${at}`,
       host: "127.0.0.1",
-      intervalMs: 60_000,
       port: 1,
+      checks: [{ type: "tcp", intervalMs: 60_000 }],
     })),
   });
   const sizes = { a: 1, b: 1, c: 600, d: 600, e: 1 };

@@ -53,7 +53,7 @@ describe("GET /api/v1/members", () => {
   it("returns an unresponsive member as dead, and the log ids of the others", async () => {
     const { nodes, leader, follower } = await bootstrap(3);
     await request(leader, "POST", "/api/v1/batch/set-services?replace=true", [
-      { name: "s", type: "tcp", instances: [{ host: "127.0.0.1", port: 1 }] },
+      { name: "s", instances: [{ host: "127.0.0.1", port: 1 }] },
     ]);
     await follower.kill();
     // A write does not wait for all members.
@@ -152,7 +152,7 @@ describe("DELETE /api/v1/members/{name}", () => {
   it("prevents reads of the old state on the removed node, also after a restart", async () => {
     const { nodes, leader, follower } = await bootstrap(3);
     const gone = nodes.find((node) => node !== leader && node !== follower)!;
-    const service = { name: "web", type: "tcp", instances: [{ host: "127.0.0.1", port: 9 }] };
+    const service = { name: "web", instances: [{ host: "127.0.0.1", port: 9 }] };
     expect((await request(leader, "POST", "/api/v1/batch/set-services?replace=true", [service])).status).toBe(200);
     await until(async () => (await request(gone, "GET", "/api/v1/services/web")).status === 200);
     await remove(leader, gone.id);
@@ -391,7 +391,7 @@ describe("/api/v1/cluster and /metrics", () => {
     expect(text).toMatch(/^dister_raft_is_leader 1$/m);
     expect(text).toMatch(/^dister_kv_keys 1$/m);
     expect(text).toMatch(
-      /^dister_http_request_seconds_count\{method="POST",route="\/api\/v1\/keys",status="200"\} 1$/m,
+      /^dister_http_request_seconds_count\{method="POST",route="\/api\/v1\/batch\/set-keys",status="200"\} 1$/m,
     );
   });
 });

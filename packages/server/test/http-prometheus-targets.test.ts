@@ -18,7 +18,6 @@ const PATH = "/api/v1/prometheus/targets";
 const dead = { host: "127.0.0.1", port: 1 };
 const tcp = (name: string, count: number) => ({
   name,
-  type: "tcp",
   instances: Array.from({ length: count }, (_, i) => ({ ...dead, host: `127.0.0.${i + 1}` })),
 });
 

@@ -89,11 +89,18 @@ async function eventsOf(response: Response, count: number): Promise<unknown[]> {
 
 describe("the curl examples of docs/reference/http-api.md", () => {
   beforeAll(async () => {
-    const db = { host: "127.0.0.1", port: new URL(node.url).port, intervalMs: 100 };
-    const site = { id: "site-1", tags: ["eu", "v2"], meta: { rack: "r1" }, url: "http://127.0.0.1:1/up" };
+    const db = { host: "127.0.0.1", port: Number(new URL(node.url).port), checks: [{ type: "tcp", intervalMs: 100 }] };
+    const site = {
+      id: "site-1",
+      tags: ["eu", "v2"],
+      meta: { rack: "r1" },
+      host: "127.0.0.1",
+      port: 1,
+      checks: [{ type: "http", url: "/up" }],
+    };
     const services = [
-      { name: "db", type: "tcp", instances: [1, 2].map((number) => ({ ...db, id: `db-${number}` })) },
-      { name: "site", type: "http", instances: [site] },
+      { name: "db", instances: [1, 2].map((number) => ({ ...db, id: `db-${number}` })) },
+      { name: "site", instances: [site] },
     ];
     await request(node, "POST", "/api/v1/batch/set-services?replace=true", services);
     await until(() => node.state.service("db")!.instances.every(({ health }) => health === "passing"));

@@ -19,13 +19,13 @@ const workers = async () =>
   (await request<ServiceView>(leader, "GET", "/api/v1/services/workers?consistency=linearizable")).body;
 
 describe("POST /api/v1/services/{name}/instances/{id}/report", () => {
-  const worker = { host: "worker-1", port: 7, intervalMs: 100, ttlMs: 60_000, fall: 1 };
+  const worker = { host: "worker-1", port: 7, checks: [{ type: "ttl", intervalMs: 100, ttlMs: 60_000, fall: 1 }] };
   const report = (name: string, id: string | string[], body?: unknown, node = follower): Promise<Reply> =>
     request(node, "POST", requestTarget("check.report", { name, id }).path, body);
   const isInUse = async (): Promise<boolean> => (await workers()).instances[0]!.inUse;
 
   it("sets the status of an instance of type ttl through any node", async () => {
-    await register([{ name: "workers", type: "ttl", instances: [worker, { ...worker, port: 8 }] }]);
+    await register([{ name: "workers", instances: [worker, { ...worker, port: 8 }] }]);
     expect((await report("workers", "worker-1:7")).status).toBe(204);
     await until(isInUse, "the report counts");
     await report("workers", "worker-1:7", { status: "critical" }, leader);
@@ -45,7 +45,7 @@ describe("POST /api/v1/services/{name}/instances/{id}/report", () => {
   });
 
   it("rejects reports about instances with other checks", async () => {
-    await register([{ name: "probed", type: "tcp", instances: [{ host: "127.0.0.1", port: 1 }] }]);
+    await register([{ name: "probed", instances: [{ host: "127.0.0.1", port: 1 }] }]);
     const { body } = await report("probed", "127.0.0.1:1");
     expect(body.detail).toBe(
       "cannot accept the report: 127.0.0.1:1 is an instance of type tcp. Reports are only for registered instances with a check of type ttl",

@@ -1,21 +1,8 @@
 import { until } from "@dister/testing/internal";
-import type { StatusChange } from "@dister/types/internal";
+import type { InstanceView, ServiceView, StatusChange } from "@dister/types/internal";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { Backend } from "./backend.ts";
 import { MemoryCluster, type Reply, request, type TestNode } from "./memory-cluster.ts";
-
-interface ShownInstance {
-  readonly host: string;
-  readonly port: number;
-  readonly inUse: boolean;
-  readonly weight: number;
-  readonly pass?: string;
-}
-interface Shown {
-  readonly name: string;
-  readonly type: string;
-  readonly instances: ShownInstance[];
-}
 
 let cluster: MemoryCluster;
 let nodes: TestNode[];
@@ -32,34 +19,29 @@ afterAll(() => cluster.close());
 
 /** A closed port. */
 const dead = { host: "127.0.0.1", port: 1 };
+const withCheck = (fields: object) => ({ ...dead, checks: [{ type: "tcp", ...fields }] });
 
 const register = (services: unknown, node = follower): Promise<Reply> =>
   request(node, "POST", "/api/v1/batch/set-services?replace=true", services);
-const one = async (name: string, node = leader): Promise<Shown> =>
-  (await request<Shown>(node, "GET", `/api/v1/services/${name}?consistency=linearizable`)).body;
+const one = async (name: string, node = leader): Promise<ServiceView> =>
+  (await request<ServiceView>(node, "GET", `/api/v1/services/${name}?consistency=linearizable`)).body;
 
 describe("/api/v1/services", () => {
-  it("returns a registered service with numbers and defaults", async () => {
-    const reply = await register([
-      { name: "db", type: "TCP", instances: [{ ...dead, weight: 7, intervalMs: "5000" }] },
-    ]);
+  it("returns a registered service with its id and state", async () => {
+    const reply = await register([{ name: "db", instances: [{ ...withCheck({ intervalMs: 5000 }), weight: 7 }] }]);
     expect(reply.body).toMatchObject({ changed: 1 });
     expect(await one("db")).toEqual({
       name: "db",
-      type: "tcp",
       instances: [
         {
           host: "127.0.0.1",
           port: 1,
           weight: 7,
-          intervalMs: 5000,
-          timeoutMs: 2000,
-          rise: 1,
-          fall: 2,
           inUse: false,
           id: "127.0.0.1:1",
           member: follower.id,
           state: "unknown",
+          checks: [{ type: "tcp", intervalMs: 5000 }],
         },
       ],
     });
@@ -67,16 +49,17 @@ describe("/api/v1/services", () => {
 
   it("returns all services by name, including special property names of JavaScript (X4)", async () => {
     await register([
-      { name: "__proto__", type: "tcp", instances: [dead] },
-      { name: "constructor", type: "tcp", instances: [dead] },
+      { name: "__proto__", instances: [dead] },
+      { name: "constructor", instances: [dead] },
     ]);
-    const { items } = (await request<{ items: Shown[] }>(leader, "GET", "/api/v1/services?consistency=linearizable"))
-      .body;
-    expect(items.slice(0, 2)).toMatchObject([{ name: "__proto__" }, { name: "constructor", type: "tcp" }]);
+    const { items } = (
+      await request<{ items: ServiceView[] }>(leader, "GET", "/api/v1/services?consistency=linearizable")
+    ).body;
+    expect(items.slice(0, 2)).toMatchObject([{ name: "__proto__" }, { name: "constructor" }]);
     // The API of 2018 has the names as the keys of an object.
     const text = await (await fetch(`${leader.url}/service`)).text();
     expect(text).toContain('"__proto__":{"name":"__proto__"');
-    const listed = JSON.parse(text) as { data: Record<string, Shown> };
+    const listed = JSON.parse(text) as { data: Record<string, ServiceView> };
     expect(listed.data["constructor"]).toMatchObject({ name: "constructor", type: "tcp" });
     expect((await one("__proto__")).name).toBe("__proto__");
     expect(
@@ -101,7 +84,7 @@ describe("/api/v1/services", () => {
   });
 
   it("removes services by name and ignores unknown ones", async () => {
-    await register([{ name: "going", type: "tcp", instances: [dead] }]);
+    await register([{ name: "going", instances: [dead] }]);
     expect((await request(leader, "DELETE", "/api/v1/services/-?name=going&name=never")).body).toMatchObject({
       changed: 1,
     });
@@ -110,7 +93,9 @@ describe("/api/v1/services", () => {
   });
 
   it("never returns passwords, and keeps them if stars are written back for the same address (X11)", async () => {
-    await register([{ name: "secretive", type: "tcp", instances: [{ ...dead, user: "u", pass: "hunter2" }] }]);
+    await register([
+      { name: "secretive", instances: [{ ...dead, checks: [{ type: "tcp", user: "u", pass: "hunter2" }] }] },
+    ]);
     const replies = await Promise.all(
       ["/api/v1/services", "/api/v1/services/secretive", "/metrics", "/api/v1/cluster/status", "/api/v1/members"].map(
         async (path) => (await fetch(`${leader.url}${path}`)).text(),
@@ -118,19 +103,19 @@ describe("/api/v1/services", () => {
     );
     for (const text of replies) expect(text).not.toContain("hunter2");
     const shown = await one("secretive");
-    expect(shown.instances[0]!.pass).toBe("******");
+    expect(shown.instances[0]!.checks[0]!.pass).toBe("******");
     expect((await register([shown])).status).toBe(200);
-    expect(follower.state.service("secretive")!.instances[0]!.pass).toBe("hunter2");
+    expect(follower.state.service("secretive")!.instances[0]!.checks[0]!.pass).toBe("hunter2");
     const elsewhere = await register([{ ...shown, instances: [{ ...shown.instances[0]!, host: "127.0.0.66" }] }]);
     expect([elsewhere.status, elsewhere.body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
     expect(elsewhere.body.detail).toMatch(
-      /^invalid service secretive, instance 127\.0\.0\.1:1, pass: got \*{6}, expected the actual value/,
+      /^invalid service secretive, instance 127\.0\.0\.1:1, check 1, pass: got \*{6}, expected the actual value/,
     );
   });
 
   it("applies a repeated request id once (C3)", async () => {
     const headers = { "idempotency-key": "reg-1" };
-    const body = [{ name: "again", type: "tcp", instances: [dead] }];
+    const body = [{ name: "again", instances: [dead] }];
     const first = await request(leader, "POST", "/api/v1/batch/set-services?replace=true", body, headers);
     expect((await request(follower, "POST", "/api/v1/batch/set-services?replace=true", body, headers)).body).toEqual(
       first.body,
@@ -144,20 +129,24 @@ function withoutOwner(message = ""): string {
 }
 
 describe("an invalid service prevents the complete write", () => {
-  const good = { name: "bystander", type: "tcp", instances: [dead] };
+  const good = { name: "bystander", instances: [dead] };
   it.each<[string, unknown, RegExp]>([
     ["no list", good, /^invalid body: got an object, expected array/],
     ["an empty list", [], /^invalid body: got a list of 0/],
     ["no body", undefined, /^invalid body: got nothing/],
     ["an invalid service", [good, 5], /^invalid 1: got 5, expected object/],
-    ["no name", [good, { type: "tcp", instances: [dead] }], /^invalid 1\.name: got nothing, expected string/],
+    ["no name", [good, { instances: [dead] }], /^invalid 1\.name: got nothing, expected string/],
     [
       "a name with a slash",
       [{ ...good, name: "a/b" }],
       /^invalid 0\.name: got "a\/b", expected letters, digits and _ \. : @ % -$/,
     ],
     ["a name that is too long", [{ ...good, name: "n".repeat(129) }], /^invalid 0\.name: /],
-    ["an unknown type", [good, { ...good, type: "ftp" }], /^invalid 1\.type: got "ftp"/],
+    [
+      "an unknown type",
+      [good, { ...good, instances: [withCheck({ type: "ftp" })] }],
+      /^invalid 1\.instances\.0\.checks\.0\.type: got "ftp"/,
+    ],
     ["no instances", [{ ...good, instances: [] }], /^invalid 0\.instances: got a list of 0/],
     [
       "an invalid instance",
@@ -167,33 +156,29 @@ describe("an invalid service prevents the complete write", () => {
     [
       "an invalid port",
       [good, { ...good, instances: [dead, dead, { ...dead, port: "http" }] }],
-      /^invalid 1\.instances\.2\.port: got "http", expected a port from 1 to 65535$/,
+      /^invalid 1\.instances\.2\.port: got "http", expected a port from 1 to 65535, as a number without quotes$/,
     ],
     ["port 0", [{ ...good, instances: [{ ...dead, port: 0 }] }], /^invalid 0\.instances\.0\.port: got 0/],
-    [
-      "port 65536",
-      [{ ...good, instances: [{ ...dead, port: "65536" }] }],
-      /^invalid 0\.instances\.0\.port: got "65536"/,
-    ],
+    ["port 65536", [{ ...good, instances: [{ ...dead, port: 65_536 }] }], /^invalid 0\.instances\.0\.port: got 65536/],
     [
       "no port",
       [{ ...good, instances: [{ host: "a" }] }],
-      /^invalid 0\.instances\.0\.port: got nothing, expected a value, required by type tcp$/,
+      /^invalid 0\.instances\.0\.port: got nothing, expected a value for the default TCP check/,
     ],
     [
-      "an http service without url",
-      [{ ...good, type: "http" }],
-      /^invalid 0\.instances\.0\.url: got nothing, expected a value, required by type http$/,
+      "an http check without url",
+      [{ ...good, instances: [withCheck({ type: "http" })] }],
+      /^invalid 0\.instances\.0\.checks\.0\.url: got nothing, expected a value, required by type http$/,
     ],
     [
       "an invalid url",
-      [{ name: "w", type: "http", instances: [{ url: "nope" }] }],
-      /^invalid 0\.instances\.0\.url: got "nope"/,
+      [{ name: "w", instances: [{ checks: [{ type: "http", url: "nope" }] }] }],
+      /^invalid 0\.instances\.0\.checks\.0\.url: got "nope"/,
     ],
     [
       "a file url (X9)",
-      [{ name: "w", type: "http", instances: [{ url: "file:///etc/passwd" }] }],
-      /^invalid 0\.instances\.0\.url: /,
+      [{ name: "w", instances: [{ checks: [{ type: "http", url: "file:///etc/passwd" }] }] }],
+      /^invalid 0\.instances\.0\.checks\.0\.url: /,
     ],
     [
       "a host with a space",
@@ -202,13 +187,13 @@ describe("an invalid service prevents the complete write", () => {
     ],
     [
       "NUL in a text",
-      [{ ...good, instances: [{ ...dead, user: "a\u0000" }] }],
-      /^invalid 0\.instances\.0\.user: .* without NUL$/,
+      [{ ...good, instances: [withCheck({ user: "a\u0000" })] }],
+      /^invalid 0\.instances\.0\.checks\.0\.user: .* without NUL$/,
     ],
     [
       "half a surrogate pair in a text",
-      [{ ...good, instances: [{ ...dead, database: "\ud800" }] }],
-      /^invalid 0\.instances\.0\.database: /,
+      [{ ...good, instances: [withCheck({ database: "\ud800" })] }],
+      /^invalid 0\.instances\.0\.checks\.0\.database: /,
     ],
     [
       "an unknown field",
@@ -243,45 +228,34 @@ describe("an invalid service prevents the complete write", () => {
     expect((await request(leader, "GET", "/api/v1/services/bystander")).status).toBe(404);
   });
 
-  it.each([
-    "0",
-    "-1",
-    "99",
-    "86400001",
-    "2000abc",
-    "1e3",
-    "0x7d0",
-    "",
-    " ",
-    "NaN",
-    "1e309",
-    1.5,
-    -5,
-    true,
-    null,
-    [2000],
-  ])("interval %j (X13)", async (intervalMs) => {
-    const reply = await register([{ ...good, instances: [{ ...dead, intervalMs }] }]);
-    expect([reply.status, reply.body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
-    expect(withoutOwner(reply.body.detail)).toMatch(
-      /^invalid 0\.instances\.0\.intervalMs: got .*, expected milliseconds from 100 to 86400000$/,
-    );
-  });
+  it.each([0, 99, 86_400_001, "2000", "2000abc", "1e3", "0x7d0", "", " ", "NaN", "1e309", 1.5, -5, true, null, [2000]])(
+    "interval %j (X13)",
+    async (intervalMs) => {
+      const reply = await register([{ ...good, instances: [withCheck({ intervalMs })] }]);
+      expect([reply.status, reply.body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
+      expect(withoutOwner(reply.body.detail)).toMatch(
+        /^invalid 0\.instances\.0\.checks\.0\.intervalMs: got .*, expected milliseconds from 100 to 86400000(, as a number without quotes)?$/,
+      );
+    },
+  );
 
   it("an infinite interval (X13)", async () => {
-    const reply = await register('[{"name":"x","type":"tcp","instances":[{"host":"a","port":1,"intervalMs":1e309}]}]');
+    const reply = await register(
+      '[{"name":"x","instances":[{"host":"a","port":1,"checks":[{"type":"tcp","intervalMs":1e309}]}]}]',
+    );
     expect([reply.status, withoutOwner(reply.body.detail)]).toEqual([
       400,
-      "invalid 0.instances.0.intervalMs: got Infinity, expected milliseconds from 100 to 86400000",
+      "invalid 0.instances.0.checks.0.intervalMs: got Infinity, expected milliseconds from 100 to 86400000",
     ]);
   });
 
   it("errors never include misplaced secrets (X11)", async () => {
     for (const body of [
       [{ ...good, instances: { ...dead, pass: "hunter2" } }],
-      [{ ...good, instances: [{ ...dead, pass: ["hunter2"] }] }],
+      [{ ...good, instances: [{ ...dead, pass: "hunter2" }] }],
+      [{ ...good, instances: [withCheck({ pass: ["hunter2"] })] }],
       [{ ...good, instances: [{ ...dead, password: "hunter2" }] }],
-      [{ name: "w", type: "http", instances: [{ url: "ftp://me:hunter2@host/" }] }],
+      [{ name: "w", instances: [{ checks: [{ type: "http", url: "ftp://me:hunter2@host/" }] }] }],
       '[{"name":"x","pass":"hunter2"',
     ]) {
       const reply = await register(body);
@@ -313,16 +287,17 @@ describe("an invalid service prevents the complete write", () => {
 describe("health checks and balancing", () => {
   afterEach(async () => {
     await Backend.closeAll();
-    const { body } = await request<{ items: Shown[] }>(leader, "GET", "/api/v1/services?consistency=linearizable");
+    const { body } = await request<{ items: ServiceView[] }>(
+      leader,
+      "GET",
+      "/api/v1/services?consistency=linearizable",
+    );
     for (const { name } of body.items) await request(leader, "DELETE", `/api/v1/services/${name}`);
   });
 
-  const entry = (port: number, more = {}): object => ({
-    host: "127.0.0.1",
+  const entry = (port: number, check = {}): object => ({
+    ...withCheck({ intervalMs: 100, timeoutMs: 500, ...check }),
     port,
-    intervalMs: 100,
-    timeoutMs: 500,
-    ...more,
   });
   const statuses = (name: string) =>
     nodes.map(({ state }) =>
@@ -333,12 +308,12 @@ describe("health checks and balancing", () => {
     );
   const everywhere = (name: string, wanted: string): Promise<unknown> =>
     until(() => statuses(name).every((found) => found === wanted), `status ${wanted} of ${name} on every node`);
-  const balance = (name: string, more = "", node = follower): Promise<Reply<ShownInstance>> =>
-    request<ShownInstance>(node, "GET", `/api/v1/services/${name}/balance${more}`);
+  const balance = (name: string, more = "", node = follower): Promise<Reply<InstanceView>> =>
+    request<InstanceView>(node, "GET", `/api/v1/services/${name}/balance${more}`);
 
   it("follow the state of a backend on every node", async () => {
     const backend = await Backend.open();
-    await register([{ name: "live", type: "tcp", instances: [entry(backend.port)] }]);
+    await register([{ name: "live", instances: [entry(backend.port)] }]);
     await everywhere("live", "1");
     for (const node of nodes) {
       const { status, body } = await balance("live", "", node);
@@ -365,7 +340,7 @@ describe("health checks and balancing", () => {
 
   it("write no log entries without a status change", async () => {
     const backend = await Backend.open();
-    await register([{ name: "quiet", type: "tcp", instances: [entry(backend.port), entry(1)] }]);
+    await register([{ name: "quiet", instances: [entry(backend.port), entry(1)] }]);
     await everywhere("quiet", "1,0");
     await until(() =>
       nodes.every(({ state }) => state.service("quiet")!.instances.every(({ health }) => health !== "unknown")),
@@ -381,7 +356,7 @@ describe("health checks and balancing", () => {
 
   it("continue on a new leader", async () => {
     const backend = await Backend.open();
-    await register([{ name: "moved", type: "tcp", instances: [entry(backend.port)] }]);
+    await register([{ name: "moved", instances: [entry(backend.port)] }]);
     await everywhere("moved", "1");
     const next = nodes.find((node) => node !== cluster.leader)!.id;
     expect((await request(nodes[0]!, "POST", "/api/v1/cluster/transfer", { to: next })).status).toBe(200);
@@ -393,25 +368,21 @@ describe("health checks and balancing", () => {
   it("keep the status of unchanged instances in a new definition", async () => {
     const first = await Backend.open();
     const second = await Backend.open();
-    await register([{ name: "kept", type: "tcp", instances: [entry(first.port)] }]);
+    await register([{ name: "kept", instances: [entry(first.port)] }]);
     await everywhere("kept", "1");
     const replaced = await register([
-      {
-        name: "kept",
-        type: "tcp",
-        instances: [entry(second.port, { intervalMs: 60_000, timeoutMs: 60_000 }), entry(first.port)],
-      },
+      { name: "kept", instances: [entry(second.port, { intervalMs: 60_000, timeoutMs: 60_000 }), entry(first.port)] },
     ]);
     expect(replaced.status).toBe(200);
     const found = follower.state.service("kept")!.instances;
-    expect(found.map(({ port }) => port)).toEqual([String(second.port), String(first.port)]);
+    expect(found.map(({ port }) => port)).toEqual([second.port, first.port]);
     expect(found[1]!.health).toBe("passing");
   });
 
   it("ignore results for an older definition", async () => {
-    await register([{ name: "old", type: "tcp", instances: [entry(1, { intervalMs: 60_000 })] }]);
+    await register([{ name: "old", instances: [entry(1, { intervalMs: 60_000 })] }]);
     const old = follower.state.service("old")!.instances[0]!.definedIndex;
-    await register([{ name: "old", type: "tcp", instances: [entry(1, { intervalMs: 60_000, user: "u" })] }]);
+    await register([{ name: "old", instances: [entry(1, { intervalMs: 60_000, user: "u" })] }]);
     const current = follower.state.service("old")!.instances[0]!.definedIndex;
     expect(current).toBeGreaterThan(old);
     const write = (changes: StatusChange[]) => follower.node.write({ type: "serviceStatus", changes });
@@ -435,12 +406,11 @@ describe("health checks and balancing", () => {
     await register([
       {
         name: "weighted",
-        type: "tcp",
         instances: [
-          entry(heavy.port, { weight: 9 }),
-          entry(light.port, { weight: 1 }),
-          entry(none.port, { weight: 0 }),
-          entry(1, { weight: 1_000 }),
+          { ...entry(heavy.port), weight: 9 },
+          { ...entry(light.port), weight: 1 },
+          { ...entry(none.port), weight: 0 },
+          { ...entry(1), weight: 1_000 },
         ],
       },
     ]);
@@ -456,11 +426,17 @@ describe("health checks and balancing", () => {
     const two = await Backend.open();
     const single = await Backend.open();
     await register([
-      { name: "turns", type: "tcp", instances: [entry(two.port, { weight: 2 }), entry(single.port, { weight: 1 })] },
+      {
+        name: "turns",
+        instances: [
+          { ...entry(two.port), weight: 2 },
+          { ...entry(single.port), weight: 1 },
+        ],
+      },
     ]);
     await everywhere("turns", "1,1");
     const ports: number[] = [];
-    for (let turn = 0; turn < 6; turn++) ports.push((await balance("turns", "?policy=round-robin")).body.port);
+    for (let turn = 0; turn < 6; turn++) ports.push((await balance("turns", "?policy=round-robin")).body.port!);
     expect(ports.filter((port) => port === two.port)).toHaveLength(4);
     expect(ports.slice(0, 3)).toEqual(ports.slice(3));
     await two.close();
@@ -471,9 +447,9 @@ describe("health checks and balancing", () => {
 
   it("never return passwords", async () => {
     const backend = await Backend.open();
-    await register([{ name: "shy", type: "tcp", instances: [entry(backend.port, { pass: "hunter2" })] }]);
+    await register([{ name: "shy", instances: [entry(backend.port, { pass: "hunter2" })] }]);
     await everywhere("shy", "1");
-    expect((await balance("shy")).body.pass).toBe("******");
+    expect((await balance("shy")).body.checks[0]!.pass).toBe("******");
   });
 
   it.each([

@@ -85,9 +85,9 @@ describe("GET /api/v1/watch as a stream", () => {
     await take(services, 1);
     const node = [{ id: "1", host: "127.0.0.1", port: 1, start: "passing" }];
     await request(nodes[1]!, "POST", "/api/v1/batch/set-services?replace=true", [
-      { name: "s", type: "ttl", instances: [{ ...node[0], ttlMs: 60_000 }] },
+      { name: "s", instances: [{ ...node[0], checks: [{ type: "ttl", ttlMs: 60_000 }] }] },
     ]);
-    expect((await take(services, 1))[0]![0]).toMatchObject({ type: "settings", name: "s", settings: { type: "ttl" } });
+    expect((await take(services, 1))[0]![0]).toMatchObject({ type: "settings", name: "s", settings: { name: "s" } });
     await services.return(undefined);
 
     const locks = watch(nodes[0]!, "lock=l");
@@ -132,10 +132,8 @@ describe("long polls", () => {
     );
     const service = request(nodes[1]!, "GET", `/api/v1/services/lp?from=${index}&consistency=linearizable`);
     await set({ "lp/a": "1" });
-    const instances = [{ host: "127.0.0.1", ttlMs: 60_000, start: "passing", tags: ["x"] }];
-    await request(nodes[2]!, "POST", "/api/v1/batch/set-services?replace=true", [
-      { name: "lp", type: "ttl", instances },
-    ]);
+    const instances = [{ host: "127.0.0.1", checks: [{ type: "ttl", ttlMs: 60_000 }], start: "passing", tags: ["x"] }];
+    await request(nodes[2]!, "POST", "/api/v1/batch/set-services?replace=true", [{ name: "lp", instances }]);
     const replies = await Promise.all([...polls, service]);
     expect(replies.map(({ body }) => body)).toMatchObject(["1", { items: [{ key: "lp/a" }] }, { name: "lp" }]);
   });
@@ -157,7 +155,7 @@ it("GET /api/v1/services returns only passing instances, or those with a tag", a
   const instance = (id: string, start: string, tags: string[]) => ({
     id,
     host: "127.0.0.1",
-    ttlMs: 60_000,
+    checks: [{ type: "ttl", ttlMs: 60_000 }],
     start,
     tags,
   });
@@ -166,9 +164,7 @@ it("GET /api/v1/services returns only passing instances, or those with a tag", a
     instance("b", "critical", ["x"]),
     instance("c", "passing", ["y"]),
   ];
-  await request(nodes[0]!, "POST", "/api/v1/batch/set-services?replace=true", [
-    { name: "chosen", type: "ttl", instances },
-  ]);
+  await request(nodes[0]!, "POST", "/api/v1/batch/set-services?replace=true", [{ name: "chosen", instances }]);
   const idsOf = async (query: string) => {
     const { body } = await request<{ instances: { id: string }[] }>(
       nodes[0]!,
@@ -210,13 +206,18 @@ describe("/api/v1/keys/{key}", () => {
 
 it("a watch of all services starts with all of them, also if they need several parts", async () => {
   // Checks of this type open no connections. Thousands of those could cost a slow machine its leader.
-  const instance = (id: number) => ({ id: String(id), host: "127.0.0.1", port: 1, ttlMs: 3_600_000 });
+  const instance = (id: number) => ({
+    id: String(id),
+    host: "127.0.0.1",
+    port: 1,
+    checks: [{ type: "ttl", ttlMs: 3_600_000 }],
+  });
   const instances = Array.from({ length: 700 }, (_, id) => instance(id));
   await request(
     nodes[0]!,
     "POST",
     "/api/v1/batch/set-services?replace=true",
-    ["many1", "many2", "many3"].map((name) => ({ name, type: "ttl", instances })),
+    ["many1", "many2", "many3"].map((name) => ({ name, instances })),
   );
   const events = watch(nodes[1]!, "service=*");
   const names: string[] = [];

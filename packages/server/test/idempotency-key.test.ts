@@ -77,7 +77,7 @@ it("whitespace, the order of fields, and the transport make no difference", asyn
 });
 
 it("a registration is the same at every node, although each would check its loopback address itself", async () => {
-  const body = [{ name: "local", type: "tcp", instances: [{ host: "127.0.0.1", port: 1 }] }];
+  const body = [{ name: "local", instances: [{ host: "127.0.0.1", port: 1 }] }];
   for (const node of nodes)
     expect((await withKey("local", node)("POST", "/api/v1/batch/set-services?replace=true", body)).status).toBe(200);
 });

@@ -12,15 +12,13 @@ afterEach(async () => {
 
 const statusOf = (node: TestNode): number | undefined =>
   node.state.service("web")?.instances.map(({ health }) => Number(health === "passing"))[0];
-const register = (node: { url: string }, more: object = {}) => {
-  const instance = { id: "a", intervalMs: 100, timeoutMs: 500, fall: 1, ...more };
-  return request(node, "POST", "/api/v1/batch/set-services?replace=true", [
-    { name: "web", type: "tcp", instances: [instance] },
-  ]);
+const register = (node: { url: string }, more: object) => {
+  const instance = { id: "a", ...more, checks: [{ type: "tcp", intervalMs: 100, timeoutMs: 500, fall: 1 }] };
+  return request(node, "POST", "/api/v1/batch/set-services?replace=true", [{ name: "web", instances: [instance] }]);
 };
 async function observerOf(node: TestNode): Promise<string | undefined> {
   const { body } = await request<Partial<ServiceChecks>>(node, "GET", "/api/v1/services/web/checks");
-  return body.instances?.[0]?.observers[0]?.node;
+  return body.instances?.[0]?.checks[0]?.observers[0]?.node;
 }
 
 describe("a loopback address in a cluster of several machines", () => {

@@ -84,41 +84,42 @@ describe.each(["/api/v1/batch/set-services?replace=true", "/api/v1/batch/set-ser
     });
 
     it.each([
-      [{ url: "http://127.29.2.1:8/up" }, { id: "127.29.2.1:8", host: "127.29.2.1", port: 8 }],
-      [{ url: "https://[::1]/" }, { host: "::1", port: 443 }],
-      [{ host: "127.29.2.1", url: "http://127.29.2.1:8/" }, { port: 8 }],
-      [{ host: "::1", port: 8, url: "/up?key=1" }, { url: "/up?******" }],
+      [{ host: "127.29.2.1", port: 8 }, { url: "http://127.29.2.1:9/up" }, { url: "http://127.29.2.1:9/up" }],
+      [{ host: "::1", port: 8 }, { url: "/up?key=1" }, { url: "/up?******" }],
       [
-        { host: "127.29.2.1", port: 8, checks: [{ type: "http", url: "/up", port: 9 }] },
-        { port: 8, checks: [{ url: "/up", port: 9 }] },
+        { host: "127.29.2.1", port: 8 },
+        { url: "/up", port: 9 },
+        { url: "/up", port: 9 },
       ],
-    ])("the instance %j has its address, and can be written back", async (given, shown) => {
+    ])("the instance %j with the check %j has its address, and can be written back", async (address, given, check) => {
       const { name } = newService();
-      await post(path, [{ name, type: "http", instances: [{ ...given, start: "passing", fall: 100 }] }]);
+      const checks = [{ type: "http", fall: 100, ...given }];
+      await post(path, [{ name, instances: [{ ...address, start: "passing", checks }] }]);
+      const shown = { ...address, checks: [check] };
       expect((await request(node, "GET", `/api/v1/services/${name}/balance`)).body).toMatchObject(shown);
       expect(await post(path, [await read(name)])).toMatchObject(WRITTEN);
       expect((await read(name)).instances).toMatchObject([shown]);
     });
 
-    it.each([{ url: "/up" }, { checks: [{ type: "http", url: "/up" }] }])(
-      "the check of %j follows an instance that is written back with another port",
-      async (check) => {
-        const { name } = newService();
-        await using server = createServer((_request, reply) => reply.end()).listen(0, "127.0.0.1");
-        await once(server, "listening");
-        const { port } = server.address() as AddressInfo;
-        await post(path, [{ name, type: "http", instances: [{ host: "127.0.0.1", port, intervalMs: 100, ...check }] }]);
-        const instance = async () => (await read(name)).instances[0]!;
-        await expect.poll(instance).toMatchObject({ state: "passing" });
-        await post(path, [{ name, type: "http", instances: [{ ...(await instance()), port: 1 }] }]);
-        await expect.poll(instance).toMatchObject({ port: 1, state: "critical" });
-      },
-    );
+    it("a check with a path follows an instance that is written back with another port", async () => {
+      const { name } = newService();
+      await using server = createServer((_request, reply) => reply.end()).listen(0, "127.0.0.1");
+      await once(server, "listening");
+      const { port } = server.address() as AddressInfo;
+      const checks = [{ type: "http", url: "/up", intervalMs: 100 }];
+      await post(path, [{ name, instances: [{ host: "127.0.0.1", port, checks }] }]);
+      const instance = async () => (await read(name)).instances[0]!;
+      await expect.poll(instance).toMatchObject({ state: "passing" });
+      await post(path, [{ name, instances: [{ ...(await instance()), port: 1 }] }]);
+      await expect.poll(instance).toMatchObject({ port: 1, state: "critical" });
+    });
 
     it.each([{ id: "a" }, { host: "a.invalid" }, { host: "a%b.invalid", port: 1 }])(
       "a path is rejected for the instance %j",
       async (given) => {
-        const { detail } = await post(path, [{ name: "path", type: "http", instances: [{ ...given, url: "/up" }] }]);
+        const { detail } = await post(path, [
+          { name: "path", instances: [{ ...given, checks: [{ type: "http", url: "/up" }] }] },
+        ]);
         expect(detail).toContain("expected a URL, or a path together with a valid host and port");
       },
     );

@@ -8,7 +8,7 @@ afterAll(() => cluster.close());
 const node = (await cluster.bootstrap(1))[0]!;
 
 const instance = (lease: number) => [
-  { name: "bank", type: "ttl", instances: [{ host: "a.invalid", ttlMs: 60_000, lease }] },
+  { name: "bank", instances: [{ host: "a.invalid", lease, checks: [{ type: "ttl", ttlMs: 60_000 }] }] },
 ];
 const HOLDINGS = {
   key: (lease: number) => request(node, "POST", `/api/v1/batch/set-keys?lease=${lease}`, { "bank/key": "" }),

@@ -32,9 +32,10 @@ afterEach(async () => {
 });
 
 type Api = { readonly url: string };
+const every = (intervalMs: number) => ({ checks: [{ type: "tcp", intervalMs }] });
 /** A closed port with a check interval beyond the duration of a test. */
-const unreachable = { host: "127.0.0.1", port: 1, intervalMs: 60_000 };
-const tcp = (name: string, ...instances: object[]): object => ({ name, type: "tcp", instances });
+const unreachable = { host: "127.0.0.1", port: 1, ...every(60_000) };
+const tcp = (name: string, ...instances: object[]): object => ({ name, instances });
 const register = (node: Api, ...services: object[]): Promise<Reply> =>
   request(node, "POST", "/api/v1/batch/set-services?replace=true", services);
 const add = (node: Api, ...services: object[]): Promise<Reply> =>
@@ -52,8 +53,8 @@ const statuses = async (name: string): Promise<string> =>
 /** Registers `web` with an instance `a` that is passing and `b` that is critical. */
 async function oneOfTwoPassing(): Promise<void> {
   const { port } = await Backend.open();
-  const a = { ...unreachable, id: "a", port, intervalMs: 100 };
-  const b = { ...unreachable, id: "b", intervalMs: 100 };
+  const a = { ...unreachable, id: "a", port, ...every(100) };
+  const b = { ...unreachable, id: "b", ...every(100) };
   await register(follower, tcp("web", a, b));
   await until(async () => (await statuses("web")) === "passing,critical");
 }
@@ -70,7 +71,6 @@ describe("single instances", () => {
       (
         await request(cluster.leader!, "PUT", "/api/v1/services/web/instances/a", {
           ...unreachable,
-          type: "tcp",
           weight: 7,
         })
       ).status,
@@ -107,7 +107,7 @@ describe("single instances", () => {
 
   it("keep their status after a new registration of them or of others", async () => {
     const backend = await Backend.open();
-    const live = { id: "a", host: "127.0.0.1", port: backend.port, intervalMs: 100 };
+    const live = { id: "a", host: "127.0.0.1", port: backend.port, ...every(100) };
     await register(follower, tcp("web", live));
     await until(async () => (await statuses("web")) === "passing");
     const { since } = (await shown("web")).instances[0]!;
@@ -115,7 +115,7 @@ describe("single instances", () => {
     await register(client, tcp("web", { ...live, weight: 5, tags: ["new"] }, { ...unreachable, id: "b" }));
     expect((await shown("web")).instances[0]).toMatchObject({ state: "passing", since, weight: 5, tags: ["new"] });
     // The check of the new address updates the status.
-    await register(client, tcp("web", { ...unreachable, id: "a", intervalMs: 1_000 }));
+    await register(client, tcp("web", { ...unreachable, id: "a", ...every(1_000) }));
     expect((await shown("web")).instances[0]).toMatchObject({ state: "passing", since, inUse: true });
     await until(async () => (await statuses("web")) === "critical");
   });
@@ -135,12 +135,12 @@ describe("validation errors name the service, instance, and field", () => {
     [
       "an invalid port",
       () => add(follower, tcp("fine", unreachable), tcp("web", unreachable, { ...unreachable, id: "b", port: "http" })),
-      'invalid 1.instances.1.port (service "web", instance "b"): got "http", expected a port from 1 to 65535',
+      'invalid 1.instances.1.port (service "web", instance "b"): got "http", expected a port from 1 to 65535, as a number without quotes',
     ],
     [
       "a missing field of an instance without an id",
       () => register(client, tcp("web", { host: "db-1" })),
-      'invalid 0.instances.0.port (service "web", instance "db-1"): got nothing, expected a value, required by type tcp',
+      'invalid 0.instances.0.port (service "web", instance "db-1"): got nothing, expected a value for the default TCP check, or other checks. "checks": [] means no check',
     ],
     [
       "a duplicate id",
@@ -154,8 +154,15 @@ describe("validation errors name the service, instance, and field", () => {
     ],
     [
       "a single instance without an id and address",
-      () => add(follower, { name: "web", type: "custom", instances: [{ id: "a", script: "/x" }, { script: "/y" }] }),
-      'invalid 0.instances.1.id (service "web"): got nothing, expected an id, or a host or url',
+      () =>
+        add(follower, {
+          name: "web",
+          instances: [
+            { id: "a", checks: [{ type: "custom", script: "/x" }] },
+            { checks: [{ type: "custom", script: "/y" }] },
+          ],
+        }),
+      'invalid 0.instances.1.id (service "web"): got nothing, expected an id or a host',
     ],
     [
       "an invalid start",
@@ -164,12 +171,12 @@ describe("validation errors name the service, instance, and field", () => {
     ],
     [
       "stars for an unknown password",
-      () => add(follower, tcp("web", { ...unreachable, id: "new", pass: "******" })),
-      "invalid service web, instance new, pass: got ******, expected the actual value: ****** requires a stored value for the same id, address, and user",
+      () => add(follower, tcp("web", { ...unreachable, id: "new", checks: [{ type: "redis", pass: "******" }] })),
+      "invalid service web, instance new, check 1, pass: got ******, expected the actual value: ****** requires a stored value for the same id, address, and user",
     ],
     [
       "a setting that is no boolean",
-      () => register(follower, { name: "web", type: "tcp", lastResort: "off", instances: [unreachable] }),
+      () => register(follower, { name: "web", lastResort: "off", instances: [unreachable] }),
       'invalid 0.lastResort (service "web"): got "off", expected true or false',
     ],
   ])("%s", async (_what, call, message) => {
@@ -178,14 +185,13 @@ describe("validation errors name the service, instance, and field", () => {
     expect((await request(follower, "GET", "/api/v1/services/web?consistency=linearizable")).status).toBe(404);
   });
 
-  it("an instance with another type than its service is rejected without a change", async () => {
+  it("a field of a check outside `checks` is rejected without a change", async () => {
     await register(follower, tcp("web", { ...unreachable, id: "a" }));
-    const { status, body } = await add(client, {
-      name: "web",
-      type: "redis",
-      instances: [{ ...unreachable, id: "b" }],
-    });
-    expect([status, body.detail]).toEqual([400, "invalid service web, type: got redis, expected tcp, as registered"]);
+    const instances = [{ ...unreachable, id: "b" }];
+    for (const service of [tcp("web", { ...instances[0], url: "/up" }), { name: "web", type: "redis", instances }]) {
+      const { status, body } = await add(client, service);
+      expect([status, body.detail]).toEqual([400, expect.stringContaining("belongs to a check of an instance")]);
+    }
     expect(await idsOf("web")).toEqual(["a"]);
   });
 });
@@ -193,15 +199,24 @@ describe("validation errors name the service, instance, and field", () => {
 describe("secrets (X11)", () => {
   const SECRETS = ["hunter2", "Bearer 0ff1ce"];
   const services = [
-    tcp("db", { ...unreachable, id: "a", user: "u", pass: "hunter2", intervalMs: 100 }),
+    tcp("db", { ...unreachable, id: "a", checks: [{ type: "redis", user: "u", pass: "hunter2", intervalMs: 100 }] }),
     {
       name: "site",
-      type: "http",
-      instances: [{ id: "a", url: "http://127.0.0.1:1/", headers: "authorization: Bearer 0ff1ce", intervalMs: 100 }],
+      instances: [
+        {
+          id: "a",
+          checks: [
+            { type: "http", url: "http://127.0.0.1:1/", headers: "authorization: Bearer 0ff1ce", intervalMs: 100 },
+          ],
+        },
+      ],
     },
   ];
   const stored = () =>
-    nodes.map(({ state }) => [state.service("db")?.instances[0]?.pass, state.service("site")?.instances[0]?.headers]);
+    nodes.map(({ state }) => [
+      state.service("db")?.instances[0]?.checks[0]?.pass,
+      state.service("site")?.instances[0]?.checks[0]?.headers,
+    ]);
   const secrets = ["hunter2", "authorization: Bearer 0ff1ce"];
 
   it("never appear in replies, metrics, and log lines, also after failed checks", async () => {
@@ -240,7 +255,7 @@ describe("secrets (X11)", () => {
     for (const node of [client, follower, cluster.leader!]) {
       for (const path of ["/api/v1/batch/set-services?replace=true", "/api/v1/batch/set-services"]) {
         const back = await Promise.all([shown("db", node), shown("site", node)]);
-        expect(back.map(({ instances: [one] }) => [one!.pass, one!.headers])).toEqual([
+        expect(back.map(({ instances: [one] }) => [one!.checks[0]!.pass, one!.checks[0]!.headers])).toEqual([
           ["******", undefined],
           [undefined, "******"],
         ]);
@@ -253,7 +268,8 @@ describe("secrets (X11)", () => {
   it("cannot be copied: stars are rejected for another address, user, id, or service", async () => {
     await register(follower, ...(services as object[]));
     const [one] = (await shown("db")).instances;
-    for (const changed of [{ host: "127.0.0.2" }, { port: 2 }, { user: "root" }, { id: "b" }]) {
+    const asRoot = { checks: [{ ...one!.checks[0], user: "root" }] };
+    for (const changed of [{ host: "127.0.0.2" }, { port: 2 }, asRoot, { id: "b" }]) {
       expect((await add(follower, tcp("db", { ...one, ...changed }))).body.code).toBe("DISTER_ERR_INVALID");
     }
     expect((await add(follower, tcp("other", { ...one }))).body.code).toBe("DISTER_ERR_INVALID");
@@ -266,7 +282,7 @@ describe("modes", () => {
     const backends = await Backend.some(2);
     await register(
       follower,
-      tcp("web", ...backends.map(({ port }, at) => ({ id: `i${at}`, host: "127.0.0.1", port, intervalMs: 100 }))),
+      tcp("web", ...backends.map(({ port }, at) => ({ id: `i${at}`, host: "127.0.0.1", port, ...every(100) }))),
     );
     await until(async () => (await statuses("web")) === "passing,passing");
     expect((await setMode(client, "i0", "maintenance")).body).toMatchObject({
@@ -341,13 +357,15 @@ describe("GET /api/v1/services/{name}/checks", () => {
             id: "a",
             state: "passing",
             inUse: true,
-            observers: [{ ...observer, state: "passing", latencyMs: expect.any(Number) }],
+            checks: [{ observers: [{ ...observer, state: "passing", latencyMs: expect.any(Number) }] }],
           },
           {
             id: "b",
             state: "critical",
             inUse: false,
-            observers: [{ ...observer, state: "critical", output: "connect ECONNREFUSED", latencyMs: null }],
+            checks: [
+              { observers: [{ ...observer, state: "critical", output: "connect ECONNREFUSED", latencyMs: null }] },
+            ],
           },
         ],
       });
@@ -367,10 +385,8 @@ describe("GET /api/v1/services/{name}/checks", () => {
 
 describe("the state of an instance before its first check", () => {
   it("is unknown, and the instance is in use only with start=passing", async () => {
-    await register(
-      follower,
-      tcp("web", { ...unreachable, id: "a", start: "passing", fall: 100 }, { ...unreachable, id: "b", fall: 100 }),
-    );
+    const patient = { ...unreachable, checks: [{ type: "tcp", intervalMs: 60_000, fall: 100 }] };
+    await register(follower, tcp("web", { ...patient, id: "a", start: "passing" }, { ...patient, id: "b" }));
     expect((await shown("web")).instances.map(({ state, inUse, since }) => [state, inUse, since])).toEqual([
       ["unknown", true, undefined],
       ["unknown", false, undefined],

@@ -23,7 +23,7 @@ export function serviceOf(
       ...times,
       definedIndex,
       position,
-      checkStates: checksOf(config, instance).map(({ id }) => ({
+      checkStates: checksOf(instance).map(({ id }) => ({
         id,
         status: "unknown" as const,
         output: "",

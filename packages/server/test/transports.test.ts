@@ -24,8 +24,13 @@ await nodes.find((one) => one !== cluster.leader && one !== member)!.kill();
 await asRoot("PUT", "/api/v1/roles/nothing", { rules: [] });
 const powerless = await tokenWith([], { name: "powerless", roles: ["nothing"] });
 
-const instance = { id: "a", host: "127.0.0.1", ttlMs: 3_600_000, start: "passing" as const };
-const web = { name: "web", type: "ttl", instances: [instance] };
+const instance = {
+  id: "a",
+  host: "127.0.0.1",
+  checks: [{ type: "ttl" as const, ttlMs: 3_600_000 }],
+  start: "passing" as const,
+};
+const web = { name: "web", instances: [instance] };
 const newLease = async () => (await asRoot<{ id: number }>("POST", "/api/v1/leases", { ttlMs: 3_600_000 })).body.id;
 const lease = await newLease();
 await asRoot("POST", "/api/v1/batch/set-keys", { "app/color": "red" });
@@ -106,7 +111,7 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "service.delete": { query: { name: ["missing", "absent"] } },
   "service.setMany": { body: [other] },
   "instance.deleteMany": { body: [{ name: "web", id: "missing" }] },
-  "instance.set": { query: { name: "other", id: "a" }, body: { ...instance, type: "ttl" } },
+  "instance.set": { query: { name: "other", id: "a" }, body: instance },
   "instance.delete": { query: { name: "web", id: "missing" } },
   "instance.setMode": {
     query: { name: "web", id: "a" },

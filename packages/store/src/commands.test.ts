@@ -21,7 +21,7 @@ const TIME = "000005265c00 01a0c4506c00";
 const HEAD = `07 00 ${TIME} 02 7231`;
 
 /** A minimal definition: required fields are validated before a command exists. */
-const definition = (fields: object) => JSON.parse(JSON.stringify({ name: "s", type: "tcp", ...fields })) as ServiceSpec;
+const definition = (fields: object) => JSON.parse(JSON.stringify({ name: "s", ...fields })) as ServiceSpec;
 
 const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   [
@@ -45,9 +45,9 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   ],
   [
     "serviceSet",
-    // {"id":"h:1","host":"h"}
-    `${HEAD} 03  01  01 01 73 03 746370  01 17 7b226964223a22683a31222c22686f7374223a2268227d`,
-    { type: "serviceSet", services: [definition({ instances: [{ id: "h:1", host: "h" }] })] },
+    // {"id":"a","port":80,"weight":1,"checks":[]}
+    `${HEAD} 03  01  00 01 73  01 2b 7b226964223a2261222c22706f7274223a38302c22776569676874223a312c22636865636b73223a5b5d7d`,
+    { type: "serviceSet", services: [definition({ instances: [{ id: "a", port: 80, weight: 1, checks: [] }] })] },
   ],
   ["serviceDelete", `${HEAD} 04  01  03 776562`, { type: "serviceDelete", names: ["web"] }],
   [
@@ -65,9 +65,13 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   ],
   [
     "instanceSet",
-    // {"id":"a"}
-    `${HEAD} 06  01  01  03 01 73 03 746370 00  01 0a 7b226964223a2261227d  07`,
-    { type: "instanceSet", ifLease: 7, services: [definition({ lastResort: false, instances: [{ id: "a" }] })] },
+    // {"id":"a","weight":1,"checks":[]}
+    `${HEAD} 06  01  01  01 01 73 00  01 21 7b226964223a2261222c22776569676874223a312c22636865636b73223a5b5d7d  07`,
+    {
+      type: "instanceSet",
+      ifLease: 7,
+      services: [definition({ lastResort: false, instances: [{ id: "a", weight: 1, checks: [] }] })],
+    },
   ],
   [
     "instanceDelete",
@@ -237,33 +241,35 @@ describe("decodeCommand", () => {
       return `${HEAD} ${type} ${type === "06" ? "00" : ""} 01 00 01 73 01 ${Buffer.from(length).toString("hex")} ${bytes.toString("hex")}`;
     };
     expect(refused(withInstance("{"))).toThrow(refusal("not valid JSON"));
-    const shapes = [
-      "[]",
-      "null",
-      `{"id":"a","host":1}`,
-      `{"id":"a","status":0}`,
-      `{"id":"a","draining":"true"}`,
-      `{"host":"h"}`,
-      `{"id":""}`,
-      `{"id":1}`,
-      `{"id":"\\ud800"}`,
-      `{"id":"${"a".repeat(301)}"}`,
-      `{"id":"a","tags":"t"}`,
-      `{"id":"a","tags":[1]}`,
-      `{"id":"a","meta":["m"]}`,
-      `{"id":"a","meta":{"m":1}}`,
+    for (const json of ["[]", "null"]) expect(refused(withInstance(json))).toThrow(refusal("an object"));
+    const valid = { id: "a", weight: 1, checks: [] };
+    const wrongFields: [name: string, fields: object][] = [
+      ...[undefined, "", 1, "\ud800", "a".repeat(301)].map((id): [string, object] => ["id", { id }]),
+      ["host", { host: 1 }],
+      ["port", { port: "8080" }],
+      ["weight", { weight: undefined }],
+      ["status", { status: 0 }],
+      ["draining", { draining: "true" }],
+      ["tags", { tags: "t" }],
+      ["tags", { tags: [1] }],
+      ["meta", { meta: ["m"] }],
+      ["meta", { meta: { m: 1 } }],
+      ["intervalMs", { intervalMs: 1 }],
+      ["intervalMs", { checks: [{ type: "tcp", intervalMs: "1" }] }],
+      ["status", { consul: { checks: [{ id: "up", status: "fine" }] } }],
       // The row of the instance could not be encoded.
-      `{"id":"a","checks":[{"id":""}]}`,
-      `{"id":"a","checks":[${new Array(LIMITS.instanceChecksMax + 1).fill("{}").join()}]}`,
+      ["id", { checks: [{ type: "tcp", id: "" }] }],
+      ["checks", { checks: new Array(LIMITS.instanceChecksMax + 1).fill({ type: "tcp" }) }],
       // The state of an instance is not part of its definition.
-      ...INSTANCE_STATE_FIELDS.map((field) => `{"id":"a","${field}":"1"}`),
+      ...INSTANCE_STATE_FIELDS.map((field): [string, object] => [field, { [field]: 1 }]),
     ];
-    for (const json of shapes) {
-      expect(refused(withInstance(json)), json).toThrow(refusal("invalid fields of an instance"));
-      expect(refused(withInstance(json, "06")), json).toThrow(refusal("invalid fields of an instance"));
+    for (const [name, fields] of wrongFields) {
+      const json = JSON.stringify({ ...valid, ...fields });
+      for (const type of ["03", "06"]) expect(refused(withInstance(json, type)), json).toThrow(refusal(` ${name}`));
     }
-    expect(() => decodeCommand(bytesOf(withInstance(`{"id":"${"a".repeat(300)}"}`)))).not.toThrow();
-    expect(refused(withInstance(`{"id":"a" }`))).toThrow(refusal("canonical form"));
+    const longest = JSON.stringify({ ...valid, id: "a".repeat(300) });
+    expect(() => decodeCommand(bytesOf(withInstance(longest)))).not.toThrow();
+    expect(refused(withInstance(JSON.stringify(valid, null, 1)))).toThrow(refusal("canonical form"));
   });
 });
 
@@ -298,7 +304,7 @@ describe("encodeCommand", () => {
       type: "serviceStatus",
       changes: [{ ...web, check: "1", definedIndex: 1, status: "fine" as "passing" }],
     }).toThrow(invalid("status: got fine"));
-    const twins = definition({ instances: [1, 2].map(() => ({ id: "a" })) });
+    const twins = definition({ instances: [1, 2].map(() => ({ id: "a", weight: 1, checks: [] })) });
     encode({ type: "instanceSet", services: [twins] }).toThrow(invalid("a duplicate id"));
     for (const name of ["", "\uD800", "a/b"]) {
       encode({ type: "serviceSet", services: [definition({ name, instances: [] })] }).toThrow(
@@ -339,15 +345,18 @@ const texts = fc.dictionary(fc.constantFrom("host", "port", "__proto__", "pass",
   noNullPrototype: true,
 });
 const more = fc.record({ tags: fc.array(fc.string()), meta: texts }, { requiredKeys: [], noNullPrototype: true });
-const node = fc.tuple(texts, more, id).map(([fields, also, its]) => ({ ...fields, ...also, id: its }));
-const number = fc.nat().map(String);
+const number = fc.nat();
+const checks = fc.array(fc.record({ type: fc.constant("tcp"), pass: fc.string(), rise: number }), { maxLength: 2 });
+const node = fc
+  .tuple(fc.record({ id, host: fc.string(), port: number, weight: number, checks }), more)
+  .map(([fields, also]) => ({ ...fields, ...also }));
 const settings = fc.record(
   { lastResort: fc.boolean(), slowStartMs: number, forgetMs: number },
   { requiredKeys: [], noNullPrototype: true },
 );
 const service = fc
   .tuple(name, settings, fc.uniqueArray(node, { maxLength: 3, selector: (one) => one.id }))
-  .map(([its, set, instances]) => ({ name: its, type: "tcp", ...set, instances }));
+  .map(([its, set, instances]) => ({ name: its, ...set, instances }));
 const integer = fc.maxSafeNat();
 const command: fc.Arbitrary<Command> = fc.oneof(
   fc.record({ type: fc.constant("kvSet" as const), pairs: fc.array(fc.tuple(text(50), text(200))) }),

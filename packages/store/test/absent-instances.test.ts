@@ -10,14 +10,14 @@ const name = { service: "web", id: "1" };
 function machine(store: Store, make: EntryMaker) {
   const run = async (command: Command) => (await store.apply([make.command(command)]))[0]!;
   const register = (instances: InstanceConfig[], ifLease?: number) =>
-    run({ type: "instanceSet", services: [{ name: "web", type: "tcp", forgetMs: "60000", instances }], ifLease });
+    run({ type: "instanceSet", services: [{ name: "web", forgetMs: 60_000, instances }], ifLease });
   let lease = 0;
   return {
     run,
     start: async (more: Partial<InstanceConfig> = {}) => {
       const former = lease || undefined;
       lease = (await run({ type: "leaseAdd", lease: { ttlMs: 0 } })).logId;
-      return register([{ ...someNode(1), installed: "true", lease: String(lease), ...more }], former);
+      return register([{ ...someNode(1), installed: true, lease: lease, ...more }], former);
     },
     stop: () => run({ type: "leaseEnd", leases: [lease], isExpiry: true }),
     report: (status: 0 | 1, id = "1") => {

@@ -8,34 +8,34 @@ import { commandEntry, membershipEntry, open, setEntry, TIME_MS } from "./harnes
 const SALT = "00112233445566778899aabbccddeeff";
 const ENCRYPTED = { secrets: "encrypted", salt: SALT } as const;
 
-const instance = (id: string, secrets: object): InstanceConfig => ({
+const instance = (id: string, secrets: object, fields: object = {}): InstanceConfig => ({
   id,
   host: "127.0.0.1",
-  port: "1",
-  user: "u",
-  ...secrets,
-  weight: "100",
-  intervalMs: "2000",
-  timeoutMs: "2000",
-  rise: "1",
-  fall: "2",
+  port: 1,
+  weight: 100,
+  checks: [{ type: "redis", user: "u", ...secrets }],
+  ...fields,
 });
 const SERVICES: readonly ServiceSpec[] = [
-  { name: "cache", type: "redis", instances: [instance("a", { pass: "first" }), instance("b", {})] },
-  { name: "db", type: "mysql", instances: [instance("a", { pass: "hunter2", meta: { pass: "no secret" } })] },
+  { name: "cache", instances: [instance("a", { pass: "first" }), instance("b", {})] },
+  { name: "db", instances: [instance("a", { pass: "hunter2" }, { meta: { pass: "no secret" } })] },
   {
     name: "list",
     instances: [
-      instance("a", {
-        checks: [
-          { type: "redis", pass: "hunter2" },
-          { type: "http", url: "http://127.0.0.1/up?key=hunter2", headers: "a: first" },
-        ],
-      }),
+      instance(
+        "a",
+        {},
+        {
+          checks: [
+            { type: "redis", pass: "hunter2" },
+            { type: "http", url: "http://127.0.0.1/up?key=hunter2", headers: "a: first" },
+          ],
+        },
+      ),
     ],
   },
-  { name: "page", type: "http", instances: [instance("a", { headers: "authorization: Bearer hunter2" })] },
-  { name: "plain", type: "tcp", instances: [instance("a", {})] },
+  { name: "page", instances: [instance("a", { headers: "authorization: Bearer hunter2" })] },
+  { name: "plain", instances: [instance("a", {})] },
 ];
 
 async function storeOf(services: readonly ServiceSpec[]): Promise<Store> {
@@ -100,27 +100,27 @@ describe("the secrets of checks in a backup", () => {
     const bytes = await backupOf(await storeOf(SERVICES), ENCRYPTED, "s3cret");
     const to = await restored(bytes);
     expect(to.services()).toHaveLength(SERVICES.length);
-    expect(to.service("db")!.instances[0]).toMatchObject({ user: "u", meta: { pass: "no secret" } });
-    expect(to.service("db")!.instances[0]).not.toHaveProperty("pass");
+    expect(to.service("db")!.instances[0]).toMatchObject({ checks: [{ user: "u" }], meta: { pass: "no secret" } });
+    expect(to.service("db")!.instances[0]!.checks[0]).not.toHaveProperty("pass");
     expect(to.service("list")!.instances[0]!.checks).toEqual([
       { type: "redis" },
       { type: "http", url: "http://127.0.0.1/up" },
     ]);
-    expect(to.service("page")!.instances[0]).not.toHaveProperty("headers");
+    expect(to.service("page")!.instances[0]!.checks[0]).not.toHaveProperty("headers");
   });
 
   test("a backup without a cluster secret omits the secrets of checks", async () => {
     const bytes = await backupOf(await storeOf(SERVICES), { secrets: "omitted" });
     for (const text of ["hunter2", "first"]) expect(bytes.includes(text)).toBe(false);
     expect(await inspectBackup(chunks(bytes))).toMatchObject({ head: { secrets: "omitted" } });
-    expect((await restored(bytes)).service("db")!.instances[0]).not.toHaveProperty("pass");
+    expect((await restored(bytes)).service("db")!.instances[0]!.checks[0]).not.toHaveProperty("pass");
   });
 
   test("secrets can be nearly all of the largest service", { tags: "slow" }, async () => {
     const headers = "h".repeat(4_000);
     const count = Math.floor(LIMITS.serviceBytesMax / 4_300);
     const instances = Array.from({ length: count }, (_, at) => instance(`i${at}`, { headers }));
-    const from = await storeOf([{ name: "large", type: "http", instances }]);
+    const from = await storeOf([{ name: "large", instances }]);
     const bytes = await backupOf(from, ENCRYPTED, "s3cret");
     expect(bytes.length).toBeGreaterThan(LIMITS.serviceBytesMax);
     await inspectBackup(chunks(bytes));
@@ -141,7 +141,9 @@ describe("the secrets of checks in a backup", () => {
 });
 
 test("encrypted secrets match the vector of docs/formats/backup.md", async () => {
-  const definition = '{"id":"a","pass":"hunter2"}';
+  const definition = '{"id":"a","weight":1,"checks":[{"type":"redis","pass":"hunter2"}]}';
   const encrypt = await secretsEncryption("s3cret", Buffer.from(SALT, "hex"));
-  expect(encrypt(definition, "db")).toBe('{"id":"a","pass":"******","secrets":"6myRt3JjIclGOZdyumSM7CxnC55wqT8DVgMm"}');
+  expect(encrypt(definition, "db")).toBe(
+    '{"id":"a","weight":1,"checks":[{"type":"redis","pass":"******"}],"secrets":"6myRt3JjIclGOZcntbThQCFt/pFzfv1lDE9j"}',
+  );
 });

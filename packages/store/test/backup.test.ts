@@ -22,12 +22,9 @@ const MEMBERS: Membership = membershipOf(
 const NODE: InstanceConfig = {
   id: "i",
   host: "h",
-  port: "1",
-  weight: "100",
-  intervalMs: "2000",
-  timeoutMs: "2000",
-  rise: "1",
-  fall: "2",
+  port: 1,
+  weight: 100,
+  checks: [{ type: "tcp" }],
 };
 
 /** A store with keys, two services, a membership, and retained requests. */
@@ -37,7 +34,7 @@ async function filled(keys = 20, valueBytes = 100): Promise<Store> {
     membershipEntry(1, MEMBERS),
     commandEntry(2, {
       type: "serviceSet",
-      services: ["a", "b"].map((name) => ({ name, type: "tcp", instances: [NODE] })),
+      services: ["a", "b"].map((name) => ({ name, instances: [NODE] })),
     }),
   ]);
   for (let i = 0; i < keys; i++) await filledStore.apply([setEntry(3 + i, [`key${i}`, textOf(i, valueBytes)])]);

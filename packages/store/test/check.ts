@@ -93,19 +93,16 @@ export function someMembership(voters: number): Membership {
 
 /** A service whose instances have their ports as ids. */
 export function someService(name: string, ports: readonly number[]): ServiceSpec {
-  return { name, type: "tcp", instances: ports.map((port) => someNode(port)) };
+  return { name, instances: ports.map((port) => someNode(port)) };
 }
 
 export function someNode(port: number): InstanceConfig {
   return {
     id: String(port),
     host: "127.0.0.1",
-    port: String(port),
-    weight: "100",
-    intervalMs: "2000",
-    timeoutMs: "2000",
-    rise: "1",
-    fall: "2",
+    port,
+    weight: 100,
+    checks: [{ type: "tcp" }],
   };
 }
 

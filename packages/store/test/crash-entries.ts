@@ -17,8 +17,8 @@ export function crashEntry(index: number): LogEntry {
 
 function commandAt(index: number): Command {
   if (index % 50 === 1) {
-    const node = { id: "a", host: "h", port: String(index), weight: "1", intervalMs: "2000" };
-    return { type: "serviceSet", services: [{ name: "s", type: "tcp", instances: [{ ...node, ...TIMES }] }] };
+    const node = { id: "a", host: "h", port: index, weight: 1, checks: [{ type: "tcp" as const }] };
+    return { type: "serviceSet", services: [{ name: "s", instances: [node] }] };
   }
   // Blocks of keys are divided, and values move between their block and a row of their own.
   const value = String(index).repeat(index % 7 === 0 ? 600 : 40);
@@ -26,8 +26,6 @@ function commandAt(index: number): Command {
   const many = Array.from({ length: index % 40 === 0 ? 1_200 : 0 }, (_, at) => [`many ${at}`, `${index}`] as const);
   return { type: "kvSet", pairs: [["last", String(index)], [`key ${index % 100}`, value], ...many] };
 }
-
-const TIMES = { timeoutMs: "2000", rise: "1", fall: "1" };
 
 /** Index of the last entry up to `index` that wrote the key "last". */
 export function lastWrittenAt(index: number): number {

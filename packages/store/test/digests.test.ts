@@ -29,7 +29,7 @@ test("digests are equal for any batches, also after a restore, and depend on the
 test("digests depend on the settings of a service without instances", async () => {
   const stores = [await open(), await open()];
   for (const [at, store] of stores.entries()) {
-    const services = [{ name: "web", slowStartMs: String(at), instances: [] }];
+    const services = [{ name: "web", slowStartMs: at, instances: [] }];
     await store.apply([commandEntry(1, { type: "serviceSet", services }), ...entries.slice(1, 600)]);
     await expect.poll(() => store.digests()).toHaveLength(1);
   }

@@ -16,7 +16,7 @@ async function scenario() {
   const make = new EntryMaker();
   const steps = await joined(store, make);
   const { apply, report, pass, expire, loseAgent } = steps;
-  const definition = { checks: [PROBE, TTL], installed: "true", lease: await steps.newLease(HOUR_MS) };
+  const definition = { checks: [PROBE, TTL], installed: true, lease: await steps.newLease(HOUR_MS) };
   await steps.register(definition);
   /** Sets the result of the probe, and then reports to the `ttl` check. */
   const probe = (status: "passing" | "warning" | "critical") => async () => {
@@ -30,7 +30,7 @@ async function scenario() {
     refuses: () => report("probe", "critical", { reachable: true }),
     "reports a failure": () => report("ttl", "critical", { reachable: true }),
     "misses a report": () => report("ttl", "critical"),
-    "loses its lease": () => expire(Number(definition.lease)),
+    "loses its lease": () => expire(definition.lease),
     "loses its agent": loseAgent,
     "stays silent": async () => {
       await report("ttl", "critical");
@@ -156,7 +156,7 @@ describe("`lastResort: false`, when it is set later", () => {
     const { configure, register, newLease, expire, pass, use } = await scenario();
     const lease = await newLease();
     await register({ lease });
-    await expire(Number(lease));
+    await expire(lease);
     await configure({ lastResort: false });
     await pass(0);
     expect(use()).toBe("gone");
@@ -166,7 +166,7 @@ describe("`lastResort: false`, when it is set later", () => {
 describe("`forgetMs`", () => {
   test("removes a last resort", async () => {
     const { configure, after } = await scenario();
-    await configure({ forgetMs: "60000" });
+    await configure({ forgetMs: 60_000 });
     expect(await after("succeeds", "does not answer", "waits")).toBeUndefined();
   });
 
@@ -174,7 +174,7 @@ describe("`forgetMs`", () => {
     const { configure, after, register, pass, use } = await scenario();
     await after("succeeds", "loses its lease");
     await register({ checks: [PROBE] });
-    await configure({ forgetMs: "60000" });
+    await configure({ forgetMs: 60_000 });
     await pass(1_000);
     expect(use()).toBe("last resort");
   });

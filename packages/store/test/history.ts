@@ -24,79 +24,69 @@ export const SERVICE_NAMES = ["web", "db", "__proto__", "\u{1F600}", "\uFFFF"] a
 const name = fc.oneof({ weight: 5, arbitrary: fc.constant("web") }, fc.constantFrom(...SERVICE_NAMES));
 const IDS = ["1", "2", "3", "4", "5", "__proto__"];
 const id = fc.constantFrom(...IDS);
-const CHECKS = { intervalMs: "2000", timeoutMs: "2000", rise: "1", fall: "2" };
 const value = fc.constantFrom("", "1", "zwei", "\u{1F600}");
 
 const check = fc.constantFrom<object>(
-  ...[{ type: "tcp" }, { type: "tcp", rise: "2" }, { type: "tcp", id: "x" }, { type: "tcp", host: "g", pass: "p" }],
+  ...[{ type: "tcp" }, { type: "tcp", rise: 2 }, { type: "tcp", id: "x" }, { type: "tcp", host: "g", pass: "p" }],
   ...[
     { type: "redis", pass: "p" },
     { type: "redis", pass: REDACTED },
-    { type: "ttl", ttlMs: "5000" },
+    { type: "ttl", ttlMs: 5000 },
   ],
 );
+
+const login = fc.constantFrom<object>(...["p", "q", REDACTED].map((pass) => ({ type: "tcp", pass })));
 
 /** Definitions that are equal, or differ in check settings or in the target; some with secrets. */
 const instance = fc
   .record(
     {
       id,
-      intervalMs: fc.constant("2000"),
-      timeoutMs: fc.constant("2000"),
-      rise: fc.constant("1"),
-      fall: fc.constant("2"),
       host: fc.oneof({ weight: 5, arbitrary: fc.constant("h") }, fc.constant("g")),
-      weight: fc.constantFrom("1", "2"),
+      weight: fc.constantFrom(1, 2),
       start: fc.constantFrom("passing", "critical"),
-      pass: fc.constantFrom("p", "q", REDACTED),
       tags: fc.constantFrom<string[]>(["a"], ["a", "b"]),
-      checks: fc.array(check, { maxLength: 2 }),
-      lease: fc.constantFrom("1", "2", "3"),
+      checks: fc.oneof(fc.array(check, { maxLength: 2 }), fc.tuple(login)),
+      lease: fc.constantFrom(1, 2, 3),
       draining: fc.constant(true),
-      installed: fc.constant("true"),
+      installed: fc.constant(true),
       local: fc.constant("10.0.0.1"),
       meta: fc.constantFrom<Record<string, string>>({ a: "x" }, { b: "c" }),
     },
-    { requiredKeys: ["id", "host", "intervalMs", "timeoutMs", "rise", "fall"], noNullPrototype: true },
+    { requiredKeys: ["id", "host", "weight", "checks"], noNullPrototype: true },
   )
-  .map(({ draining, ...fields }) => (draining && fields.lease ? { ...fields, draining } : fields))
-  .map(({ pass, ...fields }) => (pass === undefined || fields.checks ? fields : { ...fields, pass }) as InstanceConfig);
+  .map(({ draining, ...fields }) => (draining && fields.lease ? { ...fields, draining } : fields) as InstanceConfig);
 const instances = fc.uniqueArray(instance, { maxLength: 6, selector: (one) => one.id });
 const lastResort = fc.constantFrom(true, true, false);
 const varied = fc
   .record(
     {
       name,
-      type: fc.oneof({ weight: 5, arbitrary: fc.constant("tcp" as const) }, fc.constant("redis" as const)),
       lastResort,
-      slowStartMs: fc.constantFrom("0", "1000"),
-      forgetMs: fc.constant("60000"),
+      slowStartMs: fc.constantFrom(0, 1_000),
+      forgetMs: fc.constant(60_000),
       instances,
     },
-    { requiredKeys: ["name", "type", "instances"], noNullPrototype: true },
+    { requiredKeys: ["name", "instances"], noNullPrototype: true },
   )
-  .map(
-    ({ type, ...fields }) =>
-      (fields.instances.every(({ checks }) => checks) ? fields : { type, ...fields }) as ServiceSpec,
-  );
+  .map((fields) => fields as ServiceSpec);
 /** Several instances, with only few differences between registrations. */
 const usual = fc
   .record({
     ids: fc.subarray(IDS, { minLength: 3 }),
-    settings: fc.record({ lastResort, forgetMs: fc.constant("60000") }, { requiredKeys: [] }),
+    settings: fc.record({ lastResort, forgetMs: fc.constant(60_000) }, { requiredKeys: [] }),
     fields: fc.constantFrom<Partial<InstanceConfig>>(
       {},
-      { lease: "1" },
-      { lease: "1", installed: "true" },
-      { checks: [{ type: "ttl", ttlMs: "5000" }] },
+      { lease: 1 },
+      { lease: 1, installed: true },
+      { checks: [{ type: "ttl", ttlMs: 5000 }] },
     ),
   })
   .map(
     ({ ids, settings, fields }): ServiceSpec => ({
       name: "web",
-      type: "tcp",
       ...settings,
-      instances: ids.map((id) => ({ id, host: "h", ...CHECKS, weight: "1", ...fields })),
+      instances: ids.map((id) => ({ id, host: "h", weight: 1, checks: [{ type: "tcp" }], ...fields })),
     }),
   );
 const service = fc.oneof(varied, { weight: 3, arbitrary: usual });
@@ -302,8 +292,8 @@ function resolved(described: Described, state: NaiveState): Command {
       ...one,
       instances: one.instances.map(({ lease: at, ...instance }) => {
         // Mostly without an unknown lease, which rejects the command.
-        const id = at === "3" ? 3 : leases.at(-Number(at ?? 9));
-        return id === undefined ? instance : { ...instance, lease: String(id) };
+        const id = at === 3 ? 3 : leases.at(-(at ?? 9));
+        return id === undefined ? instance : { ...instance, lease: id };
       }),
     }));
     return { ...described, services };

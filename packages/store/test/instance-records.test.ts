@@ -25,7 +25,7 @@ async function run(store: Store, command: Command, authorization?: Authorization
 
 const register = (...instances: InstanceConfig[]): Command => ({
   type: "instanceSet",
-  services: [{ name: "web", type: "tcp", instances }],
+  services: [{ name: "web", instances }],
 });
 const withChecks = (...ids: string[]) => register({ ...someNode(1), checks: ids.map((id) => ({ id, type: "tcp" })) });
 const first = (store: Store) => store.instance({ service: "web", id: "1" })!;
@@ -124,7 +124,7 @@ describe("the history", () => {
     store.onChange((event) => events.push(event));
     await report(store, "1", "passing");
     await run(store, { type: "instanceMode", changes: [{ service: "web", id: "2", mode: "draining" }] });
-    await run(store, register({ ...someNode(3), lease: String(lease) }));
+    await run(store, register({ ...someNode(3), lease: lease }));
     await run(store, { type: "instanceDelete", instances: [{ service: "web", id: "4" }] });
     await run(store, { type: "leaseEnd", leases: [lease], isExpiry: true });
     const changes = events.filter((event) => event.type === "service");
@@ -140,7 +140,7 @@ describe("the history", () => {
     for (const port of [1, 2, 3]) {
       await run(store, { type: "leaseAdd", lease: { ttlMs: 0 } });
       leases.push(store.appliedLogId());
-      await run(store, register({ ...someNode(port), lease: String(leases.at(-1)) }));
+      await run(store, register({ ...someNode(port), lease: leases.at(-1) }));
     }
     const events: ChangeEvent[] = [];
     store.onChange((event) => events.push(event));
@@ -162,18 +162,36 @@ test("every registration that the schema accepts is stored, and is equal after a
 }, async () => {
   const text = fc.string({ unit: "binary", maxLength: 20 });
   const id = fc.oneof(text, fc.constantFrom("a/b", "__proto__", "字".repeat(300), "\uD800"));
-  const number = fc.constantFrom(60_000, "60000", " 000000000060000 ");
-  const target = { url: fc.constant("http://h/"), equals: fc.constantFrom("", "\uD800", "\0") };
-  const check = fc.record({ id, type: fc.constant("WEB"), name: text, ...target }, { requiredKeys: ["type", "url"] });
+  const number = fc.constant(60_000);
+  const target = {
+    type: fc.constant("http"),
+    url: fc.constant("http://h/"),
+    equals: fc.constantFrom("", "\uD800", "\0"),
+  };
+  const check = fc.record({ id, name: text, verify: fc.boolean(), ...target }, { requiredKeys: ["type", "url"] });
   const meta = fc.dictionary(fc.constantFrom("1", "a", "constructor"), text);
+  const fixedCheck = fc.record({ id: fc.constant("up"), status: fc.constant("warning"), output: text });
+  const consul = fc.record(
+    {
+      name: text,
+      warningWeight: number,
+      usesNodeAddress: fc.boolean(),
+      taggedAddresses: fc.constant({ wan: { host: "", port: 0 } }),
+      checks: fc.array(fixedCheck, { maxLength: 2 }),
+    },
+    { requiredKeys: [] },
+  );
+  const file = fc.record({ names: fc.array(text, { minLength: 1, maxLength: 2 }), digest: text });
   const instance = fc.oneof(
-    fc.record({ id, meta, forgetMs: number, ...target }, { requiredKeys: ["url"] }),
+    fc.record(
+      { id, meta, consul, file, forgetMs: number, host: fc.constant("h"), port: number },
+      { requiredKeys: ["host", "port"] },
+    ),
     fc.record({ id, tags: fc.array(text), checks: fc.array(check, { maxLength: 9 }) }, { requiredKeys: ["checks"] }),
   );
   const service = fc.record(
     {
       name: fc.constantFrom("__proto__", "a.b:c", "x".repeat(128)),
-      type: fc.constant("http"),
       instances: fc.array(instance, { maxLength: 2 }),
       lastResort: fc.boolean(),
       slowStartMs: number,
@@ -206,7 +224,7 @@ describe("a large service", () => {
     await run(store, { type: "serviceSet", services: [someService("web", PORTS)] });
     const before = store.service("web")!;
     await run(store, { type: "serviceSet", services: [someService("web", PORTS.slice(1).reverse())] });
-    const ports = [before, store.service("web")!].map(({ instances }) => instances.map(({ port }) => Number(port)));
+    const ports = [before, store.service("web")!].map(({ instances }) => instances.map(({ port }) => port));
     expect(ports).toEqual([PORTS, PORTS.slice(1).reverse()]);
   });
 
@@ -218,8 +236,8 @@ describe("a large service", () => {
     for (const name of "abcdefghijk") {
       await run(store, { type: "leaseAdd", lease: { ttlMs: 0 } });
       leases.push(store.appliedLogId());
-      const instances = PORTS.map((port) => ({ ...someNode(port), lease: String(leases.at(-1)) }));
-      await run(store, { type: "serviceSet", services: [{ name, type: "tcp", instances }] });
+      const instances = PORTS.map((port) => ({ ...someNode(port), lease: leases.at(-1) }));
+      await run(store, { type: "serviceSet", services: [{ name, instances }] });
     }
     const [outcome] = await store.apply([
       commandEntry(store.applied().index + 1, { type: "leaseEnd", leases, isExpiry: false }),

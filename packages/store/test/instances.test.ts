@@ -1,5 +1,6 @@
 import { isHealthy } from "@dister/model";
 import {
+  type CheckConfig,
   type CommandOutcome,
   type InstanceConfig,
   LIMITS,
@@ -11,7 +12,12 @@ import { describe, expect } from "vitest";
 import type { Store } from "../src/index.ts";
 import { check, type EntryMaker, result, someNode, someService } from "./check.ts";
 
-const web = (...instances: InstanceConfig[]): ServiceSpec => ({ name: "web", type: "tcp", instances });
+const web = (...instances: InstanceConfig[]): ServiceSpec => ({ name: "web", instances });
+const checked = (port: number, fields: Partial<CheckConfig>): InstanceConfig => ({
+  ...someNode(port),
+  checks: [{ type: "tcp", ...fields }],
+});
+const REDIS = { type: "redis" } as const;
 const found = (store: Store) =>
   Object.fromEntries(
     store.service("web")!.instances.map(({ id, health, definedIndex }) => [id, [health, definedIndex]]),
@@ -37,11 +43,15 @@ describe("identity", () => {
         type: "serviceSet",
         services: [
           web(
-            { ...someNode(2), weight: "0", intervalMs: "9000", timeoutMs: "8000", rise: "7", fall: "6", jitter: "5" },
+            {
+              ...someNode(2),
+              weight: 0,
+              checks: [{ type: "tcp", intervalMs: 9000, timeoutMs: 8000, rise: 7, fall: 6, jitter: 5 }],
+            },
             { ...someNode(1), tags: ["a"], meta: { a: "b" }, start: "critical", member: "000000000000000A" },
             { ...someNode(3), host: "another" },
             { ...someNode(4), id: "renamed" },
-            { ...someNode(5), user: "u" },
+            checked(5, { user: "u" }),
           ),
         ],
       }),
@@ -59,11 +69,11 @@ describe("identity", () => {
     expect(found(store)["3"], "a result for the new definition").toEqual(["unreachable", 3]);
   });
 
-  check("an instance keeps its status when the type of its service changes", async (store, make) => {
+  check("an instance keeps its status when the type of its check changes", async (store, make) => {
     await store.apply([
       make.command({ type: "serviceSet", services: [someService("web", [1])] }),
       alive(make, 1, "1"),
-      make.command({ type: "serviceSet", services: [{ ...someService("web", [1]), type: "redis" }] }),
+      make.command({ type: "serviceSet", services: [web(checked(1, REDIS))] }),
     ]);
     expect(found(store), "instances").toEqual({ 1: ["passing", 3] });
   });
@@ -118,7 +128,7 @@ describe("identity", () => {
 
 describe("members", () => {
   check("registering one instance does not change the others", async (store, make) => {
-    const settings = { lastResort: true, slowStartMs: "1000" };
+    const settings = { lastResort: true, slowStartMs: 1000 };
     await store.apply([
       make.command({ type: "serviceSet", services: [{ ...someService("web", [1, 2, 3]), ...settings }] }),
       alive(make, 1, "1", "2", "3"),
@@ -161,16 +171,19 @@ describe("members", () => {
     }
   });
 
-  check("registering an instance creates a missing service and fails for a different type", async (store, make) => {
-    const both = [someService("web", [1]), someService("web", [2])];
-    const [outcome] = await store.apply([make.command({ type: "instanceSet", services: both })]);
-    expect([outcome!.changed, idsOf(store)], "made").toEqual([2, ["1", "2"]]);
-    const redis = { ...someService("web", [3]), type: "redis" as const };
-    const set = make.command({ type: "instanceSet", services: [someService("db", [1]), redis] });
-    await refused(store.apply([set]), "DISTER_ERR_INVALID", "service web, type");
-    expect([store.services().length, idsOf(store)], "after the rejection").toEqual([1, ["1", "2"]]);
-    expect(store.serviceLogId(), "service log id after a rejection").toBeLessThan(store.appliedLogId());
-  });
+  check(
+    "registering an instance creates a missing service, and one rejection fails the command",
+    async (store, make) => {
+      const both = [someService("web", [1]), someService("web", [2])];
+      const [outcome] = await store.apply([make.command({ type: "instanceSet", services: both })]);
+      expect([outcome!.changed, idsOf(store)], "made").toEqual([2, ["1", "2"]]);
+      const redis = web(checked(3, { ...REDIS, pass: REDACTED }));
+      const set = make.command({ type: "instanceSet", services: [someService("db", [1]), redis] });
+      await refused(store.apply([set]), "DISTER_ERR_INVALID", "service web, instance 3");
+      expect([store.services().length, idsOf(store)], "after the rejection").toEqual([1, ["1", "2"]]);
+      expect(store.serviceLogId(), "service log id after a rejection").toBeLessThan(store.appliedLogId());
+    },
+  );
 
   check("registering too many instances fails, and none of them is stored", async (store, make) => {
     const ports = Array.from({ length: LIMITS.serviceInstancesMax }, (_, at) => at + 1);
@@ -188,7 +201,7 @@ describe("members", () => {
   });
 
   check("registering instances that make a service too large fails", async (store, make) => {
-    const filler = "x".repeat(LIMITS.serviceBytesMax - 550);
+    const filler = "x".repeat(LIMITS.serviceBytesMax - 350);
     const large = { ...someNode(1), meta: { filler } };
     await store.apply([make.command({ type: "serviceSet", services: [web(large)] }), alive(make, 1, "1")]);
     const [fits] = await store.apply([
@@ -203,9 +216,9 @@ describe("members", () => {
     expect([idsOf(store), store.services().length], "after the rejection").toEqual([["1", "2", "3"], 1]);
     // Redacted secrets are shorter than the stored ones.
     const meta = { filler: "x".repeat(LIMITS.serviceBytesMax - 900) };
-    const secret = { ...someNode(1), pass: "p".repeat(1_000) };
+    const secret = checked(1, { pass: "p".repeat(1_000) });
     await store.apply([make.command({ type: "serviceSet", services: [web(secret)] })]);
-    const grown = make.command({ type: "serviceSet", services: [web({ ...secret, pass: REDACTED, meta })] });
+    const grown = make.command({ type: "serviceSet", services: [web({ ...checked(1, { pass: REDACTED }), meta })] });
     await refused(store.apply([grown]), "DISTER_ERR_TOO_LARGE", "service web");
     expect(idsOf(store), "instances").toEqual(["1"]);
   });
@@ -249,11 +262,17 @@ describe("members", () => {
 });
 
 describe("secrets", () => {
-  const secret = { host: "h", port: "1", url: "http://h/", user: "u", script: "/s", member: "A1" };
-  const full: InstanceConfig = { ...someNode(1), ...secret, pass: "p", headers: "a: b" };
-  const starred: InstanceConfig = { ...full, pass: REDACTED, headers: REDACTED };
+  const target = { url: "http://h/", user: "u", script: "/s" };
+  const defined = (check: Partial<CheckConfig>, fields: Partial<InstanceConfig> = {}): InstanceConfig => ({
+    ...checked(1, { ...target, ...check }),
+    member: "A1",
+    ...fields,
+  });
+  const full = defined({ pass: "p", headers: "a: b" });
+  const STARS = { pass: REDACTED, headers: REDACTED };
+  const starred = defined(STARS);
   const passes = (store: Store) => {
-    const { pass, headers } = store.service("web")!.instances[0]!;
+    const { pass, headers } = store.service("web")!.instances[0]!.checks[0]!;
     return [pass, headers];
   };
 
@@ -261,10 +280,10 @@ describe("secrets", () => {
     await store.apply([make.command({ type: "serviceSet", services: [web(full)] }), alive(make, 1, "1")]);
     await store.apply([make.command({ type: "serviceSet", services: [web(starred)] })]);
     expect([passes(store), found(store)], "complete service").toEqual([["p", "a: b"], { 1: ["passing", 1] }]);
-    const settings = { weight: "7", database: "other", tags: ["t"] };
-    await store.apply([make.command({ type: "instanceSet", services: [web({ ...starred, ...settings })] })]);
+    const other = defined({ ...STARS, database: "other" }, { weight: 7, tags: ["t"] });
+    await store.apply([make.command({ type: "instanceSet", services: [web(other)] })]);
     expect(passes(store), "with different settings").toEqual(["p", "a: b"]);
-    await store.apply([make.command({ type: "serviceSet", services: [web({ ...starred, pass: "new" })] })]);
+    await store.apply([make.command({ type: "serviceSet", services: [web(defined({ ...STARS, pass: "new" }))] })]);
     expect([passes(store), found(store)], "one of two secrets").toEqual([["new", "a: b"], { 1: ["passing", 5] }]);
   });
 
@@ -273,18 +292,19 @@ describe("secrets", () => {
       `X11: a redacted secret is rejected if ${field} differs, because another target would receive it`,
       async (store, make) => {
         await store.apply([make.command({ type: "serviceSet", services: [someService("db", [9]), web(full)] })]);
-        const { [field]: _left, ...without } = starred;
-        for (const other of [{ ...starred, [field]: "2" }, without]) {
+        for (const value of [field === "port" ? 2 : "2", undefined]) {
+          const changed = { [field]: value };
+          const other = field in target ? defined({ ...STARS, ...changed }) : defined(STARS, changed);
           for (const type of ["serviceSet", "instanceSet"] as const) {
             const entry = make.command({ type, services: [someService("db", [10]), web(other)] });
-            await refused(store.apply([entry]), "DISTER_ERR_INVALID", "service web, instance 1, pass");
+            await refused(store.apply([entry]), "DISTER_ERR_INVALID", "service web, instance 1, check 1, pass");
           }
         }
         expect([passes(store), store.service("web")!.modifyIndex], "stored secrets").toEqual([["p", "a: b"], 1]);
         expect(
           store.service("db")!.instances.map(({ port }) => port),
           "the other service of the command",
-        ).toEqual(["9"]);
+        ).toEqual([9]);
       },
     );
   }
@@ -294,17 +314,16 @@ describe("secrets", () => {
     async (store, make) => {
       const refuse = async (service: ServiceSpec, named: string) =>
         refused(store.apply([make.command({ type: "serviceSet", services: [service] })]), "DISTER_ERR_INVALID", named);
-      await refuse(web(starred), "instance 1, pass");
+      await refuse(web(starred), "instance 1, check 1, pass");
       expect(store.services(), "a rejected service").toEqual([]);
-      const { headers: _none, ...bare } = full;
-      await store.apply([make.command({ type: "serviceSet", services: [web(bare)] })]);
-      await refuse({ ...web(starred), type: "redis" }, "instance 1, pass");
-      await refuse(web({ ...starred, id: "other" }), "instance other, pass");
-      await refuse(web({ ...bare, headers: REDACTED }), "instance 1, headers");
-      await refuse({ ...web({ ...bare, pass: REDACTED }), name: "db" }, "service db, instance 1, pass");
+      await store.apply([make.command({ type: "serviceSet", services: [web(defined({ pass: "p" }))] })]);
+      await refuse(web(defined({ ...STARS, ...REDIS })), "instance 1, check 1, pass");
+      await refuse(web({ ...starred, id: "other" }), "instance other, check 1, pass");
+      await refuse(web(defined({ pass: "p", headers: REDACTED })), "instance 1, check 1, headers");
+      await refuse({ ...web(defined({ pass: REDACTED })), name: "db" }, "service db, instance 1, check 1, pass");
       // Deleting a service deletes its secrets.
       await store.apply([make.command({ type: "serviceDelete", names: ["web"] })]);
-      await refuse(web({ ...bare, pass: REDACTED }), "instance 1, pass");
+      await refuse(web(defined({ pass: REDACTED })), "instance 1, check 1, pass");
     },
   );
 });
@@ -333,8 +352,8 @@ describe("modes", () => {
       4,
     ]);
     await store.apply([
-      make.command({ type: "serviceSet", services: [{ ...someService("web", [2, 1, 3]), type: "redis" }] }),
-      make.command({ type: "instanceSet", services: [{ ...web({ ...someNode(1), host: "other" }), type: "redis" }] }),
+      make.command({ type: "serviceSet", services: [web(...[2, 1, 3].map((port) => checked(port, REDIS)))] }),
+      make.command({ type: "instanceSet", services: [web({ ...checked(1, REDIS), host: "other" })] }),
       alive(make, 6, "2", "3"),
     ]);
     expect(modesOf(store), "registered again").toEqual(["maintenance", "draining", "active"]);

@@ -30,7 +30,7 @@ async function started(store: Store, make: EntryMaker) {
     /** Registers the instance with a new lease, and returns its mode. */
     start: async () => {
       lease = (await apply({ type: "leaseAdd", lease: { ttlMs: 15_000 } })).logId;
-      const instances = [{ ...someNode(1), host: JOIN.address, agent: "A", checks: [], lease: String(lease) }];
+      const instances = [{ ...someNode(1), host: JOIN.address, agent: "A", checks: [], lease: lease }];
       await apply({ type: "instanceSet", services: [{ name: "web", instances }] });
       return store.instance(NAME)!.mode;
     },
@@ -142,8 +142,8 @@ check("the token of another machine can register the id of a kept mode, and gets
 
 check("forget removes a drained instance only when its mode is no longer kept", async (store, make) => {
   const { setMode, pass } = await started(store, make);
-  const instances = [{ ...someNode(1), forgetMs: "60000" }];
-  await store.apply([make.command({ type: "instanceSet", services: [{ name: "web", type: "tcp", instances }] })]);
+  const instances = [{ ...someNode(1), forgetMs: 60_000 }];
+  await store.apply([make.command({ type: "instanceSet", services: [{ name: "web", instances }] })]);
   await setMode("draining");
   const { definedIndex, checkStates } = store.instance(NAME)!;
   const failure = { ...NAME, definedIndex, check: checkStates[0]!.id, status: "critical" } as const;

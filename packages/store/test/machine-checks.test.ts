@@ -7,7 +7,7 @@ import { open, transfer } from "./harness.ts";
 import { HOUR_MS, joined, PROBE, THERE } from "./machine-steps.ts";
 
 const CHECKS = { service: NODE_CHECKS_SERVICE, id: "web1" };
-const AT_WEB1 = { meta: { "consul.node": "web1" } };
+const AT_WEB1 = { machine: "web1" };
 
 /** A machine with a check that has no result yet, and with an instance of each kind. */
 async function scenario(fields: Partial<InstanceConfig> = {}) {
@@ -55,7 +55,7 @@ test("a failing check of a machine covers later instances and last resorts, and 
   await register({ checks: [PROBE], start: "passing" });
   await report("probe", "critical");
   await fail();
-  await register({ id: "later", checks: [PROBE], forgetMs: "60000" });
+  await register({ id: "later", checks: [PROBE], forgetMs: 60_000 });
   await report("probe", "passing", { id: "later" });
   await pass(HOUR_MS);
   expect([use(), use("later")]).toEqual(["unused", "unused"]);
@@ -69,7 +69,7 @@ test.each([
   { type: "serviceSet", services: [{ name: NODE_CHECKS_SERVICE, instances: [] }] },
   { type: "serviceStatus", changes: [] },
 ] satisfies Command[])("a check of a machine that $type has removed no longer counts", async (command) => {
-  const { make, apply, fail, expectUse } = await scenario({ forgetMs: "60000" });
+  const { make, apply, fail, expectUse } = await scenario({ forgetMs: 60_000 });
   await fail();
   make.timeMs += HOUR_MS;
   await apply(command);

@@ -8,7 +8,7 @@ export const HOUR_MS = 3_600_000;
 export const HERE = "127.0.1.1";
 export const THERE = "127.0.1.2";
 export const PROBE = { id: "probe", type: "tcp" } as const;
-export const TTL = { id: "ttl", type: "ttl", ttlMs: "5000" } as const;
+export const TTL = { id: "ttl", type: "ttl", ttlMs: 5000 } as const;
 const JOIN: MachineJoinCommand = {
   type: "machineJoin",
   name: "web1",
@@ -31,7 +31,7 @@ function stepsOf(store: Store, make: EntryMaker) {
     /** Returns the message of the rejection. */
     join: async (fields: Partial<MachineJoinCommand> = {}) => (await apply({ ...JOIN, ...fields })).error?.message,
     loseAgent: () => expire(store.machine("web1")!.lease!),
-    newLease: async (ttlMs = 15_000) => String((await apply({ type: "leaseAdd", lease: { ttlMs } })).logId),
+    newLease: async (ttlMs = 15_000) => (await apply({ type: "leaseAdd", lease: { ttlMs } })).logId,
     register: (fields: Partial<InstanceConfig> = {}, name = "web") => {
       const instances = [{ ...someNode(1), host: HERE, agent: "A", checks: [], ...fields }];
       return apply({ type: "instanceSet", services: [{ name, instances }] });

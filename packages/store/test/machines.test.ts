@@ -18,7 +18,7 @@ for (const [kind, ttlMs, installed] of [
   ["without a lease", 0],
   ["with a short lease", 15_000],
   ["with a long lease", HOUR_MS],
-  ["that is installed", 15_000, "true"],
+  ["that is installed", 15_000, true],
 ] as const) {
   check(
     `an instance ${kind} can be chosen, in whichever order leases and reports end and return`,
@@ -29,7 +29,7 @@ for (const [kind, ttlMs, installed] of [
       const steps = {
         "agent goes": loseAgent,
         "agent returns": join,
-        "lease ends": async () => ttlMs && expire(Number(store.instance(NAME)!.lease)),
+        "lease ends": async () => ttlMs && expire(store.instance(NAME)!.lease!),
         registers: registerAgain,
         "report missing": () => report("ttl", "critical"),
         reports: () => report("ttl", "passing"),
@@ -79,18 +79,18 @@ check("an instance that was seen to fail, has drained itself, or has left is no 
   const drained = await newLease();
   const ended = await newLease();
   await register({ lease: drained, draining: true });
-  await expire(Number(drained));
+  await expire(drained);
   expect(use()).toBe("gone");
   await register({ lease: ended });
-  await apply({ type: "leaseEnd", leases: [Number(ended)], isExpiry: false });
+  await apply({ type: "leaseEnd", leases: [ended], isExpiry: false });
   expect(use()).toBe("gone");
 
-  for (const installed of [undefined, "true"]) {
+  for (const installed of [undefined, true]) {
     const lease = await newLease();
     await register({ lease, installed });
     expect(use()).toBe("used");
-    await expire(Number(lease));
-    await apply({ type: "instanceMode", changes: [{ ...NAME, mode: "draining", lease: Number(lease) }] });
+    await expire(lease);
+    await apply({ type: "instanceMode", changes: [{ ...NAME, mode: "draining", lease }] });
     expect(use()).toBe("unused");
   }
 });
@@ -106,7 +106,7 @@ for (const [agent, limitMs] of [
       const { loseAgent, expire, newLease, register, pass, use } = await joined(store, make);
       const lease = await newLease();
       await register({ lease, agent: agent === "missing" ? undefined : "A" });
-      await expire(Number(lease));
+      await expire(lease);
       if (agent === "away") await loseAgent();
       await pass(limitMs - 1_000);
       expect([use(), listed(store.service("web"))]).toEqual(["last resort", undefined]);
@@ -130,7 +130,7 @@ check("only a short lease of its own keeps an instance in use while its agent is
 
 check("an outage of its agent does not count towards `forgetMs`, but has a limit of its own", async (store, make) => {
   const { join, loseAgent, register, report, pass, use } = await joined(store, make);
-  await register({ checks: [PROBE], forgetMs: "60000" });
+  await register({ checks: [PROBE], forgetMs: 60_000 });
   await report("probe", "critical");
   await loseAgent();
   await pass(71 * HOUR_MS);
@@ -150,7 +150,7 @@ check(
       ofAgent: { host: THERE },
       byAddress: { agent: undefined },
       local: { agent: undefined, host: "127.0.0.1", local: HERE },
-      byName: { agent: undefined, host: THERE, meta: { "consul.node": "Web1" } },
+      byName: { agent: undefined, host: THERE, machine: "Web1" },
     };
     const ids = Object.keys(kinds).flatMap((id) => [id, `${id}Later`]);
     for (const [id, fields] of Object.entries(kinds)) await register({ id, ...fields });
@@ -181,7 +181,7 @@ check(
   "the instances at the address of a machine move with it, as soon as it has lost that address",
   async (store, make) => {
     const { join, register } = await joined(store, make);
-    await register({ id: "implied", meta: { "consul.node-address": "true" } });
+    await register({ id: "implied", consul: { usesNodeAddress: true } });
     await register({ id: "given" });
     await register({ id: "other", host: "db.invalid" });
     const hosts = () => store.service("web")!.instances.map(({ host }) => host);
@@ -223,7 +223,7 @@ check("an agent can take neither the name of an external node nor the id of anot
 });
 
 const RENAME = { type: "machineRename", from: "WEB1", name: "Shop 1", agent: "B" } as const;
-const AT_WEB1 = { meta: { "consul.node": "web1" } };
+const AT_WEB1 = { machine: "web1" };
 
 check(
   "a renamed machine keeps its lease, its drain, and its instances with their health",
@@ -238,7 +238,7 @@ check(
     expect((await apply(RENAME)).error).toBeUndefined();
     expect(store.machines()).toMatchObject([{ name: "Shop 1", agent: "B", lease, mode: "draining" }]);
     expect(store.service("web")!.instances).toMatchObject([
-      { id: "api@Shop%201", agent: "B", meta: { "consul.node": "Shop 1" }, mode: "draining" },
+      { id: "api@Shop%201", agent: "B", machine: "Shop 1", mode: "draining" },
       { id: "1", agent: "B", health: "passing", mode: "draining" },
     ]);
     expect(store.service("consul.checks")!.instances).toMatchObject([{ id: "shop%201" }]);

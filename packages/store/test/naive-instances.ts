@@ -57,7 +57,7 @@ export function isOverdue({ nowMs }: Moment, { forgetMs }: Service, one: Service
   if (one.expired) return [one.lastResortUntilMs, one.modeKeptUntilMs].every((untilMs = 0) => untilMs <= nowMs);
   // No history is as long as the three days for which a drain keeps an instance.
   if (forgetMs === undefined || isMissing(one) || (one.operatorMode ?? one.mode) !== "active") return false;
-  return isFailing(one) && one.checkStates.length > 0 && one.statusChangedAtMs + Number(forgetMs) <= nowMs;
+  return isFailing(one) && one.checkStates.length > 0 && one.statusChangedAtMs + forgetMs <= nowMs;
 }
 
 /** An instance after its registration, with the known state of its id. */
@@ -87,29 +87,29 @@ export function registered(...parts: Parameters<typeof withDefinition>): Service
 function withDefinition(
   at: Moment,
   service: Service | undefined,
-  { name, type }: ServiceSpec,
+  { name }: ServiceSpec,
   given: InstanceConfig,
   position: number,
 ): ServiceInstance {
   const old = service?.instances.find(({ id }) => id === given.id);
-  const oldTargets = old === undefined ? [] : targetsOf(service?.type, old);
+  const oldTargets = old === undefined ? [] : targetsOf(old);
   const { draining, ...config } = structuredClone(given);
-  for (const [place, { id, audience, pass }] of targetsOf(type, given).entries()) {
+  for (const [place, { id, audience, pass }] of targetsOf(given).entries()) {
     if (pass !== REDACTED) continue;
     const stored = oldTargets.find((one) => one.id === id && one.audience === audience)?.pass;
     const allowed = `the actual value: ${REDACTED} requires a stored value for the same id, address, and user`;
-    const field = `service ${name}, instance ${given.id}, ${given.checks ? `check ${id}, ` : ""}pass`;
+    const field = `service ${name}, instance ${given.id}, check ${id}, pass`;
     if (stored === undefined) throw refusal(field, REDACTED, allowed);
-    (config.checks?.[place] ?? config).pass = stored;
+    config.checks[place]!.pass = stored;
   }
   const { index } = at;
-  const checkStates = targetsOf(type, given).map(
+  const checkStates = targetsOf(given).map(
     ({ id }) => old?.checkStates.find((one) => one.id === id) ?? { id, ...NO_RESULT },
   );
   const defined = { ...config, ...unchecked(config), checkStates, position, mode: "active" as const };
   if (old === undefined) return inModes({ ...defined, definedIndex: index }, "active", draining);
   const mode = old.expired && !old.modeKeptUntilMs ? "active" : old.mode;
-  const isSame = old.host === config.host && JSON.stringify(oldTargets) === JSON.stringify(targetsOf(type, config));
+  const isSame = old.host === config.host && JSON.stringify(oldTargets) === JSON.stringify(targetsOf(config));
   const redefined = { definedIndex: index, checkStates: checkStates.map(({ endsAtMs: _old, ...state }) => state) };
   const next = { ...defined, ...(isSame ? { definedIndex: old.definedIndex } : redefined) };
   const isDrained = draining || ("operatorMode" in old && old.lease === given.lease);
@@ -125,7 +125,7 @@ export function assertInstances(services: ReadonlyMap<string, Service>, changes:
 
 export function assertLeases(leases: ReadonlyMap<number, unknown>, node: readonly ServiceInstance[]): void {
   for (const { lease: id } of node) {
-    if (id !== undefined && !leases.has(Number(id))) throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id });
+    if (id !== undefined && !leases.has(id)) throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id });
   }
 }
 
@@ -151,7 +151,7 @@ export function afterResult(
 export function afterModeChange(at: Moment, old: ServiceInstance, { mode, lease }: ModeChange): ServiceInstance {
   let next = old;
   if (lease === undefined) next = keepingMode(at, inModes(old, mode, "operatorMode" in old));
-  else if (lease === Number(old.lease)) next = inModes(old, old.operatorMode ?? old.mode, mode !== "active");
+  else if (lease === old.lease) next = inModes(old, old.operatorMode ?? old.mode, mode !== "active");
   else if (mode !== "active" && isMissing(old) && old.health === "silent" && old.mode === "active") {
     // A drain that arrives after the end of the lease.
     next = old.expired ? { ...old, mode: "draining" } : becomes(at, old, "critical");
@@ -166,6 +166,6 @@ function inModes(old: ServiceInstance, operatorMode: InstanceMode, isDrained = f
   return { ...rest, operatorMode, mode: operatorMode === "maintenance" ? operatorMode : "draining" };
 }
 
-export function refusal(field: string, got: string, allowed: string): DisterError {
+function refusal(field: string, got: string, allowed: string): DisterError {
   return new DisterError("DISTER_ERR_INVALID", { field, got, allowed });
 }

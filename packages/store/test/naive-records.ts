@@ -7,7 +7,6 @@ import type {
   Service,
   ServiceInstance,
   ServiceRecord,
-  ServiceSpec,
   StateReader,
 } from "@dister/types/internal";
 
@@ -26,8 +25,8 @@ export function recordOf(service: Service | null): ServiceRecord | null {
 }
 
 /** Of the fields that vary in the histories, these define the targets. */
-export function targetsOf(type: ServiceSpec["type"], { checks, host, pass }: InstanceConfig) {
-  return (checks ?? [{ id: "1", type, host, pass }]).map((one, at) => ({
+export function targetsOf({ checks, host }: InstanceConfig) {
+  return checks.map((one, at) => ({
     id: one.id ?? `${at + 1}`,
     audience: `${one.type} ${one.host ?? host}`,
     pass: one.pass,
@@ -43,7 +42,7 @@ export function isUsed(state: Pick<StateReader, "kvPage" | "locks" | "services">
   const keys = state.kvPage({ prefix: "", after: "", limit: 1_000 });
   const claims = state.locks().flatMap((lock) => lock.claims);
   const instances = state.services().flatMap(({ instances }) => instances);
-  return [...keys, ...claims, ...instances].some(({ lease }) => Number(lease) === id);
+  return [...keys, ...claims, ...instances].some(({ lease }) => lease === id);
 }
 
 /** @param actualEncoding - of the value of the key. */

@@ -38,7 +38,6 @@ import {
   assertLeases,
   isMissing,
   isOverdue,
-  refusal,
   registered,
 } from "./naive-instances.ts";
 import { confirmedError, purge } from "./naive-outcomes.ts";
@@ -392,9 +391,6 @@ export class NaiveState {
 
   #instanceSet(given: ServiceSpec, all: readonly ServiceSpec[]): void {
     const old = this.#services.get(given.name);
-    if (given.type && old?.instances.some(({ checks }) => !checks) && old.type !== given.type) {
-      throw refusal(`service ${given.name}, type`, given.type, `${old.type}, as registered`);
-    }
     const instances = [...(old?.instances ?? [])];
     let nextPosition = old?.nextPosition ?? 0;
     for (const instance of given.instances) {

@@ -83,7 +83,7 @@ describe("an owner at its quota", () => {
       "instanceSet",
       "bytes",
       9_000,
-      (id) => ({ type: "instanceSet", services: [{ name: id[0]!, type: "tcp", instances: [{ ...someNode(1), id }] }] }),
+      (id) => ({ type: "instanceSet", services: [{ name: id[0]!, instances: [{ ...someNode(1), id }] }] }),
     ],
     ["the name of a lease", "bytes", 9_000, () => ({ type: "leaseAdd", lease: { ttlMs: 0, name: "n".repeat(2_000) } })],
     ["the name of a lock", "bytes", 9_000, (name) => txn([lock(name.padEnd(1_000), NEW_LEASE)], 1_000)],
@@ -93,7 +93,7 @@ describe("an owner at its quota", () => {
       100,
       (name) => ({
         type: "serviceSet",
-        services: [{ name, type: "tcp", instances: [{ ...someNode(1), intervalMs: "2000" }] }],
+        services: [{ name, instances: [{ ...someNode(1), checks: [{ type: "tcp", intervalMs: 2000 }] }] }],
       }),
     ],
     [
@@ -102,7 +102,7 @@ describe("an owner at its quota", () => {
       100,
       (name) => ({
         type: "instanceSet",
-        services: [{ name, instances: [{ ...someNode(1), checks: [{ type: "tcp", intervalMs: "2000" }] }] }],
+        services: [{ name, instances: [{ ...someNode(1), checks: [{ type: "tcp", intervalMs: 2000 }] }] }],
       }),
     ],
     ["leaseAdd", "leases", 3, () => LEASE],
@@ -255,10 +255,9 @@ test.each<[string, (at: number, lease: number) => Command, number]>([
       services: [
         {
           name: `service-${at % 500}`,
-          type: "tcp",
           instances: [0, 1, 2, 3, 4].map((one) => ({
             ...someNode(5 * at + one),
-            lease: String(lease),
+            lease: lease,
             tags: ["v2", "zone-a"],
           })),
         },
@@ -285,7 +284,7 @@ test.each<[string, (at: number, lease: number) => Command, number]>([
 describe("an implicit lease", () => {
   const instance = (lease?: number): Command => ({
     type: "instanceSet",
-    services: [{ name: "web", type: "tcp", instances: [{ ...someNode(1), ...(lease && { lease: String(lease) }) }] }],
+    services: [{ name: "web", instances: [{ ...someNode(1), ...(lease && { lease: lease }) }] }],
   });
 
   test.each<[string, TxnOperation, (lease: number) => Command[]]>([
@@ -423,7 +422,7 @@ describe("after any commands", () => {
     return JSON.parse(JSON.stringify(given), function (this: object, field, value) {
       if (field === "leases") return (value as number[]).map((at) => ids[at] ?? 0);
       if (field !== "lease" || typeof value !== "number") return value;
-      return "host" in this ? String(ids[value] ?? ids[0] ?? 0) : (ids[value] ?? NEW_LEASE);
+      return "host" in this ? (ids[value] ?? ids[0] ?? 0) : (ids[value] ?? NEW_LEASE);
     });
   }
 

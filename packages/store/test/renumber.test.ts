@@ -46,7 +46,7 @@ test("a registration with ifLease replaces an instance whose lease is inherited,
   const register = (lease: number | undefined, ifLease?: number) =>
     ({
       type: "instanceSet",
-      services: [{ name: "own", type: "tcp", instances: [{ ...someNode(1), ...(lease && { lease: String(lease) }) }] }],
+      services: [{ name: "own", instances: [{ ...someNode(1), ...(lease && { lease: lease }) }] }],
       ifLease,
     }) satisfies Command;
   await store.apply([make.command({ type: "leaseAdd", lease: { ttlMs: 5_000 } })]);

@@ -3,7 +3,7 @@ import { check, result, someNode, someService } from "./check.ts";
 
 describe("services", () => {
   check("a registered instance starts as unknown", async (store, make) => {
-    const given = { name: "web", type: "tcp" as const, instances: [someNode(1)] };
+    const given = { name: "web", instances: [someNode(1)] };
     const [outcome] = await store.apply([make.command({ type: "serviceSet", services: [given] })]);
     expect(outcome!.changed, "changed").toEqual(1);
     const found = {
@@ -17,7 +17,7 @@ describe("services", () => {
     };
     const indexes = { definedIndex: 1, modifyIndex: 1, nextPosition: 1 };
     const instances = [{ ...someNode(1), ...found }];
-    expect(store.service("web"), "service").toEqual({ name: "web", type: "tcp", instances, ...indexes });
+    expect(store.service("web"), "service").toEqual({ name: "web", instances, ...indexes });
   });
 
   check(
@@ -34,12 +34,15 @@ describe("services", () => {
           services: [
             {
               name: "web",
-              type: "tcp",
               instances: [
                 someNode(3),
-                { ...someNode(1), user: "another" },
+                { ...someNode(1), checks: [{ type: "tcp", user: "another" }] },
                 someNode(2),
-                { ...someNode(4), weight: "0", intervalMs: "9000", timeoutMs: "8000", rise: "7", fall: "6" },
+                {
+                  ...someNode(4),
+                  weight: 0,
+                  checks: [{ type: "tcp", intervalMs: 9000, timeoutMs: 8000, rise: 7, fall: 6 }],
+                },
               ],
             },
           ],
@@ -96,7 +99,7 @@ describe("services", () => {
     expect(
       store.service("web")!.instances.map((node) => node.port),
       "ports",
-    ).toEqual(["4"]);
+    ).toEqual([4]);
     expect(store.service("toString"), "an unregistered service").toBeUndefined();
   });
 

@@ -51,7 +51,7 @@ export function session(id: string, outcome: CommandOutcome = { logId: 5, change
 
 export function serviceRow(change: Partial<ServiceRecord> = {}): ServiceRecord {
   const indexes = { definedIndex: 1, modifyIndex: 1, nextPosition: 1 };
-  return { name: "s", type: "tcp", ...indexes, ...change };
+  return { name: "s", ...indexes, ...change };
 }
 
 /** An instance of {@link serviceRow}. */
@@ -60,7 +60,7 @@ export function instanceRow(change: Partial<InstanceRow> = {}, state: Partial<In
   return {
     service: "s",
     id: "a",
-    definition: '{"id":"a"}',
+    definition: '{"id":"a","weight":1,"checks":[{"type":"tcp"}]}',
     state: {
       position: 0,
       definedIndex: 1,

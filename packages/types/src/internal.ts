@@ -237,7 +237,8 @@ export {
   type BalanceExplanation,
   type BalancePolicy,
 } from "./services/balance.ts";
-export { CHECK_TYPE_NAMES, CHECK_TYPES, type ServiceType } from "./services/check-types.ts";
+export type { CheckConfig } from "./services/check-schema.ts";
+export { CHECK_TYPE_NAMES, CHECK_TYPES, type CheckType } from "./services/check-types.ts";
 export type { CheckResults, InstanceChecks, ObserverChecks, ServiceChecks } from "./services/checks.ts";
 export type {
   InstanceDeleteCommand,
@@ -251,10 +252,11 @@ export type {
   ServiceStatusCommand,
   StatusChange,
 } from "./services/commands.ts";
+export type { ConsulFields, FixedCheck } from "./services/consul-schema.ts";
 export { CHECK_HEADERS_MAX, isSafeMethod, parseCheckHeaders, parseExpectedStatus } from "./services/http-check.ts";
-export { type Check, checksOf, INSTANCE_STATE_FIELDS } from "./services/instance-checks.ts";
-export { HOST_NAME, instanceAddress, instanceIds, SERVICE_NAME, writtenAddress } from "./services/instance-id.ts";
-export type { CheckConfig, InstanceSpec } from "./services/instance-schema.ts";
+export { CHECK_TIMING, type Check, checksOf, INSTANCE_STATE_FIELDS } from "./services/instance-checks.ts";
+export { HOST_NAME, instanceIds, SERVICE_NAME, urlAddress, writtenAddress } from "./services/instance-id.ts";
+export type { FileSource, InstanceSpec } from "./services/instance-schema.ts";
 export type { ServiceConfig } from "./services/original.ts";
 export { isOwnMachine } from "./services/own-machine.ts";
 export {
@@ -270,14 +272,11 @@ export {
   type InstanceState,
   type InstanceView,
   MACHINE_CHECK_RESULTS,
-  NUMBER_FIELDS,
   type Service,
   type ServiceInstance,
   type ServiceRecord,
   type ServiceSettings,
   type ServiceView,
-  type SettingsView,
-  type WithNumbers,
   type Writers,
 } from "./services/records.ts";
 export { registrationNeeds, withoutLoopback } from "./services/registration-needs.ts";

@@ -37,9 +37,9 @@ async function call<Data>(method: string, path: string, body?: unknown): Promise
 function serviceOf(name: string, numbers: readonly number[], more: (at: number) => object = () => ({})) {
   const instances = numbers.map((at) => {
     const address = { id: `i${at}`, host: `127.1.${at >> 8}.${at & 255}`, port: 80 };
-    return { ...address, ttlMs: 86_400_000, start: "passing", ...more(at) };
+    return { ...address, checks: [{ type: "ttl", ttlMs: 86_400_000 }], start: "passing", ...more(at) };
   });
-  return { name, type: "ttl", instances };
+  return { name, instances };
 }
 
 const register = (name: string, at: number, more: object) =>

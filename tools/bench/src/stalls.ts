@@ -38,7 +38,7 @@ const PATHS = [
   "/api/v1/cluster/snapshot",
 ];
 /** For Consul, all instances belong to the first node. */
-const AT_NODE = { "consul.node": "node0" };
+const AT_NODE = "node0";
 const BATCH = 100;
 const LONG_MS = 10;
 /** Time for the work that follows a change, such as new health checks. */
@@ -51,13 +51,12 @@ function register(from: number, count: number): Promise<string> {
   const instance = {
     host: "127.0.0.1",
     port: 1,
-    ttlMs: 86_400_000,
-    intervalMs: 86_400_000,
+    checks: [{ type: "ttl", ttlMs: 86_400_000 }],
     start: "passing",
-    meta: AT_NODE,
+    machine: AT_NODE,
   };
   const names = Array.from({ length: count }, (_, at) => `s${from + at}`);
-  const services = names.map((name) => ({ name, type: "ttl", instances: [{ ...instance, id: name }] }));
+  const services = names.map((name) => ({ name, instances: [{ ...instance, id: name }] }));
   return system.call("/api/v1/batch/set-services?replace=true", services);
 }
 
@@ -105,14 +104,12 @@ try {
   await measure("puts and checkpoints", () => load(system, "put", 64, seconds));
   for (const length of [1_000, 10_000]) {
     const many = Object.fromEntries(Array.from({ length }, (_, at) => [keyAt(at), VALUE]));
-    await measure(`one write of ${length.toLocaleString("en")} keys`, () =>
-      system.call("/api/v1/batch/set-keys", many),
-    );
+    await measure(`one write of ${length.toLocaleString("en")} keys`, () => system.call("/api/v1/keys", many));
   }
   // At least 400 MB in five rounds, so that the first file of the log is removed.
   await measure("writes of 100 KB", async () => {
     for (let count = 0; count < 270 * seconds; count++)
-      await system.call("/api/v1/batch/set-keys", { large: "v".repeat(100_000) });
+      await system.call("/api/v1/keys", { large: "v".repeat(100_000) });
   });
   await measure("snapshot for a new member", () => system.ready(2), replaceNode);
 } finally {

@@ -20,7 +20,7 @@ const WAYS: Record<string, (name: string, host: string) => Request> = {
   service: (name, host) => [
     "POST",
     `${LAN_PORTS.api}/api/v1/batch/set-services?replace=true`,
-    [{ name, type: "tcp", instances: [{ host, port }] }],
+    [{ name, instances: [{ host, port }] }],
   ],
   instance: (name, host) => [
     "POST",
@@ -79,7 +79,7 @@ await runOnLan({ servers: 2, clients: 1 }, async ({ servers, clients }) => {
   for (const name of Object.keys(expected)) {
     const { state, output } = await until(async () => {
       const [instance] = (await root.services.checks(name)).instances;
-      return (instance?.checks?.[0] ?? instance)?.observers.find((one) => !one.output.startsWith("timed out"));
+      return instance?.checks[0]?.observers.find((one) => !one.output.startsWith("timed out"));
     }, name);
     found[name] = state === "passing" ? state : output;
   }

@@ -135,8 +135,8 @@ it("a running node and a running dister run can use all their parts after npm ha
 
   // A driver that is loaded gets as far as the closed port.
   const checkDatabase = async (type: string): Promise<void> => {
-    const instance = { host: "127.0.0.1", port: 1, user: "probe", intervalMs: 100 };
-    writeFileSync(join(work, `${type}.json`), JSON.stringify([{ name: type, type, instances: [instance] }]));
+    const instance = { host: "127.0.0.1", port: 1, checks: [{ type, user: "probe", intervalMs: 100 }] };
+    writeFileSync(join(work, `${type}.json`), JSON.stringify([{ name: type, instances: [instance] }]));
     await dister("service", "add", `${type}.json`);
     await expect.poll(() => dister("service", "checks", type).catch(String)).toMatch(/refused/i);
   };

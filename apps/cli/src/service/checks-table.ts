@@ -5,7 +5,7 @@ import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
 import { tableReply } from "../terminal/table-reply.ts";
 import { sinceText } from "../terminal/units.ts";
-import { stateText, titleText } from "./instance-table.ts";
+import { stateText } from "./instance-table.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "Id" },
@@ -24,14 +24,15 @@ const COLUMNS: readonly Column[] = [
  */
 export async function checksTable(client: Client, name: string): Promise<Reply> {
   const checks = await client.services.checks(name);
-  const instances = checks.instances.flatMap(perCheck);
-  const names = instances.some(({ observers }) => observers.length > 0) ? await memberNames(client) : new Map();
+  const { instances } = checks;
+  const hasResults = instances.some((instance) => instance.checks.some(({ observers }) => observers.length > 0));
+  const names = hasResults ? await memberNames(client) : new Map();
   return tableReply({
     data: checks,
-    heading: titleText(checks.name, checks.type),
+    heading: checks.name,
     columns: COLUMNS,
     rows: instances.flatMap((instance) => rowsOf(instance, names)),
-    below: [...checks.instances.flatMap(machineLine), ...checks.instances.flatMap(writersLine)],
+    below: [...instances.flatMap(machineLine), ...instances.flatMap(writersLine)],
   });
 }
 
@@ -55,22 +56,15 @@ async function memberNames(client: Client): Promise<Map<NodeId, string>> {
 }
 
 function rowsOf(instance: InstanceChecks, names: ReadonlyMap<NodeId, string>): string[][] {
-  const facts = [instance.id, stateText(instance), sinceText(instance.since)];
-  if (instance.observers.length === 0) {
-    return [[...facts, "-", "-", "-", "-", instance.checks?.length === 0 ? "no checks" : "not checked yet"]];
-  }
-  return instance.observers.map(({ node, state, latencyMs, checks, output }) => {
-    const latency = latencyMs === null ? "-" : `${latencyMs.toFixed(2)} ms`;
-    return [...facts, names.get(node) ?? node, state, latency, String(checks), output];
+  const facts = [stateText(instance), sinceText(instance.since)];
+  const withoutResult = (title: string, reason: string) => [[title, ...facts, "-", "-", "-", "-", reason]];
+  if (instance.checks.length === 0) return withoutResult(instance.id, "no checks");
+  return instance.checks.flatMap(({ id, type, observers }) => {
+    const title = `${instance.id} ${id} (${type})`;
+    if (observers.length === 0) return withoutResult(title, "not checked yet");
+    return observers.map(({ node, state, latencyMs, checks, output }) => {
+      const latency = latencyMs === null ? "-" : `${latencyMs.toFixed(2)} ms`;
+      return [title, ...facts, names.get(node) ?? node, state, latency, String(checks), output];
+    });
   });
-}
-
-/** Splits an instance into one entry for each of its `checks`, with the name of the check appended to the id. */
-function perCheck(instance: InstanceChecks): InstanceChecks[] {
-  if (!instance.checks?.length) return [instance];
-  return instance.checks.map(({ id, type, observers }) => ({
-    ...instance,
-    id: `${instance.id} ${titleText(id, type)}`,
-    observers,
-  }));
 }

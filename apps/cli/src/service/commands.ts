@@ -122,7 +122,8 @@ function addAdd(service: Command, session: Session): void {
       }
       if (replace) throw new InvalidArgumentError("--replace requires a file");
       const { id, weight, meta, tag: tags, interval: intervalMs } = flags;
-      const instances = [{ ...address, id, weight, meta, checks: checksOfFlags(flags), tags, intervalMs }];
+      const checks = checksOfFlags(flags).map((check) => ({ ...check, intervalMs }));
+      const instances = [{ ...address, id, weight, meta, checks, tags }];
       return session.write(async ({ client, write }) => {
         const old = id === undefined ? undefined : await addressOfInstance(client, name!, id);
         const result = await client.services.register({ name: name!, instances }, write);
@@ -139,7 +140,9 @@ interface Address {
   readonly port: number;
 }
 
-interface AddFlags extends Pick<InstanceDefinition, "id" | "weight" | "meta" | "method" | "body" | "redirects"> {
+interface AddFlags
+  extends Pick<InstanceDefinition, "id" | "weight" | "meta">,
+    Pick<CheckDefinition, "method" | "body" | "redirects"> {
   readonly check?: readonly CheckDefinition[];
   readonly tlsSkipVerify?: boolean;
   readonly interval?: number;
@@ -156,7 +159,7 @@ function checksOfFlags({
 }: AddFlags): readonly CheckDefinition[] {
   if ((method ?? body ?? redirects ?? tlsSkipVerify) === undefined) return check;
   if (check[0]?.type === "http")
-    return [{ ...check[0], method, body, redirects, verify: tlsSkipVerify ? "off" : undefined }];
+    return [{ ...check[0], method, body, redirects, verify: tlsSkipVerify ? false : undefined }];
   throw new InvalidArgumentError(
     "--method, --body, --redirects, and --tls-skip-verify require --check with a path or URL",
   );

@@ -1,6 +1,6 @@
 import type { Client, Instance, InstanceChecks, Service } from "@dister/client";
 import { addressKey } from "@dister/model";
-import { instanceAddress, writtenAddress } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
 import { tableReply } from "../terminal/table-reply.ts";
@@ -41,25 +41,19 @@ export function stateText(instance: Pick<Instance | InstanceChecks, "state" | "i
   return instance.inUse && state !== "passing" ? `${state} (in use)` : state;
 }
 
-/** The name of a service, with its type if it has one. */
-export function titleText(name: string, type: string | undefined): string {
-  return type === undefined ? name : `${name} (${type})`;
-}
-
 /** A service in one line. */
-function serviceText({ name, type, instances }: Service): string {
+function serviceText({ name, instances }: Service): string {
   const usable = instances.filter((one) => one.inUse && one.weight > 0);
   // Balancing counts an address once.
   const eligible = new Set(usable.map((one) => addressKey(one) || one)).size;
   const duplicates = usable.length - eligible;
   const more = duplicates === 0 ? "" : `; ${duplicates} more at the same address, which only a filter can select`;
-  return `${titleText(name, type)}: ${eligible} of ${instances.length} eligible${more}`;
+  return `${name}: ${eligible} of ${instances.length} eligible${more}`;
 }
 
 function rowOf(instance: Instance): string[] {
-  const { id, weight, tags = [], since } = instance;
-  const { host, port } = instanceAddress(instance);
-  const address = host === null ? "-" : writtenAddress(host, port);
+  const { id, host, port, weight, tags = [], since } = instance;
+  const address = host === undefined ? "-" : writtenAddress(host, port);
   const machine = instance.local === undefined ? "" : ` on ${instance.local}`;
   return [id, address + machine, stateText(instance), String(weight), tags.join(", ") || "-", sinceText(since)];
 }

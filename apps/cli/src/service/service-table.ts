@@ -8,7 +8,7 @@ import { byName } from "./services.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "Service" },
-  { title: "Type" },
+  { title: "Checks" },
   { title: "Instances", align: "right" },
   { title: "Passing", align: "right" },
   { title: "Warning", align: "right" },
@@ -43,7 +43,8 @@ export async function serviceTable(client: Client, prefix: string): Promise<Repl
   });
 }
 
-function rowOf({ name, type, instances }: Service): string[] {
+function rowOf({ name, instances }: Service): string[] {
   const counts = COUNTED.map((state) => String(instances.filter((instance) => instance.state === state).length));
-  return [name, type ?? "-", String(instances.length), ...counts];
+  const types = new Set(instances.flatMap(({ checks }) => checks.map(({ type }) => type)));
+  return [name, [...types].sort().join(", ") || "-", String(instances.length), ...counts];
 }

@@ -12,11 +12,17 @@ import { done, indented, type Reply, removed, withMetadataText } from "../termin
 /** All services as the legacy command `services` prints them. */
 export async function listServices(client: Client): Promise<Reply> {
   const { value: services, metadata } = await withMetadata((onMetadata) => client.services.list({ onMetadata }));
-  return withMetadataText(indented(byName(services, originalService)), metadata);
+  return withMetadataText(indented(byName(services, asOriginal)), metadata);
 }
 
 type View = (service: Service) => unknown;
 const asItIs: View = (service) => service;
+
+/** Returns a service in the form of 2018. */
+export function asOriginal(service: Service): unknown {
+  const original = originalService(service);
+  return { ...original, node: [...original.node] };
+}
 
 export async function getService(client: Client, name: string, view = asItIs): Promise<Reply> {
   const { value: service, metadata } = await serviceNamed(client, name);
@@ -42,7 +48,8 @@ export async function replaceServices(client: Client, path: string | undefined, 
 
 /** As {@link replaceServices}, for the legacy command `addservice`, whose files have the words of 2018. */
 export async function replaceOriginal(client: Client, path: string | undefined, options: WriteOptions): Promise<Reply> {
-  return done(await client.services.replace(fromOriginal(await servicesIn(path)), options));
+  const { services } = fromOriginal(await servicesIn(path));
+  return done(await client.services.replace(asDefinitions(services as object), options));
 }
 
 export async function removeServices(client: Client, names: readonly string[], options: WriteOptions): Promise<Reply> {

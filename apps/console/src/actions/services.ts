@@ -48,22 +48,22 @@ export function changeWeight(service: Service, instance: Instance): Action {
   const { name } = service;
   const { id } = instance;
   const registration = register(service);
-  // The weight is sent as it was typed, so that the node refuses what is not a number.
-  const definition = ({ type }: Service, old: Instance, weight = "") =>
-    JSON.stringify({ name, type, instances: [{ ...old, weight }] });
+  // What is not a number is sent as it was typed, so that the node refuses it.
+  const definition = (old: Instance, typed = "") =>
+    JSON.stringify({ name, instances: [{ ...old, weight: /^\d+$/.test(typed.trim()) ? Number(typed) : typed }] });
   return {
     verb: "Change weight",
     title: `Change the weight of ${id}?`,
     effect: "An instance with the weight 0 is never chosen. The weight lasts until the instance is registered again.",
     disabledReason: registration.disabledReason ?? (isSupervised(instance) ? "Use dister run --weight." : undefined),
     fields: [{ label: "Weight", initial: String(instance.weight) }],
-    command: ([weight]) => registration.command([definition(service, instance, weight)]),
+    command: ([weight]) => registration.command([definition(instance, weight)]),
     async run([weight]) {
       // The instance may have changed while the dialog was open.
       const now = await client.services.get(name, { consistency: "linearizable" });
       const current = now?.instances.find((one) => one.id === id);
-      if (!now || !current) throw new Error(`${id} is no longer registered.`);
-      await registration.run([definition(now, current, weight)]);
+      if (!current) throw new Error(`${id} is no longer registered.`);
+      await registration.run([definition(current, weight)]);
       return `${id} has the weight ${weight}`;
     },
   };

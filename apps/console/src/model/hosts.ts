@@ -1,8 +1,7 @@
 // Groups instances by the address of their machine, whether or not that machine runs a node.
 
 import type { MachineView } from "@dister/client";
-import { CATALOG_META, NODE_CHECKS_SERVICE } from "@dister/model";
-import { instanceAddress } from "@dister/types/internal";
+import { NODE_CHECKS_SERVICE } from "@dister/model";
 import { type ShownInstance, type ShownService, stateOf } from "./services.ts";
 
 export interface Placed {
@@ -24,8 +23,8 @@ export function instancesOf(services: readonly ShownService[]): Placed[] {
 /** An instance that names its node has the address of that node, because its own may be that of a container, or loopback. */
 export function hostsOf(services: readonly ShownService[], machines: readonly MachineView[] = []): Host[] {
   const byName = new Map(machines.map(({ name, address }) => [name.toLowerCase(), address]));
-  const addressOf = ({ instance: { meta, local, host, url } }: Placed): string =>
-    byName.get(meta?.[CATALOG_META.node]?.toLowerCase() ?? "") || (local ?? instanceAddress({ host, url }).host ?? "");
+  const addressOf = ({ instance: { machine, local, host } }: Placed): string =>
+    byName.get(machine?.toLowerCase() ?? "") || (local ?? host ?? "");
   const instancesAt = Map.groupBy(instancesOf(services), addressOf);
   const machinesAt = Map.groupBy(machines, ({ address }) => address);
   return [...new Set([...instancesAt.keys(), ...machinesAt.keys()])].filter(Boolean).map((address) => {

@@ -53,13 +53,10 @@ test("a service that also fails elsewhere, or is down for another reason, keeps 
   expect(titles(services)).toEqual(["10.0.0.7 has 2 failing instances", "b is down", "c is down"]);
 });
 
-test.each([{ local: HOST }, { meta: { "consul.node": "VM7" } }])(
-  "an instance on loopback with %j belongs to its machine",
-  (fields) => {
-    const services = { a: [failing()], b: [failing({ host: "127.0.0.1", ...fields })] };
-    expect(titles(services, [], [VM])).toEqual(["vm7 (10.0.0.7) has 2 failing instances"]);
-  },
-);
+test.each([{ local: HOST }, { machine: "VM7" }])("an instance on loopback with %j belongs to its machine", (fields) => {
+  const services = { a: [failing()], b: [failing({ host: "127.0.0.1", ...fields })] };
+  expect(titles(services, [], [VM])).toEqual(["vm7 (10.0.0.7) has 2 failing instances"]);
+});
 
 test("a dead machine and its absent process are one problem, and other problems of the application stay", () => {
   const ofShop = ["absent", "crashLoop"].map((type) => ({

@@ -1,5 +1,5 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
-import { instanceAddress, writtenAddress } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal";
 
 /** The states of instances, most urgent first. */
 export const STATES = [
@@ -53,8 +53,7 @@ export function isInUse({ inUse, weight }: Instance): boolean {
 }
 
 export function addressOf(instance: Instance): string {
-  const { host, port } = instanceAddress({ host: instance.host, url: instance.url, port: instance.port?.toString() });
-  const address = host === null ? "" : writtenAddress(host, port);
+  const address = instance.host === undefined ? "" : writtenAddress(instance.host, instance.port);
   return instance.local === undefined ? address : `${address} on ${instance.local}`;
 }
 
@@ -63,7 +62,7 @@ export function reasonOf(results: InstanceChecks | undefined): string {
   if (results?.away) return "the agent of its machine does not answer";
   if (results?.machineChecks) return "a check of its machine does not pass";
   if (results?.state === "absent") return "its program has stopped, or cannot reach the cluster";
-  const reports = results?.checks?.flatMap(({ observers }) => observers) ?? results?.observers ?? [];
+  const reports = results?.checks.flatMap(({ observers }) => observers) ?? [];
   const [worst] = reports.toSorted((a, b) => STATES.indexOf(a.state) - STATES.indexOf(b.state));
   return worst?.state === "passing" ? "" : (worst?.output ?? "");
 }

@@ -28,7 +28,8 @@ export function InstanceCard({ service, instance, results, status, events }: Ins
     .filter((event) => event.id === id)
     .slice(-CHANGES_MAX)
     .reverse();
-  const checks = results?.checks ?? (results ? [{ id: "", type: service.type, observers: results.observers }] : []);
+  const checks = results?.checks ?? [];
+  const urls = instance.checks.flatMap(({ url }) => url ?? []);
   const nameOf = (member: string) => status?.members.find((one) => one.id === member)?.name ?? member;
   const tools = (
     <>
@@ -42,7 +43,7 @@ export function InstanceCard({ service, instance, results, status, events }: Ins
       {checks.map((check) => (
         <div key={check.id} class="part stack">
           <h3>
-            {visible(check.id)} <Tags tags={check.type && [`${check.type} check`]} />
+            {visible(check.id)} <Tags tags={[`${check.type} check`]} />
           </h3>
           {check.observers.length === 0 && <p class="muted">No result yet.</p>}
           {check.observers.map((report) => (
@@ -60,10 +61,10 @@ export function InstanceCard({ service, instance, results, status, events }: Ins
         <Facts
           of={{
             Address: visible(addressOf(instance)),
-            "Checked at": instance.url && visible(instance.url),
+            "Checked at": urls.length > 0 && visible(urls.join(", ")),
             "In use": inUseText(instance),
             "Last change": changes.length === 0 && since && <Ago time={since} />,
-            Checks: instance.checks?.length === 0 && "none",
+            Checks: instance.checks.length === 0 && "none",
             Weight: instance.weight,
             "Registered by": results?.owner && visible(results.owner),
             "Last changed by": results?.author && results.author !== results.owner && visible(results.author),

@@ -5,7 +5,7 @@ import { ReportCounts, type ReportingService } from "./report-counts.ts";
 const NONE = { crashLoop: 0, outdated: 0, drift: 0, unsaved: 0, failing: 0, notify: 0, rolledBack: 0, alert: 0 };
 
 function service(name: string, leases: readonly number[]): ReportingService {
-  return { name, instances: leases.map((lease) => ({ lease: String(lease) })) };
+  return { name, instances: leases.map((lease) => ({ lease: lease })) };
 }
 
 function setUp() {

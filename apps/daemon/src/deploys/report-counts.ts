@@ -79,8 +79,8 @@ export class ReportCounts {
     if (!this.#keys.kvHasMore({ prefix: deployKeys(application).reports, after: "" })) return [];
     return instances.flatMap(({ lease }) => {
       if (lease === undefined) return [];
-      const record = this.#keys.kv(instanceReportKey(application, Number(lease)));
-      return record?.lease === Number(lease) ? [record] : [];
+      const record = this.#keys.kv(instanceReportKey(application, lease));
+      return record?.lease === lease ? [record] : [];
     });
   }
 }

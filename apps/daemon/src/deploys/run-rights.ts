@@ -195,18 +195,18 @@ export class RunRights implements ConfinedRights {
     for (const given of command.services) {
       const { name: service } = given;
       if (this.#runner.has("service:write", service)) continue;
-      if (given.type !== undefined || hasSettings(given)) this.#assertWholeService(service);
+      if (hasSettings(given)) this.#assertWholeService(service);
       for (const { id, lease } of given.instances) {
         const stored = state.instance({ service, id });
         const isFree = stored === undefined || isAbandoned(stored);
         if (!isFree) this.#assertOwn({ service, id }, stored, state);
-        if (lease === undefined || !this.#ownsLease(Number(lease), state)) {
+        if (lease === undefined || !this.#ownsLease(lease, state)) {
           throw this.#denial(
             `service:write for '${service}'. The rule run allows only instances with a lease of the token`,
           );
         }
         // With this condition, the state machine refuses to replace an instance that another caller has registered meanwhile.
-        if (isFree) ifLease = Number(lease);
+        if (isFree) ifLease = lease;
       }
     }
     return ifLease === undefined ? command : { ...command, ifLease };
@@ -298,7 +298,7 @@ function requiredVersion(
 
 /** Returns the token name to which an instance belongs: the owner of its lease or, without a lease, the name that first wrote it. */
 function holderOf({ lease, owner }: ServiceInstance, state: State): string {
-  return (lease === undefined ? owner : state.lease(Number(lease))?.owner) ?? ANONYMOUS;
+  return (lease === undefined ? owner : state.lease(lease)?.owner) ?? ANONYMOUS;
 }
 
 /** Whether any machine can take the id of an instance. It does not run, and is either no longer listed or has no owner. */

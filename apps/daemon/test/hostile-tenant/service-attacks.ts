@@ -88,7 +88,9 @@ export const SERVICE_ATTACKS = {
     ),
   },
   checkIntervalMsMax: {
-    "the longest interval": largest(LIMITS.checkIntervalMsMax, (intervalMs) => withFields({ intervalMs })),
+    "the longest interval": largest(LIMITS.checkIntervalMsMax, (intervalMs) =>
+      withFields({ checks: [{ ...TTL_CHECK, intervalMs }] }),
+    ),
   },
   reportOutputCharsMax: {
     "the longest report": on(
@@ -184,7 +186,9 @@ export const SERVICE_ATTACKS = {
         post("/api/v1/batch/set-services", invalid),
         withFields({ tags: invalid }),
         withFields({ meta: meta(invalid.length, "\u0000") }),
-        register(times(LIMITS.serviceInstancesMax, () => ({ id: 0, host: 0, port: "x", tags: 0, meta: 0, rise: "x" }))),
+        register(
+          times(LIMITS.serviceInstancesMax, () => ({ id: 0, host: 0, port: "x", tags: 0, meta: 0, weight: "x" })),
+        ),
       ]) {
         for (const attacker of [stranger, reader]) {
           expectRefusal(await attacker.send(request), { code: "DISTER_ERR_INVALID" }, request.path);

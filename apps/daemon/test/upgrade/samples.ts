@@ -13,8 +13,7 @@ const token = (name: string, more: Partial<Token> = {}): Token => {
 };
 
 const instance = (id: string, more: Partial<InstanceConfig> = {}): InstanceConfig => {
-  const check = { intervalMs: "2000", timeoutMs: "2000", rise: "1", fall: "2" };
-  return { id, host: "127.0.0.1", port: "1", weight: "100", ...check, ...more };
+  return { id, host: "127.0.0.1", port: 1, weight: 100, checks: [{ type: "tcp" }], ...more };
 };
 
 /**
@@ -29,7 +28,7 @@ export const SAMPLES: {
   serviceSet: [
     {
       services: [
-        { name: "web", type: "tcp", lastResort: false, instances: [instance("a"), instance("b"), instance("c")] },
+        { name: "web", lastResort: false, instances: [instance("a"), instance("b"), instance("c")] },
         { name: "gone", instances: [] },
       ],
     },
@@ -68,10 +67,12 @@ export const SAMPLES: {
   ],
   instanceSet: [
     {
-      services: [{ name: "db", type: "mysql", instances: [instance("a", { pass: "password", lease: String(LEASE) })] }],
+      services: [
+        { name: "db", instances: [instance("a", { checks: [{ type: "redis", pass: "password" }], lease: LEASE })] },
+      ],
     },
     // The end of its lease leaves this instance absent.
-    { services: [{ name: "db", instances: [instance("b", { installed: "true", lease: String(ENDED_LEASE) })] }] },
+    { services: [{ name: "db", instances: [instance("b", { installed: true, lease: ENDED_LEASE })] }] },
   ],
   serviceStatus: [
     { changes: [{ service: "web", id: "a", check: "1", definedIndex: 4, status: "passing", output: "ok" }] },

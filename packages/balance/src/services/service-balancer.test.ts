@@ -17,7 +17,7 @@ const STATES = {
 type State = keyof typeof STATES;
 
 function instanceOf(position: number, state: State): BalancedInstance {
-  const definition = { id: String(position), host: "db.invalid", port: position, weight: 1, tags: ["db"] };
+  const definition = { id: String(position), host: "db.invalid", port: position, weight: 1, tags: ["db"], checks: [] };
   const critical = { mode: "active", health: "critical", sinceMs: 0 } as const;
   return { ...definition, ...critical, position, definedIndex: 1, ...STATES[state] };
 }

@@ -185,7 +185,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
   }
 
   #canBeChosen(instance: T): boolean {
-    return isHealthy(instance) && Number(instance.weight) > 0;
+    return isHealthy(instance) && instance.weight > 0;
   }
 
   #isReachable({ local }: T): boolean {
@@ -195,7 +195,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
   #evaluate(instance: T, { backSinceMs, ejected }: Measures): Choice<T> {
     const { id, weight, tags } = instance;
     const choice = {
-      weight: Number(weight),
+      weight,
       alive: true,
       excluded: this.#exclusion(instance) ?? (ejected?.has(id) ? "ejected" : undefined),
       healthySinceMs: backSinceMs?.get(id),

@@ -18,26 +18,20 @@ export interface Service extends ServiceView {}
 
 type Optional<T> = { readonly [Field in keyof T]?: T[Field] | undefined };
 
-/** Fields whose type in a definition is wider than in a reply. */
-interface Widened {
-  /** True: the check uses TLS. A name: also expects this name in the certificate. */
-  readonly tls?: boolean | string | undefined;
-}
+type Check = Instance["checks"][number];
 
-type Check = NonNullable<Instance["checks"]>[number];
-
-/** A check of an instance. Address and timing default to those of the instance. */
-export interface CheckDefinition extends Optional<Omit<Check, "type" | "tls">>, Widened {
+/** A check of an instance. Its address defaults to that of the instance. */
+export interface CheckDefinition extends Optional<Omit<Check, "type">> {
   readonly type: Check["type"];
 }
 
 /** Definition of an instance. The fields of its state are ignored, so that an {@link Instance} can be registered again. */
-export interface InstanceDefinition extends Optional<Omit<Instance, "checks" | "tags" | "tls">>, Widened {
+export interface InstanceDefinition extends Optional<Omit<Instance, "checks" | "tags">> {
   /** Labels for the filters of callers, for the policy `first`, and for Prometheus; at most `LIMITS.instanceTagsMax`. */
   readonly tags?: readonly string[] | undefined;
   /**
-   * Checks that replace the default check given by the service's `type`. With an empty list, the instance is passing unless
-   * `start` says otherwise.
+   * Default: one TCP check of `host` and `port`. With an empty list, the instance is passing unless `start` says
+   * otherwise.
    */
   readonly checks?: readonly CheckDefinition[] | undefined;
 }

@@ -1,7 +1,6 @@
 // What `fetch` and the HTTP agent have in common: their options, how a URL names a service, and what counts as a failure.
 
 import type { Selection } from "@dister/balance/internal";
-import { instanceAddress } from "@dister/types/internal";
 import { checkedInteger, invalid } from "../connection/settings.ts";
 import { CHOICE_OPTIONS, type ChoiceOptions, selectionOf } from "./balancer.ts";
 import type { FollowedInstance } from "./followed-instance.ts";
@@ -67,13 +66,13 @@ export async function acquireTable(
 
 /** @throws DisterError `DISTER_ERR_INVALID` for an instance without an address. */
 export function addressOf(service: string, { id, shown }: FollowedInstance) {
-  const { host, port } = instanceAddress({ ...shown, port: shown.port?.toString() });
-  if (host === null)
+  const { host, port } = shown;
+  if (host === undefined)
     throw invalid(
       `service ${service}, instance ${id}`,
       "no address",
-      "a host or a url",
-      `instance ${id} of ${service} has no address. Register it with a host or a url`,
+      "a host",
+      `instance ${id} of ${service} has no address. Register it with a host`,
     );
   return { host, port };
 }

@@ -82,7 +82,7 @@ export interface ServicesClient {
   /**
    * Registers instances atomically, and creates their services. Other instances remain, and so do the settings that a definition
    * leaves out. An unchanged instance keeps its state; a new one has its `start` status until its first check result. An instance
-   * without `host` and `url` requires an `id`.
+   * without `host` requires an `id`.
    */
   register(services: ServiceDefinition | readonly ServiceDefinition[], options?: WriteOptions): Promise<WriteResult>;
   /** Like {@link register}, but removes the instances and the settings that a definition leaves out. */
@@ -104,7 +104,7 @@ export interface ServicesClient {
    */
   checks(name: string, options?: MetadataOptions): Promise<ServiceChecks>;
   /**
-   * Reports the status of an instance with a `ttl` check. A report is valid for the `ttlMs` of the instance, so repeat it
+   * Reports the status of an instance with a `ttl` check. A report is valid for the `ttlMs` of the check, so repeat it
    * several times within this time.
    */
   report(report: ServiceReport, options?: WriteOptions): Promise<void>;

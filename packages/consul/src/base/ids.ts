@@ -1,4 +1,4 @@
-import { CATALOG_META, escapedId, nodeNameOf } from "@dister/model";
+import { escapedId, nodeNameOf } from "@dister/model";
 import { type InstanceConfig, SERVICE_NAME } from "@dister/types/internal";
 import { ConsulError } from "./errors.ts";
 
@@ -12,9 +12,9 @@ export function foldedName(name: string): string {
   return name.toLowerCase().replaceAll(/[^\w.:-]/gu, encoded);
 }
 
-/** Returns the service name as it was spelled in the instance's registration. Metadata that names another service is ignored. */
+/** Returns the service name as it was spelled in the instance's registration. The name of another service is ignored. */
 export function serviceNameOf({ service, instance }: { service: { name: string }; instance: InstanceConfig }): string {
-  const name = instance.meta?.[CATALOG_META.name];
+  const name = instance.consul?.name;
   return name !== undefined && foldedName(name) === foldedName(service.name) ? name : service.name;
 }
 

@@ -14,7 +14,6 @@ import {
   type Backend,
   type BackendCall,
   DisterError,
-  instanceAddress,
   type Service,
   type ServiceInstance,
 } from "@dister/types/internal";
@@ -156,7 +155,7 @@ export class Catalog {
     if (own !== undefined) return own;
     const machine = isLoopback(address) ? ownNode.address : address.replace(/^::ffff:/, "");
     const near = visible(this.findAll(lookup), access).filter(({ instance }) =>
-      [nodes.nodeOf(instance).address, instanceAddress(instance).host].includes(machine),
+      [nodes.nodeOf(instance).address, instance.host].includes(machine),
     );
     return near.length === 1 ? near[0] : undefined;
   }

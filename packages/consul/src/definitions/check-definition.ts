@@ -1,9 +1,9 @@
 import { escapedId } from "@dister/model";
-import { LIMITS } from "@dister/types/internal";
+import { type FixedCheck, LIMITS } from "@dister/types/internal";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";
 import { defaultCheckId } from "../base/ids.ts";
-import { type CheckState, type CheckStatus, STATUSES } from "./checks.ts";
+import { type CheckStatus, STATUSES } from "./checks.ts";
 
 /** A check of dister before its validation. */
 export interface CheckInput {
@@ -72,23 +72,16 @@ export function checkDefinitionOf(fields: Fields, defaultId: string): CheckDefin
 }
 
 /** Translates a check of `catalog/register`. Such a check is never run, and keeps its registered status. */
-export function fixedCheckOf(fields: Fields): CheckState {
-  const name = fields.text("Name") ?? "";
+export function fixedCheckOf(fields: Fields): FixedCheck {
+  const name = fields.text("Name");
   const id = fields.text("CheckID") ?? name;
-  if (id === "") throw fields.invalid("CheckID", "a text");
+  if (id === undefined) throw fields.invalid("CheckID", "a text");
   if (
     fields.objects("Definition").some((definition) => ["HTTP", "TCP", "GRPC"].some((kind) => definition.value(kind)))
   ) {
     throw unsupported(fields.pathOf("Definition"), "use agent/service/register, which checks any address");
   }
-  return {
-    id,
-    name,
-    type: "",
-    status: statusIn(fields),
-    notes: fields.text("Notes") ?? "",
-    output: fields.text("Output") ?? "",
-  };
+  return { id, name, status: statusIn(fields), notes: fields.text("Notes"), output: fields.text("Output") };
 }
 
 export function statusIn(fields: Fields): CheckStatus {
@@ -142,13 +135,13 @@ function scriptTarget(argv: readonly string[]): CheckInput {
 function addressOf(fields: Fields, name: string) {
   const [all, ipv6, host, port, service] = /^(?:\[([^\]]+)\]|([^:]*)):(\d+)(?:\/(.*))?$/.exec(fields.text(name)!) ?? [];
   if (all === undefined) throw fields.invalid(name, "host:port");
-  return { host: ipv6 || host || "localhost", port, service };
+  return { host: ipv6 || host || "localhost", port: Number(port), service };
 }
 
 function tlsOf(fields: Fields, flag: string) {
   return fields.flag(flag) ? { tls: fields.text("TLSServerName") ?? true, verify: verifyOf(fields) } : {};
 }
 
-function verifyOf(fields: Fields): "off" | undefined {
-  return fields.flag("TLSSkipVerify") ? "off" : undefined;
+function verifyOf(fields: Fields): false | undefined {
+  return fields.flag("TLSSkipVerify") ? false : undefined;
 }

@@ -1,4 +1,4 @@
-import { CATALOG_META, passesOwnChecks, reportedNote } from "@dister/model";
+import { passesOwnChecks, reportedNote } from "@dister/model";
 import type { InstanceConfig, InstanceSpec, Service, ServiceInstance } from "@dister/types/internal";
 import { defaultCheckId, serviceIdOf, serviceNameOf, unescapedId } from "../base/ids.ts";
 
@@ -53,7 +53,7 @@ export function statusOf(instance: ServiceInstance): CheckStatus {
 
 /** Ids of the checks that dister runs, in the order of their definitions. */
 export function checkIdsOf({ instance }: { readonly instance: InstanceConfig }): string[] {
-  const ids = instance.checks?.map(({ id }) => id) ?? [undefined];
+  const ids = instance.checks.map(({ id }) => id);
   return ids.map((id, at) =>
     id === undefined ? defaultCheckId(serviceIdOf(instance), at, ids.length) : unescapedId(id),
   );
@@ -74,13 +74,9 @@ export function checkStatus(instance: ServiceInstance, at: number): CheckStatus 
 }
 
 export function checksOfEntry(entry: Entry): CheckState[] {
-  const { service, instance } = entry;
+  const { instance } = entry;
   const checks = checkIdsOf(entry).map((id, at): CheckState => {
-    const {
-      type = service.type ?? "",
-      name = `Service '${serviceNameOf(entry)}' check`,
-      notes = "",
-    } = instance.checks?.[at] ?? {};
+    const { type, name = `Service '${serviceNameOf(entry)}' check`, notes = "" } = instance.checks[at]!;
     return {
       id,
       name,
@@ -94,12 +90,12 @@ export function checksOfEntry(entry: Entry): CheckState[] {
   // Normally, the checks of the node show that an agent is away, or that a machine fails or is drained. An instance from dister's
   // own API is listed under a node without such checks, so it gets them itself.
   const id = serviceIdOf(instance);
-  const hasNode = instance.meta?.[CATALOG_META.node] !== undefined;
+  const hasNode = instance.machine !== undefined;
   if (instance.away && !hasNode) checks.push({ ...FAILED_SERF_CHECK, id: `${SERF_CHECK.id}:${id}` });
   if (instance.machineChecks && !hasNode) checks.push({ ...FAILED_NODE_CHECK, id: `_node_checks:${id}` });
   const isDrained = instance.mode !== "active" && !(instance.machineDrained && hasNode);
   const isOff = isDrained || (statusOf(instance) === "critical" && checks.length === 0 && !instance.away);
-  return isOff ? [...checks, maintenanceCheck(id, instance.meta?.[CATALOG_META.reason])] : checks;
+  return isOff ? [...checks, maintenanceCheck(id, instance.consul?.maintenanceReason)] : checks;
 }
 
 /** Returns the critical check by which Consul shows a maintenance. @param serviceId - undefined for the maintenance of a node. */
@@ -112,28 +108,8 @@ export function maintenanceCheck(serviceId: string | undefined, reason = ""): Ch
 }
 
 /** Checks from `catalog/register`, which keep their status until the next registration. */
-export function fixedChecksOf({ meta = {} }: InstanceSpec): CheckState[] {
-  return Object.entries(meta).flatMap(([field, text]) => {
-    const read = field.startsWith(CATALOG_META.fixedCheck) ? metaJson(text) : undefined;
-    if (!Array.isArray(read) || read.length !== 5 || !STATUSES.includes(read[2])) return [];
-    const [id, name, status, notes, output] = read as [string, string, CheckStatus, string, string];
-    return read.every((one) => typeof one === "string") ? [{ id, name, type: "", status, notes, output }] : [];
+function fixedChecksOf({ consul }: InstanceSpec): CheckState[] {
+  return (consul?.checks ?? []).map(({ id, name = "", status, notes = "", output = "" }) => {
+    return { id, name, type: "", status, notes, output };
   });
-}
-
-/** Reverses {@link fixedChecksOf}. */
-export function fixedChecksMeta(checks: readonly CheckState[]): [string, string][] {
-  return checks.map(({ id, name, status, notes, output }, at) => [
-    CATALOG_META.fixedCheck + String(at + 1),
-    JSON.stringify([id, name, status, notes, output]),
-  ]);
-}
-
-/** Parses a metadata value as JSON. Returns undefined if it is not JSON, because dister's own API accepts any text there. */
-export function metaJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

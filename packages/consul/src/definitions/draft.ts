@@ -1,5 +1,4 @@
 import {
-  CATALOG_META,
   type CatalogNode,
   definitionOf,
   escapedId,
@@ -8,14 +7,22 @@ import {
   redactInstance,
 } from "@dister/model";
 
-import { DisterError, LIMITS, type ServiceInstance, type ServiceSpec } from "@dister/types/internal";
-import { firstProblem, ServiceSpecSchema } from "@dister/types/internal/schemas";
+import {
+  type ConsulFields,
+  DisterError,
+  type FixedCheck,
+  LIMITS,
+  type MachineSetCommand,
+  type ServiceInstance,
+  type ServiceSpec,
+} from "@dister/types/internal";
+import { ConsulNodeSchema, firstProblem, parseOrThrow, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import { Fields } from "../base/fields.ts";
 import { foldedName, instanceIdOf } from "../base/ids.ts";
 import { assertKnownFields } from "../base/known-fields.ts";
 import type { CheckDefinition, CheckInput } from "./check-definition.ts";
-import { type CheckState, checkIdsOf, type Entry, fixedChecksMeta, fixedChecksOf } from "./checks.ts";
+import { checkIdsOf, type Entry } from "./checks.ts";
 
 /**
  * An instance under construction, while a request defines or changes it. {@link validated} turns it into a definition for dister.
@@ -26,14 +33,15 @@ import { type CheckState, checkIdsOf, type Entry, fixedChecksMeta, fixedChecksOf
 export class Draft {
   readonly service: string;
   readonly id: string;
-  readonly meta = new Map<string, unknown>();
+  /** Its `checks` are replaced by those in `#fixed`. */
+  consul: ConsulFields = {};
   /** The checks that the current request has added. */
   readonly given: CheckDefinition[] = [];
   /** The id of the agent that runs the checks of the instance. Without an agent, the servers run them. */
   agent: string | undefined;
   readonly #fields: object;
   readonly #checks = new Map<string, CheckInput>();
-  readonly #fixed = new Map<string, CheckState>();
+  readonly #fixed = new Map<string, FixedCheck>();
   #startsCritical = false;
   #forgetMs: number | undefined;
 
@@ -52,44 +60,33 @@ export class Draft {
     const id = instanceIdOf(fields.text("ID") ?? name, node.name);
     const port = fields.number("Port") || undefined;
     const { passing, warning } = weightsIn(fields);
-    const draft = new Draft(storedName(name), { id, host, port, tags: fields.texts("Tags"), weight: passing });
+    const tags = fields.texts("Tags");
+    const meta = byName(fields.entries("Meta"));
+    const draft = new Draft(storedName(name), { id, host, port, tags, meta, weight: passing, machine: node.name });
     const tagged = fields.entries("TaggedAddresses").map(([tag, value]) => {
       const address = new Fields(value, fields.pathOf("TaggedAddresses"));
-      return [tag, { Address: address.text("Address") ?? "", Port: address.number("Port") ?? 0 }] as const;
+      return [tag, { host: address.text("Address") ?? "", port: address.number("Port") ?? 0 }] as const;
     });
-    draft.#describe(node, fields.entries("Meta"), tagged);
-    if (name !== draft.service) draft.meta.set(CATALOG_META.name, name);
-    if (warning !== passing) draft.meta.set(CATALOG_META.warningWeight, String(warning));
-    if (fields.text("Address") === undefined) draft.meta.set(CATALOG_META.nodeAddress, "true");
-    if (fields.flag("EnableTagOverride")) draft.meta.set(CATALOG_META.tagOverride, "true");
+    draft.consul = {
+      name: name === draft.service ? undefined : name,
+      warningWeight: warning === passing ? undefined : warning,
+      usesNodeAddress: fields.text("Address") === undefined || undefined,
+      enableTagOverride: fields.flag("EnableTagOverride") || undefined,
+      taggedAddresses: byName(tagged),
+    };
     return draft;
   }
 
   /** Returns a draft of the instance that holds the checks of a node itself. */
-  static ofNode(node: CatalogNode): Draft {
-    const draft = new Draft(NODE_CHECKS_SERVICE, { id: nodeInstanceId(node.name), host: node.address });
-    draft.agent = node.machine?.agent;
-    draft.#describe(node, [], []);
+  static ofNode({ name, address, machine }: CatalogNode): Draft {
+    const draft = new Draft(NODE_CHECKS_SERVICE, { id: nodeInstanceId(name), host: address, machine: name });
+    draft.agent = machine?.agent;
     return draft;
-  }
-
-  /**
-   * Returns the validated metadata of a node in `catalog/register`. A node's name, address, and metadata have the same limits as
-   * those of an instance.
-   */
-  static nodeMeta(node: CatalogNode, fields: Fields): Record<string, string> {
-    const draft = Draft.ofNode(node);
-    draft.#describe(node, fields.entries("NodeMeta"), fields.entries("TaggedAddresses"));
-    draft.meta.set(CATALOG_META.nodeId, fields.text("ID"));
-    draft.meta.delete(CATALOG_META.node);
-    return draft.validated().instances[0]!.meta ?? {};
   }
 
   static ofEntry({ service, instance }: Entry, host = instance.host): Draft {
     const draft = new Draft(service.name, { ...definitionOf(instance), host });
-    for (const [name, value] of Object.entries(instance.meta ?? {})) {
-      if (!name.startsWith(CATALOG_META.fixedCheck)) draft.meta.set(name, value);
-    }
+    draft.consul = { ...instance.consul };
     draft.agent = instance.agent;
     draft.keepChecks(instance);
     return draft;
@@ -107,13 +104,11 @@ export class Draft {
    */
   keepChecks(instance: ServiceInstance): void {
     const { checks, start, forgetMs } = redactInstance(instance);
-    if (checks === undefined)
-      throw unsupported("Changing an instance without a list of `checks`", "use `dister service add`");
     for (const [at, id] of checkIdsOf({ instance }).map(escapedId).entries())
       this.#checks.set(id, { ...checks[at]!, id });
-    for (const check of fixedChecksOf(instance)) this.#fixed.set(check.id, check);
+    for (const check of instance.consul?.checks ?? []) this.#fixed.set(check.id, check);
     this.#startsCritical = checks.length > 0 && start !== "passing";
-    this.#forgetMs = forgetMs === undefined ? undefined : Number(forgetMs);
+    this.#forgetMs = forgetMs;
   }
 
   /** Adds checks, or replaces those with the same ids. */
@@ -133,8 +128,8 @@ export class Draft {
     }
   }
 
-  setFixedCheck(check: CheckState): void {
-    this.#fixed.set(check.id, check);
+  setFixedCheck(check: FixedCheck): void {
+    this.#fixed.set(check.id, defined(check));
   }
 
   deleteCheck(id: string): void {
@@ -151,12 +146,12 @@ export class Draft {
     const fixed = [...this.#fixed.values()];
     if (checks.length > 0 && fixed.length > 0) throw unsupported("Mixing checks of the agent and of the catalog");
     const isCritical = checks.length > 0 ? this.#startsCritical : fixed.some(({ status }) => status === "critical");
-    this.meta.set(CATALOG_META.warning, fixed.some(({ status }) => status === "warning") ? "true" : undefined);
+    const consul = defined({ ...this.consul, checks: fixed.length > 0 ? fixed : undefined });
     const isNode = this.service === NODE_CHECKS_SERVICE;
     const instance = defined({
       ...this.#fields,
       agent: this.agent,
-      meta: defined(Object.fromEntries([...this.meta, ...fixedChecksMeta(fixed)])),
+      consul: byName(Object.entries(consul)),
       checks: checks.map(defined),
       start: isCritical ? "critical" : "passing",
       forgetMs: checks.length > 0 && !isNode ? this.#forgetMs : undefined,
@@ -167,20 +162,18 @@ export class Draft {
     const problem = firstProblem(read.error, service, "service");
     throw new DisterError("DISTER_ERR_INVALID", { ...problem, field: problem.field.replace("instances.0.", "") });
   }
+}
 
-  #describe(
-    node: CatalogNode,
-    meta: readonly [string, unknown][],
-    tagged: readonly (readonly [string, unknown])[],
-  ): void {
-    for (const [name, value] of meta) {
-      if (name.startsWith(CATALOG_META.prefix))
-        throw new ConsulError(400, `Invalid meta: the prefix ${CATALOG_META.prefix} is reserved`);
-      this.meta.set(name, value);
-    }
-    this.meta.set(CATALOG_META.node, node.name);
-    if (tagged.length > 0) this.meta.set(CATALOG_META.taggedAddresses, JSON.stringify(Object.fromEntries(tagged)));
-  }
+/**
+ * Returns what a `catalog/register` says about its node.
+ * @throws DisterError `DISTER_ERR_INVALID`.
+ */
+export function describedNode({ name, address }: CatalogNode, fields: Fields): Omit<MachineSetCommand, "type"> {
+  const id = fields.text("ID");
+  const taggedAddresses = byName(fields.entries("TaggedAddresses"));
+  const consul = (id ?? taggedAddresses) && { id: id ?? "", taggedAddresses: taggedAddresses ?? {} };
+  const meta = Object.fromEntries(fields.entries("NodeMeta"));
+  return parseOrThrow(ConsulNodeSchema, { name, address, meta, consul }, "node");
 }
 
 /** @throws ConsulError if a service uses Consul's service mesh, or has other fields that dister would not store. */
@@ -215,6 +208,11 @@ function hasMeshSettings(fields: Fields, name: string): boolean {
     fields.objects(name).length > 0 ||
     fields.entries(name).some(([field, value]) => /^sidecar/i.test(field) && value !== null)
   );
+}
+
+/** Returns an object with these entries; undefined if there are none. */
+function byName<Value>(entries: readonly (readonly [string, Value])[]): Record<string, Value> | undefined {
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
 function defined<T extends object>(fields: T): T {

@@ -1,4 +1,4 @@
-import { CATALOG_META, type CatalogNode, NODE_CHECKS_SERVICE } from "@dister/model";
+import { type CatalogNode, NODE_CHECKS_SERVICE } from "@dister/model";
 import { type DirectoryContent, DisterError, isDisterError, type ServiceSpec } from "@dister/types/internal";
 import { InstancesSchema, parseServices } from "@dister/types/internal/schemas";
 import { Fields } from "../base/fields.ts";
@@ -138,7 +138,7 @@ function consulTarget(id: string, newDraft: () => Draft, own: readonly CheckDefi
  * and by default the node's address.
  */
 function ownTargets(given: readonly unknown[], { name, address }: CatalogNode): CheckOwner[] {
-  const withHost = (one: unknown) => (isObject(one) && !("url" in one) ? { host: address, ...one } : one);
+  const withHost = (one: unknown) => (isObject(one) ? { host: address, ...one } : one);
   const withHosts = given.map((one) =>
     isObject(one) && Array.isArray(one["instances"]) ? { ...one, instances: one["instances"].map(withHost) } : one,
   );
@@ -146,8 +146,7 @@ function ownTargets(given: readonly unknown[], { name, address }: CatalogNode): 
     if (service.name === NODE_CHECKS_SERVICE) throw invalid("name", service.name, "a name that is not reserved");
     return service.instances.map((instance) => {
       const id = instanceIdOf(instance.id, name);
-      const meta = { ...instance.meta, [CATALOG_META.node]: name };
-      return { withChecks: () => ({ ...service, instances: [{ ...instance, id, meta }] }) };
+      return { withChecks: () => ({ ...service, instances: [{ ...instance, id, machine: name }] }) };
     });
   });
 }

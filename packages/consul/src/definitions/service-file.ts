@@ -71,6 +71,6 @@ function movedTo(address: string, check: CheckInput): CheckInput {
   if (typeof host === "string" && isLoopback(host)) return { ...check, host: address };
   const parsed = typeof url === "string" ? URL.parse(url) : null;
   if (parsed === null || !isLoopback(parsed.hostname)) return check;
-  parsed.hostname = writtenAddress(address, null);
+  parsed.hostname = writtenAddress(address);
   return { ...check, url: parsed.href };
 }

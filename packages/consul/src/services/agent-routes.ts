@@ -1,4 +1,4 @@
-import { CATALOG_META, NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model";
+import { NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model";
 import { type AdapterReply, checksOf } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";
@@ -53,7 +53,7 @@ function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
       draft.agent = await joinAgent();
       const old = registrar.stored(draft);
       if (old !== undefined && !replacesChecks({ query })) draft.keepChecks(old);
-      draft.meta.set(CATALOG_META.reason, old?.meta?.[CATALOG_META.reason]);
+      draft.consul.maintenanceReason = old?.consul?.maintenanceReason;
       draft.setChecks(checksIn(fields).map(([check, id]) => checkDefinitionOf(check, id)));
       return registrar.save(access, [draft]);
     }),
@@ -98,7 +98,7 @@ function reportRoutes({ backend, catalog }: RouteParts): Routes {
     await backend.sync("linearizable");
     const entry = found(catalog, "check", call);
     await call.access.require(writeNeeds([entry]));
-    const check = checksOf(entry.service, entry.instance)[checkIdsOf(entry).indexOf(call.name)];
+    const check = checksOf(entry.instance)[checkIdsOf(entry).indexOf(call.name)];
     if (check?.type !== "ttl") throw new ConsulError(404, `CheckID "${call.name}" does not have associated TTL`);
     await backend.report([reportOf(nameOf(entry), { check: check.id, status, output })]);
     return EMPTY;

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { CATALOG_META, type CatalogNode, NODES_SCOPE } from "@dister/model";
+import { type CatalogNode, NODES_SCOPE } from "@dister/model";
 import { type BackendCall, machineNeeds, type Permission } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";
@@ -9,7 +9,7 @@ import type { Catalog } from "../calls/catalog.ts";
 import { type ConsulCall, json, type RouteParts, type Routes } from "../calls/route.ts";
 import { checksIn, fixedCheckOf } from "../definitions/check-definition.ts";
 import { SERF_CHECK } from "../definitions/checks.ts";
-import { assertPlainService, Draft } from "../definitions/draft.ts";
+import { assertPlainService, Draft, describedNode } from "../definitions/draft.ts";
 import type { NodeChange, Registrar } from "./registrar.ts";
 
 /** The changes under `/v1/catalog`. */
@@ -65,9 +65,10 @@ function registeredNode(fields: Fields, name: string, catalog: Catalog): { node:
   const address = isLive(known) ? known!.address : (fields.text("Address") ?? "");
   if (address === "") throw new ConsulError(400, "Must provide address if SkipNodeUpdate is not set");
   const node = { name, ...known, address };
-  const meta = Draft.nodeMeta(node, fields);
-  const isSame = known?.address === address && isDeepStrictEqual(known.machine?.meta, meta);
-  const command = isSame ? undefined : ({ type: "machineSet", name: node.name, address, meta } as const);
+  const described = describedNode(node, fields);
+  const { meta, consul } = known?.machine ?? {};
+  const isSame = known?.address === address && isDeepStrictEqual([meta, consul], [described.meta, described.consul]);
+  const command = isSame ? undefined : ({ type: "machineSet", ...described } as const);
   return { node, change: { needs: nodeNeeds(known), command } };
 }
 
@@ -96,8 +97,7 @@ function draftsOf(
   }
   for (const entry of catalog.nodes.get(name)?.address === node.address ? [] : catalog.ofNode(name)) {
     const id = serviceIdOf(entry.instance);
-    if (entry.instance.meta?.[CATALOG_META.nodeAddress] && !drafts.has(id))
-      drafts.set(id, Draft.ofEntry(entry, node.address));
+    if (entry.instance.consul?.usesNodeAddress && !drafts.has(id)) drafts.set(id, Draft.ofEntry(entry, node.address));
   }
   for (const [check] of checksIn(fields)) {
     const id = check.text("ServiceID") ?? "";

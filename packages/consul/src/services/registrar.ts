@@ -1,12 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import {
-  CATALOG_META,
-  definitionOf,
-  memberMachine,
-  NODE_CHECKS_SERVICE,
-  nodeNameOf,
-  redactInstance,
-} from "@dister/model";
+import { definitionOf, memberMachine, NODE_CHECKS_SERVICE, nodeNameOf, redactInstance } from "@dister/model";
 import {
   type BackendCall,
   DisterError,
@@ -112,10 +105,10 @@ export class Registrar {
   async setMaintenance(access: BackendCall, entry: Entry, reason: string | undefined): Promise<void> {
     const { service, instance } = entry;
     await access.require(writeNeeds([entry]));
-    const { [CATALOG_META.reason]: old = "", ...others } = instance.meta ?? {};
-    if (reason !== undefined && oneLine(reason) !== old) {
-      const instances = [{ ...definitionOf(instance), meta: { ...others, [CATALOG_META.reason]: oneLine(reason) } }];
-      await access.write({ type: "instanceSet", services: [{ name: service.name, type: service.type, instances }] });
+    if (reason !== undefined && oneLine(reason) !== (instance.consul?.maintenanceReason ?? "")) {
+      const consul = { ...instance.consul, maintenanceReason: oneLine(reason) };
+      const instances = [{ ...definitionOf(instance), consul }];
+      await access.write({ type: "instanceSet", services: [{ name: service.name, instances }] });
     }
     const mode = reason === undefined ? "active" : "maintenance";
     await access.write({ type: "instanceMode", changes: [{ ...nameOf(entry), mode }] });
@@ -162,7 +155,7 @@ export class Registrar {
     const checks = allCheckIdsOf(instance)
       .filter((id) => !known.includes(id))
       .flatMap((id) => others("check", id).map((entry) => [id, entry] as const))
-      .filter(([, entry]) => entry.instance.checks !== undefined && entry.instance.id !== draft.id);
+      .filter(([, entry]) => entry.instance.id !== draft.id);
     // An instance that is already registered keeps its id, even if others have registered the same id through dister's own API.
     if (![...(old === undefined ? instances : []), ...checks.map(([, entry]) => entry)].every(isWritable)) {
       const need = "the rights for the service that has this ID on the node";
@@ -176,7 +169,7 @@ export class Registrar {
    * in Consul. Without this report, dister would wait for the application to send one.
    */
   #firstReports(draft: Draft): ServiceReport[] {
-    const known = this.stored(draft)?.checks?.map(({ id, type }) => type === "ttl" && id);
+    const known = this.stored(draft)?.checks.map(({ id, type }) => type === "ttl" && id);
     const added = draft.given.filter(({ check }) => check.type === "ttl" && !known?.includes(check.id));
     return added.map(({ check, status }) => reportOf(draft, { check: check.id!, status, output: "" }));
   }

@@ -1,5 +1,4 @@
-import { CATALOG_META, type CatalogNode, isAway, NODE_CHECKS_SERVICE, publicMeta, weightsOf } from "@dister/model";
-import { HOST_NAME, instanceAddress, type ServiceInstance } from "@dister/types/internal";
+import { type CatalogNode, isAway, NODE_CHECKS_SERVICE, weightsOf } from "@dister/model";
 import { serviceIdOf, serviceNameOf } from "../base/ids.ts";
 import type { Catalog } from "../calls/catalog.ts";
 import {
@@ -8,13 +7,12 @@ import {
   type Entry,
   FAILED_SERF_CHECK,
   maintenanceCheck,
-  metaJson,
   SERF_CHECK,
 } from "../definitions/checks.ts";
 
 export function nodeIdOf({ member, machine }: Pick<CatalogNode, "member" | "machine">): string {
   const id = (member?.id ?? machine?.agent)?.toLowerCase();
-  return id ? `00000000-0000-4000-${id.slice(0, 4)}-${id.slice(4)}` : (machine?.meta[CATALOG_META.nodeId] ?? "");
+  return id ? `00000000-0000-4000-${id.slice(0, 4)}-${id.slice(4)}` : (machine?.consul?.id ?? "");
 }
 
 export function viewNode(node: CatalogNode, datacenter: string) {
@@ -29,47 +27,31 @@ export function viewNode(node: CatalogNode, datacenter: string) {
     Datacenter: datacenter,
     TaggedAddresses: {
       ...Object.fromEntries(tags.map((tag) => [tag, address])),
-      ...taggedAddresses(machine, isHost),
+      ...machine?.consul?.taggedAddresses,
     },
-    Meta: publicMeta(machine),
+    Meta: machine?.meta ?? {},
     CreateIndex: machine?.modifyIndex ?? 1,
     ModifyIndex: machine?.modifyIndex ?? 1,
   };
 }
 
 export function viewService({ service, instance }: Entry) {
-  const { host, port } = instanceAddress(instance);
+  const { host = "", port = 0, consul } = instance;
+  const tagged = Object.entries(consul?.taggedAddresses ?? {});
   const { passing, warning } = weightsOf(instance);
   return {
     ID: serviceIdOf(instance),
     Service: serviceNameOf({ service, instance }),
     Tags: instance.tags ?? [],
-    Address: instance.meta?.[CATALOG_META.nodeAddress] === undefined ? (host ?? "") : "",
-    TaggedAddresses: taggedAddresses(instance, isServiceAddress),
-    Meta: publicMeta(instance),
-    Port: Number(port),
+    Address: consul?.usesNodeAddress ? "" : host,
+    TaggedAddresses: Object.fromEntries(tagged.map(([tag, one]) => [tag, { Address: one.host, Port: one.port }])),
+    Meta: instance.meta ?? {},
+    Port: port,
     Weights: { Passing: passing, Warning: warning },
-    EnableTagOverride: instance.meta?.[CATALOG_META.tagOverride] !== undefined,
+    EnableTagOverride: consul?.enableTagOverride ?? false,
     CreateIndex: instance.definedIndex,
     ModifyIndex: service.definedIndex,
   };
-}
-
-/**
- * Returns the stored tagged addresses that have the right type. A single wrong value would make a Go client fail on the whole
- * list.
- */
-function taggedAddresses(
-  record: Pick<ServiceInstance, "meta"> | undefined,
-  isValid: (value: unknown) => boolean,
-): object {
-  const read = metaJson(record?.meta?.[CATALOG_META.taggedAddresses] ?? "{}") ?? {};
-  return Object.fromEntries(Object.entries(read).filter(([, value]) => isValid(value)));
-}
-
-function isServiceAddress(value: unknown): boolean {
-  const { Address, Port } = (value ?? {}) as Record<string, unknown>;
-  return isHost(Address) && Number.isSafeInteger(Port);
 }
 
 /** Builds the Consul views of checks. It uses the nodes as they were when this object was created. */
@@ -116,8 +98,4 @@ export function viewCheck({ id, name, status, notes, output, type }: CheckState,
     CreateIndex: entry?.instance.definedIndex ?? 1,
     ModifyIndex: entry?.service.modifyIndex ?? 1,
   };
-}
-
-function isHost(value: unknown): boolean {
-  return typeof value === "string" && (value === "" || HOST_NAME.test(value));
 }

@@ -36,7 +36,7 @@ export async function watchListing(
 /** Says why an instance is critical; undefined if that is unknown, or if its processes are only starting. */
 function causeOf(instance: InstanceChecks | undefined): string | undefined {
   if (instance?.machineChecks) return "a check of its machine does not pass";
-  const failed = instance?.checks?.findLast((check) => check.state === "critical");
+  const failed = instance?.checks.findLast((check) => check.state === "critical");
   const observer = failed?.observers.find((one) => one.state === "critical");
   const output = reportedNote(observer?.output ?? "");
   if (failed === undefined || output === START_NOTES.starting) return undefined;

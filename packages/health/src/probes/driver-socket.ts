@@ -109,7 +109,7 @@ export function startTls(socket: Socket, options: HostOptions, finish: Finish, a
     ...(isIP(host) === 0 ? { servername: host } : {}),
     ...(secureContext === undefined ? {} : { secureContext }),
     ...(alpn === undefined ? {} : { ALPNProtocols: [alpn] }),
-    rejectUnauthorized: options.verify !== "off",
+    rejectUnauthorized: options.verify !== false,
   });
   encrypted.on("error", (error) => finish(failureOf(error, { hasConnected: true }), reasonOf(error)));
   guardEvents(encrypted, finish);

@@ -175,7 +175,7 @@ function open(request: HttpRequest, { secureContext, verify }: HttpProbeOptions,
     ...(isIP(name) === 0 && { servername: name }),
     ...(secureContext && { secureContext }),
     // Set this explicitly, so that no environment variable can turn the verification off.
-    rejectUnauthorized: verify !== "off",
+    rejectUnauthorized: verify !== false,
   });
 }
 

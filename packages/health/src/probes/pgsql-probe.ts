@@ -26,7 +26,7 @@ async function start(options: DatabaseProbeOptions, socket: DriverSocket, finish
     database: options.database ?? user,
     ssl: usesTls(options) && {
       host,
-      rejectUnauthorized: options.verify !== "off",
+      rejectUnauthorized: options.verify !== false,
       ...(secureContext === undefined ? {} : { secureContext }),
     },
     sslnegotiation: "postgres",

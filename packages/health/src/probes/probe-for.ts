@@ -1,4 +1,4 @@
-import { CHECK_TYPE_NAMES, type Check, DisterError, type ServiceType } from "@dister/types/internal";
+import { CHECK_TYPE_NAMES, type Check, type CheckType, DisterError } from "@dister/types/internal";
 import { type CustomChecks, customProbe } from "./custom-probe.ts";
 import { grpcProbe } from "./grpc-probe.ts";
 import { httpProbe } from "./http-probe.ts";
@@ -9,7 +9,7 @@ import { redisProbe } from "./redis-probe.ts";
 import { tcpProbe } from "./tcp-probe.ts";
 
 /** Types with a probe. For the type `ttl`, the application sends reports. */
-export type ProbedType = Exclude<ServiceType, "ttl">;
+export type ProbedType = Exclude<CheckType, "ttl">;
 
 /** Common settings of the probes in one process. */
 export interface ProbeSettings extends ProbeComponents, Pick<ProbeOptions, "allow" | "secureContext"> {
@@ -22,22 +22,21 @@ export interface ProbeSettings extends ProbeComponents, Pick<ProbeOptions, "allo
 /**
  * Returns the probe of a check, with its timeout.
  * @param settings - replacements for the defaults.
- * @throws DisterError `DISTER_ERR_INVALID` with the name of a required field that the instance does not have.
+ * @throws DisterError `DISTER_ERR_INVALID` with the name of a required field that the check does not have.
  */
 export function probeFor(type: ProbedType, check: Omit<Check, "id" | "type">, settings: ProbeSettings = {}): Probe {
   const { allow, secureContext, custom = "off", isTrusted = false, ...components } = settings;
-  const timeoutMs = Number(check.timeoutMs);
-  const required = (field: TextField): string => requiredField(type, field, check[field]);
+  const { timeoutMs, tls } = check;
+  const required = <Field extends RequiredField>(field: Field) => requiredField(type, field, check[field]);
   const common = { timeoutMs, allow, secureContext, verify: check.verify };
-  const tls = check.tls === "true" || check.tls;
-  const address = () => ({ host: required("host"), port: Number(required("port")), tls, ...common });
+  const address = () => ({ host: required("host"), port: required("port"), tls, ...common });
   const login = () => ({ ...address(), user: required("user"), pass: check.pass, database: nonEmpty(check.database) });
   switch (type) {
     case "tcp":
       return run(address(), tcpProbe, components);
     case "http": {
       const { method, headers, body, expect, contains, equals } = check;
-      const request = { url: required("url"), method, headers, body, redirects: Number(check.redirects ?? 0) };
+      const request = { url: required("url"), method, headers, body, redirects: check.redirects ?? 0 };
       const options = { ...request, expect, contains, equals, ...common };
       return run(options, httpProbe, components);
     }
@@ -77,10 +76,10 @@ function nonEmpty(value: string | undefined): string | undefined {
 }
 
 /** Fields that a type can require. */
-type TextField = "host" | "port" | "user" | "url" | "script";
+type RequiredField = "host" | "port" | "user" | "url" | "script";
 
-function requiredField(type: ServiceType, field: TextField, value: string | undefined): string {
-  if (value !== undefined && value !== "") return value;
+function requiredField<Value>(type: CheckType, field: RequiredField, value: Value): NonNullable<Value> {
+  if (value) return value;
   const allowed = `a value, required by type ${type}`;
   throw new DisterError("DISTER_ERR_INVALID", { field, got: "nothing", allowed });
 }

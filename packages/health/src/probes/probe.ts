@@ -52,8 +52,8 @@ export interface ProbeOptions {
   readonly allow?: AllowAddress | undefined;
   /** Trusted certificates for TLS connections; default: those of Node.js. */
   readonly secureContext?: SecureContext | undefined;
-  /** `off` accepts every certificate. */
-  readonly verify?: "off" | undefined;
+  /** False accepts every certificate. Default: true. */
+  readonly verify?: boolean | undefined;
 }
 
 /** Replaceable dependencies of a probe. */

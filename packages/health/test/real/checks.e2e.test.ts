@@ -1,12 +1,12 @@
 import { connect, type Socket } from "node:net";
 import { createSecureContext } from "node:tls";
 import { until } from "@dister/testing/internal";
-import type { InstanceSpec } from "@dister/types/internal";
-import { ServiceSpecSchema } from "@dister/types/internal/schemas";
+import type { Check } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ProbeResult } from "../../src/index.ts";
 import { type ProbedType, type ProbeSettings, probeFor } from "../../src/internal.ts";
 import { CERTIFICATE } from "../certificate.ts";
+import { definedCheck } from "../defined-check.ts";
 import { listen } from "../servers.ts";
 import { installed, type RealServer, type Recipe, startServer } from "./process.ts";
 import { LOGIN, mariadb, nginx, postgres, redis } from "./recipes.ts";
@@ -14,8 +14,7 @@ import { LOGIN, mariadb, nginx, postgres, redis } from "./recipes.ts";
 const WRONG = "wr0ng";
 
 function probe(type: ProbedType, fields: Record<string, unknown>, settings?: ProbeSettings): Promise<ProbeResult> {
-  const node: InstanceSpec = ServiceSpecSchema.parse({ name: "s", type, instances: [{ timeoutMs: 20_000, ...fields }] })
-    .instances[0]!;
+  const node: Check = definedCheck(type, { timeoutMs: 20_000, ...fields });
   return probeFor(type, node, settings)();
 }
 

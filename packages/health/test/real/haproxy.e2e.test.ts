@@ -1,12 +1,12 @@
 import { once } from "node:events";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import { until } from "@dister/testing/internal";
-import { type InstanceSpec, NO_LOGGER, STATUS, type Status } from "@dister/types/internal";
-import { ServiceSpecSchema } from "@dister/types/internal/schemas";
+import { type Check, NO_LOGGER, STATUS, type Status } from "@dister/types/internal";
 import { systemClock, systemRng } from "@dister/types/internal/system";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CheckScheduler, type CheckTarget, type StatusDecision } from "../../src/index.ts";
 import { type ProbedType, probeFor } from "../../src/internal.ts";
+import { definedCheck } from "../defined-check.ts";
 import { deadPort } from "../servers.ts";
 import { installed, type RealServer, startServer } from "./process.ts";
 import { haproxy } from "./recipes.ts";
@@ -47,7 +47,7 @@ class Application {
 
 interface Target extends CheckTarget {
   readonly type: ProbedType;
-  readonly node: InstanceSpec;
+  readonly node: Check;
 }
 
 /** Checks of the proxy by a scheduler. Its decisions immediately become the current status. */
@@ -58,13 +58,9 @@ class Watch {
 
   constructor(port: number) {
     const target = (type: ProbedType, fields: object): Target => {
-      const { instances } = ServiceSpecSchema.parse({
-        name: "s",
-        type,
-        instances: [{ timeoutMs: TIMEOUT_MS, ...fields }],
-      });
+      const node = definedCheck(type, { timeoutMs: TIMEOUT_MS, ...fields });
       const pace = { intervalMs: 100, timeoutMs: TIMEOUT_MS, rise: 1, fall: 2 };
-      return { key: type, definedIndex: 1, ...pace, status: dead, type, node: instances[0]! };
+      return { key: type, definedIndex: 1, ...pace, status: dead, type, node };
     };
     this.#targets = [
       target("http", { url: `http://127.0.0.1:${port}/`, contains: "well" }),

@@ -1,15 +1,15 @@
-import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ProbeResult } from "../../src/index.ts";
 import { probeFor } from "../../src/internal.ts";
+import { definedCheck } from "../defined-check.ts";
 import { installed, type RealServer, startServer } from "./process.ts";
 import { LOGIN, pgbouncer, postgres } from "./recipes.ts";
 
 const isThere = [postgres, pgbouncer(0)].every((recipe) => installed(recipe) !== undefined);
 
 function probe(port: number, fields: object = {}): Promise<ProbeResult> {
-  const instances = [{ host: "127.0.0.1", port, ...LOGIN, timeoutMs: 20_000, ...fields }];
-  return probeFor("pgsql", ServiceSpecSchema.parse({ name: "s", type: "pgsql", instances }).instances[0]!)();
+  const check = definedCheck("pgsql", { host: "127.0.0.1", port, ...LOGIN, timeoutMs: 20_000, ...fields });
+  return probeFor("pgsql", check)();
 }
 
 describe("pgsql through a real PgBouncer", () => {

@@ -1,11 +1,11 @@
 import { type Member, ROLE, type ServiceInstance } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { instance, machine, serviceRecord } from "../../test/samples.ts";
-import { CATALOG_META, CatalogNodes, NODE_CHECKS_SERVICE, nodeInstanceId, publicMeta, weightsOf } from "./catalog.ts";
+import { CatalogNodes, NODE_CHECKS_SERVICE, nodeInstanceId, weightsOf } from "./catalog.ts";
 
 const member = (name: string, role: Member["role"]) =>
   ({ name, role, address: { host: "10.0.0.9", ports: { raft: 7, repl: 8, api: 9 } } }) as Member;
-const at = (node: string) => ({ meta: { [CATALOG_META.node]: node } });
+const at = (node: string) => ({ machine: node });
 
 function backend(members: Member[], ...checks: ServiceInstance[]) {
   const machines = [machine({ agent: "own" })];
@@ -45,7 +45,7 @@ test("the service consul lists only the servers, with their Raft ports", () => {
   const nodes = CatalogNodes.of(backend([member("a", ROLE.client), member("b", ROLE.server)]));
   expect(nodes.servers()).toMatchObject({
     name: "consul",
-    instances: [{ id: "consul@b", port: "7", health: "passing" }],
+    instances: [{ id: "consul@b", port: 7, health: "passing" }],
   });
 });
 
@@ -54,9 +54,8 @@ test("a name with a space and its escaped form get different ids", () => {
 });
 
 test.each([
-  ["3", 3],
-  ["-3", 100],
-])("the warning weight %s counts as %i, and is hidden from the metadata", (stored, warning) => {
-  const weighted = instance({ meta: { zone: "a", [CATALOG_META.warningWeight]: stored } });
-  expect([weightsOf(weighted), publicMeta(weighted)]).toEqual([{ passing: 100, warning }, { zone: "a" }]);
+  [3, 3],
+  [undefined, 100],
+])("the warning weight %s counts as %i", (warningWeight, warning) => {
+  expect(weightsOf(instance({ consul: { warningWeight } }))).toEqual({ passing: 100, warning });
 });

@@ -4,7 +4,6 @@
 import {
   type Backend,
   type InstanceSpec,
-  instanceAddress,
   type Member,
   type PublicMachine,
   ROLE,
@@ -23,33 +22,6 @@ export const NODES_SCOPE = "consul.";
  * registers a service with this name, it replaces the computed one.
  */
 export const SERVERS_SERVICE = "consul";
-
-/**
- * The names in `meta` under which Consul-only fields are stored. They cannot collide with Consul's own metadata, whose names
- * contain no dots.
- */
-export const CATALOG_META = Object.freeze({
-  prefix: "consul.",
-  /** The name under which the service was registered in Consul, if its name in dister differs. */
-  name: "consul.name",
-  node: "consul.node",
-  nodeId: "consul.node-id",
-  warningWeight: "consul.warning-weight",
-  /** Present if a fixed check, which only has a registered status, is in the state `warning`. */
-  warning: "consul.warning",
-  /** Present if the instance's host was taken from the address of its node. */
-  nodeAddress: "consul.node-address",
-  tagOverride: "consul.tag-override",
-  taggedAddresses: "consul.tagged-addresses",
-  reason: "consul.maintenance-reason",
-  /** Present in instances that an agent has read from service files: the file names, and a digest of the definition. */
-  file: "consul.file",
-  /**
-   * A prefix, followed by a number. Each such entry stores a fixed check: a check that never runs, and only has a registered
-   * status.
-   */
-  fixedCheck: "consul.check.",
-} as const);
 
 /** A machine with instances. */
 export interface CatalogNode {
@@ -78,19 +50,12 @@ export function nodeInstanceId(name: string): string {
  * Returns the name of the Consul node at which an instance was registered. For an instance that was not registered through the
  * Consul API, it returns the instance's host.
  */
-export function nodeNameOf(instance: InstanceSpec): string {
-  return instance.meta?.[CATALOG_META.node] ?? instanceAddress(instance).host ?? "";
+export function nodeNameOf({ machine, host }: InstanceSpec): string {
+  return machine ?? host ?? "";
 }
 
-/** Returns the application's own metadata, without the entries that store Consul-only fields. */
-export function publicMeta(record: Pick<InstanceSpec, "meta"> | undefined): Record<string, string> {
-  const entries = Object.entries(record?.meta ?? {});
-  return Object.fromEntries(entries.filter(([name]) => !name.startsWith(CATALOG_META.prefix)));
-}
-
-export function weightsOf({ weight, meta }: InstanceSpec): { passing: number; warning: number } {
-  const warning = meta?.[CATALOG_META.warningWeight] ?? "";
-  return { passing: Number(weight), warning: Number(/^\d{1,7}$/.test(warning) ? warning : weight) };
+export function weightsOf({ weight, consul }: InstanceSpec): { passing: number; warning: number } {
+  return { passing: weight, warning: consul?.warningWeight ?? weight };
 }
 
 /** The nodes of Consul's catalog at one moment: the members and the machines. Names are case-insensitive. */
@@ -158,15 +123,12 @@ function serverInstance({ name, address }: Member, position: number): ServiceIns
   return {
     id: `${SERVERS_SERVICE}@${name}`,
     host: address.host,
-    port: String(address.ports.raft),
-    weight: "1",
-    meta: { [CATALOG_META.node]: name, [CATALOG_META.nodeAddress]: "true" },
+    port: address.ports.raft,
+    weight: 1,
+    machine: name,
+    consul: { usesNodeAddress: true },
     checks: [],
     checkStates: [],
-    intervalMs: "0",
-    timeoutMs: "0",
-    rise: "0",
-    fall: "0",
     health: "passing",
     mode: "active",
     position,
@@ -177,5 +139,5 @@ function serverInstance({ name, address }: Member, position: number): ServiceIns
 }
 
 function impliedBy(instance: InstanceSpec): CatalogNode {
-  return { name: nodeNameOf(instance), address: instanceAddress(instance).host ?? "" };
+  return { name: nodeNameOf(instance), address: instance.host ?? "" };
 }

@@ -1,7 +1,7 @@
-import { type InstanceSpec, REDACTED, type ServiceType } from "@dister/types/internal";
+import { type Check, type CheckConfig, type InstanceSpec, REDACTED } from "@dister/types/internal";
 
 /**
- * The fields of an instance or a check that may contain a secret. Replies, events, backups, and log lines never include these
+ * The fields of a check that may contain a secret. Replies, events, backups, and log lines never include these
  * secrets.
  */
 export const SECRET_CHECK_FIELDS = Object.freeze(["pass", "headers", "body", "url"] as const);
@@ -32,20 +32,22 @@ export function isRedacted(field: string, value: unknown): boolean {
  * Identifies the target that receives the secrets of a check. A registration with `******` keeps the stored secret only if the
  * target is unchanged. A loopback address is a different target on each member and agent.
  */
-export function secretAudience(type: ServiceType, instance: Partial<InstanceSpec>): string {
-  const { host, port, url, user, script, tls, verify, method, member, agent } = instance;
+export function secretAudience(check: Check, { member, agent }: InstanceSpec): string {
+  const { type, host, port, url, user, script, tls = false, verify = true, method } = check;
   return JSON.stringify([type, host, port, redactField("url", url), user, script, tls, verify, method, member, agent]);
 }
 
 /** Copies the definition of an instance without its secrets. */
 export function redactInstance<T extends InstanceSpec>(instance: T): T {
-  const shown = redacted(instance);
-  return instance.checks === undefined ? shown : { ...shown, checks: instance.checks.map(redacted) };
+  return { ...instance, checks: instance.checks.map(redactCheck) };
 }
 
-function redacted<T extends object>(fields: T): T {
-  const shown = { ...fields } as Record<string, unknown>;
-  for (const field of SECRET_CHECK_FIELDS)
-    if (shown[field] !== undefined) shown[field] = redactField(field, shown[field]);
-  return shown as T;
+/** Returns a check without its secrets; the same object if it has none. */
+export function redactCheck(check: CheckConfig): CheckConfig {
+  let shown = check;
+  for (const field of SECRET_CHECK_FIELDS) {
+    const value = redactField(field, check[field]);
+    if (value !== check[field]) shown = { ...shown, [field]: value };
+  }
+  return shown;
 }

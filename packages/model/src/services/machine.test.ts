@@ -54,11 +54,9 @@ test("only the same agent has a previous address", () => {
 
 test("an instance is tied to a machine by its agent, else by the name of its node, and else by its address", () => {
   const isOnBox = (fields: object) => machineKeys(BOX).includes(machineKeyOf(instance(fields)));
-  const named = { host: "10.0.0.2", meta: { "consul.node": "BOX" } };
+  const named = { host: "10.0.0.2", machine: "BOX" };
   expect([{}, named, { host: "10.0.0.2", agent: "own" }].map(isOnBox)).toEqual([true, true, true]);
-  expect(
-    [{ host: "10.0.0.2" }, { meta: { "consul.node": "other" } }, { ...named, agent: "other" }].filter(isOnBox),
-  ).toEqual([]);
+  expect([{ host: "10.0.0.2" }, { machine: "other" }, { ...named, agent: "other" }].filter(isOnBox)).toEqual([]);
 });
 
 test("a machine is forgotten after three days away, unless it is drained", () => {

@@ -3,7 +3,6 @@
 import {
   type AgentClaim,
   type InstanceSpec,
-  instanceAddress,
   type Lease,
   type Machine,
   type Member,
@@ -11,7 +10,6 @@ import {
   type PublicMachine,
   type ServiceInstance,
 } from "@dister/types/internal";
-import { CATALOG_META } from "./catalog.ts";
 import { AWAY_FORGET_MS, passesOwnChecks } from "./service.ts";
 
 /** Whether a machine has an agent whose lease has ended. */
@@ -49,12 +47,10 @@ export function isOfAgent({ agent }: Pick<InstanceSpec, "agent">, machine: Machi
  * Returns the key that ties an instance to machines: the instance is on each machine whose {@link machineKeys} include it. There
  * may be several, because nodes can share an address.
  */
-export function machineKeyOf(instance: InstanceSpec): string {
-  const { agent, member, local, meta } = instance;
-  const node = meta?.[CATALOG_META.node];
+export function machineKeyOf({ agent, machine, member, local, host }: InstanceSpec): string {
   if (agent !== undefined) return `agent ${agent}`;
-  if (node !== undefined) return `name ${node.toLowerCase()}`;
-  return `alias ${member ?? local ?? instanceAddress(instance).host}`;
+  if (machine !== undefined) return `name ${machine.toLowerCase()}`;
+  return `alias ${member ?? local ?? host}`;
 }
 
 /** Returns the keys by which instances are matched to a machine. See {@link machineKeyOf}. */

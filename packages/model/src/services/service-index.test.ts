@@ -6,7 +6,7 @@ import { ServiceIndex } from "./service-index.ts";
 const COUNT = 2_000;
 
 function serviceAt(name: string, host: string, definedIndex = 1): Service {
-  const config = ServiceSpecSchema.parse({ name, type: "tcp", instances: [{ id: "i", host, port: 1 }] });
+  const config = ServiceSpecSchema.parse({ name, instances: [{ id: "i", host, port: 1 }] });
   const times = { statusChangedAtMs: 0, sinceMs: 0 };
   const state = {
     ...times,

@@ -1,4 +1,12 @@
-import { INSTANCE_MODES, REDACTED, type Service, type ServiceInstance, type ServiceSpec } from "@dister/types/internal";
+import {
+  type Check,
+  checksOf,
+  INSTANCE_MODES,
+  REDACTED,
+  type Service,
+  type ServiceInstance,
+  type ServiceSpec,
+} from "@dister/types/internal";
 import { ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { describe, expect, it } from "vitest";
 import { secretAudience } from "./check-secrets.ts";
@@ -36,7 +44,6 @@ function stored(config: ServiceSpec, found: Partial<ServiceInstance> = {}): Serv
 
 const FULL = ServiceSpecSchema.parse({
   name: "shop",
-  type: "http",
   lastResort: true,
   slowStartMs: 5_000,
   instances: [
@@ -46,20 +53,25 @@ const FULL = ServiceSpecSchema.parse({
       meta: { version: "1.2", "zone/a": "" },
       host: "10.0.0.1",
       port: 80,
-      url: "http://10.0.0.1/health",
-      method: "options",
-      expect: "200-299",
-      contains: "ok",
       weight: 5,
-      intervalMs: 1_000,
-      timeoutMs: 500,
-      rise: 2,
-      fall: 3,
-      jitter: 20,
       start: "passing",
+      checks: [
+        {
+          type: "http",
+          url: "http://10.0.0.1/health",
+          method: "options",
+          expect: "200-299",
+          contains: "ok",
+          intervalMs: 1_000,
+          timeoutMs: 500,
+          rise: 2,
+          fall: 3,
+          jitter: 20,
+        },
+      ],
     },
-    { url: "http://h/a" },
-    { url: "http://h/b" },
+    { checks: [{ type: "http", url: "http://h/a" }] },
+    { checks: [{ type: "http", url: "http://h/b" }] },
   ],
 });
 
@@ -79,36 +91,35 @@ describe("a service in a reply", () => {
     }
   });
 
-  it("a service in a reply has numbers instead of stored text", () => {
+  it("a service in a reply has no number as text", () => {
     expect(JSON.stringify(viewService(stored(FULL)))).not.toMatch(/:"\d+"/);
   });
 
   it("a service in a reply has stars instead of secrets, which are valid in a registration (X11)", () => {
-    const instances = [{ url: "http://h/", pass: "hunter2", headers: "authorization: Bearer s3cret" }];
-    const config = ServiceSpecSchema.parse({ name: "s", type: "http", instances });
+    const checks = [{ type: "http", url: "http://h/", pass: "hunter2", headers: "authorization: Bearer s3cret" }];
+    const instances = [{ checks }];
+    const config = ServiceSpecSchema.parse({ name: "s", instances });
     const text = JSON.stringify(viewService(stored(config)));
     expect(text).not.toMatch(/hunter2|s3cret/);
     const [again] = ServiceSpecSchema.parse(JSON.parse(text)).instances;
-    expect(again).toMatchObject({ pass: REDACTED, headers: REDACTED, url: "http://h/" });
+    expect(again!.checks[0]).toMatchObject({ pass: REDACTED, headers: REDACTED, url: "http://h/" });
   });
 
   it("a service in a reply has the state of its instances and no internal fields", () => {
-    const config = ServiceSpecSchema.parse({ name: "s", type: "tcp", instances: [{ host: "h", port: 1 }] });
+    const config = ServiceSpecSchema.parse({ name: "s", instances: [{ host: "h", port: 1 }] });
     const shown = viewService(stored(config));
-    const numbers = { port: 1, weight: 100, intervalMs: 2_000, timeoutMs: 2_000, rise: 1, fall: 2 };
     expect(shown.instances[0]).toEqual({
       ...config.instances[0],
-      ...numbers,
       inUse: false,
       lastResort: true,
       state: "critical",
       since: "2026-09-21T14:13:20.000Z",
     });
-    expect(Object.keys(shown).sort()).toEqual(["instances", "name", "type"]);
+    expect(Object.keys(shown).sort()).toEqual(["instances", "name"]);
     const calm = viewService(stored(config, { health: "unknown", statusChangedAtMs: 0, sinceMs: 0 }));
     expect(calm).toEqual({
       ...config,
-      instances: [{ ...config.instances[0], ...numbers, inUse: false, state: "unknown" }],
+      instances: [{ ...config.instances[0], inUse: false, state: "unknown" }],
     });
   });
 });
@@ -138,14 +149,14 @@ describe("the identity of an instance", () => {
   const [instance] = FULL.instances as [ServiceInstance];
 
   it("the identity of an instance does not depend on names, check settings, state, or the order of fields", () => {
-    const others = { id: "x", tags: ["x"], meta: {}, start: "critical" as const, weight: "1" };
-    const checks = { intervalMs: "1", timeoutMs: "1", rise: "1", fall: "1", jitter: "1" };
+    const others = { id: "x", tags: ["x"], meta: {}, start: "critical" as const, weight: 1 };
+    const checks = [{ ...instance.checks[0]!, intervalMs: 1, timeoutMs: 1, rise: 1, fall: 1, jitter: 1 }];
     const found = stored(FULL).instances[0]!;
-    for (const same of [{ ...instance, ...others, ...checks }, found]) {
-      expect(checksIdentity({ type: "http" }, same)).toBe(checksIdentity({ type: "http" }, instance));
+    for (const same of [{ ...instance, ...others, checks }, found]) {
+      expect(checksIdentity(same)).toBe(checksIdentity(instance));
     }
     const backwards = Object.fromEntries(Object.entries(instance).reverse()) as typeof instance;
-    expect(checksIdentity({ type: "http" }, backwards)).toBe(checksIdentity({ type: "http" }, instance));
+    expect(checksIdentity(backwards)).toBe(checksIdentity(instance));
   });
 
   it.each([
@@ -162,33 +173,33 @@ describe("the identity of an instance", () => {
     "equals",
     "service",
     "script",
-    "ttl",
+    "ttlMs",
   ])("the identity of an instance includes its %s", (field) => {
-    expect(checksIdentity({ type: "http" }, { ...instance, [field]: "another" })).not.toBe(
-      checksIdentity({ type: "http" }, instance),
+    expect(checksIdentity({ ...instance, checks: [{ ...instance.checks[0]!, [field]: "another" }] })).not.toBe(
+      checksIdentity(instance),
     );
   });
 
-  it("the identity of an instance distinguishes values from names and supports a field named __proto__", () => {
-    const odd = (json: string) => checksIdentity({ type: "http" }, JSON.parse(json));
-    expect(odd(`{"host":"a,port"}`)).not.toBe(odd(`{"host":"a","port":""}`));
-    expect(odd(`{"__proto__":"x"}`)).not.toBe(odd("{}"));
+  it("the identity of an instance distinguishes values from names", () => {
+    const odd = (json: string) => checksIdentity({ ...instance, checks: [JSON.parse(json)] });
+    expect(odd(`{"pass":"a,user"}`)).not.toBe(odd(`{"pass":"a","user":""}`));
   });
 });
 
-it("the audience of a secret depends exactly on type, host, port, url, user, script, tls, verify, method, and member (X11)", () => {
+it("the audience of a secret depends exactly on type, host, port, url, user, script, tls, verify, method, and who checks (X11)", () => {
   const [instance] = FULL.instances as [ServiceInstance];
-  const audience = secretAudience("http", instance);
-  expect(secretAudience("tcp", instance)).not.toBe(audience);
-  for (const field of ["host", "port", "url", "user", "script", "tls", "verify", "method", "member"]) {
+  const [check] = checksOf(instance) as [Check];
+  const audience = secretAudience(check, instance);
+  for (const field of ["type", "host", "port", "url", "user", "script", "tls", "verify", "method"]) {
     for (const value of ["another", undefined, ""]) {
-      const { [field as "host"]: before, ...other } = instance;
-      if (before === value) continue;
-      const changed = value === undefined ? other : { ...other, [field]: value };
-      expect(secretAudience("http", changed as ServiceInstance), `${field} ${value}`).not.toBe(audience);
+      if (check[field as "host"] === value) continue;
+      expect(secretAudience({ ...check, [field]: value }, instance), `${field} ${value}`).not.toBe(audience);
     }
   }
-  expect(secretAudience("http", { ...instance, pass: "p", headers: "h", database: "d", weight: "1" })).toBe(audience);
+  for (const field of ["member", "agent"])
+    expect(secretAudience(check, { ...instance, [field]: "a" })).not.toBe(audience);
+  const others = { pass: "p", headers: "h", database: "d", tls: false, verify: true };
+  expect(secretAudience({ ...check, ...others }, { ...instance, weight: 1 })).toBe(audience);
 });
 
 it.each([

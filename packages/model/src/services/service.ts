@@ -1,5 +1,6 @@
 import {
   CHECK_STATUSES,
+  type CheckConfig,
   type CheckStatus,
   checksOf,
   hasSettings,
@@ -11,50 +12,46 @@ import {
   type InstanceState,
   type InstanceView,
   type LeaseDependency,
-  NUMBER_FIELDS,
   type Service,
   type ServiceInstance,
   type ServiceRecord,
-  type ServiceSpec,
+  type ServiceSettings,
   type ServiceView,
-  type SettingsView,
-  type WithNumbers,
   writtenAddress,
 } from "@dister/types/internal";
-import { redactField, redactInstance } from "./check-secrets.ts";
+import { redactCheck, redactField } from "./check-secrets.ts";
 
 /** Returns a key for an instance that is unique across all services, because the name of a service contains no slash. */
 export function instanceKey({ service, id }: InstanceName): string {
   return `${service}/${id}`;
 }
 
-interface Addressed {
-  readonly host?: string | undefined;
-  readonly port?: string | number | undefined;
-  readonly url?: string | undefined;
-  readonly local?: string | undefined;
+/**
+ * Returns the check of an instance that the system of 2018 could define: one with a single check, which has no id, name, notes, or
+ * address of its own. Returns undefined for any other instance.
+ */
+export function plainCheckOf({ checks }: Pick<InstanceView, "checks">): CheckConfig | undefined {
+  if (checks.length !== 1) return undefined;
+  const { id, name, notes, host, port } = checks[0]!;
+  return (id ?? name ?? notes ?? host ?? port) === undefined ? checks[0] : undefined;
 }
 
 /**
- * Returns the key by which duplicate instances are detected; empty for an instance without an address. It includes the URL,
- * because one server can serve several. The URL is redacted, so that members and client nodes get the same key.
+ * Returns the key by which duplicate instances are detected; empty for an instance without an address. It includes the absolute
+ * URL of a plain check, because the system of 2018 names instances by URL, and one server can serve several. The URL is redacted,
+ * so that members and client nodes get the same key.
  */
-export function addressKey({ host, port, url, local }: Addressed): string {
+export function addressKey(instance: Pick<InstanceView, "host" | "port" | "local" | "checks">): string {
+  const { host, port, local } = instance;
   const address = host !== undefined && port !== undefined ? writtenAddress(host, port) : "";
   // Every machine has its own loopback addresses.
   if (local !== undefined && address !== "") return `${local} ${address}`;
-  return address + redactField("url", url ?? "");
+  const url = plainCheckOf(instance)?.url;
+  return url === undefined || url.startsWith("/") ? address : address + redactField("url", url);
 }
 
-/**
- * The fields that tell whether an instance is absent. Their types fit both a stored instance and an instance in an API reply,
- * which represent these fields differently.
- */
-export interface Installable {
-  readonly installed?: string | true | undefined;
-  readonly lease?: string | number | undefined;
-  readonly expired?: true | undefined;
-}
+/** The fields that tell whether an instance is absent. */
+export interface Installable extends Pick<ServiceInstance, "installed" | "lease" | "expired"> {}
 
 /** The fields that decide whether callers get an instance. */
 export interface Usable extends Pick<ServiceInstance, "mode" | "health" | "machineChecks" | "start"> {}
@@ -64,7 +61,7 @@ export interface Usable extends Pick<ServiceInstance, "mode" | "health" | "machi
  * kept as a last resort or for its mode. Such an instance does not pass, and is not checked.
  */
 export function isAbsent({ installed, expired, lease }: Installable): boolean {
-  return (installed ?? expired) !== undefined && lease === undefined;
+  return (installed === true || expired === true) && lease === undefined;
 }
 
 /**
@@ -194,7 +191,7 @@ export function isForgotten(
   const hasFailed = ownStatus(instance) === "critical" && !isAbsent(instance) && (away || checkStates.length > 0);
   if (forget === undefined || !hasFailed || mode === "maintenance") return false;
   const keepsDrain = operatorModeOf(instance) === "draining";
-  return nowMs - statusChangedAtMs >= Math.max(Number(forget), keepsDrain ? MODE_KEPT_MS : 0);
+  return nowMs - statusChangedAtMs >= Math.max(forget, keepsDrain ? MODE_KEPT_MS : 0);
 }
 
 /**
@@ -234,17 +231,14 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     owner: _owner,
     author: _author,
     checks,
-    installed,
     ...definition
-  } = redactInstance(instance);
+  } = instance;
   // `Object.assign` is faster than a spread with further fields, which matters in a listing of thousands of instances.
   return Object.assign(
-    withNumbers(definition),
-    checks && { checks: checks.map((check) => withNumbers({ ...check })) },
-    { inUse: isHealthy(instance), state: stateOf(instance) },
+    definition,
+    { checks: checks.map(redactCheck), inUse: isHealthy(instance), state: stateOf(instance) },
     {
       ...(sinceMs !== 0 && { since: new Date(sinceMs).toISOString() }),
-      ...(installed !== undefined && { installed: true as const }),
       ...(isLastResort(instance) && { lastResort: true as const }),
       ...(operatorMode && { draining: true as const }),
     },
@@ -256,7 +250,7 @@ export function viewService(service: Service): ServiceView {
   return Object.assign(viewSettings(record), { instances: instances.map(viewInstance) });
 }
 
-export function viewSettings(record: ServiceRecord): SettingsView {
+export function viewSettings(record: ServiceRecord): ServiceSettings {
   const {
     definedIndex: _defined,
     modifyIndex: _modified,
@@ -265,14 +259,7 @@ export function viewSettings(record: ServiceRecord): SettingsView {
     author: _author,
     ...config
   } = record;
-  return withNumbers(config);
-}
-
-/** Converts the fields that are stored as text to numbers, in place. */
-function withNumbers<T extends object>(definition: T): WithNumbers<T> {
-  const shown = definition as Record<string, unknown>;
-  for (const field of NUMBER_FIELDS) if (shown[field] !== undefined) shown[field] = Number(shown[field]);
-  return shown as WithNumbers<T>;
+  return config;
 }
 
 const TIMING_FIELDS: ReadonlySet<string> = new Set(["intervalMs", "timeoutMs", "rise", "fall", "jitter"]);
@@ -281,8 +268,8 @@ const TIMING_FIELDS: ReadonlySet<string> = new Set(["intervalMs", "timeoutMs", "
  * Returns a string that identifies what the checks of an instance test, ignoring timing and the order of fields. Check results
  * stay valid as long as it does not change.
  */
-export function checksIdentity(service: Pick<ServiceSpec, "type">, instance: InstanceSpec): string {
-  const targets = checksOf(service, instance).map((check) =>
+export function checksIdentity(instance: InstanceSpec): string {
+  const targets = checksOf(instance).map((check) =>
     Object.entries(check)
       .filter(([field, value]) => !TIMING_FIELDS.has(field) && value !== undefined)
       .sort(([a], [b]) => (a < b ? -1 : 1)),

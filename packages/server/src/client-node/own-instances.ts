@@ -1,6 +1,5 @@
 import {
   type InstanceConfig,
-  instanceAddress,
   isDisterError,
   isOwnMachine,
   type OperationName,
@@ -20,7 +19,7 @@ const REFUSALS = ["DISTER_ERR_FORBIDDEN", "DISTER_ERR_CONFLICT"] as const;
 const REGISTRATIONS: Partial<Record<OperationName, (services: readonly ServiceSpec[]) => unknown>> = {
   "service.setMany": (services) => services,
   "service.set": ([service]) => service,
-  "instance.set": ([service]) => ({ type: service!.type, ...service!.instances[0] }),
+  "instance.set": ([service]) => service!.instances[0],
 };
 
 interface OwnInstancesParts {
@@ -53,23 +52,21 @@ export async function withOwnAgent(
   const services = parse(decoded, query.parse(call.request.query)) as readonly ServiceSpec[];
   await call.turn();
   const addresses = new Set([self.info().ip, ...network.interfaces().map(({ address }) => address)]);
-  const isOwn = (service: ServiceSpec, instance: InstanceConfig): boolean => {
+  const isOwn = (instance: InstanceConfig): boolean => {
     if ((instance.agent ?? instance.member) !== undefined) return false;
-    const host = instance.local ?? instanceAddress(instance).host;
+    const host = instance.local ?? instance.host;
     return (
-      (host !== null && (addresses.has(host) || isOwnMachine(host))) ||
-      checkedLoopback(service, instance, loopbackNames) !== undefined
+      (host !== undefined && (addresses.has(host) || isOwnMachine(host))) ||
+      checkedLoopback(instance, loopbackNames) !== undefined
     );
   };
-  if (!services.some((service) => service.instances.some((instance) => isOwn(service, instance)))) return sent;
+  if (!services.some((service) => service.instances.some(isOwn))) return sent;
   try {
     const id = await agent.join();
     return asBody(
       services.map((service) => ({
         ...service,
-        instances: service.instances.map((instance) =>
-          isOwn(service, instance) ? { ...instance, agent: id } : instance,
-        ),
+        instances: service.instances.map((instance) => (isOwn(instance) ? { ...instance, agent: id } : instance)),
       })),
     );
   } catch (error) {

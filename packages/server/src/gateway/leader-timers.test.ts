@@ -7,8 +7,7 @@ const DAY_MS = 86_400_000;
 
 const workers = (ids: readonly string[], more: object = {}, ttlMs = DAY_MS) => ({
   name: "mailer",
-  type: "ttl",
-  instances: ids.map((id) => ({ id, host: id, ttlMs, start: "passing" })),
+  instances: ids.map((id) => ({ id, host: id, checks: [{ type: "ttl", ttlMs }], start: "passing" })),
   ...more,
 });
 const addLease = (bench: LeaderBench) => bench.write({ type: "leaseAdd", lease: { ttlMs: TIMER_MS } });

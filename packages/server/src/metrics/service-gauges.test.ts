@@ -23,10 +23,7 @@ async function exported(
 }
 
 function web(ids: readonly string[], name = "web"): Service {
-  return serviceOf(
-    { name, type: "tcp", instances: ids.map((id) => ({ id, host: "h", port: 1 })) },
-    { health: "passing" },
-  );
+  return serviceOf({ name, instances: ids.map((id) => ({ id, host: "h", port: 1 })) }, { health: "passing" });
 }
 const exportedValue = (text: string, series: string): string | undefined =>
   text
@@ -53,7 +50,7 @@ describe("service metrics", () => {
 
   it("count absent instances", async () => {
     const service = web(["a", "b"]);
-    const changes = [{ installed: "true" }, {}];
+    const changes = [{ installed: true }, {}];
     const text = await exported([
       { ...service, instances: service.instances.map((one, at) => ({ ...one, ...changes[at] })) },
     ]);

@@ -4,6 +4,7 @@ import {
   type Check,
   type CheckStatus,
   type ClusterId,
+  type FileSource,
   type InstanceConfig,
   type InstanceName,
   LIMITS,
@@ -78,9 +79,6 @@ export interface AgentInstances {
    * stored yet, this is a newly built definition of it.
    */
   readonly node: InstanceConfig;
-  /**
-   * The agent's instances that were registered from service files. Each `mark` is the metadata value `CATALOG_META.file`, from
-   * which the agent can tell whether the definition in the file has changed.
-   */
-  readonly marks: readonly (InstanceName & { readonly mark: string })[];
+  /** The agent's instances that were registered from service files. */
+  readonly fromFiles: readonly (InstanceName & { readonly file: FileSource })[];
 }

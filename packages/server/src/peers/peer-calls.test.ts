@@ -72,14 +72,11 @@ it("each call between nodes rejects malformed requests of an allowed caller", as
 
 it("B15: replies to client nodes never include passwords of checks", async () => {
   const [server] = await cluster.bootstrap(1);
-  const node = { id: "db1", host: "127.0.0.1", port: "9", user: "u", pass: "hunter2", database: "d", intervalMs: 100 };
-  await request(server!, "POST", "/api/v1/batch/set-services?replace=true", [
-    { name: "db", type: "pgsql", instances: [node] },
-  ]);
+  const checks = [{ type: "mysql", user: "u", pass: "hunter2", database: "d", intervalMs: 100 }];
+  const node = { id: "db1", host: "127.0.0.1", port: 9, checks };
+  await request(server!, "POST", "/api/v1/batch/set-services?replace=true", [{ name: "db", instances: [node] }]);
   await request(server!, "DELETE", "/api/v1/services/db");
-  await request(server!, "POST", "/api/v1/batch/set-services?replace=true", [
-    { name: "db", type: "pgsql", instances: [node] },
-  ]);
+  await request(server!, "POST", "/api/v1/batch/set-services?replace=true", [{ name: "db", instances: [node] }]);
   const client = await stranger(ROLE.client, server!);
   const answers = await Promise.all(METHODS.map((method) => outcomeOf(client, server!, method)));
   for (const [operation, query] of [

@@ -1,6 +1,6 @@
 // Decides whether a name is available for a new node.
 
-import { CATALOG_META, isExpired } from "@dister/model";
+import { isExpired } from "@dister/model";
 import { type Machine, nodeTokenName, type ServiceInstance, type Token } from "@dister/types/internal";
 import type { ApplyContext } from "../core/command.ts";
 import { type AccessState, getAccess } from "./table.ts";
@@ -36,7 +36,7 @@ export function nameConflict(name: string, invitation: Token, context: ApplyCont
   if (isNamed) return undefined;
   const isReserved =
     tokens.some((token) => invitedName(token) === name && !isExpired(token, wallMs)) ||
-    state.services.find(({ meta }) => meta?.[CATALOG_META.node]?.toLowerCase() === name).length > 0;
+    state.services.find(({ machine }) => machine?.toLowerCase() === name).length > 0;
   if (!isReserved) return undefined;
   return `another invitation or an instance refers to the node ${name}: choose another name, or use the line of dister invite ${name}`;
 }

@@ -10,6 +10,10 @@ import { SnapshotRewriter } from "../snapshot/rewriter.ts";
 /** Transforms the JSON definition of an instance in a snapshot, for example to remove or encrypt its secrets. */
 export type RewriteDefinition = (definition: string, service: string) => string;
 
+interface WithChecks {
+  readonly checks: readonly object[];
+}
+
 const CIPHER = "aes-256-gcm";
 const KEY_BYTES = 32;
 const NONCE_BYTES = 12;
@@ -118,29 +122,19 @@ function withoutSecret(field: string, value: unknown): unknown {
   return parts === undefined ? value : parts.start.slice(0, -1) || undefined;
 }
 
-/**
- * Passes each field of an instance and of its checks through `replace`, and returns JSON. A result of undefined removes the
- * field.
- */
-function replaceFields(definition: object, replace: (field: string, value: unknown) => unknown): string {
-  const replaced = (fields: object): object =>
-    Object.fromEntries(
-      Object.entries(fields).map(([field, value]) => [
-        field,
-        field === "checks" && Array.isArray(value) ? value.map(replaced) : replace(field, value),
-      ]),
-    );
-  return JSON.stringify(replaced(definition));
+/** Passes each field of the checks of an instance through `replace`, and returns JSON. A result of undefined removes the field. */
+function replaceFields(definition: WithChecks, replace: (field: string, value: unknown) => unknown): string {
+  const checks = definition.checks.map((check) =>
+    Object.fromEntries(Object.entries(check).map(([field, value]) => [field, replace(field, value)])),
+  );
+  return JSON.stringify({ ...definition, checks });
 }
 
 /** Validates only the shape required for decryption: the definition is validated when it is stored. */
-function parseEncrypted(text: string): { secrets?: string } {
+function parseEncrypted(text: string): WithChecks & { secrets?: string } {
   const read = JSON.parse(text);
-  const isInstance = (one: unknown): boolean =>
-    typeof one === "object" &&
-    one !== null &&
-    (!("checks" in one) || (Array.isArray(one.checks) && one.checks.every(isInstance)));
-  if (!isInstance(read) || !["undefined", "string"].includes(typeof read.secrets)) {
+  const hasChecks = Array.isArray(read?.checks) && read.checks.every((one: unknown) => typeof one === "object" && one);
+  if (!hasChecks || !["undefined", "string"].includes(typeof read.secrets)) {
     throw snapshotError("invalid fields of an instance");
   }
   return read;

@@ -251,7 +251,7 @@ function bytesIn(value: unknown, isMeta = false): number {
   let bytes = HEAD_BYTES;
   for (const field in value) {
     bytes += isMeta ? META_ENTRY_BYTES + textBytes(field) : FIELD_BYTES;
-    bytes += bytesIn((value as Record<string, unknown>)[field], field === "meta");
+    bytes += bytesIn((value as Record<string, unknown>)[field], field === "meta" || field === "taggedAddresses");
   }
   return bytes;
 }

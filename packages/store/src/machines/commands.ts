@@ -1,4 +1,4 @@
-import { CATALOG_META, definitionOf, joinConflict, previousAddress } from "@dister/model";
+import { definitionOf, joinConflict, previousAddress } from "@dister/model";
 import {
   LIMITS,
   MACHINE_MODES,
@@ -19,7 +19,7 @@ import { putMachine, removeMachine, updateDrains, updatePresence } from "../serv
 import { machineBytes } from "../services/machines.ts";
 import { setInstances } from "../services/registration.ts";
 import { renameMachine } from "./rename.ts";
-import { ADDRESS, ALIASES, META, PLACE, REASON } from "./table.ts";
+import { ADDRESS, ALIASES, CONSUL_NODE, META, PLACE, REASON } from "./table.ts";
 
 type Context = ApplyContext<LeasesState>;
 type Join = Omit<MachineJoinCommand, "type">;
@@ -47,7 +47,7 @@ export const MACHINE_COMMANDS: CommandDefinitions<MachineCommand["type"], Leases
   },
   machineSet: {
     tag: 25,
-    codec: struct({ name: NAME, address: ADDRESS, meta: META }),
+    codec: struct({ name: NAME, address: ADDRESS, meta: META, consul: optional(CONSUL_NODE) }),
     grows: "services",
     apply: set,
   },
@@ -134,8 +134,7 @@ function moveInstances(context: Context, { agent, address, keepsAddress }: Join,
   const moved = names.flatMap((name) => {
     const instance = services.instance(name)!;
     const field = instance.local === undefined ? "host" : "local";
-    const moves =
-      instance.meta?.[CATALOG_META.nodeAddress] !== undefined || (!keepsAddress && instance[field] === from);
+    const moves = instance.consul?.usesNodeAddress || (!keepsAddress && instance[field] === from);
     return moves && !instance.expired
       ? [{ name: name.service, instances: [{ ...definitionOf(instance), [field]: address }] }]
       : [];
@@ -150,11 +149,16 @@ function moveInstances(context: Context, { agent, address, keepsAddress }: Join,
   deleteInstances(context, useless);
 }
 
-function set({ name, address, meta }: Omit<MachineSetCommand, "type">, context: Context): number {
+function set({ name, address, meta, consul }: Omit<MachineSetCommand, "type">, context: Context): number {
   const { state, caller } = context;
   const old = state.machines.get(name);
-  const base = old ?? { ...NEW_MACHINE, name, ...(caller && { owner: caller }) };
-  const machine = { ...base, meta, address: old?.agent === undefined ? address : old.address };
+  const { consul: _replaced, ...base } = old ?? { ...NEW_MACHINE, name, ...(caller && { owner: caller }) };
+  const machine = {
+    ...base,
+    meta,
+    ...(consul && { consul }),
+    address: old?.agent === undefined ? address : old.address,
+  };
   // All machines together are limited to the size of one service, because a client node receives them in a single reply.
   const addedBytes = machineBytes(machine) - (old === undefined ? 0 : machineBytes(old));
   const bytes = state.machines.bytes + addedBytes;
@@ -173,12 +177,13 @@ function setMode({ name, mode, reason, member }: Omit<MachineModeCommand, "type"
   if (mode === "active" && old.mode === mode) return 0;
   const { reason: _reason, ...kept } = old;
   const machine = { ...kept, mode, aliases: (member ?? old).aliases, ...(mode !== "active" && reason && { reason }) };
-  const wasOnlyDrain = member && mode === "active" && old.agent === undefined && Object.keys(old.meta).length === 0;
+  const isDescribed = Object.keys(old.meta).length > 0 || old.consul !== undefined;
+  const wasOnlyDrain = member && mode === "active" && old.agent === undefined && !isDescribed;
   putMachine(context, name, wasOnlyDrain ? null : machine);
   return updateDrains(context);
 }
 
-function demandOf(machine: Pick<Machine, "owner" | "meta">, old: Machine | undefined): Demand {
+function demandOf(machine: Pick<Machine, "owner" | "meta" | "consul">, old: Machine | undefined): Demand {
   const demand = new Demand();
   demand.add(machine.owner, "bytes", machineBytes(machine));
   if (old !== undefined) demand.add(old.owner, "bytes", -machineBytes(old));

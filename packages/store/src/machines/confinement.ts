@@ -2,7 +2,7 @@
 // on commands, so it covers every API.
 
 import { isDeepStrictEqual } from "node:util";
-import { CATALOG_META, isOfAgent, NODE_CHECKS_SERVICE, nodeInstanceId, nodeOfToken } from "@dister/model";
+import { isOfAgent, NODE_CHECKS_SERVICE, nodeInstanceId, nodeOfToken } from "@dister/model";
 import {
   type Command,
   type InstanceConfig,
@@ -80,15 +80,13 @@ function foreignTargets(state: State, node: string, command: Command): string[] 
  * Returns true if an instance refers to no other node. It must not appear under another node in Consul's catalog, or take an id
  * that another agent will need.
  */
-function namesOnly(node: string, service: string, { id, meta }: InstanceConfig): boolean {
+function namesOnly(node: string, service: string, { id, machine = node }: InstanceConfig): boolean {
   if (service === NODE_CHECKS_SERVICE && id !== nodeInstanceId(node)) return false;
-  return [meta?.[CATALOG_META.node] ?? node, ...id.split("@").slice(1)].every((name) => name.toLowerCase() === node);
+  return [machine, ...id.split("@").slice(1)].every((name) => name.toLowerCase() === node);
 }
 
-function changesSettings(state: State, { name, instances: _instances, type, ...settings }: ServiceSpec): boolean {
+function changesSettings(state: State, { name, instances: _instances, ...settings }: ServiceSpec): boolean {
   const stored = state.services.get(name)?.record;
-  // Setting the type of a service that had none does not count as a change, because it affects no existing instance.
-  if (type !== undefined && type !== (stored?.type ?? type)) return true;
   return Object.entries(settings).some(
     ([key, value]) => !isDeepStrictEqual(value, stored?.[key as keyof typeof settings]),
   );

@@ -1,4 +1,4 @@
-import { CATALOG_META, escapedId, machineKeyOf, machineKeys, NODE_CHECKS_SERVICE, nodeInstanceId } from "@dister/model";
+import { escapedId, machineKeyOf, machineKeys, NODE_CHECKS_SERVICE, nodeInstanceId } from "@dister/model";
 import { type InstanceName, LIMITS, type MachineRenameCommand, type ServiceInstance } from "@dister/types/internal";
 import { Rejection } from "../core/command.ts";
 import { stringifyDefinition } from "../services/definition.ts";
@@ -44,16 +44,15 @@ export function renameMachine(command: Rename, context: Context): number {
   return 1;
 }
 
-/** An instance from the Consul API or from a service file has the name of its node in its id and in its metadata. */
+/** An instance from the Consul API or from a service file has the name of its node in its id and in `machine`. */
 function underNewName(service: string, old: ServiceInstance, { from, name, agent }: Rename): ServiceInstance {
   const instance = old.agent === undefined ? old : { ...old, agent: agent! };
-  const node = old.meta?.[CATALOG_META.node];
+  const node = old.machine;
   if (node?.toLowerCase() !== from.toLowerCase()) return instance;
-  const meta = { ...old.meta, [CATALOG_META.node]: name };
-  if (service === NODE_CHECKS_SERVICE) return { ...instance, meta, id: nodeInstanceId(name) };
+  if (service === NODE_CHECKS_SERVICE) return { ...instance, machine: name, id: nodeInstanceId(name) };
   const suffix = `@${escapedId(node)}`;
   const id = old.id.endsWith(suffix) ? `${old.id.slice(0, -suffix.length)}@${escapedId(name)}` : old.id;
-  return { ...instance, meta, id };
+  return { ...instance, machine: name, id };
 }
 
 /** @param renamed - instances of one service. */

@@ -15,6 +15,10 @@ export const META: Codec<Machine["meta"]> = convert(list(pair(text(1, 3 * 128), 
   },
   unpack: (entries) => Object.fromEntries(entries),
 });
+export const CONSUL_NODE: Codec<NonNullable<Machine["consul"]>> = struct({
+  id: text(0, 3 * 255),
+  taggedAddresses: META,
+});
 export const ALIASES: Codec<readonly string[]> = list(ADDRESS, 64);
 export const PLACE: Codec<AgentPlace> = struct<AgentPlace>({ directory: text(0, 64), boot: text(0, 64) });
 
@@ -35,6 +39,7 @@ export const MACHINE_TABLE: Table<ServicesState, Machine> = defineTable({
     lease: optional(uint()),
     awaySinceMs: optional(uint()),
     formerAddress: optional(ADDRESS),
+    consul: optional(CONSUL_NODE),
   }),
   keyOf: ({ name }) => name.toLowerCase(),
   rows: ({ machines }) => machines.rows,

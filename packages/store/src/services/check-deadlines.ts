@@ -1,7 +1,7 @@
 // Manages the deadlines of `ttl` checks. The API never shows these deadlines, so changing one emits no event and wakes no watch.
 
 import { isAbsent } from "@dister/model";
-import { checksOf, type ServiceInstance, type StatusChange } from "@dister/types/internal";
+import { LIMITS, type ServiceInstance, type StatusChange } from "@dister/types/internal";
 import { withoutDeadline } from "./instance-changes.ts";
 import type { Context } from "./service-edit.ts";
 import type { Services } from "./services.ts";
@@ -16,15 +16,13 @@ export function startCheckTimers({ state: { services, logTimeMs } }: Context): n
   for (const { record, instances } of services.values()) {
     for (const instance of instances.values()) {
       if (isAbsent(instance)) continue;
-      if (record.type !== "ttl" && !instance.checks?.some(({ type }) => type === "ttl")) continue;
-      const definitions = checksOf(record, instance);
+      if (!instance.checks.some(({ type }) => type === "ttl")) continue;
       const checkStates = instance.checkStates.map((check, at) => {
-        const { type, ttlMs } = definitions[at] ?? {};
+        const { type, ttlMs = 0 } = instance.checks[at]!;
         if (type !== "ttl" || check.status === "critical" || check.endsAtMs !== undefined) return check;
         started++;
-        // Treat an invalid `ttl` as 0. Definitions are not validated when they are applied, and the deadline must still be
-        // encodable.
-        return { ...check, endsAtMs: logTimeMs + (/^\d{1,15}$/.test(ttlMs ?? "") ? Number(ttlMs) : 0) };
+        // Ranges are not validated when a definition is applied, and the deadline must still be encodable.
+        return { ...check, endsAtMs: logTimeMs + Math.min(ttlMs, LIMITS.checkIntervalMsMax) };
       });
       replace(services, record.name, { ...instance, checkStates });
     }

@@ -2,13 +2,7 @@
 // table below, which docs/guides/health-checks.md shows.
 
 import { isInDoubt, NODE_CHECKS_SERVICE, passesOwnChecks, usability, worstStatus } from "@dister/model";
-import {
-  checksOf,
-  type Health,
-  type InstanceConfig,
-  type ServiceInstance,
-  type ServiceSettings,
-} from "@dister/types/internal";
+import type { Health, InstanceConfig, ServiceInstance, ServiceSettings } from "@dister/types/internal";
 import type { Context } from "./service-edit.ts";
 
 /**
@@ -45,7 +39,7 @@ export function initialHealth({
   checks,
   start = "passing",
 }: InstanceConfig): Pick<ServiceInstance, "health" | "statusChangedAtMs" | "sinceMs"> {
-  return { health: checks?.length === 0 ? start : "unknown", statusChangedAtMs: 0, sinceMs: 0 };
+  return { health: checks.length === 0 ? start : "unknown", statusChangedAtMs: 0, sinceMs: 0 };
 }
 
 export function withInitialHealth({ lastResortUntilMs: _untilMs, ...instance }: ServiceInstance): ServiceInstance {
@@ -81,8 +75,7 @@ export function afterChecks(context: Context, settings: ServiceSettings, instanc
   if (worst === "unknown") return instance;
   if (worst !== "critical") return afterEvent(context, settings, instance, worst === "warning" ? "warn" : "pass");
   const isSilent =
-    away ||
-    checksOf(settings, instance).some(({ type }, at) => type === "ttl" && checkStates[at]?.status === "critical");
+    away || instance.checks.some(({ type }, at) => type === "ttl" && checkStates[at]?.status === "critical");
   return afterEvent(context, settings, instance, isSilent ? "silence" : "noAnswer");
 }
 

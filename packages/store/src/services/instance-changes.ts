@@ -1,4 +1,5 @@
 import {
+  addressKey,
   checksIdentity,
   isAbsent,
   isInDoubt,
@@ -32,8 +33,6 @@ export interface InstanceContext {
   readonly settings: ServiceSettings;
   readonly position: number;
   readonly old: ServiceInstance | undefined;
-  /** Type of the service before this registration. */
-  readonly oldType: ServiceSettings["type"];
 }
 
 /**
@@ -43,14 +42,13 @@ export interface InstanceContext {
 export function registered(
   context: Context,
   { draining, ...config }: InstanceConfig,
-  { settings, position, old, oldType }: InstanceContext,
+  { settings, position, old }: InstanceContext,
 ): ServiceInstance {
-  const checkStates = checksOf(settings, config).map(
+  const checkStates = checksOf(config).map(
     ({ id }) => old?.checkStates.find((check) => check.id === id) ?? unknownCheck(id),
   );
   const wasAbsent = old !== undefined && isAbsent(old);
-  const isSame =
-    old !== undefined && !wasAbsent && checksIdentity(settings, config) === checksIdentity({ type: oldType }, old);
+  const isSame = old !== undefined && !wasAbsent && checksIdentity(config) === checksIdentity(old);
   const isDrained = draining === true || (old?.operatorMode !== undefined && old.lease === config.lease);
   const fresh: ServiceInstance = {
     ...config,
@@ -94,7 +92,7 @@ function withHealthOf(
 }
 
 function isSameAddress(a: ServiceInstance, b: ServiceInstance): boolean {
-  return a.host === b.host && a.port === b.port && a.url === b.url;
+  return a.host === b.host && a.port === b.port && addressKey(a) === addressKey(b);
 }
 
 /**
@@ -108,7 +106,7 @@ export function asAbsent(context: Context, old: ServiceInstance): ServiceInstanc
     statusChangedAtMs: 0,
     sinceMs: context.wallMs,
     mode: operatorModeOf(old),
-    ...(old.installed === undefined && { expired: true }),
+    ...(!old.installed && { expired: true }),
     definedIndex: context.state.applied.index,
     checkStates: old.checkStates.map(({ id }) => unknownCheck(id)),
   });
@@ -141,7 +139,7 @@ export function withAway(
   old: ServiceInstance,
   isAway: boolean,
 ): ServiceInstance {
-  const checks = checksOf(settings, old);
+  const { checks } = old;
   const checkStates = old.checkStates.map((check, at) => (checks[at]!.type === "ttl" ? check : unknownCheck(check.id)));
   // The time until removal starts again: the agent gets its full time to return, and then the checks get theirs to pass.
   const { away: _away, ...next } = { ...old, checkStates, statusChangedAtMs: context.state.logTimeMs };
@@ -173,7 +171,7 @@ function inheritedMode(old: ServiceInstance | undefined): InstanceMode {
  * the instance is drained because of its machine.
  */
 export function withMode(old: ServiceInstance, { mode, lease }: ModeChange, { caller }: Context): ServiceInstance {
-  if (lease !== undefined && old.lease !== String(lease)) return old;
+  if (lease !== undefined && old.lease !== lease) return old;
   const { author: _author, operatorMode, ...rest } = withMachineDrain(old, false);
   const next =
     lease === undefined ? modes(mode, operatorMode !== undefined) : modes(operatorModeOf(old), mode !== "active");
@@ -213,32 +211,28 @@ function unknownCheck(id: string): CheckState {
  * again. A stored secret is used only if it would still be sent to the same recipient.
  * @throws Rejection `DISTER_ERR_INVALID` if there is no such stored secret.
  */
-export function withSecrets(given: InstanceConfig, { settings, old, oldType }: InstanceContext): InstanceConfig {
-  const parts = [given, ...(given.checks ?? [])];
-  if (!parts.some((part) => SECRET_CHECK_FIELDS.some((field) => isRedacted(field, part[field])))) return given;
-  const audience = (check: Check, { member, agent }: InstanceConfig) =>
-    secretAudience(check.type, { ...check, member, agent });
+export function withSecrets(given: InstanceConfig, { settings, old }: InstanceContext): InstanceConfig {
+  if (!given.checks.some((check) => SECRET_CHECK_FIELDS.some((field) => isRedacted(field, check[field])))) return given;
   const findStored = (check: Check): Check | undefined =>
     old &&
-    checksOf({ type: oldType }, old).find(
-      (one) => one.id === check.id && audience(one, old) === audience(check, given) && hasNoOtherBody(check, one),
+    checksOf(old).find(
+      (one) =>
+        one.id === check.id && secretAudience(one, old) === secretAudience(check, given) && hasNoOtherBody(check, one),
     );
-  const secrets = checksOf(settings, given).map((check, at) => {
-    const written = given.checks?.[at] ?? given;
-    const entries = SECRET_CHECK_FIELDS.filter((field) => isRedacted(field, check[field])).map((field) => {
+  const checks = checksOf(given).map((check, at) => {
+    const written = given.checks[at]!;
+    const secrets = SECRET_CHECK_FIELDS.filter((field) => isRedacted(field, check[field])).map((field) => {
       const stored = splitSecret(field, findStored(check)?.[field]);
       if (stored !== undefined) return [field, splitSecret(field, written[field])!.start + stored.secret] as const;
-      const place = given.checks === undefined ? given.id : `${given.id}, check ${check.id}`;
       throw new Rejection("DISTER_ERR_INVALID", {
-        field: `service ${settings.name}, instance ${place}, ${field}`,
+        field: `service ${settings.name}, instance ${given.id}, check ${check.id}, ${field}`,
         got: REDACTED,
         allowed: `the actual value: ${REDACTED} requires a stored value for the same id, address, and user`,
       });
     });
-    return Object.fromEntries(entries);
+    return { ...written, ...Object.fromEntries(secrets) };
   });
-  if (given.checks === undefined) return { ...given, ...secrets[0] };
-  return { ...given, checks: given.checks.map((check, at) => ({ ...check, ...secrets[at] })) };
+  return { ...given, checks };
 }
 
 /**

@@ -10,8 +10,10 @@ const META_BYTES = 64;
 /**
  * Returns the estimated memory of a machine's record, in bytes, which counts toward the limit of the token that owns the record.
  */
-export function machineBytes({ meta }: Pick<Machine, "meta">): number {
-  return Object.entries(meta).reduce((sum, [name, value]) => sum + META_BYTES + textBytes(name + value), MACHINE_BYTES);
+export function machineBytes({ meta, consul }: Pick<Machine, "meta" | "consul">): number {
+  const entries = [...Object.entries(meta), ...Object.entries(consul?.taggedAddresses ?? {})];
+  const bytes = MACHINE_BYTES + textBytes(consul?.id ?? "");
+  return entries.reduce((sum, [name, value]) => sum + META_BYTES + textBytes(name + value), bytes);
 }
 
 /** Stores all machines, indexed by name (ignoring case), by agent, and by lease. */

@@ -46,6 +46,6 @@ export function machineChecksOf(
 function lacksAgent(context: Context, instance: ServiceInstance): boolean {
   const { machines, leases } = context.state;
   if (instance.agent === undefined || isAbsent(instance)) return false;
-  const ownTtlMs = leases.get(Number(instance.lease))?.ttlMs || Number.POSITIVE_INFINITY;
+  const ownTtlMs = leases.get(instance.lease ?? 0)?.ttlMs || Number.POSITIVE_INFINITY;
   return ownTtlMs > VOUCHING_LEASE_MS_MAX && machines.ofAgent(instance.agent)?.lease === undefined;
 }

@@ -31,9 +31,9 @@ export function setInstances(context: Context, { services, ifLease }: Omit<Insta
 function assertReplaceable({ state }: Context, { name, instances }: ServiceSpec, ifLease: number): void {
   for (const { id, lease, draining } of instances) {
     const old = state.services.instance({ service: name, id });
-    if (old === undefined || isAbsent(old) || old.lease === lease || old.lease === String(ifLease)) continue;
+    if (old === undefined || isAbsent(old) || old.lease === lease || old.lease === ifLease) continue;
     // The old instance can be replaced if it has drained itself and is ending, or if its lease can no longer be renewed.
-    if ((old.operatorMode !== undefined && !draining) || state.leases.get(Number(old.lease))?.isInherited) continue;
+    if ((old.operatorMode !== undefined && !draining) || state.leases.get(old.lease ?? 0)?.isInherited) continue;
     throw new Rejection("DISTER_ERR_CONFLICT", { reason: `another registration has taken instance ${id} of ${name}` });
   }
 }
@@ -87,22 +87,17 @@ class Registration {
 
   /**
    * Adds settings and instances to the registration.
-   * @throws Rejection if the type of the service would change, if a redacted secret has no stored value, if the instances are
-   * too many or too large, or if settings alone misspell the name of a service.
+   * @throws Rejection if a redacted secret has no stored value, if the instances are too many or too large, or if settings
+   * alone misspell the name of a service.
    */
   add({ instances, ...given }: ServiceSpec): void {
-    const { name, type = this.#settings.type } = given;
-    if (type !== this.#settings.type && this.#usesType()) {
-      throw invalid(`service ${name}, type`, String(type), `${this.#settings.type}, as registered`);
-    }
-    if (instances.length === 0) this.#assertSpelling(name);
+    if (instances.length === 0) this.#assertSpelling(given.name);
     const settings = { ...this.#settings, ...given };
     for (const config of instances) {
       const replaced = this.#replaced(config.id);
       const old = replaced?.instance ?? this.#old?.instances.get(config.id);
-      const oldType = replaced === undefined ? this.#old?.record.type : this.#settings.type;
       const position = replaced?.instance.position ?? this.#nextPosition++;
-      const context = { settings, position, old, oldType };
+      const context = { settings, position, old };
       const definition = withSecrets(config, context);
       // This equals the length of the definition as it is stored in the instance's row.
       const bytes = Buffer.byteLength(JSON.stringify({ ...definition, draining: undefined }));
@@ -118,7 +113,7 @@ class Registration {
   assertLeases(): void {
     for (const { instance } of this.#instances.values()) {
       const { lease: id } = instance;
-      if (id === undefined || this.#context.state.leases.has(Number(id))) continue;
+      if (id === undefined || this.#context.state.leases.has(id)) continue;
       throw new Rejection("DISTER_ERR_LEASE_NOT_FOUND", { id });
     }
   }
@@ -181,11 +176,6 @@ class Registration {
     return this.#instances.get(id) ?? stored;
   }
 
-  #usesType(): boolean {
-    const ids = [...(this.#base?.instances.keys() ?? []), ...this.#instances.keys()];
-    return ids.some((id) => this.#replaced(id)!.instance.checks === undefined);
-  }
-
   /**
    * Throws if the service would have too many instances, or if their definitions would be too large. The size limit of a single
    * command does not ensure that, because instances from earlier commands add to the size, as do stored secrets that replace
@@ -202,8 +192,8 @@ class Registration {
   }
 }
 
-function settingsOf({ name, type, lastResort, slowStartMs, forgetMs }: ServiceSettings): ServiceSettings {
-  const entries = Object.entries({ type, lastResort, slowStartMs, forgetMs });
+function settingsOf({ name, lastResort, slowStartMs, forgetMs }: ServiceSettings): ServiceSettings {
+  const entries = Object.entries({ lastResort, slowStartMs, forgetMs });
   return { name, ...Object.fromEntries(entries.filter(([, value]) => value !== undefined)) };
 }
 

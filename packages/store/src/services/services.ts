@@ -1,5 +1,6 @@
 import { compareText, instanceKey, ServiceState } from "@dister/model";
 import {
+  CHECK_TIMING,
   type InstanceName,
   type LeaseId,
   LIMITS,
@@ -37,14 +38,10 @@ export function countInstance(tally: Tally, { instance, bytes }: Omit<StoredInst
   if (!instance.expired) tally.add(instance.owner, "probes", sign * probesPerMinute(instance));
 }
 
-/**
- * Returns how many probes per minute an instance causes. An instance without `checks` has a single check of its service's type,
- * which is a `ttl` check, and needs no probes, if the field `ttl` is set.
- */
-function probesPerMinute({ checks, ttlMs, intervalMs: ofInstance }: ServiceInstance): number {
-  const perMinute = (intervalMs = ofInstance): number =>
-    Math.ceil(60_000 / Math.max(Number(intervalMs) || 0, LIMITS.checkIntervalMsMin));
-  if (checks === undefined) return ttlMs === undefined ? perMinute() : 0;
+/** Returns how many probes per minute an instance causes. */
+function probesPerMinute({ checks }: ServiceInstance): number {
+  const perMinute = (intervalMs: number = CHECK_TIMING.intervalMs): number =>
+    Math.ceil(60_000 / Math.max(intervalMs, LIMITS.checkIntervalMsMin));
   return checks.reduce((sum, check) => sum + (check.type === "ttl" ? 0 : perMinute(check.intervalMs)), 0);
 }
 

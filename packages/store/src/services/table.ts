@@ -51,7 +51,7 @@ const INSTANCE_STATUS = struct<InstanceStatus>({
   machineChecks: optional(choice(MACHINE_CHECK_RESULTS)),
   statusChangedAtMs: uint(),
   sinceMs: uint(),
-  checkStates: list(CHECK_STATE, LIMITS.instanceChecksMax + 1),
+  checkStates: list(CHECK_STATE, LIMITS.instanceChecksMax),
   ...WRITERS,
   operatorMode: optional(choice(INSTANCE_MODES)),
   machineDrained: optional(constant(true)),
@@ -95,12 +95,11 @@ export const INSTANCE_TABLE: Table<ServicesState, InstanceRow> = defineTable<Ser
 });
 
 function restoreInstance(state: ServicesState, row: InstanceRow): void {
-  const record = state.services.get(row.service)?.record;
-  if (record === undefined) throw new BytesError("an instance has no service");
+  if (state.services.get(row.service) === undefined) throw new BytesError("an instance has no service");
   const instance: ServiceInstance = { ...parseDefinition(row.definition), ...row.state };
   if (instance.id !== row.id) throw new BytesError("instance has a different id");
-  const checkCount = instance.checks?.length ?? (record.type === undefined ? 0 : 1);
-  if (instance.checkStates.length !== checkCount) throw new BytesError("instance has a different number of checks");
-  if (instance.lease !== undefined) assertLeaseRestored(state, Number(instance.lease));
+  if (instance.checkStates.length !== instance.checks.length)
+    throw new BytesError("instance has a different number of checks");
+  if (instance.lease !== undefined) assertLeaseRestored(state, instance.lease);
   state.services.setInstance({ service: row.service, instance, bytes: Buffer.byteLength(row.definition) });
 }

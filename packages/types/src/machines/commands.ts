@@ -30,8 +30,8 @@ export interface MachineJoinCommand extends AgentClaim {
   readonly keepsAddress: boolean;
 }
 
-/** Creates or replaces an external node of Consul's catalog. If the machine has an agent, only `meta` is replaced. */
-export interface MachineSetCommand extends Pick<Machine, "name" | "address" | "meta"> {
+/** Creates or replaces an external node of Consul's catalog. If the machine has an agent, its address stays. */
+export interface MachineSetCommand extends Pick<Machine, "name" | "address" | "meta" | "consul"> {
   readonly type: "machineSet";
 }
 

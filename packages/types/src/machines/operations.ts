@@ -4,7 +4,7 @@ import { machineNeeds, only } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
 import { PageQuerySchema } from "../schema/query.ts";
 import { count, listOf, pagedListOf } from "../schema/reply.ts";
-import { text } from "../services/instance-schema.ts";
+import { text } from "../services/field-schemas.ts";
 import { ModeWrittenSchema } from "../services/replies.ts";
 import { WaitQuerySchema } from "../services/schemas.ts";
 import { MACHINE_MODES } from "./records.ts";

@@ -29,6 +29,8 @@ export interface Machine {
   readonly mode: MachineMode;
   /** Metadata that was set through Consul's `catalog/register`. */
   readonly meta: Readonly<Record<string, string>>;
+  /** The id and the further addresses of the node, if `catalog/register` has set either. An id that was not set is empty. */
+  readonly consul?: { readonly id: string; readonly taggedAddresses: Readonly<Record<string, string>> } | undefined;
   /** The index of the log entry that last changed this machine record. */
   readonly modifyIndex: number;
   /** Why it is drained. */

@@ -95,7 +95,7 @@ describe("the first problem of an input", () => {
     const deep = nested(100_000);
     expect(problemOf(z.string(), deep)).toEqual({ field: "body", got: "a list of 1", allowed: "string" });
     expect(problemOf(ServicesSchema, [deep])).toMatchObject({ field: "0", got: "a list of 1" });
-    expect(problemOf(ServicesSchema, [{ name: deep, type: "tcp", instances: [] }])).toMatchObject({ field: "0.name" });
+    expect(problemOf(ServicesSchema, [{ name: deep, instances: [] }])).toMatchObject({ field: "0.name" });
   });
 
   it("an error is short for inputs of megabytes: text, a list, or a field name (X3)", () => {
@@ -116,50 +116,58 @@ describe("the first problem of an input", () => {
     [
       "in the field of a service",
       ServicesSchema,
-      [{ name: "a", type: "tcp", instances: [{ host: "h", port: 1, pass: { a: "hunter2" } }] }],
+      [{ name: "a", instances: [{ host: "h", port: 1, checks: [{ type: "tcp", pass: { a: "hunter2" } }] }] }],
     ],
     [
       "under a misspelled name",
       ServicesSchema,
-      [{ name: "a", type: "tcp", instances: [{ host: "h", port: 1, password: "hunter2" }] }],
+      [{ name: "a", instances: [{ host: "h", port: 1, password: "hunter2" }] }],
     ],
-    ["one level too high", ServicesSchema, [{ name: "a", type: "tcp", instances: { pass: "hunter2" } }]],
-    ["in an address", ServicesSchema, [{ name: "a", type: "http", instances: [{ url: "ftp://me:hunter2@host/" }] }]],
-    ["in the body of a check", ServicesSchema, [{ name: "a", type: "http", instances: [{ body: "hunter2\0" }] }]],
+    ["one level too high", ServicesSchema, [{ name: "a", instances: { pass: "hunter2" } }]],
+    [
+      "in an address",
+      ServicesSchema,
+      [{ name: "a", instances: [{ checks: [{ type: "http", url: "ftp://me:hunter2@host/" }] }] }],
+    ],
+    [
+      "in the body of a check",
+      ServicesSchema,
+      [{ name: "a", instances: [{ checks: [{ type: "http", body: "hunter2\0" }] }] }],
+    ],
     [
       "in a URL after a password with special characters",
       ServicesSchema,
-      [{ name: "a", type: "http", instances: [{ url: "ftp://me:hunter2@x?#@host/" }] }],
+      [{ name: "a", instances: [{ checks: [{ type: "http", url: "ftp://me:hunter2@x?#@host/" }] }] }],
     ],
     [
       "in a URL after a password with a slash",
       ServicesSchema,
-      [{ name: "a", type: "http", instances: [{ url: "http://me:hunter2/2@host/" }] }],
+      [{ name: "a", instances: [{ checks: [{ type: "http", url: "http://me:hunter2/2@host/" }] }] }],
     ],
     [
       "in a URL without a scheme",
       ServicesSchema,
-      [{ name: "a", type: "http", instances: [{ url: "me:hunter2@host/" }] }],
+      [{ name: "a", instances: [{ checks: [{ type: "http", url: "me:hunter2@host/" }] }] }],
     ],
     [
       "in a URL after a password longer than the printed part",
       ServicesSchema,
-      [{ name: "a", type: "http", instances: [{ url: `ftp://me:hunter2${"x".repeat(500)}@host/` }] }],
+      [{ name: "a", instances: [{ checks: [{ type: "http", url: `ftp://me:hunter2${"x".repeat(500)}@host/` }] }] }],
     ],
     [
       "before a host",
       ServicesSchema,
-      [{ name: "a", type: "mysql", instances: [{ host: "root:hunter2@db", port: 1, user: "u" }] }],
+      [{ name: "a", instances: [{ host: "root:hunter2@db", port: 1, checks: [{ type: "mysql", user: "u" }] }] }],
     ],
     [
       "under a name from other programs",
       ServicesSchema,
-      [{ name: "a", type: "mysql", instances: [{ host: "db", port: 1, user: "u", pwd: "hunter2" }] }],
+      [{ name: "a", instances: [{ host: "db", port: 1, pwd: "hunter2", checks: [{ type: "mysql", user: "u" }] }] }],
     ],
     [
       "in a URL in the wrong field",
       ServicesSchema,
-      [{ name: "a", type: "tcp", instances: [{ host: "http://me:hunter2@host/", port: 1 }] }],
+      [{ name: "a", instances: [{ host: "http://me:hunter2@host/", port: 1 }] }],
     ],
   ])("errors never include a secret %s (X11)", (_name, schema, input) => {
     expect(JSON.stringify(problemOf(schema, input))).not.toContain("hunter2");
@@ -169,13 +177,15 @@ describe("the first problem of an input", () => {
 
 describe("a validation error of a service", () => {
   it.each<[string, object, string]>([
-    ["its id", { id: "i", url: "http://h/" }, '"i"'],
-    ["its host and port", { host: "h", port: 81, url: "http://g/" }, '"h:81"'],
-    ["the address from which its id is derived", { url: "https://h/" }, '"h:443"'],
-    ["an address of IPv6", { url: "http://[::1]:81/" }, '"[::1]:81"'],
+    ["its id", { id: "i", host: "h" }, '"i"'],
+    ["its host and port", { host: "h", port: 81 }, '"h:81"'],
+    ["its host alone", { host: "h" }, '"h"'],
+    ["an address of IPv6", { host: "::1", port: 81 }, '"[::1]:81"'],
   ])("a validation error identifies the instance by %s", (_what, node, name) => {
-    expect(messageOf(ServicesSchema, [{ name: "a", type: "http", instances: [{ ...node, rise: 0 }] }])).toBe(
-      `invalid 0.instances.0.rise (service "a", instance ${name}): got 0, expected a count from 1 to 100`,
+    expect(
+      messageOf(ServicesSchema, [{ name: "a", instances: [{ ...node, checks: [{ type: "http", rise: 0 }] }] }]),
+    ).toBe(
+      `invalid 0.instances.0.checks.0.rise (service "a", instance ${name}): got 0, expected a count from 1 to 100`,
     );
   });
 
@@ -183,7 +193,7 @@ describe("a validation error of a service", () => {
     "a validation error concerns the instance itself if it is not an object",
     (schema) => {
       for (const node of [5, "x", null, []]) {
-        expect(messageOf(schema, [{ name: "a", type: "http", instances: [node] }])).toMatch(
+        expect(messageOf(schema, [{ name: "a", instances: [node] }])).toMatch(
           /^invalid 0\.instances\.0 \(service "a"\): got .*, expected object$/,
         );
       }

@@ -9,6 +9,8 @@ export { FlagsSchema, type KvConditions, type KvWriteQuery, TxnSchema } from "..
 export type { LockRequest } from "../leases/schemas.ts";
 export { type JsonSchema, jsonSchemaOf } from "../schema/json-schema.ts";
 export { firstProblem, parseOrThrow } from "../schema/problem.ts";
+export { CHECK_FIELDS } from "../services/check-schema.ts";
+export { ConsulNodeSchema } from "../services/consul-schema.ts";
 export { InstanceSpecSchema } from "../services/instance-schema.ts";
 export {
   BalanceQuerySchema,

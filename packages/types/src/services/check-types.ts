@@ -1,5 +1,5 @@
 /** What the definition of a check must and may contain. */
-interface CheckType {
+interface CheckRules {
   /** The fields without which the check cannot run. */
   readonly needs: readonly ("host" | "port" | "user" | "url" | "script" | "ttlMs")[];
   /** Whether the check accepts the field `tls`. */
@@ -16,9 +16,9 @@ export const CHECK_TYPES = {
   grpc: { needs: ["host", "port"], tls: true },
   custom: { needs: ["script"], tls: false },
   ttl: { needs: ["host", "ttlMs"], tls: false },
-} as const satisfies Record<string, CheckType>;
+} as const satisfies Record<string, CheckRules>;
 
-/** The type of a check, or of a service whose instances all have this check. */
-export type ServiceType = keyof typeof CHECK_TYPES;
+/** The type of a check. */
+export type CheckType = keyof typeof CHECK_TYPES;
 
-export const CHECK_TYPE_NAMES = Object.keys(CHECK_TYPES) as readonly ServiceType[];
+export const CHECK_TYPE_NAMES = Object.keys(CHECK_TYPES) as readonly CheckType[];

@@ -1,4 +1,4 @@
-import type { ServiceType } from "./check-types.ts";
+import type { CheckType } from "./check-types.ts";
 import type { CheckStatus, InstanceState, Writers } from "./records.ts";
 
 /** The results of the health checks that one node (an observer) runs for an instance. */
@@ -22,9 +22,10 @@ export interface ObserverChecks {
 /** Results of one of the `checks` of an instance. */
 export interface CheckResults {
   readonly id: string;
-  readonly type: ServiceType;
+  readonly type: CheckType;
   /** Decision of its observers. */
   readonly state: ObserverChecks["state"];
+  /** The results from each node that runs the check and has reported. A majority of the nodes that can run it decides. */
   readonly observers: readonly ObserverChecks[];
 }
 
@@ -42,18 +43,12 @@ export interface InstanceChecks extends Writers {
   readonly machineChecks?: "critical" | "unknown";
   /** Present if the instance is critical because the agent on its machine has stopped renewing its lease. */
   readonly away?: true;
-  /**
-   * The results from each node that checks this instance and has reported. A majority of the nodes that can run the check
-   * decides its status.
-   */
-  readonly observers: readonly ObserverChecks[];
-  /** The results of each check, if the instance defines `checks`. The instance's own `observers` are then empty. */
-  readonly checks?: readonly CheckResults[];
+  /** The results of each check, in the order of their definitions. */
+  readonly checks: readonly CheckResults[];
 }
 
 /** The check results of the instances of a service. */
 export interface ServiceChecks {
   readonly name: string;
-  readonly type?: ServiceType | undefined;
   readonly instances: readonly InstanceChecks[];
 }

@@ -17,7 +17,7 @@ export interface ServiceDeleteCommand {
 /** Registers or replaces instances atomically; other instances of their services do not change. */
 export interface InstanceSetCommand {
   readonly type: "instanceSet";
-  /** Missing services are created; the type of a service cannot change while instances use it. */
+  /** Missing services are created. */
   readonly services: readonly ServiceSpec[];
   /**
    * If set, the command fails when another process uses one of the instances: the stored instance has neither this lease nor the

@@ -2,12 +2,12 @@ import * as z from "zod";
 import { REDACTED } from "../base/redacted.ts";
 import { CHECK_HEADERS_MAX, parseCheckHeaders, parseExpectedStatus } from "./http-check.ts";
 
-/** Fields of an instance that only `http` checks use. */
+/** Fields that only `http` checks use. */
 export const HTTP_CHECK_FIELDS = {
   method: z
     .string()
     .regex(/^[A-Za-z-]{1,20}$/, { error: "a method such as GET or POST" })
-    .transform((value) => value.toUpperCase())
+    .toUpperCase()
     .refine((value) => value !== "CONNECT", { error: "a method other than CONNECT" })
     .optional()
     .describe("Method of an `http` check; default: GET."),

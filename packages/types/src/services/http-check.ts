@@ -13,10 +13,11 @@ export function isSafeMethod(method = "GET"): boolean {
 
 /**
  * Moves the user and the password of `url` into `headers`, which are kept secret. An explicit Authorization header comes later in
- * the list, and wins.
+ * the list, and wins. The check has not been validated yet.
  */
-export function withLoginAsHeader(check: Record<string, unknown>): Record<string, unknown> {
-  const { url: text, headers = "" } = check;
+export function withLoginAsHeader(check: unknown): unknown {
+  if (typeof check !== "object" || check === null) return check;
+  const { url: text, headers = "" } = check as Record<string, unknown>;
   const url = typeof text === "string" && text.length <= URL_CHARS_MAX && text.includes("@") ? URL.parse(text) : null;
   if (url === null || url.username + url.password === "" || typeof headers !== "string") return check;
   const login = `${url.username}:${url.password}`;

@@ -1,9 +1,11 @@
-import type { ServiceType } from "./check-types.ts";
+import type { CheckConfig } from "./check-schema.ts";
 import { writtenAddress } from "./instance-id.ts";
-import type { CheckConfig, InstanceSpec } from "./instance-schema.ts";
+
+/** The timing of a check that does not set its own. */
+export const CHECK_TIMING = Object.freeze({ intervalMs: 2_000, timeoutMs: 2_000, rise: 1, fall: 2 });
 
 /** A check with all defaults. Its target is `url` for `http`, `script` for `custom`, none for `ttl`, otherwise `host` and `port`. */
-export type Check = CheckConfig & Pick<InstanceSpec, "intervalMs" | "timeoutMs" | "rise" | "fall"> & { id: string };
+export type Check = CheckConfig & Record<keyof typeof CHECK_TIMING, number> & { id: string };
 
 /** The fields that hold the state of an instance, as opposed to its definition. */
 export const INSTANCE_STATE_FIELDS = Object.freeze([
@@ -25,42 +27,30 @@ export const INSTANCE_STATE_FIELDS = Object.freeze([
   "author",
 ] as const);
 
-/** Fields of an instance that are not part of its checks. */
-const OWN_FIELDS: ReadonlySet<string> = new Set([
-  "id",
-  "tags",
-  "meta",
-  "start",
-  "lease",
-  "draining",
-  "weight",
-  "forgetMs",
-  "member",
-  "agent",
-  "checks",
-  "local",
-  "installed",
-  ...INSTANCE_STATE_FIELDS,
-]);
-
-interface Typed {
-  readonly type?: ServiceType | undefined;
+/** The fields of an instance that its checks depend on, in a record or in a reply. */
+export interface Checked {
+  readonly host?: string | undefined;
+  readonly port?: number | undefined;
+  readonly checks: readonly CheckConfig[];
 }
 
 /**
- * Returns the checks of an instance, including their secrets: its `checks`, or else one check of its service's type. Fields that
- * a check leaves out default to the instance's fields, and a `url` that is a path gets the check's host and port.
+ * Returns the checks of an instance with all defaults. The address of a check defaults to that of the instance, and a `url` that is
+ * a path gets the check's host and port.
  */
-export function checksOf({ type }: Typed, instance: InstanceSpec): Check[] {
-  const checks = instance.checks ?? (type === undefined ? [] : [{ type }]);
-  if (checks.length === 0) return [];
-  const fields = Object.keys(instance).filter((field) => !OWN_FIELDS.has(field)) as (keyof InstanceSpec)[];
-  return checks.map((check, at) => {
-    // Copy with a plain loop for speed, because this runs for thousands of instances while one command is applied.
-    const defaults: Record<string, unknown> = Object.setPrototypeOf({ id: String(at + 1) }, null);
-    for (const field of fields) defaults[field] = instance[field];
-    const complete = Object.assign(defaults, check) as Check;
-    const { url, host, port } = complete;
+export function checksOf(instance: Checked): Check[] {
+  return instance.checks.map((check, at) => {
+    const { id = String(at + 1), host = instance.host, port = instance.port, url } = check;
+    // `Object.assign` is faster than a spread with further fields, and this runs for thousands of instances in one command.
+    const complete: Check = Object.assign({}, check, {
+      id,
+      host,
+      port,
+      intervalMs: check.intervalMs ?? CHECK_TIMING.intervalMs,
+      timeoutMs: check.timeoutMs ?? CHECK_TIMING.timeoutMs,
+      rise: check.rise ?? CHECK_TIMING.rise,
+      fall: check.fall ?? CHECK_TIMING.fall,
+    });
     if (url?.startsWith("/") && host && port) complete.url = `http://${writtenAddress(host, port)}${url}`;
     return complete;
   });

@@ -8,24 +8,23 @@ export const HOST_NAME = /^(?!-)[\p{L}\p{M}\p{N}_.:%-]+$/u;
 interface Addressed {
   readonly id?: string | undefined;
   readonly host?: string | undefined;
-  readonly port?: string | number | undefined;
-  readonly url?: string | undefined;
+  readonly port?: number | undefined;
   readonly local?: string | undefined;
 }
 
-/** Host and port of an instance: its own, otherwise those of its check URL; null if missing. */
-export function instanceAddress({ host, port, url }: Addressed): { host: string | null; port: string | null } {
-  if (host !== undefined && host !== "") return { host, port: filled(port) };
-  if (url === undefined || !URL.canParse(url)) return { host: null, port: filled(port) };
-  const { hostname, port: given, protocol } = new URL(url);
-  const bare = hostname.startsWith("[") ? hostname.slice(1, -1) : hostname;
-  return { host: bare, port: given !== "" ? given : protocol === "https:" ? "443" : "80" };
+/** Returns the host and the port that a URL leads to; undefined if the text is no URL. */
+export function urlAddress(text: string): { host: string; port: number } | undefined {
+  const url = URL.parse(text);
+  if (url === null) return undefined;
+  const { hostname, port, protocol } = url;
+  const host = hostname.startsWith("[") ? hostname.slice(1, -1) : hostname;
+  return { host, port: port !== "" ? Number(port) : protocol === "https:" ? 443 : 80 };
 }
 
 /** Formats `host:port`, with IPv6 addresses in brackets. */
-export function writtenAddress(host: string, port: string | number | null): string {
+export function writtenAddress(host: string, port?: number | null): string {
   const bracketed = host.includes(":") ? `[${host}]` : host;
-  return port === null ? bracketed : `${bracketed}:${port}`;
+  return port === undefined || port === null ? bracketed : `${bracketed}:${port}`;
 }
 
 /**
@@ -39,8 +38,8 @@ export function instanceIds(instances: readonly Addressed[]): string[] {
   const next = new Map<string, number>();
   return instances.map((instance, position) => {
     if (instance.id !== undefined) return instance.id;
-    const { host, port } = instanceAddress(instance);
-    const base = host === null ? `instance-${position}` : writtenAddress(instance.local ?? host, port);
+    const { host, port } = instance;
+    const base = host === undefined ? `instance-${position}` : writtenAddress(instance.local ?? host, port);
     let id = base;
     let nth = next.get(base) ?? 2;
     for (; taken.has(id); nth++) id = `${base}#${nth}`;
@@ -48,8 +47,4 @@ export function instanceIds(instances: readonly Addressed[]): string[] {
     taken.add(id);
     return id;
   });
-}
-
-function filled(port: string | number | undefined): string | null {
-  return port === undefined || port === "" ? null : String(port);
 }

@@ -34,8 +34,8 @@ import {
 import { parseServices } from "./service-problem.ts";
 import { type ServiceSpec, ServiceSpecSchema } from "./service-schema.ts";
 
-/** The limits for a body with services. They allow 15 fields per instance on average. */
-const SERVICES_BODY = { bytesMax: LIMITS.httpBodyBytesMax, valuesMax: 15 * LIMITS.instancesPerWriteMax };
+/** The limits for a body with services. They allow 18 JSON values per instance on average, with its checks. */
+const SERVICES_BODY = { bytesMax: LIMITS.httpBodyBytesMax, valuesMax: 18 * LIMITS.instancesPerWriteMax };
 
 /** The JSON values of one instance with its checks, tags, and metadata. */
 const INSTANCE_VALUES_MAX = 5_000;
@@ -66,12 +66,7 @@ function parseService(body: unknown, query: Replacing & { readonly name: string 
 }
 
 function parseInstance(body: unknown, { name, id }: Readonly<Record<"name" | "id", string>>): ServiceSpec[] {
-  const { type, ...instance } = withPathName(body, "id", id);
-  return parseList(
-    [{ name, ...(type !== undefined && { type }), instances: [instance] }],
-    {},
-    /^0\.(?:instances\.0\.?)?/,
-  );
+  return parseList([{ name, instances: [withPathName(body, "id", id)] }], {}, /^0\.(?:instances\.0\.?)?/);
 }
 
 /** Services, instances, checks, and balancing. */
@@ -130,7 +125,7 @@ export const SERVICE_OPERATIONS = {
       ifLease: integerText(1).optional().describe("Replaces only an instance that has this lease, or its new one."),
     }),
     body: {
-      schema: InstanceFieldsSchema.in.extend({ type: SERVICE_FIELDS.type }),
+      schema: InstanceFieldsSchema,
       limits: { ...SERVICES_BODY, valuesMax: INSTANCE_VALUES_MAX },
       parse: parseInstance,
     },

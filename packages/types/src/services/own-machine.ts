@@ -10,6 +10,6 @@ const OWN_MACHINE = /^(?:(?:127|0)(?:\.\d+){3}|\[::1?\]|\[::ffff:(?:7f[\da-f]{2}
 export function isOwnMachine(host: string): boolean {
   // Parsing as a URL normalizes the host: lower case, and 127.1 becomes 127.0.0.1. A URL cannot contain an IPv6 zone, so remove
   // it first.
-  const written = host.includes(":") ? writtenAddress(host.replace(/%.*/, ""), null) : host;
+  const written = host.includes(":") ? writtenAddress(host.replace(/%.*/, "")) : host;
   return OWN_MACHINE.test(URL.parse(`http://${written}`)?.hostname ?? host);
 }

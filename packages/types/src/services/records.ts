@@ -1,4 +1,4 @@
-import type { CheckConfig } from "./instance-schema.ts";
+import type { CheckConfig } from "./check-schema.ts";
 import type { InstanceConfig, ServiceSpec } from "./service-schema.ts";
 
 /** Modes of an instance; only `active` instances can be chosen. */
@@ -43,7 +43,7 @@ export const MACHINE_CHECK_RESULTS = Object.freeze(["critical", "unknown"] as co
 
 /** The replicated result of one check. */
 export interface CheckState {
-  /** The id of the check, as `checksOf` assigns it. The default check given by the service's type has the id "1". */
+  /** The id of the check, as `checksOf` assigns it. */
   readonly id: string;
   readonly status: CheckStatus;
   /** Log time at which the check got this status; 0 while it is unknown. */
@@ -158,24 +158,9 @@ export type BalancingState = Pick<
   "position" | "definedIndex" | "mode" | "health" | "machineChecks" | "sinceMs"
 >;
 
-/** The numeric fields of a service's definition. They are stored as text, but API replies show them as numbers. */
-export const NUMBER_FIELDS = Object.freeze([
-  ...(["port", "weight", "intervalMs", "timeoutMs", "rise", "fall", "jitter", "ttlMs", "lease"] as const),
-  ...(["redirects", "slowStartMs", "forgetMs"] as const),
-]);
-
-/** Converts the type of a stored definition to its form in API replies, in which the numeric fields are numbers instead of text. */
-export type WithNumbers<T> = {
-  readonly [Field in keyof T]: Field extends (typeof NUMBER_FIELDS)[number]
-    ? Exclude<T[Field], string> | number
-    : T[Field];
-};
-
 /** An instance as API replies show it: its definition without secrets, and its current state. */
-export interface InstanceView extends WithNumbers<Omit<InstanceConfig, "checks" | "installed">> {
-  /** Present if the instance stays listed, in the state `absent`, after its lease has ended. */
-  readonly installed?: true;
-  readonly checks?: readonly WithNumbers<CheckConfig>[];
+export interface InstanceView extends Readonly<Omit<InstanceConfig, "checks">> {
+  readonly checks: readonly CheckConfig[];
   /** Whether the instance gets requests, and not only as a last resort. */
   readonly inUse: boolean;
   readonly state: InstanceState;
@@ -185,10 +170,7 @@ export interface InstanceView extends WithNumbers<Omit<InstanceConfig, "checks" 
   readonly since?: string;
 }
 
-/** The settings of a service in replies. */
-export interface SettingsView extends WithNumbers<ServiceSettings> {}
-
 /** A service as API replies show it. */
-export interface ServiceView extends SettingsView {
+export interface ServiceView extends Readonly<ServiceSettings> {
   readonly instances: readonly InstanceView[];
 }

@@ -9,11 +9,8 @@ function definitionsFor(host: string): object[] {
   const url = `http://${host.includes(":") ? `[${host.replace(/%.*/, "")}]` : host}:8080/`;
   const fieldsOf = (type: string) => (type === "http" ? { url } : { user: "u" });
   return [
-    { type: "http", instances: [{ url }] },
-    ...CONNECTING.flatMap((type) => [
-      { type, instances: [{ host, port: 8080, ...fieldsOf(type) }] },
-      { instances: [{ host, port: 8080, checks: [{ type, ...fieldsOf(type) }] }] },
-    ]),
+    { instances: [{ host, port: 8080, checks: [{ type: "tcp", host, port: 8080 }] }] },
+    ...CONNECTING.map((type) => ({ instances: [{ host, port: 8080, checks: [{ type, ...fieldsOf(type) }] }] })),
   ];
 }
 
@@ -36,11 +33,16 @@ test.each(["192.0.2.1", "2001:db8::1", "web.invalid", "localhost.invalid"])(
   },
 );
 
+test("a check of an instance without an address needs it", () => {
+  expect(needsChecks({ instances: [{ checks: [{ type: "http", url: "http://web.invalid/" }] }] })).toBe(true);
+});
+
 test("a loopback address without a probe does not need it", () => {
-  expect(needsChecks({ type: "ttl", instances: [{ host: "127.0.0.1", ttlMs: 1_000 }] })).toBe(false);
+  expect(needsChecks({ instances: [{ host: "127.0.0.1", checks: [{ type: "ttl", ttlMs: 1_000 }] }] })).toBe(false);
 });
 
 test("a check with a method that writes needs it", () => {
-  const needs = (method: string) => needsChecks({ type: "http", instances: [{ url: "http://web.invalid/", method }] });
+  const needs = (method: string) =>
+    needsChecks({ instances: [{ host: "web.invalid", port: 80, checks: [{ type: "http", url: "/", method }] }] });
   expect(["get", "HEAD", "OPTIONS", "post", "DELETE"].map(needs)).toEqual([false, false, false, true, true]);
 });

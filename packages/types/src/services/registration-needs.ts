@@ -1,7 +1,7 @@
 import { leaseNeeds, type Permission } from "../base/permission.ts";
 import { isSafeMethod } from "./http-check.ts";
 import { checksOf } from "./instance-checks.ts";
-import { instanceAddress } from "./instance-id.ts";
+import { urlAddress } from "./instance-id.ts";
 import { isOwnMachine } from "./own-machine.ts";
 import type { InstanceConfig, ServiceSpec } from "./service-schema.ts";
 
@@ -11,10 +11,8 @@ const IP_ADDRESS = /^\d+(?:\.\d+){3}$|:/;
 export function registrationNeeds(services: readonly ServiceSpec[]): Permission[] {
   return services.flatMap((service): Permission[] => [
     { right: "service:write", name: service.name },
-    ...service.instances.flatMap(({ lease }) => leaseNeeds(lease === undefined ? undefined : Number(lease))),
-    ...(service.instances.every((instance) => checksOnlyItself(service, instance))
-      ? []
-      : [{ right: "checks" } as const]),
+    ...service.instances.flatMap(({ lease }) => leaseNeeds(lease)),
+    ...(service.instances.every(checksOnlyItself) ? [] : [{ right: "checks" } as const]),
   ]);
 }
 
@@ -23,11 +21,10 @@ export function registrationNeeds(services: readonly ServiceSpec[]): Permission[
  * tell whether its name means loopback. All APIs share this rule.
  */
 export function withoutLoopback(service: ServiceSpec): ServiceSpec {
-  const marked = <T>(target: T, type = "ttl"): T => (type === "ttl" ? target : { ...target, loopback: "off" });
   const instances = service.instances.map((instance) => {
-    if (IP_ADDRESS.test(instanceAddress(instance).host ?? "")) return instance;
-    if (instance.checks === undefined) return marked(instance, service.type);
-    return { ...instance, checks: instance.checks.map((check) => marked(check, check.type)) };
+    if (IP_ADDRESS.test(instance.host ?? "")) return instance;
+    const checks = instance.checks.map((check) => (check.type === "ttl" ? check : { ...check, loopback: false }));
+    return { ...instance, checks };
   });
   return { ...service, instances };
 }
@@ -36,16 +33,12 @@ export function withoutLoopback(service: ServiceSpec): ServiceSpec {
  * True if an instance's checks are harmless: they run no program, change nothing, and connect only to the instance's own address.
  * A loopback address does not count as its own, because it reaches the member that runs the check.
  */
-function checksOnlyItself(service: ServiceSpec, instance: InstanceConfig): boolean {
-  const own = instanceAddress(instance);
-  return checksOf(service, instance).every(({ type, url, host, port, method }) => {
+function checksOnlyItself(instance: InstanceConfig): boolean {
+  return checksOf(instance).every((check) => {
+    const { type, url = "", method } = check;
     if (type === "ttl" || type === "custom") return type === "ttl";
     if (type === "http" && !isSafeMethod(method)) return false;
-    const checked = instanceAddress(type === "http" ? { url } : { host, port });
-    return (
-      own.host?.toLowerCase() === checked.host?.toLowerCase() &&
-      own.port === checked.port &&
-      !isOwnMachine(checked.host ?? "")
-    );
+    const { host = "", port } = (type === "http" ? urlAddress(url) : check) ?? {};
+    return instance.host?.toLowerCase() === host.toLowerCase() && instance.port === port && !isOwnMachine(host);
   });
 }

@@ -1,16 +1,11 @@
 import * as z from "zod";
 import { count, listOf, WrittenSchema } from "../schema/reply.ts";
 import type { BalanceExplanation } from "./balance.ts";
+import { CHECK_FIELDS, CheckTypeSchema } from "./check-schema.ts";
 import type { ServiceChecks } from "./checks.ts";
-import { CheckFieldsSchema, InstanceFieldsSchema, ServiceTypeSchema } from "./instance-schema.ts";
-import {
-  type InstanceView,
-  MACHINE_CHECK_RESULTS,
-  NUMBER_FIELDS,
-  type ServiceView,
-  type SettingsView,
-} from "./records.ts";
-import { ServiceSpecSchema } from "./service-schema.ts";
+import { INSTANCE_FIELDS } from "./instance-schema.ts";
+import { type InstanceView, MACHINE_CHECK_RESULTS, type ServiceSettings, type ServiceView } from "./records.ts";
+import { SETTINGS_FIELDS } from "./service-schema.ts";
 
 const checkState = z.enum(["passing", "warning", "critical", "unknown"]);
 const instanceState = z.enum([...checkState.options, "draining", "maintenance", "absent"]).meta({
@@ -19,56 +14,37 @@ const instanceState = z.enum([...checkState.options, "draining", "maintenance", 
     "Checks make an instance `passing`, `warning`, or `critical`, and it is `unknown` until their first result. An operator sets `draining` and `maintenance`. An instance that is `installed` and has no lease is `absent`, whatever its mode.",
 });
 const inUse = z.boolean().describe("The instance gets requests, and not only as a last resort.");
-const flag = z.literal(true).optional();
-
-/**
- * Returns the fields of a definition as replies show them: a numeric field is always a number, and is present if it has a default.
- * The compiler cannot follow this, so the schemas below need casts. The server's tests validate real replies against them.
- */
-function withNumbers(fields: Readonly<Record<string, z.ZodType>>): Record<string, z.ZodType> {
-  const shown = { ...fields };
-  for (const name of NUMBER_FIELDS) {
-    const field = fields[name];
-    if (field === undefined) continue;
-    const number = field instanceof z.ZodDefault ? count : count.optional();
-    shown[name] = field.description === undefined ? number : number.describe(field.description);
-  }
-  return shown;
-}
 
 const CheckViewSchema = z
-  .object(withNumbers(CheckFieldsSchema.shape))
-  .meta({ id: "Check", description: "A check in a reply: its definition, with numbers as numbers." });
+  .object(CHECK_FIELDS)
+  .meta({ id: "Check", description: "A check as it was defined, without secrets." });
 
-export const InstanceViewSchema = z
+export const InstanceViewSchema: z.ZodType<InstanceView> = z
   .object({
-    ...withNumbers(InstanceFieldsSchema.in.shape),
+    ...INSTANCE_FIELDS,
     id: z.string().describe("Identifies the instance within its service."),
-    checks: listOf(CheckViewSchema).optional(),
-    installed: flag.describe("The instance stays listed when its lease ends."),
+    weight: count.describe("Weight for balancing; 0 is never chosen."),
+    checks: listOf(CheckViewSchema).describe("Its health checks."),
     inUse,
     state: instanceState,
-    lastResort: flag.describe("The instance does not pass, and is used only if no other instance is available."),
+    lastResort: z
+      .literal(true)
+      .exactOptional()
+      .describe("The instance does not pass, and is used only if no other instance is available."),
     since: z
       .string()
-      .optional()
+      .exactOptional()
       .describe(
         "Time of the last status change, ISO 8601 in UTC. For an absent instance, since when it is absent. Missing before the first result.",
       ),
   })
-  .meta({
-    id: "Instance",
-    description: "An instance in a reply: its definition, with numbers as numbers, and its state.",
-  }) as z.ZodType as z.ZodType<InstanceView>;
+  .meta({ id: "Instance", description: "An instance in a reply: its definition and its state." });
 
-const { instances: _instances, ...settingsFields } = ServiceSpecSchema.in.shape;
-const settings = z.object(withNumbers(settingsFields));
+export const SettingsViewSchema: z.ZodType<ServiceSettings> = z.object(SETTINGS_FIELDS).meta({ id: "ServiceSettings" });
 
-export const SettingsViewSchema = settings.meta({ id: "ServiceSettings" }) as z.ZodType as z.ZodType<SettingsView>;
-
-export const ServiceViewSchema = settings
-  .extend({ instances: listOf(InstanceViewSchema) })
-  .meta({ id: "Service" }) as z.ZodType as z.ZodType<ServiceView>;
+export const ServiceViewSchema: z.ZodType<ServiceView> = z
+  .object({ ...SETTINGS_FIELDS, instances: listOf(InstanceViewSchema) })
+  .meta({ id: "Service" });
 
 /**
  * The reply to a change of mode, such as a drain. If the request had `waitMs`, `propagation` counts the nodes and callers that have
@@ -106,11 +82,10 @@ const observers = listOf(
         ),
     })
     .meta({ id: "CheckObserver" }),
-);
+).describe("The nodes that run the check and have reported. The majority of those that can run it decides.");
 
 export const ServiceChecksSchema: z.ZodType<ServiceChecks> = z.object({
   name,
-  type: ServiceTypeSchema.optional(),
   instances: listOf(
     z.object({
       id: name,
@@ -125,12 +100,7 @@ export const ServiceChecksSchema: z.ZodType<ServiceChecks> = z.object({
       away: z.literal(true).exactOptional().describe("The instance is critical because its agent does not answer."),
       owner: name.exactOptional().describe("The token that first registered the instance."),
       author: name.exactOptional().describe("The token that last registered it or changed its mode."),
-      observers: observers.describe(
-        "The members that check the instance and have reported. The majority of those that can run the check decides.",
-      ),
-      checks: listOf(z.object({ id: name, type: ServiceTypeSchema, state: checkState, observers }))
-        .exactOptional()
-        .describe("Present if the instance was registered with `checks`. Its own `observers` are then empty."),
+      checks: listOf(z.object({ id: name, type: CheckTypeSchema, state: checkState, observers })),
     }),
   ),
 });
@@ -141,7 +111,7 @@ export const BalanceExplanationSchema: z.ZodType<BalanceExplanation> = z.object(
   candidates: listOf(
     z.object({
       id: name,
-      host: name.nullable().describe("With `port`, its address, or else the checked address."),
+      host: name.nullable().describe("With `port`, its address."),
       port: count.nullable(),
       weight: z.number(),
       effectiveWeight: z.number().describe("Its weight in this choice."),

@@ -52,11 +52,11 @@ export const ServicesSchema = DefinitionsSchema.superRefine((services, context) 
 function isNamed(instance: unknown): boolean {
   // Accept values that are not objects here, because the schema reports them later.
   if (typeof instance !== "object" || instance === null || Array.isArray(instance)) return true;
-  const { id, host, url } = instance as { id?: unknown; host?: unknown; url?: unknown };
-  return [id, host, url].some((one) => one !== undefined && one !== "");
+  const { id, host } = instance as { id?: unknown; host?: unknown };
+  return (id ?? host) !== undefined;
 }
 
-/** A list of services, in which every instance must have an id, a host, or a URL. */
+/** A list of services, in which every instance must have an id or a host. */
 export const InstancesSchema = z
   .array(z.unknown())
   .superRefine((services, context) => {
@@ -65,7 +65,7 @@ export const InstancesSchema = z
       if (!Array.isArray(instances)) return;
       const at = instances.findIndex((instance) => !isNamed(instance));
       if (at < 0) return;
-      const message = "an id, or a host or url";
+      const message = "an id or a host";
       context.addIssue({ code: "custom", path: [position, "instances", at, "id"], message });
     });
   })

@@ -1,7 +1,7 @@
 import type { z } from "zod";
 import { DisterError } from "../base/errors.ts";
 import { FIELD_CHARS_MAX, firstProblem, shortened, shown, suggestField, valueAt } from "../schema/problem.ts";
-import { instanceAddress, writtenAddress } from "./instance-id.ts";
+import { writtenAddress } from "./instance-id.ts";
 
 /** Stops validating at the first error. Only that error is reported, and collecting 100,000 errors would overflow the stack. */
 const UNTIL_FIRST_ERROR: z.core.ParseContextInternal<z.core.$ZodIssue> = { abortEarly: true, error: suggestField };
@@ -29,12 +29,8 @@ export function parseServices<S extends z.ZodType>(schema: S, body: unknown, add
 /** Identifies an instance by its id, or by the address from which its id is derived. */
 function instanceName(given: unknown): string {
   if (typeof given !== "object" || given === null) return "";
-  const { id, ...where } = given as Record<string, unknown>;
+  const { id, host, port } = given as Record<string, unknown>;
   if (typeof id === "string") return `instance ${shown(id)}`;
-  const { host, port } = instanceAddress({
-    host: typeof where["host"] === "string" ? where["host"] : undefined,
-    port: ["string", "number"].includes(typeof where["port"]) ? String(where["port"]) : undefined,
-    url: typeof where["url"] === "string" ? where["url"] : undefined,
-  });
-  return host === null ? "" : `instance ${shown(writtenAddress(host, port))}`;
+  if (typeof host !== "string" || host === "") return "";
+  return `instance ${shown(writtenAddress(host, typeof port === "number" ? port : undefined))}`;
 }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { CHECK_FIELDS, CheckSchema } from "./check-schema.ts";
 import { InstanceSpecSchema } from "./instance-schema.ts";
 import { ServicesSchema } from "./schemas.ts";
 import { parseServices } from "./service-problem.ts";
@@ -7,32 +8,55 @@ import { ServiceSpecSchema } from "./service-schema.ts";
 const node = (more: object = {}): unknown => ({ host: "h", port: 1, ...more });
 const reads = (more: object): boolean => InstanceSpecSchema.safeParse(node(more)).success;
 
+const readsCheck = (more: object): boolean => CheckSchema.safeParse({ type: "http", ...more }).success;
+
+function errorOf(service: object): string {
+  try {
+    parseServices(ServicesSchema, [{ name: "s", ...service }]);
+    return "";
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
 describe("the definition of a service", () => {
-  it("a service stores numbers as text and fills in defaults", () => {
-    expect(ServiceSpecSchema.parse({ name: "db", type: "TCP", instances: [node({ port: 5432, rise: "3" })] })).toEqual({
+  it("an instance with only a host and a port gets a TCP check, and an empty list means no check", () => {
+    expect(ServiceSpecSchema.parse({ name: "db", instances: [node({ port: 5432 }), node({ checks: [] })] })).toEqual({
       name: "db",
-      type: "tcp",
       instances: [
-        {
-          id: "h:5432",
-          host: "h",
-          port: "5432",
-          weight: "100",
-          intervalMs: "2000",
-          timeoutMs: "2000",
-          rise: "3",
-          fall: "2",
-        },
+        { id: "h:5432", host: "h", port: 5432, weight: 100, checks: [{ type: "tcp" }] },
+        { id: "h:1", host: "h", port: 1, weight: 100, checks: [] },
       ],
     });
   });
 
+  it("an instance without a port must name its checks", () => {
+    expect(errorOf({ instances: [{ host: "h" }] })).toMatch(
+      /^invalid 0.instances.0.port .* "checks": \[\] means no check$/,
+    );
+  });
+
+  it.each(Object.keys(CHECK_FIELDS).filter((field) => !["id", "name", "host", "port"].includes(field)))(
+    "the field %s of a check is refused on an instance and on a service, with its right place",
+    (field) => {
+      expect(errorOf({ instances: [node({ [field]: "tcp" })] })).toContain("belongs to a check of an instance");
+      expect(errorOf({ [field]: "tcp", instances: [node()] })).toContain("belongs to a check of an instance");
+    },
+  );
+
+  it.each([
+    ...["port", "weight", "lease", "forgetMs"].map((field) => ({ instances: [node({ [field]: "60000" })] })),
+    ...["slowStartMs", "forgetMs"].map((field) => ({ [field]: "60000" })),
+    ...["port", "redirects", "ttlMs", "intervalMs", "timeoutMs", "rise", "fall", "jitter"].map((field) => ({
+      instances: [node({ checks: [{ type: "tcp", [field]: "10" }] })],
+    })),
+  ])("a number as text is refused in %j", (service) => {
+    expect(errorOf(service)).toContain("as a number");
+  });
+
   it("a service is unchanged when it is parsed again, for example from a reply", () => {
-    const once = ServiceSpecSchema.parse({
-      name: "w",
-      type: "http",
-      instances: [{ url: "https://h/x?y=1", weight: 0 }],
-    });
+    const checks = [{ type: "http", url: "https://h/x?y=1" }];
+    const once = ServiceSpecSchema.parse({ name: "w", instances: [{ checks, weight: 0 }] });
     expect(ServiceSpecSchema.parse(once)).toEqual(once);
   });
 
@@ -41,16 +65,17 @@ describe("the definition of a service", () => {
     ["contains", { method: "head", contains: "ok" }],
     ["equals", { method: "HEAD", equals: "ok" }],
   ])("an http check that could never pass is rejected with its field %s", (field, more) => {
-    const read = ServiceSpecSchema.safeParse({ name: "w", type: "http", instances: [{ url: "http://h/", ...more }] });
-    expect(read.error?.issues.map(({ path }) => path)).toEqual([["instances", 0, field]]);
+    const checks = [{ type: "http", url: "http://h/", ...more }];
+    const read = ServiceSpecSchema.safeParse({ name: "w", instances: [{ checks }] });
+    expect(read.error?.issues.map(({ path }) => path)).toEqual([["instances", 0, "checks", 0, field]]);
   });
 
   it.each(["db", "a.b", "A_1", "x:y", "a-b", "__proto__", "constructor"])("the service name %s is valid", (name) => {
-    expect(ServiceSpecSchema.safeParse({ name, type: "tcp", instances: [node()] }).success).toBe(true);
+    expect(ServiceSpecSchema.safeParse({ name, instances: [node()] }).success).toBe(true);
   });
 
   it.each(["", " ", "a/b", "a b", "*", "a\n", "n".repeat(129)])("the service name %j is rejected", (name) => {
-    expect(ServiceSpecSchema.safeParse({ name, type: "tcp", instances: [node()] }).success).toBe(false);
+    expect(ServiceSpecSchema.safeParse({ name, instances: [node()] }).success).toBe(false);
   });
 
   it.each(["a b", ".a", "", "é", "__proto__"])("the meta name %j is rejected with its path", (name) => {
@@ -66,12 +91,13 @@ describe("the definition of a service", () => {
     expect(reads({ host })).toBe(false);
   });
 
-  it.each([100, "100", " 100 ", 86_400_000])("the interval %j is valid", (intervalMs) => {
-    expect(reads({ intervalMs })).toBe(true);
+  it.each([100, 86_400_000])("the interval %j is valid", (intervalMs) => {
+    expect(readsCheck({ intervalMs })).toBe(true);
   });
 
   it.each([
     "0",
+    "100",
     0,
     -1,
     "-1",
@@ -91,38 +117,37 @@ describe("the definition of a service", () => {
     [],
     {},
   ])("the interval %j is rejected (X13)", (intervalMs) => {
-    expect(reads({ intervalMs })).toBe(false);
+    expect(readsCheck({ intervalMs })).toBe(false);
   });
 
   it.each(["http://h/", "https://h:8443/x", "http://[::1]:80/"])("the url %s is valid", (url) => {
-    expect(InstanceSpecSchema.safeParse({ url }).success).toBe(true);
+    expect(readsCheck({ url })).toBe(true);
   });
 
   it.each(["h", "//h/", "ftp://h/", "file:///etc/passwd", "gopher://h/", "javascript:alert(1)", "ftp://u:p@h/"])(
     "the url %j is rejected (X9)",
     (url) => {
-      expect(InstanceSpecSchema.safeParse({ url }).success).toBe(false);
+      expect(readsCheck({ url })).toBe(false);
     },
   );
 
-  it("the login in a url becomes a header, also in a list of checks", () => {
+  it("the login in a url becomes a header", () => {
     const given = { url: "http://u:p%40%C3%A4@h/up", headers: "x: 1" };
     const stored = { url: "http://h/up", headers: "Authorization: Basic dTpwQMOk\nx: 1" };
-    expect(InstanceSpecSchema.parse(given)).toMatchObject(stored);
     expect(InstanceSpecSchema.parse({ checks: [{ type: "http", ...given }] }).checks).toMatchObject([stored]);
-    expect(InstanceSpecSchema.safeParse({ ...given, headers: "******" }).success).toBe(false);
+    expect(readsCheck({ ...given, headers: "******" })).toBe(false);
   });
 });
 
-describe("the type of a service", () => {
+describe("the type of a check", () => {
   const reads = (type: string, fields: object): string => {
-    const read = ServiceSpecSchema.safeParse({ name: "s", type, instances: [fields] });
-    return read.success ? "" : read.error.issues.map(({ path }) => path.join(".")).join();
+    const read = ServiceSpecSchema.safeParse({ name: "s", instances: [{ checks: [{ type, ...fields }] }] });
+    return read.success ? "" : [...new Set(read.error.issues.map(({ path }) => path.slice(4).join(".")))].join();
   };
 
   it.each([
-    ["mysql", { host: "h", port: "3306", user: "root", pass: "", database: "shop" }],
-    ["PgSQL", { host: "h", port: 5432, user: "u" }],
+    ["mysql", { host: "h", port: 3306, user: "root", pass: "", database: "shop" }],
+    ["pgsql", { host: "h", port: 5432, user: "u" }],
     ["redis", { host: "h", port: 6379, pass: "p" }],
     ["grpc", { host: "h", port: 50_051, service: "shop.Cart" }],
     ["custom", { script: "/usr/local/bin/check --all" }],
@@ -133,42 +158,38 @@ describe("the type of a service", () => {
   });
 
   it.each([
-    ["mysql", { host: "h", port: 1 }, "instances.0.user"],
-    ["pgsql", { host: "h", port: 1, user: "" }, "instances.0.user"],
-    ["redis", { port: 1 }, "instances.0.host"],
-    ["grpc", { host: "h" }, "instances.0.port"],
-    ["custom", {}, "instances.0.script"],
-    ["ttl", { host: "h" }, "instances.0.ttlMs"],
-    ["http", { url: "" }, "instances.0.url"],
-    ["ttl", { host: "h", ttlMs: 99 }, "instances.0.ttlMs"],
+    ["mysql", { host: "h", port: 1 }, "user"],
+    ["pgsql", { host: "h", port: 1, user: "" }, "user"],
+    ["redis", { port: 1 }, "host"],
+    ["grpc", { host: "h" }, "port"],
+    ["custom", {}, "script"],
+    ["ttl", { host: "h" }, "ttlMs"],
+    ["http", { url: "" }, "url"],
+    ["ttl", { host: "h", ttlMs: 99 }, "ttlMs"],
+    ["TCP", { host: "h", port: 1 }, "type"],
+    ["tcp", { host: "h", port: 1, ttlMs: 1_000 }, "ttlMs"],
     ["ftp", { host: "h", port: 1 }, "type"],
-    ["http", { url: "http://h/", method: "CONNECT" }, "instances.0.method"],
-    ["http", { url: "http://h/", headers: "transfer-encoding: chunked" }, "instances.0.headers"],
-    ["http", { url: "http://h/", headers: "a: b\u0000" }, "instances.0.headers"],
-    ["http", { url: "http://h/", headers: "a: 1\n".repeat(21) }, "instances.0.headers"],
-    ["http", { url: "http://h/", expect: "20x" }, "instances.0.expect"],
-    ["http", { url: "http://h/", expect: "299-200" }, "instances.0.expect"],
-    ["http", { url: "http://h/", contains: "" }, "instances.0.contains"],
-    ["http", { url: "http://h/a\r\nb" }, "instances.0.url"],
-    ["redis", { host: "h", port: 1, pass: "a\r\nFLUSHALL" }, "instances.0.pass"],
-    ["redis", { host: "h", port: 1, user: "a\n" }, "instances.0.user"],
-    ["pgsql", { host: "h", port: 1, user: "u", database: "a\n" }, "instances.0.database"],
-    ["grpc", { host: "h", port: 1, service: "a\u007f" }, "instances.0.service"],
-    ["redis", { host: "h", port: 1, tls: "a b" }, "instances.0.tls"],
-    ["redis", { host: "h", port: 1, tls: 1 }, "instances.0.tls"],
-    ["http", { url: "https://h/", tls: true }, "instances.0.tls"],
+    ["http", { url: "http://h/", method: "CONNECT" }, "method"],
+    ["http", { url: "http://h/", headers: "transfer-encoding: chunked" }, "headers"],
+    ["http", { url: "http://h/", headers: "a: b\u0000" }, "headers"],
+    ["http", { url: "http://h/", headers: "a: 1\n".repeat(21) }, "headers"],
+    ["http", { url: "http://h/", expect: "20x" }, "expect"],
+    ["http", { url: "http://h/", expect: "299-200" }, "expect"],
+    ["http", { url: "http://h/", contains: "" }, "contains"],
+    ["http", { url: "http://h/a\r\nb" }, "url"],
+    ["redis", { host: "h", port: 1, pass: "a\r\nFLUSHALL" }, "pass"],
+    ["redis", { host: "h", port: 1, user: "a\n" }, "user"],
+    ["pgsql", { host: "h", port: 1, user: "u", database: "a\n" }, "database"],
+    ["grpc", { host: "h", port: 1, service: "a\u007f" }, "service"],
+    ["redis", { host: "h", port: 1, tls: "a b" }, "tls"],
+    ["redis", { host: "h", port: 1, tls: 1 }, "tls"],
+    ["http", { url: "https://h/", tls: true }, "tls"],
   ])("type %s with %j is rejected at %s", (type, fields, field) => {
     expect(reads(type, fields)).toBe(field);
   });
 
-  it.each([
-    [true, "true"],
-    ["true", "true"],
-    ["db.example", "db.example"],
-    [false, undefined],
-  ])("tls %j is stored as text", (tls, kept) => {
-    const node = { host: "h", port: 1, tls };
-    expect(ServiceSpecSchema.parse({ name: "s", type: "redis", instances: [node] }).instances[0]!.tls).toBe(kept);
+  it.each([true, false, "db.example"])("tls %j is stored as it is", (tls) => {
+    expect(CheckSchema.parse({ type: "redis", tls }).tls).toBe(tls);
   });
 });
 
@@ -180,9 +201,9 @@ describe("a registration with very many errors is refused for the first one", ()
   it.each([
     ["invalid instances", Array.from({ length: 10_000 }, () => invalid), /^invalid 0.instances.0.id /],
     ["invalid metadata", [node({ meta: fields("\u0000") })], /^invalid 0.instances.0.meta .* at most 100 names$/],
-    ["unknown fields", [node(fields(0))], /^invalid 0.instances.0 .* only known fields$/],
+    ["unknown fields", [node(fields(0))], /^invalid 0.instances.0.f0 .* a known field/],
   ])("%s", (_name, instances, message) => {
-    expect(() => parseServices(ServicesSchema, [{ name: "s", type: "tcp", instances }])).toThrow(message);
+    expect(() => parseServices(ServicesSchema, [{ name: "s", instances }])).toThrow(message);
   });
 });
 

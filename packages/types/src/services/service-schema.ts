@@ -1,40 +1,31 @@
 import * as z from "zod";
 import { LIMITS } from "../base/limits.ts";
-import { CHECK_TYPE_NAMES, CHECK_TYPES, type ServiceType } from "./check-types.ts";
+import { isCheckUrl, pointToChecks } from "./check-schema.ts";
+import { CHECK_TYPE_NAMES, CHECK_TYPES } from "./check-types.ts";
+import { boolean, forgetTime, integer, text } from "./field-schemas.ts";
 import { type Check, checksOf } from "./instance-checks.ts";
 import { instanceIds, SERVICE_NAME } from "./instance-id.ts";
-import {
-  forgetTime,
-  type InstanceSpec,
-  InstanceSpecSchema,
-  isCheckUrl,
-  numeric,
-  TARGET_FIELDS,
-  text,
-  typeName,
-} from "./instance-schema.ts";
+import { type InstanceSpec, InstanceSpecSchema } from "./instance-schema.ts";
 import { isOwnMachine } from "./own-machine.ts";
 import { hasSettings } from "./service-settings.ts";
 
 type Reject = (path: (string | number)[], expected: string) => void;
 
-function validateChecks(type: ServiceType | undefined, instance: InstanceSpec, reject: Reject): void {
-  const unused = instance.checks && Object.keys(TARGET_FIELDS).find((field) => field in instance);
-  if (unused !== undefined) reject([unused], "no value next to checks: move it into a check");
-  if (instance.checks === undefined && type !== "ttl" && instance.ttlMs !== undefined)
-    reject(["ttlMs"], "no value unless the type is ttl");
+function validateChecks(instance: InstanceSpec, reject: Reject): void {
   if (instance.draining && instance.lease === undefined) reject(["draining"], "no value without a lease");
-  if (instance.local !== undefined) validateLocal(type, instance, reject);
-  checksOf({ type }, instance).forEach((check, at, all) => {
-    const path = instance.checks === undefined ? [] : ["checks", at];
+  if (instance.local !== undefined) validateLocal(instance, reject);
+  checksOf(instance).forEach((check, at, all) => {
+    const path = ["checks", at];
     for (const field of CHECK_TYPES[check.type].needs) {
       if (!check[field]) reject([...path, field], `a value, required by type ${check.type}`);
     }
+    if (check.type !== "ttl" && check.ttlMs !== undefined)
+      reject([...path, "ttlMs"], "no value unless the type is ttl");
     if (check.url !== undefined && !isCheckUrl(check.url))
       reject([...path, "url"], "a URL, or a path together with a valid host and port");
-    if (check.tls !== undefined && !CHECK_TYPES[check.type].tls) {
+    if (check.tls && !CHECK_TYPES[check.type].tls) {
       const types = CHECK_TYPE_NAMES.filter((name) => CHECK_TYPES[name].tls).join(", ");
-      reject([...path, "tls"], `for a service of type ${types}; an http check uses TLS with an https address`);
+      reject([...path, "tls"], `for a check of type ${types}; an http check uses TLS with an https address`);
     }
     if (check.type === "http") validateHttpCheck(check, (field, expected) => reject([...path, field], expected));
     if (all.findIndex(({ id }) => id === check.id) < at) reject([...path, "id"], "a unique id");
@@ -42,10 +33,10 @@ function validateChecks(type: ServiceType | undefined, instance: InstanceSpec, r
 }
 
 /** Validates a local instance: it must listen on loopback, and use only `ttl` checks, because other machines cannot reach it. */
-function validateLocal(type: ServiceType | undefined, instance: InstanceSpec, reject: Reject): void {
+function validateLocal(instance: InstanceSpec, reject: Reject): void {
   if (instance.host === undefined || !isOwnMachine(instance.host))
     reject(["host"], "a loopback address, required by local");
-  if (checksOf({ type }, instance).some((check) => check.type !== "ttl")) {
+  if (instance.checks.some((check) => check.type !== "ttl")) {
     reject(["local"], "no value unless all checks have the type ttl");
   }
 }
@@ -58,39 +49,32 @@ function validateHttpCheck(check: Check, reject: (field: string, expected: strin
   }
 }
 
+/** What a registration defines for a service as a whole. */
+export const SETTINGS_FIELDS = {
+  name: text(LIMITS.nameCharsMax)
+    .regex(SERVICE_NAME, { error: "letters, digits and _ . : @ % -" })
+    .describe("Letters and digits of any script, and `_ . : @ % -`."),
+  lastResort: boolean
+    .optional()
+    .describe("Whether callers get an unreachable or silent instance while no instance passes; default: true."),
+  slowStartMs: integer("milliseconds", 0, 3_600_000)
+    .optional()
+    .describe("Milliseconds in which the weight of a recovered instance grows to its full value; default: at once."),
+  forgetMs: forgetTime.describe("Milliseconds after which a critical instance is removed; default: never."),
+};
+
+const instances = z
+  .array(InstanceSpecSchema)
+  .max(LIMITS.serviceInstancesMax)
+  .default([])
+  .describe("The instances. The list can be empty only with `lastResort`, `slowStartMs`, or `forgetMs`.");
+
 /** A registered service. Every instance has an id. */
 export const ServiceSpecSchema = z
-  .strictObject({
-    name: text(LIMITS.nameCharsMax)
-      .regex(SERVICE_NAME, { error: "letters, digits and _ . : @ % -" })
-      .describe("Letters and digits of any script, and `_ . : @ % -`."),
-    type: typeName
-      .optional()
-      .describe(
-        `Type of the check of the instances without \`checks\`; required if there are any. One of ${CHECK_TYPE_NAMES.join(", ")}.`,
-      ),
-    lastResort: z
-      .boolean({ error: "true or false" })
-      .optional()
-      .describe("Whether callers get an unreachable or silent instance while no instance passes; default: true."),
-    slowStartMs: numeric("milliseconds", 0, 3_600_000)
-      .optional()
-      .describe("Milliseconds in which the weight of a recovered instance grows to its full value; default: at once."),
-    forgetMs: forgetTime.describe("Milliseconds after which a critical instance is removed; default: never."),
-    instances: z
-      .array(InstanceSpecSchema)
-      .max(LIMITS.serviceInstancesMax)
-      .default([])
-      .describe("The instances. The list can be empty only with `lastResort`, `slowStartMs`, or `forgetMs`."),
-  })
+  .strictObject({ ...SETTINGS_FIELDS, instances }, { error: pointToChecks })
   .superRefine((service, context) => {
-    if (service.type === undefined && service.instances.some(({ checks }) => checks === undefined)) {
-      context.addIssue({
-        code: "custom",
-        path: ["type"],
-        message: 'a type, unless all instances have checks. "checks": [] means no check',
-      });
-    }
+    // An invalid instance has not got its defaults.
+    if (context.issues.length > 0) return;
     if (service.instances.length === 0 && !hasSettings(service)) {
       context.addIssue({
         code: "custom",
@@ -100,7 +84,7 @@ export const ServiceSpecSchema = z
     }
     const ids = new Set<string>();
     service.instances.forEach((instance, position) => {
-      validateChecks(service.type, instance, (path, message) =>
+      validateChecks(instance, (path, message) =>
         context.addIssue({ code: "custom", path: ["instances", position, ...path], message }),
       );
       if (instance.id === undefined) return;

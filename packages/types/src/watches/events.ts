@@ -9,7 +9,7 @@ import type {
   InstanceView,
   ServiceInstance,
   ServiceRecord,
-  SettingsView,
+  ServiceSettings,
 } from "../services/records.ts";
 
 /** What a watch follows. */
@@ -96,8 +96,8 @@ export type WatchEvent =
       readonly type: "settings";
       readonly logId: LogId;
       readonly name: string;
-      readonly settings: SettingsView | null;
-      readonly previous?: SettingsView | null;
+      readonly settings: ServiceSettings | null;
+      readonly previous?: ServiceSettings | null;
     }
   /** An instance was added, changed, or removed (null). `name` is the name of its service. */
   | {

@@ -111,11 +111,9 @@ test("instances that a script rejects get no requests, even if they are the majo
   await using own = await startTestNode({ Checks: { custom: [script] } });
   const instances = ["a", "b", "c"].map((id) => ({
     id,
-    script: `${script} ${id}`,
-    intervalMs: 200,
-    timeoutMs: 20_000,
+    checks: [{ type: "custom" as const, script: `${script} ${id}`, intervalMs: 200, timeoutMs: 20_000 }],
   }));
-  await own.client.services.replace({ name: "judged", type: "custom", instances });
+  await own.client.services.replace({ name: "judged", instances });
   const chosen = async () => (await own.client.balanceMany("judged", 3)).map(({ id }) => id).sort();
   await expect.poll(chosen).toEqual(["a", "b", "c"]);
   for (const id of ["a", "b"]) writeFileSync(`${script}.${id}`, "");

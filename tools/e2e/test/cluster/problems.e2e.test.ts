@@ -174,12 +174,12 @@ it.each([
     const first = await start("a", { Checks });
     const second = await start("b", { Checks: wrong, Peers: peersOf(first) });
     const lead = () => expect.poll(() => dister(first, "leader", "transfer", "b")).toMatch(/^exit 0/);
-    const target = { host: "127.0.0.1", port: first.ports.api, ...(type === "custom" && { script: "/bin/echo 1" }) };
-    await register(first, { name: "web", type, instances: [{ ...target, intervalMs: 100, fall: 1 }] });
+    const checks = [{ type, intervalMs: 100, fall: 1, ...(type === "custom" && { script: "/bin/echo 1" }) }];
+    await register(first, { name: "web", instances: [{ host: "127.0.0.1", port: first.ports.api, checks }] });
     await expectMended(first);
     const resultAtSecond = async () => {
       const { instances } = JSON.parse(await (await fetch(`${first.url}/api/v1/services/web/checks`)).text());
-      const observer = instances?.[0].observers[0];
+      const observer = instances?.[0].checks[0].observers[0];
       return observer?.node === second.id && observer.checks > 5 ? observer.state : undefined;
     };
 
@@ -236,8 +236,7 @@ it("serviceDown: `service checks` shows the cause, and `service rm` removes a se
   const node = await start("a");
   const web = (port: number) => ({
     name: "web",
-    type: "tcp",
-    instances: [{ host: "127.0.0.1", port, intervalMs: 100 }],
+    instances: [{ host: "127.0.0.1", port, checks: [{ type: "tcp", intervalMs: 100 }] }],
   });
   await register(node, web((await reservePort()).port));
   const problem = await expectProblem(node, "web is down");
@@ -245,7 +244,7 @@ it("serviceDown: `service checks` shows the cause, and `service rm` removes a se
   await register(node, web(node.ports.api));
   await expectMended(node);
 
-  await register(node, { name: "web", type: "tcp", lastResort: false, instances: [] });
+  await register(node, { name: "web", lastResort: false, instances: [] });
   await follow(node, await expectProblem(node, "web is down. Register"));
   await expectMended(node);
 });

@@ -52,18 +52,16 @@ test.skipIf(isMissing)("MariaDB and nginx are registered, killed, drained, and r
   const web = (id: string, { port }: { port: number }, weight: number) => ({
     id,
     weight,
-    url: `http://127.0.0.1:${port}/fine`,
-    expect: "200-299",
-    contains: "well",
-    ...CHECK,
+    host: "127.0.0.1",
+    port,
+    checks: [{ type: "http", url: "/fine", expect: "200-299", contains: "well", ...CHECK }],
   });
   const definitions = [
     {
       name: "shop-db",
-      type: "mysql",
-      instances: [{ id: "db-1", host: "127.0.0.1", port: db.port, ...LOGIN, ...CHECK }],
+      instances: [{ id: "db-1", host: "127.0.0.1", port: db.port, checks: [{ type: "mysql", ...LOGIN, ...CHECK }] }],
     },
-    { name: "shop-web", type: "http", instances: [web("web-1", big, 100), web("web-2", small, 50)] },
+    { name: "shop-web", instances: [web("web-1", big, 100), web("web-2", small, 50)] },
   ];
   expect(await add(0, JSON.stringify(definitions))).toMatchObject({ code: 0 });
   await becomes("shop-db", "db-1 passing");
@@ -85,7 +83,9 @@ test.skipIf(isMissing)("MariaDB and nginx are registered, killed, drained, and r
   expect(JSON.parse(refused.body).detail).toBe("service 'shop-db' has no eligible instance: 1 critical");
   expect(await explain("shop-db")).toMatchObject([{ id: "db-1", summary: "excluded: critical" }]);
   const checks = () => operator.data<ServiceChecks>(0, "service", "checks", "shop-db");
-  await expect.poll(async () => (await checks()).instances[0]!.observers[0]?.output).toBe("connect ECONNREFUSED");
+  await expect
+    .poll(async () => (await checks()).instances[0]!.checks[0]!.observers[0]?.output)
+    .toBe("connect ECONNREFUSED");
 
   // The printed definition hides the password. It can be written back, but not for another port.
   const printed = async (node: number) => (await operator.type(node, "service", "get", "shop-db")).output;
@@ -96,7 +96,7 @@ test.skipIf(isMissing)("MariaDB and nginx are registered, killed, drained, and r
   expect(await add(1, definition.replace(`"port": ${db.port}`, `"port": ${big.port}`))).toEqual({
     code: 1,
     output:
-      "ERROR: invalid service shop-db, instance db-1, pass: got ******, expected the actual value: ****** requires a stored value for the same id, address, and user",
+      "ERROR: invalid service shop-db, instance db-1, check 1, pass: got ******, expected the actual value: ****** requires a stored value for the same id, address, and user",
   });
   await db.restart();
   await becomes("shop-db", "db-1 passing");

@@ -70,8 +70,7 @@ async function roll(step: Step): Promise<void> {
 async function expectBackupKey(secret: string): Promise<void> {
   const database = {
     name: "db",
-    type: "mysql",
-    instances: [{ host: "127.0.0.1", port: 1, user: "u", pass: "hunter2" }],
+    instances: [{ host: "127.0.0.1", port: 1, checks: [{ type: "mysql", user: "u", pass: "hunter2" }] }],
   };
   expect(await api(cluster.url(0), "POST", "/api/v1/batch/set-services?replace=true", [database])).toMatchObject({
     status: 200,

@@ -25,11 +25,7 @@ describe.runIf(hasBrowser)("the console", () => {
   test("shows 30 failing instances at an address as one problem, which leads to all that runs there", async () => {
     const host = "127.0.0.7";
     await client.services.register([
-      ...Array.from({ length: 30 }, (_, n) => ({
-        name: `app-${n + 10}`,
-        type: "tcp" as const,
-        instances: [{ host, port: 900 + n }],
-      })),
+      ...Array.from({ length: 30 }, (_, n) => ({ name: `app-${n + 10}`, instances: [{ host, port: 900 + n }] })),
       { name: "cron", instances: [host, "127.0.0.8"].map((one) => ({ host: one, port: 1, checks: [] })) },
     ]);
     await open(url, "");
@@ -113,8 +109,7 @@ describe.runIf(hasBrowser)("the console", () => {
   test("does not bring back a removed instance by changing its weight", async () => {
     await client.services.register({
       name: "db",
-      type: "redis",
-      instances: [{ host: "127.0.0.1", port: 1, pass: "s", tls: true }],
+      instances: [{ host: "127.0.0.1", port: 1, checks: [{ type: "redis", pass: "s", tls: true }] }],
     });
     await open(url, "#/services/db");
     await button("Change weight").click();

@@ -163,7 +163,18 @@ async function registerServices(client, port) {
     service("checkout", "v2.4", [200, 200, 503, 200]),
     service("search", "v1.9", [200, 429, 200]),
     service("storefront", "v7.0", [200, 200, 200]),
-    { name: "orders-db", type: "tcp", instances: [{ id: "db-1", tags: ["primary"], ...target }] },
+    {
+      name: "orders-db",
+      instances: [
+        {
+          id: "db-1",
+          tags: ["primary"],
+          host: target.host,
+          port,
+          checks: [{ type: "tcp", timeoutMs: target.timeoutMs }],
+        },
+      ],
+    },
     { name: "reports", slowStartMs: 30_000, instances: [] },
   ]);
   await client.services.setMode({ name: "storefront", id: "storefront-3", mode: "draining" });

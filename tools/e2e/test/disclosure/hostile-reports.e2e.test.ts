@@ -348,7 +348,7 @@ test.each(["-Kx", "$(id)", "`id`", "a;b", "a&b", "*", "{a,b}", "a'b"])(
   async (host) => {
     const instances = [
       { host, checks: [] },
-      { url: `http://${host}/` },
+      { checks: [{ type: "http", url: `http://${host}/` }] },
       { host: "127.0.0.1", checks: [{ type: "tcp", host, port: 1 }] },
     ];
     for (const instance of instances) {
@@ -356,10 +356,12 @@ test.each(["-Kx", "$(id)", "`id`", "a;b", "a&b", "*", "{a,b}", "a'b"])(
         url,
         "POST",
         "/api/v1/batch/set-services?replace=true",
-        [{ name: "shop", type: "http", instances: [instance] }],
+        [{ name: "shop", instances: [instance] }],
         headers,
       );
       expect(reply.detail).toMatch(/expected .*a host/);
+    }
+    for (const instance of [...instances, { url: `http://${host}/` }]) {
       const original = await api(url, "POST", "/service", [{ name: "shop", type: "web", node: [instance] }], headers);
       expect(original).toMatchObject({ message: expect.stringMatching(/expected .*a host/) });
     }

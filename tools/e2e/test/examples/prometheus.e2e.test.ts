@@ -155,9 +155,9 @@ describe.skipIf(!hasPromtool)("the relabelling of the guide, as promtool does it
     sd = `${node.url}/api/v1/prometheus/targets`;
     const at = (port: number) => ({ host: "127.0.0.1", port });
     const services = [
-      { name: "shop", type: "http", instances: [{ url: "https://127.0.0.1:8443/health?key=s3cret" }] },
-      { name: "search-1", type: "tcp", instances: [at(7001), at(7002)] },
-      { name: "db", type: "pgsql", instances: [{ ...at(5432), user: "check" }] },
+      { name: "shop", instances: [{ checks: [{ type: "http", url: "https://127.0.0.1:8443/health?key=s3cret" }] }] },
+      { name: "search-1", instances: [at(7001), at(7002)] },
+      { name: "db", instances: [{ ...at(5432), checks: [{ type: "pgsql", user: "check" }] }] },
     ];
     const headers = { "content-type": "application/json" };
     const reply = await fetch(url, { method: "POST", headers, body: JSON.stringify(services) });

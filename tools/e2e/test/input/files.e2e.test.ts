@@ -21,9 +21,9 @@ function run(line: string, cwd: string, input = "") {
 
 const INSTANCE = '"instances":[{"host":"127.0.0.1","port":1}]';
 const SERVICE_MISTAKES = [
-  [`{"name":"s","type":"tcp",${INSTANCE},\n${INSTANCE}}`, /"instances" is set twice, in lines 1 and 2/],
-  [`{"name":"s","type":"tcp",${INSTANCE},"colour":1}`, /colour/],
-  [`{"name":"s","type":"tcp",${INSTANCE}}\n{"name":"t"}`, /line 2/],
+  [`{"name":"s",${INSTANCE},\n${INSTANCE}}`, /"instances" is set twice, in lines 1 and 2/],
+  [`{"name":"s",${INSTANCE},"colour":1}`, /colour/],
+  [`{"name":"s",${INSTANCE}}\n{"name":"t"}`, /line 2/],
 ] as const;
 const UNKNOWN_CONSUL_FIELD = ['{"service":{"name":"a","address":"127.0.0.1","prot":1}}', /prot/] as const;
 const CONSUL_MISTAKES = [

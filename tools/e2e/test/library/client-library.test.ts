@@ -31,12 +31,13 @@ for (const transport of ["http", "websocket"] as const) {
 
     it("watches only the instances that change, with their previous values", async () => {
       const service = `watched-${name}`;
-      const instance = (id: string, weight = 1) => ({ id, host: "a.invalid", ttlMs: 86_400_000, weight });
-      const register = (...instances: object[]) => client.services.replace({ name: service, type: "ttl", instances });
+      const checks = [{ type: "ttl", ttlMs: 86_400_000 }];
+      const instance = (id: string, weight = 1) => ({ id, host: "a.invalid", checks, weight });
+      const register = (...instances: object[]) => client.services.replace({ name: service, instances });
       await register(instance("a"), instance("b"));
       const events = client.watch({ service }, { previous: true });
       const expectNext = async (event: object) => expect((await events.next()).value).toMatchObject(event);
-      await expectNext({ type: "settings", name: service, settings: { type: "ttl" } });
+      await expectNext({ type: "settings", name: service, settings: { name: service } });
       for (const id of ["a", "b"]) await expectNext({ type: "instance", name: service, id, instance: { id } });
       await expectNext({ type: "progress" });
 
@@ -52,7 +53,7 @@ for (const transport of ["http", "websocket"] as const) {
       await expectNext({ id: "a", instance: null, previous: { id: "a" } });
       await expectNext({ id: "c", instance: { state: "draining" }, previous: { state: "unknown" } });
       for (const id of ["b", "c"]) await expectNext({ id, instance: null });
-      await expectNext({ type: "settings", settings: null, previous: { type: "ttl" } });
+      await expectNext({ type: "settings", settings: null, previous: { name: service } });
     });
 
     it("reads, writes, and compares keys", async () => {
@@ -185,20 +186,15 @@ it("the settings of a service outlive its last instance, until it is removed by 
   const client = connect({ urls: nodes[0]!.url });
   const { services } = client;
   const name = "settings";
-  const instances = [{ id: "a", host: "127.0.0.1", port: 1, ttlMs: 600_000 }];
-  await services.replace({
-    name,
-    type: "tcp",
-    slowStartMs: 1_000,
-    instances: [{ id: "a", host: "127.0.0.1", port: 1 }],
-  });
+  const instances = [{ id: "a", host: "127.0.0.1", port: 1, checks: [{ type: "ttl" as const, ttlMs: 600_000 }] }];
+  await services.replace({ name, slowStartMs: 1_000, instances: [{ id: "a", host: "127.0.0.1", port: 1 }] });
   await services.removeInstances({ name, id: "a" });
   const empty = await services.get(name);
-  expect(empty).toEqual({ name, type: "tcp", slowStartMs: 1_000, instances: [] });
+  expect(empty).toEqual({ name, slowStartMs: 1_000, instances: [] });
   expect((await fetch(`${nodes[0]!.url}/api/v1/services/${name}/balance`)).status).toBe(503);
   await services.replace(empty!);
-  await services.register({ name, type: "ttl", instances });
-  expect(await services.get(name)).toMatchObject({ type: "ttl", slowStartMs: 1_000, instances });
+  await services.register({ name, instances });
+  expect(await services.get(name)).toMatchObject({ slowStartMs: 1_000, instances });
   await services.remove(name);
   expect(await services.get(name)).toBeUndefined();
 });

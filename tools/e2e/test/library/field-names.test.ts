@@ -11,7 +11,7 @@ const client = connect({ urls: node!.url });
 afterAll(() => client.close().then(() => cluster.close()));
 
 const ADDRESS = { host: "127.0.0.1", port: 1 };
-const service = (fields: object): ServiceDefinition => ({ name: "node", type: "tcp", instances: [ADDRESS], ...fields });
+const service = (fields: object): ServiceDefinition => ({ name: "node", instances: [ADDRESS], ...fields });
 const instance = (fields: object) => service({ instances: [{ ...ADDRESS, ...fields }] });
 
 /** Returns the path of the field that a call is refused for. */
@@ -26,9 +26,9 @@ async function refusedField(call: Promise<unknown>): Promise<string | undefined>
 const WRONG_FIELDS: Record<string, [parent: string, ServiceDefinition]> = {
   instances: ["0", service({ instances: [] })],
   weight: ["0.instances.0", instance({ weight: -1 })],
-  intervalMs: ["0.instances.0", instance({ intervalMs: -1 })],
+  intervalMs: ["0.instances.0.checks.0", instance({ checks: [{ type: "tcp", intervalMs: -1 }] })],
   timeoutMs: ["0.instances.0.checks.0", instance({ checks: [{ type: "tcp", timeoutMs: -1 }] })],
-  ttlMs: ["0.instances.0", service({ type: "ttl" })],
+  ttlMs: ["0.instances.0.checks.0", instance({ checks: [{ type: "ttl" }] })],
   forgetMs: ["0", service({ forgetMs: -1 })],
   slowStartMs: ["0", service({ slowStartMs: -1 })],
 };

@@ -22,19 +22,25 @@ afterAll(async () => {
   await Backend.closeAll();
 });
 
-const TTL = { type: "ttl", ttlMs: 600_000 };
+const TTL = { type: "ttl", ttlMs: 600_000, intervalMs: 100, fall: 1 };
 const register = (name: string, more: object) =>
   request(follower, "POST", "/api/v1/batch/set-services", [
-    { name, instances: [{ id: "a", host: "127.0.0.1", intervalMs: 100, fall: 1, ...more }] },
+    { name, instances: [{ id: "a", host: "127.0.0.1", ...more }] },
   ]);
 const stateOf = async (name: string) => (await client.services.get(name))?.instances[0]?.state;
 const becomes = (name: string, state: string) => until(async () => (await stateOf(name)) === state, state);
-const resultsOf = async (name: string) => (await client.services.checks(name)).instances[0]!.checks!;
+const resultsOf = async (name: string) => (await client.services.checks(name)).instances[0]!.checks;
 
 it("an instance has the worst result of its checks, each from its own observer", async () => {
   const name = "worst";
   const backend = await Backend.open();
-  await register(name, { port: backend.port, checks: [{ type: "tcp" }, { id: "app", ...TTL }] });
+  await register(name, {
+    port: backend.port,
+    checks: [
+      { type: "tcp", intervalMs: 100, fall: 1 },
+      { id: "app", ...TTL },
+    ],
+  });
   await until(async () => (await resultsOf(name))[0]!.state === "passing");
   expect(await stateOf(name)).toBe("unknown");
   await client.services.report({ name, id: "a" });
@@ -66,7 +72,7 @@ it("a report names its check if there are several, and one failure decides", asy
 });
 
 it.each([
-  ["0.type", {}],
+  ["instances.0.port", {}],
   ["checks.0.port", { checks: [{ type: "tcp" }] }],
   ["checks.0.type", { checks: [{ type: "other" }] }],
   ["checks.1.id", { checks: [TTL, { ...TTL, id: "1" }] }],

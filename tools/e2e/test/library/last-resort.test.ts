@@ -11,8 +11,9 @@ it("a balancer uses unreachable instances only while no instance passes", { tags
   });
   const [node] = await cluster.bootstrap(1);
   const backends = await Backend.some(4);
-  const instances = backends.map(({ port }) => ({ url: `http://127.0.0.1:${port}/`, intervalMs: 100, timeoutMs: 500 }));
-  await request(node!, "POST", "/api/v1/batch/set-services?replace=true", [{ name: "web", type: "http", instances }]);
+  const checks = [{ type: "http", url: "/", intervalMs: 100, timeoutMs: 500 }];
+  const instances = backends.map(({ port }) => ({ host: "127.0.0.1", port, checks }));
+  await request(node!, "POST", "/api/v1/batch/set-services?replace=true", [{ name: "web", instances }]);
   await using caller = connect({ urls: node!.url });
   const states = async () => (await caller.services.get("web"))!.instances.map(({ state }) => state).sort();
   await expect.poll(states).toEqual(["passing", "passing", "passing", "passing"]);

@@ -74,7 +74,7 @@ function anyCommand({ state }: Awaited<ReturnType<typeof open>>, rng: SeededRng)
       meta: { zone: any("1", "1", "2") },
       start: any("critical", "critical", "passing"),
     }));
-    return [ServiceSpecSchema.parse({ name: NAME, type: "tcp", instances, ...settings })];
+    return [ServiceSpecSchema.parse({ name: NAME, instances, ...settings })];
   };
   const results = (ids: string[], status: "passing" | "critical"): Command => ({
     type: "serviceStatus",
@@ -142,7 +142,7 @@ test("a client that starts during a slow start gives the new instance its share"
     port: at + 1,
     start: at ? "critical" : "passing",
   }));
-  const services = [ServiceSpecSchema.parse({ name: NAME, type: "tcp", slowStartMs: 10_000, instances })];
+  const services = [ServiceSpecSchema.parse({ name: NAME, slowStartMs: 10_000, instances })];
   await apply({ type: "serviceSet", services });
   await apply({
     type: "serviceStatus",

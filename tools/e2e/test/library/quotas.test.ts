@@ -52,7 +52,7 @@ it("ending an owner shows first, then removes what its revoked token has left, a
     );
     await request(follower, "POST", `/api/v1/locks/${name}`, { ttlMs: 60_000 }, bearer(token));
     await post("/api/v1/batch/set-services", [
-      { name, type: "ttl", instances: [{ id: "a", host: "127.0.0.1", ttlMs: 60_000 }] },
+      { name, instances: [{ id: "a", host: "127.0.0.1", checks: [{ type: "ttl", ttlMs: 60_000 }] }] },
     ]);
   }
   await admin.tokens.revoke([shop.id]);

@@ -116,8 +116,12 @@ async function killScriptOfCheck(): Promise<void> {
   const [port, mark] = [portOf(0) + 9, resolve("checked")];
   const code = `net.createServer().listen(${port}, "127.0.0.1", () => { fs.writeFileSync(process.argv[1], ""); console.log("x".repeat(2000)); })`;
   const script = JSON.stringify([process.execPath, "-e", code, mark]);
-  const instance = { host: "127.0.0.1", port, script, intervalMs: 3_600_000, timeoutMs: 60_000 };
-  writeFileSync("service.json", JSON.stringify({ name: "job", type: "custom", instances: [instance] }));
+  const instance = {
+    host: "127.0.0.1",
+    port,
+    checks: [{ type: "custom", script, intervalMs: 3_600_000, timeoutMs: 60_000 }],
+  };
+  writeFileSync("service.json", JSON.stringify({ name: "job", instances: [instance] }));
   await dister(0, "service", "add", "service.json");
   await waitFor(async () => existsSync(mark) && !(await isOpen(port)));
   await dister(0, "service", "rm", "job");

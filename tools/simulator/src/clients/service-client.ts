@@ -14,7 +14,6 @@ import { call } from "./call.ts";
 
 const NAMES = ["web", "db"];
 const IDS = ["1", "2", "3", "4", "5"];
-const CHECKS = { weight: "100", intervalMs: "2000", timeoutMs: "2000", rise: "1", fall: "2" };
 
 /**
  * Registers services, reports results of their checks, and sets modes of instances. Records no history: the invariants
@@ -111,9 +110,10 @@ export class ServiceClient {
   #service(name: string, ids: readonly string[]): ServiceSpec {
     const instances = ids.map((id): InstanceConfig => {
       const pass = this.#random.chance(0.1) ? { pass: REDACTED } : {};
-      return { id, host: this.#random.chance(0.9) ? "h" : "g", port: id, ...pass, ...CHECKS };
+      const host = this.#random.chance(0.9) ? "h" : "g";
+      return { id, host, port: Number(id), weight: 100, checks: [{ type: "tcp", ...pass }] };
     });
-    return { name, type: "tcp", instances };
+    return { name, instances };
   }
 
   #someIds(): string[] {

@@ -1,4 +1,3 @@
-import { CATALOG_META } from "@dister/model";
 import type { HelloAddress } from "@dister/server";
 import { newToken, type ServiceFiles } from "@dister/server/internal";
 import {
@@ -189,7 +188,7 @@ const serviceFile: ServiceFiles = ({ name, address }) => {
     host: address,
     port: 80,
     checks: [],
-    meta: { [CATALOG_META.node]: name },
+    machine: name,
   };
   const service = parseOrThrow(ServiceSpecSchema, { name: SERVICE, instances: [instance] }, "service");
   return { instances: [{ files: ["web.json"], service }], errors: new Map(), omitted: new Map() };

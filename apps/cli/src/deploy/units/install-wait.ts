@@ -182,7 +182,7 @@ async function observe(
     return {
       restarts: [report.startId, ...new Set(processes.map(({ number, restarts }) => `${number} ${restarts}`))].join(),
     };
-  const observers = [checks, ...(checks?.checks ?? [])].flatMap((one) => one?.observers ?? []);
+  const observers = checks?.checks.flatMap((one) => one.observers) ?? [];
   const output = observers.find(({ state }) => state !== "passing")?.output;
   return { problem: `its state in the cluster is ${checks?.state ?? "unknown"}${output ? ` (${output})` : ""}` };
 }

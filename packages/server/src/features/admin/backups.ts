@@ -101,5 +101,5 @@ function hasSecrets({ instances }: Service): boolean {
   // This avoids `checksOf`, which takes 20 ms for 10,000 instances.
   const isSecret = (fields: Pick<Check, (typeof SECRET_CHECK_FIELDS)[number]>) =>
     SECRET_CHECK_FIELDS.some((field) => splitSecret(field, fields[field]) !== undefined);
-  return instances.some((instance) => isSecret(instance) || instance.checks?.some(isSecret));
+  return instances.some((instance) => instance.checks.some(isSecret));
 }

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
 import {
-  CATALOG_META,
   definitionOf,
   joinConflict,
   NODE_CHECKS_SERVICE,
@@ -155,14 +154,13 @@ export class AgentServer {
     const { name, address } = this.#ownMachine(request, from);
     const agent = agentIdOf(request);
     const stored = state.instance({ service: NODE_CHECKS_SERVICE, id: nodeInstanceId(name) });
-    const marks = agents.instancesOf(agent).flatMap(({ service, id, instance }) => {
-      const mark = instance.meta?.[CATALOG_META.file];
-      return mark === undefined ? [] : [{ service, id, mark }];
-    });
+    const fromFiles = agents
+      .instancesOf(agent)
+      .flatMap(({ service, id, instance: { file } }) => (file === undefined ? [] : [{ service, id, file }]));
     return {
       cluster: this.#parts.cluster(),
       node: checksInstance({ agent, name, address }, stored),
-      marks,
+      fromFiles,
     };
   }
 
@@ -342,7 +340,7 @@ function checksInstance(
     id: nodeInstanceId(name),
     host: address,
     agent,
-    meta: { ...old?.meta, [CATALOG_META.node]: name },
+    machine: name,
   };
   return parseOrThrow(ServiceSpecSchema, { name: NODE_CHECKS_SERVICE, instances: [node] }, "node").instances[0]!;
 }

@@ -1,4 +1,4 @@
-import { CATALOG_META, NODE_CHECKS_SERVICE } from "@dister/model";
+import { NODE_CHECKS_SERVICE } from "@dister/model";
 import { ManualClock, SeededRng } from "@dister/testing";
 import {
   DisterError,
@@ -56,7 +56,7 @@ class Machine {
       stored: async () => ({
         cluster: this.cluster,
         node: this.stored.get(NODE_CHECKS_SERVICE)!,
-        marks: this.#marks(),
+        fromFiles: this.#fromFiles(),
       }),
       write: async (_operation, body) => this.#write(body as { name: string; instances?: InstanceConfig[] }[]),
       signal: new AbortController().signal,
@@ -81,11 +81,8 @@ class Machine {
     return this.#directory!.hasScript({ key: `${service}/n c`, definition: { script } } as AssignedCheck);
   }
 
-  #marks() {
-    return [...this.stored].flatMap(([service, { id, meta }]) => {
-      const mark = meta?.[CATALOG_META.file];
-      return mark === undefined ? [] : [{ service, id, mark }];
-    });
+  #fromFiles() {
+    return [...this.stored].flatMap(([service, { id, file }]) => (file === undefined ? [] : [{ service, id, file }]));
   }
 
   #write(services: readonly { name: string; instances?: InstanceConfig[] }[]): void {

@@ -1,7 +1,6 @@
 import { type CatalogNode, retry } from "@dister/model";
 import {
   type Clock,
-  checksOf,
   type DirectoryContent,
   type Finding,
   isDisterError,
@@ -206,5 +205,5 @@ function isRefusal(error: unknown): boolean {
 }
 
 function scriptsOf(service: ServiceSpec): string[] {
-  return checksOf(service, service.instances[0]!).flatMap(({ script }) => script ?? []);
+  return service.instances[0]!.checks.flatMap(({ script }) => script ?? []);
 }

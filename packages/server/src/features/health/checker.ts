@@ -161,7 +161,7 @@ export class Checker {
     const runs = probed.slice(0, this.#openMax).map(async (target) => {
       const vote = this.vote(target.key);
       if (vote === undefined) return;
-      const fall = Number(target.known.definition.fall);
+      const fall = target.known.definition.fall;
       for (let count = 1; count <= fall && !signal.aborted; count++) {
         const { ok, answered, output } = await this.#check(target, AbortSignal.any([signal]));
         if (ok || !answered) return;
@@ -187,7 +187,7 @@ export class Checker {
       return { ok: false, answered: false, failure: "notRun", latencyMs: 0, output: "this type needs a newer release" };
     }
     const isOwn = type === "custom" && (await this.#isOwnScript?.(known));
-    const allow = definition.loopback === "off" ? this.#allowWithoutLoopback : this.#settings.allow;
+    const allow = definition.loopback === false ? this.#allowWithoutLoopback : this.#settings.allow;
     return probeFor(type, definition, { ...this.#settings, allow, isTrusted: isOwn === true })(signal);
   }
 }
@@ -197,11 +197,11 @@ function targetOf(known: AssignedCheck): AssignedTarget {
   return {
     key,
     definedIndex: instance.definedIndex,
-    intervalMs: Number(definition.intervalMs),
-    timeoutMs: Number(definition.timeoutMs),
-    rise: Number(definition.rise),
-    fall: Number(definition.fall),
-    jitter: definition.jitter === undefined ? undefined : Number(definition.jitter) / 100,
+    intervalMs: definition.intervalMs,
+    timeoutMs: definition.timeoutMs,
+    rise: definition.rise,
+    fall: definition.fall,
+    jitter: definition.jitter === undefined ? undefined : definition.jitter / 100,
     isProcess: known.type === "custom",
     status: publishedStatus(known),
     known,

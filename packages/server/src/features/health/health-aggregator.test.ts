@@ -25,7 +25,7 @@ class Bench {
 
   constructor(ids: readonly string[] = ["1", "2"]) {
     const instances = ids.map((id) => ({ id, host: "h", port: 1 }));
-    this.service = serviceOf({ name: "web", type: "tcp", instances }, { health: "passing" });
+    this.service = serviceOf({ name: "web", instances }, { health: "passing" });
     this.instances.load([this.service]);
     this.aggregator = this.lead();
   }
@@ -56,12 +56,12 @@ class Bench {
   }
 
   vote(id: string, status: Status | null, output = "refused"): ObserverReport {
-    return { key: `web/${id}`, definedIndex: 1, status, output, latencyMs: null, checks: 1 };
+    return { key: `web/${id} 1`, definedIndex: 1, status, output, latencyMs: null, checks: 1 };
   }
 
   checkHere(id: string, status: Status): void {
-    this.own.set(`web/${id}`, this.vote(id, status));
-    this.aggregator.schedule(`web/${id}`);
+    this.own.set(`web/${id} 1`, this.vote(id, status));
+    this.aggregator.schedule(`web/${id} 1`);
   }
 
   pass(ms: number): Promise<void> {
@@ -167,7 +167,7 @@ describe("HealthAggregator with three observers", () => {
     await bench.pass(1_000);
     expect(bench.writes).toEqual([]);
     bench.observers = ["A"];
-    bench.aggregator.assignmentChanged("web/1");
+    bench.aggregator.assignmentChanged("web/1 1");
     await bench.pass(200);
     expect(bench.writes).toEqual([dead("1")]);
   });
@@ -180,7 +180,7 @@ describe("HealthAggregator with three observers", () => {
       ["A", "B", "C"],
     ]) {
       bench.observers = observers;
-      bench.aggregator.assignmentChanged("web/1");
+      bench.aggregator.assignmentChanged("web/1 1");
     }
     bench.checkHere("1", 0);
     await bench.pass(1_000);
@@ -192,7 +192,7 @@ describe("HealthAggregator with three observers", () => {
     bench.observers = ["A", "B", "D"];
     bench.aggregator.record("C", [bench.vote("1", 0)]);
     bench.observers = ["A", "B", "C"];
-    bench.aggregator.assignmentChanged("web/1");
+    bench.aggregator.assignmentChanged("web/1 1");
     bench.checkHere("1", 0);
     await bench.pass(1_000);
     expect(bench.writes).toEqual([]);
@@ -252,7 +252,7 @@ describe("HealthAggregator with another member that checks loopback addresses", 
   it("instances are critical after the removal of the checking member", async () => {
     const bench = new Bench(["1"]);
     bench.observers = [];
-    bench.aggregator.assignmentChanged("web/1");
+    bench.aggregator.assignmentChanged("web/1 1");
     await bench.pass(200);
     expect(bench.writes).toEqual([dead("1")]);
   });

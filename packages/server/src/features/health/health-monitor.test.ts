@@ -18,8 +18,10 @@ import { HealthMonitor, type HealthOptions } from "./health-monitor.ts";
 
 /** A service with one instance that counts as passing, on a loopback port without a listener. */
 function passingService(): Service {
-  const instances = [{ id: "a", host: "127.0.0.1", port: 1, intervalMs: 100, timeoutMs: 100, fall: 1 }];
-  return serviceOf({ name: "gone", type: "tcp", instances }, { health: "passing", definedIndex: 5 });
+  const instances = [
+    { id: "a", host: "127.0.0.1", port: 1, checks: [{ type: "tcp", intervalMs: 100, timeoutMs: 100, fall: 1 }] },
+  ];
+  return serviceOf({ name: "gone", instances }, { health: "passing", definedIndex: 5 });
 }
 
 let stop = (): void => {};
@@ -103,7 +105,8 @@ describe("HealthMonitor", () => {
   it("a decision about a replaced definition is not written again", async () => {
     const bench = new Bench(passingService());
     bench.monitor(async () => {
-      const instances = bench.service.instances.map((one) => ({ ...one, definedIndex: 6, intervalMs: "60000" }));
+      const checks = [{ type: "tcp" as const, intervalMs: 60_000 }];
+      const instances = bench.service.instances.map((one) => ({ ...one, definedIndex: 6, checks }));
       bench.put({ ...bench.service, instances, definedIndex: 6 });
       throw new Error("unknown outcome");
     });
@@ -120,12 +123,11 @@ describe("HealthMonitor", () => {
   });
 
   const withScript = (status: 0 | 1): Bench => {
-    const instances = [{ id: "a", script: "/usr/bin/printf 1", intervalMs: 100, fall: 1, rise: 1 }];
+    const instances = [
+      { id: "a", checks: [{ type: "custom", script: "/usr/bin/printf 1", intervalMs: 100, fall: 1, rise: 1 }] },
+    ];
     return new Bench(
-      serviceOf(
-        { name: "gone", type: "custom", instances },
-        { health: status === 1 ? "passing" : "critical", definedIndex: 5 },
-      ),
+      serviceOf({ name: "gone", instances }, { health: status === 1 ? "passing" : "critical", definedIndex: 5 }),
     );
   };
 

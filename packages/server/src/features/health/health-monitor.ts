@@ -186,7 +186,7 @@ export class HealthMonitor {
    * On the leader, returns the latest check results for each instance of a service.
    * @throws DisterError `DISTER_ERR_NOT_LEADER`.
    */
-  checksOf({ name, type, instances }: Service): ServiceChecks {
+  checksOf({ name, instances }: Service): ServiceChecks {
     const aggregator = this.#leader();
     const checks = instances.map((instance): InstanceChecks => {
       const known = this.#instances.get(instanceKey({ service: name, id: instance.id }));
@@ -195,8 +195,6 @@ export class HealthMonitor {
         known?.checks.map((check) =>
           check.type === "ttl" ? this.#reportedResults(check) : resultsOf(check, aggregator, this.#parts.state),
         ) ?? [];
-      const details =
-        instance.checks === undefined ? { observers: results[0]?.observers ?? [] } : { observers: [], checks: results };
       const { machineChecks, away, owner, author } = instance;
       const writers = { ...(owner && { owner }), ...(author && { author }) };
       return {
@@ -208,10 +206,10 @@ export class HealthMonitor {
         ...(machineChecks && { machineChecks }),
         ...(away && { away }),
         ...writers,
-        ...details,
+        checks: results,
       };
     });
-    return { name, type, instances: checks };
+    return { name, instances: checks };
   }
 
   /** The checks that cannot run on this member. */

@@ -7,7 +7,7 @@ import { Instances, type KnownCheck } from "./instances.ts";
 /** A service with instances on these ports, which are also their ids. */
 function web(ports: readonly number[], definedIndex: number, name = "web"): Service {
   const instances = ports.map((port) => ({ id: String(port), host: "h", port }));
-  return { ...serviceOf({ name, type: "tcp", instances }, { definedIndex, modifyIndex: definedIndex }), definedIndex };
+  return { ...serviceOf({ name, instances }, { definedIndex, modifyIndex: definedIndex }), definedIndex };
 }
 
 function withResult(service: Service, id: string, result: Partial<ServiceInstance>): Service {
@@ -26,14 +26,14 @@ describe("Instances", () => {
       ...instances.update(changeOf(previous, service)),
     ];
     const first = web([1, 2, 3], 5);
-    expect(update(null, first)).toEqual(["web/1", "web/2", "web/3"]);
+    expect(update(null, first)).toEqual(["web/1 1", "web/2 1", "web/3 1"]);
     const second = withResult(first, "2", { health: "passing", statusChangedAtMs: 9 });
-    expect(update(first, second)).toEqual(["web/2"]);
+    expect(update(first, second)).toEqual(["web/2 1"]);
     expect(instances.get("web/2")!.instance).toBe(second.instances[1]);
     const third = web([3, 4], 6);
-    expect(update(second, third)).toEqual(["web/3", "web/4", "web/1", "web/2"]);
-    expect(sorted(instances).map(({ key }) => key)).toEqual(["web/3", "web/4"]);
-    expect(update(third, null)).toEqual(["web/3", "web/4"]);
+    expect(update(second, third)).toEqual(["web/3 1", "web/4 1", "web/1 1", "web/2 1"]);
+    expect(sorted(instances).map(({ key }) => key)).toEqual(["web/3 1", "web/4 1"]);
+    expect(update(third, null)).toEqual(["web/3 1", "web/4 1"]);
     expect(sorted(instances)).toEqual([]);
   });
 
@@ -89,7 +89,7 @@ describe("KnownInstance.changedMs", () => {
     clock.advance(1_000);
     instances.update(changeOf(null, withResult(passing, "1", { mode: "draining" })));
     expect(instances.get("web/1")!.changedMs).toBe(1_000);
-    instances.update(changeOf(null, { ...withResult(passing, "1", { weight: "7" }), definedIndex: 6 }));
+    instances.update(changeOf(null, { ...withResult(passing, "1", { weight: 7 }), definedIndex: 6 }));
     expect(instances.get("web/1")!.changedMs).toBe(1_000);
   });
 

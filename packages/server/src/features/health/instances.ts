@@ -2,13 +2,13 @@ import { instanceKey, isAbsent, ownStatus, passesOwnChecks } from "@dister/model
 import {
   type Check,
   type CheckState,
+  type CheckType,
   type Clock,
   checksOf,
   type Service,
   type ServiceChange,
   type ServiceInstance,
   type ServiceSettings,
-  type ServiceType,
 } from "@dister/types/internal";
 
 /** An instance of a service and the time of its last change. */
@@ -23,10 +23,10 @@ export interface KnownInstance {
 
 /** One check of an instance. Each check has its own observers and results. */
 export interface KnownCheck {
-  /** The key of the instance. If the instance has a list of `checks`, a space and the id of the check follow. */
+  /** The key of the instance, a space, and the id of the check. */
   readonly key: string;
   readonly service: string;
-  readonly type: ServiceType;
+  readonly type: CheckType;
   readonly definition: Check;
   readonly published: CheckState;
   readonly instance: ServiceInstance;
@@ -34,8 +34,7 @@ export interface KnownCheck {
 
 /** Returns the instance key with which a check key begins. It ends at the first space, because names and ids contain no spaces. */
 export function instanceKeyOf(checkKey: string): string {
-  const end = checkKey.indexOf(" ");
-  return end < 0 ? checkKey : checkKey.slice(0, end);
+  return checkKey.slice(0, checkKey.indexOf(" "));
 }
 
 /** All instances of all services by key. */
@@ -119,8 +118,8 @@ export class Instances {
 /** Returns the checks of an instance, or none if the instance is absent. @param key - the key of the instance. */
 export function knownChecks(key: string, service: ServiceSettings, instance: ServiceInstance): KnownCheck[] {
   if (isAbsent(instance)) return [];
-  return checksOf(service, instance).map((definition, at) => ({
-    key: instance.checks === undefined ? key : `${key} ${definition.id}`,
+  return checksOf(instance).map((definition, at) => ({
+    key: `${key} ${definition.id}`,
     service: service.name,
     type: definition.type,
     definition,

@@ -4,10 +4,9 @@ import {
   checksOf,
   DisterError,
   type InstanceConfig,
-  instanceAddress,
   isOwnMachine,
   type NodeId,
-  type ServiceSettings,
+  urlAddress,
 } from "@dister/types/internal";
 
 /**
@@ -26,7 +25,7 @@ export function withCheckingMember(
   if (command.type !== "serviceSet" && command.type !== "instanceSet") return command;
   const services = command.services.map((service) => {
     const instances = service.instances.map(({ member: given, ...instance }): InstanceConfig => {
-      const host = checkedLoopback(service, instance, loopbackNames);
+      const host = checkedLoopback(instance, loopbackNames);
       if (host === undefined || instance.agent !== undefined) return instance;
       const checking = given ?? member;
       if (checking === undefined) throw invalidAddress(`service ${service.name}, instance ${instance.id}`, host);
@@ -38,20 +37,16 @@ export function withCheckingMember(
 }
 
 /** The first loopback address at which an instance is checked. */
-export function checkedLoopback(
-  service: ServiceSettings,
-  instance: InstanceConfig,
-  loopbackNames: readonly string[],
-): string | undefined {
-  return checksOf(service, instance)
+export function checkedLoopback(instance: InstanceConfig, loopbackNames: readonly string[]): string | undefined {
+  return checksOf(instance)
     .map(checkedHost)
     .find((one) => one !== undefined && (isOwnMachine(one) || loopbackNames.includes(one.toLowerCase())));
 }
 
 /** Returns the host that a check contacts. For a script, this is the host of its instance; for a `ttl` check, undefined. */
-function checkedHost({ type, host, url }: Check): string | undefined {
+function checkedHost({ type, host, url = "" }: Check): string | undefined {
   if (type === "ttl") return undefined;
-  return type === "http" ? (instanceAddress({ url }).host ?? undefined) : host;
+  return type === "http" ? urlAddress(url)?.host : host;
 }
 
 function invalidAddress(field: string, got: string): DisterError {

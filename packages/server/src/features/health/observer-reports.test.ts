@@ -6,7 +6,7 @@ import { majorityDecision, meanLatencyMs, type ObserverReport, ObserverReports }
 
 function known(definedIndex = 5): KnownInstance {
   const instances = [{ id: "a", host: "h", port: 1 }];
-  const [instance] = serviceOf({ name: "web", type: "tcp", instances }, { definedIndex }).instances;
+  const [instance] = serviceOf({ name: "web", instances }, { definedIndex }).instances;
   return { key: "web/a", service: "web", checks: [], instance: instance!, changedMs: 0 };
 }
 function vote(status: Status | null, more: Partial<ObserverReport> = {}): ObserverReport {

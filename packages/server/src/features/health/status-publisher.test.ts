@@ -36,7 +36,7 @@ class Bench {
 
   constructor(ids: readonly string[], found: Partial<ServiceInstance> = {}) {
     const instances = ids.map((id, at) => ({ id, host: "h", port: (at % 65_535) + 1 }));
-    this.service = serviceOf({ name: "web", type: "tcp", instances }, found);
+    this.service = serviceOf({ name: "web", instances }, found);
     this.instances.load([this.service]);
     this.publisher = this.publish();
   }
@@ -63,7 +63,7 @@ class Bench {
 
   find(id: string, status: Status | null): void {
     const key = instanceKey({ service: "web", id });
-    this.found.set(key, status);
+    this.found.set(`${key} 1`, status);
     this.publisher.schedule(key);
   }
 
@@ -246,13 +246,12 @@ describe("StatusPublisher", () => {
     const all = ids.slice(0, LIMITS.serviceInstancesMax);
     const more = serviceOf({
       name: "more",
-      type: "tcp",
       instances: ids.slice(LIMITS.serviceInstancesMax).map((id) => ({ id, host: "h", port: 1 })),
     });
     bench.instances.update(changeOf(null, more));
     for (const id of all) bench.find(id, 1);
     for (const { id } of more.instances) {
-      bench.found.set(instanceKey({ service: "more", id }), 0);
+      bench.found.set(`more/${id} 1`, 0);
       bench.publisher.schedule(instanceKey({ service: "more", id }));
     }
     await bench.pass(1_000, 10);
@@ -356,7 +355,7 @@ describe("StatusPublisher during an hour of random flapping, failed writes, lead
         const gaps = times.slice(1).map((atMs, nth) => atMs - times[nth]!);
         expect(times.length).toBeGreaterThan(1);
         expect(Math.min(...gaps)).toBeGreaterThanOrEqual(DAMPING_MS);
-        expect(bench.status(id)).toBe(bench.found.get(instanceKey({ service: "web", id })));
+        expect(bench.status(id)).toBe(bench.found.get(`web/${id} 1`));
       }
     },
   );

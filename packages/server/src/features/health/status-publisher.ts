@@ -161,7 +161,7 @@ export function logChange(logger: Logger, { service, instance, definition }: Kno
     service,
     instance: instance.id,
     health: instance.health,
-    output: instance.checks === undefined ? output : `check ${definition.id}: ${output}`,
+    output: instance.checks.length === 1 ? output : `check ${definition.id}: ${output}`,
   });
 }
 

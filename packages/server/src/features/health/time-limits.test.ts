@@ -36,7 +36,7 @@ class Bench {
   /** Four instances. The first is passing, and the others have the given health. */
   service(health: Health): Service {
     const instances = [1, 2, 3, 4].map((port) => ({ id: String(port), host: "h", port }));
-    const made = serviceOf({ name: "web", type: "tcp", instances }, { health: "passing" });
+    const made = serviceOf({ name: "web", instances }, { health: "passing" });
     const limit = health === "silent" && { lastResortUntilMs: this.clock.nowMs() + 1_001 + LIMIT_MS };
     return {
       ...made,
@@ -82,7 +82,7 @@ describe("TimeLimits", () => {
 
   it("instances that are critical for too long are removed, with retries", async () => {
     const bench = new Bench();
-    const service = { ...bench.service("critical"), forgetMs: "60000" };
+    const service = { ...bench.service("critical"), forgetMs: 60_000 };
     const sinceMs = bench.clock.nowMs() + 1_000;
     bench.services = [
       { ...service, instances: service.instances.map((one) => ({ ...one, statusChangedAtMs: sinceMs })) },
@@ -108,12 +108,12 @@ describe("TimeLimits", () => {
     const watch = bench.watch();
     const unreadable: Service = {
       ...passing,
-      forgetMs: "60000",
+      forgetMs: 60_000,
       get node(): never {
         throw new Error("the list of all instances was read");
       },
     };
-    const record = { ...passing, forgetMs: "60000" };
+    const record = { ...passing, forgetMs: 60_000 };
     const change = { type: "service", logId: 1, name: "web", service: record, previous: record } as const;
     const instance = { ...passing.instances[1]!, statusChangedAtMs: bench.clock.nowMs() + 1_000 };
     watch.serviceChanged("web", unreadable, { ...change, instances: [{ id: "2", instance, previous: null }] });
@@ -130,7 +130,7 @@ describe("TimeLimits", () => {
   it("removes an instance without a lease when its mode is no longer kept", async () => {
     const bench = new Bench();
     const kept = { expired: true, mode: "maintenance", modeKeptUntilMs: bench.clock.nowMs() + LIMIT_MS } as const;
-    bench.services = [serviceOf({ name: "web", type: "tcp", instances: [{ host: "h", port: 1 }] }, kept)];
+    bench.services = [serviceOf({ name: "web", instances: [{ host: "h", port: 1 }] }, kept)];
     bench.watch();
     await bench.pass(LIMIT_MS / 2);
     expect(bench.written).toEqual([]);

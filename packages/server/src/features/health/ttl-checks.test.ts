@@ -7,7 +7,10 @@ const WORKER = { name: "mailer", id: "m" };
 async function open() {
   const bench = await LeaderBench.open();
   const register = (ttlMs: number) =>
-    bench.register({ name: "mailer", type: "ttl", instances: [{ id: "m", host: "m", ttlMs, rise: 3, fall: 3 }] });
+    bench.register({
+      name: "mailer",
+      instances: [{ id: "m", host: "m", checks: [{ type: "ttl", ttlMs, rise: 3, fall: 3 }] }],
+    });
   await register(TTL_MS);
   return { bench, register, check: () => bench.state.service("mailer")!.instances[0]!.checkStates[0]! };
 }

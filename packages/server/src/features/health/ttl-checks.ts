@@ -74,7 +74,7 @@ export class TtlChecks {
   /** Milliseconds since the last report; the whole TTL if there has been none in this term. */
   silentMs({ key, definition }: KnownCheck): number {
     const reportedMs = this.#countdowns.get(key)?.reportedMs;
-    return reportedMs === undefined ? Number(definition.ttlMs) : Math.round(this.#parts.clock.nowMs() - reportedMs);
+    return reportedMs === undefined ? definition.ttlMs! : Math.round(this.#parts.clock.nowMs() - reportedMs);
   }
 
   stop(): void {
@@ -95,7 +95,7 @@ export class TtlChecks {
     const { endsAtMs } = this.#stored(known);
     if (endsAtMs !== undefined) this.#logged.add(key);
     const { logClock } = this.#parts.gateway;
-    const leftMs = endsAtMs === undefined ? Number(known.definition.ttlMs) : timeLeftMs(endsAtMs, logClock.nowMs());
+    const leftMs = endsAtMs === undefined ? known.definition.ttlMs! : timeLeftMs(endsAtMs, logClock.nowMs());
     const timer = this.#expireIn(key, leftMs);
     this.#countdowns.set(key, { definedIndex: known.instance.definedIndex, timer, reportCount: 0 });
   }
@@ -109,7 +109,7 @@ export class TtlChecks {
     this.update(known.key);
     const countdown = this.#countdowns.get(known.key)!;
     countdown.timer.cancel();
-    countdown.timer = this.#expireIn(known.key, Number(known.definition.ttlMs));
+    countdown.timer = this.#expireIn(known.key, known.definition.ttlMs!);
     countdown.reportCount++;
     countdown.reportedMs = this.#parts.clock.nowMs();
     const change = statusChange(known, decision);

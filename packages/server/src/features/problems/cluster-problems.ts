@@ -137,7 +137,7 @@ function worstServiceProblems(services: readonly Service[]): Finding[] {
 function storedServiceProblems(stored: Service): Finding[] {
   const instances = listed(stored)?.instances.map((instance) => ({
     state: stateOf(instance),
-    isUsable: isHealthy(instance) && Number(instance.weight) > 0,
+    isUsable: isHealthy(instance) && instance.weight > 0,
     lastResort: isLastResort(instance),
   }));
   return instances === undefined ? [] : serviceProblems(stored.name, instances);

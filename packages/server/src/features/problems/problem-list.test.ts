@@ -27,12 +27,7 @@ const using = (used: number) => ({
   owners: [{ owner: "o", used: byResource(() => used), quota: byResource(() => 10) }],
 });
 const web = (state: Parameters<typeof serviceOf>[1], weight = 1) => ({
-  services: [
-    serviceOf(
-      { name: "web", type: "tcp", instances: [{ host: "h", port: 1, weight }] },
-      { health: "passing", ...state },
-    ),
-  ],
+  services: [serviceOf({ name: "web", instances: [{ host: "h", port: 1, weight }] }, { health: "passing", ...state })],
 });
 
 const MACHINE = {
@@ -46,7 +41,7 @@ const MACHINE = {
 } as const;
 const away = (fields: Partial<PublicMachine> = {}) => ({ machines: [{ ...MACHINE, awaySinceMs: 1, ...fields }] });
 const diskCheck = (state: Parameters<typeof serviceOf>[1]) => {
-  const instances = [{ host: "h", port: 1, meta: { "consul.node": "web1" }, checks: [{ id: "disk", type: "tcp" }] }];
+  const instances = [{ host: "h", port: 1, machine: "web1", checks: [{ id: "disk", type: "tcp" }] }];
   return { services: [serviceOf({ name: "consul.checks", instances }, state)] };
 };
 

@@ -12,7 +12,7 @@ const alive = { health: "passing" } as const;
 
 /** The handlers with a controllable service. */
 class Bench {
-  service: Service | undefined = serviceOf({ name: "db", type: "tcp", instances }, alive);
+  service: Service | undefined = serviceOf({ name: "db", instances }, alive);
   readonly #handlers: Handlers<"balance">;
 
   constructor() {
@@ -46,7 +46,7 @@ class Bench {
 it("explanations mark last resorts, except those with weight 0", async () => {
   const bench = new Bench();
   bench.change("a", { health: "unreachable" });
-  bench.change("b", { health: "unreachable", weight: "0" });
+  bench.change("b", { health: "unreachable", weight: 0 });
   bench.change("c", { health: "critical" });
   const { candidates } = (await bench.get("balance.explain", "policy=round-robin")) as {
     candidates: { summary: string }[];
@@ -76,8 +76,8 @@ it.each([
   "a choice by %s from %s includes only the local instances of that machine",
   async (channel, address, ids) => {
     const bench = new Bench();
-    bench.change("a", { host: "127.0.0.1", port: "3000", local: "10.0.0.1" });
-    bench.change("b", { host: "127.0.0.1", port: "3000", local: "10.0.0.2" });
+    bench.change("a", { host: "127.0.0.1", port: 3000, local: "10.0.0.1" });
+    bench.change("b", { host: "127.0.0.1", port: 3000, local: "10.0.0.2" });
     await bench.get("balance.pickMany", "policy=first&count=9", { channel: "tls", address: "10.0.0.1" });
     const chosen = await bench.get("balance.pickMany", "policy=first&count=9", { channel, address });
     expect(chosen).toMatchObject({ items: ids.map((id) => ({ id })) });

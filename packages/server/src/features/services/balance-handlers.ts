@@ -1,15 +1,7 @@
 import type { Explanation } from "@dister/balance";
 import type { Choice, ServiceBalancer } from "@dister/balance/internal";
 import { isLastResort, viewInstance } from "@dister/model";
-import {
-  type BalanceExplanation,
-  type Caller,
-  type Clock,
-  instanceAddress,
-  type OperationInput,
-  type Rng,
-  type ServiceInstance,
-} from "@dister/types/internal";
+import type { BalanceExplanation, Caller, Clock, OperationInput, Rng, ServiceInstance } from "@dister/types/internal";
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { ServiceBalancers } from "./service-balancers.ts";
@@ -73,11 +65,11 @@ function shown({
     chosen: chosen.map(({ instance }) => viewInstance(instance)),
     candidates: candidates.map(({ candidate, weight, effectiveWeight, excluded, chosen, summary }) => {
       const { id } = candidate.instance;
-      const { host, port } = instanceAddress(candidate.instance);
+      const { host = null, port = null } = candidate.instance;
       return {
         id,
         host,
-        port: port === null ? null : Number(port),
+        port,
         weight,
         effectiveWeight,
         chosen,

@@ -1,21 +1,23 @@
 import { readFile } from "node:fs/promises";
-import type { Service } from "@dister/types/internal";
+import { type Service, urlAddress } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import { prometheusTargets, type TargetGroup } from "./prometheus-targets.ts";
 
 const groupsOf = (services: readonly Service[]): TargetGroup[] => [...prometheusTargets(services)];
 
-function service(name: string, type: string, instances: readonly object[]): Service {
-  return serviceOf({ name, type, instances }, { health: "critical" });
+function service(name: string, instances: readonly object[]): Service {
+  return serviceOf({ name, instances }, { health: "critical" });
 }
+
+const TTL = [{ type: "ttl", ttlMs: 1_000 }];
 
 const addresses = (services: readonly Service[]): string[] => groupsOf(services).flatMap(({ targets }) => targets);
 
 describe("Prometheus targets", () => {
   it("have one group per instance, in the order of services and instances", () => {
     const meta = { "zone/a": "eu", v: "1" };
-    const web = service("web", "tcp", [
+    const web = service("web", [
       { host: "10.0.0.1", port: 80 },
       { id: "two", host: "10.0.0.2", port: 80, weight: 7, tags: ["x", "y"], meta },
     ]);
@@ -26,7 +28,7 @@ describe("Prometheus targets", () => {
         { ...web.instances[1]!, health: "unreachable" as const },
       ],
     };
-    const db = service("db", "pgsql", [{ host: "db", port: 5432, user: "u" }]);
+    const db = service("db", [{ host: "db", port: 5432, checks: [{ type: "pgsql", user: "u" }] }]);
     const drained = {
       ...db,
       instances: [{ ...db.instances[0]!, health: "passing" as const, mode: "draining" as const }],
@@ -72,13 +74,12 @@ describe("Prometheus targets", () => {
     ]);
   });
 
-  it("use the address of the check URL if an instance has none, and include its scheme and path", () => {
+  it("include the scheme and the path of an HTTP check", () => {
     const urls = ["http://a/health", "https://b", "http://[::1]:81/x/y"];
     const groups = groupsOf([
       service(
         "w",
-        "http",
-        urls.map((url) => ({ url })),
+        urls.map((url) => ({ ...urlAddress(url), checks: [{ type: "http", url }] })),
       ),
     ]);
     expect(groups.map(({ targets, labels }) => [targets[0], labels["__meta_dister_scheme"]])).toEqual([
@@ -90,29 +91,38 @@ describe("Prometheus targets", () => {
   });
 
   it("omit instances without an address and include those without a port", () => {
-    const custom = service("c", "custom", [{ script: "/check" }, { script: "/check", port: 9 }]);
-    expect(addresses([custom, service("t", "ttl", [{ host: "worker", ttlMs: 1_000 }])])).toEqual(["worker"]);
+    const checks = [{ type: "custom", script: "/check" }];
+    const custom = service("c", [{ checks }, { checks, port: 9 }]);
+    expect(addresses([custom, service("t", [{ host: "worker", checks: TTL }])])).toEqual(["worker"]);
     expect(addresses([])).toEqual([]);
   });
 
   it("have IPv6 addresses in brackets", () => {
-    expect(addresses([service("s", "tcp", [{ host: "::1", port: 80 }])])).toEqual(["[::1]:80"]);
-    expect(addresses([service("s", "ttl", [{ host: "::1", ttlMs: 1_000 }])])).toEqual(["[::1]"]);
+    expect(addresses([service("s", [{ host: "::1", port: 80 }])])).toEqual(["[::1]:80"]);
+    expect(addresses([service("s", [{ host: "::1", checks: TTL }])])).toEqual(["[::1]"]);
   });
 
   it("include an address once per registration", () => {
     const node = { host: "a", port: 1 };
-    expect(addresses([service("s", "tcp", [node, node]), service("t", "tcp", [node])])).toEqual(["a:1", "a:1", "a:1"]);
+    expect(addresses([service("s", [node, node]), service("t", [node])])).toEqual(["a:1", "a:1", "a:1"]);
   });
 
   it("include no secrets: no credentials, headers, scripts, or URL queries (X11)", () => {
     const text = JSON.stringify(
       groupsOf([
-        service("m", "mysql", [{ host: "m", port: 1, user: "s3cret", pass: "s3cret", database: "s3cret" }]),
-        service("w", "http", [
-          { url: "http://w/x?key=s3cret#s3cret", headers: "authorization: s3cret", equals: "s3cret" },
+        service("m", [
+          { host: "m", port: 1, checks: [{ type: "mysql", user: "s3cret", pass: "s3cret", database: "s3cret" }] },
         ]),
-        service("c", "custom", [{ script: "/check s3cret", host: "c", port: 1 }]),
+        service("w", [
+          {
+            host: "w",
+            port: 80,
+            checks: [
+              { type: "http", url: "http://w/x?key=s3cret#s3cret", headers: "authorization: s3cret", equals: "s3cret" },
+            ],
+          },
+        ]),
+        service("c", [{ host: "c", port: 1, checks: [{ type: "custom", script: "/check s3cret" }] }]),
       ]),
     );
     expect(text).not.toContain("s3cret");
@@ -120,14 +130,14 @@ describe("Prometheus targets", () => {
   });
 
   it("support special property names of JavaScript (X4)", () => {
-    const [group] = groupsOf([service("__proto__", "tcp", [{ host: "constructor", port: 1 }])]);
+    const [group] = groupsOf([service("__proto__", [{ host: "constructor", port: 1 }])]);
     expect(group).toMatchObject({ targets: ["constructor:1"], labels: { __meta_dister_service: "__proto__" } });
   });
   it("are documented in docs/reference/http-api.md with every label and a correct example", async () => {
     const docs = await readFile(new URL("../../../../../docs/reference/http-api.md", import.meta.url), "utf8");
-    const url = "http://10.0.0.5:8080/up?key=k";
-    const instance = { id: "site-1", url, tags: ["eu", "v2"], meta: { rack: "r1" } };
-    const site = service("site", "http", [instance]);
+    const checks = [{ type: "http", url: "/up?key=k" }];
+    const instance = { id: "site-1", host: "10.0.0.5", port: 8080, checks, tags: ["eu", "v2"], meta: { rack: "r1" } };
+    const site = service("site", [instance]);
     const targets = groupsOf([{ ...site, instances: [{ ...site.instances[0]!, health: "passing" }] }]);
     expect(docs).toContain(`# ${JSON.stringify(targets)}\n`);
     const labels = Object.keys(targets[0]!.labels).map((label) => label.replace(/_meta_rack$/, "_meta_<name>"));

@@ -1,12 +1,5 @@
 import { isAdvertised, viewInstance } from "@dister/model";
-import {
-  checksOf,
-  instanceAddress,
-  joinTags,
-  type Service,
-  type ServiceInstance,
-  writtenAddress,
-} from "@dister/types/internal";
+import { checksOf, joinTags, type Service, type ServiceInstance, writtenAddress } from "@dister/types/internal";
 
 /** One item of the Prometheus HTTP service discovery format. */
 export interface TargetGroup {
@@ -22,16 +15,16 @@ export interface TargetGroup {
 export function* prometheusTargets(services: readonly Service[]): Generator<TargetGroup> {
   for (const service of services) {
     for (const instance of service.instances) {
-      const { host, port } = instanceAddress(instance);
-      if (host === null || !isAdvertised(instance)) continue;
+      const { host, port } = instance;
+      if (host === undefined || !isAdvertised(instance)) continue;
       yield { targets: [writtenAddress(host, port)], labels: labelsOf(service, instance) };
     }
   }
 }
 
-function labelsOf({ name, type }: Service, instance: ServiceInstance): Record<string, string> {
+function labelsOf({ name }: Service, instance: ServiceInstance): Record<string, string> {
   const { id, inUse, state, weight, tags, meta } = viewInstance(instance);
-  const checks = checksOf({ type }, instance);
+  const checks = checksOf(instance);
   const checkUrl = checks.find(({ url }) => url !== undefined)?.url;
   const labels: Record<string, string> = {
     __meta_dister_service: name,

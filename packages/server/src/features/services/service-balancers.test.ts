@@ -8,22 +8,22 @@ import { ServiceBalancers } from "./service-balancers.ts";
 /** A service with passing instances on these ports. */
 function service(ports: readonly number[], modifyIndex = 1): Service {
   const instances = ports.map((port) => ({ host: "h", port }));
-  return serviceOf({ name: "s", type: "tcp", instances }, { health: "passing", modifyIndex });
+  return serviceOf({ name: "s", instances }, { health: "passing", modifyIndex });
 }
 
 it("round-robin continues after a change of the service and restarts after its deletion", () => {
   const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
-  const next = (of: Service): string | undefined => balancers.of(of, { policy: "round-robin" }).pick().port;
-  expect([next(service([1, 2, 3])), next(service([1, 2, 3]))]).toEqual(["1", "2"]);
-  expect(next(service([4, 3, 2, 1], 2))).toBe("3");
+  const next = (of: Service): number | undefined => balancers.of(of, { policy: "round-robin" }).pick().port;
+  expect([next(service([1, 2, 3])), next(service([1, 2, 3]))]).toEqual([1, 2]);
+  expect(next(service([4, 3, 2, 1], 2))).toBe(3);
   balancers.changed("s", null);
-  expect(next(service([1, 2, 3], 3))).toBe("1");
+  expect(next(service([1, 2, 3], 3))).toBe(1);
 });
 
 describe("slow start", () => {
   const instances = [1, 2].map((port) => ({ host: "h", port }));
   const alive = { health: "passing" } as const;
-  const old = serviceOf({ name: "s", type: "tcp", instances, slowStartMs: 10_000 }, { ...alive, statusChangedAtMs: 1 });
+  const old = serviceOf({ name: "s", instances, slowStartMs: 10_000 }, { ...alive, statusChangedAtMs: 1 });
 
   /** Balancers of a node and a service whose first instance changes. */
   class Bench {
@@ -145,7 +145,7 @@ describe("slow start", () => {
 it("policy first prefers instances by the requested tag order", () => {
   const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
   const instances = ["x", "y"].map((tag, at) => ({ host: "h", port: at + 1, tags: [tag] }));
-  const of = serviceOf({ name: "s", type: "tcp", instances }, { health: "passing" });
+  const of = serviceOf({ name: "s", instances }, { health: "passing" });
   const first = (prefer: string[]) => balancers.of(of, { policy: "first", prefer }).pick().id;
   expect([first(["y", "x"]), first(["x"]), first(["y"]), first(["none"])]).toEqual(["h:2", "h:1", "h:2", "h:1"]);
 });
@@ -209,8 +209,8 @@ describe("a balancer that follows changes", () => {
   const base = service([1]);
   const anyInstance = fc.record({
     id: fc.constantFrom(..."abcdef".split("")),
-    port: fc.constantFrom("1", "2", "3"),
-    weight: fc.constantFrom("0", "1", "5"),
+    port: fc.constantFrom(1, 2, 3),
+    weight: fc.constantFrom(0, 1, 5),
     status: fc.constantFrom(STATUS.dead, STATUS.alive, STATUS.alive),
   });
   const anyStep = fc.record({
@@ -256,7 +256,7 @@ describe("a balancer that follows changes", () => {
     const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
     const request = { policy: "weighted" } as const;
     balancers.of(base, request);
-    const next = after(base, { ...base.instances[0]!, id: "new", port: "2" }, "set");
+    const next = after(base, { ...base.instances[0]!, id: "new", port: 2 }, "set");
     const unlisted = Object.defineProperty({ ...next }, "instances", { get: () => expect.fail("read all instances") });
     balancers.changed("s", unlisted, changeOf(base, next));
     expect(balancers.of(unlisted, request).size).toBe(2);
@@ -273,7 +273,7 @@ describe("instances at one address", () => {
 
   it("have one eligible instance: the one that was registered last", () => {
     const node = ["a", "b", "c"].map((id) => ({ id, host: "h", port: 1 }));
-    const service = serviceOf({ name: "s", type: "tcp", instances: [...node, { id: "d", host: "h", port: 2 }] }, alive);
+    const service = serviceOf({ name: "s", instances: [...node, { id: "d", host: "h", port: 2 }] }, alive);
     expect(ids(service)).toEqual(["a", "d"]);
     const restarted = service.instances.map((one) => (one.id === "b" ? { ...one, definedIndex: 9 } : one));
     expect(ids({ ...service, instances: restarted })).toEqual(["b", "d"]);
@@ -281,7 +281,7 @@ describe("instances at one address", () => {
 
   it("replace an ineligible one", () => {
     const instances = ["a", "b", "c", "d"].map((id) => ({ id, host: "h", port: 1, weight: id === "a" ? 0 : 1 }));
-    const service = serviceOf({ name: "s", type: "tcp", instances }, alive);
+    const service = serviceOf({ name: "s", instances }, alive);
     const [a, b, c, d] = service.instances as [ServiceInstance, ServiceInstance, ServiceInstance, ServiceInstance];
     const changed = {
       ...service,
@@ -292,17 +292,23 @@ describe("instances at one address", () => {
 
   it("are each eligible by their own tags", () => {
     const instances = ["v2", "v1"].map((id) => ({ id, host: "h", port: 1, tags: [id] }));
-    const service = serviceOf({ name: "s", type: "tcp", instances }, alive);
+    const service = serviceOf({ name: "s", instances }, alive);
     expect([ids(service, ["v2"]), ids(service, ["v1"])]).toEqual([["v2"], ["v1"]]);
   });
 
   it("are all eligible if they have different check URLs or no port", () => {
     const urls = serviceOf(
-      { name: "s", type: "http", instances: [{ url: "http://h/a" }, { url: "http://h/b" }] },
+      {
+        name: "s",
+        instances: [
+          { checks: [{ type: "http", url: "http://h/a" }] },
+          { checks: [{ type: "http", url: "http://h/b" }] },
+        ],
+      },
       alive,
     );
     expect(ids(urls)).toHaveLength(2);
-    const workers = ["a", "b"].map((id) => ({ id, host: "h", ttlMs: 1_000 }));
-    expect(ids(serviceOf({ name: "s", type: "ttl", instances: workers }, alive))).toHaveLength(2);
+    const workers = ["a", "b"].map((id) => ({ id, host: "h", checks: [{ type: "ttl", ttlMs: 1_000 }] }));
+    expect(ids(serviceOf({ name: "s", instances: workers }, alive))).toHaveLength(2);
   });
 });

@@ -80,5 +80,5 @@ function variantOf(selection: Selection, machine: string | undefined): string {
 }
 
 function slowStartMs({ slowStartMs }: Service): number {
-  return Number(slowStartMs ?? 0);
+  return slowStartMs ?? 0;
 }

@@ -95,7 +95,7 @@ test("a watch of recent changes skips those that are compacted, or older than on
 
 test("recent changes of instances have their time, and the output of a failing check", async () => {
   const { state, apply, watches } = await open();
-  const services = [ServiceSpecSchema.parse({ name: "a", type: "tcp", instances: [{ id: "1", host: "h", port: 1 }] })];
+  const services = [ServiceSpecSchema.parse({ name: "a", instances: [{ id: "1", host: "h", port: 1 }] })];
   const instance = { service: "a", id: "1" };
   await apply({ type: "serviceSet", services });
   const { definedIndex } = state.instance(instance)!;
@@ -125,11 +125,11 @@ test("a watch gets the settings of a service only when they change", async () =>
   const { apply, watches } = await open();
   await apply({ type: "serviceSet", services: [serviceConfig("a", ["1"], 1)] });
   await apply({ type: "instanceSet", services: [serviceConfig("a", ["2"], 1)] });
-  await apply({ type: "serviceSet", services: [{ ...serviceConfig("a", ["1", "2"], 1), slowStartMs: "5000" }] });
+  await apply({ type: "serviceSet", services: [{ ...serviceConfig("a", ["1", "2"], 1), slowStartMs: 5000 }] });
   await apply({ type: "serviceDelete", names: ["a"] });
   expect(await watches.changes({ target: { type: "services" }, previous: true }, 0, 0)).toMatchObject({
     events: [
-      { type: "settings", settings: { name: "a", type: "tcp" }, previous: null },
+      { type: "settings", settings: { name: "a" }, previous: null },
       { type: "instance", id: "1" },
       { type: "instance", id: "2" },
       { type: "settings", settings: { slowStartMs: 5_000 }, previous: { name: "a" } },
@@ -231,7 +231,7 @@ test("a watch keeps changes for a busy consumer only within its room, and releas
 });
 
 function serviceConfig(name: string, ids: readonly string[], port: number) {
-  return ServiceSpecSchema.parse({ name, type: "tcp", instances: ids.map((id) => ({ id, host: "h", port })) });
+  return ServiceSpecSchema.parse({ name, instances: ids.map((id) => ({ id, host: "h", port })) });
 }
 
 /** A member with a key with an earlier version that sorts between the busy keys. */

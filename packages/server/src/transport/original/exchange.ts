@@ -2,7 +2,6 @@
 
 import type { ServerResponse } from "node:http";
 import { parse } from "node:querystring";
-import { originalPath } from "@dister/model";
 import { type ApiError, type ApiSuccess, type BodyKey, DisterError, type Route } from "@dister/types/internal";
 import type { BodyLimits } from "@dister/types/internal/api";
 import { decodeBody } from "../../dispatch/dispatcher.ts";
@@ -48,16 +47,17 @@ export function originalExchange(listener: HttpListener, response: ServerRespons
 }
 
 /** Returns the envelope of an error. */
-export function originalError({ code, detail, details }: ApiError): object {
+export function originalError({ code, detail, details }: ApiError, originalField = (field: string) => field): object {
   const failure = { result: 0, message: detail, data: null, code, ...ORIGINAL_ERRORS[code] };
   const own = details?.["field"];
   if (typeof own !== "string") return { ...failure, details };
-  const field = originalPath(own);
+  const field = originalField(own);
   return { ...failure, message: detail.replace(own, () => field), details: { ...details, field } };
 }
 
 class OriginalExchange extends HttpExchange {
   readonly #call: OriginalCall;
+  #originalField: ((field: string) => string) | undefined;
 
   constructor(listener: HttpListener, response: ServerResponse, route: Route, call: OriginalCall) {
     super(listener, response, { operation: call.operation, route, query: call.query ?? {} });
@@ -69,8 +69,9 @@ class OriginalExchange extends HttpExchange {
     const bytes = (await super.body(limits)) ?? Buffer.alloc(0);
     if (convert === undefined) return bytes;
     await this.listener.scheduler.next(this.account.caller);
-    const { query = this.query, body } = convert(decodeBody(bytes, limits));
+    const { query = this.query, body, originalField } = convert(decodeBody(bytes, limits));
     this.query = query;
+    this.#originalField = originalField;
     // The dispatcher works on a large body in slices only if it gets bytes.
     return body === undefined ? undefined : Buffer.from(JSON.stringify(body));
   }
@@ -84,6 +85,6 @@ class OriginalExchange extends HttpExchange {
   }
 
   protected override sendError(reply: ErrorReply): void {
-    sendError(this.listener, this.response, reply, originalError(reply.body));
+    sendError(this.listener, this.response, reply, originalError(reply.body, this.#originalField));
   }
 }

@@ -1,7 +1,7 @@
 // The four routes of the system of 2018, each as a call of an operation. They never change: see docs/reference/original.md.
 
-import { fromOriginal, mapLazily, originalInstance, originalNode, originalSettings } from "@dister/model";
-import { DisterError, LIMITS, type OperationName, type OperationReply, type ServiceView } from "@dister/types/internal";
+import { fromOriginal, mapLazily, originalInstance, originalNode, originalService } from "@dister/model";
+import { DisterError, LIMITS, type OperationName, type OperationReply } from "@dister/types/internal";
 import { type BodyLimits, operationNamed, SMALL_BODY } from "@dister/types/internal/api";
 import { parseOrThrow } from "@dister/types/internal/schemas";
 import * as z from "zod";
@@ -14,7 +14,8 @@ export interface OriginalCall<Name extends OperationName = OperationName> {
   /** Absent if the operation takes the body as it is. */
   readonly body?: {
     readonly limits: BodyLimits;
-    readonly convert: (sent: unknown) => { query?: object; body?: unknown };
+    /** `originalField` converts the field of an error to the name that the caller has used. */
+    readonly convert: (sent: unknown) => { query?: object; body?: unknown; originalField?: (field: string) => string };
   };
   /** Converts the operation's reply to the field `data` of the envelope. */
   data(reply: OperationReply<Name>): unknown;
@@ -47,7 +48,7 @@ const setServices = () =>
   call({
     operation: "service.setMany",
     query: { replace: "true" },
-    body: { limits: SERVICES_BODY, convert: (sent) => ({ body: fromOriginal(sent) }) },
+    body: { limits: SERVICES_BODY, convert: convertServices },
     data: written,
   });
 
@@ -82,17 +83,17 @@ function readKeys(key: unknown): OriginalCall {
 }
 
 function readServices(name: unknown): OriginalCall {
-  if (name) return call({ operation: "service.get", query: { name }, data: lazyService });
+  if (name) return call({ operation: "service.get", query: { name }, data: originalService });
   return call({
     operation: "service.list",
     query: ALL,
-    data: ({ items }) => new LazyFields(mapLazily(items, (service) => [service.name, lazyService(service)])),
+    data: ({ items }) => new LazyFields(mapLazily(items, (service) => [service.name, originalService(service)])),
   });
 }
 
-/** The lists of a reply can be long, and are generated while the reply is sent. */
-function lazyService({ instances, ...settings }: ServiceView): object {
-  return { ...originalSettings(settings), node: mapLazily(instances, originalInstance) };
+function convertServices(sent: unknown) {
+  const { services, originalField } = fromOriginal(sent);
+  return { body: services, originalField };
 }
 
 function balance(name: unknown): OriginalCall {

@@ -63,7 +63,10 @@ export async function up(options: UpOptions, io: Io, daemon?: string): Promise<E
     // The usual steps of a start would bury the summary.
     if (isReady || level !== "info") output.write(`${node.name} | ${text}\n`);
   };
+  // The first node opens existing data alone. If it refuses the data, there is one error, and no other node has written anything.
+  const opener = existsSync(nodes[0]!.directory) ? nodes[0] : undefined;
   const runs = nodes.map(async (node) => {
+    while (!signal.aborted && node !== opener && opener?.isStarted === false) await pause(READY_POLL_MS, signal);
     while (!signal.aborted) {
       const result = await runDaemon(node, { script, env: io.env, show, signal });
       if (signal.aborted) return;

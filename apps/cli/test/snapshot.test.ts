@@ -24,7 +24,7 @@ const HEAD = {
 };
 
 /** A backup with a valid head and checksum; the CLI does not read the rest. */
-function backup(head: object = HEAD, format = 6): Buffer {
+function backup(head: object = HEAD, format = 7): Buffer {
   const text = Buffer.from(JSON.stringify(head));
   const fixed = Buffer.from("DISTERBK\0\0\0\0\0\0\0\0");
   fixed.writeUInt32BE(format, 8);
@@ -118,8 +118,8 @@ describe("snapshot save", () => {
     ["is something else", (r) => r.writeHead(200, stream).end("hello, hello, hello"), /not a dister backup/],
     [
       "is of a newer format",
-      (r) => r.writeHead(200, stream).end(backup(HEAD, 7)),
-      /needs a newer release of dister: it has version 7/,
+      (r) => r.writeHead(200, stream).end(backup(HEAD, 8)),
+      /needs a newer release of dister: it has version 8/,
     ],
     ["has an invalid head", (r) => r.writeHead(200, stream).end(backup({ a: 1 })), /header is damaged/],
     [

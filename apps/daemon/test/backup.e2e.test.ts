@@ -145,7 +145,9 @@ describe("a backup of three nodes", () => {
     for (const other of [["--Secret=former"], ["--Secret=s3cret", "--Group=other", "--other-group"], []]) {
       expect(await run("restore", from, "--SavePath=copy", ...other)).toMatchObject({
         code: 1,
-        stderr: expect.stringContaining("still answers (a node with other credentials at 127.0.0.1:"),
+        stderr: expect.stringContaining(
+          "still answers (a node with other credentials or of another release at 127.0.0.1:",
+        ),
       });
     }
     expect(existsSync(join(cluster.directory, "copy"))).toBe(false);

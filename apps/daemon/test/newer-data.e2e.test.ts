@@ -37,7 +37,7 @@ async function appendMembership(directory: string, membership: object): Promise<
 
 /** Each gives one part of a data directory the next version, with valid checksums. See docs/formats/versions.md. */
 const NEWER_DIRECTORIES: Record<string, (directory: string) => void | Promise<void>> = {
-  "format of the identity": (directory) => writeFileSync(join(directory, "identity.json"), '{"format":3}'),
+  "format of the identity": (directory) => writeFileSync(join(directory, "identity.json"), '{"format":4}'),
   "format of a log file": (directory) =>
     editFile(join(directory, "log", fileNameOf(1)), (bytes) => {
       const record = bytes.subarray(dataOffsetOf(16));

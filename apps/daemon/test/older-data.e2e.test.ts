@@ -1,4 +1,4 @@
-// The files in upgrade/refused were written by dister 0.4.0, whose formats no release reads.
+// The files in upgrade/refused were written by dister 0.5.0, whose formats no release reads.
 
 import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

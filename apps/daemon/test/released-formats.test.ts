@@ -1,13 +1,17 @@
 import { createHash } from "node:crypto";
 import { globSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { STATE_VERSION } from "@dister/store/internal";
 import { expect, test } from "vitest";
-import { savedDirectory } from "./upgrade/saved-data.ts";
+import { savedDirectory, savedVersions } from "./upgrade/saved-data.ts";
 
 /** A release with a new state version adds a row. No row ever changes. */
-const RELEASED = [
-  { release: "0.5.0", stateVersion: 4, sha256: "96dc70a59b4ca6d786f3728b7fac82737528c0aa58b45e0ef96bbfe3068edee2" },
-];
+const RELEASED: readonly { release: string; stateVersion: number; sha256: string }[] = [];
+
+test("every saved state version before the present one has been released", () => {
+  const earlier = savedVersions().filter((version) => version < STATE_VERSION);
+  expect(RELEASED.map(({ stateVersion }) => stateVersion)).toEqual(expect.arrayContaining(earlier));
+});
 
 test.each(RELEASED)("the fixtures of $release are as that release has written them", ({ stateVersion, sha256 }) => {
   const cwd = savedDirectory(stateVersion);

@@ -253,12 +253,12 @@ test("the head and the end of a backup match the bytes in docs/formats/backup.md
     '{"group":"g","cluster":"00000000000000CC","node":"00000000000000A1","version":"0.1.0","timeMs":1790000000000,' +
     '"logId":10005,"keys":1,"services":0,"secrets":"none","index":1,"term":1,"membership":{"members":[]}}';
   const expected = [
-    "44495354 4552424b 00000006 000000d1",
+    "44495354 4552424b 00000007 000000d1",
     Buffer.from(text).toString("hex"),
-    "e27bc407",
+    "5ce775f1",
     "00000005 6368756e6b",
     "00000000 00000001 000000000000011e",
-    "2584fe8f44aa2e17a062012e3f239a22156d4e59637cf1ff5c29669e75b5a743",
+    "d3305ddeb7e746dbbac98ad9f51cc94cb2c033bb868c5c60dcca4f96a00728eb",
   ];
   expect(Buffer.concat(parts).toString("hex")).toBe(expected.join("").replaceAll(" ", ""));
 });

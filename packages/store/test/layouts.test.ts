@@ -9,7 +9,10 @@ import { STATE_VERSION } from "../src/state-version.ts";
 import { TABLES } from "../src/tables.ts";
 
 const fileOf = (stateVersion: number): string => join(import.meta.dirname, "layouts", `${stateVersion}.txt`);
-const OLDEST_VERSION = Math.min(...readdirSync(join(import.meta.dirname, "layouts")).map(Number.parseFloat));
+const OLDEST_VERSION = Math.min(
+  STATE_VERSION,
+  ...readdirSync(join(import.meta.dirname, "layouts")).map(Number.parseFloat),
+);
 
 const LINES = [
   "# Written by `pnpm fixtures:update`. After a release, a change needs the next STATE_VERSION: see CONTRIBUTING.md.",

@@ -145,11 +145,11 @@ describe("P5: opening refuses", () => {
   }
 
   test("P5: opening rejects a newer format and does not modify the database", async () => {
-    const path = await changed((db) => db.pragma("user_version = 11"));
+    const path = await changed((db) => db.pragma("user_version = 12"));
     const before = readFileSync(path);
     await refused(
       path,
-      /newer release of dister: it has version 11, and this release supports up to version 10/,
+      /newer release of dister: it has version 12, and this release supports up to version 11/,
       "DISTER_ERR_NEWER",
     );
     expect(readFileSync(path).equals(before)).toBe(true);

@@ -117,7 +117,7 @@ function between(target: number, change: Change = same): Promise<number> {
 }
 
 const addressOf = (raft: number, repl = raft) => ({ host: "127.0.0.1", ports: { raft, repl, api: 0 } });
-const preface = (purpose: number, secret: boolean, versions = [4, 4]): Uint8Array =>
+const preface = (purpose: number, secret: boolean, versions = [5, 5]): Uint8Array =>
   encodeFrame(
     { kind: FRAME_KIND.preface },
     Uint8Array.from([...versions, purpose, Number(secret), ...systemRng.bytes(32)]),
@@ -173,7 +173,7 @@ describe("X5: an attacker that relays the handshake between two nodes", () => {
   test("cannot change the purpose of a handshake or its protocol version", async () => {
     // Changes one byte of the preface, the newest version or the purpose, and restores it on the way back.
     for (const [at, there, back] of [
-      [1, 5, 4],
+      [1, 6, 5],
       [2, 2, 1],
     ] as const) {
       const b = await victim(B, { secret: SECRET });
@@ -207,7 +207,7 @@ describe("X5: an attacker without the secret, the group, or the protocol version
     ["another secret", async ({ peers }) => intrude(peers, { proof: true })],
     ["no secret", async ({ peers }) => intrude(peers, { secret: false })],
     ["an announced secret without a proof", async ({ peers }) => intrude(peers, {})],
-    ["another version", async ({ peers }) => intrude(peers, { versions: [5, 9] })],
+    ["another version", async ({ peers }) => intrude(peers, { versions: [6, 9] })],
   ];
   test.each(intruders)("with %s cannot send messages or calls, join, or read node info", async (_name, run) => {
     const v = await victim(B, { secret: SECRET });
@@ -248,7 +248,7 @@ describe("X5: an attacker without the secret, the group, or the protocol version
     readonly versions?: number[];
   }
 
-  async function intrude(peers: TcpPeers, { secret = true, proof = false, versions = [4, 4] }: How): Promise<Bare> {
+  async function intrude(peers: TcpPeers, { secret = true, proof = false, versions = [5, 5] }: How): Promise<Bare> {
     const bare = new Bare(peers.ports().raft);
     bare.socket.write(preface(2, secret, versions));
     await bare.frame(0);

@@ -56,7 +56,7 @@ async function listening(take: (socket: Socket) => void): Promise<number> {
 }
 
 function preface(options: { versions?: [number, number]; purpose?: number; secret?: boolean } = {}): Uint8Array {
-  const { versions = [4, 4], purpose = 1, secret = false } = options;
+  const { versions = [5, 5], purpose = 1, secret = false } = options;
   const body = Uint8Array.from([...versions, purpose, secret ? 1 : 0, ...systemRng.bytes(32)]);
   return encodeFrame({ kind: FRAME_KIND.preface }, body);
 }
@@ -262,11 +262,11 @@ describe("protocol versions", () => {
     const lines = new Lines();
     const b = await started(B, {}, { logger: lines });
     const old = raw(b.ports().raft);
-    old.socket.write(preface({ versions: [3, 3] }));
+    old.socket.write(preface({ versions: [4, 4] }));
     await until(() => old.closed, "closed");
-    expect(old.frames.map(({ kind, body }) => [kind, ...body.subarray(0, 2)])).toEqual([[FRAME_KIND.preface, 4, 4]]);
+    expect(old.frames.map(({ kind, body }) => [kind, ...body.subarray(0, 2)])).toEqual([[FRAME_KIND.preface, 5, 5]]);
     expect(lines.lines.filter((line) => line.startsWith("warn")).join()).toMatch(
-      /refused.*an older release.*versions 3 to 3, this node 4 to 4/,
+      /refused.*an older release.*versions 4 to 4, this node 5 to 5.*dister kv export/,
     );
   });
 
@@ -274,12 +274,12 @@ describe("protocol versions", () => {
     const lines = new Lines();
     const port = await listening((socket) => {
       socket.on("error", () => {});
-      socket.on("data", () => socket.end(preface({ versions: [5, 6] })));
+      socket.on("data", () => socket.end(preface({ versions: [6, 7] })));
     });
     const a = await started(A, {}, { logger: lines });
-    expect(await refusal(a.hello(at(port)))).toContain("it is a newer release: it supports protocol versions 5 to 6");
+    expect(await refusal(a.hello(at(port)))).toContain("it is a newer release: it supports protocol versions 6 to 7");
     expect(lines.lines.filter((line) => line.startsWith("warn")).join()).toMatch(
-      /refused.*versions 5 to 6, this node 4 to 4/,
+      /refused.*versions 6 to 7, this node 5 to 5/,
     );
   });
 });

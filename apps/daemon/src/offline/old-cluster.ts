@@ -54,7 +54,7 @@ async function memberAt(peers: TcpPeers, address: HelloAddress): Promise<string 
     return cluster === "" ? undefined : `${name} at ${writtenAddress(ip, ports.raft)}`;
   } catch (error) {
     if (!isDisterError(error, "DISTER_ERR_HANDSHAKE")) return undefined;
-    return `a node with other credentials at ${writtenAddress(address.host, address.raftPort)}`;
+    return `a node with other credentials or of another release at ${writtenAddress(address.host, address.raftPort)}`;
   }
 }
 

@@ -216,7 +216,7 @@ describe("a damaged identity file", () => {
     ["zeroed", (bytes: Uint8Array) => new Uint8Array(bytes.length)],
     ["not UTF-8", (bytes: Uint8Array) => bytes.with(20, 0xff)],
     ["null", text(() => "null")],
-    ["without a format", text((json) => json.replace('"format": 2,', ""))],
+    ["without a format", text((json) => json.replace('"format": 3,', ""))],
     ["without a node id", text((json) => json.replace('"nodeId"', '"nodeIt"'))],
     [
       "with a lower-case cluster id",

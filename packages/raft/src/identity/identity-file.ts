@@ -90,7 +90,7 @@ interface KnownCluster {
   readonly addresses: readonly { host: string; raftPort: number }[];
 }
 
-const FORMAT = 2;
+const FORMAT = 3;
 
 /**
  * The identity file `identity.json`. Each change replaces the file atomically: after a crash, the old or the new

@@ -7,7 +7,7 @@ import { DIGEST_TABLE } from "./row-reader.ts";
  * Version of the database format: the layout that all tables share, and the head row. The state version covers the other tables
  * and their rows.
  */
-const FORMAT_VERSION = 10;
+const FORMAT_VERSION = 11;
 
 /** "dist" in ASCII: identifies databases of dister, also for file(1). */
 const APPLICATION_ID = 0x64697374;

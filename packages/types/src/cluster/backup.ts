@@ -5,7 +5,7 @@ export const BACKUP = Object.freeze({
   /** The first eight bytes of every backup. */
   magic: "DISTERBK",
   /** The only format that is written and read; earlier ones were never released. */
-  format: 6,
+  format: 7,
   /** Magic, format, and length of the head's text. */
   fixedBytes: 16,
   /** Text of the head; the membership is its largest part. */

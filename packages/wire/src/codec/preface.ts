@@ -3,8 +3,8 @@ import { MessageReader } from "./message-reader.ts";
 import { badMessage } from "./message-writer.ts";
 
 /** Oldest and newest supported protocol version. */
-export const PROTOCOL_VERSION_MIN = 4;
-export const PROTOCOL_VERSION_MAX = 4;
+export const PROTOCOL_VERSION_MIN = 5;
+export const PROTOCOL_VERSION_MAX = 5;
 
 /** Purposes of a connection. */
 export const PURPOSE = Object.freeze({ hello: 1, raft: 2, repl: 3, snapshot: 4 } as const);

@@ -33,12 +33,20 @@ const typed = (text: string): Readable => Object.assign(input(text), { isTTY: tr
 
 describe("kv put", () => {
   test("sends its conditions and the time to live", async () => {
-    expect(await dister("kv", "put", "a", "1", "--ttl", "5s", "--if-version", "0", "--fence", "l:7")).toBe(0);
+    expect(await dister("kv", "put", "a", "1", "--ttl", "5s", "--if-modify-index", "0", "--fence", "l:7")).toBe(0);
     expect(await dister("kv", "put", "a", "@@home", "--if-absent")).toBe(0);
     expect(sent()).toEqual([
-      ["POST", "/api/v1/batch/set-keys?ifVersion=0&fence=l%3A7&ttlMs=5000", { a: "1" }],
+      ["POST", "/api/v1/batch/set-keys?ifModifyIndex=0&fence=l%3A7&ttlMs=5000", { a: "1" }],
       ["POST", "/api/v1/batch/set-keys?ifAbsent=true", { a: "@home" }],
     ]);
+  });
+
+  test("prints the modifyIndex of a conditional write, which kv rm takes", async () => {
+    api.on("POST /api/v1/batch/set-keys", { logId: 70_001, changed: 1, modifyIndex: 7 });
+    expect(await dister("kv", "put", "a", "1", "--if-absent")).toBe(0);
+    expect(io.out).toBe("ok, modifyIndex 7\n");
+    expect(await dister("kv", "rm", "a", "--if-modify-index", "7")).toBe(0);
+    expect(sent().at(-1)).toEqual(["POST", "/api/v1/batch/delete-keys?ifModifyIndex=7", ["a"]]);
   });
 
   test("sends text as text, and other bytes as base64", async () => {
@@ -66,7 +74,8 @@ describe("kv put", () => {
     [["a"], "the value is missing. Give a value, or --file"],
     [["a", "1", "--file", "x"], "give either a value or --file, not both"],
     [["a", "1", "--ttl", "999ms"], "Expected a duration from 1s to 1d."],
-    [["a", "1", "--if-absent", "--if-version", "1"], "cannot be used with option '--if-version <n>'"],
+    [["a", "1", "--if-absent", "--if-modify-index", "1"], "cannot be used with option '--if-modify-index <n>'"],
+    [["a", "1", "--if-version", "1"], "use --if-modify-index"],
   ])("%j is wrong usage", async (argv, text) => {
     expect(await dister("kv", "put", ...argv)).toBe(2);
     expect(io.err).toContain(text);

@@ -63,6 +63,7 @@ export type {
   Pairs,
   ReadOptions,
   SetOptions,
+  SetResult,
   WriteResult,
 } from "./kv/kv.ts";
 export type { Condition, Operation, Transaction, TransactionResult } from "./kv/txn.ts";

@@ -20,6 +20,17 @@ test("flags keep all 64 bits, also in a transaction", async () => {
   expect(text).toContain('"Key":"b\\"Flags\\":1","Flags":3304740253564472344,');
 });
 
+test("no number of a key that was deleted works as cas for its successor", async () => {
+  const agent = await Agent.open();
+  for (const value of ["1", "2"]) await agent.json("PUT kv/a", value);
+  const [{ CreateIndex, ModifyIndex, LockIndex }] = (await agent.json("GET kv/a")) as [Record<string, number>];
+  await agent.json("DELETE kv/a");
+  for (const value of ["3", "4"]) await agent.json("PUT kv/a", value);
+  for (const number of [CreateIndex, ModifyIndex, LockIndex]) {
+    for (const method of ["PUT", "DELETE"]) expect(await agent.json(`${method} kv/a?cas=${number}`)).toBe(false);
+  }
+});
+
 test("a listing with a separator has all keys between folders", async () => {
   const agent = await Agent.open();
   const names = Array.from({ length: 900 }, (_, n) => `t/${1_000 + n}${n % 300 === 7 ? "/" : ""}`);

@@ -48,7 +48,7 @@ function keyRows(x: string, y: string, lease: number): Row[] {
     [`POST /api/v1/batch/set-keys?lease=${lease}`, [write, "admin"], { [x]: "" }],
     ["POST /api/v1/batch/delete-keys", [write, `kv:write ${y}`], [x, y]],
     [`PUT /api/v1/keys/${x}`, [write], "v"],
-    [`DELETE /api/v1/keys/${x}?ifVersion=0`, [write, read]],
+    [`DELETE /api/v1/keys/${x}?ifModifyIndex=0`, [write, read]],
     ["POST /api/v1/batch/purge-keys", [write], [x]],
     [`POST /api/v1/counters/${x}`, [write, read], {}],
     [

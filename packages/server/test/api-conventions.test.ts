@@ -186,7 +186,12 @@ it.each([
   ["POST /api/v1/services/shop/instances/a/heartbeat", undefined, "/instances/{id}/report"],
   ["GET /lease", undefined, "GET /api/v1/leases"],
   ["GET /api/v1/everything", undefined, "keys, batch, values"],
-  ["PUT /api/v1/keys/a?version=3", "7", "such as ifVersion"],
+  ["PUT /api/v1/keys/a?version=3", "7", "such as ifModifyIndex"],
+  ["PUT /api/v1/keys/a?ifVersion=3", "7", "such as ifModifyIndex"],
+  ["DELETE /api/v1/keys/a?ifVersion=3", undefined, "such as ifModifyIndex"],
+  ["POST /api/v1/batch/set-keys?ifVersion=3", { a: "7" }, "such as ifModifyIndex"],
+  ["POST /api/v1/batch/delete-keys?ifVersion=3", ["a"], "such as ifModifyIndex"],
+  ["POST /api/v1/transactions", { compare: [{ key: "a", version: 3 }] }, "modifyIndex in place of version"],
   ["GET /api/v1/keys/a?raw", undefined, "/api/v1/values/{key}"],
   ["PUT /api/v1/services/shop/instances/a", { ...INSTANCE, interval: 5 }, "intervalMs belongs to a check"],
   ["PUT /api/v1/services/shop/instances/a", { ...INSTANCE, priority: 5 }, "weight"],
@@ -205,7 +210,7 @@ it.each(["if-match", "if-none-match"])(
       ...bearer(secured.root),
       [header]: "*",
     });
-    expect(reply.body).toMatchObject({ status: 400, detail: expect.stringContaining("ifVersion") });
+    expect(reply.body).toMatchObject({ status: 400, detail: expect.stringContaining("ifModifyIndex") });
     expect((await call("kv.get", { key: "guarded" })).status).toBe(404);
   },
 );

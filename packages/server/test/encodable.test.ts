@@ -19,7 +19,7 @@ interface Input {
   readonly body?: Json;
 }
 
-const conditions = { ifVersion: "1", ifModifyIndex: "1", fence: "lock:1" };
+const conditions = { ifModifyIndex: "1", fence: "lock:1" };
 const timing = { intervalMs: 1_000, timeoutMs: 1_000, rise: 1, fall: 1, jitter: 1 };
 const login = { type: "pgsql", host: "h", port: 1, user: "u", pass: "p", database: "d", tls: "name" };
 const page = {
@@ -66,7 +66,7 @@ const steps = [
 ];
 const compare = [
   { key: "k", value: "v" },
-  { key: "k", version: 1 },
+  { key: "k", modifyIndex: 1 },
   { key: "k", lease: 1 },
   { lock: "l", token: 1 },
 ];

@@ -32,7 +32,7 @@ const get = <T = unknown>(node: TestNode, path: string): Promise<Reply<T>> =>
 describe("POST /api/v1/batch/set-keys and the reads of one key", () => {
   it("writes all pairs in one log entry, and every node returns the values", async () => {
     const written = await set(follower, { "a/1": "one", "a/2": "two" });
-    expect(written.body).toEqual({ logId: expect.any(Number), changed: 2 });
+    expect(written.body).toEqual({ logId: expect.any(Number), changed: 2, modifyIndex: expect.any(Number) });
     for (const node of nodes) {
       const read = await get(node, "values/a/1");
       expect([read.status, read.body]).toEqual([200, "one"]);

@@ -52,22 +52,25 @@ describe("conditions of writes and deletions", () => {
     expect(await call("POST", "/api/v1/batch/set-keys?ifAbsent=true", { once: "a" })).toMatchObject({ status: 200 });
     expect(await call("POST", "/api/v1/batch/set-keys?ifAbsent=true", { once: "b" }, 1)).toMatchObject({
       status: 409,
-      body: { code: "DISTER_ERR_CONFLICT", detail: "condition not met: key 'once' has version 1, expected 0" },
+      body: { code: "DISTER_ERR_CONFLICT", detail: "condition not met: key 'once' exists" },
     });
     expect(await call("GET", "/api/v1/values/once")).toMatchObject({ body: "a" });
   });
 
-  it("ifVersion and ifModifyIndex write only the state that the client has read", async () => {
+  it("ifModifyIndex writes only the state that the client has read", async () => {
     await call("POST", "/api/v1/batch/set-keys", { v: "1" });
     const { body } = await call("GET", "/api/v1/keys/v");
-    expect(await call("POST", `/api/v1/batch/set-keys?ifModifyIndex=${body.modifyIndex}`, { v: "2" })).toMatchObject({
-      status: 200,
-    });
+    const second = await call("POST", `/api/v1/batch/set-keys?ifModifyIndex=${body.modifyIndex}`, { v: "2" });
+    expect(second.status).toBe(200);
     expect(await call("POST", `/api/v1/batch/set-keys?ifModifyIndex=${body.modifyIndex}`, { v: "3" })).toMatchObject({
       status: 409,
     });
-    expect(await call("POST", "/api/v1/batch/delete-keys?ifVersion=1", ["v"])).toMatchObject({ status: 409 });
-    expect(await call("POST", "/api/v1/batch/delete-keys?ifVersion=2", ["v"])).toMatchObject({
+    expect(await call("POST", `/api/v1/batch/delete-keys?ifModifyIndex=${body.modifyIndex}`, ["v"])).toMatchObject({
+      status: 409,
+    });
+    expect(
+      await call("POST", `/api/v1/batch/delete-keys?ifModifyIndex=${second.body.modifyIndex}`, ["v"]),
+    ).toMatchObject({
       status: 200,
       body: { changed: 1 },
     });
@@ -81,13 +84,18 @@ describe("conditions of writes and deletions", () => {
     expect(await call("GET", "/api/v1/values/free")).toMatchObject({ status: 404 });
   });
 
-  it("of concurrent increments with ifVersion, each counts once", async () => {
+  it("of concurrent increments with ifModifyIndex, each counts once", async () => {
     await call("POST", "/api/v1/batch/set-keys", { count: "0" });
     const increment = async (at: number): Promise<void> => {
       for (;;) {
         const { body } = await call("GET", "/api/v1/keys/count", undefined, at);
         const next = String(Number(body.value) + 1);
-        const { status } = await call("POST", `/api/v1/batch/set-keys?ifVersion=${body.version}`, { count: next }, at);
+        const { status } = await call(
+          "POST",
+          `/api/v1/batch/set-keys?ifModifyIndex=${body.modifyIndex}`,
+          { count: next },
+          at,
+        );
         if (status === 200) return;
         expect(status).toBe(409);
       }
@@ -99,11 +107,11 @@ describe("conditions of writes and deletions", () => {
 
 describe("POST /api/v1/transactions", () => {
   it("runs `then` or `else` atomically and returns the read records", async () => {
-    await call("POST", "/api/v1/batch/set-keys", { "t/a": "1", "t/b": "2" });
+    const written = await call("POST", "/api/v1/batch/set-keys", { "t/a": "1", "t/b": "2" });
     const body = {
       compare: [
         { key: "t/a", value: "1" },
-        { key: "t/b", version: 1, is: "=" },
+        { key: "t/b", modifyIndex: written.body.modifyIndex, is: "=" },
         { key: "t/c", exists: false },
       ],
       then: [
@@ -146,8 +154,8 @@ describe("POST /api/v1/transactions", () => {
   });
 
   it.each([
-    [{ compare: [{ key: "a" }] }, "compare.0", "a key with value, version"],
-    [{ compare: [{ key: "a", version: 1, value: "1" }] }, "compare.0", "a key with value, version"],
+    [{ compare: [{ key: "a" }] }, "compare.0", "a key with value, createIndex"],
+    [{ compare: [{ key: "a", modifyIndex: 1, value: "1" }] }, "compare.0", "a key with value, createIndex"],
     [{ compare: [{ lock: "a" }] }, "compare.0", "a lock with its token"],
     [{ then: [{ op: "move", key: "a" }] }, "then.0", "put, delete, deletePrefix, or get"],
     [{ then: [{ op: "put", key: "a" }] }, "then.0.value", "string"],

@@ -37,7 +37,7 @@ const is = fc.constantFrom("=", "!=", "<", ">");
 const comparison = fc.oneof(
   fc.record({ field: fc.constant("value"), name: text, is, to: text }),
   fc.record({ field: fc.constant("value"), name: text, is, to: text, encoding: fc.constant("base64") }),
-  fc.record({ field: fc.constantFrom("version", "lease", "token", "delay", "count"), name: text, is, to: number }),
+  fc.record({ field: fc.constantFrom("modifyIndex", "lease", "token", "delay", "count"), name: text, is, to: number }),
 );
 const putOptions = {
   encoding: fc.constant("base64"),

@@ -145,7 +145,7 @@ const is = fc.constantFrom("=" as const, "!=" as const, "<" as const, ">" as con
 const comparison: fc.Arbitrary<Comparison> = fc.oneof(
   fc.record({ field: fc.constant("value" as const), name: key, is, to: value }),
   fc.record({
-    field: fc.constantFrom("version" as const, "createIndex" as const, "modifyIndex" as const, "lease" as const),
+    field: fc.constantFrom("createIndex" as const, "modifyIndex" as const, "lease" as const),
     name: key,
     is,
     to: fc.nat(5),

@@ -31,7 +31,7 @@ const FACTS = {
 const PAGE = { prefix: "", after: "", limit: 1_000, bytesMax: 1e6 };
 const READ: TxnCommand = {
   type: "txn",
-  compare: [{ field: "version", name: "a", is: "=", to: 1 }],
+  compare: [{ field: "modifyIndex", name: "a", is: "=", to: 1 }],
   then: [{ type: "get", key: "a" }],
   else: [],
 };

@@ -103,7 +103,7 @@ export class FaultyCluster implements Pick<Api, "call" | "nodeCount"> {
     this.#past = new Map(this.#keys);
     const isRefused = !isFaulty && this.#calls % 11 === 0;
     if (isRefused) return { outcome: "refused", status: 503, code: "DISTER_ERR_NO_LEADER" };
-    const answer = this.#apply(call, isFaulty) ?? { data: { logId: this.#logId } };
+    const answer = this.#apply(call, isFaulty) ?? { data: { logId: this.#logId, modifyIndex: this.#logId } };
     if (isFaulty && this.#bug === "loses a write") this.#keys = new Map(this.#past);
     if (call.requestId !== undefined) this.#done.set(call.requestId, answer);
     // A client with a request id repeats a call without a reply.
@@ -127,11 +127,9 @@ export class FaultyCluster implements Pick<Api, "call" | "nodeCount"> {
 
   #isAllowed(path: string, keys: readonly string[], isFaulty: boolean): boolean {
     const query = new URLSearchParams(path.split("?")[1]);
-    const version = query.get("ifVersion");
     const modifyIndex = query.get("ifModifyIndex");
     const conditions = {
-      ...(query.has("ifAbsent") ? { version: 0 } : {}),
-      ...(version === null ? {} : { version: Number(version) }),
+      ...(query.has("ifAbsent") ? { exists: false } : {}),
       ...(modifyIndex === null ? {} : { modifyIndex: Number(modifyIndex) }),
     };
     return this.#isTrue(
@@ -159,7 +157,7 @@ export class FaultyCluster implements Pick<Api, "call" | "nodeCount"> {
     const gets = operations.filter(({ op }) => op === "get");
     const keys = this.#bug === "returns stale reads" && isFaulty ? new Map<string, Value>() : this.#keys;
     const results = gets.map(({ key }) => (keys.has(key) ? { key, ...keys.get(key) } : null));
-    return { succeeded, logId: this.#logId, results };
+    return { succeeded, logId: this.#logId, modifyIndex: this.#logId, results };
   }
 
   #set(body: Record<string, string>, isFaulty: boolean): void {

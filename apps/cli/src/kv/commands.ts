@@ -68,10 +68,27 @@ export function messageOption(): Option {
   });
 }
 
-interface PutFlags extends MessageFlag {
+function modifyIndexOption(): Option {
+  return new Option(
+    "--if-modify-index <n>",
+    "Only if the key still has this modifyIndex, as shown by kv get --meta or kv put --json",
+  ).argParser((text) => readInteger(text, 0, Number.MAX_SAFE_INTEGER));
+}
+
+/** Returns a hidden option that only leads to the right one. */
+function versionOption(): Option {
+  return new Option("--if-version <n>").hideHelp().argParser(() => {
+    throw new InvalidArgumentError("A version is no condition: use --if-modify-index.");
+  });
+}
+
+interface IndexFlag {
+  readonly ifModifyIndex?: number;
+}
+
+interface PutFlags extends MessageFlag, IndexFlag {
   readonly file?: string;
   readonly ttl?: number;
-  readonly ifVersion?: number;
   readonly ifAbsent?: boolean;
   readonly fence?: string;
 }
@@ -88,13 +105,9 @@ function addPut(kv: Command, session: Session): void {
     )
     .option("--file <path>", "Read the value from a file; the same as @FILE")
     .addOption(durationOption("--ttl", "Delete the key after this time, from 1s to 1d", leaseTtlMsMin, leaseTtlMsMax))
-    .addOption(
-      new Option(
-        "--if-version <n>",
-        "Only if the key has this version, as shown by kv get --meta; 0: only if it does not exist",
-      ).argParser((text) => readInteger(text, 0, Number.MAX_SAFE_INTEGER)),
-    )
-    .addOption(new Option("--if-absent", "Only if the key does not exist").conflicts("ifVersion"))
+    .addOption(modifyIndexOption())
+    .addOption(versionOption())
+    .addOption(new Option("--if-absent", "Only if the key does not exist").conflicts("ifModifyIndex"))
     .option("--fence <lock:token>", "Only while this lock is held with this fencing token")
     .addOption(messageOption())
     .addHelpText(
@@ -148,6 +161,8 @@ function addIncrement(kv: Command, session: Session): void {
     );
 }
 
+type RemoveFlags = Partial<DeletePrefixOptions> & IndexFlag & { readonly purge?: boolean };
+
 function addRemove(kv: Command, session: Session): void {
   kv.command("rm")
     .alias("del")
@@ -156,8 +171,10 @@ function addRemove(kv: Command, session: Session): void {
     .addOption(new Option("--prefix <prefix>", "Delete all keys with this prefix, in batches").argParser(readNonEmpty))
     .option("--yes", "With --prefix: do not ask for confirmation (dister asks only in a terminal)")
     .addOption(new Option(...PURGE).conflicts("prefix"))
+    .addOption(modifyIndexOption().conflicts("prefix"))
+    .addOption(versionOption())
     .addHelpText("after", examples("dister kv rm color size", "dister kv rm --prefix cache/ --yes"))
-    .action((keys: string[], { prefix, yes, purge }: Partial<DeletePrefixOptions> & { purge?: boolean }) => {
+    .action((keys: string[], { prefix, yes, purge, ifModifyIndex }: RemoveFlags) => {
       if ((keys.length === 0) === (prefix === undefined)) {
         throw new InvalidArgumentError(
           `${keys.length === 0 ? "nothing to delete. Name the keys, or use --prefix" : "give either keys or --prefix, not both"}`,
@@ -165,7 +182,7 @@ function addRemove(kv: Command, session: Session): void {
       }
       if (prefix === undefined) {
         return session.write(async (connection) => {
-          const reply = await deleteKeys(connection, keys);
+          const reply = await deleteKeys(connection, keys, ifModifyIndex);
           return purge ? purgeAfter(reply, connection.client, keys, session.io) : reply;
         });
       }
@@ -293,7 +310,7 @@ function addTxn(program: Command, session: Session): void {
       "after",
       examples(
         "dister txn move.json",
-        `echo '{"compare":[{"key":"a","version":3}],"then":[{"op":"delete","key":"a"}]}' | dister txn`,
+        `echo '{"compare":[{"key":"a","modifyIndex":42}],"then":[{"op":"delete","key":"a"}]}' | dister txn`,
       ),
     )
     .action((path: string, flag: ShowFlag) =>

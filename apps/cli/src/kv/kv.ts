@@ -34,12 +34,19 @@ export async function writeRawValue(client: Client, key: string, { stdout }: Pic
   return EXIT.done;
 }
 
+/** After a write with a condition on the key, the text has the number that the next condition takes. */
 export async function setValue(client: Client, { key, value, ...options }: Pair & SetOptions): Promise<Reply> {
-  return done(await client.kv.set(key, value, options));
+  const data = await client.kv.set(key, value, options);
+  const isConditional = options.ifAbsent === true || options.ifModifyIndex !== undefined;
+  return isConditional ? { data, text: `ok, modifyIndex ${data.modifyIndex}` } : done(data);
 }
 
-export async function deleteKeys({ client, write }: Connection, keys: readonly string[]): Promise<Reply> {
-  return removed(await client.kv.delete(keys, write), new Set(keys).size);
+export async function deleteKeys(
+  { client, write }: Connection,
+  keys: readonly string[],
+  ifModifyIndex?: number,
+): Promise<Reply> {
+  return removed(await client.kv.delete(keys, { ...write, ifModifyIndex }), new Set(keys).size);
 }
 
 /** All pairs as one object. A hidden value is null. */

@@ -16,7 +16,7 @@ export async function save({ key, text, message, initial = "", base }: Draft): P
 }
 
 export function saveCommand({ key, text, message, initial = "", base }: Draft): string {
-  const put = `kv put ${base ? `--if-version ${base.version}` : "--if-absent"}${messageOption(message)}`;
+  const put = `kv put ${base ? `--if-modify-index ${base.modifyIndex}` : "--if-absent"}${messageOption(message)}`;
   const value = editedValue(text, initial);
   if (isEnvironment(key, value)) return commandLine(`${put} --file FILE`, key);
   if (typeof value === "string" && value !== "-") return commandLine(put, key, value);
@@ -47,7 +47,7 @@ export function deleteKey({ key, modifyIndex }: KvRecord): Action {
     effect: "You can restore the key as long as its history contains the value.",
     disabledReason: denied("kv:write", key),
     isDestructive: true,
-    command: () => commandLine("kv rm", key),
+    command: () => commandLine(`kv rm --if-modify-index ${modifyIndex}`, key),
     run: () => client.kv.delete(key, { ifModifyIndex: modifyIndex }).then(() => `Deleted ${key}`),
   };
 }

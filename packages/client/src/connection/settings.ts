@@ -225,5 +225,6 @@ function baseUrl(address: string, field: string): string {
 
 function unknownOption(name: string, names: readonly string[]): DisterError {
   const list = names.join(", ");
-  return invalid("option", name, `one of ${list}`, `unknown option ${name}. The options are: ${list}`);
+  const advice = name === "ifVersion" ? "A version is no condition: use ifModifyIndex" : `The options are: ${list}`;
+  return invalid("option", name, `one of ${list}`, `unknown option ${name}. ${advice}`);
 }

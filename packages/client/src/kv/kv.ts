@@ -54,13 +54,14 @@ export interface KeyHistory {
  * Result of a write. `logId`: the entry that was applied. `changed`: the number of changed keys, services, or instances.
  * `lease`: with `ttlMs`, the id of the new lease.
  */
-export type WriteResult = OperationReply<"kv.setMany">;
+export type WriteResult = OperationReply<"kv.deleteMany">;
+
+/** Result of a write that sets keys. It adds their new `modifyIndex`, which `ifModifyIndex` takes. */
+export type SetResult = OperationReply<"kv.setMany">;
 
 /** Conditions for all keys of a write. If one is false, nothing is written: `DISTER_ERR_CONFLICT`. */
 export interface Conditions extends WriteOptions {
-  /** Write only if the keys have this `version`, the number of writes since they were created. */
-  readonly ifVersion?: number;
-  /** Write only if the keys still have this `modifyIndex`, so that nobody has written them since they were read. */
+  /** Write only if the keys still have this `modifyIndex`, from a read or a write, so that nobody has written them since. */
   readonly ifModifyIndex?: number | undefined;
   /** Write only while a lock is still held. Pass the `fence` of that lock. */
   readonly fence?: string;
@@ -116,11 +117,11 @@ export interface KvClient {
    * @throws DisterError `DISTER_ERR_UNKNOWN_OUTCOME` if the write may have been applied; repeat it with
    *   `details.requestId`.
    */
-  set(key: string, value: Value, options?: SetOptions): Promise<WriteResult>;
+  set(key: string, value: Value, options?: SetOptions): Promise<SetResult>;
   /** Sets several keys atomically. The values must be all text or all bytes; use a transaction to mix them. */
-  set(pairs: Pairs<string> | Pairs<Uint8Array>, options?: SetOptions): Promise<WriteResult>;
+  set(pairs: Pairs<string> | Pairs<Uint8Array>, options?: SetOptions): Promise<SetResult>;
   /** Sets a key to the text of `JSON.stringify`. Otherwise like {@link set}. */
-  setJson(key: string, value: unknown, options?: SetOptions): Promise<WriteResult>;
+  setJson(key: string, value: unknown, options?: SetOptions): Promise<SetResult>;
   /**
    * Adds an integer (default: 1, may be negative) to a key atomically, and exactly once. A missing key counts as 0.
    * @throws DisterError `DISTER_ERR_CONFLICT` if the key does not contain an integer, or the sum is not a safe integer; and as
@@ -139,7 +140,7 @@ export interface KvClient {
 export const READ_OPTIONS = ["consistency", ...METADATA_OPTIONS] as const;
 const HISTORY_OPTIONS = ["limit", ...READ_OPTIONS] as const;
 const PAGE_OPTIONS = ["limit", "after", "separator", "contains", ...READ_OPTIONS] as const;
-const DELETE_OPTIONS = ["ifVersion", "ifModifyIndex", "fence", ...WRITE_OPTIONS] as const;
+const DELETE_OPTIONS = ["ifModifyIndex", "fence", ...WRITE_OPTIONS] as const;
 const SET_OPTIONS = ["ifAbsent", "lease", "ttlMs", "flags", "message", ...DELETE_OPTIONS] as const;
 
 export class Kv implements KvClient {
@@ -210,15 +211,14 @@ export class Kv implements KvClient {
     };
   }
 
-  set(key: string, value: Value, options?: SetOptions): Promise<WriteResult>;
-  set(pairs: Pairs<string> | Pairs<Uint8Array>, options?: SetOptions): Promise<WriteResult>;
-  async set(first: string | Pairs<Value>, second?: Value | SetOptions, third?: SetOptions): Promise<WriteResult> {
+  set(key: string, value: Value, options?: SetOptions): Promise<SetResult>;
+  set(pairs: Pairs<string> | Pairs<Uint8Array>, options?: SetOptions): Promise<SetResult>;
+  async set(first: string | Pairs<Value>, second?: Value | SetOptions, third?: SetOptions): Promise<SetResult> {
     const isOne = typeof first === "string";
     const options = (isOne ? third : (second as SetOptions | undefined)) ?? {};
     const { body, encoding } = this.#encodePairs(isOne ? [[first, second as Value]] : entries(first));
-    const { ifVersion, ifModifyIndex, fence, ifAbsent, lease, ttlMs, flags, message } = options;
+    const { ifModifyIndex, fence, ifAbsent, lease, ttlMs, flags, message } = options;
     const query = {
-      ifVersion,
       ifModifyIndex,
       fence,
       ifAbsent: ifAbsent || undefined,
@@ -231,7 +231,7 @@ export class Kv implements KvClient {
     return await this.#caller.call("kv.setMany", { query, body }, options, SET_OPTIONS);
   }
 
-  async setJson(key: string, value: unknown, options?: SetOptions): Promise<WriteResult> {
+  async setJson(key: string, value: unknown, options?: SetOptions): Promise<SetResult> {
     return await this.set(key, encodeJson(value, this.#absolute(key)), options);
   }
 
@@ -241,13 +241,8 @@ export class Kv implements KvClient {
 
   async delete(keys: string | readonly string[], options: Conditions = {}): Promise<WriteResult> {
     const body = [keys].flat().map((key) => this.#absolute(key));
-    const { ifVersion, ifModifyIndex, fence } = options;
-    return await this.#caller.call(
-      "kv.deleteMany",
-      { query: { ifVersion, ifModifyIndex, fence }, body },
-      options,
-      DELETE_OPTIONS,
-    );
+    const { ifModifyIndex, fence } = options;
+    return await this.#caller.call("kv.deleteMany", { query: { ifModifyIndex, fence }, body }, options, DELETE_OPTIONS);
   }
 
   async purge(keys: string | readonly string[], options: WriteOptions = {}): Promise<WriteResult> {

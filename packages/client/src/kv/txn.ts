@@ -15,9 +15,8 @@ export type Condition =
       readonly is?: Comparison["is"];
       /** Values are compared by their bytes, text in UTF-8. */
       readonly value?: Value;
-      /** Number of writes since the key was created; 0: the key does not exist. */
-      readonly version?: number;
       readonly createIndex?: number;
+      /** As a read or a write has returned it; 0: the key does not exist. */
       readonly modifyIndex?: number;
       readonly lease?: LogId;
       readonly exists?: boolean;

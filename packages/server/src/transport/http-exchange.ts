@@ -200,7 +200,7 @@ function withSource(headers: OutgoingHttpHeaders, { logId, cluster }: ReplySourc
 function assertUnconditional({ headers }: IncomingMessage): void {
   const field = CONDITION_HEADERS.find((name) => name in headers);
   if (field === undefined) return;
-  const allowed = "a condition in the query, such as ifVersion or ifAbsent for a key";
+  const allowed = "a condition in the query, such as ifModifyIndex or ifAbsent for a key";
   throw new DisterError("DISTER_ERR_INVALID", { field, got: "a header", allowed });
 }
 

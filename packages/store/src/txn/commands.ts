@@ -16,7 +16,7 @@ type PackedComparison = Omit<Comparison, "to"> & { readonly text?: string; reado
 
 const PACKED_COMPARISON = refine(
   struct<PackedComparison>({
-    field: choice(["value", "version", "createIndex", "modifyIndex", "lease", "token", "lockIndex", "delay", "count"]),
+    field: choice(["value", "createIndex", "modifyIndex", "lease", "token", "lockIndex", "delay", "count"]),
     name: PREFIX,
     is: choice(["=", "!=", "<", ">"]),
     text: optional(VALUE),

@@ -25,12 +25,12 @@ const once = effect("once");
  */
 export const ROUTES = Object.freeze({
   "kv.list": read("GET /api/v1/keys"),
-  "kv.setMany": command("POST /api/v1/batch/set-keys"),
   "kv.get": read("GET /api/v1/keys/{key}"),
   "kv.set": command("PUT /api/v1/keys/{key}"),
   "kv.delete": command("DELETE /api/v1/keys/{key}"),
   "kv.value": read("GET /api/v1/values/{key}"),
   "kv.history": read("GET /api/v1/history/{key}"),
+  "kv.setMany": command("POST /api/v1/batch/set-keys"),
   "kv.deleteMany": command("POST /api/v1/batch/delete-keys"),
   "kv.purge": command("POST /api/v1/batch/purge-keys"),
   "counter.add": command("POST /api/v1/counters/{key}"),

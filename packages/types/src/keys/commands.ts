@@ -37,16 +37,7 @@ export interface Comparison {
    * A field of a key; `token`: the fencing token of a lock; `delay`: the remaining delay of a lock in milliseconds; `count`:
    * the number of keys that a listing of a prefix has.
    */
-  readonly field:
-    | "value"
-    | "version"
-    | "createIndex"
-    | "modifyIndex"
-    | "lease"
-    | "lockIndex"
-    | "token"
-    | "delay"
-    | "count";
+  readonly field: "value" | "createIndex" | "modifyIndex" | "lease" | "lockIndex" | "token" | "delay" | "count";
   /** The key, the lock, or the prefix. */
   readonly name: string;
   readonly is: "=" | "!=" | "<" | ">";

@@ -11,8 +11,8 @@ export const KEY_WRITE_RIGHTS =
  * condition, because the outcome reveals something about it.
  */
 export function keyWriteNeeds(keys: readonly string[], query: KvWriteQuery): Permission[] {
-  const { ifVersion, ifModifyIndex, ifAbsent, fence, lease } = query;
-  const compared = (ifVersion ?? ifModifyIndex) === undefined && !ifAbsent ? [] : keys;
+  const { ifModifyIndex, ifAbsent, fence, lease } = query;
+  const compared = ifModifyIndex === undefined && !ifAbsent ? [] : keys;
   return [...each("kv:write", keys), ...each("kv:read", compared.concat(fence?.lock ?? [])), ...leaseNeeds(lease)];
 }
 

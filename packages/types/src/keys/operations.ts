@@ -5,7 +5,7 @@ import { jsonBody, KEYS_BODY, operation } from "../schema/operation.ts";
 import { integerText, pollMs } from "../schema/query.ts";
 import { count, listOf, pagedListOf, WrittenSchema } from "../schema/reply.ts";
 import { KEY_WRITE_RIGHTS, keyWriteNeeds, txnNeeds } from "./needs.ts";
-import { KeyRecordSchema } from "./replies.ts";
+import { KeyRecordSchema, KeysWrittenSchema } from "./replies.ts";
 import { KeyQuerySchema, KeySchema, KeysQuerySchema, KvDeleteSchema, KvPairsSchema, parsePairs } from "./schemas.ts";
 import { KvConditionsSchema, type KvWriteQuery, KvWriteQuerySchema, TxnSchema } from "./txn-schema.ts";
 
@@ -22,7 +22,6 @@ const readsKey = {
   waitMs: pollMs,
 };
 const writesPath = {
-  reply: WrittenSchema,
   rights: KEY_WRITE_RIGHTS,
   needs: ({ query }: { query: KvWriteQuery & { key: string } }) => keyWriteNeeds([query.key], query),
 };
@@ -42,7 +41,7 @@ export const KEY_OPERATIONS = {
       versions: listOf(KeyVersionSchema).describe("Newest first."),
     }),
   }),
-  "kv.get": operation({ ...readsKey, summary: "Reads a key with its value and its version", reply: KeyRecordSchema }),
+  "kv.get": operation({ ...readsKey, summary: "Reads a key with its value and its indexes", reply: KeyRecordSchema }),
   "kv.value": operation({
     ...readsKey,
     summary: "Reads only the value of a key",
@@ -63,7 +62,7 @@ export const KEY_OPERATIONS = {
     summary: "Writes several keys atomically",
     query: KvWriteQuerySchema,
     body: { schema: KvPairsSchema, limits: KEYS_BODY, parse: parsePairs },
-    reply: WrittenSchema,
+    reply: KeysWrittenSchema,
     rights: KEY_WRITE_RIGHTS,
     needs: ({ query, body }) =>
       keyWriteNeeds(
@@ -91,17 +90,19 @@ export const KEY_OPERATIONS = {
     summary: "Writes a key with the body as its value",
     query: KvWriteQuerySchema.omit({ encoding: true }).extend({ key }),
     body: { schema: z.string(), limits: { bytesMax: LIMITS.valueBytesMax }, parse: (bytes) => bytes as Uint8Array },
+    reply: KeysWrittenSchema,
   }),
   "kv.delete": operation({
     ...writesPath,
     summary: "Deletes a key",
     query: KvConditionsSchema.extend({ key }),
+    reply: WrittenSchema,
   }),
   "counter.add": operation({
     summary: "Adds to the integer in a key atomically",
     query: z.strictObject({ key }),
     body: jsonBody(z.strictObject({ by: z.int().min(-1e15).max(1e15).default(1) }).prefault({})),
-    reply: WrittenSchema.extend({ value: z.int().describe("The new value.") }),
+    reply: KeysWrittenSchema.extend({ value: z.int().describe("The new value.") }),
     rights: "`kv:read` and `kv:write` for the key",
     needs: ({ query: { key } }) => [...each("kv:write", [key]), ...each("kv:read", [key])],
   }),
@@ -109,6 +110,7 @@ export const KEY_OPERATIONS = {
     summary: "Compares keys and then runs operations atomically",
     body: jsonBody(TxnSchema, KEYS_BODY),
     reply: WrittenSchema.extend({
+      modifyIndex: count.exactOptional().describe("If a `put` has run: the `modifyIndex` that its key now has."),
       succeeded: z.boolean().describe("All comparisons were true."),
       results: listOf(KeyRecordSchema.nullable()).describe("Records of the `get` operations; null for missing keys."),
     }),

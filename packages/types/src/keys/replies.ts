@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { count } from "../schema/reply.ts";
+import { count, WrittenSchema } from "../schema/reply.ts";
 
 export const KeyRecordSchema = z
   .object({
@@ -17,7 +17,11 @@ export const KeyRecordSchema = z
       .exactOptional()
       .describe("The key is purged when it is deleted, or written without this attribute."),
     createIndex: count.describe("Log entry that created the key."),
-    modifyIndex: count.describe("Log entry that last wrote the key."),
-    version: count.describe("Number of writes since the key was created."),
+    modifyIndex: count.describe("Log entry that last wrote the key. `ifModifyIndex` takes this number."),
+    version: count.describe("Number of writes since the key was created. No condition takes this number."),
   })
   .meta({ id: "KeyRecord" });
+
+export const KeysWrittenSchema = WrittenSchema.extend({
+  modifyIndex: count.describe("The `modifyIndex` that the written keys now have. `ifModifyIndex` takes this number."),
+}).meta({ id: "KeyWriteResult" });

@@ -31,6 +31,8 @@ export const FlagsSchema = z
   })
   .describe("A number from 0 to 2^64 - 1 that is stored with the value.");
 
+const VERSION_RESTARTS = "because versions start again when a key is created again";
+
 const number = z.int().min(0).optional();
 const is = z.enum(["=", "!=", "<", ">"]).default("=");
 const encoding = z.literal("base64").optional().describe("The value is bytes in base64.");
@@ -48,19 +50,18 @@ const KeyComparisonSchema = z
     is: is.describe("Relation between the field of the key and the given value."),
     value: z.string().optional().describe("Values are compared by their bytes, text in UTF-8."),
     encoding,
-    version: number.describe("Number of writes since the key was created; 0: the key does not exist."),
-    createIndex: number,
-    modifyIndex: number,
+    createIndex: number.describe("Log entry that created the key; 0: the key does not exist."),
+    modifyIndex: number.describe("Log entry that last wrote the key; 0: the key does not exist."),
     lease: number.describe("Id of its lease; 0: none."),
     exists: z.boolean().optional(),
   })
   .check(assertValue)
   .transform(({ key: name, is: relation, exists, encoding, ...fields }, context): Comparison => {
     const given = Object.entries(fields).filter(([, to]) => to !== undefined);
-    if (exists !== undefined) given.push(["version", 0]);
+    if (exists !== undefined) given.push(["createIndex", 0]);
     const [field, to] = given[0] ?? [];
     if (given.length !== 1 || to === undefined) {
-      context.addIssue("exactly one of value, version, createIndex, modifyIndex, lease, exists");
+      context.addIssue("exactly one of value, createIndex, modifyIndex, lease, exists");
       return z.NEVER;
     }
     if (exists !== undefined && relation !== "=") context.addIssue("exists without is");
@@ -74,7 +75,7 @@ const KeyComparisonSchema = z
   })
   .meta({
     id: "KeyComparison",
-    description: "Compares a key by one of `value`, `version`, `createIndex`, `modifyIndex`, `lease`, and `exists`.",
+    description: "Compares a key by one of `value`, `createIndex`, `modifyIndex`, `lease`, and `exists`.",
   });
 
 const LockComparisonSchema = z
@@ -87,7 +88,10 @@ const LockComparisonSchema = z
 
 const ComparisonSchema = z
   .union([KeyComparisonSchema, LockComparisonSchema], {
-    error: "a key with value, version, createIndex, modifyIndex, lease, or exists; or a lock with its token",
+    error: ({ input }) =>
+      "version" in Object(input)
+        ? `modifyIndex in place of version, ${VERSION_RESTARTS}`
+        : "a key with value, createIndex, modifyIndex, lease, or exists; or a lock with its token",
   })
   .meta({ id: "Comparison" });
 
@@ -151,22 +155,31 @@ function operationOf({ op: type, ...fields }: TxnStep, newLease: number | undefi
 const FENCE = "the name of a lock, a colon, and its token from 1";
 
 /** The conditions that every key of a write must meet. */
-export const KvConditionsSchema = z.strictObject({
-  ifVersion: integerText(0).optional().describe("Only if the key has this version."),
-  ifModifyIndex: integerText(0).optional().describe("Only if the key was last written by this log entry."),
-  ifAbsent: booleanText.describe("Only if the key does not exist."),
-  fence: z
-    .string()
-    .regex(/^.+:\d{1,16}$/, { error: FENCE })
-    .transform((text) => {
-      const at = text.lastIndexOf(":");
-      return { lock: text.slice(0, at), token: Number(text.slice(at + 1)) };
-    })
-    // Refuse token 0: it would match a free lock, and a script sends it by mistake when a variable is not set.
-    .refine(({ lock, token }) => isKey(lock) && Number.isSafeInteger(token) && token > 0, { error: FENCE })
-    .optional()
-    .describe("`<lock>:<token>`: only while the lock is held with this token."),
-});
+export const KvConditionsSchema = z.strictObject(
+  {
+    ifModifyIndex: integerText(0)
+      .optional()
+      .describe("Only if the key still has this `modifyIndex`, from a read or a write."),
+    ifAbsent: booleanText.describe("Only if the key does not exist."),
+    fence: z
+      .string()
+      .regex(/^.+:\d{1,16}$/, { error: FENCE })
+      .transform((text) => {
+        const at = text.lastIndexOf(":");
+        return { lock: text.slice(0, at), token: Number(text.slice(at + 1)) };
+      })
+      // Refuse token 0: it would match a free lock, and a script sends it by mistake when a variable is not set.
+      .refine(({ lock, token }) => isKey(lock) && Number.isSafeInteger(token) && token > 0, { error: FENCE })
+      .optional()
+      .describe("`<lock>:<token>`: only while the lock is held with this token."),
+  },
+  {
+    error: (issue) =>
+      issue.code === "unrecognized_keys" && ["ifVersion", "version"].includes(issue.keys[0]!)
+        ? `a known field, such as ifModifyIndex or ifAbsent. A version is no condition, ${VERSION_RESTARTS}`
+        : undefined,
+  },
+);
 export type KvConditions = z.output<typeof KvConditionsSchema>;
 
 /** The parameters of a write of keys. */

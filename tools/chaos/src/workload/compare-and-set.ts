@@ -5,21 +5,20 @@ import { History } from "./history.ts";
 import { type SdkAnswer, SdkCalls } from "./sdk.ts";
 import type { Workload, WorkloadParts } from "./workload.ts";
 
-/** The version of a key, as a client has read or written it. Replies to writes have no `modifyIndex`. */
-interface Known extends Pick<KvRecord, "value" | "version"> {
-  readonly modifyIndex?: number;
-}
+/** A key as a client has read or written it. */
+type Known = Pick<KvRecord, "value" | "modifyIndex">;
 
-/** The result of a conditional write: undefined if a condition was false. */
+/** The result of a conditional write. */
 interface Written {
-  readonly logId: number | undefined;
+  /** Undefined if a condition was false. */
+  readonly modifyIndex: number | undefined;
   /** The current record instead, if the call returns it. */
   readonly current?: KvRecord | null;
 }
 
 /**
  * Keys that are written only if they have not changed since they were read, by conditions of `kv.set` and by transactions, with
- * the retries of `@dister/client`. Keys are never deleted, so that a version identifies a value.
+ * the retries of `@dister/client`.
  */
 export class CompareAndSetWorkload implements Workload {
   readonly name = "compare-and-set";
@@ -55,14 +54,14 @@ export class CompareAndSetWorkload implements Workload {
     // Other clients may have written the key since, so that the condition is false.
     const known = this.#known.get(key);
     const value = String(++this.#values);
-    const write = drawWrite(chance.integer(0, 4), { client, key, known, value });
+    const write = drawWrite(chance.integer(0, 3), { client, key, known, value });
     const answer = await this.#settled(write);
     const input = { kind: "compareAndSet", key, from: textOf(known), value } as const;
     if (answer.code === "DISTER_ERR_CONFLICT") return this.#history.read(input, answer, "kept");
     if (answer.value === undefined) return this.#history.wrote(input, answer);
-    const { logId, current } = answer.value;
-    this.#history.read(input, answer, logId === undefined ? "kept" : "set");
-    if (logId !== undefined) this.#learn(key, { value, version: (known?.version ?? 0) + 1 });
+    const { modifyIndex, current } = answer.value;
+    this.#history.read(input, answer, modifyIndex === undefined ? "kept" : "set");
+    if (modifyIndex !== undefined) this.#learn(key, { value, modifyIndex });
     // A transaction reads and compares at the same time, so each of both must fit.
     if (current === undefined) return;
     this.#history.read({ kind: "get", key }, answer, textOf(current));
@@ -87,7 +86,7 @@ export class CompareAndSetWorkload implements Workload {
   }
 
   #learn(key: string, known: Known): void {
-    if (known.version >= (this.#known.get(key)?.version ?? 0)) this.#known.set(key, known);
+    if (known.modifyIndex >= (this.#known.get(key)?.modifyIndex ?? 0)) this.#known.set(key, known);
   }
 
   async settle(): Promise<void> {
@@ -100,21 +99,19 @@ export class CompareAndSetWorkload implements Workload {
   }
 }
 
-/** Returns one of five writes with the same meaning. */
+/** Returns one of four writes with the same meaning. */
 function drawWrite(
   kind: number,
   { client, key, known, value }: { client: Client; key: string; known: Known | undefined; value: string },
 ): (requestId?: string) => Promise<Written> {
-  const { version = 0, modifyIndex } = known ?? {};
+  const { modifyIndex = 0 } = known ?? {};
   const withId = (requestId?: string) => (requestId === undefined ? {} : { requestId });
   if (kind <= 1) {
-    const condition = kind === 0 || modifyIndex === undefined ? { ifVersion: version } : { ifModifyIndex: modifyIndex };
-    const options = known === undefined ? { ifAbsent: true } : condition;
+    const options = kind === 0 && known === undefined ? { ifAbsent: true } : { ifModifyIndex: modifyIndex };
     return (requestId) => client.kv.set(key, value, { ...options, ...withId(requestId) });
   }
   const conditions: readonly Condition[] = [
-    { key, version },
-    modifyIndex === undefined ? { key, version } : { key, modifyIndex },
+    { key, modifyIndex },
     known === undefined ? { key, exists: false } : { key, value: known.value },
   ];
   const transaction = {
@@ -123,8 +120,8 @@ function drawWrite(
     else: [{ op: "get", key }],
   } as const;
   return async (requestId) => {
-    const { succeeded, logId, results } = await client.txn(transaction, withId(requestId));
-    return succeeded ? { logId } : { logId: undefined, current: results[0]! };
+    const { succeeded, modifyIndex: written, results } = await client.txn(transaction, withId(requestId));
+    return succeeded ? { modifyIndex: written } : { modifyIndex: undefined, current: results[0]! };
   };
 }
 

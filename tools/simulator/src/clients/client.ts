@@ -117,7 +117,7 @@ export class Client {
     const invokedAt = this.#nowMs;
     const compare: Comparison =
       from === null
-        ? { field: "version", name: key, is: "=", to: 0 }
+        ? { field: "createIndex", name: key, is: "=", to: 0 }
         : { field: "value", name: key, is: "=", to: from };
     const command: Command = { type: "txn", compare: [compare], then: [{ type: "put", key, value }], else: [] };
     const result = await this.#write(command, value);

@@ -28,11 +28,11 @@ export function deleteCommand(keys: readonly string[], conditions: KvConditions)
 
 function comparisons(
   keys: readonly { readonly key: string }[],
-  { ifVersion, ifModifyIndex, ifAbsent, fence }: KvConditions,
+  { ifModifyIndex, ifAbsent, fence }: KvConditions,
 ): Comparison[] {
-  const numbers = { version: ifAbsent ? 0 : ifVersion, modifyIndex: ifModifyIndex } as const;
+  const numbers = { createIndex: ifAbsent ? 0 : undefined, modifyIndex: ifModifyIndex } as const;
   const ofKeys = keys.flatMap(({ key: name }) =>
-    (["version", "modifyIndex"] as const).flatMap((field): Comparison[] => {
+    (["createIndex", "modifyIndex"] as const).flatMap((field): Comparison[] => {
       const to = numbers[field];
       return to === undefined ? [] : [{ field, name, is: "=", to }];
     }),

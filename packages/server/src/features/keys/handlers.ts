@@ -8,6 +8,7 @@ import {
   type KeyVersion,
   type KvRecord,
   LIMITS,
+  logIdIndex,
   onlyReads,
   operationName,
   type StateReader,
@@ -75,6 +76,28 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
     if (failed !== undefined) throw conflict((command as TxnCommand).compare[failed]!, state);
     return "ttlMs" in command ? { logId, changed, lease: logId } : { logId, changed };
   };
+  const set = async (command: Command, call: Call) => {
+    const written = await write(command, call);
+    return { ...written, modifyIndex: logIdIndex(written.logId) };
+  };
+
+  /**
+   * Refuses an index that the cluster has not reached, unless it is compared for equality. Such a number is probably a log id,
+   * with which `<` and `!=` would be true whatever has happened to the key.
+   */
+  const assertIndexes = async ({ compare }: TxnCommand) => {
+    const isAhead = ({ field, is, to }: Comparison) =>
+      (field === "createIndex" || field === "modifyIndex") &&
+      is !== "=" &&
+      Number(to) > logIdIndex(state.appliedLogId()) + 1;
+    if (!compare.some(isAhead)) return;
+    await reads.ready("linearizable");
+    const at = compare.findIndex(isAhead);
+    if (at < 0) return;
+    const { field, to: got } = compare[at]!;
+    const allowed = "an index that the cluster has reached, such as the modifyIndex of a key; a log id is no index";
+    throw new DisterError("DISTER_ERR_INVALID", { field: `compare.${at}.${field}`, got, allowed });
+  };
 
   return {
     "kv.value": readValue,
@@ -97,29 +120,31 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
       const result = await readKeys(page, query, call);
       return shared(viewPage(result, page), query, () => [page, ...pageVersion(result)]);
     },
-    "kv.setMany": ({ query, body }, call) => write(setCommand(body, query), call),
+    "kv.setMany": ({ query, body }, call) => set(setCommand(body, query), call),
     "kv.deleteMany": ({ query, body }, call) => write(deleteCommand(body, query), call),
     "kv.purge": ({ body: keys }, call) => write({ type: "kvPurge", keys }, call),
 
     "kv.set": ({ query: { key, ...query }, body }, call) => {
       const bytes = asBuffer(body);
-      if (isUtf8(bytes) && !bytes.includes(0)) return write(setCommand([[key, bytes.toString()]], query), call);
-      return write(setCommand([[key, bytes.toString("base64")]], { ...query, encoding: "base64" }), call);
+      if (isUtf8(bytes) && !bytes.includes(0)) return set(setCommand([[key, bytes.toString()]], query), call);
+      return set(setCommand([[key, bytes.toString("base64")]], { ...query, encoding: "base64" }), call);
     },
     "kv.delete": ({ query: { key, ...query } }, call) => write(deleteCommand([key], query), call),
 
     "counter.add": async ({ query, body }, call) => {
       const { logId, changed, records } = await call.write({ type: "kvAdd", ...query, ...body });
-      return { logId, changed, value: Number(records![0]!.value) };
+      return { logId, changed, modifyIndex: logIdIndex(logId), value: Number(records![0]!.value) };
     },
 
     "txn.run": async ({ body: command }, call) => {
+      await assertIndexes(command);
       const outcome = await (onlyReads(command) ? readTxn(command, call) : call.write(command));
       const { logId, changed, failed, records = [] } = outcome;
       const ran = failed === undefined ? command.then : command.else;
       call.auth.changed = ran.filter(({ type }) => type !== "get").map(operationName);
       const lease = failed === undefined && command.ttlMs !== undefined ? { lease: logId } : {};
-      return { succeeded: failed === undefined, logId, changed, ...lease, results: records };
+      const index = ran.some(({ type }) => type === "put") ? { modifyIndex: logIdIndex(logId) } : {};
+      return { succeeded: failed === undefined, logId, changed, ...index, ...lease, results: records };
     },
   };
 }
@@ -158,12 +183,14 @@ function pageVersion({ records, more, examined }: KvPage): unknown[] {
 
 /**
  * Builds the error for a conditional write whose condition is false. The message names the lock, or the key with its actual
- * version or index.
+ * index.
  */
 export function conflict({ field, name, to }: Comparison, state: Pick<StateReader, "kv">): DisterError {
   const reason =
     field === "token"
       ? `lock '${name}' is not held with token ${to}`
-      : `key '${name}' has ${field} ${state.kv(name)?.[field as "version" | "modifyIndex"] ?? 0}, expected ${to}`;
+      : field === "createIndex"
+        ? `key '${name}' exists`
+        : `key '${name}' has modifyIndex ${state.kv(name)?.modifyIndex ?? 0}, expected ${to}`;
   return new DisterError("DISTER_ERR_CONFLICT", { reason });
 }

@@ -80,7 +80,8 @@ export class LockClaims {
     if (call.signal.aborted && ttlMs !== undefined && call.requestId === undefined) {
       await this.#parts.writes.write({ type: "leaseEnd", leases: [lease], isExpiry: false });
     }
-    return { lease, token, logId: this.#parts.state.appliedLogId() };
+    // The log id is that of this caller's own entry. That of the newest entry could be the id of somebody else's lease.
+    return { lease, token, logId: Math.max(token, written?.logId ?? 0) };
   }
 
   /**

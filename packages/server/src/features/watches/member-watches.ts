@@ -65,6 +65,9 @@ interface MemberWatchesParts {
   readonly scheduler: Scheduler;
 }
 
+/** The share of the log, from its start, whose log ids are small enough to be recent indexes as well. */
+const OLDEST_SHARE = 0.01;
+
 /** Answers the watch requests at a member from the state that the member has applied. */
 export class MemberWatches {
   readonly #parts: MemberWatchesParts;
@@ -93,9 +96,19 @@ export class MemberWatches {
 
   /** Waits until a read can proceed: until `minLogId` is applied and, for a long poll, until the target changes after `index`. */
   beforeRead(target: WatchTarget, { from, minLogId }: WaitingRead, call: Call): Promise<unknown> | undefined {
-    const applied = minLogId === undefined ? undefined : this.#parts.reads.applied(minLogId);
+    const applied = minLogId === undefined ? undefined : this.#reach(minLogId);
     if (from === undefined) return applied;
     return Promise.resolve(applied).then(() => this.#wait({ target, previous: false }, from, call.waitMs, call.signal));
+  }
+
+  /**
+   * Waits until the state includes `minLogId`. A `modifyIndex` that is passed by mistake reads as a very old log id, which every
+   * node has reached. So for such a number, the node catches up with the leader, which is right for both meanings.
+   */
+  async #reach(minLogId: LogId): Promise<void> {
+    const { reads, state } = this.#parts;
+    const mayBeIndex = minLogId > 0 && logIdIndex(minLogId) <= OLDEST_SHARE * logIdIndex(state.appliedLogId());
+    await (mayBeIndex ? reads.ready("linearizable") : reads.applied(minLogId));
   }
 
   /**

@@ -26,9 +26,9 @@ async function keys(api: Client<paths>) {
   const page = await replyOf(api.GET("/api/v1/keys", { params: { query: { prefix: "shop/" } } }));
   const values: string[] = page.items.map(({ value }) => value);
 
-  const { version } = await replyOf(api.GET("/api/v1/keys/{key}", { params }));
+  const { modifyIndex } = await replyOf(api.GET("/api/v1/keys/{key}", { params }));
   await replyOf(
-    api.POST("/api/v1/transactions", { body: { compare: [{ key, version }], then: [{ op: "delete", key }] } }),
+    api.POST("/api/v1/transactions", { body: { compare: [{ key, modifyIndex }], then: [{ op: "delete", key }] } }),
   );
   const { error } = await api.GET("/api/v1/keys/{key}", { params });
   return { values, afterDelete: error?.code };

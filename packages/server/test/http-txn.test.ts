@@ -11,7 +11,7 @@ afterAll(() => cluster.close());
 
 interface Data {
   readonly value: string;
-  readonly version: number;
+  readonly token: number;
   readonly modifyIndex: number;
   readonly results: unknown[];
 }
@@ -74,6 +74,31 @@ describe("conditions of writes and deletions", () => {
       status: 200,
       body: { changed: 1 },
     });
+  });
+
+  it("a lost fence and a lost race differ in their details, and the fence comes first", async () => {
+    const { token } = (await call("POST", "/api/v1/locks/told", { ttlMs: 3_600_000 })).body;
+    const { modifyIndex } = (await call("PUT", "/api/v1/keys/told", "1")).body;
+    const stale = `ifModifyIndex=${modifyIndex - 1}`;
+    for (const [method, path, body] of [
+      ["PUT", "keys/told", "2"],
+      ["DELETE", "keys/told"],
+      ["POST", "batch/set-keys", { told: "2" }],
+      ["POST", "batch/delete-keys", ["told"]],
+    ] as const) {
+      for (const [query, details] of [
+        [`fence=told:${token + 1}&${stale}`, { condition: "fence", lock: "told" }],
+        [`fence=told:${token}&${stale}`, { condition: "ifModifyIndex", key: "told" }],
+        [`fence=told:${token}&ifAbsent=true`, { condition: "ifAbsent", key: "told" }],
+      ] as const) {
+        expect(await call(method, `/api/v1/${path}?${query}`, body)).toMatchObject({ status: 409, body: { details } });
+      }
+    }
+    const compare = [
+      { lock: "told", token },
+      { key: "told", exists: false },
+    ];
+    expect((await call("POST", "/api/v1/transactions", { compare })).body).toMatchObject({ failed: 1 });
   });
 
   it("one false condition leaves all keys unchanged", async () => {

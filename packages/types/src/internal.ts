@@ -58,6 +58,9 @@ export { diskError } from "./base/disk-error.ts";
 export {
   assertFormat,
   assertNotNewer,
+  CONFLICT_CONDITIONS,
+  type ConflictCondition,
+  conflict,
   DisterError,
   ERRORS,
   type ErrorCode,

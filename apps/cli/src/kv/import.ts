@@ -1,7 +1,7 @@
 import { stat } from "node:fs/promises";
 import type { Client, Condition, KvRecord, Operation } from "@dister/client";
 import { countText, isReservedKey } from "@dister/model";
-import { DisterError, LIMITS } from "@dister/types/internal";
+import { conflict, LIMITS } from "@dister/types/internal";
 import { repeatable } from "../session/repeatable.ts";
 import type { Session } from "../session/session.ts";
 import { confirm } from "../terminal/confirm.ts";
@@ -206,7 +206,7 @@ async function writeBatches(client: Client, batches: readonly Batch[], io: Io): 
     for (const batch of batches) {
       const { succeeded } = await repeatable(client.txn(batch));
       const reason = "a key was changed during the import; repeat the import to see the new difference";
-      if (!succeeded) throw new DisterError("DISTER_ERR_CONFLICT", { reason });
+      if (!succeeded) throw conflict("ifModifyIndex", reason);
       written += batch.then.length;
       progress.show(`wrote ${written} of ${total}`);
     }

@@ -45,7 +45,7 @@ export async function assertNoCluster(config: Config, head: BackupHead): Promise
   const running = new Set(answers.filter((answer) => answer !== undefined));
   if (running.size === 0) return;
   const reason = `the old cluster still answers (${[...running].join(", ")}): stop its members, or use --force to create a second one`;
-  throw new DisterError("DISTER_ERR_CONFLICT", { reason }, { message: reason });
+  throw new DisterError("DISTER_ERR_CONFLICT", { condition: "stopped", reason }, { message: reason });
 }
 
 async function memberAt(peers: TcpPeers, address: HelloAddress): Promise<string | undefined> {

@@ -1,5 +1,5 @@
 import {
-  DisterError,
+  conflict,
   isDisterError,
   LIMITS,
   type LockView,
@@ -95,7 +95,7 @@ export async function releaseLock(
   const { holder } = await caller.call("lock.get", { query: { name } }, options, allowed);
   const { token = holder?.token } = options;
   if (token !== holder?.token) {
-    throw new DisterError("DISTER_ERR_CONFLICT", { reason: `lock '${name}' is not held with token ${token}` });
+    throw conflict("fence", `lock '${name}' is not held with token ${token}`, { lock: name });
   }
   if (holder !== null)
     await caller.call("lock.release", { query: { name, lease: holder.lease, token } }, options, allowed);

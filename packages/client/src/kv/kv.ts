@@ -59,7 +59,10 @@ export type WriteResult = OperationReply<"kv.deleteMany">;
 /** Result of a write that sets keys. It adds their new `modifyIndex`, which `ifModifyIndex` takes. */
 export type SetResult = OperationReply<"kv.setMany">;
 
-/** Conditions for all keys of a write. If one is false, nothing is written: `DISTER_ERR_CONFLICT`. */
+/**
+ * Conditions for all keys of a write. If one is false, nothing is written: `DISTER_ERR_CONFLICT`, with the name of the option as
+ * `details.condition`. The fence is checked first.
+ */
 export interface Conditions extends WriteOptions {
   /** Write only if the keys still have this `modifyIndex`, from a read or a write, so that nobody has written them since. */
   readonly ifModifyIndex?: number | undefined;

@@ -53,7 +53,10 @@ export interface Transaction {
   readonly ttlMs?: number;
 }
 
-/** The result of a transaction. `succeeded` is true if all conditions were true. It also has the fields of a write's result. */
+/**
+ * The result of a transaction. `succeeded` is true if all conditions were true; otherwise `failed` is the position of the first false one.
+ * It also has the fields of a write's result.
+ */
 export interface TransactionResult extends Omit<OperationReply<"txn.run">, "results"> {
   /** The records of the `get` operations in order, null for missing keys. */
   readonly results: readonly (KvRecord | null)[];

@@ -1,6 +1,6 @@
 // Ends a bake early, or waits for its end.
 
-import { DisterError } from "@dister/types/internal";
+import { conflict, DisterError } from "@dister/types/internal";
 import { type Application, type DeployClient, readApplication } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import { assertAgreement, bakeProblems } from "../records/problems.ts";
@@ -42,7 +42,7 @@ export async function accept(
       throw new DisterError("DISTER_ERR_LOCK_HELD", { name: service }, { message });
     }
     if (options.runId !== undefined && options.runId !== head?.current.runId)
-      throw new DisterError("DISTER_ERR_CONFLICT", { reason: `${service} has got another version in the meantime` });
+      throw conflict("currentVersion", `${service} has got another version in the meantime`);
     const hasProblem = bakeProblems(stored).length > 0;
     if (head === undefined || (bake === undefined && !hasProblem))
       throw refused(`no version of ${service} is baking`, "DISTER_ERR_NOTHING_TO_DO");

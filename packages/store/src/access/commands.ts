@@ -9,7 +9,7 @@ import {
 } from "@dister/types/internal";
 import { encode, flag } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";
-import { type ApplyContext, type CommandDefinitions, Rejection } from "../core/command.ts";
+import { type ApplyContext, type CommandDefinitions, conflict, Rejection } from "../core/command.ts";
 import { NAME } from "../core/fields.ts";
 import { invitedName, type NamesState, nameConflict } from "./node-names.ts";
 import { ACCESS_TABLE, type AccessState, AUTHORITY, getAccess, ROLE, setAccess, TOKEN, TOKEN_ID } from "./table.ts";
@@ -28,7 +28,7 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
     apply({ token, isFirst }, context) {
       const { tokens } = getAccess(context.state);
       if (tokens.has(token.id)) return 0;
-      if (isFirst && tokens.size > 0) throw conflict("the cluster already has tokens");
+      if (isFirst && tokens.size > 0) throw conflict("noTokens", "the cluster already has tokens");
       assertFreeName(invitedName(token), token, context);
       update(context, { tokens: new Map(tokens).set(token.id, token) });
       return 1;
@@ -75,7 +75,10 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
       if (invitation?.node?.joinedMs !== 0) throw new Rejection("DISTER_ERR_TOKEN", { got: "a used invitation" });
       assertFreeName(nodeOfToken(token), invitation, context);
       if (tokens.has(token.id) || [...tokens.values()].some(({ name }) => name === token.name)) {
-        throw conflict(`the token '${token.name}' exists: choose another --name, or first run dister node rm`);
+        throw conflict(
+          "nameFree",
+          `the token '${token.name}' exists: choose another --name, or first run dister node rm`,
+        );
       }
       if (invitation.invitation?.reusable) assertSize(getAccess(context.state), REUSABLE_BYTES_MAX);
       else tokens.delete(id);
@@ -90,7 +93,8 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
     apply({ authority }, { state }) {
       const access = getAccess(state);
       const { generation = 0, cert } = access.authority ?? {};
-      if (authority.generation <= generation && authority.cert !== cert) throw conflict("the CA has been replaced");
+      if (authority.generation <= generation && authority.cert !== cert)
+        throw conflict("currentCa", "the CA has been replaced");
       setAccess(state, { ...access, authority });
       return 1;
     },
@@ -128,12 +132,13 @@ function assertUsable(access: Access, isOn: boolean): void {
   const tokens = [...access.tokens.values()];
   for (const { name, roles } of tokens) {
     const missing = roles.find((role) => !access.roles.has(role));
-    if (missing !== undefined) throw conflict(`token '${name}' requires the role '${missing}' to exist`);
+    if (missing !== undefined)
+      throw conflict("roleExists", `token '${name}' requires the role '${missing}' to exist`, { role: missing });
   }
   // At least one admin token must never expire, because an expiry needs no command and so could not be refused. This rule also
   // keeps access control from being turned off.
   if (isOn && !tokens.some((token) => token.expiresMs === 0 && rulesOf(token, access).includes("admin"))) {
-    throw conflict("one token must keep the right admin and never expire");
+    throw conflict("adminRemains", "one token must keep the right admin and never expire");
   }
   assertSize(access, LIMITS.accessBytesMax);
 }
@@ -146,9 +151,5 @@ function assertSize(access: Access, allowed: number): void {
 function assertFreeName(name: string | undefined, invitation: Token, context: ApplyContext<NamesState>): void {
   if (name === undefined) return;
   const reason = nameConflict(name, invitation, context);
-  if (reason !== undefined) throw conflict(reason);
-}
-
-function conflict(reason: string): Rejection {
-  return new Rejection("DISTER_ERR_CONFLICT", { reason });
+  if (reason !== undefined) throw conflict("nameFree", reason);
 }

@@ -1,4 +1,11 @@
-import { type ChangeEvent, type Command, type CommandOutcome, DisterError } from "@dister/types/internal";
+import {
+  type ChangeEvent,
+  type Command,
+  type CommandOutcome,
+  type ConflictCondition,
+  DisterError,
+  type ErrorDetails,
+} from "@dister/types/internal";
 import type { Codec } from "../codec/codec.ts";
 import type { Variant } from "../codec/composite.ts";
 import type { StateHead } from "./state-head.ts";
@@ -55,6 +62,11 @@ export interface CommandDefinition<C, S> {
 export type CommandDefinitions<Type extends Command["type"], S> = {
   readonly [T in Type]: CommandDefinition<Variant<Command, T>, S>;
 };
+
+/** The rejection of a command whose condition is not met. Programs read `condition` and `subject`, and people read `reason`. */
+export function conflict(condition: ConflictCondition, reason: string, subject?: ErrorDetails): Rejection {
+  return new Rejection("DISTER_ERR_CONFLICT", { condition, ...subject, reason });
+}
 
 /** The rejection of a command that would exceed a limit. */
 export function busy(what: string, limit: number): Rejection {

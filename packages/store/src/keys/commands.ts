@@ -1,7 +1,7 @@
 import { type KeyCommand, type KvRecord, LIMITS } from "@dister/types/internal";
 import { convert, text, uint, wrongType } from "../codec/codec.ts";
 import { list, pair, struct } from "../codec/composite.ts";
-import { type ApplyContext, type CommandDefinitions, Rejection } from "../core/command.ts";
+import { type ApplyContext, type CommandDefinitions, conflict } from "../core/command.ts";
 import { KEY } from "../core/fields.ts";
 import { Demand } from "../core/ledger.ts";
 import { deleteKeys, demandKey, type KeysState, purgeKey, putKey } from "./key-changes.ts";
@@ -54,7 +54,7 @@ export const KEY_COMMANDS: CommandDefinitions<KeyCommand["type"], KeysState> = {
       const sum = countOf(previous) + by;
       if (!Number.isSafeInteger(sum)) {
         const reason = `key '${key}' must have an integer below 2^53, before and after adding ${by}`;
-        throw new Rejection("DISTER_ERR_CONFLICT", { reason });
+        throw conflict("integerValue", reason, { key });
       }
       assertRoom(context, [[key, String(sum)]]);
       putKey(context, { ...previous, key, value: String(sum) });

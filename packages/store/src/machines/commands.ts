@@ -10,7 +10,7 @@ import {
 } from "@dister/types/internal";
 import { choice, flag, uint } from "../codec/codec.ts";
 import { optional, struct } from "../codec/composite.ts";
-import { type ApplyContext, busy, type CommandDefinitions, Rejection } from "../core/command.ts";
+import { type ApplyContext, busy, type CommandDefinitions, conflict, Rejection } from "../core/command.ts";
 import { NAME } from "../core/fields.ts";
 import { Demand } from "../core/ledger.ts";
 import { addLease, countLease, endLeases, type LeasesState } from "../leases/lease-changes.ts";
@@ -91,7 +91,7 @@ function join(command: Join, context: Context): number {
   const oldLease = old?.lease === undefined ? undefined : state.leases.get(old.lease);
   const hasOtherName = (state.machines.ofAgent(agent) ?? old) !== old;
   const reason = hasOtherName ? `another machine has the id ${agent}` : joinConflict(command, old, oldLease, caller);
-  if (reason !== undefined) throw new Rejection("DISTER_ERR_CONFLICT", { reason });
+  if (reason !== undefined) throw conflict("nameFree", reason);
   if (old?.agent === undefined && state.machines.agentCount >= LIMITS.serviceInstancesMax) {
     throw busy("the table of machines", LIMITS.serviceInstancesMax);
   }

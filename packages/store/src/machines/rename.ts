@@ -1,6 +1,6 @@
 import { escapedId, machineKeyOf, machineKeys, NODE_CHECKS_SERVICE, nodeInstanceId } from "@dister/model";
 import { type InstanceName, LIMITS, type MachineRenameCommand, type ServiceInstance } from "@dister/types/internal";
-import { Rejection } from "../core/command.ts";
+import { conflict, Rejection } from "../core/command.ts";
 import { stringifyDefinition } from "../services/definition.ts";
 import { putMachine, updateDrains } from "../services/machine-changes.ts";
 import { type Context, ServiceEdit } from "../services/service-edit.ts";
@@ -18,9 +18,10 @@ export function renameMachine(command: Rename, context: Context): number {
   const { from, name, agent } = command;
   const old = machines.get(from);
   if (old === undefined) throw new Rejection("DISTER_ERR_MACHINE_NOT_FOUND", { name: from });
-  if (machines.get(name) !== undefined) throw conflict(`another machine has the name ${name}`);
-  if ((agent === undefined) !== (old.agent === undefined)) throw conflict(`the agent of ${from} has changed`);
-  if (agent !== undefined && machines.ofAgent(agent)) throw conflict(`another machine has the id ${agent}`);
+  if (machines.get(name) !== undefined) throw conflict("nameFree", `another machine has the name ${name}`);
+  if ((agent === undefined) !== (old.agent === undefined))
+    throw conflict("renameAllowed", `the agent of ${from} has changed`);
+  if (agent !== undefined && machines.ofAgent(agent)) throw conflict("nameFree", `another machine has the id ${agent}`);
 
   const keys = machineKeys({ ...old, aliases: [] });
   const renamed = services
@@ -61,9 +62,5 @@ function assertFreeIds({ state }: Context, renamed: readonly RenamedInstance[]):
     id === next.id ||
     (next.id.length <= LIMITS.instanceIdCharsMax && !state.services.instance({ service, id: next.id }));
   if (renamed.every(isFree) && new Set(renamed.map(({ next }) => next.id)).size === renamed.length) return;
-  throw conflict("under the new name, the id of an instance would be taken or too long: set another Name");
-}
-
-function conflict(reason: string): Rejection {
-  return new Rejection("DISTER_ERR_CONFLICT", { reason });
+  throw conflict("nameFree", "under the new name, the id of an instance would be taken or too long: set another Name");
 }

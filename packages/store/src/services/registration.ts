@@ -6,7 +6,7 @@ import {
   type ServiceSettings,
   type ServiceSpec,
 } from "@dister/types/internal";
-import { Rejection } from "../core/command.ts";
+import { conflict, Rejection } from "../core/command.ts";
 import { Demand } from "../core/ledger.ts";
 import { afterEvent } from "./health.ts";
 import { registered, withSecrets, writersAfter } from "./instance-changes.ts";
@@ -34,7 +34,7 @@ function assertReplaceable({ state }: Context, { name, instances }: ServiceSpec,
     if (old === undefined || isAbsent(old) || old.lease === lease || old.lease === ifLease) continue;
     // The old instance can be replaced if it has drained itself and is ending, or if its lease can no longer be renewed.
     if ((old.operatorMode !== undefined && !draining) || state.leases.get(old.lease ?? 0)?.isInherited) continue;
-    throw new Rejection("DISTER_ERR_CONFLICT", { reason: `another registration has taken instance ${id} of ${name}` });
+    throw conflict("ifLease", `another registration has taken instance ${id} of ${name}`);
   }
 }
 

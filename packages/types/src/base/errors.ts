@@ -171,6 +171,28 @@ export type ErrorCode = keyof typeof ERRORS;
 /** Values for the placeholders of a message; clients receive them, so they never include secrets. */
 export type ErrorDetails = Readonly<Record<string, string | number | boolean | null>>;
 
+/**
+ * What `details.condition` of a `DISTER_ERR_CONFLICT` can be: the condition that was not met. The list can grow.
+ * @see docs/reference/errors.md
+ */
+export const CONFLICT_CONDITIONS = [
+  "fence",
+  "ifModifyIndex",
+  "ifAbsent",
+  "ifLease",
+  "integerValue",
+  "noTokens",
+  "roleExists",
+  "adminRemains",
+  "nameFree",
+  "renameAllowed",
+  "stopped",
+  "hasCa",
+  "currentCa",
+  "currentVersion",
+] as const;
+export type ConflictCondition = (typeof CONFLICT_CONDITIONS)[number];
+
 function fill(template: string, details: ErrorDetails): string {
   return template.replace(/\{(\w+)\}/g, (whole, name: string) => {
     if (!Object.hasOwn(details, name)) return whole;
@@ -227,6 +249,11 @@ export class DisterError extends Error {
   get effect(): ErrorEffect {
     return this.details["sent"] === false ? "none" : ERRORS[this.code].effect;
   }
+}
+
+/** Returns a `DISTER_ERR_CONFLICT`. Programs read `condition` and the names in `subject`, and people read `reason`. */
+export function conflict(condition: ConflictCondition, reason: string, subject?: ErrorDetails): DisterError {
+  return new DisterError("DISTER_ERR_CONFLICT", { condition, ...subject, reason });
 }
 
 /**

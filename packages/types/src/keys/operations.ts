@@ -112,6 +112,7 @@ export const KEY_OPERATIONS = {
     reply: WrittenSchema.extend({
       modifyIndex: count.exactOptional().describe("If a `put` has run: the `modifyIndex` that its key now has."),
       succeeded: z.boolean().describe("All comparisons were true."),
+      failed: count.exactOptional().describe("Otherwise: the position in `compare` of the first false one, from 0."),
       results: listOf(KeyRecordSchema.nullable()).describe("Records of the `get` operations; null for missing keys."),
     }),
     rights:

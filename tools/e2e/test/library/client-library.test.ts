@@ -60,6 +60,7 @@ for (const transport of ["http", "websocket"] as const) {
       await client.kv.set(`${name}/a`, "1", { ifAbsent: true });
       await expect(client.kv.set(`${name}/a`, "2", { ifAbsent: true })).rejects.toMatchObject({
         code: "DISTER_ERR_CONFLICT",
+        details: { condition: "ifAbsent" },
       });
       const record = await client.kv.record(`${name}/a`);
       expect(record).toMatchObject({ value: "1", version: 1 });
@@ -112,6 +113,7 @@ for (const transport of ["http", "websocket"] as const) {
       expect(next.token).toBeGreaterThan(first.token);
       await expect(client.kv.set(`${name}/fenced`, "2", { fence: first.fence })).rejects.toMatchObject({
         code: "DISTER_ERR_CONFLICT",
+        details: { condition: "fence" },
       });
       await next[Symbol.asyncDispose]();
     });

@@ -229,7 +229,7 @@ async function claimInstance(request: RunRequest, key: string): Promise<Disposab
   const server = createServer((socket) => socket.destroy()).unref();
   await once(server.listen(`\0dister-run-${key}`), "listening").catch(() => {
     const message = `${service} already runs on this machine as ${instance}. For a second instance, use --name; for more processes, dister scale`;
-    throw new DisterError("DISTER_ERR_CONFLICT", {}, { message });
+    throw new DisterError("DISTER_ERR_CONFLICT", { condition: "nameFree" }, { message });
   });
   return { [Symbol.dispose]: () => void server.close() };
 }

@@ -13,6 +13,7 @@ import {
   type AgentNode,
   type Clock,
   type ClusterId,
+  conflict,
   DisterError,
   isDisterError,
   isOwnMachine,
@@ -98,7 +99,7 @@ export class AgentServer {
     const auth = await this.#authorize(request, from);
     // The state machine checks this too. Checking here avoids a log entry for each retry of a refused agent.
     const reason = this.#conflict(claim);
-    if (reason !== undefined) throw new DisterError("DISTER_ERR_CONFLICT", { reason });
+    if (reason !== undefined) throw conflict("nameFree", reason);
     const old = state.machine(name);
     const lease = this.#leaseOf(old);
     const writer = { address: from.ip, auth };
@@ -302,7 +303,7 @@ function drainedOrigin({ key, name, lastName }: AgentCredentials, state: NameRec
 }
 
 function keptName(recordedName: string, reason: string): DisterError {
-  return new DisterError("DISTER_ERR_CONFLICT", { reason, recordedName });
+  return conflict("renameAllowed", reason, { recordedName });
 }
 
 /** Client nodes from one image share their key and their directory, so only an address tells a renamed machine from its clone. */

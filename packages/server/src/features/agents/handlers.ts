@@ -3,7 +3,7 @@
 import { isIP } from "node:net";
 import { compareText, isAway, isHealthy, machineKeyOf, machineKeys, memberMachine, nodeOfToken } from "@dister/model";
 import {
-  DisterError,
+  conflict,
   type Machine,
   type Member,
   type NodeId,
@@ -91,7 +91,7 @@ function assertOneMachine(name: string, { self, members, transport }: MachinePar
   const hosts = [...new Set(running.map(({ address }) => address.host))];
   if (hosts.length <= 1) return;
   const reason = `the members at ${hosts.join(" and ")} have the name ${name}: give each its own Name, and restart it`;
-  throw new DisterError("DISTER_ERR_CONFLICT", { reason });
+  throw conflict("nameFree", reason);
 }
 
 /** Returns all machines that are known from tokens, the table of machines, or the membership, sorted by name. */

@@ -4,6 +4,7 @@ import {
   type Command,
   type Comparison,
   type Consistency,
+  conflict,
   DisterError,
   type KeyVersion,
   type KvRecord,
@@ -73,7 +74,7 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
 
   const write = async (command: Command, call: Call) => {
     const { logId, changed, failed } = await call.write(command);
-    if (failed !== undefined) throw conflict((command as TxnCommand).compare[failed]!, state);
+    if (failed !== undefined) throw conflictOf((command as TxnCommand).compare[failed]!, state);
     return "ttlMs" in command ? { logId, changed, lease: logId } : { logId, changed };
   };
   const set = async (command: Command, call: Call) => {
@@ -144,7 +145,15 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
       call.auth.changed = ran.filter(({ type }) => type !== "get").map(operationName);
       const lease = failed === undefined && command.ttlMs !== undefined ? { lease: logId } : {};
       const index = ran.some(({ type }) => type === "put") ? { modifyIndex: logIdIndex(logId) } : {};
-      return { succeeded: failed === undefined, logId, changed, ...index, ...lease, results: records };
+      return {
+        succeeded: failed === undefined,
+        ...(failed !== undefined && { failed }),
+        logId,
+        changed,
+        ...index,
+        ...lease,
+        results: records,
+      };
     },
   };
 }
@@ -181,16 +190,10 @@ function pageVersion({ records, more, examined }: KvPage): unknown[] {
   return [newest, records.length, records.at(-1)?.key, more, examined];
 }
 
-/**
- * Builds the error for a conditional write whose condition is false. The message names the lock, or the key with its actual
- * index.
- */
-export function conflict({ field, name, to }: Comparison, state: Pick<StateReader, "kv">): DisterError {
-  const reason =
-    field === "token"
-      ? `lock '${name}' is not held with token ${to}`
-      : field === "createIndex"
-        ? `key '${name}' exists`
-        : `key '${name}' has modifyIndex ${state.kv(name)?.modifyIndex ?? 0}, expected ${to}`;
-  return new DisterError("DISTER_ERR_CONFLICT", { reason });
+/** Builds the error for a conditional write whose comparison is false. It names the parameter that the comparison came from. */
+export function conflictOf({ field, name, to }: Comparison, state: Pick<StateReader, "kv">): DisterError {
+  if (field === "token") return conflict("fence", `lock '${name}' is not held with token ${to}`, { lock: name });
+  if (field === "createIndex") return conflict("ifAbsent", `key '${name}' exists`, { key: name });
+  const reason = `key '${name}' has modifyIndex ${state.kv(name)?.modifyIndex ?? 0}, expected ${to}`;
+  return conflict("ifModifyIndex", reason, { key: name });
 }

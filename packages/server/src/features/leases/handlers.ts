@@ -7,7 +7,7 @@ import type { Policy } from "../../dispatch/policy.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
 import type { PeerReply } from "../../peers/peer-calls.ts";
-import { conflict } from "../keys/handlers.ts";
+import { conflictOf } from "../keys/handlers.ts";
 import { viewLock } from "../watches/watch-events.ts";
 import type { LeaseKeeper } from "./lease-keeper.ts";
 import type { LockClaims } from "./lock-claims.ts";
@@ -93,7 +93,7 @@ export function leaseHandlers({ state, reads, claims, member, peers, clock }: Le
       const compare = token ? [{ field: "token", name, is: "=", to: token } as const] : [];
       const then = [{ type: "unlock", name, lease, ...(token && { isForced: true as const }) } as const];
       const { logId, changed, failed } = await call.write({ type: "txn", compare, then, else: [] });
-      if (failed !== undefined) throw conflict(compare[failed]!, state);
+      if (failed !== undefined) throw conflictOf(compare[failed]!, state);
       return { logId, changed };
     },
   };

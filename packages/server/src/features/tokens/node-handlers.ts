@@ -3,6 +3,7 @@ import { isExpired, NODE_CHECKS_SERVICE, nodeOfToken } from "@dister/model";
 import {
   type Authority,
   type Clock,
+  conflict,
   DisterError,
   LIMITS,
   type Member,
@@ -175,9 +176,7 @@ function signerOf({ group, secrets, clock }: NodeTokenParts) {
 function authorityOf(state: NodeTokenParts["state"]): Authority {
   const { authority } = state.access();
   if (authority !== undefined) return authority;
-  throw new DisterError("DISTER_ERR_CONFLICT", {
-    reason: "the cluster has no CA, because it was not created with `dister init`",
-  });
+  throw conflict("hasCa", "the cluster has no CA, because it was not created with `dister init`");
 }
 
 function serversOf(members: readonly Member[]) {

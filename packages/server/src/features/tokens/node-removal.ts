@@ -1,6 +1,6 @@
 import { nodeOfToken, tokenOfNode } from "@dister/model";
 import { assertQuorum } from "@dister/raft/internal";
-import { DisterError, type Member, type NodeId, ROLE, type StateReader, type Transport } from "@dister/types/internal";
+import { conflict, type Member, type NodeId, ROLE, type StateReader, type Transport } from "@dister/types/internal";
 import type { MembershipManager } from "../../cluster/membership/membership-manager.ts";
 import type { Handler, Writes } from "../../dispatch/call.ts";
 import { serverRootIds } from "../../dispatch/token-secret.ts";
@@ -78,7 +78,7 @@ function assertStaysAway(name: string, state: RemovalParts["state"]): void {
   const reason =
     `the node ${name} at ${machine.address} still has its lease, and would join again if it runs. ` +
     `Stop it, and repeat this when dister node ls shows it as away, about ${seconds} s later`;
-  throw new DisterError("DISTER_ERR_CONFLICT", { reason });
+  throw conflict("stopped", reason);
 }
 
 /** Deletes the tokens and the machine of a node. The tokens go first, so that the agent of a client node cannot join again. */

@@ -1,0 +1,19 @@
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { CONFLICT_CONDITIONS } from "@dister/types/internal";
+import { expect, test } from "vitest";
+
+const ROOT = join(import.meta.dirname, "../../..");
+const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
+
+test("the reference explains every condition of a conflict", () => {
+  const [section = ""] = read("docs/reference/errors.md").split("### Conflicts")[1]!.split("\n## ");
+  expect([...section.matchAll(/^\| `(\w+)`/gm)].map(([, condition]) => condition)).toEqual(CONFLICT_CONDITIONS);
+});
+
+test("no code creates a conflict without its condition", () => {
+  const sources = globSync("{apps,packages}/*/src/**/*.ts", { cwd: ROOT }).filter((path) => !path.endsWith(".test.ts"));
+  const withoutCondition = /new (?:DisterError|Rejection)\(\s*"DISTER_ERR_CONFLICT"(?!,\s*\{\s*condition\b)/;
+  expect(sources.length).toBeGreaterThan(0);
+  expect(sources.filter((path) => withoutCondition.test(read(path)))).toEqual([]);
+});

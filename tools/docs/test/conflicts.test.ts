@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { CONFLICT_CONDITIONS } from "@dister/types/internal";
 import { expect, test } from "vitest";
+import { CONFLICT_CONDITIONS } from "../../../packages/types/src/base/errors.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");

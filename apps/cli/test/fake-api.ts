@@ -38,7 +38,9 @@ export class FakeApi {
       request.setEncoding("utf8").on("data", (part: string) => (text += part));
       request.on("end", () => {
         const { method = "", url = "" } = request;
-        const requestId = request.headers["idempotency-key"] as string | undefined;
+        const requestId = (request.headers["idempotency-key"] ?? request.headers["x-dister-numbered-id"]) as
+          | string
+          | undefined;
         api.requests.push({ method, url, body: text === "" ? undefined : JSON.parse(text), requestId });
         const answer = api.answers.get(`${method} ${url}`) ?? api.answers.get(`${method} ${url.split("?")[0]}`);
         if (answer === "silence") return;

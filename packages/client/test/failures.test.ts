@@ -27,7 +27,7 @@ describe("retries", () => {
     const node = await fakeNode({ code }, { code }, { data: write });
     const { client } = fastClient(node.url);
     expect(await client.kv.set("a", "1")).toEqual(write);
-    const ids = node.requests.map(({ headers }) => headers["idempotency-key"]);
+    const ids = node.requests.map(({ headers }) => headers["x-dister-numbered-id"]);
     expect(ids).toEqual([ids[0], ids[0], ids[0]]);
     expect(new Set(node.requests.map(({ body }) => body))).toEqual(new Set(['{"a":"1"}']));
   });
@@ -66,7 +66,7 @@ describe("retries", () => {
   test("a connection that breaks without a reply is retried with the same request id", async () => {
     const node = await fakeNode("disconnect", { data: write });
     expect(await fastClient(node.url).client.kv.delete("a")).toEqual(write);
-    expect(node.requests[1]!.headers["idempotency-key"]).toBe(node.requests[0]!.headers["idempotency-key"]);
+    expect(node.requests[1]!.headers["x-dister-numbered-id"]).toBe(node.requests[0]!.headers["x-dister-numbered-id"]);
   });
 
   test("delays double up to one second, then the call fails with the last error", async () => {
@@ -143,7 +143,10 @@ describe("effects", () => {
   test("a report is repeated after a broken connection, without a request id", async () => {
     const node = await fakeNode("disconnect", { data: null });
     await fastClient(node.url).client.services.report({ name: "worker", id: "w1" });
-    expect(node.requests.map(({ headers }) => headers["idempotency-key"])).toEqual([undefined, undefined]);
+    expect(node.requests.map(({ headers }) => headers["x-dister-numbered-id"] ?? headers["idempotency-key"])).toEqual([
+      undefined,
+      undefined,
+    ]);
   });
 
   test("an error of a node has its details, and differs from an error of the client", async () => {
@@ -180,7 +183,9 @@ describe("fail-over", () => {
     const first = await fakeNode({ code: "DISTER_ERR_NOT_FORMED" });
     const second = await fakeNode({ data: write });
     await fastClient([first.url, second.url]).client.kv.set("a", "1");
-    expect(second.requests[0]!.headers["idempotency-key"]).toBe(first.requests[0]!.headers["idempotency-key"]);
+    expect(second.requests[0]!.headers["x-dister-numbered-id"]).toBe(
+      first.requests[0]!.headers["x-dister-numbered-id"],
+    );
   });
 
   test("a delay occurs only after all URLs have been tried", async () => {
@@ -280,7 +285,7 @@ describe("C2: the outcome of a failed write", () => {
     const node = await fakeNode(answer);
     const error = await errorOf(fastClient(node.url, { retries: 2 }).client.kv.set("a", "1"));
     expect(error.code).toBe("DISTER_ERR_UNKNOWN_OUTCOME");
-    expect(error.details["requestId"]).toBe(node.requests[0]!.headers["idempotency-key"]);
+    expect(error.details["requestId"]).toBe(node.requests[0]!.headers["x-dister-numbered-id"]);
     expect(error.cause).toBeInstanceOf(Error);
   });
 

@@ -14,6 +14,7 @@ export interface Message {
   readonly query?: Readonly<Record<string, unknown>>;
   readonly body?: unknown;
   readonly requestId?: string;
+  readonly numberedId?: string;
   readonly token?: string;
 }
 

@@ -107,7 +107,7 @@ describe("locks", () => {
     void client.lock("a");
     await pass(35_000);
     expect(calls("lock.acquire").length).toBeGreaterThan(6);
-    expect(new Set(calls("lock.acquire").map(({ requestId }) => requestId)).size).toBe(1);
+    expect(new Set(calls("lock.acquire").map(({ numberedId }) => numberedId)).size).toBe(1);
   });
 
   test("a lock that is granted just after its caller has left is released", async () => {

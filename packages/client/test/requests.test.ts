@@ -19,7 +19,7 @@ describe("kv", () => {
       "GET /api/v1/values/a",
       "GET /api/v1/values/a?consistency=local",
     ]);
-    expect(node.requests[0]!.headers["idempotency-key"]).toBeUndefined();
+    expect(node.requests[0]!.headers["x-dister-numbered-id"]).toBeUndefined();
   });
 
   test("kv.get returns an empty value, and undefined for a missing key", async () => {
@@ -68,9 +68,22 @@ describe("kv", () => {
     const { method, url, body, headers } = node.requests[0]!;
     expect([method, url, body]).toEqual(["POST", "/api/v1/batch/set-keys", '{"a":"1","b":"2"}']);
     expect(headers["content-type"]).toBe("application/json");
-    expect(headers["idempotency-key"]).toMatch(/^[0-9a-f-]{36}~1~1$/);
+    expect(headers["x-dister-numbered-id"]).toMatch(/^dister~[0-9a-f-]{36}~1~1$/);
     await client.kv.set("a", "1");
-    expect(node.requests[1]!.headers["idempotency-key"]).not.toBe(headers["idempotency-key"]);
+    expect(node.requests[1]!.headers["x-dister-numbered-id"]).not.toBe(headers["x-dister-numbered-id"]);
+  });
+
+  test("only a generated id that a program passes back is sent as a numbered one", async () => {
+    const { node, client } = await scenario({ data: write });
+    await client.kv.delete("a");
+    const generated = String(node.requests[0]!.headers["x-dister-numbered-id"]);
+    for (const requestId of [generated, "mine~1~1"]) await client.kv.delete("a", { requestId });
+    expect(
+      node.requests.slice(1).map(({ headers }) => [headers["x-dister-numbered-id"], headers["idempotency-key"]]),
+    ).toEqual([
+      [generated, undefined],
+      [undefined, "mine~1~1"],
+    ]);
   });
 
   test("kv.delete accepts a list of keys, or one key", async () => {
@@ -152,7 +165,7 @@ describe("services", () => {
       ["POST", "/api/v1/batch/set-services?replace=true", [definition, definition]],
       ["DELETE", "/api/v1/services/web", ""],
     ]);
-    for (const { headers } of node.requests) expect(headers["idempotency-key"]).toBeDefined();
+    for (const { headers } of node.requests) expect(headers["x-dister-numbered-id"]).toBeDefined();
   });
 
   test("balanceMany and explainBalance send count, key, and policy", async () => {

@@ -150,7 +150,7 @@ describe("failures", () => {
     const node = await fakeSocketNode((call, socket) => (call.id === 1 ? disconnect(call, socket) : ok(written)));
     await using client = connect({ urls: node.url, token: "secret" });
     expect(await client.kv.set("a", "1")).toEqual(written);
-    const [first, second] = node.frames.map((frame) => frame.map(({ token, requestId }) => token ?? requestId));
+    const [first, second] = node.frames.map((frame) => frame.map(({ token, numberedId }) => token ?? numberedId));
     expect(first).toEqual(["secret", expect.stringContaining("~")]);
     expect(second).toEqual(first);
     expect(node.connections).toHaveLength(2);

@@ -2,7 +2,13 @@ export { isLoopback } from "@dister/types/internal";
 export { isExpired, nodeOfToken, rulesOf, storedRequestId, tokenOfNode } from "./access/access.ts";
 export { localNodeKeyPath } from "./access/local-node-key.ts";
 export { fullestOwners, quotasByOwner } from "./access/quotas.ts";
-export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./access/request-id.ts";
+export {
+  type OpenRequest,
+  opaqueRequestId,
+  parseRequestId,
+  type RequestIdParts,
+  RequestNumbers,
+} from "./access/request-id.ts";
 export { prefixesOf } from "./access/rules.ts";
 export { compareText } from "./collections/compare-text.ts";
 export { groupsOf } from "./collections/groups.ts";

@@ -127,7 +127,7 @@ describe("a request of a web page (X7)", () => {
     expect(preflight.headers).toMatchObject({
       "access-control-allow-origin": "http://console.test",
       "access-control-allow-methods": "GET, HEAD, POST, PUT, DELETE",
-      "access-control-allow-headers": "authorization, content-type, idempotency-key",
+      "access-control-allow-headers": "authorization, content-type, idempotency-key, x-dister-numbered-id",
       vary: "origin",
     });
     const written = await send("POST", path, headers, '{"console":"1"}');

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { until } from "@dister/testing/internal";
+import { LIMITS, NUMBERED_ID_HEADER } from "@dister/types/internal";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { MemoryCluster, ready, request } from "./memory-cluster.ts";
 
@@ -88,9 +89,28 @@ it("a retry may wait for a shorter time", async () => {
   }
 });
 
-it("a numbered id has no fingerprint", async () => {
-  await withKey("s~1~1")("POST", "/api/v1/batch/set-keys", { numbered: "1" });
-  expect(cluster.state.outcome("s~1~1")).toEqual({ logId: expect.any(Number), changed: 1 });
+it("a key that looks like a numbered id is as opaque as any other", async () => {
+  // As numbers, the first key would confirm the second one, and the third would be too far ahead.
+  const keys = ["s~2~2", "s~1~1", "s~9999~1", "s~1~1~", "~".repeat(LIMITS.requestIdCharsMax)];
+  for (const [at, key] of keys.entries()) {
+    const add = (node: (typeof nodes)[number], by: number) =>
+      withKey(key, node)("POST", "/api/v1/counters/opaque", { by });
+    for (const node of nodes) {
+      expect((await add(node, 1)).body).toMatchObject({ value: at + 1 });
+      expect((await add(node, 2)).body).toMatchObject({ ...REUSED.body, details: { requestId: key } });
+    }
+  }
+});
+
+it("a numbered id is compared with its first request too, and is confirmed by a later one", async () => {
+  const send = (node: (typeof nodes)[number], id: string, by: number) =>
+    request(node, "POST", "/api/v1/counters/numbered", { by }, { [NUMBERED_ID_HEADER]: id });
+  for (const node of nodes) {
+    expect((await send(node, "n~1~1", 1)).body).toMatchObject({ value: 1 });
+    expect(await send(node, "n~1~1", 2)).toMatchObject(REUSED);
+  }
+  await send(nodes[0]!, "n~2~2", 1);
+  await expect.poll(() => cluster.state.outcome("n~1~1")).toBeUndefined();
 });
 
 it("a new leader refuses a key that was used at the old one", async () => {

@@ -3,15 +3,17 @@ import {
   type ErrorCode,
   type Logger,
   NO_LOGGER,
+  NUMBERED_ID_HEADER,
   type OperationBody,
   type OperationName,
   type OperationQuery,
   ROUTES,
+  requestTarget,
 } from "@dister/types/internal";
 import { operationNamed } from "@dister/types/internal/api";
 import { afterAll, describe, expect, it } from "vitest";
-import type { TestClient, TestNode } from "./memory-cluster.ts";
-import { securedCluster } from "./secured-cluster.ts";
+import { request, type TestClient, type TestNode } from "./memory-cluster.ts";
+import { bearer, securedCluster } from "./secured-cluster.ts";
 import { type Sent, TRANSPORTS } from "./transports.ts";
 
 const errors: string[] = [];
@@ -283,6 +285,21 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
             audit: [{ token, call, outcome: code }],
           });
         }
+      }
+    });
+
+  if (effect === "command")
+    it("is refused with the id of another write", async () => {
+      // The first sample of a lock needs no write, because its lease holds that lock.
+      const { query, body } = { ...input, ...waiting } as Pick<Sent, "query" | "body">;
+      const { method, path } = requestTarget(operation, query);
+      for (const id of [{ "idempotency-key": operation }, { [NUMBERED_ID_HEADER]: `${operation}~1~1` }]) {
+        const headers = { ...bearer(root), ...id };
+        expect((await request(member, "PUT", "/api/v1/keys/first", "1", headers)).status).toBe(200);
+        for (const node of [member, client])
+          expect((await request(node, method, path, body, headers)).body.code).toBe(
+            "DISTER_ERR_IDEMPOTENCY_KEY_REUSED",
+          );
       }
     });
 

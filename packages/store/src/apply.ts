@@ -101,7 +101,7 @@ function applyCommand(state: State, stamped: StampedCommand, events: ChangeEvent
     const returnsRecords = definition.returnsRecords?.(command) ?? false;
     // Commands that only delete or release skip the check for room, so that an owner whose quota is full can still free space.
     const needsRoom = returnsRecords || commandGrowth(command) !== "nothing";
-    requests.makeRoom(caller, !needsRoom);
+    requests.makeRoom(request, caller, !needsRoom);
     if (needsRoom) requests.assertRoom(request, caller, returnsRecords);
     isAccepted = true;
     assertConfined(state, stamped);

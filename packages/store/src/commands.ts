@@ -45,7 +45,8 @@ const LOG_TIME_AT = 2;
 export const STAMPED_COMMAND: Codec<StampedCommand> = struct<StampedCommand>({
   timeMs: time,
   wallMs: time,
-  requestId: chars(LIMITS.requestIdCharsMax),
+  // `opaqueRequestId` can add one character to the longest key.
+  requestId: chars(LIMITS.requestIdCharsMax + 1),
   authorization: optional(struct<Authorization>({ token: text(0, TOKEN_ID_BYTES), rulesIndex: uint() })),
   fingerprint: optional(uint()),
   command: union<Command>(COMMANDS),

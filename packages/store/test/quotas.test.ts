@@ -178,6 +178,39 @@ describe("an owner at its quota", () => {
     expect(refused.map(({ error }) => error?.details["resource"])).toEqual(["requestBytes", "requestBytes"]);
   });
 
+  test("can send 600 random ids a second without end, and each is remembered for a minute", {
+    tags: "slow",
+  }, async () => {
+    const store = await withQuota({});
+    // As long as the id of a token, a space, and a UUID.
+    const idOf = (at: number) => String(at).padStart(16 + 36 - "shop".length, "0");
+    const perSecond = 600;
+    for (let at = 0; at < 150 * perSecond; at++) {
+      const { error } = await run(store, "shop", set("k"), {
+        id: idOf(at),
+        timeMs: 10_000 + Math.floor((at * 1_000) / perSecond),
+      });
+      const minuteAgo = store.outcome(`shop ${idOf(Math.max(0, at - 60 * perSecond))}`);
+      if (error !== undefined || minuteAgo === undefined)
+        expect.fail(`write ${at}: ${error?.message ?? "an id is forgotten"}`);
+    }
+    expect(store.usage("shop").used.requestBytes).toBeLessThanOrEqual(LIMITS.ownerRequestBytesMax);
+  });
+
+  test("is told when its oldest id makes room, and can then repeat the refused id", async () => {
+    const store = await withQuota({ requestBytes: 1_000 });
+    const send = (id: string, timeMs: number) => run(store, "shop", set("k"), { id, timeMs });
+    await send("a", 10_000);
+    await send("b", 20_000);
+    expect((await send("c", 30_000)).error).toMatchObject({
+      code: "DISTER_ERR_QUOTA",
+      details: { retryAfterMs: 41_000 },
+    });
+    expect((await send("c", 70_999)).error?.details["retryAfterMs"]).toBe(1_000);
+    expect((await send("c", 71_000)).error).toBeUndefined();
+    expect(["shop a", "shop b"].map((id) => store.outcome(id) !== undefined)).toEqual([false, true]);
+  });
+
   test("keeps the outcomes of its last minute, and is refused instead", async () => {
     const store = await withQuota({});
     const send = (command: Command, session: string, timeMs = 10_000) =>

@@ -102,6 +102,7 @@ export {
   type Effect,
   isOperationName,
   NAME_IN_QUERY,
+  NUMBERED_ID_HEADER,
   type OperationName,
   ROUTES,
   type Route,

@@ -82,7 +82,8 @@ export class FaultyCluster implements Pick<Api, "call" | "nodeCount"> {
 
   async #fetch(input: string, { method, body, headers }: RequestInit): Promise<Response> {
     const url = new URL(input);
-    const requestId = new Headers(headers).get("idempotency-key");
+    const sent = new Headers(headers);
+    const requestId = sent.get("idempotency-key") ?? sent.get("x-dister-numbered-id");
     const { status, code, data, outcome } = await this.call(Number(url.hostname.at(-1)), {
       method: method as Call["method"],
       path: url.pathname + url.search,

@@ -23,6 +23,7 @@ export interface Request {
   /** Over HTTP, a text is sent as it is; everything else as JSON. */
   readonly body?: unknown;
   readonly requestId?: string;
+  readonly numberedId?: string;
 }
 
 export interface Answer {
@@ -133,6 +134,7 @@ export class Attacker {
       host: "localhost",
       ...(this.token !== undefined && { authorization: `Bearer ${this.token}` }),
       ...(request.requestId !== undefined && { "idempotency-key": request.requestId }),
+      ...(request.numberedId !== undefined && { "x-dister-numbered-id": request.numberedId }),
       ...(request.body !== undefined && {
         "content-type": "application/json",
         "content-length": String(Buffer.byteLength(bodyText(request))),

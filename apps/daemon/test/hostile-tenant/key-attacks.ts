@@ -157,7 +157,7 @@ export const KEY_ATTACKS = {
   requestsOpenMax: {
     "a session that confirms nothing": largest(
       LIMITS.requestsOpenMax,
-      (number) => ({ ...post("/api/v1/batch/set-keys", { shop: "" }), requestId: `open~${number}~1` }),
+      (number) => ({ ...post("/api/v1/batch/set-keys", { shop: "" }), numberedId: `open~${number}~1` }),
       { code: "DISTER_ERR_BUSY" },
     ),
   },

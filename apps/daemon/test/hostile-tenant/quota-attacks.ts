@@ -143,7 +143,7 @@ const BY_RESOURCE = {
       };
       let sessions = 0;
       const write = () =>
-        target.writer.send({ ...post("/api/v1/transactions", body), requestId: `s${sessions++}~1~1` }, "WebSocket");
+        target.writer.send({ ...post("/api/v1/transactions", body), numberedId: `s${sessions++}~1~1` }, "WebSocket");
       const shares = async () => (await usedBy(target, "shop", "requestBytes")) / LIMITS.ownerRequestBytesMax;
       const load = { count: LIMITS.ownerRequestBytesMax / (8 * KIB), atOnce: 32 };
       await sendAll(write, load);
@@ -234,7 +234,7 @@ export const QUOTA_ATTACKS = {
         ],
       };
       const write = (at: number) =>
-        writer.send({ ...post("/api/v1/transactions", body), requestId: `large~${at + 1}~1` });
+        writer.send({ ...post("/api/v1/transactions", body), numberedId: `large~${at + 1}~1` });
       expectRefusal(await flood(write, { count: 100, atOnce: 1 }), { naming: LIMITS.sessionRecordsBytesMax });
     },
   },

@@ -16,7 +16,7 @@ import { Listeners } from "./listeners.ts";
 import type { Platform } from "./platform.ts";
 import { assertOptions, checkedTimeout, invalid, type OptionNames, type Settings } from "./settings.ts";
 import { closedError, type Tasks } from "./tasks.ts";
-import type { EncodedCall, Outcome, Transport } from "./transport.ts";
+import { type EncodedCall, NUMBERED_ID_PREFIX, type Outcome, type Transport } from "./transport.ts";
 import { invalidValue } from "./values.ts";
 
 /** Options of every call. */
@@ -40,9 +40,9 @@ export interface MetadataOptions extends CallOptions {
 export interface WriteOptions extends CallOptions {
   /**
    * Id of the request, 1 to 128 visible ASCII characters; default: generated. To repeat a write of keys or
-   * services with an unknown outcome, use its id: it is applied only once within about 15 minutes.
-   * Repeat it with the same arguments. Another write with an id of your own gets `DISTER_ERR_IDEMPOTENCY_KEY_REUSED`,
-   * but one with a generated id is dropped, and returns the result of the first.
+   * services with an unknown outcome, use its id: it is applied only once within 15 minutes, or within a minute if the token is
+   * at its quota. Repeat it with the same arguments: another write with the same id gets `DISTER_ERR_IDEMPOTENCY_KEY_REUSED`.
+   * Generated ids start with `dister~`; do not start your own with that.
    */
   readonly requestId?: string | undefined;
 }
@@ -190,7 +190,7 @@ export class Caller {
     this.stateListeners = new Listeners(parts.tasks);
     this.#parts = parts;
     this.#transport = transport;
-    this.#requests = new RequestNumbers(parts.platform.uniqueId());
+    this.#requests = new RequestNumbers(NUMBERED_ID_PREFIX + parts.platform.uniqueId());
   }
 
   get state(): ConnectionState {

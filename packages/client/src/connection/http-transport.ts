@@ -1,5 +1,13 @@
-import { DisterError, type ReplyMetadata, requestTarget } from "@dister/types/internal";
-import { type Attempt, type Cancel, decodeError, type Outcome, parseJson, type Transport } from "./transport.ts";
+import { DisterError, NUMBERED_ID_HEADER, type ReplyMetadata, requestTarget } from "@dister/types/internal";
+import {
+  type Attempt,
+  type Cancel,
+  decodeError,
+  idFieldsOf,
+  type Outcome,
+  parseJson,
+  type Transport,
+} from "./transport.ts";
 
 /** `data` of a reply that is a stream of bytes. */
 export interface Download {
@@ -39,7 +47,8 @@ export class HttpTransport implements Transport {
   }
 
   async #request({ call, url, token }: Attempt, signal: AbortSignal): Promise<Outcome> {
-    const { name, query = {}, body, requestId } = call;
+    const { name, query = {}, body } = call;
+    const { requestId, numberedId } = idFieldsOf(call);
     const { method, path } = requestTarget(name, query);
     // Call `fetch` as a plain function: browsers throw if it is called as a method of another object.
     const fetch = this.#fetches.get(url)!;
@@ -50,6 +59,7 @@ export class HttpTransport implements Transport {
         ...(token !== "" && { authorization: `Bearer ${token}` }),
         ...(body !== undefined && { "content-type": "application/json" }),
         ...(requestId !== undefined && { "idempotency-key": requestId }),
+        ...(numberedId !== undefined && { [NUMBERED_ID_HEADER]: numberedId }),
       },
       ...(body !== undefined && { body }),
       signal,

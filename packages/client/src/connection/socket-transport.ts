@@ -15,6 +15,7 @@ import {
   type Cancel,
   decodeError,
   type EncodedCall,
+  idFieldsOf,
   type Outcome,
   parseJson,
   type Transport,
@@ -301,8 +302,9 @@ class Connection {
 }
 
 /** Encodes a call as one line of JSON. The id comes first, so that a node can reply to a message without parsing all of it. */
-function encodeCall(id: number, { name, query, body, requestId }: EncodedCall): string {
-  const head = JSON.stringify({ id, op: name, query, requestId });
+function encodeCall(id: number, call: EncodedCall): string {
+  const { name, query, body } = call;
+  const head = JSON.stringify({ id, op: name, query, ...idFieldsOf(call) });
   return body === undefined ? head : `${head.slice(0, -1)},"body":${body}}`;
 }
 

@@ -16,6 +16,14 @@ export interface EncodedCall {
   readonly requestId: string | undefined;
 }
 
+/** The start of each request id that the library numbers. It marks such an id when a program passes it back for a retry. */
+export const NUMBERED_ID_PREFIX = "dister~";
+
+/** Returns a call's id in the field in which a node expects it. An id that the program has chosen is opaque to nodes. */
+export function idFieldsOf({ requestId }: EncodedCall): { requestId?: string | undefined; numberedId?: string } {
+  return requestId?.startsWith(NUMBERED_ID_PREFIX) ? { numberedId: requestId } : { requestId };
+}
+
 /** One attempt of a call. */
 export interface Attempt {
   readonly call: EncodedCall;

@@ -1,6 +1,6 @@
 import { LIMITS } from "@dister/types/internal";
 import { expect, test } from "vitest";
-import { parseRequestId, RequestNumbers } from "./request-id.ts";
+import { opaqueRequestId, parseRequestId, RequestNumbers } from "./request-id.ts";
 
 test("only <session>~<number>~<lowest open number> is a numbered id", () => {
   expect(parseRequestId("a~b~12~9")).toEqual({ session: "a~b", number: 12, openFrom: 9 });
@@ -38,4 +38,11 @@ test("an unknown outcome remains open, and later requests have a new session", (
   numbers.settle(lost, false);
   numbers.settle(other, false);
   expect([numbers.open().id, numbers.open().id]).toEqual(["s.1~1~1", "s.1~2~1"]);
+});
+
+test("a caller's keys get different ids without a number", () => {
+  const keys = ["a", "a~", "a~~", "a~1", "a~1~1", "a~1~1~", "a~2~1"];
+  const ids = keys.map(opaqueRequestId);
+  expect(new Set(ids).size).toBe(keys.length);
+  for (const id of ids) expect(parseRequestId(id)).toEqual({ session: id, number: 0, openFrom: 0 });
 });

@@ -28,6 +28,14 @@ export function parseRequestId(requestId: string): RequestIdParts {
 }
 
 /**
+ * Returns the request id for a key that a caller has chosen. It is never a numbered id, whatever the key looks like, and
+ * different keys get different ids.
+ */
+export function opaqueRequestId(key: string): string {
+  return key.includes("~") ? `${key}~` : key;
+}
+
+/**
  * Returns the position of the last `~` before `end`, or a negative number. Written as a loop for speed, because every member
  * parses the id of every write.
  */

@@ -16,6 +16,7 @@ import {
 import { operationNamed } from "@dister/types/internal/api";
 import { decodeBody } from "../dispatch/dispatcher.ts";
 import type { ApiRequest, Reply } from "../dispatch/request.ts";
+import { callersIdOf } from "../dispatch/request-id.ts";
 import { classifyError, retryUntilKnown } from "../gateway/retry.ts";
 import { CLIENT_ATTEMPT_MS } from "../peers/client-messages.ts";
 import { encodeForwarded, type Forwarded, type Relayed } from "../transport/forwarded.ts";
@@ -29,10 +30,10 @@ const SINGLE_ATTEMPT_MS = 6_000;
 const NO_BODY = new Uint8Array(0);
 
 /** A request for a server. */
-interface Outgoing extends Pick<ApiRequest, "operation" | "query" | "fingerprint"> {
+interface Outgoing extends Pick<ApiRequest, "operation" | "query" | "numberedId" | "fingerprint"> {
   readonly secret: string | undefined;
   readonly body?: Uint8Array;
-  readonly requestId?: string | undefined;
+  readonly requestId?: unknown;
   /** Set for a long poll: how long the server may hold the request, and the signal that cancels the wait. */
   readonly wait?: { readonly ms: number; readonly signal: AbortSignal } | undefined;
   /** Time limit for all attempts together, in milliseconds. Default: the configured limit. */
@@ -78,7 +79,8 @@ export class Forwarder {
    * `DISTER_ERR_UNKNOWN_OUTCOME`, with the request id for a retry, if it may have been executed.
    */
   send(request: Outgoing): Promise<Reply> {
-    if (ROUTES[request.operation].effect !== "command" || request.requestId !== undefined) return this.#send(request);
+    if (ROUTES[request.operation].effect !== "command" || callersIdOf(request) !== undefined)
+      return this.#send(request);
     return this.#requests.run((attemptId) => this.#send(request, attemptId));
   }
 
@@ -124,7 +126,7 @@ export class Forwarder {
     const isOnce = effect === "once";
     const waitMs = wait?.ms ?? 0;
     const waitEndMs = clock.nowMs() + waitMs;
-    const requestId = request.requestId ?? attemptId ?? String(this.#lastId);
+    const requestId = String(callersIdOf(request) ?? attemptId ?? this.#lastId);
     const attempt = async (deadlineMs: number): Promise<Reply> => {
       if (wait?.signal.aborted) throw new DisterError("DISTER_ERR_CANCELED");
       const [best] = effect === "read" ? servers.ranked(readKey(request)) : servers.ranked(requestId, leader());

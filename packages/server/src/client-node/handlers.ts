@@ -4,7 +4,7 @@ import type { Self } from "../cluster/identity/self.ts";
 import type { Call, Handler, Handlers } from "../dispatch/call.ts";
 import { bodyBytes } from "../dispatch/dispatcher.ts";
 import { share } from "../dispatch/json-chunks.ts";
-import type { Reply } from "../dispatch/request.ts";
+import type { ApiRequest, Reply } from "../dispatch/request.ts";
 import { Shared } from "../dispatch/shared.ts";
 import { nodeHandlers } from "../features/admin/node-handlers.ts";
 import { found, replyWithValue } from "../features/keys/handlers.ts";
@@ -107,8 +107,10 @@ function forwarding({ reads, forwarder, clock }: ClientParts) {
   return async (call: Call, sent?: unknown): Promise<unknown> => {
     const { operation, query, caller } = call.request;
     const body = bodyBytes(sent, operationNamed(operation).body?.limits ?? SMALL_BODY);
-    const { requestId, fingerprint } = call;
-    const request = { operation, query, body, secret: caller.secret, requestId, fingerprint };
+    // Only commands have ids. They go to the server as the caller has sent them.
+    const { requestId, numberedId }: Partial<ApiRequest> = call.requestId === undefined ? {} : call.request;
+    const { fingerprint } = call;
+    const request = { operation, query, body, secret: caller.secret, requestId, numberedId, fingerprint };
     const endMs = clock.nowMs() + call.waitMs;
     const poll = async (signal: AbortSignal): Promise<Reply> => {
       const reply = await forwarder.send({ ...request, wait: { ms: Math.max(1, endMs - clock.nowMs()), signal } });

@@ -9,17 +9,18 @@ import {
   ROUTES,
   type Scheduler,
 } from "@dister/types/internal";
-import { type BodyLimits, compiled, operationNamed, RequestIdSchema, SMALL_BODY } from "@dister/types/internal/api";
+import { type BodyLimits, compiled, operationNamed, SMALL_BODY } from "@dister/types/internal/api";
 import { parseOrThrow, ValueSchema } from "@dister/types/internal/schemas";
 import type { Metrics } from "../metrics/metrics.ts";
 import { Call, type Handlers, type Writes } from "./call.ts";
 import { GENERATED_BYTES } from "./call-account.ts";
-import { fingerprintOf, needsFingerprint } from "./fingerprint.ts";
+import { fingerprintOf } from "./fingerprint.ts";
 import { Gathering } from "./gathering.ts";
 import { charsOf, isSmall } from "./json-chunks.ts";
 import { decodeUtf8, parseJson } from "./json-text.ts";
 import { type ApiRequest, CALLER_GONE, type ErrorReply, errorBody, type Reply } from "./request.ts";
 import { type AccessControl, RequestAuth } from "./request-auth.ts";
+import { callersIdOf, requestIdOf, withCallersId } from "./request-id.ts";
 
 interface SharedParts {
   readonly control: AccessControl;
@@ -147,13 +148,13 @@ export class Dispatcher {
       for (const value of Object.values(query as object))
         if (Array.isArray(value) && value.length > 1) request.account.addNames(value.length);
     }
-    if (effect === "command") call.requestId = parseRequestId(request);
+    if (effect === "command") call.requestId = requestIdOf(request);
     call.waitMs = Math.min(operation.waitMs?.(query) ?? 0, request.waitMsMax ?? Number.POSITIVE_INFINITY);
     if (call.waitMs > 0 || operation.stream !== undefined) request.account.wait();
     if (call.waitMs > 0 || operation.stream === "events") request.hold?.(call.waitMs);
 
     const handler = handlers[request.operation] as ((input: object, call: Call) => unknown) | undefined;
-    const isCompared = needsFingerprint(call.requestId);
+    const isCompared = call.requestId !== undefined && callersIdOf(request) !== undefined;
     if (handler === undefined && !isCompared) return forward?.(call, sent);
     const isLarge = sent instanceof Uint8Array && sent.length > SMALL_BODY_BYTES;
     if (isLarge) await scheduler.next(request.account.caller);
@@ -227,10 +228,11 @@ export class Dispatcher {
     this.#parts.metrics.request(route, status, (this.#parts.clock.nowMs() - startMs) / 1_000);
   }
 
-  #failure({ request, auth, logId, metadata }: Call, error: unknown): Reply {
+  #failure({ request, auth, logId, metadata, requestId }: Call, error: unknown): Reply {
     request.account.sent();
     const isGone = (!isDisterError(error) || error.code === "DISTER_ERR_STOPPED") && request.signal.aborted;
     let known = isGone ? abortError(request.signal) : this.#known(error, request.route);
+    known = withCallersId(known, requestId === undefined ? {} : request);
     // An error reply cannot be marked as stale, and the missing item may have been created since. So report "behind", not "not
     // found".
     if (metadata?.stale && known.httpStatus === 404) {
@@ -263,11 +265,6 @@ function reserve({ account }: ApiRequest, value: unknown): void {
 
 function abortError({ reason }: AbortSignal): DisterError {
   return isDisterError(reason) ? reason : CALLER_GONE;
-}
-
-function parseRequestId({ requestId, attemptId }: ApiRequest): string | undefined {
-  const id = requestId ?? attemptId;
-  return id === undefined ? undefined : parseOrThrow(compiled(RequestIdSchema), id, "Idempotency-Key");
 }
 
 /** Parses a JSON body. For an operation that takes raw bytes, returns the bytes. */

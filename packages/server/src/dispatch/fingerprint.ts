@@ -1,13 +1,7 @@
-import { createHash } from "node:crypto";
-import { compareText, parseRequestId } from "@dister/model";
+import { createHash, hash } from "node:crypto";
 
 /** A fingerprint detects a caller's mistake with its own key, so it need not resist a search for collisions. */
 const FINGERPRINT_BYTES = 6;
-
-/** Returns true for an id that a caller has chosen. Numbered ids are generated, and never reused. */
-export function needsFingerprint(requestId: string | undefined): boolean {
-  return requestId !== undefined && parseRequestId(requestId).number === 0;
-}
 
 /**
  * Returns a hash of what a caller has sent, which tells a retry from another request with the same id. Commands cannot be compared
@@ -16,16 +10,27 @@ export function needsFingerprint(requestId: string | undefined): boolean {
  */
 export function fingerprintOf(operation: string, query: unknown, body: unknown): number {
   // The time to wait is no argument, because a retry shortens it.
-  const parameters = { ...(query as object), waitMs: undefined };
-  return createHash("sha256")
-    .update(JSON.stringify([operation, parameters], withSortedFields))
-    .update(body instanceof Uint8Array ? body : JSON.stringify(body ?? null, withSortedFields))
-    .digest()
-    .readUIntBE(0, FINGERPRINT_BYTES);
+  const head = operation + canonical(query, "waitMs");
+  const digest =
+    body instanceof Uint8Array
+      ? createHash("sha256").update(head).update(body).digest("hex")
+      : hash("sha256", head + canonical(body));
+  return Number.parseInt(digest.slice(0, 2 * FINGERPRINT_BYTES), 16);
 }
 
-/** Some languages write the fields of an object in another order each time. */
-function withSortedFields(_name: string, value: unknown): unknown {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
-  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => compareText(a, b)));
+/**
+ * Returns a text that is equal exactly for equal values. Fields are sorted, because some languages write them in another order
+ * each time. A string has its length in front, which is much faster than escaping it; every write of the library comes here.
+ * @param ignored - the name of a field of `value` that is left out.
+ */
+function canonical(value: unknown, ignored?: string): string {
+  if (typeof value === "string") return `"${value.length}:${value}`;
+  if (typeof value !== "object" || value === null) return `${value ?? null},`;
+  if (Array.isArray(value)) return `[${value.map((item) => canonical(item)).join("")}]`;
+  let text = "{";
+  for (const name of Object.keys(value).sort()) {
+    const field = (value as Record<string, unknown>)[name];
+    if (field !== undefined && name !== ignored) text += canonical(name) + canonical(field);
+  }
+  return `${text}}`;
 }

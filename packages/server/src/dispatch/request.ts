@@ -49,8 +49,10 @@ export interface ApiRequest {
   readonly account: CallAccount;
   /** The parameters of the path and of the query. They are read only after the body has arrived. */
   readonly query: unknown;
-  /** The request id that the caller has chosen, with which it can retry the request safely. */
+  /** The `Idempotency-Key` that the caller has chosen, with which it can retry the request safely. */
   readonly requestId: unknown;
+  /** In place of `requestId`: an id that the library has numbered. */
+  readonly numberedId?: unknown;
   /** The request id that a forwarding client node has chosen, so that its own retries are safe. */
   readonly attemptId?: string | undefined;
   /** The fingerprint of the request as a client node has received it, because that node can change the body. */

@@ -29,6 +29,7 @@ const ForwardedSchema = z.object({
   query: z.unknown(),
   secret: z.string().optional(),
   requestId: z.unknown().optional(),
+  numberedId: z.unknown().optional(),
   fingerprint: z.int().min(0).optional(),
   attemptId: z.string().optional(),
   waitMsMax: z.number().min(0).optional(),
@@ -149,7 +150,7 @@ export class ForwardedRequests {
   }
 
   async #dispatch(head: Forwarded, { body, caller, account, gone }: Received): Promise<Uint8Array> {
-    const { operation, query, requestId, attemptId, waitMsMax } = head;
+    const { operation, query, requestId, numberedId, attemptId, waitMsMax } = head;
     if (!isOperationName(operation))
       throw new DisterError("DISTER_ERR_ROUTE", { method: "operation", path: operation.slice(0, 200) });
     const { dispatcher, applied } = this.#parts;
@@ -160,6 +161,7 @@ export class ForwardedRequests {
       route: ROUTES[operation].route,
       query,
       requestId,
+      numberedId,
       attemptId,
       fingerprint: head.fingerprint,
       waitMsMax,

@@ -20,11 +20,13 @@ export function problemText(status: number, error: ApiError): string {
 }
 
 export function errorHeaders(status: number, { code, details }: ApiError): Record<string, string> {
+  const isBrief = status === 503 || code === "DISTER_ERR_ACCOUNT";
+  const retryAfterMs = details?.["retryAfterMs"] ?? (isBrief ? 1_000 : undefined);
   return {
     "content-type": "application/problem+json",
     ...(code === "DISTER_ERR_METHOD" && { allow: String(details?.["allowed"]) }),
     ...(status === 401 && { "www-authenticate": 'Bearer realm="dister"' }),
-    ...((status === 503 || code === "DISTER_ERR_ACCOUNT") && { "retry-after": "1" }),
+    ...(typeof retryAfterMs === "number" && { "retry-after": String(Math.ceil(retryAfterMs / 1_000)) }),
   };
 }
 

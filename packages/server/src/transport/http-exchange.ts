@@ -6,6 +6,7 @@ import {
   type Caller,
   DisterError,
   type LogId,
+  NUMBERED_ID_HEADER,
   type OperationName,
   ROUTES,
   type Route,
@@ -64,6 +65,10 @@ export class HttpExchange implements ApiRequest {
 
   get requestId(): unknown {
     return this.#request.headers["idempotency-key"];
+  }
+
+  get numberedId(): unknown {
+    return this.#request.headers[NUMBERED_ID_HEADER];
   }
 
   /** The log id in the header `Last-Event-ID`, which a browser sends when it reconnects to an event stream. */

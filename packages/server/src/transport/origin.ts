@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
 import { isIP, type Socket } from "node:net";
-import { DisterError } from "@dister/types/internal";
+import { DisterError, NUMBERED_ID_HEADER } from "@dister/types/internal";
 import { REPLY_HEADERS } from "./http-errors.ts";
 
 /** Allowed hosts and web origins, in addition to local programs. */
@@ -54,14 +54,14 @@ export function answerCors(response: ServerResponse, origin: string): boolean {
   response.setHeader("access-control-allow-origin", origin);
   response.setHeader(
     "access-control-expose-headers",
-    "x-dister-logid, x-dister-cluster, x-dister-stale, x-dister-cached",
+    "x-dister-logid, x-dister-cluster, x-dister-stale, x-dister-cached, retry-after",
   );
   response.setHeader("vary", "origin");
   if (method !== "OPTIONS" || headers["access-control-request-method"] === undefined) return false;
   response.writeHead(204, {
     ...REPLY_HEADERS,
     "access-control-allow-methods": METHODS,
-    "access-control-allow-headers": "authorization, content-type, idempotency-key",
+    "access-control-allow-headers": `authorization, content-type, idempotency-key, ${NUMBERED_ID_HEADER}`,
     "access-control-max-age": "600",
   });
   response.end();

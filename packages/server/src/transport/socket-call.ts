@@ -46,6 +46,10 @@ export class SocketCall implements ApiRequest {
     return this.#message.requestId;
   }
 
+  get numberedId(): unknown {
+    return this.#message.numberedId;
+  }
+
   get withoutStreams(): ApiRequest["withoutStreams"] {
     return { bytes: "a backup must be requested over HTTP, not over the WebSocket" };
   }

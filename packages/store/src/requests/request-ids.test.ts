@@ -62,7 +62,7 @@ test.each([
   const record = { key: "k", value: "x".repeat(10_000), version: 1, createIndex: 1, modifyIndex: 1 };
   const fill = () => {
     for (let at = 0; at < 20_000; at++) {
-      requests.makeRoom(owner, canUseReserve);
+      requests.makeRoom(parseRequestId(`s${at}~1~1`), owner, canUseReserve);
       requests.add(parseRequestId(`s${at}~1~1`), { logId: 1, changed: 1, records: [record] }, { timeMs: 0, owner });
     }
   };

@@ -1,5 +1,5 @@
 import type { RequestIdParts } from "@dister/model";
-import { type CommandOutcome, LIMITS } from "@dister/types/internal";
+import { type CommandOutcome, isDisterError, LIMITS } from "@dister/types/internal";
 import { busy, Rejection } from "../core/command.ts";
 import { contentBytes, type Ledger, type Owner, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
@@ -44,11 +44,8 @@ const UNSTORED_MAX = 1_000;
 const SESSION_BYTES = 300;
 const OUTCOME_BYTES = 80;
 const RECORD_BYTES = 200;
-/**
- * Sessions are evicted early only when their owner uses this multiple of its quota. Below that, new request ids are refused
- * instead, which protects the stored outcomes.
- */
-const EVICTION_FACTOR = 1.2;
+/** Numbered requests, whose outcomes are confirmed soon, are accepted up to this multiple of a quota. */
+const NUMBERED_FACTOR = 1.2;
 /** Commands that delete or release are accepted up to this multiple of a quota, and of the total for all owners. */
 const RESERVE_FACTOR = 1.4;
 const ERASED = { code: "DISTER_ERR_ERASED", message: new Rejection("DISTER_ERR_ERASED").message, details: {} } as const;
@@ -128,20 +125,21 @@ export class RequestIds implements Rows<Session> {
   }
 
   /**
-   * Makes room for the outcome of a new request. While the stored outcomes of `owner` (a token name) are far above its memory
+   * Makes room for the outcome of a new request. While `owner` (a token name) has no room for it within its memory
    * limit, its oldest client sessions are evicted. Recent sessions stay, because their requests may still be retried. If they
-   * alone are too large, the new request is rejected. For that decision, a limit below the default counts as the default.
+   * alone are far too large, the new request is rejected. For that decision, a limit below the default counts as the default.
    * @throws Rejection `DISTER_ERR_QUOTA`, `DISTER_ERR_BUSY`.
    */
-  makeRoom(owner: Owner, canUseReserve: boolean): void {
+  makeRoom({ session: id }: RequestIdParts, owner: Owner, canUseReserve: boolean): void {
     const quota = this.#ledger.quota(owner, "requestBytes");
     const isAbove = (bytes: number): boolean => this.#ledger.used(owner).requestBytes > bytes;
     const recentFrom = this.#second - LIMITS.requestIdRetentionMsMin / SECOND_MS;
-    while (isAbove(EVICTION_FACTOR * quota) && this.#oldestSecond(owner) < recentFrom) this.removeOldest(owner);
+    const fullBytes = Math.max(0, quota - sessionBytes(id) - OUTCOME_BYTES);
+    while (isAbove(fullBytes) && this.#oldestSecond(owner) < recentFrom) this.removeOldest(owner);
     // Never refuse the cluster's own commands, which have no owner: it must always be able to end leases.
     if (canUseReserve && owner === undefined) return;
-    if (isAbove((canUseReserve ? RESERVE_FACTOR : EVICTION_FACTOR) * Math.max(quota, LIMITS.ownerRequestBytesMax))) {
-      this.#ledger.assertRoom(owner, "requestBytes", OUTCOME_BYTES);
+    if (isAbove((canUseReserve ? RESERVE_FACTOR : NUMBERED_FACTOR) * Math.max(quota, LIMITS.ownerRequestBytesMax))) {
+      this.#assertBytes(owner, OUTCOME_BYTES);
     }
   }
 
@@ -153,7 +151,7 @@ export class RequestIds implements Rows<Session> {
    */
   assertRoom({ session: id, number, openFrom }: RequestIdParts, owner: Owner, returnsRecords: boolean): void {
     if (number > 0 && (!returnsRecords || number === openFrom)) return;
-    this.#ledger.assertRoom(owner, "requestBytes", sessionBytes(id) + OUTCOME_BYTES);
+    this.#assertBytes(owner, sessionBytes(id) + OUTCOME_BYTES);
     if ((this.#sessions.get(id)?.outcomeBytes ?? 0) < LIMITS.sessionRecordsBytesMax) return;
     throw busy("the size of the unconfirmed results of a session", LIMITS.sessionRecordsBytesMax);
   }
@@ -221,6 +219,17 @@ export class RequestIds implements Rows<Session> {
    */
   removeOldest(owner: Owner): number {
     return this.#byOwner.has(owner) ? this.#remove(owner, this.#oldestSecond(owner)) : 0;
+  }
+
+  /** As {@link Ledger.assertRoom}. A rejection at the quota says when the owner's oldest session can make room. */
+  #assertBytes(owner: Owner, bytes: number): void {
+    try {
+      this.#ledger.assertRoom(owner, "requestBytes", bytes);
+    } catch (error) {
+      if (!isDisterError(error, "DISTER_ERR_QUOTA") || !this.#byOwner.has(owner)) throw error;
+      const retryAfterMs = (this.#oldestSecond(owner) + 1 - this.#second) * SECOND_MS + LIMITS.requestIdRetentionMsMin;
+      throw new Rejection(error.code, { ...error.details, retryAfterMs });
+    }
   }
 
   /** Drops a client session's stored outcomes for the requests numbered below `openFrom`, which the client will no longer retry. */

@@ -13,6 +13,7 @@ const id = z.union([z.int().min(0), z.string().min(1).max(64)], {
 });
 const body = z.unknown().optional();
 const requestId = z.string().optional().describe("Same as the header `Idempotency-Key`.");
+const numberedId = z.string().optional().describe("Internal: a request id that the library has numbered.");
 
 /** A message of a client on the WebSocket. */
 export const SocketMessageSchema = z.discriminatedUnion(
@@ -25,12 +26,14 @@ export const SocketMessageSchema = z.discriminatedUnion(
       query: z.unknown().optional(),
       body,
       requestId,
+      numberedId,
     }),
     z.strictObject({
       id,
       method: z.enum(["GET", "POST", "PUT", "DELETE"]),
       body,
       requestId,
+      numberedId,
       path: z.string().startsWith("/").max(8_192).describe("Path and query of a call of the HTTP API."),
     }),
     z.strictObject({ id, method: z.literal("CANCEL") }).describe("Ends the call with this id."),

@@ -241,9 +241,9 @@ export const LIMITS = Object.freeze({
    */
   ownerClaimsMax: 10_000,
   /**
-   * Default limit on one owner's part of `requestBytesMax`: about 40,000 request ids that are not numbered within a session.
-   * Beyond the limit, the error is `DISTER_ERR_QUOTA` for ids without a number; at 1.2 times as much, the owner loses its oldest
-   * ids, or is refused until they are a minute old. Resource: `requestBytes`.
+   * Default limit on one owner's part of `requestBytesMax`: about 40,000 writes with an `Idempotency-Key`.
+   * Beyond the limit, the owner loses its ids that are older than a minute. If it has none, the error is `DISTER_ERR_QUOTA`,
+   * with `Retry-After`. Resource: `requestBytes`.
    */
   ownerRequestBytesMax: 16 * MIB,
   /**
@@ -308,15 +308,18 @@ export const LIMITS = Object.freeze({
    */
   lockClaimsMax: 100_000,
   /**
-   * Memory for the remembered request ids and outcomes of all owners, about 0.4 KB each. Beyond the limit, the error is
-   * `DISTER_ERR_BUSY` for ids without a number; at 1.4 times as much, the largest owner loses its oldest ids. Metric:
-   * `dister_owner_used`.
+   * Memory for the remembered request ids and outcomes of all owners, about 0.4 KB each. Without tokens, this is the quota.
+   * Beyond the limit, the error is `DISTER_ERR_BUSY` for a write with an `Idempotency-Key`; at 1.4 times as much, the largest
+   * owner loses its oldest ids. Metric: `dister_owner_used`.
    */
   requestBytesMax: 96 * MIB,
-  /** How long a request id is remembered, in log time. Beyond the limit, a repeated write is applied again. */
+  /**
+   * How long a request id is remembered while its owner is below its quota, in log time. Beyond the limit, a repeated write is
+   * applied again.
+   */
   requestIdRetentionMs: 15 * 60_000,
   /**
-   * How long a request id is remembered even if its owner is far above its quota. That owner's new requests are refused instead.
+   * How long a request id is remembered even if its owner is at its quota. That owner's new requests are refused instead.
    * The time outlasts the retries of a call. Beyond the limit, a repeated write can be applied again. Metric:
    * `dister_owner_used`.
    */

@@ -111,6 +111,12 @@ export const SOCKET_PATH = "/api/v1/ws";
 /** The WebSocket subprotocol in which a frame contains any number of messages, one per line. */
 export const SOCKET_PROTOCOL = "dister.1";
 
+/**
+ * The internal header in which the library sends the request ids that it has numbered. Only a client that never shares its session
+ * with another process can number its requests, so all others send `Idempotency-Key`.
+ */
+export const NUMBERED_ID_HEADER = "x-dister-numbered-id";
+
 /** Takes the place of a name in a path while the query has that name: `/api/v1/keys/-?key=..`. */
 export const NAME_IN_QUERY = "-";
 

@@ -28,7 +28,7 @@ export type Command =
 /** A command as stored in the log, with the values that must be equal on every node. */
 export interface StampedCommand {
   /**
-   * Unique id of the request, 1 to `LIMITS.requestIdCharsMax` characters; a repeated id is applied only once. See
+   * Unique id of the request, 1 to `LIMITS.requestIdCharsMax` + 1 characters; a repeated id is applied only once. See
    * docs/formats/command.md.
    */
   readonly requestId: string;

@@ -28,6 +28,16 @@ it("a write beyond a quota is refused once with its owner, use, and limit, which
   expect(await follower.node.metrics.text()).toContain('dister_owner_used{owner="small",resource="bytes"} 757');
 });
 
+it("a caller that is too fast for its quota of request ids is told when to retry", async () => {
+  const token = await tokenWith(["kv:write"], { name: "hasty", quota: { requestBytes: 500 } });
+  const write = (key: string) =>
+    request(follower, "PUT", "/api/v1/keys/hasty", "1", { ...bearer(token), "idempotency-key": key });
+  expect((await write("first")).status).toBe(200);
+  const { status, headers } = await write("second");
+  expect(status).toBe(429);
+  expect(Number(headers.get("retry-after"))).toSatisfy((seconds: number) => seconds >= 1 && seconds <= 61);
+});
+
 it("a transaction that only reads has no log entry and retains nothing", async () => {
   await asRoot("POST", "/api/v1/batch/set-keys", { read: "v" });
   const token = await tokenWith(["kv:read"], { name: "reader" });

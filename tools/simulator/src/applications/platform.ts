@@ -1,5 +1,5 @@
 import type { Platform, Socket, SocketListener } from "@dister/client";
-import type { Timer } from "@dister/types/internal";
+import { NUMBERED_ID_HEADER, type Timer } from "@dister/types/internal";
 import type { Random } from "../simulation/random.ts";
 import { hostAt } from "./cluster.ts";
 import { Connection, type Route } from "./connection.ts";
@@ -139,10 +139,21 @@ export class SimulatedPlatform {
   }
 
   #fetch(url: URL, { method = "GET", headers, body, signal }: RequestInit): Promise<Response> {
-    const { "idempotency-key": requestId, authorization } = headers as Record<string, string | undefined>;
+    const {
+      "idempotency-key": requestId,
+      [NUMBERED_ID_HEADER]: numberedId,
+      authorization,
+    } = headers as Record<string, string | undefined>;
     const token = authorization?.replace("Bearer ", "");
     const secret = token === UNUSED_TOKEN ? undefined : token;
-    const request: HttpRequest = { method, path: url.pathname + url.search, requestId, secret, body: body as string };
+    const request: HttpRequest = {
+      method,
+      path: url.pathname + url.search,
+      requestId,
+      numberedId,
+      secret,
+      body: body as string,
+    };
     const { client } = this.#connect(url, false);
     const abort = Promise.withResolvers<never>();
     const onAbort = (): void => abort.reject(signal!.reason);

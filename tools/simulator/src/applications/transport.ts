@@ -13,6 +13,7 @@ export interface HttpRequest {
   readonly method: string;
   readonly path: string;
   readonly requestId: string | undefined;
+  readonly numberedId: string | undefined;
   readonly secret: string | undefined;
   readonly body: string | undefined;
 }
@@ -118,13 +119,18 @@ export class Transport {
     });
   }
 
-  #answer({ method, path, requestId, secret, body }: HttpRequest, connection: Connection, signal: AbortSignal): void {
+  #answer(
+    { method, path, requestId, numberedId, secret, body }: HttpRequest,
+    connection: Connection,
+    signal: AbortSignal,
+  ): void {
     const { dispatcher, accounts } = this.#parts;
     const match = ROUTER.find(method, path)!;
     void dispatcher.dispatch({
       ...match,
       caller: { ...CALLER, secret },
       requestId,
+      numberedId,
       signal,
       withoutStreams: { events: "not simulated", bytes: "not simulated" },
       account: new CallAccount(accounts, this.#placeOf(connection), 0),

@@ -67,7 +67,7 @@ export function openApiDocument(version: string): Record<string, unknown> {
     in: "header",
     schema: describer.schema(RequestIdSchema),
     description:
-      "Within 15 minutes, a repeated write with the same key has no effect and returns the first reply. Another write with that key is refused.",
+      "Within 15 minutes, or one minute for a token at its quota, a repeated write with the same key has no effect and returns the first reply. Another write with that key is refused.",
   };
   const document = {
     openapi: "3.1.1",

@@ -10,6 +10,7 @@ import {
 import type { LockRequest } from "@dister/types/internal/schemas";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call, Writes } from "../../dispatch/call.ts";
+import { callersIdOf } from "../../dispatch/request-id.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import type { LeaseKeeper } from "./lease-keeper.ts";
@@ -69,7 +70,7 @@ export class LockClaims {
     const lease = request.lease ?? written!.logId;
     const token = await this.#wait({ name, lease, ttlMs }, deadlineMs, call).catch(async (error: unknown) => {
       // A caller that has disconnected keeps its claim if it has its own lease or request id. It can continue at another node.
-      const isAbandoned = ttlMs !== undefined && call.request.requestId === undefined;
+      const isAbandoned = ttlMs !== undefined && callersIdOf(call.request) === undefined;
       const isOver = call.signal.aborted ? isAbandoned : isDisterError(error, "DISTER_ERR_LOCK_HELD") && !isKept;
       const granted = isOver ? await this.#giveUp(name, lease) : undefined;
       if (granted === undefined) throw error;

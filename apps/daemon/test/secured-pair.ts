@@ -52,6 +52,11 @@ export async function securedPair() {
   await until(async () => (await viaClientNode.send("GET /api/v1/keys")).status === 200);
   return {
     root,
+    rootSecret,
+    portsAt(transport: Transport) {
+      const at = TRANSPORTS.indexOf(transport);
+      return { api: nodes[at]!.ports.api, consul: consulPorts[at]! };
+    },
     callerWith,
     rootAt: (transport: Transport): Caller => (transport === "server" ? root : viaClientNode),
     withoutToken: (): Caller => callerWith(""),

@@ -96,7 +96,7 @@ describe("the console", () => {
       expect(headers["content-security-policy"], target).toBe(CSP);
       expect(headers["x-content-type-options"], target).toBe("nosniff");
       expect(headers["referrer-policy"], target).toBe("no-referrer");
-      expect(headers["cache-control"], target).toBe("no-cache");
+      expect(headers["cache-control"], target).toBe(target === "/ui/none.js" ? "no-store" : "no-cache");
     }
   });
 

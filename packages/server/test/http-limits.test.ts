@@ -176,7 +176,7 @@ describe("every call of the API", () => {
     expect(node.state.kv("refused")).toBeUndefined();
   });
 
-  it("has headers that protect its replies from other sites", async () => {
+  it("has headers that protect its replies from other sites and from caches", async () => {
     for (const line of [
       "GET /api/v1/values/large/a HTTP/1.1",
       "GET /api/v1/values/none HTTP/1.1",
@@ -191,6 +191,7 @@ describe("every call of the API", () => {
         "nosniff",
         "same-origin",
       ]);
+      expect(headers["cache-control"], line).toBe("no-store");
     }
   });
 });

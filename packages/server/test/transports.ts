@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type CallParameters, type OperationName, requestTarget, SOCKET_PROTOCOL } from "@dister/types/internal";
 import { operationNamed } from "@dister/types/internal/api";
@@ -46,6 +47,7 @@ async function overHttp(url: string, sent: Sent): Promise<Started> {
   const body = sent.operation === "kv.set" ? String(sent.body) : (JSON.stringify(sent.body) ?? null);
   const receive = async (response: Response): Promise<Received> => {
     const { status } = response;
+    assert.equal(response.headers.get("cache-control"), "no-store");
     const hasLogId = response.headers.has("x-dister-logid") && response.headers.has("x-dister-cluster");
     const mark = response.headers.has("x-dister-stale") && { isStale: true as const };
     // To its end: leaving earlier adds a line to the audit trail if the node is still sending.

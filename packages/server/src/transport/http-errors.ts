@@ -5,11 +5,12 @@ import { http } from "./node-http.ts";
 
 /**
  * Headers of every reply. They keep other web pages from loading the reply as a script, style, or image, or detecting that it
- * exists.
+ * exists. They also keep a proxy from storing the reply, which it would then give to callers without a token.
  */
 export const REPLY_HEADERS = {
   "x-content-type-options": "nosniff",
   "cross-origin-resource-policy": "same-origin",
+  "cache-control": "no-store",
 } as const;
 
 export const JSON_REPLY_TYPE = "application/json; charset=utf-8";

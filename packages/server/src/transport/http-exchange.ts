@@ -8,7 +8,6 @@ import {
   type LogId,
   NUMBERED_ID_HEADER,
   type OperationName,
-  ROUTES,
   type Route,
   type WatchEvent,
 } from "@dister/types/internal";
@@ -30,7 +29,7 @@ const BYTES_TYPE = "application/octet-stream";
 const CONDITION_HEADERS = ["if-match", "if-none-match", "if-unmodified-since"];
 const JSON_TYPE = /^application\/json\s*(?:;|$)/i;
 /** The headers of an event stream. `x-accel-buffering` makes nginx pass on every event at once. */
-const EVENT_HEADERS = { "content-type": "text/event-stream", "cache-control": "no-store", "x-accel-buffering": "no" };
+const EVENT_HEADERS = { "content-type": "text/event-stream", "x-accel-buffering": "no" };
 
 /** A `WatchBatch`, whose events can be shared. */
 interface PushedBatch {
@@ -149,8 +148,6 @@ export class HttpExchange implements ApiRequest {
     headers["x-dister-cluster"] ??= "none";
     if (body.stale) headers["x-dister-stale"] = body.ageMs ?? "unknown";
     if (body.cached) headers["x-dister-cached"] = body.ageMs;
-    // These replies can contain new secrets, so they must not be cached.
-    if (ROUTES[this.operation].effect === "once") headers["cache-control"] = "no-store";
     const { content, mediaType } = this.#cachedBody === undefined ? this.contentOf(body) : {};
     if (content === null) {
       this.sentStatus = 204;

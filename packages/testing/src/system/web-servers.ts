@@ -15,14 +15,20 @@ export interface WebServer {
   readonly stop: () => Promise<void>;
 }
 
-/** @param directives - further directives for the only location. The cache zone `pages` exists. */
-export function startNginx(upstreamPort: number, directives = ""): Promise<WebServer> {
+/**
+ * @param directives - further directives for the only location. The cache zone `pages` exists.
+ * @param backupPort - where nginx repeats a request after the first upstream has failed.
+ */
+export function startNginx(upstreamPort: number, directives = "", backupPort?: number): Promise<WebServer> {
+  const first = `127.0.0.1:${upstreamPort}`;
+  const group = `upstream localhost { server ${first} max_fails=0; server 127.0.0.1:${backupPort} backup; }`;
+  const [upstream, target] = backupPort === undefined ? ["", first] : [group, "localhost"];
   const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) => `${kind}_temp_path ${kind};`);
   return start(
     [WEB_SERVERS.nginx, "-p", ".", "-c", "config"],
     (port) => `daemon off; master_process off; pid pid; error_log stderr crit; events { worker_connections 19000; }
-      http { access_log off; ${paths.join(" ")} proxy_cache_path cache keys_zone=pages:1m;
-        server { listen 127.0.0.1:${port}; location / { proxy_pass http://127.0.0.1:${upstreamPort}; ${directives} } } }`,
+      http { access_log off; ${paths.join(" ")} proxy_cache_path cache keys_zone=pages:1m; ${upstream}
+        server { listen 127.0.0.1:${port}; location / { proxy_pass http://${target}; ${directives} } } }`,
   );
 }
 

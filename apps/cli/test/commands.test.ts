@@ -106,7 +106,7 @@ describe("kv", () => {
 describe("node and service", () => {
   test("accept several arguments", async () => {
     api
-      .on("POST /api/v1/members", null)
+      .on("POST /api/v1/batch/add-members", null)
       .on("DELETE /api/v1/members/-", null)
       .on("DELETE /api/v1/services/-", { logId: 1, changed: 2 });
     for (const name of ["db", "web"]) api.on(`GET /api/v1/services/${name}`, { name, instances: [] });
@@ -114,7 +114,7 @@ describe("node and service", () => {
     expect(await dister("node", "rm", "a", "b")).toBe(0);
     expect(await dister("service", "rm", "db,web")).toBe(0);
     expect(api.requests.filter(({ method }) => method !== "GET").map(({ url, body }) => [url, body])).toEqual([
-      ["/api/v1/members", { addresses: ["10.0.0.1", "[::1]:4266"] }],
+      ["/api/v1/batch/add-members", { addresses: ["10.0.0.1", "[::1]:4266"] }],
       ["/api/v1/members/-?name=a&name=b", undefined],
       ["/api/v1/services/-?name=db&name=web", undefined],
     ]);
@@ -236,7 +236,7 @@ describe("an unreachable node", () => {
 
   test("is not reported if a node answers that it cannot reach another one", async () => {
     const message = "peer 10.0.0.9:4166 is not reachable: ECONNREFUSED";
-    api.fail("POST /api/v1/members", 503, "DISTER_ERR_PEER_UNREACHABLE", message);
+    api.fail("POST /api/v1/batch/add-members", 503, "DISTER_ERR_PEER_UNREACHABLE", message);
     expect(await dister("addnode", "10.0.0.9")).toBe(1);
     expect(io.err).toBe(`ERROR: ${message}\n`);
   });

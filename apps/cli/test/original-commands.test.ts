@@ -78,12 +78,12 @@ describe("nodes", () => {
 
 describe("addnode and delnode", () => {
   test("send the parts of a list and print ok", async () => {
-    api.on("POST /api/v1/members", null).on("DELETE /api/v1/members/-", null);
+    api.on("POST /api/v1/batch/add-members", null).on("DELETE /api/v1/members/-", null);
     expect(await dister("addnode", "10.0.0.1,,db.local:4266")).toBe(0);
     expect(await dister("delnode", " alpha , beta")).toBe(0);
     expect(io.out).toBe("ok\nok\n");
     expect(api.requests.map(({ method, url, body }) => [method, url, body])).toEqual([
-      ["POST", "/api/v1/members", { addresses: ["10.0.0.1", "db.local:4266"] }],
+      ["POST", "/api/v1/batch/add-members", { addresses: ["10.0.0.1", "db.local:4266"] }],
       ["DELETE", "/api/v1/members/-?name=alpha&name=beta", undefined],
     ]);
   });

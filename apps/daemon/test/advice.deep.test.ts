@@ -124,7 +124,9 @@ test("node add takes a node of another cluster, and a removed node, after a rese
   await bootstrap(1);
   const other = await cluster.add({ Secret: "a secret", MinNode: 1, Peers: [] });
   const add = () =>
-    api(cluster.url(0), "POST", "/api/v1/members", { addresses: [`127.0.0.1:${cluster.slots[other]!.ports.raft}`] });
+    api(cluster.url(0), "POST", "/api/v1/batch/add-members", {
+      addresses: [`127.0.0.1:${cluster.slots[other]!.ports.raft}`],
+    });
   const resetAndAdd = async (): Promise<void> => {
     await cluster.kill(other);
     await follow(other, "reset", "--yes");

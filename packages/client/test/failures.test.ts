@@ -137,7 +137,7 @@ describe("effects", () => {
     const adding = errorOf(client.nodes.add("h:1"));
     await node.got(1);
     clock.advance(4_000);
-    expect((await adding).message).toContain("POST /api/v1/members took longer than 4000 ms");
+    expect((await adding).message).toContain("POST /api/v1/batch/add-members took longer than 4000 ms");
   });
 
   test("a report is repeated after a broken connection, without a request id", async () => {

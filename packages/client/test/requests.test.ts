@@ -204,7 +204,7 @@ describe("nodes and the cluster", () => {
     await client.nodes.remove(["x", "y"]);
     expect(node.requests.map(({ method, url, body }) => [method, url, body])).toEqual([
       ["GET", "/api/v1/members?limit=0", ""],
-      ["POST", "/api/v1/members", '{"addresses":["h:1"]}'],
+      ["POST", "/api/v1/batch/add-members", '{"addresses":["h:1"]}'],
       ["DELETE", "/api/v1/members/-?name=x&name=y", ""],
     ]);
   });

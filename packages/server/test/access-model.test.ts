@@ -188,7 +188,7 @@ const OTHER_ROWS: readonly Row[] = [
   ["PUT /api/v1/machines/missing/mode", ["operate|agent missing"], { mode: "active" }],
   ["POST /api/v1/cluster/upgrade", ["operate"]],
   ["POST /api/v1/cluster/transfer", ["operate"], { to: "missing" }],
-  ["POST /api/v1/members", ["operate"], { addresses: ["127.0.0.1:1"] }],
+  ["POST /api/v1/batch/add-members", ["operate"], { addresses: ["127.0.0.1:1"] }],
   ["DELETE /api/v1/members/missing", ["operate"]],
   ...["/api/v1/cluster/snapshot", "/api/v1/tokens", "/api/v1/roles", "/api/v1/audit"].map(
     (path): Row => [`GET ${path}`, ["admin"]],

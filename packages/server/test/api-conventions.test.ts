@@ -4,6 +4,7 @@ import { get } from "node:http";
 import { json } from "node:stream/consumers";
 import { type CallParameters, type OperationName, ROUTES, requestTarget } from "@dister/types/internal";
 import { operationNamed } from "@dister/types/internal/api";
+import { type JsonSchema, jsonSchemaOf } from "@dister/types/internal/schemas";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import * as z from "zod";
 import { Router } from "../src/transport/router.ts";
@@ -62,6 +63,20 @@ it("each operation has a route of its own, GET only reads, and DELETE has no bod
     const { route, effect } = ROUTES[name];
     if (route.startsWith("GET")) expect(effect, route).toBe("read");
     if (/^(GET|DELETE)/.test(route)) expect(operationNamed(name).body, route).toBeUndefined();
+  }
+});
+
+it("only the routes below /batch take a list or a map of resources", () => {
+  const isMany = ({ type, properties }: JsonSchema) =>
+    type === "array" || (type === "object" && properties === undefined);
+  for (const name of OPERATIONS) {
+    const { route } = ROUTES[name];
+    const { body } = operationNamed(name);
+    if (body?.limits.valuesMax === undefined) continue;
+    const schema = jsonSchemaOf(body.schema);
+    const fields = Object.values(schema.properties ?? {});
+    const isBatch = isMany(schema) || (fields.length === 1 && isMany(fields[0]!));
+    expect(isBatch, route).toBe(route.startsWith("POST /api/v1/batch/"));
   }
 });
 

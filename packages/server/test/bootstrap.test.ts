@@ -246,7 +246,7 @@ describe("joining", () => {
     const second = await cluster.start(2, { minNode: 1 });
     await ready(first, second);
     expect(clusterOf(first)).not.toBe(clusterOf(second));
-    await request(first, "POST", "/api/v1/members", { addresses: ["127.0.0.1:10002"] });
+    await request(first, "POST", "/api/v1/batch/add-members", { addresses: ["127.0.0.1:10002"] });
     const third = await cluster.start(3, { minNode: 1, peers: [1, 2], connectedTo: [first, second] });
     await waitsFor(third, /^found 2 clusters of this group: keep one, and run `dister node reset`/);
     for (const node of [first, second]) expect(voters(node)).toEqual([node.id]);

@@ -268,6 +268,7 @@ describe("unknown calls (X3, X14)", () => {
   it.each([
     ["POST /api/v1/keys", "PUT /api/v1/keys/{key}. To write several, use POST /api/v1/batch/set-keys"],
     ["POST /api/v1/services", "PUT /api/v1/services/{name}. To write several, use POST /api/v1/batch/set-services"],
+    ["POST /api/v1/members", "POST /api/v1/batch/add-members"],
     ["PUT /api/v1/locks/a/b", "POST /api/v1/locks/{name}"],
   ])("%s returns 405, and names the right call", async (call, advice) => {
     const [method, path] = call.split(" ") as [string, string];

@@ -154,7 +154,7 @@ describe("a body that is too large", () => {
 
   it("has a lower limit for lists of names", async () => {
     const names = JSON.stringify(["n".repeat(LIMITS.httpSmallBodyBytesMax)]);
-    expect((await request(node, "POST", "/api/v1/members", `{"addresses":${names}}`)).status).toBe(413);
+    expect((await request(node, "POST", "/api/v1/batch/add-members", `{"addresses":${names}}`)).status).toBe(413);
     expect((await request(node, "POST", "/api/v1/batch/delete-keys", names)).body.code).toBe("DISTER_ERR_INVALID");
   });
 });

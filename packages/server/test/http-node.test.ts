@@ -79,19 +79,21 @@ describe("GET /api/v1/members", () => {
   });
 });
 
-describe("POST /api/v1/members", () => {
+describe("POST /api/v1/batch/add-members", () => {
   it("adds a node without configured peers, first as a learner, then as a voter (M7)", async () => {
     const { follower } = await bootstrap(2);
     await request(follower, "POST", "/api/v1/batch/set-keys", { early: "1" });
     const lonely = await cluster.start(3, { minNode: 2 });
-    expect((await request(follower, "POST", "/api/v1/members", { addresses: ["127.0.0.1:10003"] })).status).toBe(204);
+    expect(
+      (await request(follower, "POST", "/api/v1/batch/add-members", { addresses: ["127.0.0.1:10003"] })).status,
+    ).toBe(204);
     await until(() => follower.node.status!.membership.members.find(({ id }) => id === lonely.id)?.voter === true);
     expect((await request(lonely, "GET", "/api/v1/values/early")).body).toBe("1");
   });
 
   it("fails without a change if the address does not respond (M10)", async () => {
     const { leader } = await bootstrap(1);
-    const { status, body } = await request(leader, "POST", "/api/v1/members", { addresses: ["127.0.0.1:9"] });
+    const { status, body } = await request(leader, "POST", "/api/v1/batch/add-members", { addresses: ["127.0.0.1:9"] });
     expect([status, body.code]).toEqual([503, "DISTER_ERR_PEER_UNREACHABLE"]);
     expect(memberCount(leader)).toBe(1);
   });
@@ -100,7 +102,7 @@ describe("POST /api/v1/members", () => {
     const { leader } = await bootstrap(1);
     await cluster.start(2, { minNode: 1, group: "strangers" });
     for (const address of ["127.0.0.1:10001", "127.0.0.1:10002"]) {
-      const { status, body } = await request(leader, "POST", "/api/v1/members", { addresses: [address] });
+      const { status, body } = await request(leader, "POST", "/api/v1/batch/add-members", { addresses: [address] });
       expect([status, body.code]).toEqual([403, "DISTER_ERR_HANDSHAKE"]);
     }
     expect(memberCount(leader)).toBe(1);
@@ -114,7 +116,7 @@ describe("POST /api/v1/members", () => {
     ["an invalid port", ["host:0"]],
   ])("rejects %s", async (_name, addresses) => {
     const { leader } = await bootstrap(1);
-    const { status, body } = await request(leader, "POST", "/api/v1/members", { addresses });
+    const { status, body } = await request(leader, "POST", "/api/v1/batch/add-members", { addresses });
     expect([status, body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
   });
 });
@@ -252,8 +254,11 @@ describe("DELETE /api/v1/members/{name}", () => {
     await request(leader, "POST", "/api/v1/batch/set-keys", { early: "1" });
     const fresh = [await cluster.start(4, { minNode: 2 }), await cluster.start(5, { minNode: 2 })];
     expect(
-      (await request(follower, "POST", "/api/v1/members", { addresses: ["127.0.0.1:10004", "127.0.0.1:10005"] }))
-        .status,
+      (
+        await request(follower, "POST", "/api/v1/batch/add-members", {
+          addresses: ["127.0.0.1:10004", "127.0.0.1:10005"],
+        })
+      ).status,
     ).toBe(204);
     const voters = (node: TestNode): string[] =>
       node.node.status!.membership.members.filter(({ voter }) => voter).map(({ id }) => id);

@@ -21,7 +21,9 @@ describe("two clusters of one group that meet", () => {
     await ready(first, second);
     await request(first, "POST", "/api/v1/batch/set-keys", { source: "first" });
     await request(second, "POST", "/api/v1/batch/set-keys", { source: "second" });
-    expect((await request(first, "POST", "/api/v1/members", { addresses: ["127.0.0.1:10002"] })).status).toBe(409);
+    expect((await request(first, "POST", "/api/v1/batch/add-members", { addresses: ["127.0.0.1:10002"] })).status).toBe(
+      409,
+    );
     for (const [node, other, source] of [
       [first, second, "first"],
       [second, first, "second"],
@@ -46,7 +48,7 @@ describe("a second cluster of the group", () => {
     const nodes = await cluster.bootstrap(3);
     const client = await cluster.startClient(9, { peers: [2] });
     await ready(client, await cluster.start(4, { minNode: 1 }));
-    await request(nodes[0]!, "POST", "/api/v1/members", { addresses: ["127.0.0.1:10004"] });
+    await request(nodes[0]!, "POST", "/api/v1/batch/add-members", { addresses: ["127.0.0.1:10004"] });
     for (const node of [...cluster.nodes.values(), client]) {
       const status = () => request<{ nodeProblems: unknown[] }>(node, "GET", "/api/v1/cluster/status");
       await expect.poll(async () => (await status()).body.nodeProblems).toMatchObject([{ type: "otherCluster" }]);
@@ -59,7 +61,7 @@ describe("a second cluster of the group", () => {
 
 describe("adding a node by its address", () => {
   const add = (number: number) =>
-    request(cluster.leader!, "POST", "/api/v1/members", { addresses: [`127.0.0.1:${10_000 + number}`] });
+    request(cluster.leader!, "POST", "/api/v1/batch/add-members", { addresses: [`127.0.0.1:${10_000 + number}`] });
 
   it("succeeds only when the node is a member, and names `node reset` for a node that was removed", async () => {
     cluster = new MemoryCluster();

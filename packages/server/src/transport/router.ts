@@ -22,6 +22,7 @@ const routeOf = (operation: OperationName) => ROUTES[operation].route;
 const ADVICE: Readonly<Record<string, string>> = {
   "POST kv.list": `To write one key, use ${routeOf("kv.set")}. To write several, use ${routeOf("kv.setMany")}`,
   "POST service.list": `To write one service, use ${routeOf("service.set")}. To write several, use ${routeOf("service.setMany")}`,
+  "POST member.list": `To add members, use ${routeOf("member.add")}`,
   "PUT lock.get": `To acquire a lock, use ${routeOf("lock.acquire")}`,
 };
 

@@ -90,7 +90,7 @@ export const ROUTES = Object.freeze({
   "machine.setMode": command("PUT /api/v1/machines/{name}/mode"),
   "machine.leave": once("POST /api/v1/machines/leave"),
   "member.list": read("GET /api/v1/members"),
-  "member.add": once("POST /api/v1/members"),
+  "member.add": once("POST /api/v1/batch/add-members"),
   "member.remove": once("DELETE /api/v1/members/{name}"),
   "cluster.status": read("GET /api/v1/cluster/status"),
   "cluster.transfer": once("POST /api/v1/cluster/transfer"),

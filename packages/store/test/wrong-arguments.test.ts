@@ -127,7 +127,7 @@ const FUNCTIONS: Record<string, () => unknown[] | Promise<unknown[]>> = {
     },
   ],
   restoreBackup: async () => [...(await FUNCTIONS["inspectBackup"]!()), await open(), ["secret"]],
-  startIndex: () => [{ index: 1, dataMs: 1.8e12, nowMs: 1.8e12, above: 1 }],
+  startIndex: () => [{ index: 1, dataMs: 1.8e12, nowMs: 1.8e12, above: 1e6 }],
   stateHash: async () => [await smallStore()],
   takeFileLock: () => [temporaryDirectory().file("lock")],
 };

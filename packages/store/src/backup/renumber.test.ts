@@ -42,7 +42,11 @@ test("a clock that is behind the data gets a margin", () => {
 
 test("the log id of the operator raises the start, and never lowers it", () => {
   expect(startIndex({ ...OLD, above: logIdOf(3e11, 9_999) })).toBe(3e11 + 1);
-  expect(startIndex({ ...OLD, above: 1 })).toBe(startIndex(OLD));
+  expect(startIndex({ ...OLD, above: logIdOf(OLD.index, 0) })).toBe(startIndex(OLD));
+});
+
+test("an index in place of the operator's log id is refused", () => {
+  expect(() => startIndex({ ...OLD, above: 2 * OLD.index })).toThrow(/--above: got 1000, .* An index is no log id/);
 });
 
 test("a start near the last log id is refused, and a log id replaces a clock that is far ahead", () => {

@@ -44,7 +44,7 @@ export interface OldNumbers {
 /**
  * Returns the log index at which a cluster from old data starts. It is above every index of every earlier cluster that has
  * written fewer than 1,000 entries per second on average, and above `index` and `above` in any case.
- * @throws DisterError `DISTER_ERR_CONFIG` if too few log ids would remain.
+ * @throws DisterError `DISTER_ERR_CONFIG` if `above` lies before the old data, or too few log ids would remain.
  */
 export function startIndex(old: OldNumbers): number {
   checkObject("old", old);
@@ -53,6 +53,11 @@ export function startIndex(old: OldNumbers): number {
   checkNumber("dataMs", dataMs, -DATE_MS_MAX, DATE_MS_MAX);
   checkNumber("nowMs", nowMs, -DATE_MS_MAX, DATE_MS_MAX);
   if (above !== undefined) checkInteger("above", above);
+  // Such a number would have no effect, although the operator relies on it. It is probably an index.
+  if (above !== undefined && logIdIndex(above) < index) {
+    const allowed = `a log id from ${logIdOf(index, 0)} on, which the data has reached. An index is no log id. If you have seen no such log id, omit the option`;
+    throw new DisterError("DISTER_ERR_CONFIG", { key: "--above", got: above, allowed });
+  }
   const lead = Math.max(0, index - (dataMs - EPOCH_MS));
   const margin = lead > 0 || dataMs > nowMs ? MARGIN : 0;
   const byClock = Math.ceil(Math.max(dataMs, nowMs) - EPOCH_MS + lead + margin);

@@ -72,8 +72,8 @@ export class FakeApi {
   }
 
   /** Prepares an error reply. */
-  fail(call: string, status: number, code: string, detail: string): this {
-    this.answers.set(call, error(status, code, detail));
+  fail(call: string, status: number, code: string, detail: string, details?: object): this {
+    this.answers.set(call, error(status, code, detail, details));
     return this;
   }
 
@@ -83,7 +83,7 @@ export class FakeApi {
   }
 }
 
-function error(status: number, code: string, detail: string): FakeReply {
-  const body = { title: STATUS_CODES[status], status, code, detail, details: { field: "of the node" } };
+function error(status: number, code: string, detail: string, details: object = { field: "of the node" }): FakeReply {
+  const body = { title: STATUS_CODES[status], status, code, detail, details };
   return { status, headers: { "content-type": "application/problem+json" }, body };
 }

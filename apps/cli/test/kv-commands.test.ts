@@ -70,6 +70,12 @@ describe("kv put", () => {
     expect(io.err).toBe("ERROR: condition not met: key 'a' exists\n");
   });
 
+  test("names the false condition with --json", async () => {
+    api.fail("POST /api/v1/batch/set-keys", 409, "DISTER_ERR_CONFLICT", "lost", { condition: "fence", lock: "l" });
+    expect(await dister("kv", "put", "a", "1", "--if-absent", "--fence", "l:1", "--json")).toBe(8);
+    expect(JSON.parse(io.out).details).toEqual({ condition: "fence" });
+  });
+
   test.each([
     [["a"], "the value is missing. Give a value, or --file"],
     [["a", "1", "--file", "x"], "give either a value or --file, not both"],

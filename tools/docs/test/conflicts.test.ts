@@ -13,7 +13,7 @@ test("the reference explains every condition of a conflict", () => {
 
 test("no code creates a conflict without its condition", () => {
   const sources = globSync("{apps,packages}/*/src/**/*.ts", { cwd: ROOT }).filter((path) => !path.endsWith(".test.ts"));
-  const withoutCondition = /new (?:DisterError|Rejection)\(\s*"DISTER_ERR_CONFLICT"(?!,\s*\{\s*condition\b)/;
+  const withoutCondition = /new (?:\w+Error|Rejection)\(\s*"DISTER_ERR_CONFLICT"(?![^;]*\{\s*condition\b)/;
   expect(sources.length).toBeGreaterThan(0);
   expect(sources.filter((path) => withoutCondition.test(read(path)))).toEqual([]);
 });

@@ -10,7 +10,7 @@ import type { Session } from "../session/session.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { withoutCredentials } from "../terminal/credentials.ts";
 import { EXIT } from "../terminal/exit-code.ts";
-import { CommandError } from "../terminal/failure.ts";
+import { CommandError, conflictError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { readJson } from "../terminal/json-text.ts";
 import { done, type Reply } from "../terminal/output.ts";
@@ -113,11 +113,7 @@ async function save(
     const note = other?.message === undefined ? "" : ` (${printable(other.message)})`;
     io.stderr.write(`\nMeanwhile, ${printable(other?.author ?? "someone")} has changed the key${note}:\n`);
     showDifference(shownDifference({ key, showValues }, before?.value, other?.value), io);
-    throw new CommandError(
-      "DISTER_ERR_CONFLICT",
-      "the key was changed while you were editing it, no changes made",
-      EXIT.conflict,
-    );
+    throw conflictError("ifModifyIndex", "the key was changed while you were editing it, no changes made");
   }
 }
 

@@ -2,7 +2,13 @@ import { existsSync } from "node:fs";
 import { ReplyError } from "@dister/client";
 import { isEnvironment, isLoopback, localNodeKeyPath } from "@dister/model";
 import { StartError } from "@dister/supervisor/internal/processes";
-import { DEFAULT_PORTS, DisterError, type ErrorCode, isDisterError } from "@dister/types/internal";
+import {
+  type ConflictCondition,
+  DEFAULT_PORTS,
+  DisterError,
+  type ErrorCode,
+  isDisterError,
+} from "@dister/types/internal";
 import { CommanderError } from "commander";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { printable } from "./table.ts";
@@ -12,6 +18,8 @@ export interface Failure {
   /** The error message, usually a single line. */
   readonly message: string;
   readonly code: ErrorCode;
+  /** Only for a conflict, and only its condition, because other details can contain values. */
+  readonly details?: { readonly condition: unknown };
   readonly exitCode: number;
   /** Lines for standard error, without the newline at the end. */
   readonly text: string;
@@ -21,8 +29,8 @@ export interface Failure {
 export class CommandError extends DisterError {
   readonly exitCode: number;
 
-  constructor(code: ErrorCode, message: string, exitCode: number) {
-    super(code, {}, { message });
+  constructor(code: ErrorCode, message: string, exitCode: number, details = {}) {
+    super(code, details, { message });
     this.exitCode = exitCode;
   }
 }
@@ -30,6 +38,11 @@ export class CommandError extends DisterError {
 /** Returns the error for a command that refuses to act, and has changed nothing. */
 export function refused(message: string, code: ErrorCode = "DISTER_ERR_INVALID"): CommandError {
   return new CommandError(code, printable(message), EXIT.failed);
+}
+
+/** Returns the error for a command whose condition is false, and that has changed nothing. */
+export function conflictError(condition: ConflictCondition, message: string): CommandError {
+  return new CommandError("DISTER_ERR_CONFLICT", printable(message), EXIT.conflict, { condition });
 }
 
 /** Returns the error for a wrong argument or wrong input. */
@@ -48,6 +61,12 @@ export interface RequestContext {
 
 /** Maps an error to its message and exit code. */
 export function describeError(error: unknown, request: RequestContext): Failure {
+  const failure = failureOf(error, request);
+  if (!isDisterError(error, "DISTER_ERR_CONFLICT")) return failure;
+  return { ...failure, details: { condition: error.details["condition"] } };
+}
+
+function failureOf(error: unknown, request: RequestContext): Failure {
   if (error instanceof CommanderError)
     return usageFailure(error.message.replace(/^error: /, "").replaceAll("\n", " "), request);
   if (error instanceof CommandError || error instanceof StartError) {

@@ -72,8 +72,8 @@ export function staleText({ stale, ageMs }: ReplyMetadata): string | undefined {
 }
 
 /** Prints an error: with `json` on standard output, so that programs always read one document there. */
-export function showFailure(io: Io, json: boolean, { message, code, text }: Failure): void {
-  if (json) io.stdout.write(`${printable(JSON.stringify({ result: 0, message, code }))}\n`);
+export function showFailure(io: Io, json: boolean, { message, code, details, text }: Failure): void {
+  if (json) io.stdout.write(`${printable(JSON.stringify({ result: 0, message, code, details }))}\n`);
   else io.stderr.write(`${colored(printableLines(text), io.stderr, io.env)}\n`);
 }
 

@@ -190,6 +190,8 @@ export const CONFLICT_CONDITIONS = [
   "hasCa",
   "currentCa",
   "currentVersion",
+  "notRolledBack",
+  "notBaking",
 ] as const;
 export type ConflictCondition = (typeof CONFLICT_CONDITIONS)[number];
 

@@ -4,7 +4,7 @@ import type { Client } from "@dister/client";
 import * as deploy from "@dister/deploy/internal/browser";
 import { commandLine } from "@dister/model";
 import { EXIT } from "../../terminal/exit-code.ts";
-import { CommandError } from "../../terminal/failure.ts";
+import { CommandError, conflictError } from "../../terminal/failure.ts";
 import type { Io } from "../../terminal/io.ts";
 import type { Reply } from "../../terminal/output.ts";
 import { printable, simpleTable } from "../../terminal/table.ts";
@@ -60,7 +60,10 @@ export async function acceptVersion(client: Client, service: string, io: Io): Pr
   if (application.bake !== undefined || !hasProblem(application, "rolledBack"))
     return await closeBake(client, application, io);
   const fact = `the last change of ${service} was rolled back, so it cannot be accepted`;
-  throw conflict(`${fact}. Deploy again, or clear the problem with "${commandLine("rollout dismiss", service)}"`);
+  throw conflictError(
+    "notRolledBack",
+    `${fact}. Deploy again, or clear the problem with "${commandLine("rollout dismiss", service)}"`,
+  );
 }
 
 /** Never ends a bake, because the user does not expect to lose that protection. */
@@ -68,7 +71,7 @@ export async function dismissVerdict(client: Client, service: string, io: Io): P
   const application = await deploy.readApplication(client, service);
   if (application.bake !== undefined) {
     const fact = `${service} is still baking`;
-    throw conflict(`${fact}. To keep its version, run "${commandLine("rollout accept", service)}"`);
+    throw conflictError("notBaking", `${fact}. To keep its version, run "${commandLine("rollout accept", service)}"`);
   }
   if (!hasProblem(application, "rolledBack") && !hasProblem(application, "alert"))
     throw new CommandError(
@@ -81,10 +84,6 @@ export async function dismissVerdict(client: Client, service: string, io: Io): P
 
 function hasProblem(application: deploy.Application, type: "rolledBack" | "alert"): boolean {
   return deploy.problemsOf(application).some((problem) => problem.type === type);
-}
-
-function conflict(message: string): CommandError {
-  return new CommandError("DISTER_ERR_CONFLICT", printable(message), EXIT.conflict);
 }
 
 async function closeBake(client: Client, { service, head }: deploy.Application, io: Io): Promise<Reply> {

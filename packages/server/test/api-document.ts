@@ -25,8 +25,11 @@ interface Call {
   readonly received: unknown;
 }
 
-/** Does not allow fields that are not in the document. */
-function complete(_key: string, schema: unknown): unknown {
+/** Allows neither fields nor values that are not in the document. */
+function complete(key: string, schema: unknown): unknown {
+  if (key === "oneOf") return (schema as { $ref?: string }[]).filter(({ $ref }) => !$ref?.includes("/Unknown"));
+  const known = (schema as { "x-extensible-enum"?: string[] } | null)?.["x-extensible-enum"];
+  if (known !== undefined) return { ...(schema as object), enum: known };
   const { properties, additionalProperties } = (schema ?? {}) as {
     properties?: object;
     additionalProperties?: unknown;

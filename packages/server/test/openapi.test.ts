@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { type OperationName, ROUTES } from "@dister/types/internal";
 import { operationNamed } from "@dister/types/internal/api";
+import { Ajv2020 } from "ajv/dist/2020.js";
 import { afterAll, expect, test } from "vitest";
 import type { ApiDocument } from "./api-document.ts";
 import { MemoryCluster } from "./memory-cluster.ts";
@@ -17,6 +18,10 @@ interface Part {
   readonly const?: number;
   readonly enum?: readonly number[];
   readonly schema?: Part;
+  readonly oneOf?: readonly Part[];
+  readonly discriminator?: { readonly propertyName: string };
+  readonly description?: string;
+  readonly summary?: string;
 }
 
 const cluster = new MemoryCluster();
@@ -85,4 +90,50 @@ test("exactly the operations that take a body have a schema for it", () => {
     const hasSchema = [...walk(requestBody, "")].some(({ part }) => part.schema !== undefined);
     expect(hasSchema, name).toBe(operationNamed(name).body !== undefined);
   }
+});
+
+/** Yields each part of a value and of the components to which it refers. */
+function* reach(value: unknown, path: string, seen = new Set<string>()): Generator<{ path: string; part: Part }> {
+  for (const found of walk(value, path)) {
+    yield found;
+    const target = found.part.$ref?.slice(1).replaceAll("/", " ");
+    if (target === undefined || seen.has(target)) continue;
+    yield* reach(parts.find((one) => one.path === target)!.part, target, seen.add(target));
+  }
+}
+
+const replies = at(/^ paths \S+ \S+ responses$/).map(({ part }) => part);
+const inReplies = [...reach(replies, "replies")];
+const ajv = new Ajv2020({ strict: false, validateSchema: false, validateFormats: false }).addSchema(document, "api");
+const accepts = (path: string, value: unknown) => ajv.validate(`api#${path.replaceAll(" ", "/")}`, value);
+
+test("no list of values in a reply is closed, except the field that selects a branch of a union", () => {
+  const selectors = inReplies.flatMap(({ part: { oneOf = [], discriminator } }) =>
+    oneOf.map(({ $ref }) => `${$ref?.slice(1).replaceAll("/", " ")} properties ${discriminator?.propertyName}`),
+  );
+  const closed = inReplies.filter(({ part }) => ("enum" in part || "const" in part) && !hasType(part, "boolean"));
+  expect(closed.map(({ path }) => path.replace(/ not$/, "")).filter((path) => !selectors.includes(path))).toEqual([]);
+  expect(accepts(" components schemas ErrorCode", "DISTER_ERR_OF_A_LATER_RELEASE")).toBe(true);
+});
+
+test("every union in a reply accepts an unknown branch, but no known one that lacks its fields", () => {
+  const unions = inReplies.filter(({ part }) => part.oneOf !== undefined);
+  expect(unions.map(({ path }) => path)).toContain(" components schemas Event");
+  for (const { path, part } of unions)
+    expect(accepts(path, { [part.discriminator?.propertyName ?? ""]: "later", more: 1 }), path).toBe(true);
+  expect(accepts(" components schemas Event", { type: "progress", logId: 1 })).toBe(true);
+  expect(accepts(" components schemas Event", { type: "put" })).toBe(false);
+});
+
+test("a list that only requests have stays closed", () => {
+  expect(accepts(" components schemas KeyComparison properties is", "=")).toBe(true);
+  expect(accepts(" components schemas KeyComparison properties is", "~")).toBe(false);
+});
+
+test("exactly the internal operations of the route table are marked, and every mark is also in the text", () => {
+  const marked = parts.filter(({ part }) => "x-internal" in part);
+  expect(marked.flatMap(({ part }) => ("x-operation" in part ? [part["x-operation"]] : []))).toEqual(
+    Object.entries(ROUTES).flatMap(([name, { isInternal }]) => (isInternal ? [name] : [])),
+  );
+  expectAll(marked, ({ summary, description }) => (summary ?? description ?? "").startsWith("Internal."));
 });

@@ -24,7 +24,10 @@ export type NewToken = OperationReply<"token.create">;
 export interface TokensClient {
   /** Creates the first token, which has all rights, and turns access control on. Needs the loopback address of a server. */
   bootstrap(options?: CallOptions): Promise<NewToken>;
-  /** Creates the token of root on a server, which has all rights, in place of an earlier one. Needs the node token of that server. */
+  /**
+   * Creates the token of root on a server, which has all rights, in place of an earlier one. Needs the node token of that server.
+   * @internal
+   */
   forServer(options?: CallOptions): Promise<NewToken>;
   /** Creates a token. After `DISTER_ERR_UNKNOWN_OUTCOME`, the token may exist even though you never received its secret. */
   create(token: TokenRequest, options?: CallOptions): Promise<NewToken>;

@@ -44,6 +44,7 @@ export interface NodesClient {
   resume(name: string, options?: ModeOptions): Promise<ModeResult>;
   /**
    * Removes the node to which this client's token belongs, as `remove` does. With `dryRun`, only checks that the node can leave.
+   * @internal
    */
   leave(options?: CallOptions & { readonly dryRun?: boolean }): Promise<void>;
   /** Adds addresses of nodes: `host`, `host:raftPort`, or `[IPv6]:raftPort`. Nodes join when they have replied. */

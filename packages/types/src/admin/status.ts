@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { OwnerUsageSchema } from "../access/quota-schemas.ts";
 import { MemberSchema, NodeInfoSchema } from "../cluster/schemas.ts";
-import { count, listOf } from "../schema/reply.ts";
+import { count, internal, listOf } from "../schema/reply.ts";
 import { SEVERITIES } from "./node-problems.ts";
 
 const id = z.string();
@@ -14,7 +14,8 @@ const NodeSummarySchema = NodeInfoSchema.omit({ raft: true, logid: true, service
     role: MemberSchema.shape.role,
     raftRole: z.enum(["follower", "candidate", "leader"]),
     logId: count.describe("The last entry of its log."),
-    serviceLogId: count.describe("The last change of a service that it has applied."),
+    serviceLogId: internal(count, "The last change of a service that it has applied."),
+    boot: internal(NodeInfoSchema.shape.boot),
   })
   .meta({ id: "NodeSummary" });
 /** What a node says about itself, in replies. */
@@ -71,9 +72,9 @@ const ComparisonSchema = z
   })
   .meta({ id: "ElectionComparison" });
 
-/** The status of the Raft module. New versions may add fields without notice. */
-const RaftSchema = z
-  .object({
+/** The status of the Raft module. */
+const RaftSchema = internal(
+  z.object({
     role: z.string(),
     term: count,
     leader: id.nullable(),
@@ -85,8 +86,8 @@ const RaftSchema = z
     score: z.number().describe("The sum of their response times, in microseconds."),
     roleForMs: ms,
     comparison: ComparisonSchema.nullable().describe("The answer of each peer in that round."),
-  })
-  .meta({ id: "RaftStatus", additionalProperties: true });
+  }),
+).meta({ id: "RaftStatus", additionalProperties: true });
 
 const AccountUseSchema = z
   .object({
@@ -142,7 +143,8 @@ const ofEveryNode = {
 
 const MemberStatusSchema = z.object({
   ...ofEveryNode,
-  raft: RaftSchema.nullable().describe(
+  raft: internal(
+    RaftSchema.nullable(),
     "Null without a cluster. Further fields include `reason`, `membership`, `leaderSilentMs`, and at the leader the `progress` of its peers.",
   ),
   leadership: LeadershipSchema.extend({ forMs: ms })
@@ -161,7 +163,7 @@ const MemberStatusSchema = z.object({
     z.object({ cluster: id, nodes: listOf(z.object({ id, name: z.string(), host: z.string(), raftPort: count })) }),
   ).describe("Other clusters of the same group that were seen in the last 30 seconds."),
   ageMs: ms.nullable().describe("Maximum age of the applied state; null until a leader has confirmed it."),
-  durableIndex: count.describe("The last applied entry that is durable in the database."),
+  durableIndex: internal(count, "The last applied entry that is durable in the database."),
   keys: count.describe("Number of keys."),
   owners: listOf(OwnerUsageSchema).describe("The five owners that are closest to their limits."),
   clients: listOf(z.object({ id, name: z.string(), ip: z.string(), version: z.string() })).describe(

@@ -13,11 +13,13 @@ export type Effect = "read" | "command" | "renewal" | "once";
 /** Method and path. A name in braces is a parameter. */
 export type Route = `${"GET" | "POST" | "PUT" | "DELETE"} /${string}`;
 
-const effect = (effect: Effect) => (route: Route) => ({ effect, route });
+const effect = (effect: Effect) => (route: Route) => ({ effect, route, isInternal: false });
 const read = effect("read");
 const command = effect("command");
 const renewal = effect("renewal");
 const once = effect("once");
+/** Marks an operation that only dister's own programs call. OpenAPI and the references then promise nothing about it. */
+const internal = (entry: ReturnType<typeof read>) => ({ ...entry, isInternal: true });
 
 /**
  * The route table: the names of all operations, with what a client needs to send them. `OPERATIONS` of
@@ -40,7 +42,7 @@ export const ROUTES = Object.freeze({
   "watch.state": read("GET /api/v1/watch/state"),
   "watch.changes": read("GET /api/v1/watch/changes"),
   "subscriber.list": read("GET /api/v1/subscribers"),
-  "subscriber.acknowledge": read("POST /api/v1/subscribers/acknowledge"),
+  "subscriber.acknowledge": internal(read("POST /api/v1/subscribers/acknowledge")),
 
   "lease.list": read("GET /api/v1/leases"),
   "lease.create": command("POST /api/v1/leases"),
@@ -74,7 +76,7 @@ export const ROUTES = Object.freeze({
   "token.self": read("GET /api/v1/tokens/self"),
   "token.revoke": command("DELETE /api/v1/tokens/{id}"),
   "token.bootstrap": once("POST /api/v1/tokens/bootstrap"),
-  "token.forServer": once("POST /api/v1/tokens/server"),
+  "token.forServer": internal(once("POST /api/v1/tokens/server")),
   "role.list": read("GET /api/v1/roles"),
   "role.set": command("PUT /api/v1/roles/{name}"),
   "role.delete": command("DELETE /api/v1/roles/{name}"),
@@ -82,13 +84,13 @@ export const ROUTES = Object.freeze({
   "owner.list": read("GET /api/v1/owners"),
   "owner.remove": once("DELETE /api/v1/owners/{name}"),
   "invitation.create": once("POST /api/v1/invitations"),
-  "invitation.use": once("POST /api/v1/invitations/use"),
-  "certificate.issue": read("POST /api/v1/certificates"),
+  "invitation.use": internal(once("POST /api/v1/invitations/use")),
+  "certificate.issue": internal(read("POST /api/v1/certificates")),
   "certificate.rotate": once("POST /api/v1/certificates/rotate"),
 
   "machine.list": read("GET /api/v1/machines"),
   "machine.setMode": command("PUT /api/v1/machines/{name}/mode"),
-  "machine.leave": once("POST /api/v1/machines/leave"),
+  "machine.leave": internal(once("POST /api/v1/machines/leave")),
   "member.list": read("GET /api/v1/members"),
   "member.add": once("POST /api/v1/batch/add-members"),
   "member.remove": once("DELETE /api/v1/members/{name}"),

@@ -7,6 +7,7 @@ export interface JsonSchema {
   readonly type?: string;
   readonly description?: string;
   readonly properties?: Readonly<Record<string, JsonSchema>>;
+  readonly "x-internal"?: true;
   readonly required?: readonly string[];
   /** Schemas with an `id`, by that id. */
   readonly $defs?: Readonly<Record<string, JsonSchema>>;

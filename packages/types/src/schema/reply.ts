@@ -13,6 +13,14 @@ export const WrittenSchema = z
   })
   .meta({ id: "WriteResult" });
 
+/**
+ * Marks a parameter, a field, or an event that only dister's own programs use. OpenAPI and the references then promise nothing
+ * about it.
+ */
+export function internal<Schema extends z.ZodType>(schema: Schema, description = schema.description ?? ""): Schema {
+  return schema.meta({ "x-internal": true, description: `Internal. ${description}`.trim() });
+}
+
 /** One page of a list. */
 export function pagedListOf<Item extends z.ZodType>(item: Item) {
   return z.object({ items: listOf(item), next });

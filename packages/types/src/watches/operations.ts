@@ -4,7 +4,7 @@ import { MemberSchema } from "../cluster/schemas.ts";
 import { KeyRecordSchema } from "../keys/replies.ts";
 import { LockViewSchema } from "../leases/replies.ts";
 import { operation } from "../schema/operation.ts";
-import { count, listOf, logId, next } from "../schema/reply.ts";
+import { count, internal, listOf, logId, next } from "../schema/reply.ts";
 import { HEALTH_STATES, INSTANCE_MODES, MACHINE_CHECK_RESULTS } from "../services/records.ts";
 import { InstanceViewSchema, SettingsViewSchema } from "../services/replies.ts";
 import type { WatchEvent, WatchQuery } from "./events.ts";
@@ -45,7 +45,7 @@ const EventSchema: z.ZodType<WatchEvent> = z
         id: name,
         instance,
         previous: instance.exactOptional(),
-        balancing: balancing.exactOptional().describe("In a watch of one service: what a choice depends on."),
+        balancing: internal(balancing.exactOptional(), "In a watch of one service: what a choice depends on."),
         expired: z
           .literal(true)
           .exactOptional()
@@ -60,14 +60,21 @@ const EventSchema: z.ZodType<WatchEvent> = z
         id: "InstanceEvent",
         description: "An instance of the service `name` has changed. After a removal, `instance` is null.",
       }),
-    z
-      .object({ type: z.literal("record"), logId, name, id: name.nullable(), record, previous: record.exactOptional() })
-      .meta({
-        id: "RecordEvent",
-        description:
-          "With `records`, which client nodes use, it replaces the events `settings` and `instance`. `id` is null for the service itself.",
+    internal(
+      z.object({
+        type: z.literal("record"),
+        logId,
+        name,
+        id: name.nullable(),
+        record,
+        previous: record.exactOptional(),
       }),
-    z.object({ type: z.literal("machine"), logId, machine: name, record }).meta({ id: "MachineEvent" }),
+      "With `records`, which client nodes use, it replaces the events `settings` and `instance`. `id` is null for the service itself.",
+    ).meta({ id: "RecordEvent" }),
+    internal(
+      z.object({ type: z.literal("machine"), logId, machine: name, record }),
+      "With `records`, in a watch of all services: a machine has changed.",
+    ).meta({ id: "MachineEvent" }),
     z.object({ type: z.literal("lock"), logId, name, lock: LockViewSchema.nullable() }).meta({
       id: "LockEvent",
       description:

@@ -2,6 +2,7 @@ import * as z from "zod";
 import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
 import { after, booleanText, integerText, waitText } from "../schema/query.ts";
+import { internal } from "../schema/reply.ts";
 import { SUBSCRIBER_NAME, serviceTarget, type WatchTarget } from "./events.ts";
 
 const label = z.string().max(LIMITS.nameCharsMax).regex(SUBSCRIBER_NAME, { error: "printable ASCII without spaces" });
@@ -21,7 +22,7 @@ const WatchedSchema = z.strictObject({
     .optional()
     .describe("With `from`: the cluster that gave this log id. Any other cluster answers `compacted`."),
   previous: booleanText.describe("Includes the value before each change of a key, service, or instance."),
-  records: booleanText.describe("With `service`: the stored records, for client nodes."),
+  records: internal(booleanText, "With `service`: the stored records, for client nodes."),
   recent: booleanText.describe("With `from`: skips all but the newest changes; never `compacted` for age."),
   name: subscriberName.optional(),
   subscriber: subscriberId.optional(),

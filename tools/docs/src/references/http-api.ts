@@ -15,6 +15,7 @@ type Content = Readonly<Record<string, { readonly schema: Schema }>>;
 
 interface Route {
   readonly "x-operation": string;
+  readonly "x-internal"?: true;
   readonly summary: string;
   /** The rights. */
   readonly description: string;
@@ -24,6 +25,7 @@ interface Route {
 }
 
 interface Parameter {
+  readonly "x-internal"?: true;
   readonly name: string;
   readonly required: boolean;
   readonly description?: string;
@@ -50,16 +52,39 @@ const SIMILAR: Readonly<Record<string, string>> = {
 const isUnlisted = (name: string): boolean => UNLISTED.test(name) && !(name in SIMILAR);
 
 export function httpRegions({ paths, components: { schemas } }: OpenApiDocument): Regions {
-  const routes = Object.entries(paths).flatMap(([path, methods]) =>
-    Object.entries(methods).map(([method, route]) => ({ heading: `${method.toUpperCase()} ${path}`, route })),
-  );
-  const sections = routes.map(
+  const sections = routesOf(paths).map(
     ({ heading, route }) => [heading, blocks(`### ${code(heading)}`, describeRoute(route, schemas))] as const,
   );
   const listed = Object.keys(schemas).filter((name) => !isUnlisted(name));
   const described = blocks(...listed.map((name) => schemaSection(name, schemas)));
   // The codes have a page of their own.
   return new Map([...sections, ["schemas", described.replace("(#errorcode)", "(errors.md)")]]);
+}
+
+/** Lists what the document marks as internal, for the page on compatibility. */
+export function internalRegions({ paths, components: { schemas } }: OpenApiDocument): Regions {
+  const routes = routesOf(paths);
+  const parameters = routes.flatMap(({ heading, route }) =>
+    route.parameters.flatMap((one) =>
+      "name" in one && one["x-internal"] ? [`${code(one.name)} of ${code(heading)}`] : [],
+    ),
+  );
+  const fields = Object.entries(schemas).flatMap(([name, { properties = {} }]) =>
+    Object.keys(properties).flatMap((field) => (properties[field]!["x-internal"] ? [code(`${name}.${field}`)] : [])),
+  );
+  const rows = Object.entries({
+    routes: routes.filter(({ route }) => route["x-internal"]).map(({ heading }) => code(heading)),
+    parameters,
+    schemas: Object.keys(schemas).flatMap((name) => (schemas[name]!["x-internal"] ? [code(name)] : [])),
+    "fields, with all that they contain": fields,
+  }).map(([kind, names]) => [kind, names.join(", ")]);
+  return new Map([["internal parts of the API", table(["what", "names"], rows)]]);
+}
+
+function routesOf(paths: OpenApiDocument["paths"]): { heading: string; route: Route }[] {
+  return Object.entries(paths).flatMap(([path, methods]) =>
+    Object.entries(methods).map(([method, route]) => ({ heading: `${method.toUpperCase()} ${path}`, route })),
+  );
 }
 
 function describeRoute(route: Route, schemas: Schemas): string {
@@ -86,6 +111,7 @@ function describeReply({ responses }: Route, schemas: Schemas): string {
   const [first] = Object.entries(responses[200]?.content ?? {});
   if (first === undefined) return "status 204, without a body.";
   const [mediaType, { schema }] = first;
+  if (mediaType === "text/event-stream") return `${code(mediaType)} of ${typeOf(schema)}.`;
   return mediaType === "application/json" ? describeValue(schema, schemas) : `${code(mediaType)}.`;
 }
 

@@ -10,6 +10,8 @@ export interface Schema {
   readonly default?: unknown;
   readonly const?: unknown;
   readonly enum?: readonly unknown[];
+  readonly "x-extensible-enum"?: readonly string[];
+  readonly "x-internal"?: true;
   readonly anyOf?: readonly Schema[];
   readonly oneOf?: readonly Schema[];
   readonly items?: Schema;
@@ -31,7 +33,7 @@ export function referredName(reference: string): string {
 /** Returns a phrase such as "array of string (1 to 100 items)". A named schema becomes a link. */
 export function typeOf(schema: Schema): string {
   if (schema.$ref !== undefined) return linkTo(referredName(schema.$ref));
-  const literals = schema.const === undefined ? schema.enum : [schema.const];
+  const literals = schema.const === undefined ? (schema.enum ?? schema["x-extensible-enum"]) : [schema.const];
   if (literals !== undefined) return alternatives(literals.map(literal));
   const bounds = boundsOf(schema);
   if (schema.items !== undefined) return `array${bounds} of ${typeOf(schema.items)}`;

@@ -3,20 +3,22 @@ import { openApiDocument } from "../../../../packages/server/src/features/admin/
 import { errorRegions, exitCodeRegions, limitRegions, problemRegions } from "./catalogs.ts";
 import { commandRegions } from "./commands.ts";
 import { deploySettingRegions } from "./deploy-settings.ts";
-import { httpRegions, type OpenApiDocument } from "./http-api.ts";
+import { httpRegions, internalRegions, type OpenApiDocument } from "./http-api.ts";
 import { metricRegions } from "./metrics.ts";
 import { nodeSettingRegions } from "./node-settings.ts";
 import type { Regions } from "./regions.ts";
 
 const source = (path: string): string => readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8");
+const apiDocument = () => openApiDocument("0.0.0") as unknown as OpenApiDocument;
 
 /** The pages in docs/reference that have generated regions, each with its generator. */
 export const PAGES: Readonly<Record<string, () => Regions>> = {
   "cli.md": () => new Map([...commandRegions(), ...exitCodeRegions(source("apps/cli/src/terminal/exit-code.ts"))]),
+  "compatibility.md": () => internalRegions(apiDocument()),
   "configuration.md": nodeSettingRegions,
   "dister-yaml.md": () => deploySettingRegions(source("packages/deploy/src/settings/table.ts")),
   "errors.md": () => errorRegions(source("packages/types/src/base/errors.ts")),
-  "http-api.md": () => httpRegions(openApiDocument("0.0.0") as unknown as OpenApiDocument),
+  "http-api.md": () => httpRegions(apiDocument()),
   "limits.md": () => limitRegions(source("packages/types/src/base/limits.ts")),
   "metrics.md": metricRegions,
   "problems.md": () => problemRegions(source("packages/types/src/admin/node-problems.ts")),

@@ -3,6 +3,7 @@ import { compareText } from "@dister/model";
 import { invariant, type OperationName, ROUTES } from "@dister/types/internal";
 import { type AnyOperation, operationNamed, ProblemDetailsSchema, RequestIdSchema } from "@dister/types/internal/api";
 import { type JsonSchema, jsonSchemaOf } from "@dister/types/internal/schemas";
+import { type ApiDescription, openLists } from "./openapi-lists.ts";
 
 const ERROR = { $ref: "#/components/responses/Error" };
 const IDEMPOTENCY_KEY = { $ref: "#/components/parameters/IdempotencyKey" };
@@ -85,7 +86,11 @@ export function openApiDocument(version: string): Record<string, unknown> {
       securitySchemes: { token: { type: "http", scheme: "bearer" } },
     },
   };
-  return JSON.parse(JSON.stringify(document).replaceAll("#/$defs/", "#/components/schemas/"));
+  const described: ApiDescription = JSON.parse(
+    JSON.stringify(document).replaceAll("#/$defs/", "#/components/schemas/"),
+  );
+  openLists(described);
+  return { ...described };
 }
 
 /**
@@ -98,11 +103,13 @@ class Describer {
 
   operation(name: OperationName): object {
     const { summary, rights, needs, body } = operationNamed(name);
+    const { isInternal } = ROUTES[name];
     return {
       operationId: name.replace(/\.\w+/, (verb) => pascalCase(verb.slice(1))),
-      summary,
+      summary: isInternal ? `Internal. ${summary}` : summary,
       description: `Rights: ${rights}.`,
       "x-operation": name,
+      ...(isInternal && { "x-internal": true }),
       tags: [TAGS.find(({ subjects }) => subjects.includes(name.split(".")[0]!))!.name],
       ...(needs === "public" && { security: [] }),
       parameters: [...this.#parameters(name), ...(ROUTES[name].effect === "command" ? [IDEMPOTENCY_KEY] : [])],
@@ -129,12 +136,13 @@ class Describer {
     const { properties = {}, required = [] } = this.schema(operationNamed(operation).query);
     return Object.entries(properties).map(([name, declared]) => {
       const isInPath = ROUTES[operation].route.includes(`{${name}}`);
-      const { description, ...schema } = declared.items ?? declared;
+      const { description, "x-internal": isInternal, ...schema } = declared.items ?? declared;
       return {
         name,
         in: isInPath ? "path" : "query",
         required: isInPath || required.includes(name),
         schema,
+        "x-internal": isInternal,
         description: declared.items ? `${description ?? ""} ${SEVERAL}`.trim() : description,
       };
     });
@@ -154,6 +162,11 @@ class Describer {
   #success(name: OperationName): object {
     const { reply, stream, mediaType } = operationNamed(name);
     const success = { description: "Success", ...(ROUTES[name].effect === "read" && { headers: READ_HEADERS }) };
+    if (stream === "events") {
+      // The reply is a batch, as the WebSocket sends it. Over HTTP, each event is a message of its own.
+      const schema = this.schema(reply).properties!["events"]!.items;
+      return { 200: { ...success, content: { [STREAM_TYPES.events]: { schema } } } };
+    }
     const rawType = stream === undefined ? mediaType?.split(";", 1)[0] : STREAM_TYPES[stream];
     if (rawType !== undefined) return { 200: { ...success, content: this.#rawContent(rawType) } };
     const described = this.schema(reply);

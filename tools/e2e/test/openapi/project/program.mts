@@ -31,7 +31,9 @@ async function keys(api: Client<paths>) {
     api.POST("/api/v1/transactions", { body: { compare: [{ key, modifyIndex }], then: [{ op: "delete", key }] } }),
   );
   const { error } = await api.GET("/api/v1/keys/{key}", { params });
-  return { values, afterDelete: error?.code };
+  const state = await replyOf(api.GET("/api/v1/watch/state", { params: { query: { prefix: "shop/" } } }));
+  const watched: string[] = state.events.flatMap((event) => (event.type === "put" ? [event.value] : []));
+  return { values, watched, afterDelete: error?.code };
 }
 
 async function services(api: Client<paths>) {

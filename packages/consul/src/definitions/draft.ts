@@ -9,14 +9,13 @@ import {
 
 import {
   type ConsulFields,
-  DisterError,
   type FixedCheck,
   LIMITS,
   type MachineSetCommand,
   type ServiceInstance,
   type ServiceSpec,
 } from "@dister/types/internal";
-import { ConsulNodeSchema, firstProblem, parseOrThrow, ServiceSpecSchema } from "@dister/types/internal/schemas";
+import { ConsulNodeSchema, parseOrThrow, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import { Fields } from "../base/fields.ts";
 import { foldedName, instanceIdOf } from "../base/ids.ts";
@@ -157,10 +156,7 @@ export class Draft {
       forgetMs: checks.length > 0 && !isNode ? this.#forgetMs : undefined,
     });
     const service = { name: this.service, instances: [instance] };
-    const read = ServiceSpecSchema.safeParse(service);
-    if (read.success) return read.data;
-    const problem = firstProblem(read.error, service, "service");
-    throw new DisterError("DISTER_ERR_INVALID", { ...problem, field: problem.field.replace("instances.0.", "") });
+    return parseOrThrow(ServiceSpecSchema, service, "service", (field) => field.replace("instances.0.", ""));
   }
 }
 

@@ -7,25 +7,26 @@ import { after, ConsistencySchema, integerText, maxStaleMs, WAITING_READ } from 
 const encoder = new TextEncoder();
 /**
  * Whether a text fits into a number of UTF-8 bytes. Short text need not be encoded, because a UTF-16 code unit takes at most
- * three bytes.
+ * three bytes. Nor need long text, because a code unit takes at least one.
  */
 const fits = (value: string, bytesMax: number): boolean =>
-  value.length * 3 <= bytesMax || encoder.encode(value).length <= bytesMax;
+  value.length * 3 <= bytesMax || (value.length <= bytesMax && encoder.encode(value).length <= bytesMax);
 
 /** The check of {@link KeySchema}, without the cost of a schema. */
 export function isKey(key: string): boolean {
-  return key !== "" && key.isWellFormed() && !key.includes("\u0000") && fits(key, LIMITS.keyBytesMax);
+  return key !== "" && fits(key, LIMITS.keyBytesMax) && key.isWellFormed() && !key.includes("\u0000");
 }
 
 /** The check of {@link ValueSchema}, without the cost of a schema. */
 export function isValue(value: unknown): boolean {
-  return typeof value === "string" && value.isWellFormed() && fits(value, LIMITS.valueBytesMax);
+  return typeof value === "string" && fits(value, LIMITS.valueBytesMax) && value.isWellFormed();
 }
 
 /** True for base64 with padding, of at most `LIMITS.valueBytesMax` bytes. */
 export function isBase64Value(text: string): boolean {
-  const padding = /^[A-Za-z\d+/]*(={0,2})$/.exec(text)?.[1]?.length;
-  return padding !== undefined && text.length % 4 === 0 && (text.length / 4) * 3 - padding <= LIMITS.valueBytesMax;
+  const padding = text.endsWith("==") ? 2 : Number(text.endsWith("="));
+  const bytes = (text.length / 4) * 3 - padding;
+  return text.length % 4 === 0 && bytes <= LIMITS.valueBytesMax && /^[A-Za-z\d+/]*={0,2}$/.test(text);
 }
 export const TEXT_VALUE = `well-formed text of at most ${LIMITS.valueBytesMax} bytes`;
 export const BASE64_VALUE = `base64 of at most ${LIMITS.valueBytesMax} bytes`;
@@ -51,7 +52,7 @@ export const ValueSchema = z.string().refine(isValue, {
 /** The message of a version of a key; an empty text counts as no message. */
 export const MessageSchema = z
   .string()
-  .refine((text) => text.isWellFormed() && fits(text, LIMITS.keyMessageBytesMax), {
+  .refine((text) => fits(text, LIMITS.keyMessageBytesMax) && text.isWellFormed(), {
     error: `well-formed text of at most ${LIMITS.keyMessageBytesMax} bytes`,
   })
   .describe("Why the value is written. It is stored with this version only, and has up to 1 KiB.");

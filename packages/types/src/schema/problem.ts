@@ -1,6 +1,7 @@
 import type { z } from "zod";
 import { DisterError } from "../base/errors.ts";
 import { nearest } from "../base/nearest.ts";
+import { parseUntilIssue } from "./first-issue.ts";
 
 /** A validation error, with the placeholders of the error catalog. */
 export interface Problem {
@@ -73,8 +74,8 @@ function allowedBy(issue: z.core.$ZodIssue): string {
     .replace(/^record$/, "object");
 }
 
-/** For the option `error` of a parse: names the known field that is nearest to an unknown one, or else all known fields. */
-export function suggestField(issue: z.core.$ZodRawIssue): string | undefined {
+/** Names the known field that is nearest to an unknown one, or else all known fields. */
+function suggestField(issue: z.core.$ZodRawIssue): string | undefined {
   if (issue.code !== "unrecognized_keys") return undefined;
   const known = Object.keys((issue.inst as z.ZodObject).shape);
   const given = issue.keys[0]!.slice(0, SHOWN_CHARS_MAX).toLowerCase();
@@ -86,7 +87,7 @@ export function suggestField(issue: z.core.$ZodRawIssue): string | undefined {
 }
 
 /** Returns the first validation error with the received value; values of secret fields are redacted. */
-export function firstProblem(error: z.ZodError, input: unknown, whole: string): Problem {
+export function firstProblem(error: Pick<z.ZodError, "issues">, input: unknown, whole: string): Problem {
   const issue = error.issues[0]!;
   const full = issue.code === "unrecognized_keys" ? [...issue.path, issue.keys[0]!] : issue.path;
   // A single name is validated as a list of one, whose position the caller has not sent.
@@ -94,21 +95,30 @@ export function firstProblem(error: z.ZodError, input: unknown, whole: string): 
   const field = path.length === 0 ? whole : path.map(String).join(".");
   // For an invalid field name, show the name itself and not its value.
   const came = issue.code === "invalid_key" ? String(path.at(-1)) : valueAt(input, path);
-  const isSecretText = typeof came === "string" && (WHOLE_CHECK.test(field) || KEY_VALUE.test(field));
-  const got = SECRET.test(field) || isSecretText ? "[redacted]" : shown(came);
+  const got = mayBeSecret(field, came) ? "[redacted]" : shown(came);
   return { field: shortened(field, FIELD_CHARS_MAX), got, allowed: allowedBy(issue) };
 }
 
+function mayBeSecret(field: string, value: unknown): boolean {
+  // A name can be megabytes long, and is then not searched.
+  if (field.length > FIELD_CHARS_MAX || SECRET.test(field)) return true;
+  return typeof value === "string" && (WHOLE_CHECK.test(field) || KEY_VALUE.test(field));
+}
+
 /**
- * Parses an input with a schema.
+ * Parses an input with a schema, and stops at the first problem. Use it for everything that comes from the network.
  * @param whole - name of the input for errors that concern all of it, for example `body`.
+ * @param rename - returns the name that the caller knows a field by.
  * @throws DisterError `DISTER_ERR_INVALID` with the field, the received value, and the expected one.
  */
-export function parseOrThrow<S extends z.ZodType>(schema: S, input: unknown, whole: string): z.output<S> {
-  const read = schema.safeParse(input);
-  if (read.success) return read.data;
-  // Options slow down every parse, so the suggestion comes from a second one.
-  const isUnknown = read.error.issues[0]!.code === "unrecognized_keys";
-  const error = isUnknown ? schema.safeParse(input, { error: suggestField }).error! : read.error;
-  throw new DisterError("DISTER_ERR_INVALID", { ...firstProblem(error, input, whole) });
+export function parseOrThrow<S extends z.ZodType>(
+  schema: S,
+  input: unknown,
+  whole: string,
+  rename?: (field: string, path: readonly PropertyKey[]) => string,
+): z.output<S> {
+  const read = parseUntilIssue(schema, input, suggestField);
+  if (read.issue === undefined) return read.data;
+  const { field, ...problem } = firstProblem({ issues: [read.issue] }, input, whole);
+  throw new DisterError("DISTER_ERR_INVALID", { field: rename?.(field, read.issue.path) ?? field, ...problem });
 }

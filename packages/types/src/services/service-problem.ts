@@ -1,10 +1,6 @@
 import type { z } from "zod";
-import { DisterError } from "../base/errors.ts";
-import { FIELD_CHARS_MAX, firstProblem, shortened, shown, suggestField, valueAt } from "../schema/problem.ts";
+import { FIELD_CHARS_MAX, parseOrThrow, shortened, shown, valueAt } from "../schema/problem.ts";
 import { writtenAddress } from "./instance-id.ts";
-
-/** Stops validating at the first error. Only that error is reported, and collecting 100,000 errors would overflow the stack. */
-const UNTIL_FIRST_ERROR: z.core.ParseContextInternal<z.core.$ZodIssue> = { abortEarly: true, error: suggestField };
 
 /**
  * Like {@link parseOrThrow}, for a body with services: errors also name the service and the instance, for example
@@ -12,18 +8,16 @@ const UNTIL_FIRST_ERROR: z.core.ParseContextInternal<z.core.$ZodIssue> = { abort
  * @param added - matches the start of a path that the caller has not sent, because its body was put into a list.
  */
 export function parseServices<S extends z.ZodType>(schema: S, body: unknown, added?: RegExp): z.output<S> {
-  const read = schema.safeParse(body, UNTIL_FIRST_ERROR);
-  if (read.success) return read.data;
-  const problem = firstProblem(read.error, body, "body");
-  const [service, , instance] = (read.error.issues[0]?.path ?? []).map((step) => Number(step));
-  const name = valueAt(body, [service ?? -1, "name"]);
-  const given = valueAt(body, [service ?? -1, "instances", instance ?? -1]);
-  const owners = [typeof name === "string" ? `service ${shown(name)}` : "", instanceName(given)].filter(
-    (one) => one !== "",
-  );
-  const path = added === undefined ? problem.field : problem.field.replace(added, "") || "body";
-  const field = owners.length === 0 ? path : `${path} (${owners.join(", ")})`;
-  throw new DisterError("DISTER_ERR_INVALID", { ...problem, field: shortened(field, 2 * FIELD_CHARS_MAX) });
+  return parseOrThrow(schema, body, "body", (field, path) => {
+    const [service = -1, , instance = -1] = path.map((step) => Number(step));
+    const name = valueAt(body, [service, "name"]);
+    const given = valueAt(body, [service, "instances", instance]);
+    const owners = [typeof name === "string" ? `service ${shown(name)}` : "", instanceName(given)].filter(
+      (one) => one !== "",
+    );
+    const sent = added === undefined ? field : field.replace(added, "") || "body";
+    return shortened(owners.length === 0 ? sent : `${sent} (${owners.join(", ")})`, 2 * FIELD_CHARS_MAX);
+  });
 }
 
 /** Identifies an instance by its id, or by the address from which its id is derived. */

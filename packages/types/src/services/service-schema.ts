@@ -73,8 +73,6 @@ const instances = z
 export const ServiceSpecSchema = z
   .strictObject({ ...SETTINGS_FIELDS, instances }, { error: pointToChecks })
   .superRefine((service, context) => {
-    // An invalid instance has not got its defaults.
-    if (context.issues.length > 0) return;
     if (service.instances.length === 0 && !hasSettings(service)) {
       context.addIssue({
         code: "custom",
@@ -84,6 +82,8 @@ export const ServiceSpecSchema = z
     }
     const ids = new Set<string>();
     service.instances.forEach((instance, position) => {
+      // Only the first problem is reported, and an invalid instance has not got its defaults.
+      if (context.issues.length > 0) return;
       validateChecks(instance, (path, message) =>
         context.addIssue({ code: "custom", path: ["instances", position, ...path], message }),
       );

@@ -28,12 +28,7 @@ interface OriginalRoute {
 }
 
 const SERVICES_BODY = operationNamed("service.setMany").body!.limits;
-/** The length is checked first, because each wrong item costs an error. */
-const TextsSchema = z
-  .array(z.unknown())
-  .min(1)
-  .max(LIMITS.servicesPerWriteMax)
-  .pipe(z.array(z.string().min(1)));
+const TextsSchema = z.array(z.string().min(1)).min(1).max(LIMITS.servicesPerWriteMax);
 const ALL = { limit: "0" };
 
 const written = ({ logId, changed }: OperationReply<"kv.set">) => ({ logid: logId, changed });

@@ -10,6 +10,7 @@ import type { HostNetwork } from "../cluster/discovery/host-network.ts";
 import type { Self } from "../cluster/identity/self.ts";
 import type { Call } from "../dispatch/call.ts";
 import { decodeBody } from "../dispatch/dispatcher.ts";
+import { fingerprintOf } from "../dispatch/fingerprint.ts";
 import type { Agent } from "../features/agents/agent.ts";
 import { checkedLoopback } from "../features/health/loopback-checks.ts";
 
@@ -49,7 +50,8 @@ export async function withOwnAgent(
   await call.turn();
   const decoded = decodeBody(sent, limits);
   await call.turn();
-  const services = parse(decoded, query.parse(call.request.query)) as readonly ServiceSpec[];
+  const parameters = query.parse(call.request.query);
+  const services = parse(decoded, parameters) as readonly ServiceSpec[];
   await call.turn();
   const addresses = new Set([self.info().ip, ...network.interfaces().map(({ address }) => address)]);
   const isOwn = (instance: InstanceConfig): boolean => {
@@ -63,6 +65,9 @@ export async function withOwnAgent(
   if (!services.some((service) => service.instances.some(isOwn))) return sent;
   try {
     const id = await agent.join();
+    // A retry can reach a server by another way, so the server must compare what the caller has sent.
+    if (call.requestId !== undefined) call.fingerprint = fingerprintOf(operation, parameters, decoded);
+    await call.turn();
     return asBody(
       services.map((service) => ({
         ...service,

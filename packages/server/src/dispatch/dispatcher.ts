@@ -155,13 +155,11 @@ export class Dispatcher {
 
     const handler = handlers[request.operation] as ((input: object, call: Call) => unknown) | undefined;
     const isCompared = call.requestId !== undefined && callersIdOf(request) !== undefined;
-    if (handler === undefined && !isCompared) return forward?.(call, sent);
+    if (handler === undefined) return forward?.(call, sent);
     const isLarge = sent instanceof Uint8Array && sent.length > SMALL_BODY_BYTES;
     if (isLarge) await scheduler.next(request.account.caller);
     const decoded = operation.body && decodeBody(sent, operation.body.limits);
     if (isLarge) await scheduler.next(request.account.caller);
-    if (isCompared) call.fingerprint = request.fingerprint ?? fingerprintOf(request.operation, query, decoded);
-    if (handler === undefined) return forward?.(call, sent);
     const input = { query, body: operation.body?.parse(decoded, query) };
     if (isLarge) await scheduler.next(request.account.caller);
 
@@ -177,6 +175,9 @@ export class Dispatcher {
       auth.isAudited = effect === "read" ? needs[0]?.right === "admin" : effect !== "renewal";
       auth.isReading = effect === "read";
     }
+    // The hash comes last, so that a refused request does not cost one.
+    if (isCompared) call.fingerprint = request.fingerprint ?? fingerprintOf(request.operation, query, decoded);
+    if (isCompared && isLarge) await scheduler.next(request.account.caller);
     const message = operation.stream && request.withoutStreams[operation.stream];
     if (message !== undefined) throw new DisterError("DISTER_ERR_ROUTE", {}, { message });
     return await handler(input, call);

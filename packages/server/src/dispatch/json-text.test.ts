@@ -18,3 +18,9 @@ it("a JSON body can have 16 levels, and no more", () => {
   expect(() => parseJson(nested(17), limits(100))).toThrow(/more than 16 levels/);
   expect(() => parseJson('{"a":'.repeat(17), limits(100))).toThrow(/more than 16 levels/);
 });
+
+it("an object can have 20,000 fields, and a larger one is refused before it is parsed", () => {
+  const fields = (count: number): string => '"a:":{"b":1},'.repeat(count - 1).concat('"c":1');
+  expect(parseJson(`[{${fields(20_000)}},{${fields(20_000)}}]`, limits(1_000_000))).toHaveLength(2);
+  expect(() => parseJson(`[{${fields(20_001)}`, limits(1_000_000))).toThrow(/more than 20000 fields/);
+});

@@ -55,7 +55,7 @@ export interface ApiRequest {
   readonly numberedId?: unknown;
   /** The request id that a forwarding client node has chosen, so that its own retries are safe. */
   readonly attemptId?: string | undefined;
-  /** The fingerprint of the request as a client node has received it, because that node can change the body. */
+  /** The fingerprint of the request as a client node has received it, if that node has changed the body. */
   readonly fingerprint?: number | undefined;
   /** Upper limit for the wait, in milliseconds. A client node that retries a long poll passes the time that remains. */
   readonly waitMsMax?: number | undefined;

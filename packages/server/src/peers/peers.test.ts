@@ -127,3 +127,16 @@ describe("a call at the leader", () => {
     expect(member.events).toEqual(["barrier"]);
   });
 });
+
+describe("an incoming call", () => {
+  const kinds: [string, PeerCallKind][] = Object.entries(PEER_CALLS);
+  const open = kinds.filter(([, { from, request }]) => from !== "member" && request !== "bytes");
+
+  it.each(open)("%s, which needs no membership, is not parsed if it has 100,000 values", async (name) => {
+    const member = new Member();
+    member.peers.serve<never>({ [name]: () => null });
+    const body = Buffer.from(`[${"1,".repeat(100_000)}1]`);
+    const call = member.served.get(name)!(nodeInfo({ id: "B" }), body, new AbortController().signal);
+    await expect(call).rejects.toMatchObject({ cause: { message: expect.stringMatching(/more than \d+ values/) } });
+  });
+});

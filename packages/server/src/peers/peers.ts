@@ -11,6 +11,7 @@ import {
   TIMER_MS_MAX,
 } from "@dister/types/internal";
 import { parseOrThrow } from "@dister/types/internal/schemas";
+import { decodeUtf8, parseNodeJson } from "../dispatch/json-text.ts";
 import type { CallOutcome } from "../metrics/metrics.ts";
 import {
   type LeaderCall,
@@ -105,7 +106,9 @@ export class Peers {
       const caller = kind.from === "member" ? `${roleName(from.role)} that is not a member` : roleName(from.role);
       throw new DisterError("DISTER_ERR_PEER_FORBIDDEN", { method: name, caller, allowed: kind.from });
     }
-    const request = kind.request === "bytes" ? body : parseOrThrow(kind.request, parseJson(body), name);
+    // Only the calls of members grow with the data of the cluster.
+    const parse = kind.from === "member" ? parseUnlimited : parseNodeJson;
+    const request = kind.request === "bytes" ? body : parseOrThrow(kind.request, parseJson(body, parse), name);
     return encode(kind, await this.#run(name, request, from, closed));
   }
 
@@ -173,11 +176,16 @@ function encode(kind: PeerCallKind, message: unknown): Uint8Array {
   return kind.request === "bytes" ? (message as Uint8Array) : new TextEncoder().encode(JSON.stringify(message ?? null));
 }
 
-function parseJson(body: Uint8Array): unknown {
+function parseUnlimited(body: Uint8Array): unknown {
+  return JSON.parse(decodeUtf8(body));
+}
+
+function parseJson(body: Uint8Array, parse = parseUnlimited): unknown {
   try {
-    return JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(body));
+    return parse(body);
   } catch (cause) {
-    throw new DisterError("DISTER_ERR_MESSAGE", { reason: "the body of a call is not valid JSON" }, { cause });
+    const reason = "the body of a call is not valid JSON, or is too large";
+    throw new DisterError("DISTER_ERR_MESSAGE", { reason }, { cause });
   }
 }
 

@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
+import { internal } from "../schema/reply.ts";
 import { type CheckConfig, CheckSchema, pointToChecks } from "./check-schema.ts";
 import { ConsulInstanceSchema } from "./consul-schema.ts";
 import { boolean, forgetTime, hostName, idText, meta, port, text, weight } from "./field-schemas.ts";
@@ -85,8 +86,8 @@ export const INSTANCE_FIELDS = {
     .min(1)
     .optional()
     .describe("Name of its machine, which is its node in Consul's catalog. Set by Consul's API and for service files."),
-  consul: ConsulInstanceSchema.optional().describe("What only Consul's API and DNS use."),
-  file: FileSourceSchema.optional().describe("The service files that define the instance. Set by its agent."),
+  consul: internal(ConsulInstanceSchema.optional(), "What only Consul's API and DNS use."),
+  file: internal(FileSourceSchema.optional(), "The service files that define the instance. Set by its agent."),
 };
 
 /** The fields that replies add. A registration ignores them, so that a reply can be written back. */

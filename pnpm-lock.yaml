@@ -64,7 +64,7 @@ catalogs:
       specifier: ^2.9.1
       version: 2.9.1
     zod:
-      specifier: ^4.6.7
+      specifier: ~4.6.7
       version: 4.6.7
 
 importers:

@@ -25,7 +25,8 @@ catalog:
   vitest: ^5.1.1
   ws: ^8.23.4
   yaml: ^2.9.1
-  zod: ^4.6.7
+  # Only patches: packages/types/src/schema/first-issue.ts depends on how Zod runs a schema.
+  zod: ~4.6.7
 allowBuilds:
   esbuild: true
   protobufjs: false # its script only warns of versions

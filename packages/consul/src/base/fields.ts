@@ -1,9 +1,16 @@
 import { DisterError } from "@dister/types/internal";
+import { assertJsonShape } from "@dister/types/internal/schemas";
 import { durationMs, NS_PER_MS } from "./duration.ts";
 import { ConsulError } from "./errors.ts";
 
+/** More JSON values than the largest registration or transaction has. */
+const VALUES_MAX = 10_000;
+/** The part of a field name that an error message shows. */
+const NAME_CHARS_MAX = 200;
+
 /** Parses a request body; an empty one is an empty object. */
 export function parseJson(text: string): unknown {
+  assertJsonShape(text, VALUES_MAX);
   try {
     return JSON.parse(text.trim() || "{}");
   } catch {
@@ -106,7 +113,7 @@ export class Fields {
   }
 
   pathOf(name: string): string {
-    const given = this.#values.get(normalized(name))?.name ?? name;
+    const given = (this.#values.get(normalized(name))?.name ?? name).slice(0, NAME_CHARS_MAX);
     return this.path === "" ? given : `${this.path}.${given}`;
   }
 

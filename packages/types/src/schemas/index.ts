@@ -8,6 +8,7 @@ export { Base64ValueSchema, isBase64Value, KeySchema, ValueSchema } from "../key
 export { FlagsSchema, type KvConditions, type KvWriteQuery, TxnSchema } from "../keys/txn-schema.ts";
 export type { LockRequest } from "../leases/schemas.ts";
 export { type JsonSchema, jsonSchemaOf } from "../schema/json-schema.ts";
+export { assertJsonShape, jsonShapeOf } from "../schema/json-shape.ts";
 export { firstProblem, parseOrThrow } from "../schema/problem.ts";
 export { CHECK_FIELDS } from "../services/check-schema.ts";
 export { ConsulNodeSchema } from "../services/consul-schema.ts";

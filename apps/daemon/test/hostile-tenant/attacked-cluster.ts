@@ -144,6 +144,11 @@ export class AttackedCluster implements Target {
     return readFileSync(join(this.#daemons.directory, `${leader.name}-logs`, `${name}.1.log`), "utf8");
   };
 
+  /** The ports on which the leader listens for other nodes. */
+  get leaderPorts(): DaemonCluster["slots"][number]["ports"] {
+    return this.#daemons.slots.find(({ ports }) => ports.api === this.admin.ports.HTTP)!.ports;
+  }
+
   async term(): Promise<number> {
     return (await this.admin.must<{ raft: { term: number } }>(get("/api/v1/cluster/status"))).raft.term;
   }

@@ -224,6 +224,13 @@ export class AttackSocket {
     return this.sendAll([message])[0]!;
   }
 
+  /** Sends a request whose body is JSON already, which need not be valid. */
+  sendText({ body, ...request }: Request): Promise<Answer> {
+    const id = ++this.#lastId;
+    this.webSocket.send(`${JSON.stringify({ id, ...request }).slice(0, -1)},"body":${body as string}}`);
+    return new Promise((resolve) => this.#waiting.set(id, resolve));
+  }
+
   /** Sends the messages in one frame. */
   sendAll(messages: readonly Message[]): Promise<Answer>[] {
     if (this.webSocket.readyState !== WebSocket.OPEN) return messages.map(() => this.closed);

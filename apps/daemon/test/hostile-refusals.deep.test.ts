@@ -1,0 +1,80 @@
+// A refusal costs no more than an acceptance. Pauses are CPU time of the main thread, so other programs do not lengthen them.
+
+import { ORIGINAL_ROUTES } from "@dister/server/internal";
+import { LIMITS, type OperationName, ROUTES } from "@dister/types/internal";
+import { operationNamed } from "@dister/types/internal/api";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { LARGEST } from "./hostile-refusals/bodies.ts";
+import {
+  consulRoutes,
+  consulWalk,
+  dnsWalk,
+  operationWalk,
+  originalWalk,
+  peerWalk,
+  requestOf,
+  roomOf,
+  type Walk,
+} from "./hostile-refusals/surfaces.ts";
+import { AttackedCluster } from "./hostile-tenant/attacked-cluster.ts";
+
+/** With the default of `Election.timeoutMs`, a longer pause of the leader can cause an election. */
+const PAUSE_MS_MAX = 1_000;
+
+const NAMES = Object.keys(ROUTES) as OperationName[];
+const WALKS: [string, Walk][] = [
+  ...NAMES.map((name): [string, Walk] => [name, operationWalk(name)]),
+  ...[...ORIGINAL_ROUTES.keys()].map((route): [string, Walk] => [`${route} of 2018`, originalWalk(route)]),
+  ...consulRoutes().map((route): [string, Walk] => [`${route} of Consul`, consulWalk(route)]),
+  ["DNS", dnsWalk],
+  ["a call between nodes", peerWalk],
+];
+
+let cluster: AttackedCluster;
+let term: number;
+/** The longest pause of any node for any of the largest accepted requests. */
+let acceptedMs = 0;
+
+beforeAll(async () => {
+  cluster = await AttackedCluster.start();
+  term = await cluster.term();
+  for (const name of NAMES) {
+    for (const largest of Object.values(LARGEST[name] ?? {})) {
+      const body = JSON.stringify(largest(roomOf(name), (item) => item));
+      for (const transport of ["HTTP", "HTTP at the client node"] as const) {
+        await cluster.takePauseMs();
+        await cluster.writer.must(requestOf(name, body), transport);
+        // It writes at every node, so all have applied the request.
+        await cluster.teamRound();
+        acceptedMs = Math.max(acceptedMs, await cluster.takePauseMs());
+        await cluster.dismissAttackers();
+      }
+    }
+  }
+});
+afterAll(() => cluster.close());
+
+test("the attack knows the largest body of each operation that takes a large one, and the routes of Consul", () => {
+  const large = NAMES.filter((name) => {
+    const { bytesMax = 0, valuesMax } = operationNamed(name).body?.limits ?? {};
+    return valuesMax !== undefined && bytesMax > LIMITS.httpSmallBodyBytesMax;
+  });
+  expect(Object.keys(LARGEST).sort()).toEqual(large.sort());
+  expect(consulRoutes()).toEqual(expect.arrayContaining(["PUT txn", "GET health/service/", "PUT session/create"]));
+});
+
+test("the largest accepted requests cause no election", async () => {
+  expect(acceptedMs).toBeLessThan(PAUSE_MS_MAX);
+  expect([await cluster.term(), cluster.takeFailures()]).toEqual([term, []]);
+});
+
+test.for(WALKS)("no refusal of %s blocks a node for longer than the largest accepted request", async ([, walk]) => {
+  await cluster.whileAlive(async () => {
+    await cluster.takePauseMs();
+    for await (const [name, send] of walk(cluster)) {
+      await send();
+      expect.soft(await cluster.takePauseMs(), name).toBeLessThanOrEqual(acceptedMs);
+    }
+  });
+  expect([await cluster.term(), cluster.takeFailures()]).toEqual([term, []]);
+});

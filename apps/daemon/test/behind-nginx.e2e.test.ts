@@ -27,7 +27,7 @@ describe.skipIf(!existsSync(WEB_SERVERS.nginx))("nginx with two upstreams, of wh
       isLost = true;
     });
     await once(relay.listen(0, "127.0.0.1"), "listening");
-    const { port, stop } = await startNginx((relay.address() as AddressInfo).port, "", api);
+    const { port, stop } = await startNginx([(relay.address() as AddressInfo).port, api]);
     onTestFinished(() => stop().then(() => void relay.close()));
     return (method: string, path: string, body: unknown, more = {}) =>
       fetch(`http://127.0.0.1:${port}/api/v1/${path}`, {

@@ -14,7 +14,7 @@ export const DEEP = "**/*.deep.test.ts";
 export const CONSOLE = "apps/console/**/*.test.ts";
 /** The end-to-end tests that take a sample of their cases. */
 const SAMPLED =
-  "**/{agent-outage,console,console-deploys,console-keys,fallback,files,hostile-reports,lock-overlap,many-watchers,marker,other-users,signals,user-mistakes,workloads}.e2e.test.ts";
+  "**/{agent-outage,console,console-deploys,console-keys,fallback,files,hostile-reports,lock-overlap,many-watchers,marker,other-users,signals,user-mistakes,workers,workloads}.e2e.test.ts";
 
 /** A file belongs to the first part that includes it. `nodes` includes all remaining deep files, so no file is left out. */
 const DEEP_PARTS: readonly DeepPart[] = [

@@ -16,19 +16,22 @@ export interface WebServer {
 }
 
 /**
+ * @param upstreamPorts - one port, or several that take turns and are never given up.
  * @param directives - further directives for the only location. The cache zone `pages` exists.
- * @param backupPort - where nginx repeats a request after the first upstream has failed.
  */
-export function startNginx(upstreamPort: number, directives = "", backupPort?: number): Promise<WebServer> {
-  const first = `127.0.0.1:${upstreamPort}`;
-  const group = `upstream localhost { server ${first} max_fails=0; server 127.0.0.1:${backupPort} backup; }`;
-  const [upstream, target] = backupPort === undefined ? ["", first] : [group, "localhost"];
+export function startNginx(upstreamPorts: number | readonly number[], directives = ""): Promise<WebServer> {
+  const servers = [upstreamPorts].flat().map((port) => `server 127.0.0.1:${port} max_fails=0;`);
+  // The name of a group is also the header `Host`.
+  const [group, upstream] =
+    typeof upstreamPorts === "number"
+      ? ["", `127.0.0.1:${upstreamPorts}`]
+      : [`upstream localhost { ${servers.join(" ")} }`, "localhost"];
   const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) => `${kind}_temp_path ${kind};`);
   return start(
     [WEB_SERVERS.nginx, "-p", ".", "-c", "config"],
     (port) => `daemon off; master_process off; pid pid; error_log stderr crit; events { worker_connections 19000; }
-      http { access_log off; ${paths.join(" ")} proxy_cache_path cache keys_zone=pages:1m; ${upstream}
-        server { listen 127.0.0.1:${port}; location / { proxy_pass http://${target}; ${directives} } } }`,
+      http { access_log off; ${paths.join(" ")} proxy_cache_path cache keys_zone=pages:1m; ${group}
+        server { listen 127.0.0.1:${port}; location / { proxy_pass http://${upstream}; ${directives} } } }`,
   );
 }
 

@@ -106,8 +106,8 @@ it.each(Object.entries(WRITES))("no number of a former owner works as %s", async
   for (const write of writes) {
     for (const [kind, number] of Object.entries(ann)) {
       const { status, body } = await write(number);
-      expect(status === 200 ? body.changed : 0, `${kind} in ${write}`).toBe(0);
-      expect([200, 400, 404, 409], `${kind} in ${write}`).toContain(status);
+      expect(status === 200 ? body.changed : 0, `${kind} in ${String(write)}`).toBe(0);
+      expect([200, 400, 404, 409], `${kind} in ${String(write)}`).toContain(status);
     }
   }
   expect(owned()).toEqual(before);

@@ -126,7 +126,7 @@ export class Forwarder {
     const isOnce = effect === "once";
     const waitMs = wait?.ms ?? 0;
     const waitEndMs = clock.nowMs() + waitMs;
-    const requestId = String(callersIdOf(request) ?? attemptId ?? this.#lastId);
+    const requestId = callersIdOf(request) ?? attemptId ?? String(this.#lastId);
     const attempt = async (deadlineMs: number): Promise<Reply> => {
       if (wait?.signal.aborted) throw new DisterError("DISTER_ERR_CANCELED");
       const [best] = effect === "read" ? servers.ranked(readKey(request)) : servers.ranked(requestId, leader());

@@ -25,7 +25,8 @@ export function fingerprintOf(operation: string, query: unknown, body: unknown):
  */
 function canonical(value: unknown, ignored?: string): string {
   if (typeof value === "string") return `"${value.length}:${value}`;
-  if (typeof value !== "object" || value === null) return `${value ?? null},`;
+  if (typeof value === "number" || typeof value === "boolean") return `${value},`;
+  if (typeof value !== "object" || value === null) return "null,";
   if (Array.isArray(value)) return `[${value.map((item) => canonical(item)).join("")}]`;
   let text = "{";
   for (const name of Object.keys(value).sort()) {

@@ -8,9 +8,10 @@ import type { ApiRequest } from "./request.ts";
 
 type Ids = Partial<Pick<ApiRequest, "requestId" | "numberedId" | "attemptId">>;
 
-/** Returns the id with which the caller itself can repeat its request, or undefined. The id is not validated. */
-export function callersIdOf({ requestId, numberedId }: Ids): unknown {
-  return requestId ?? numberedId;
+/** Returns the id with which the caller itself can repeat its request, or undefined if it has sent no text as its id. */
+export function callersIdOf({ requestId, numberedId }: Ids): string | undefined {
+  const id = requestId ?? numberedId;
+  return typeof id === "string" ? id : undefined;
 }
 
 /** Returns the request id of a write, or undefined if it came without any id. @throws DisterError `DISTER_ERR_INVALID`. */
@@ -30,7 +31,7 @@ export function withCallersId(error: DisterError, request: Ids): DisterError {
   const { code, details } = error;
   const requestId = callersIdOf(request);
   if (!("requestId" in details)) return error;
-  if (typeof requestId === "string") return new DisterError(code, { ...details, requestId });
+  if (requestId !== undefined) return new DisterError(code, { ...details, requestId });
   const message =
     "the request may or may not have been applied. It has no request id, so read the state before you repeat it";
   return new DisterError(code, {}, { message });

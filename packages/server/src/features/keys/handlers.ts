@@ -2,6 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { folderOf, type KvPage, type KvPageQuery, readPage } from "@dister/model";
 import {
   type Command,
+  type CommandOutcome,
   type Comparison,
   type Consistency,
   conflict,
@@ -82,24 +83,6 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
     return { ...written, modifyIndex: logIdIndex(written.logId) };
   };
 
-  /**
-   * Refuses an index that the cluster has not reached, unless it is compared for equality. Such a number is probably a log id,
-   * with which `<` and `!=` would be true whatever has happened to the key.
-   */
-  const assertIndexes = async ({ compare }: TxnCommand) => {
-    const isAhead = ({ field, is, to }: Comparison) =>
-      (field === "createIndex" || field === "modifyIndex") &&
-      is !== "=" &&
-      Number(to) > logIdIndex(state.appliedLogId()) + 1;
-    if (!compare.some(isAhead)) return;
-    await reads.ready("linearizable");
-    const at = compare.findIndex(isAhead);
-    if (at < 0) return;
-    const { field, to: got } = compare[at]!;
-    const allowed = "an index that the cluster has reached, such as the modifyIndex of a key; a log id is no index";
-    throw new DisterError("DISTER_ERR_INVALID", { field: `compare.${at}.${field}`, got, allowed });
-  };
-
   return {
     "kv.value": readValue,
     "kv.get": async ({ query }, call) => {
@@ -138,24 +121,31 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
     },
 
     "txn.run": async ({ body: command }, call) => {
-      await assertIndexes(command);
+      await assertIndexes(command, { state, reads });
       const outcome = await (onlyReads(command) ? readTxn(command, call) : call.write(command));
-      const { logId, changed, failed, records = [] } = outcome;
-      const ran = failed === undefined ? command.then : command.else;
+      const ran = outcome.failed === undefined ? command.then : command.else;
       call.auth.changed = ran.filter(({ type }) => type !== "get").map(operationName);
-      const lease = failed === undefined && command.ttlMs !== undefined ? { lease: logId } : {};
-      const index = ran.some(({ type }) => type === "put") ? { modifyIndex: logIdIndex(logId) } : {};
-      return {
-        succeeded: failed === undefined,
-        ...(failed !== undefined && { failed }),
-        logId,
-        changed,
-        ...index,
-        ...lease,
-        results: records,
-      };
+      return viewTxn(command, outcome);
     },
   };
+}
+
+/**
+ * Refuses an index that the cluster has not reached, unless it is compared for equality. Such a number is probably a log id,
+ * with which `<` and `!=` would be true whatever has happened to the key.
+ */
+async function assertIndexes({ compare }: TxnCommand, { state, reads }: Pick<KeyParts, "state" | "reads">) {
+  const isAhead = ({ field, is, to }: Comparison) =>
+    (field === "createIndex" || field === "modifyIndex") &&
+    is !== "=" &&
+    Number(to) > logIdIndex(state.appliedLogId()) + 1;
+  if (!compare.some(isAhead)) return;
+  await reads.ready("linearizable");
+  const at = compare.findIndex(isAhead);
+  if (at < 0) return;
+  const { field, to: got } = compare[at]!;
+  const allowed = "an index that the cluster has reached, such as the modifyIndex of a key; a log id is no index";
+  throw new DisterError("DISTER_ERR_INVALID", { field: `compare.${at}.${field}`, got, allowed });
 }
 
 /** Returns the record of a key. @throws DisterError `DISTER_ERR_KEY_NOT_FOUND` if there is none. */
@@ -168,6 +158,20 @@ export function found(record: KvRecord | undefined, key: string): KvRecord {
 export function replyWithValue({ value, encoding }: KvRecord, call: Call): string {
   if (encoding !== undefined) call.metadata = { ...call.metadata, encoding };
   return value;
+}
+
+function viewTxn(command: TxnCommand, { logId, changed, failed, records = [] }: CommandOutcome) {
+  const succeeded = failed === undefined;
+  const hasPut = (succeeded ? command.then : command.else).some(({ type }) => type === "put");
+  return {
+    succeeded,
+    ...(!succeeded && { failed }),
+    logId,
+    changed,
+    ...(hasPut && { modifyIndex: logIdIndex(logId) }),
+    ...(succeeded && command.ttlMs !== undefined && { lease: logId }),
+    results: records,
+  };
 }
 
 function viewVersion({ untilMs, ...version }: KeyVersion) {

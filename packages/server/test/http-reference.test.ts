@@ -117,7 +117,8 @@ describe("the curl examples of docs/reference/http-api.md", () => {
 
   it.each(examples())("$command", async ({ command, reply }) => {
     if (command.includes("limit=1")) await request(node, "POST", "/api/v1/batch/set-keys", { "app/b": "2" });
-    const { init, path, response } = await run(command);
+    const index = `ifModifyIndex=${node.state.kv("color")!.modifyIndex}`;
+    const { init, path, response } = await run(command.replace(/ifModifyIndex=\d+/, index));
     const { status } = response;
     expect(status).toBe(reply === "" ? 204 : 200);
     if (!reply.startsWith("data: ")) {

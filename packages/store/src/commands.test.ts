@@ -203,7 +203,7 @@ describe("decodeCommand", () => {
 
   test("decodeCommand rejects an empty or too long request id, and an empty key", () => {
     expect(refused(`07 00 ${TIME} 00 02 00`)).toThrow(refusal("requestId: got 0 bytes"));
-    expect(refused(`07 00 ${TIME} 8101 ${"61".repeat(129)} 02 00`)).toThrow(refusal("requestId: got 129 char"));
+    expect(refused(`07 00 ${TIME} 8201 ${"61".repeat(130)} 02 00`)).toThrow(refusal("requestId: got 130 char"));
     expect(refused(`${HEAD} 02 01 00`)).toThrow(refusal("got 0 bytes"));
     expect(refused(`${HEAD} 01 01 00 00`)).toThrow(refusal("got 0 bytes"));
     expect(refused(`${HEAD} 04 01 00`)).toThrow(refusal("got 0 bytes"));
@@ -282,7 +282,7 @@ describe("encodeCommand", () => {
 
   test("encodeCommand rejects invalid request ids, times, and keys", () => {
     encode(nothing, { requestId: "" }).toThrow(invalid("requestId"));
-    encode(nothing, { requestId: "x".repeat(129) }).toThrow(invalid("requestId"));
+    encode(nothing, { requestId: "x".repeat(130) }).toThrow(invalid("requestId"));
     encode(nothing, { timeMs: -1 }).toThrow(invalid("invalid timeMs"));
     encode(nothing, { timeMs: 1.5 }).toThrow(invalid("invalid timeMs"));
     encode(nothing, { wallMs: -1 }).toThrow(invalid("invalid wallMs"));

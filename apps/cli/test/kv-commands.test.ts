@@ -81,7 +81,7 @@ describe("kv put", () => {
     [["a", "1", "--file", "x"], "give either a value or --file, not both"],
     [["a", "1", "--ttl", "999ms"], "Expected a duration from 1s to 1d."],
     [["a", "1", "--if-absent", "--if-modify-index", "1"], "cannot be used with option '--if-modify-index <n>'"],
-    [["a", "1", "--if-version", "1"], "use --if-modify-index"],
+    [["a", "1", "--if-version", "1"], "unknown option '--if-version'"],
   ])("%j is wrong usage", async (argv, text) => {
     expect(await dister("kv", "put", ...argv)).toBe(2);
     expect(io.err).toContain(text);

@@ -75,13 +75,6 @@ function modifyIndexOption(): Option {
   ).argParser((text) => readInteger(text, 0, Number.MAX_SAFE_INTEGER));
 }
 
-/** Returns a hidden option that only leads to the right one. */
-function versionOption(): Option {
-  return new Option("--if-version <n>").hideHelp().argParser(() => {
-    throw new InvalidArgumentError("A version is no condition: use --if-modify-index.");
-  });
-}
-
 interface IndexFlag {
   readonly ifModifyIndex?: number;
 }
@@ -106,7 +99,6 @@ function addPut(kv: Command, session: Session): void {
     .option("--file <path>", "Read the value from a file; the same as @FILE")
     .addOption(durationOption("--ttl", "Delete the key after this time, from 1s to 1d", leaseTtlMsMin, leaseTtlMsMax))
     .addOption(modifyIndexOption())
-    .addOption(versionOption())
     .addOption(new Option("--if-absent", "Only if the key does not exist").conflicts("ifModifyIndex"))
     .option("--fence <lock:token>", "Only while this lock is held with this fencing token")
     .addOption(messageOption())
@@ -172,7 +164,6 @@ function addRemove(kv: Command, session: Session): void {
     .option("--yes", "With --prefix: do not ask for confirmation (dister asks only in a terminal)")
     .addOption(new Option(...PURGE).conflicts("prefix"))
     .addOption(modifyIndexOption().conflicts("prefix"))
-    .addOption(versionOption())
     .addHelpText("after", examples("dister kv rm color size", "dister kv rm --prefix cache/ --yes"))
     .action((keys: string[], { prefix, yes, purge, ifModifyIndex }: RemoveFlags) => {
       if ((keys.length === 0) === (prefix === undefined)) {

@@ -185,7 +185,7 @@ export const SERVICE_ATTACKS = {
         put("/api/v1/services/shop", { instances: invalid }),
         post("/api/v1/batch/set-services", invalid),
         withFields({ tags: invalid }),
-        withFields({ meta: meta(invalid.length, "\u0000") }),
+        withFields({ meta: meta(2 * LIMITS.keysPerWriteMax, "\u0000") }),
         register(
           times(LIMITS.serviceInstancesMax, () => ({ id: 0, host: 0, port: "x", tags: 0, meta: 0, weight: "x" })),
         ),
@@ -194,6 +194,8 @@ export const SERVICE_ATTACKS = {
           expectRefusal(await attacker.send(request), { code: "DISTER_ERR_INVALID" }, request.path);
         }
       }
+      const tooWide = await stranger.send(withFields({ meta: meta(2 * LIMITS.keysPerWriteMax, "\u0000") }));
+      expectRefusal(tooWide, { code: "DISTER_ERR_BODY", naming: "fields" });
       // These routes take only small bodies.
       for (const request of [put("/api/v1/services/shop/instances/i0/mode", invalid), report(["i0"], invalid)]) {
         for (const attacker of [stranger, reader])

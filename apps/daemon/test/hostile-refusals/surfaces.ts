@@ -265,7 +265,7 @@ export const peerWalk: Walk = async function* (cluster) {
   const { leader, peers } = await hostileClientNode(cluster);
   const bytesMax = LIMITS.frameBytesMax - KIB;
   // The first room is all that a frame holds. The second one just passes the limits of a call, and so reaches its schema.
-  for (const room of [{ bytesMax, valuesMax: bytesMax / 32 }, NODE_JSON as Room]) {
+  for (const room of [{ bytesMax, valuesMax: bytesMax / 32 }, NODE_JSON]) {
     for (const [kind, text] of Object.entries(shapeless(room))) {
       const json = Buffer.from(text);
       const length = Buffer.alloc(4);

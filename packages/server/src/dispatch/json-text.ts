@@ -1,13 +1,11 @@
 import { isUtf8 } from "node:buffer";
-import { DisterError, LIMITS } from "@dister/types/internal";
-import { type BodyLimits, KEYS_BODY } from "@dister/types/internal/api";
+import { DisterError } from "@dister/types/internal";
+import type { BodyLimits } from "@dister/types/internal/api";
 import { assertJsonShape, jsonShapeOf } from "@dister/types/internal/schemas";
 import { asBuffer } from "@dister/types/internal/system";
 
 /** In a JSON text up to this length, the values are not counted, because the text is too short to matter. */
 const UNCOUNTED_CHARS_MAX = 1024;
-/** Has room for the query of a forwarded request with its head, and for the votes of an agent. */
-export const NODE_JSON: BodyLimits = { bytesMax: 2 * LIMITS.httpBodyBytesMax, valuesMax: 2 * KEYS_BODY.valuesMax! };
 
 /**
  * Decodes UTF-8 strictly, because replacing invalid bytes with U+FFFD would change the data.
@@ -30,16 +28,6 @@ export function parseJson(text: string, { valuesMax = 0 }: BodyLimits): unknown 
   } catch {
     throw bodyError("it is not valid JSON");
   }
-}
-
-/**
- * Parses JSON that any node of the group can send, also a client node. A frame can hold millions of values, and parsing
- * those would take seconds.
- * @throws DisterError `DISTER_ERR_BODY`.
- */
-export function parseNodeJson(bytes: Uint8Array): unknown {
-  if (bytes.length > NODE_JSON.bytesMax) throw bodyError(`it has more than ${NODE_JSON.bytesMax} bytes`);
-  return parseJson(decodeUtf8(bytes), NODE_JSON);
 }
 
 /** Returns an upper bound for the number of values in a JSON text. With long strings, this is far lower than the size suggests. */

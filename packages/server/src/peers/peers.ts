@@ -11,8 +11,8 @@ import {
   TIMER_MS_MAX,
 } from "@dister/types/internal";
 import { parseOrThrow } from "@dister/types/internal/schemas";
-import { decodeUtf8, parseNodeJson } from "../dispatch/json-text.ts";
 import type { CallOutcome } from "../metrics/metrics.ts";
+import { NODE_JSON, parseNodeJson } from "./node-json.ts";
 import {
   type LeaderCall,
   PEER_CALLS,
@@ -77,7 +77,7 @@ export class Peers {
     // Callers pass the time until their deadline, which may be over.
     const options = { timeoutMs: Math.min(Math.max(0, timeoutMs ?? kind.timeoutMs), TIMER_MS_MAX) };
     const reply = await this.#counted(name, this.#parts.rpc.call(to, name, encode(kind, request), options));
-    return (kind.request === "bytes" ? reply : parseJson(reply)) as PeerReply<N>;
+    return (kind.request === "bytes" ? reply : parseNodeJson(reply)) as PeerReply<N>;
   }
 
   /**
@@ -107,8 +107,8 @@ export class Peers {
       throw new DisterError("DISTER_ERR_PEER_FORBIDDEN", { method: name, caller, allowed: kind.from });
     }
     // Only the calls of members grow with the data of the cluster.
-    const parse = kind.from === "member" ? parseUnlimited : parseNodeJson;
-    const request = kind.request === "bytes" ? body : parseOrThrow(kind.request, parseJson(body, parse), name);
+    const limits = kind.from === "member" ? undefined : NODE_JSON;
+    const request = kind.request === "bytes" ? body : parseOrThrow(kind.request, parseNodeJson(body, limits), name);
     return encode(kind, await this.#run(name, request, from, closed));
   }
 
@@ -174,19 +174,6 @@ export async function replies<Reply>(calls: readonly Promise<Reply>[]): Promise<
 
 function encode(kind: PeerCallKind, message: unknown): Uint8Array {
   return kind.request === "bytes" ? (message as Uint8Array) : new TextEncoder().encode(JSON.stringify(message ?? null));
-}
-
-function parseUnlimited(body: Uint8Array): unknown {
-  return JSON.parse(decodeUtf8(body));
-}
-
-function parseJson(body: Uint8Array, parse = parseUnlimited): unknown {
-  try {
-    return parse(body);
-  } catch (cause) {
-    const reason = "the body of a call is not valid JSON, or is too large";
-    throw new DisterError("DISTER_ERR_MESSAGE", { reason }, { cause });
-  }
 }
 
 function classifyFailure(error: unknown): CallOutcome {

@@ -18,9 +18,10 @@ import type { Accounts } from "../dispatch/accounts.ts";
 import { CallAccount, SMALL_REPLY_BYTES } from "../dispatch/call-account.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import { encodeInSlices, isSmall, MESSAGE_BYTES_MAX } from "../dispatch/json-chunks.ts";
-import { countValues, parseNodeJson } from "../dispatch/json-text.ts";
+import { countValues } from "../dispatch/json-text.ts";
 import type { Reply } from "../dispatch/request.ts";
 import { type AgentCredentials, AgentSchema } from "../peers/agent-messages.ts";
+import { NODE_JSON, parseNodeJson } from "../peers/node-json.ts";
 
 const ForwardedSchema = z.object({
   /** Identifies this attempt among those of its client node, so that it can be canceled. */
@@ -275,7 +276,7 @@ function decodeHead<Head>(bytes: Uint8Array, schema: z.ZodType<Head>): { head: H
   let end: number;
   try {
     end = HEAD_LENGTH_BYTES + buffer.readUInt32BE();
-    json = parseNodeJson(buffer.subarray(HEAD_LENGTH_BYTES, end));
+    json = parseNodeJson(buffer.subarray(HEAD_LENGTH_BYTES, end), NODE_JSON);
   } catch (cause) {
     throw new DisterError("DISTER_ERR_MESSAGE", { reason: "not a forwarded request" }, { cause });
   }

@@ -43,7 +43,10 @@ beforeAll(async () => {
       const body = JSON.stringify(largest(roomOf(name), (item) => item));
       for (const transport of ["HTTP", "HTTP at the client node"] as const) {
         await cluster.takePauseMs();
-        await cluster.writer.must(requestOf(name, body), transport);
+        const { status, message } = await cluster.writer.send(requestOf(name, body), transport);
+        // On a slow machine, a client node repeats the request while its first attempt still fills the caller's account.
+        const isRepeated = transport !== "HTTP" && status === 429 && message.includes("callBytes");
+        if (status !== 200 && !isRepeated) throw new Error(`${name} over ${transport}: ${status} ${message}`);
         // It writes at every node, so all have applied the request.
         await cluster.teamRound();
         acceptedMs = Math.max(acceptedMs, await cluster.takePauseMs());

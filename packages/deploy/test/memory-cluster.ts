@@ -206,7 +206,16 @@ export class MemoryCluster {
       signal.throwIfAborted();
       const state = lease?.signal.aborted === false ? this.instances.get(name)?.state : "unknown";
       if (lease?.signal.aborted !== false) lease = this.#lease(link, ttlMs!);
-      const instance = { ...place, id, host, state, weight: wantedWeight, lease: lease.id, installed: {} };
+      const instance = {
+        ...place,
+        id,
+        host,
+        state,
+        weight: wantedWeight,
+        lease: lease.id,
+        installed: true,
+        checks: [],
+      };
       this.instances.set(name, instance as never);
       return lease.id;
     };

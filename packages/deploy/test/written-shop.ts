@@ -170,7 +170,7 @@ export class WrittenShop extends Site {
     const { id, type } = instance(name);
     const service = serviceOfProcess("shop", type);
     const lease = ++this.#index;
-    const listed = { service, id, state: "passing", lease, installed: {}, ...listing };
+    const listed = { service, id, state: "passing", lease, installed: true, checks: [], ...listing };
     this.cluster.instances.set(`${service}/${id}`, listed as never);
     this.put(`reports/${lease}`, report({ startId: name, headIndex: this.#headIndex, ...fields }), { lease });
   }

@@ -94,7 +94,7 @@ export interface ConvertedServices {
   /** They have not been validated. */
   readonly services: unknown;
   /** Returns the name that the caller has used for the field of an error, such as `0.instances.2.checks.0.url (service "web")`. */
-  originalField(field: string): string;
+  readonly originalField: (field: string) => string;
 }
 
 /** Converts a service or a list of services to dister's form, in place. It leaves all that is wrong in them to the validation. */

@@ -200,7 +200,7 @@ it.each([
   ["GET /api/v1/service/shop/check", undefined, "routes: GET /api/v1/services/{name}/checks"],
   ["POST /api/v1/services/shop/instances/a/heartbeat", undefined, "/instances/{id}/report"],
   ["GET /lease", undefined, "GET /api/v1/leases"],
-  ["GET /api/v1/everything", undefined, "keys, batch, values"],
+  ["GET /api/v1/everything", undefined, "keys, values"],
   ["PUT /api/v1/keys/a?version=3", "7", "such as ifModifyIndex"],
   ["PUT /api/v1/keys/a?ifVersion=3", "7", "such as ifModifyIndex"],
   ["DELETE /api/v1/keys/a?ifVersion=3", undefined, "such as ifModifyIndex"],

@@ -297,7 +297,7 @@ describe("a client node whose servers fail", () => {
     tags: "slow",
   }, async () => {
     const { servers, client } = await withClient({ holdMs: 300 });
-    const db = { name: "db", instances: [{ host: "127.0.0.1", port: new URL(client.url).port }] };
+    const db = { name: "db", instances: [{ host: "127.0.0.1", port: Number(new URL(client.url).port) }] };
     await request(servers[0]!, "POST", "/api/v1/batch/set-services?replace=true", [db]);
     await until(async () => (await request(client, "GET", "/api/v1/services/db/balance")).status === 200);
     await request(client, "GET", "/api/v1/services");

@@ -13,7 +13,7 @@ const { deleteKey, rollBack, save, saveCommand } = await import("./keys.ts");
 const set = vi.spyOn(client.kv, "set");
 const remove = vi.spyOn(client.kv, "delete");
 beforeEach(() => {
-  for (const write of [set, remove]) write.mockReset().mockResolvedValue({ logId: 90_000, changed: 1 });
+  for (const write of [set, remove]) write.mockReset().mockResolvedValue({ logId: 90_000, changed: 1, modifyIndex: 1 });
 });
 
 const shown: KvRecord = {

@@ -5,7 +5,9 @@ import type { CallOptions } from "../connection/caller.ts";
 import type { CheckDefinition, InstanceDefinition } from "./instances.ts";
 
 /** Options of `register`. */
-export interface RegisterOptions extends Pick<InstanceDefinition, "tags" | "installed"> {
+export interface RegisterOptions extends Pick<InstanceDefinition, "tags"> {
+  /** The instance stays listed as `absent` when its registration ends. */
+  readonly installed?: boolean | undefined;
   /** Values by name, by which callers can filter. */
   readonly meta?: InstanceDefinition["meta"];
   /** The share of the instance in balancing; 0 is never chosen. Default: 100. */

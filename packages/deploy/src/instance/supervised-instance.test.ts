@@ -28,7 +28,7 @@ function movable() {
 describe("an instance registers", () => {
   test("with its options and its checks, and has a weight for each process", async () => {
     const { site, open, register } = await ready();
-    const given = { local: "10.0.0.9", tags: ["blue"], installed: {} as never };
+    const given = { local: "10.0.0.9", tags: ["blue"], installed: true };
     await open({ ...given, reachability: { type: "tcp" } });
     const check = [{ id: "processes", type: "ttl", ttlMs: 30_000 }, { type: "tcp" }];
     const options = { ...given, id: "vm1", host: "10.0.0.1", weight: expect.any(Number), ttlMs: 15_000, check };

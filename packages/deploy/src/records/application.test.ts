@@ -23,8 +23,8 @@ const REPORT = {
 };
 const SERVICES = [
   { name: "shop:mailer", instances: [{ id: "vm1", state: "passing", lease: 7, checks: [{ id: "processes" }] }] },
-  { name: "shop", instances: [{ id: "by-hand", state: "passing" }] },
-  { name: "shop-db", instances: [{ id: "vm1", state: "passing", installed: {} }] },
+  { name: "shop", instances: [{ id: "by-hand", state: "passing", checks: [] }] },
+  { name: "shop-db", instances: [{ id: "vm1", state: "passing", installed: true, checks: [] }] },
 ] as unknown as Service[];
 
 function read(name: string, value: object, fields: Partial<KvRecord> = {}) {
@@ -92,7 +92,7 @@ test("counts out of range are ignored", () => {
 test("an instance has the fields of its listing, and the type web needs no suffix", () => {
   const listed = { id: "vm1", state: "warning", since: "then", host: "127.0.0.1", port: 80, local: "vm1.invalid" };
   const services = [
-    { name: "shop", instances: [{ ...listed, installed: {} }] },
+    { name: "shop", instances: [{ ...listed, installed: true, checks: [] }] },
     { name: "shop:mailer", instances: [{ id: "vm2", checks: [{ id: "own" }] }] },
     { name: "shop:clock", instances: [{ id: "vm3", checks: [{ id: "own" }, { id: "processes" }] }] },
   ] as unknown as Service[];

@@ -172,8 +172,8 @@ export function instanceName({ id, type }: Pick<RunningInstance, "id" | "type">)
 }
 
 /** Whether `dister run` has registered an instance. */
-export function isSupervised({ installed, checks = [] }: Pick<Instance, "installed" | "checks">): boolean {
-  return installed !== undefined || checks.some(({ id }) => id === PROCESSES_CHECK);
+export function isSupervised({ installed, checks }: Pick<Instance, "installed" | "checks">): boolean {
+  return installed === true || checks.some(({ id }) => id === PROCESSES_CHECK);
 }
 
 /**

@@ -78,7 +78,8 @@ function waitFor(reports: Record<string, Report>, goal: Goal = {}, stageTimeoutM
   const { clock, rng } = surroundings();
   const stop = new AbortController();
   const seen: { error?: Error; shown?: Following; result?: Following | Error } = {};
-  const listed = () => Object.keys(reports).map((id, lease) => ({ id, lease, state: "passing", installed: {} }));
+  const listed = () =>
+    Object.keys(reports).map((id, lease) => ({ id, lease, state: "passing", installed: true, checks: [] }));
   const client = {
     kv: {
       async *list() {

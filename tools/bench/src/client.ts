@@ -41,9 +41,8 @@ export class HttpClient implements BenchClient {
   }
 
   put(key: string, value: string): Promise<void> {
-    const body = `{"${key}":"${value}"}`;
-    const head = `POST /api/v1/batch/set-keys HTTP/1.1\r\n${this.#headers}\r\ncontent-type: application/json\r\ncontent-length: ${body.length}`;
-    return this.#send(`${head}\r\n\r\n${body}`);
+    const head = `PUT /api/v1/keys/${key} HTTP/1.1\r\n${this.#headers}\r\ncontent-length: ${value.length}`;
+    return this.#send(`${head}\r\n\r\n${value}`);
   }
 
   get(key: string, isLocal: boolean): Promise<void> {

@@ -163,7 +163,7 @@ test("an exclusive instance that shuts down during its turn gives up its return 
   const site = await Site.running(0, EXCLUSIVE);
   const { open, client } = rig(site);
   const instance = await open();
-  site.cluster.instances.set("shop/vm2", { service: "shop", id: "vm2", state: "passing" } as never);
+  site.cluster.instances.set("shop/vm2", { service: "shop", id: "vm2", state: "passing", checks: [] } as never);
   const setMode = vi.spyOn(client.services, "setMode");
   await store(site, 2, EXCLUSIVE);
   await site.pass(0.3);

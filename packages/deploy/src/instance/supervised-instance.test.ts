@@ -58,7 +58,7 @@ describe("an instance registers", () => {
     ],
   ])("%s", async ([, other, options, isRegistered]) => {
     const { site, open, register, logged, refused } = await ready();
-    site.cluster.instances.set("shop/vm1", { service: "shop", id: "vm1", lease: 99, ...other } as never);
+    site.cluster.instances.set("shop/vm1", { service: "shop", id: "vm1", lease: 99, checks: [], ...other } as never);
     await open(options, movable());
     expect([register.mock.calls.length, logged("already runs")]).toEqual(isRegistered ? [1, 0] : [0, 1]);
     expect(refused).not.toHaveBeenCalled();

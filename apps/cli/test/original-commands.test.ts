@@ -331,6 +331,16 @@ describe("addservice and delservice", () => {
     ]);
   });
 
+  test("addservice names a wrong field as the file does", async () => {
+    const file = join(directory, "service.json");
+    await writeFile(file, JSON.stringify({ name: "db", type: "tcp", node: [{ host: "h", port: 1, interval: 5 }] }));
+    const details = { field: "0.instances.0.checks.0.intervalMs", got: "5", allowed: "more" };
+    const message = `invalid ${details.field}: got 5, expected more`;
+    api.fail("POST /api/v1/batch/set-services?replace=true", 400, "DISTER_ERR_INVALID", message, details);
+    expect(await dister("addservice", file)).toBe(1);
+    expect(io.err).toBe("ERROR: invalid 0.node.0.interval: got 5, expected more\n");
+  });
+
   test("addservice without a path is wrong usage", async () => {
     expect(await dister("addservice")).toBe(2);
     expect([io.out, io.err]).toEqual(["", "please specify the service config file path\n"]);

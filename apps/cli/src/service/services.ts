@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import type { Client, Service, ServiceDefinition, WriteOptions } from "@dister/client";
+import { type Client, ReplyError, type Service, type ServiceDefinition, type WriteOptions } from "@dister/client";
 import { fromOriginal, originalService } from "@dister/model";
 import { DisterError } from "@dister/types/internal";
 import { assertNoRepeatedKey } from "../kv/value.ts";
@@ -48,8 +48,14 @@ export async function replaceServices(client: Client, path: string | undefined, 
 
 /** As {@link replaceServices}, for the legacy command `addservice`, whose files have the words of 2018. */
 export async function replaceOriginal(client: Client, path: string | undefined, options: WriteOptions): Promise<Reply> {
-  const { services } = fromOriginal(await servicesIn(path));
-  return done(await client.services.replace(asDefinitions(services as object), options));
+  const { services, originalField } = fromOriginal(await servicesIn(path));
+  try {
+    return done(await client.services.replace(asDefinitions(services as object), options));
+  } catch (error) {
+    if (error instanceof ReplyError && typeof error.details["field"] === "string")
+      error.message = error.message.replace(error.details["field"], originalField);
+    throw error;
+  }
 }
 
 export async function removeServices(client: Client, names: readonly string[], options: WriteOptions): Promise<Reply> {

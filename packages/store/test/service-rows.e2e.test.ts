@@ -16,10 +16,10 @@ beforeEach(() => {
 const COUNT = LIMITS.serviceInstancesMax;
 const CHECKS = { weight: 100, checks: [{ type: "tcp" as const }] };
 const ids = Array.from({ length: COUNT }, (_, at) => `10.0.${at >> 8}.${at & 255}:80`);
-/** Each instance has about 560 bytes of metadata, so that the definition is nearly as large as possible. */
+/** Each instance has about 600 bytes of metadata, so that the definition is nearly as large as possible. */
 const config: ServiceSpec = {
   name: "web",
-  instances: ids.map((id, at) => ({ id, host: "h", port: 80, meta: { about: textOf(at, 560) }, ...CHECKS })),
+  instances: ids.map((id, at) => ({ id, host: "h", port: 80, meta: { about: textOf(at, 600) }, ...CHECKS })),
 };
 const DEFINITION_BYTES = JSON.stringify(config).length;
 

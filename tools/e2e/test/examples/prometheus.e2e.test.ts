@@ -155,7 +155,10 @@ describe.skipIf(!hasPromtool)("the relabelling of the guide, as promtool does it
     sd = `${node.url}/api/v1/prometheus/targets`;
     const at = (port: number) => ({ host: "127.0.0.1", port });
     const services = [
-      { name: "shop", instances: [{ checks: [{ type: "http", url: "https://127.0.0.1:8443/health?key=s3cret" }] }] },
+      {
+        name: "shop",
+        instances: [{ ...at(8443), checks: [{ type: "http", url: "https://127.0.0.1:8443/health?key=s3cret" }] }],
+      },
       { name: "search-1", instances: [at(7001), at(7002)] },
       { name: "db", instances: [{ ...at(5432), checks: [{ type: "pgsql", user: "check" }] }] },
     ];

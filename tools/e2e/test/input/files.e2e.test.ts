@@ -47,7 +47,10 @@ const FORMATS: Readonly<Record<string, readonly (readonly [content: string, erro
   "dister service add f": SERVICE_MISTAKES,
   "dister addservice f": SERVICE_MISTAKES.map(
     ([content, reason]) =>
-      [content.replaceAll('"instances"', '"node"'), new RegExp(reason.source.replace("instances", "node"))] as const,
+      [
+        content.replaceAll('"instances"', '"node"').replace('"s",', '"s","type":"tcp",'),
+        new RegExp(reason.source.replace("instances", "node")),
+      ] as const,
   ),
   "dister service import f": CONSUL_MISTAKES,
   "dister txn f": [

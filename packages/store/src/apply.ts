@@ -115,7 +115,8 @@ function applyCommand(state: State, stamped: StampedCommand, events: ChangeEvent
     if (!(error instanceof Rejection)) throw error;
     outcome = { logId, changed: 0, error: outcomeError(error) };
   }
-  if (fingerprint !== undefined) outcome = { ...outcome, fingerprint };
+  // A copy with a further field is far slower, and every write of the library has a fingerprint.
+  if (fingerprint !== undefined) Object.assign(outcome, { fingerprint });
   if (isAccepted) requests.add(request, outcome, { timeMs: state.logTimeMs, owner: caller });
   else requests.refuse(requestId, outcome);
   return outcome;

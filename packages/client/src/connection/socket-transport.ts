@@ -304,7 +304,8 @@ class Connection {
 /** Encodes a call as one line of JSON. The id comes first, so that a node can reply to a message without parsing all of it. */
 function encodeCall(id: number, call: EncodedCall): string {
   const { name, query, body } = call;
-  const head = JSON.stringify({ id, op: name, query, ...idFieldsOf(call) });
+  const { requestId, numberedId } = idFieldsOf(call);
+  const head = JSON.stringify({ id, op: name, query, requestId, numberedId });
   return body === undefined ? head : `${head.slice(0, -1)},"body":${body}}`;
 }
 

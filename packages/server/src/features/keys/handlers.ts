@@ -80,7 +80,7 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
   };
   const set = async (command: Command, call: Call) => {
     const written = await write(command, call);
-    return { ...written, modifyIndex: logIdIndex(written.logId) };
+    return Object.assign(written, { modifyIndex: logIdIndex(written.logId) });
   };
 
   return {

@@ -24,7 +24,7 @@ test("a service is shown in the words of 2018, with a status for each instance",
   expect(JSON.stringify(service)).not.toMatch(/"(instances|weight|inUse|checks|\w+Ms)"/);
 });
 
-test("a service with every kind of instance can be read and written back without a loss", () => {
+test("a service with every kind of instance can be read and written back without a loss", async () => {
   const kinds: Partial<ServiceInstance>[] = [
     { checks: [{ type: "mysql", user: "u", tls: true, ...TIMING }], tags: ["a"], meta: { interval: "1" } },
     { checks: [{ type: "ttl", ttlMs: 5_000, ...TIMING }], lease: 7, installed: true },
@@ -35,24 +35,24 @@ test("a service with every kind of instance can be read and written back without
   ];
   for (const order of [kinds, kinds.toReversed()]) {
     const instances = order.map((fields, at) => instance({ ...fields, id: String(at) }));
-    const { services } = fromOriginal(JSON.parse(JSON.stringify(shown(instances))));
+    const { services } = await fromOriginal(JSON.parse(JSON.stringify(shown(instances))));
     expect(ServiceSpecSchema.parse(services)).toEqual({ name: "web", instances: instances.map(definitionOf) });
   }
 });
 
-test("every field of a plain check moves from the instance into its check", () => {
+test("every field of a plain check moves from the instance into its check", async () => {
   const names = Object.keys(CHECK_FIELDS).filter((name) => !["id", "name", "notes", "host", "port"].includes(name));
   const fields = Object.fromEntries(names.map((name) => [name, "x"]));
-  expect(fromOriginal({ node: [{ ...fields }] }).services).toEqual({ instances: [{ checks: [fields] }] });
+  expect((await fromOriginal({ node: [{ ...fields }] })).services).toEqual({ instances: [{ checks: [fields] }] });
 });
 
-test("a definition of 2018 is converted at each level, but its metadata is not", () => {
+test("a definition of 2018 is converted at each level, but its metadata is not", async () => {
   const meta = { priority: "1", type: "web" };
   const node = [
     { priority: " 7 ", status: 1, meta: { ...meta }, checks: [{ type: "web", interval: "100" }] },
     { host: "", port: "", url: "/up", timeout: "50" },
   ];
-  expect(fromOriginal([{ type: "WEB", node }]).services).toEqual([
+  expect((await fromOriginal([{ type: "WEB", node }])).services).toEqual([
     {
       instances: [
         { weight: 7, meta, checks: [{ type: "http", intervalMs: 100 }] },
@@ -69,8 +69,8 @@ test.each([
   [{ url: "http://other:2/", host: "h", port: "1" }, "h", 1],
   [{ url: "http://other:2/", host: "h" }, "h", undefined],
   [{ url: "not an address" }, undefined, undefined],
-])("the instance %j has the host %s and the port %s", (fields, host, port) => {
-  expect(fromOriginal({ type: "web", node: [{ ...fields }] }).services).toEqual({
+])("the instance %j has the host %s and the port %s", async (fields, host, port) => {
+  expect((await fromOriginal({ type: "web", node: [{ ...fields }] })).services).toEqual({
     instances: [{ host, port, checks: [{ type: "http", url: fields.url }] }],
   });
 });
@@ -81,8 +81,8 @@ test.each<unknown>([
   { instances: [null] },
   { instances: "a" },
   { instances: [{ priority: 1, weight: 2, port: "1e3", checks: [] }] },
-])("the wrong definition %j is left to the validation", (given) => {
-  expect(fromOriginal(structuredClone(given)).services).toEqual(given);
+])("the wrong definition %j is left to the validation", async (given) => {
+  expect((await fromOriginal(structuredClone(given))).services).toEqual(given);
 });
 
 test.each([
@@ -92,7 +92,7 @@ test.each([
   ["0.instances.0.checks.0.intervalMs", "0.node.0.interval"],
   ["0.instances.0.checks.0.type", "0.type"],
   ["0.instances.1.checks.0.type", "0.node.1.type"],
-])("an error in %s names the field %s", (field, original) => {
-  const { originalField } = fromOriginal([{ type: "tcp", node: [{}, { type: "ttl" }, { checks: [] }] }]);
+])("an error in %s names the field %s", async (field, original) => {
+  const { originalField } = await fromOriginal([{ type: "tcp", node: [{}, { type: "ttl" }, { checks: [] }] }]);
   expect(originalField(field)).toBe(original);
 });

@@ -8,6 +8,7 @@ import {
   type NodeView,
   RAFT_ROLE,
   ROLE,
+  type Scheduler,
   type ServiceSettings,
   STATUS,
   urlAddress,
@@ -97,18 +98,26 @@ export interface ConvertedServices {
   readonly originalField: (field: string) => string;
 }
 
-/** Converts a service or a list of services to dister's form, in place. It leaves all that is wrong in them to the validation. */
-export function fromOriginal(services: unknown): ConvertedServices {
+/**
+ * Converts a service or a list of services to dister's form, in place. It leaves all that is wrong in them to the validation.
+ * @param scheduler - divides the work into slices.
+ */
+export async function fromOriginal(services: unknown, scheduler?: Scheduler): Promise<ConvertedServices> {
   /** For each instance whose check was made from its own fields, by its path: the path of the type of that check. */
   const typePaths = new Map<string, string>();
   for (const [position, service] of objectsIn([services].flat())) {
+    if (scheduler?.isBusy) await scheduler.next();
     convertFields(service);
     const { type } = service;
     delete service["type"];
     for (const [at, instance] of objectsIn(service["instances"])) {
+      if (scheduler?.isBusy) await scheduler.next();
       convertFields(instance);
       delete instance["status"];
-      for (const [, check] of objectsIn(instance["checks"])) convertFields(check);
+      for (const [, check] of objectsIn(instance["checks"])) {
+        if (scheduler?.isBusy) await scheduler.next();
+        convertFields(check);
+      }
       if ("checks" in instance) continue;
       typePaths.set(`${position}.node.${at}`, "type" in instance ? `${position}.node.${at}.type` : `${position}.type`);
       moveIntoCheck(instance, type);

@@ -48,7 +48,7 @@ export async function replaceServices(client: Client, path: string | undefined, 
 
 /** As {@link replaceServices}, for the legacy command `addservice`, whose files have the words of 2018. */
 export async function replaceOriginal(client: Client, path: string | undefined, options: WriteOptions): Promise<Reply> {
-  const { services, originalField } = fromOriginal(await servicesIn(path));
+  const { services, originalField } = await fromOriginal(await servicesIn(path));
   try {
     return done(await client.services.replace(asDefinitions(services as object), options));
   } catch (error) {

@@ -181,7 +181,8 @@ export const SERVICE_ATTACKS = {
       for (const request of [
         post("/api/v1/batch/delete-instances", invalid),
         remove("/service", invalid),
-        post("/service", [{ name: "shop", node: invalid }]),
+        // Each instance gets a check before it is validated, and that counts toward the limit of values.
+        post("/service", [{ name: "shop", node: invalid.slice(0, 3 * LIMITS.serviceInstancesMax) }]),
         put("/api/v1/services/shop", { instances: invalid }),
         post("/api/v1/batch/set-services", invalid),
         withFields({ tags: invalid }),

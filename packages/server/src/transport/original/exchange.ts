@@ -68,12 +68,23 @@ class OriginalExchange extends HttpExchange {
     const { limits = ofOperation, convert } = this.#call.body ?? {};
     const bytes = (await super.body(limits)) ?? Buffer.alloc(0);
     if (convert === undefined) return bytes;
-    await this.listener.scheduler.next(this.account.caller);
-    const { query = this.query, body, originalField } = convert(decodeBody(bytes, limits));
+    const { scheduler } = this.listener;
+    const turns = {
+      get isBusy() {
+        return scheduler.isBusy;
+      },
+      next: () => scheduler.next(this.account.caller),
+    };
+    await turns.next();
+    const sent = decodeBody(bytes, limits);
+    await turns.next();
+    const { query = this.query, body, originalField } = await convert(sent, turns);
     this.query = query;
     this.#originalField = originalField;
+    if (body === undefined) return undefined;
+    await turns.next();
     // The dispatcher works on a large body in slices only if it gets bytes.
-    return body === undefined ? undefined : Buffer.from(JSON.stringify(body));
+    return Buffer.from(JSON.stringify(body));
   }
 
   override reuseBody({ name, sources }: BodyKey): boolean {

@@ -1,7 +1,7 @@
 // The four routes of the system of 2018, each as a call of an operation. They never change: see docs/reference/original.md.
 
 import { fromOriginal, mapLazily, originalInstance, originalNode, originalService } from "@dister/model";
-import { DisterError, LIMITS, type OperationName, type OperationReply } from "@dister/types/internal";
+import { DisterError, LIMITS, type OperationName, type OperationReply, type Scheduler } from "@dister/types/internal";
 import { type BodyLimits, operationNamed, SMALL_BODY } from "@dister/types/internal/api";
 import { parseOrThrow } from "@dister/types/internal/schemas";
 import * as z from "zod";
@@ -14,11 +14,17 @@ export interface OriginalCall<Name extends OperationName = OperationName> {
   /** Absent if the operation takes the body as it is. */
   readonly body?: {
     readonly limits: BodyLimits;
-    /** `originalField` converts the field of an error to the name that the caller has used. */
-    readonly convert: (sent: unknown) => { query?: object; body?: unknown; originalField?: (field: string) => string };
+    readonly convert: (sent: unknown, scheduler: Scheduler) => ConvertedBody | Promise<ConvertedBody>;
   };
   /** Converts the operation's reply to the field `data` of the envelope. */
   data(reply: OperationReply<Name>): unknown;
+}
+
+interface ConvertedBody {
+  readonly query?: object;
+  readonly body?: unknown;
+  /** Converts the field of an error to the name that the caller has used. */
+  readonly originalField?: (field: string) => string;
 }
 
 interface OriginalRoute {
@@ -86,8 +92,8 @@ function readServices(name: unknown): OriginalCall {
   });
 }
 
-function convertServices(sent: unknown) {
-  const { services, originalField } = fromOriginal(sent);
+async function convertServices(sent: unknown, scheduler: Scheduler): Promise<ConvertedBody> {
+  const { services, originalField } = await fromOriginal(sent, scheduler);
   return { body: services, originalField };
 }
 

@@ -104,7 +104,9 @@ try {
   await measure("puts and checkpoints", () => load(system, "put", 64, seconds));
   for (const length of [1_000, 10_000]) {
     const many = Object.fromEntries(Array.from({ length }, (_, at) => [keyAt(at), VALUE]));
-    await measure(`one write of ${length.toLocaleString("en")} keys`, () => system.call("/api/v1/batch/set-keys", many));
+    await measure(`one write of ${length.toLocaleString("en")} keys`, () =>
+      system.call("/api/v1/batch/set-keys", many),
+    );
   }
   // At least 400 MB in five rounds, so that the first file of the log is removed.
   await measure("writes of 100 KB", async () => {

@@ -25,6 +25,7 @@ type MutableWrite = { -readonly [Field in keyof GuardedWrite]: GuardedWrite[Fiel
 /** A write with an unknown outcome. */
 interface Unknown {
   readonly write: MutableWrite;
+  readonly value: string;
   readonly requestId: string;
 }
 
@@ -117,7 +118,7 @@ export class LockWorkload implements Workload {
     const answer = await this.#calls.run("write", () => client.kv.set(`${name}/guarded`, value, { fence }));
     const write = { lock: name, token, invokedAt: answer.startMs, ...resultOf(answer) };
     this.#writes.push(write);
-    if (answer.requestId !== undefined) this.#unknown.push({ write, requestId: answer.requestId });
+    if (answer.requestId !== undefined) this.#unknown.push({ write, value, requestId: answer.requestId });
   }
 
   async #release({ lock, hold }: Holder): Promise<void> {
@@ -140,12 +141,12 @@ export class LockWorkload implements Workload {
   }
 
   /** Repeats a write with its request id: it returns the log id if the write was applied, and is refused otherwise. */
-  async #resolve({ write, requestId }: Unknown): Promise<void> {
+  async #resolve({ write, value, requestId }: Unknown): Promise<void> {
     const { lock, token } = write;
     for (let tries = 0; tries < SETTLE_TRIES; tries++) {
       const client = this.#parts.connect(tries % this.#parts.api.nodeCount);
       const options = { fence: `${lock}:${token}`, requestId };
-      const answer = await this.#calls.run("write", () => client.kv.set(`${lock}/guarded`, "repeated", options));
+      const answer = await this.#calls.run("write", () => client.kv.set(`${lock}/guarded`, value, options));
       const result = resultOf(answer);
       if (result.outcome === "unknown") continue;
       Object.assign(write, result);

@@ -73,7 +73,7 @@ export const MACHINE_RULES = [
   "failover",
 ] as const;
 
-/** The one rule of the workload `health`. */
-export const HEALTH_RULES = ["live-instances"] as const;
+/** The rules of the workload `health`. */
+export const HEALTH_RULES = ["live-instances", "dead-addresses", "false-alarms", "replaced-instances"] as const;
 
 export type Rule = keyof typeof RULES | (typeof DEPLOYMENT_RULES | typeof MACHINE_RULES | typeof HEALTH_RULES)[number];

@@ -18,16 +18,22 @@ export interface Answers {
   readonly problems: readonly NodeProblem[];
 }
 
+/** Returns the ports of a service in DNS. @param name - the service, or a tag, a period, and the service. */
+export async function portsInDns({ running }: AgentMachine, name: string): Promise<number[]> {
+  const query = packet.encode({ type: "query", questions: [{ type: "SRV", name: `${name}.service.consul` }] });
+  const { answers = [] } = packet.decode((await running!.dns.answer(query, "tcp"))!);
+  return answers.flatMap((one) => (one.type === "SRV" ? [one.data.port] : []));
+}
+
 export async function ask(machine: AgentMachine, client: Client, balancer: Balancer): Promise<Answers> {
-  const query = packet.encode({ type: "query", questions: [{ type: "SRV", name: `${SERVICE}.service.consul` }] });
-  const { answers = [] } = packet.decode((await machine.running!.dns.answer(query, "tcp"))!);
+  const inDns = await portsInDns(machine, SERVICE);
   const balanced = await client
     .balanceMany(SERVICE, COUNT_MAX)
     .catch((error) => noInstance(error) ?? Promise.reject(error));
   const chosen = {
     "the library": balancer.instances.map(({ port }) => port!),
     "/balance": balanced.map(({ port }) => port!),
-    DNS: answers.flatMap((one) => (one.type === "SRV" ? [one.data.port] : [])),
+    DNS: inDns,
   };
   const entries: { Service: { Port: number } }[] = JSON.parse(
     await callConsul(machine, "GET", `health/service/${SERVICE}?passing`),
@@ -38,7 +44,7 @@ export async function ask(machine: AgentMachine, client: Client, balancer: Balan
 
 /** Describes each way in which the answers differ from the truth. */
 export function* disagreements(site: Site, machines: readonly AgentMachine[], answers: Answers): Generator<string> {
-  const passing = [...site.instances].filter((one) => site.see(one) === "working" && !site.isOnFullDisk(one));
+  const passing = [...site.instances].filter((one) => site.passes(one));
   for (const [way, ports] of Object.entries(answers.chosen)) {
     const wrong = passing.length > 0 ? difference(site, ports, passing, passing) : wrongLastResort(site, ports);
     if (wrong !== undefined) yield `${way} ${wrong}`;
@@ -64,10 +70,15 @@ export function* disagreements(site: Site, machines: readonly AgentMachine[], an
   }
 }
 
-/** Callers must get each live instance that was last seen working. They may get a dead one only if nobody has seen it fail. */
+/**
+ * Callers must get each live instance that was last seen working, unless another has replaced it. They may get a dead one only if
+ * nobody has seen it fail.
+ */
 function wrongLastResort(site: Site, ports: readonly number[]): string | undefined {
   const allowed = [...site.instances].filter((one) => one.lastSeen !== "failing" && !site.isOnFullDisk(one));
-  const required = allowed.filter(({ lastSeen, program }) => lastSeen === "working" && program !== undefined);
+  const required = allowed.filter(
+    (one) => one.lastSeen === "working" && one.program !== undefined && !one.mayBeReplaced,
+  );
   return difference(site, ports, required, allowed);
 }
 
@@ -78,7 +89,7 @@ function difference(site: Site, ports: readonly number[], required: readonly Ins
   return extra === undefined ? undefined : `returns ${described(site, extra)}`;
 }
 
-function described(site: Site, port: number): string {
+export function described(site: Site, port: number): string {
   const instance = [...site.instances].find((one) => one.port === port);
   if (instance === undefined) return `the removed instance ${port}`;
   const { program, machine, way, check, isUninstalled } = instance;

@@ -1,17 +1,19 @@
 import type { Balancer, Client } from "@dister/client";
 import { ConsulApi } from "@dister/consul";
-import { NO_LOGGER } from "@dister/types/internal";
+import { type Check, NO_LOGGER } from "@dister/types/internal";
 import type { Server } from "../applications/server.ts";
 import type { World } from "../applications/world.ts";
-import { AgentMachine } from "../machines/agent-machine.ts";
+import { AgentMachine, type ProbeResult, RESULTS } from "../machines/agent-machine.ts";
 import type { Random } from "../simulation/random.ts";
 import { ask, disagreements } from "./agreement.ts";
-import { crash, remove, start, TTL_MS } from "./programs.ts";
+import { boot, crash, remove, start, TTL_MS } from "./programs.ts";
+import { promoteReplica, reuseAddress } from "./replacements.ts";
 import { DISK_SCRIPT, type Instance, SERVICE, Site, WAYS } from "./site.ts";
+import { flap, losePower, reboot, troubleNode } from "./timed-events.ts";
 
 const EVENTS = 6;
 /** The time that the checks get after an event: for an election, a lease or a silent observer, two failed checks, and damping. */
-const SETTLE_MS = 20_000;
+const SETTLE_MS = 23_000;
 /** A time limit can end between two questions, so a caller that finds a disagreement asks once more after this time. */
 const AGAIN_MS = 200;
 
@@ -29,17 +31,23 @@ export class HealthRun {
   /** The kinds of instances in this run. */
   readonly #kinds: readonly Pick<Instance, "way" | "check">[];
   #balancer: Balancer | undefined;
-  #lastPort = 8_000;
+  /** The instances that passed after the previous event. */
+  #passing: ReadonlySet<Instance> = new Set();
 
   constructor(world: World) {
     const random = world.simulation.random("health");
-    const machine = (n: number) =>
-      new AgentMachine(world, { name: `vm${n}`, address: `192.0.2.${n}`, leaseMs: TTL_MS });
+    const site = new Site(world.cluster, random.pick([1, 3]));
+    const machine = (): AgentMachine => {
+      const number = site.newMachineNumber();
+      return new AgentMachine(world, { name: `vm${number}`, address: `192.0.2.${number}`, leaseMs: TTL_MS });
+    };
     this.#world = world;
     this.#random = random;
-    this.#site = new Site(world.cluster, random.pick([1, 3]));
-    this.#machines = [1, 2, 3].map(machine);
-    this.#callerMachine = machine(4);
+    this.#site = site;
+    this.#machines = Array.from({ length: 3 }, machine);
+    this.#callerMachine = machine();
+    for (const one of random.chance(0.3) ? this.#some(this.#machines) : [])
+      site.firewalls.set(one, random.pick(["unreachable", "refused"] as const));
     this.#client = this.#callerMachine.startProgram("caller").client;
     this.#kinds = Array.from({ length: random.pick([1, 1, 3]) }, () => {
       const way = random.chance(0.2) ? "operator" : random.pick(WAYS);
@@ -53,7 +61,7 @@ export class HealthRun {
     for (const machine of this.#machines) {
       machine.probe = (check) => this.#site.probe(machine, check);
       machine.files.set("disk.json", { check: { name: "disk", args: [DISK_SCRIPT], interval: "2s" } });
-      await this.#boot(machine);
+      await boot(machine);
     }
     await this.#callerMachine.startAgent();
     this.#balancer = await this.#client.balancer(SERVICE);
@@ -73,6 +81,14 @@ export class HealthRun {
     const { servers } = this.#world.cluster;
     const present = this.#machines.filter((machine) => !site.isAway(machine));
     const instances = present.flatMap((machine) => site.on(machine));
+    const scene = {
+      world: this.#world,
+      random: this.#random,
+      site,
+      caller: this.#callerMachine,
+      operator: this.#client,
+    };
+    const atOne = (event: typeof reboot) => () => present.length > 0 && event(scene, this.#random.pick(present));
     return {
       "scaling out": () => this.#add(this.#some(present)),
       "scaling in": () => this.#remove(this.#some(instances)),
@@ -87,17 +103,19 @@ export class HealthRun {
           instance.isUninstalled = true;
         }
       },
-      "losses of machines": () => {
-        for (const machine of this.#some(present)) {
-          site.on(machine).forEach(crash);
-          site.machinesOff.add(machine);
-          machine.powerOff();
-        }
-      },
+      "losses of machines": () => losePower(scene, this.#some(present)),
+      reboots: () => this.#renewing(atOne(reboot)),
+      "troubles of a node": atOne(troubleNode),
+      "links that come and go": () => this.#renewing(() => flap(scene, this.#some(present))),
+      "promotions of a replica": () => promoteReplica(scene),
+      "reused addresses": () => reuseAddress(scene),
       "cuts of machines": () => this.#cut(this.#some(present)),
       "full disks": () => this.#addSome(site.fullDisks, present),
       "losses of scripts": () => this.#addSome(site.withoutScripts, [...servers, ...present]),
-      "losses of an observer's network": () => this.#addSome(site.blind, servers),
+      "losses of an observer's network": () => {
+        this.#addSome(site.blind, servers);
+        site.hasBeenBlind ||= site.blind.size > 0;
+      },
       "losses of a server": () => {
         if (servers.filter(({ running }) => running).length === 3) this.#random.pick(servers).kill();
       },
@@ -109,9 +127,12 @@ export class HealthRun {
     const world = this.#world;
     const site = this.#site;
     await world.simulation.sleep(SETTLE_MS, "the checks have had their time");
+    const passing = new Set([...site.instances].filter((one) => site.passes(one)));
+    if ([...passing].some((one) => !this.#passing.has(one))) this.#mayHaveReplaced();
+    this.#passing = passing;
     for (const instance of site.instances) {
       const seen = site.see(instance);
-      if (seen !== "nothing") instance.lastSeen = seen;
+      if (seen !== "nothing") Object.assign(instance, { lastSeen: seen, mayBeReplaced: false });
     }
     if ((await this.#disagreement()) === undefined) return;
     await world.simulation.sleep(AGAIN_MS, "the caller asks again");
@@ -130,16 +151,8 @@ export class HealthRun {
   async #add(machines: readonly AgentMachine[]): Promise<void> {
     for (const machine of machines) {
       const kind = this.#random.pick(this.#kinds);
-      const instance: Instance = {
-        ...kind,
-        machine,
-        port: ++this.#lastPort,
-        program: undefined,
-        isUninstalled: false,
-        lastSeen: "nothing",
-      };
+      const instance = this.#site.add({ ...kind, service: SERVICE, machine });
       this.#world.count(`registrations by ${kind.way}`);
-      this.#site.instances.add(instance);
       await start(instance, this.#client);
     }
   }
@@ -149,6 +162,16 @@ export class HealthRun {
       await remove(instance, this.#client);
       this.#site.instances.delete(instance);
     }
+  }
+
+  /** Runs an event during which instances begin to pass again. */
+  async #renewing(event: () => unknown): Promise<void> {
+    await event();
+    this.#mayHaveReplaced();
+  }
+
+  #mayHaveReplaced(): void {
+    for (const instance of this.#site.instances) instance.mayBeReplaced = true;
   }
 
   async #cut(machines: readonly AgentMachine[]): Promise<void> {
@@ -161,22 +184,22 @@ export class HealthRun {
   async #repair(): Promise<void> {
     const { fullDisks, withoutScripts, blind, machinesOff, instances } = this.#site;
     for (const server of this.#world.cluster.servers) if (!server.running) await this.#startServer(server);
-    for (const machine of machinesOff) await this.#boot(machine);
+    for (const machine of machinesOff) await boot(machine);
     for (const faults of [fullDisks, withoutScripts, blind, machinesOff]) faults.clear();
     for (const instance of instances) if (instance.program === undefined) await start(instance, this.#client);
   }
 
   async #startServer(server: Server): Promise<void> {
-    server.checks = { observers: this.#site.observerCount, probe: async (check) => this.#site.probe(server, check) };
+    const probe = async (check: Check): Promise<ProbeResult> => {
+      const result = this.#site.probe(server, check);
+      if (result === RESULTS.unreachable) await server.running?.host.sleep(check.timeoutMs);
+      return result;
+    };
+    server.checks = { observers: this.#site.observerCount, probe };
     await server.start();
     const { node, host } = server.running!;
     const consul = new ConsulApi({ backend: node.backend, clock: host.clock, rng: this.#random, logger: NO_LOGGER });
     node.agents.adapter = async () => consul;
-  }
-
-  async #boot(machine: AgentMachine): Promise<void> {
-    await machine.startAgent();
-    machine.running!.node.agent.start(true);
   }
 
   #addSome<T>(set: Set<T>, all: readonly T[]): void {

@@ -1,38 +1,51 @@
 // Starts and ends the instances of the workload `health`, in each of the ways to register.
 
 import type { CheckDefinition, Client } from "@dister/client";
+import type { AgentMachine } from "../machines/agent-machine.ts";
 import { callConsul } from "./consul-call.ts";
-import { type Instance, SERVICE } from "./site.ts";
+import type { Instance } from "./site.ts";
 
 /** The TTL of all leases and reports. */
-export const TTL_MS = 6_000;
+export const TTL_MS = 9_000;
 const SCRIPT = "/check-shop";
 
 /** Starts the program of an instance, and registers it. @param operator - a client on another machine. */
 export async function start(instance: Instance, operator: Client): Promise<void> {
-  const { machine, port, way, check } = instance;
-  const program = machine.startProgram(SERVICE);
+  const { service: name, tags, machine, port, way, check } = instance;
+  const program = machine.startProgram(name);
   const { client, host } = program;
   const id = idOf(instance);
   const checks = CHECKS[check];
   instance.program = program;
   instance.isUninstalled = false;
-  if (way === "library") await client.register(SERVICE, { port }, { id, ttlMs: TTL_MS, check: checks });
+  if (way === "library") await client.register(name, { port }, { id, tags, ttlMs: TTL_MS, check: checks });
   else if (way === "Consul API") await callConsul(machine, "PUT", "agent/service/register", forConsul(instance));
   else if (way === "service file") {
     machine.files.set(`${port}.json`, { service: forConsul(instance) });
     machine.running!.node.agent.reload();
   } else {
-    const instances = [{ id, host: machine.address, port, checks }];
-    await (way === "operator" ? operator : client).services.register({ name: SERVICE, instances });
+    const instances = [{ id, host: machine.address, port, tags, checks }];
+    await (way === "operator" ? operator : client).services.register({ name, instances });
   }
   const report = async (): Promise<void> => {
     while (instance.program === program) {
-      client.services.report({ name: SERVICE, id }, { timeoutMs: TTL_MS }).catch(() => undefined);
+      client.services.report({ name, id }, { timeoutMs: TTL_MS }).catch(() => undefined);
       await host.sleep(TTL_MS / 3);
     }
   };
   if (check === "ttl") void report();
+}
+
+/** Starts the node of a machine. */
+export async function boot(machine: AgentMachine): Promise<void> {
+  await machine.startAgent();
+  machine.running!.node.agent.start(true);
+}
+
+/** Stops the node of a machine as SIGTERM does. */
+export async function stopNode(machine: AgentMachine): Promise<void> {
+  await machine.running!.node.agent.announceStop();
+  machine.killAgent();
 }
 
 export function crash(instance: Instance): void {
@@ -48,7 +61,7 @@ export async function remove(instance: Instance, operator: Client): Promise<void
   else if (way === "service file") {
     machine.files.delete(`${port}.json`);
     machine.running!.node.agent.reload();
-  } else await operator.services.removeInstances([{ name: SERVICE, id: idOf(instance) }]);
+  } else await operator.services.removeInstances([{ name: instance.service, id: idOf(instance) }]);
   crash(instance);
 }
 
@@ -59,14 +72,14 @@ const CHECKS: Readonly<Record<Instance["check"], CheckDefinition[]>> = {
   none: [],
 };
 
-function forConsul({ machine, port, check }: Instance): object {
+function forConsul({ service, tags, machine, port, check }: Instance): object {
   const checks = {
     tcp: [{ tcp: `${machine.address}:${port}`, interval: "2s" }],
     script: [{ args: [SCRIPT], interval: "2s" }],
     ttl: [{ ttl: `${TTL_MS}ms` }],
     none: [],
   };
-  return { name: SERVICE, id: String(port), port, checks: checks[check] };
+  return { name: service, id: String(port), port, tags, checks: checks[check] };
 }
 
 /** The id that the Consul API would give the instance. */

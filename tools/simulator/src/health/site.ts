@@ -12,6 +12,8 @@ export const DISK_SCRIPT = "/check-disk";
 export const WAYS = ["library", "API", "Consul API", "service file", "operator"] as const;
 
 export interface Instance {
+  readonly service: string;
+  tags?: string[];
   /** No other instance of the run has this port. */
   readonly port: number;
   readonly machine: AgentMachine;
@@ -23,10 +25,17 @@ export interface Instance {
   isUninstalled: boolean;
   /** What a check has last found out. A check that gets no answer finds out nothing. */
   lastSeen: "nothing" | "working" | "failing";
+  /** Whether another instance may have begun to pass since then, which can end a last resort. */
+  mayBeReplaced: boolean;
 }
 
 export class Site {
+  /** The instances of `SERVICE`. */
   readonly instances = new Set<Instance>();
+  /** The instances of the other services, which exist for one story. */
+  readonly guests = new Set<Instance>();
+  /** What a firewall does with the connections of servers to the programs of a machine, unless an operator has registered them. */
+  readonly firewalls = new Map<AgentMachine, "unreachable" | "refused">();
   readonly machinesOff = new Set<AgentMachine>();
   readonly machinesCut = new Set<AgentMachine>();
   readonly fullDisks = new Set<AgentMachine>();
@@ -35,6 +44,10 @@ export class Site {
   readonly withoutScripts = new Set<Server | AgentMachine>();
   readonly observerCount: number;
   readonly #cluster: Cluster;
+  /** Whether a server has ever been blind. It may then not know yet that it can reach a port. */
+  hasBeenBlind = false;
+  #lastPort = 8_000;
+  #machineCount = 0;
 
   constructor(cluster: Cluster, observerCount: number) {
     this.#cluster = cluster;
@@ -45,16 +58,39 @@ export class Site {
     return this.machinesOff.has(machine) || this.machinesCut.has(machine);
   }
 
+  newMachineNumber(): number {
+    return ++this.#machineCount;
+  }
+
+  /** Plans an instance, whose program does not run yet. */
+  add(plan: Pick<Instance, "service" | "tags" | "machine" | "way" | "check">): Instance {
+    const state = { program: undefined, isUninstalled: false, lastSeen: "nothing", mayBeReplaced: false } as const;
+    const instance = { ...plan, ...state, port: ++this.#lastPort };
+    (plan.service === SERVICE ? this.instances : this.guests).add(instance);
+    return instance;
+  }
+
   on(machine: AgentMachine): Instance[] {
     return [...this.instances].filter((one) => one.machine === machine);
   }
 
   /** Runs a check for a node. */
-  probe(observer: Server | AgentMachine, { port, script }: Check): ProbeResult {
+  probe(observer: Server | AgentMachine, { type, port, script }: Check): ProbeResult {
     if (script?.includes(DISK_SCRIPT))
       return RESULTS[this.fullDisks.has(observer as AgentMachine) ? "refused" : "passed"];
-    const instance = [...this.instances].find((one) => one.port === Number(port));
-    return RESULTS[instance === undefined ? "refused" : this.#result(observer, instance)];
+    const instance = [...this.instances, ...this.guests].find((one) => one.port === Number(port));
+    if (instance === undefined) return RESULTS.refused;
+    return RESULTS[this.#result(observer, instance, type === "custom")];
+  }
+
+  /** Whether every server can connect to the port of an instance that an agent checks, and always could. */
+  isExposed({ way, machine }: Instance): boolean {
+    return way !== "operator" && !this.firewalls.has(machine) && !this.hasBeenBlind;
+  }
+
+  /** Whether callers must get an instance, once the checks have had their time. */
+  passes(instance: Instance): boolean {
+    return this.see(instance) === "working" && !this.isOnFullDisk(instance);
   }
 
   /** What the cluster can find out about an instance now. */
@@ -65,7 +101,7 @@ export class Site {
     // The lease of a dead program can end before its check has failed.
     if (program === undefined && (way === "library" || !isProbed)) return "nothing";
     if (!isProbed) return "working";
-    const results = this.#observersOf(instance).map((observer) => this.#result(observer, instance));
+    const results = this.#observersOf(instance).map((observer) => this.#result(observer, instance, check === "script"));
     const answerCount = results.filter((one) => one === "passed" || one === "refused").length;
     if (answerCount === 0 || answerCount < results.filter((one) => one === "unreachable").length) return "nothing";
     return program === undefined ? "failing" : "working";
@@ -82,9 +118,11 @@ export class Site {
     return this.observerCount === 1 ? [leader!] : servers.filter(({ running }) => running !== undefined);
   }
 
-  #result(observer: Server | AgentMachine, { machine, check, program, isUninstalled }: Instance): keyof typeof RESULTS {
-    if (check === "script" && (isUninstalled || this.withoutScripts.has(observer))) return "notRun";
+  #result(observer: Server | AgentMachine, instance: Instance, isScript: boolean): keyof typeof RESULTS {
+    const { machine, way, program, isUninstalled } = instance;
+    if (isScript && (isUninstalled || this.withoutScripts.has(observer))) return "notRun";
     if (observer !== machine && (this.isAway(machine) || this.blind.has(observer as Server))) return "unreachable";
-    return program === undefined ? "refused" : "passed";
+    const firewall = observer === machine || way === "operator" ? undefined : this.firewalls.get(machine);
+    return firewall ?? (program === undefined ? "refused" : "passed");
   }
 }

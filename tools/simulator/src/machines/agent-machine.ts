@@ -173,7 +173,7 @@ export class AgentMachine {
 
   #newProcess(name: string): Host {
     const { simulation } = this.#world;
-    return new Host(simulation, `${name}${++this.#processCount}@${this.address}`, (error) =>
+    return new Host(simulation, `${name}${++this.#processCount}@${this.#boot}`, (error) =>
       simulation.fail(error as Error),
     );
   }

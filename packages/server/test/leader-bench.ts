@@ -1,13 +1,32 @@
 import { TurnScheduler } from "@dister/model";
 import { openStore, type Store } from "@dister/store";
 import { ManualClock, SeededRng } from "@dister/testing";
-import { type Command, DisterError, ENTRY_KIND, type LogEntry, membershipOf, NO_LOGGER } from "@dister/types/internal";
+import {
+  type Command,
+  DEFAULT_PORTS,
+  DisterError,
+  ENTRY_KIND,
+  type LogEntry,
+  type Member,
+  membershipOf,
+  NO_LOGGER,
+  ROLE,
+} from "@dister/types/internal";
 import { ServiceReportsSchema, ServiceSpecSchema } from "@dister/types/internal/schemas";
 import { onTestFinished } from "vitest";
+import type { CheckerOptions } from "../src/features/health/checker.ts";
 import { HealthMonitor } from "../src/features/health/health-monitor.ts";
 import { LeaseKeeper } from "../src/features/leases/lease-keeper.ts";
 import { Gateway } from "../src/gateway/gateway.ts";
 import { peersOver } from "./peers-over.ts";
+
+const SELF: Member = {
+  id: "00000000000000A1",
+  name: "self",
+  role: ROLE.server,
+  voter: true,
+  address: { host: "127.0.0.1", ports: DEFAULT_PORTS },
+};
 
 /** The real gateway, leases, and checks of a sole leader on a real state machine, with a manual clock and without Raft. */
 export class LeaderBench {
@@ -20,6 +39,8 @@ export class LeaderBench {
   commandCount = 0;
   /** While it is pending, entries are appended but not applied. */
   committed: Promise<void> = Promise.resolve();
+  /** Returns the result of each check, and of each connection to a port. */
+  probe: NonNullable<CheckerOptions["probe"]> = () => Promise.reject(new Error("the test expects no probe"));
   #term = 1;
   #lastIndex = 0;
 
@@ -77,14 +98,14 @@ export class LeaderBench {
 
   #start(): void {
     const { state, clock } = this;
-    const membership = membershipOf([]);
+    const membership = membershipOf([SELF]);
     const status = () => {
       const { index } = state.applied();
       const indexes = { commitIndex: index, appliedIndex: index, lastIndex: this.#lastIndex };
-      return { role: "leader", term: this.#term, leader: "self", membership, progress: [], ...indexes } as const;
+      return { role: "leader", term: this.#term, leader: SELF.id, membership, progress: [], ...indexes } as const;
     };
     const raft = {
-      leader: "self",
+      leader: SELF.id,
       membership,
       status,
       whenApplied: () => this.committed,
@@ -94,11 +115,14 @@ export class LeaderBench {
         return Promise.all(payloads.map((payload) => this.#append(ENTRY_KIND.command, prepare(payload))));
       },
     };
-    const parts = { self: "self", raft, state, clock, peers: peersOver({}), logger: NO_LOGGER };
+    const parts = { self: SELF.id, raft, state, clock, peers: peersOver({}), logger: NO_LOGGER };
     const gateway = new Gateway({ ...parts, isUp: () => true, session: `s${this.#term}` });
     this.gateway = gateway;
     this.leases = new LeaseKeeper({ ...parts, gateway });
-    this.health = new HealthMonitor({ ...parts, gateway, scheduler: new TurnScheduler(clock), rng: new SeededRng(1) });
+    this.health = new HealthMonitor(
+      { ...parts, gateway, scheduler: new TurnScheduler(clock), rng: new SeededRng(1) },
+      { probe: (check) => this.probe(check) },
+    );
     this.leases.start();
     this.health.start();
   }

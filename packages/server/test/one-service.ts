@@ -25,7 +25,7 @@ export class OneService {
 
   get reader(): Pick<
     StateReader,
-    "services" | "service" | "instance" | "machines" | "machineOfAgent" | "onChange" | "onReset"
+    "services" | "service" | "instance" | "machines" | "machineOfAgent" | "instancesOfAgent" | "onChange" | "onReset"
   > {
     return {
       services: () => [this.service],
@@ -33,6 +33,7 @@ export class OneService {
       instance: ({ id }) => this.service.instances.find((one) => one.id === id),
       machines: () => [],
       machineOfAgent: () => undefined,
+      instancesOfAgent: () => [],
       onChange: (listener) => {
         this.#listeners.push(listener);
         return () => undefined;

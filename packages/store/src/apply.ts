@@ -22,6 +22,7 @@ import { endUnusedLeases } from "./leases/lease-changes.ts";
 import { assertConfined } from "./machines/confinement.ts";
 import { outcomeError } from "./requests/table.ts";
 import { updateMachineChecks } from "./services/machine-changes.ts";
+import { endReplacedLastResorts } from "./services/replaced-instances.ts";
 import type { State } from "./state.ts";
 import { assertStateVersion } from "./state-version.ts";
 
@@ -109,7 +110,10 @@ function applyCommand(state: State, stamped: StampedCommand, events: ChangeEvent
     const eventCount = events.length;
     const result = definition.apply(command, context);
     endUnusedLeases(context);
-    if (state.serviceLogId === logId) updateMachineChecks(context, events.slice(eventCount));
+    if (state.serviceLogId === logId) {
+      updateMachineChecks(context, events.slice(eventCount));
+      endReplacedLastResorts(context, events.slice(eventCount));
+    }
     outcome = typeof result === "number" ? { logId, changed: result } : { logId, ...result };
   } catch (error) {
     if (!(error instanceof Rejection)) throw error;

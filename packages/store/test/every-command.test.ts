@@ -6,6 +6,7 @@ import {
   INSTANCE_MODES,
   LIMITS,
   MACHINE_MODES,
+  PORT_FAILURES,
   type Rule,
   type StampedCommand,
 } from "@dister/types/internal";
@@ -104,6 +105,9 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
       }),
     ),
   }),
+  portStatus: fc.record({
+    changes: few(fc.record({ ...instance, definedIndex: number, failure: fc.constantFrom(...PORT_FAILURES) })),
+  }),
   instanceSet: fc.record({ services, ifLease: number }, { requiredKeys: ["services"] }),
   instanceDelete: fc.record({ instances: few(fc.record(instance)) }),
   instanceMode: fc.record({
@@ -126,6 +130,7 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
     leaseMs: number,
     keepsAddress: fc.boolean(),
   }),
+  machineStop: fc.record({ agent: text }),
   machineSet: fc.record({ name: text, address: text, meta: few(fc.tuple(text, text)).map(Object.fromEntries) }),
   machineMode: fc.record(
     {

@@ -1,6 +1,6 @@
 // The health of an instance without an agent, as docs/guides/health-checks.md and docs/reference/agents.md describe it.
 
-import type { Health, InstanceConfig, ServiceInstance } from "@dister/types/internal";
+import type { Health, InstanceConfig, InstanceName, Service, ServiceInstance } from "@dister/types/internal";
 
 /** The entry that is being applied, and the setting of the service that it changes. */
 export interface Moment {
@@ -51,4 +51,23 @@ export function derived(at: Moment, old: ServiceInstance): ServiceInstance {
   if (results.includes("critical")) return unheard(at, old, "unreachable");
   if (results.includes("unknown") || results.length === 0) return old;
   return becomes(at, old, results.includes("warning") ? "warning" : "passing");
+}
+
+/** The last resorts of a service that another instance has replaced since `before`. */
+export function replacedIn({ name, instances }: Service, before: Service | undefined): InstanceName[] {
+  const isUsed = (one: ServiceInstance | undefined) => one !== undefined && one.mode === "active" && passes(one);
+  const has = (one: ServiceInstance, tag: string): boolean => one.tags?.includes(tag) ?? false;
+  const hasAll = (one: ServiceInstance, { tags = [] }: ServiceInstance): boolean => tags.every((tag) => has(one, tag));
+  const doubtful = instances.filter(isDoubtful);
+  const isReplacedBy = (old: ServiceInstance, next: ServiceInstance): boolean => {
+    const previous = before?.instances.find(({ id }) => id === next.id);
+    const others = doubtful.filter((one) => one !== old);
+    const isOnly = !others.some((one) => hasAll(one, old) && hasAll(old, one));
+    if (isOnly && isUsed(next) && !isUsed(previous) && hasAll(next, old)) return true;
+    const given = (next.tags ?? []).filter((tag) => previous !== undefined && !has(previous, tag));
+    return given.some((tag) => has(old, tag) && !others.some((one) => has(one, tag)));
+  };
+  return doubtful
+    .filter((old) => instances.some((next) => next !== old && isReplacedBy(old, next)))
+    .map(({ id }) => ({ service: name, id }));
 }

@@ -29,7 +29,7 @@ import {
   type TxnOperation,
 } from "@dister/types/internal";
 import { decodeCommand } from "../src/index.ts";
-import { becomes, isDoubtful, type Moment } from "./naive-health.ts";
+import { becomes, isDoubtful, type Moment, replacedIn } from "./naive-health.ts";
 import {
   afterLease,
   afterModeChange,
@@ -128,6 +128,9 @@ export class NaiveState {
     try {
       const result = command.type === "txn" ? this.#txn(command) : { changed: this.#run(command) };
       for (const name of this.#changed) assertLeases(this.#leases, this.#services.get(name)?.instances ?? []);
+      this.#publishServices();
+      const replaced = this.services().flatMap((service) => replacedIn(service, before.get(service.name)));
+      this.#change(replaced, (at, old) => becomes(at, old, "critical"));
       this.#publishServices();
       for (const { id } of this.leases().filter((lease) => lease.isImplicit && !isUsed(this, lease.id))) {
         this.#leases.delete(id);

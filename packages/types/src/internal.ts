@@ -231,6 +231,7 @@ export type {
   MachineModeCommand,
   MachineRenameCommand,
   MachineSetCommand,
+  MachineStopCommand,
 } from "./machines/commands.ts";
 export type { AgentPlace, Machine, MachineMode, PublicMachine } from "./machines/records.ts";
 export { MACHINE_MODES } from "./machines/records.ts";
@@ -250,6 +251,8 @@ export type {
   InstanceName,
   InstanceSetCommand,
   ModeChange,
+  PortChange,
+  PortStatusCommand,
   ServiceCommand,
   ServiceDeleteCommand,
   ServiceSetCommand,
@@ -276,6 +279,8 @@ export {
   type InstanceState,
   type InstanceView,
   MACHINE_CHECK_RESULTS,
+  PORT_FAILURES,
+  type PortFailure,
   type Service,
   type ServiceInstance,
   type ServiceRecord,

@@ -36,11 +36,15 @@ export async function checksTable(client: Client, name: string): Promise<Reply> 
   });
 }
 
-function machineLine({ id, away, machineChecks }: InstanceChecks): string[] {
+function machineLine({ id, away, portFailure, machineChecks }: InstanceChecks): string[] {
   if (machineChecks)
     return [
       `${id} is critical because a check of its machine does not pass: see dister service checks ${NODE_CHECKS_SERVICE}`,
     ];
+  if (portFailure) {
+    const found = portFailure === "refused" ? "refuses connections" : "does not answer";
+    return [`${id} is critical because the node on its machine fell silent, and its port ${found}`];
+  }
   return away ? [`${id} is critical because the node on its machine does not answer: see dister node ls`] : [];
 }
 

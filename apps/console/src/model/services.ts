@@ -60,6 +60,7 @@ export function addressOf(instance: Instance): string {
 /** Says why an instance does not pass. Returns an empty text if the instance passes, or if no reason is known. */
 export function reasonOf(results: InstanceChecks | undefined): string {
   if (results?.away) return "the agent of its machine does not answer";
+  if (results?.portFailure) return "the agent of its machine fell silent, and its port accepts no connection";
   if (results?.machineChecks) return "a check of its machine does not pass";
   if (results?.state === "absent") return "its program has stopped, or cannot reach the cluster";
   const reports = results?.checks.flatMap(({ observers }) => observers) ?? [];

@@ -41,6 +41,7 @@ const OF_OTHER_RIGHTS: Partial<Record<Command["type"], readonly Right[]>> = {
   authoritySet: ["admin"],
   ownerRemove: ["admin"],
   machineJoin: ["agent"],
+  machineStop: ["agent"],
   machineRename: ["agent"],
   machineMode: ["agent", "operate"],
   machineSet: ["agent", "operate", "service:write"],

@@ -209,8 +209,8 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
     renewal?.start(renewedNode(node, async () => tls?.reload()));
     closers.push(() => renewal?.stop());
     const agent = node instanceof ClientNode ? node.agent : node.agents.own;
-    // This is the first step of a stop, because the health of a program can depend on the ports of its node.
-    closers.push(() => agent.reportLastChecks());
+    // This is the first step of a stop, because it ends the checks, whose results can depend on the ports of the node.
+    closers.push(() => agent.announceStop());
     const daemon = daemonOf(agent, adapters);
     return { url, ports, id: nodeId, node, failed, reload: () => daemon.reload(), stop: () => closeAll(closers) };
   };

@@ -77,6 +77,7 @@ export const SAMPLES: {
   serviceStatus: [
     { changes: [{ service: "web", id: "a", check: "1", definedIndex: 4, status: "passing", output: "ok" }] },
   ],
+  portStatus: [{ changes: [{ service: "web", id: "b", definedIndex: 4, failure: "refused" }] }],
   instanceMode: [{ changes: [{ service: "web", id: "b", mode: "draining" }] }],
   instanceDelete: [{ instances: [{ service: "web", id: "c" }] }],
   serviceDelete: [{ names: ["gone"] }],
@@ -93,6 +94,7 @@ export const SAMPLES: {
       keepsAddress: false,
     },
   ],
+  machineStop: [{ agent: "A" }],
   machineSet: ["db1", "gone"].map((name) => ({ name, address: "db.invalid", meta: { rack: "7" } })),
   machineMode: [{ name: "web1", mode: "draining", reason: "a new kernel" }],
   machineRename: [{ from: "gone", name: "renamed" }],

@@ -39,6 +39,11 @@ export const FAILED_SERF_CHECK: CheckState = Object.freeze({
 });
 
 const FAILED_NODE_CHECK = { ...FAILED_SERF_CHECK, name: "Node checks", output: "A check of the machine does not pass" };
+const FAILED_PORT_CHECK = {
+  ...FAILED_SERF_CHECK,
+  name: "Port check",
+  output: "The agent is silent, and the leader cannot connect to the port",
+};
 
 /** The id of the maintenance check of a node, and the prefix of the id of the maintenance check of a service. */
 export const MAINTENANCE_ID = Object.freeze({ node: "_node_maintenance", service: "_service_maintenance:" });
@@ -93,6 +98,7 @@ export function checksOfEntry(entry: Entry): CheckState[] {
   const hasNode = instance.machine !== undefined;
   if (instance.away && !hasNode) checks.push({ ...FAILED_SERF_CHECK, id: `${SERF_CHECK.id}:${id}` });
   if (instance.machineChecks && !hasNode) checks.push({ ...FAILED_NODE_CHECK, id: `_node_checks:${id}` });
+  if (instance.portFailure) checks.push({ ...FAILED_PORT_CHECK, id: `_port:${id}` });
   const isDrained = instance.mode !== "active" && !(instance.machineDrained && hasNode);
   const isOff = isDrained || (statusOf(instance) === "critical" && checks.length === 0 && !instance.away);
   return isOff ? [...checks, maintenanceCheck(id, instance.consul?.maintenanceReason)] : checks;

@@ -163,11 +163,12 @@ export function worstStatus(checks: readonly { readonly status: CheckStatus }[])
 
 /**
  * Whether an instance is healthy enough for a lease that depends on it to continue. A check without a result does not end the
- * lease.
+ * lease, and neither does a failure of its port, which only moves traffic.
  */
 export function isDependencyMet({ check }: LeaseDependency, instance: ServiceInstance | undefined): boolean {
   if (instance === undefined || isAbsent(instance)) return false;
-  if (check === undefined) return passesOwnChecks(instance);
+  if (check === undefined)
+    return instance.portFailure ? worstStatus(instance.checkStates) !== "critical" : passesOwnChecks(instance);
   // If the agent is away, the results of its checks are lost, so `unknown` counts as failing too.
   const failing = instance.away ? ["critical", "unknown"] : ["critical"];
   return instance.checkStates.some(({ id, status }) => id === check && !failing.includes(status));
@@ -186,6 +187,7 @@ export function isForgotten(
   const { checkStates, mode, statusChangedAtMs, away, machineDrained, forgetMs: own } = instance;
   // A drained machine is expected back, with its instances.
   if (away && machineDrained) return false;
+  if (instance.portFailure !== undefined) return false;
   // If only the agent is away, the program may be healthy and will not register again, so keep the instance longer.
   const forget = away ? AWAY_FORGET_MS : (own ?? ofService);
   const hasFailed = ownStatus(instance) === "critical" && !isAbsent(instance) && (away || checkStates.length > 0);
@@ -223,6 +225,7 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     operatorMode,
     machineDrained: _machineDrained,
     away: _away,
+    portFailure: _portFailure,
     lastResortUntilMs: _untilMs,
     expired: _expired,
     modeKeptUntilMs: _modeKeptUntilMs,

@@ -1,5 +1,6 @@
 import type { Clock, Finding, Logger, LogId, NodeId, Timer } from "@dister/types/internal";
 import { sleep } from "@dister/types/internal";
+import type { Agent } from "../features/agents/agent.ts";
 import { boundedReport } from "../features/problems/problem-list.ts";
 import { HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply } from "../peers/client-messages.ts";
 import type { Servers } from "./servers.ts";
@@ -20,6 +21,8 @@ export interface HeartbeatParts {
   readonly onRules: () => void;
   /** The problems of this node, which each heartbeat reports. */
   readonly problems: () => readonly Finding[];
+  /** The agent of this node, whose lease each heartbeat renews. */
+  readonly agent: Pick<Agent, "heartbeat" | "answered">;
   /** If true, the cluster is assumed to have tokens, even before a server has answered. */
   readonly requiresTokens?: boolean | undefined;
 }
@@ -27,7 +30,8 @@ export interface HeartbeatParts {
 /**
  * Keeps a client node in touch with one server, the *followed* server. The node repeats a call that the server answers once a
  * second, as long as the server's state is current. The node's cache watches keys and services at the same server. Each answer
- * therefore also confirms that a cached value is still current if its watch has reported no change.
+ * therefore also confirms that a cached value is still current if its watch has reported no change. The call is the only sign of life that the
+ * node's agent gives.
  *
  * The heartbeat is in one of four states: a server is followed and its last answer is recent (`isFresh`); a server is followed
  * and its answer is late; the server was just lost, and the node tries the next one (`isFailingOver`); or the node has no server.
@@ -146,7 +150,8 @@ export class Heartbeat {
     const { servers, clock, logger, onFollowing, onRules } = this.#parts;
     const sentMs = clock.nowMs();
     const problems = boundedReport(this.#parts.problems());
-    const reply = await servers.call(server, "client.heartbeat", { waits: this.isFresh, problems });
+    const agent = this.#parts.agent.heartbeat();
+    const reply = await servers.call(server, "client.heartbeat", { waits: this.isFresh, agent, problems });
     const wasFresh = this.isFresh;
     const rulesLogId = this.#last?.rulesLogId;
     if (this.#following === null) logger.info("following a server", { server, logId: reply.logId });
@@ -159,6 +164,7 @@ export class Heartbeat {
       onFollowing();
     }
     if (reply.rulesLogId !== rulesLogId) onRules();
+    if (agent !== undefined) this.#parts.agent.answered(reply.checksVersion);
   }
 
   #lose(reason: string): void {

@@ -49,7 +49,7 @@ it("local reads include a write of the Consul API", async () => {
     ...through({ ranked: () => ["server"], call, holdMs: 0 }, clock),
     reads: { answered },
     credentials,
-    isUnencrypted: false,
+    followed: () => null,
     clock,
   });
   const request = { method: "PUT", url: "/v1/agent/service/register", secret: undefined, body: new Uint8Array(0) };
@@ -71,7 +71,7 @@ it("a blocking query continues with the rest of its wait, also after each server
     self: "client",
     reads: { answered: () => undefined },
     credentials,
-    isUnencrypted: false,
+    followed: () => null,
     clock,
   });
   const repeatUrl = vi.fn(String);

@@ -23,15 +23,16 @@ interface RelayParts {
   readonly servers: Pick<Servers, "ranked" | "call" | "recordFailure" | "unavailable" | "holdMs">;
   readonly forwarder: Pick<Forwarder, "exchange">;
   readonly reads: Pick<ClientReads, "answered">;
+  /** The server that gets the heartbeats of this node. */
+  readonly followed: () => NodeId | null;
   readonly credentials: () => Promise<AgentCredentials>;
-  /** True if the connections to the servers are not encrypted, so that others could read a token on its way. */
-  readonly isUnencrypted: boolean;
   readonly clock: Clock;
 }
 
 /**
- * Chooses the server for the calls of a client node's agent, and for the requests of its Consul API. All of them go to the same
- * server until it fails, because a server can keep a node's changes in order only if it receives all of them.
+ * Chooses the server for the calls of a client node's agent, and for the requests of its Consul API. The calls go where the
+ * heartbeats go, because two servers can see a machine at different addresses. The requests all go to the same server until it
+ * fails, because a server can keep a node's changes in order only if it receives all of them.
  */
 export class Relay implements AgentLink {
   readonly #parts: RelayParts;
@@ -41,11 +42,11 @@ export class Relay implements AgentLink {
     this.#parts = parts;
   }
 
-  async call<N extends AgentCall>(name: N, request: PeerRequest<N>, timeoutMs?: number): Promise<PeerReply<N>> {
-    const { servers } = this.#parts;
-    const [server] = this.#ranked();
+  async call<N extends AgentCall>(name: N, request: PeerRequest<N>): Promise<PeerReply<N>> {
+    const { self, servers, followed } = this.#parts;
+    const [server] = servers.ranked(self, followed());
     if (server === undefined) throw servers.unavailable();
-    return servers.call(server, name, this.#sendable(request), timeoutMs).catch((error: unknown) => {
+    return servers.call(server, name, request).catch((error: unknown) => {
       servers.recordFailure(server, error);
       throw error;
     });
@@ -91,7 +92,7 @@ export class Relay implements AgentLink {
   async #attempt(server: NodeId, request: RelayedRequest, needsLeader: boolean): Promise<AdapterReply> {
     const { forwarder, reads, credentials } = this.#parts;
     const { method, url, secret, body, waitMs, signal } = request;
-    const head = { method, url, secret, agent: this.#sendable(await credentials()), needsLeader };
+    const head = { method, url, secret, agent: await credentials(), needsLeader };
     const bytes = await forwarder.exchange(server, head, { body, timeoutMs: waitMs + ATTEMPT_MS, signal });
     const { logId, ...reply } = decodeRelayedReply(bytes);
     reads.answered(logId, request.changes);
@@ -102,10 +103,5 @@ export class Relay implements AgentLink {
     const ranked = this.#parts.servers.ranked(this.#parts.self, this.#server);
     this.#server = ranked[0] ?? null;
     return ranked;
-  }
-
-  /** Removes the agent's token if the connection has no TLS. A cluster that needs a token then refuses the agent. */
-  #sendable<T>(credentials: T): T {
-    return this.#parts.isUnencrypted ? { ...credentials, secret: undefined } : credentials;
   }
 }

@@ -53,6 +53,7 @@ class Bench {
       logger,
       servers: { stopped: false, ranked: () => (this.isCutOff ? [] : ["S"]), avoid: ignore, call: this.#heartbeat },
       problems: () => [],
+      agent: { heartbeat: () => undefined, answered: ignore },
       onFollowing: () => this.cache.connect(),
       onRules: () => this.cache.verify(),
     });

@@ -11,7 +11,7 @@ const PAUSE_MS = 1_000;
  * Each reading of the clock detects a pause itself, so the order of overdue timers does not matter. The clock is never ahead of
  * real time, and keeps up with real time only while one of its timers is pending.
  */
-export class UnpausedClock implements Pick<Clock, "nowMs" | "setTimer"> {
+export class UnpausedClock implements Clock {
   readonly #clock: Clock;
   readonly #pending = new Set<Timer>();
   #tick: Timer | undefined;
@@ -29,6 +29,10 @@ export class UnpausedClock implements Pick<Clock, "nowMs" | "setTimer"> {
     if (realMs - this.#readMs >= PAUSE_MS) this.#pausedMs += realMs - this.#readMs;
     this.#readMs = realMs;
     return realMs - this.#pausedMs;
+  }
+
+  wallMs(): number {
+    return this.#clock.wallMs();
   }
 
   setTimer(delayMs: number, fire: () => void): Timer {

@@ -130,7 +130,7 @@ export class ClientNode {
     const servers = this.#servers;
     const { heartbeat, forwarder, cache, reads } = clientCache(
       components,
-      { servers, metrics: this.metrics, problems },
+      { servers, metrics: this.metrics, problems, agent: () => this.agent },
       options,
     );
     this.#heartbeat = heartbeat;
@@ -154,11 +154,7 @@ export class ClientNode {
     });
     const control = { authorizer, clock, audit, insecure };
     const write = agentWrite(() => this.#dispatcher, accounts, options.agent?.token);
-    const { agent, relay } = clientAgent(
-      components,
-      { servers, forwarder, reads, control, write, hasTokens: () => heartbeat.hasTokens },
-      options,
-    );
+    const { agent, relay } = clientAgent(components, { servers, forwarder, reads, control, write, heartbeat }, options);
     this.agent = agent;
     this.relay = relay;
     const parts = { reads, forwarder, heartbeat, operations, metrics, self, network, rng, clock };
@@ -292,10 +288,18 @@ export class ClientNode {
   }
 }
 
+interface ClientCacheParts {
+  readonly servers: Servers;
+  readonly metrics: Metrics;
+  readonly problems: () => Finding[];
+  /** A function, because the agent is created later. */
+  readonly agent: () => Agent;
+}
+
 /** Creates the heartbeat, the forwarder that sends requests to the servers, and the cache in front of it. */
 function clientCache(
   { self, clock, rng, logger }: ClientComponents,
-  { servers, metrics, problems }: { servers: Servers; metrics: Metrics; problems: () => Finding[] },
+  { servers, metrics, problems, agent }: ClientCacheParts,
   { cacheBytes: bytesMax, api }: ClientNodeOptions,
 ) {
   const heartbeat: Heartbeat = new Heartbeat({
@@ -304,6 +308,7 @@ function clientCache(
     clock,
     logger,
     problems,
+    agent: { heartbeat: () => agent().heartbeat(), answered: (version) => agent().answered(version) },
     requiresTokens: api.requiresTokens,
     onFollowing: () => cache.connect(),
     onRules: () => cache.verify(),
@@ -332,29 +337,35 @@ interface ClientAgentParts {
   readonly reads: ClientReads;
   readonly control: AccessControl;
   readonly write: AgentWrite;
-  readonly hasTokens: () => boolean;
+  readonly heartbeat: Heartbeat;
 }
 
 /** Creates the agent of a client node, and the relay through which its Consul API reaches the servers. */
 function clientAgent(
   { self, identity, network, clock, rng, logger }: ClientComponents,
-  { servers, forwarder, reads, control, write, hasTokens }: ClientAgentParts,
+  { servers, forwarder, reads, control, write, heartbeat }: ClientAgentParts,
   options: ClientNodeOptions,
 ): { agent: Agent; relay: AdapterRelay } {
   const isUnencrypted = options.isUnencrypted === true;
   const credentials = () => agent.credentials();
-  const link = new Relay({ self: self.id, servers, forwarder, reads, credentials, isUnencrypted, clock });
+  const followed = () => heartbeat.following;
+  const link = new Relay({ self: self.id, servers, forwarder, reads, followed, credentials, clock });
+  // Without TLS, others could read the token on its way. A cluster that needs a token then refuses the agent.
+  const token = isUnencrypted ? undefined : options.agent?.token;
   const agent: Agent = new Agent(
     { link, write, self, identity, network, clock, rng, logger },
-    { ...options.agent, checks: { ...CHECKER_DEFAULTS, ...options.checks } },
+    { ...options.agent, token, checks: { ...CHECKER_DEFAULTS, ...options.checks } },
   );
   const identify: AdapterRelay["identify"] = (caller) => {
     // Drop a token that is neither needed nor safe to forward. Programs made for Consul send their old tokens even to a cluster
     // that has none.
-    const secret = isUnencrypted && !hasTokens() ? undefined : caller.secret;
+    const secret = isUnencrypted && !heartbeat.hasTokens ? undefined : caller.secret;
     const auth = new RequestAuth(control, { ...caller, secret }, "relayed");
     auth.confirm();
-    return { secret, account: hasTokens() ? Promise.resolve(auth.identify()).catch(() => ANONYMOUS) : undefined };
+    return {
+      secret,
+      account: heartbeat.hasTokens ? Promise.resolve(auth.identify()).catch(() => ANONYMOUS) : undefined,
+    };
   };
   return { agent, relay: { identify, send: (request) => link.send(request) } };
 }

@@ -1,4 +1,12 @@
-import { type Caller, DisterError, type HttpAdapter, isOwnMachine, type NodeInfo } from "@dister/types/internal";
+import {
+  type Caller,
+  type Clock,
+  DisterError,
+  type HttpAdapter,
+  isOwnMachine,
+  type NodeInfo,
+  sleep,
+} from "@dister/types/internal";
 import type { MemberState } from "../cluster/member-state.ts";
 import type { Writes } from "../dispatch/call.ts";
 import type { AccessControl } from "../dispatch/request-auth.ts";
@@ -12,6 +20,9 @@ import type { AgentCall, PeerReply, PeerRequest } from "../peers/peer-calls.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { NodeComponents } from "./node-components.ts";
 import type { NodeOptions } from "./node-options.ts";
+
+/** The shortest time between two heartbeats of a member's own agent, in milliseconds. */
+const HEARTBEAT_GAP_MS = 50;
 
 interface MemberParts {
   readonly member: Pick<MemberState, "current" | "services" | "freshness">;
@@ -42,6 +53,7 @@ export class MemberAgents {
   adapter: (() => Promise<HttpAdapter>) | undefined;
   readonly #member: MemberParts["member"];
   readonly #self: NodeComponents["self"];
+  readonly #stopped = new AbortController();
 
   constructor(components: NodeComponents, parts: MemberParts, options: NodeOptions) {
     const { self, state, identity, network, clock, rng, logger } = components;
@@ -62,18 +74,14 @@ export class MemberAgents {
     this.handlers = {
       "agent.join": (request, from) => server.join(request, from),
       "agent.sync": (request, from) => server.sync(request, from),
+      "agent.stop": (request, from) => server.agentStops(request, from),
       "agent.instances": (request, from) => server.instances(request, from),
       "agent.votes": (request, from) => server.votes(request, from),
     };
-    const link: AgentLink = {
-      call: async (name, request) => {
-        const ip = this.#address();
-        if (ip === undefined) throw new DisterError("DISTER_ERR_NOT_FORMED", { reason: "it has not joined yet" });
-        return this.handlers[name](request, { id: self.id, ip, role: self.role });
-      },
-    };
+    const link: AgentLink = { call: async (name, request) => this.handlers[name](request, this.#asCaller()) };
+    const onStart = (): void => void this.#sendHeartbeats(clock);
     this.own = new Agent(
-      { link, write: parts.write, self, identity, network, clock, rng, logger },
+      { link, write: parts.write, self, identity, network, clock, rng, logger, onStart },
       { ...options.agent, checks: { ...CHECKER_DEFAULTS, ...options.checks } },
     );
   }
@@ -100,9 +108,26 @@ export class MemberAgents {
   }
 
   stop(): void {
+    this.#stopped.abort();
     this.own.stop();
     this.server.stop();
     this.registry.stop();
+  }
+
+  /** Sends the heartbeats of this member's own agent, as a client node does for its agent. */
+  async #sendHeartbeats(clock: Clock): Promise<void> {
+    const { signal } = this.#stopped;
+    while (!signal.aborted) {
+      const credentials = this.#address() === undefined ? undefined : this.own.heartbeat();
+      const beat = credentials && this.server.heartbeat(credentials, this.#asCaller(), true);
+      await Promise.all([beat?.then((version) => this.own.answered(version)), sleep(clock, HEARTBEAT_GAP_MS, signal)]);
+    }
+  }
+
+  #asCaller(): Pick<NodeInfo, "id" | "ip" | "role"> {
+    const ip = this.#address();
+    if (ip === undefined) throw new DisterError("DISTER_ERR_NOT_FORMED", { reason: "it has not joined yet" });
+    return { id: this.#self.id, ip, role: this.#self.role };
   }
 
   #address(): string | undefined {

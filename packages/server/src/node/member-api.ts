@@ -85,7 +85,9 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const control = memberControl(components, { member, reads, recentAudit }, options);
 
   const watches = new MemberWatches({ state, reads, self, member, clock, scheduler });
-  const clients = new ClientNodes({ state, member, clock });
+  const write = agentWrite(() => dispatcher, accounts, options.agent?.token);
+  const agents = new MemberAgents(components, { member, peers, reads, writes, write, control }, options);
+  const clients = new ClientNodes({ state, member, agents: agents.server, clock });
   const subscribers = new Subscribers({ state, accounts, clock });
   const propagation = new PropagationTracker({
     self: self.id,
@@ -118,7 +120,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...nodeHandlers({ health: () => memberHealth(member), metrics, self }),
   };
 
-  const dispatcher = new Dispatcher({
+  const dispatcher: Dispatcher = new Dispatcher({
     handlers,
     writes,
     control,
@@ -130,8 +132,6 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   });
   const httpParts = { dispatcher, accounts, scheduler, clock, logger };
   const http = components.createApi?.(httpParts) ?? new HttpApi(httpParts, options.api);
-  const write = agentWrite(() => dispatcher, accounts, options.agent?.token);
-  const agents = new MemberAgents(components, { member, peers, reads, writes, write, control }, options);
   const forwarded = new ForwardedRequests({
     dispatcher,
     accounts,
@@ -161,6 +161,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   /** Ends all waits, and completes the other requests. */
   const close = async (): Promise<void> => {
     clients.stop();
+    agents.server.stop();
     watches.stop();
     subscribers.stop();
     await http.close();

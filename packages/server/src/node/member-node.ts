@@ -245,10 +245,17 @@ export class MemberNode {
 
       propose: (batch) => member.services.gateway.proposeForPeer(batch),
       "state.digests": () => state.digests(),
-      "lease.renew": (ids) => member.services.leases.renewAsLeader(ids),
+      "lease.renew": (ids) => {
+        member.services.health.leasesRenewed(ids);
+        return member.services.leases.renewAsLeader(ids);
+      },
       "lease.left": (id) => member.services.leases.leftAsLeader(id),
 
       "health.votes": (request, from) => member.services.health.receiveVotes(from.id, request),
+      "health.heartbeats": (agents) => {
+        member.services.health.heard(agents);
+        member.services.leases.renewAgents(agents);
+      },
       "health.report": async (reports) => {
         await member.services.health.report(reports);
         return state.serviceLogId();

@@ -43,7 +43,6 @@ export const AgentSyncSchema = AgentSchema.extend({
   /** The version of the checks that the agent has. It has received the first `offset` checks of that version. */
   version: z.string().max(64),
   offset: z.int().min(0),
-  waitMs: z.number().min(0).max(60_000),
 });
 
 export const AgentVotesSchema = AgentSchema.extend({ votes: z.array(ObserverReportSchema).max(1_000) });
@@ -56,6 +55,12 @@ export interface AssignedCheck {
   readonly instance: { readonly definedIndex: number };
   readonly published: { readonly status: CheckStatus };
 }
+
+/**
+ * What a heartbeat tells an agent: the version of its checks, or null if the server has not accepted the agent. Either is only a
+ * hint to call `agent.sync`, because the state of the server can be a moment behind.
+ */
+export type ChecksVersion = string | null;
 
 /** One page of the checks of an agent: the reply to `agent.sync`. */
 export interface AgentChecks {

@@ -1,6 +1,7 @@
 /** Requests, replies, and time limits of the calls from client nodes to servers. */
 
 import type { LogId, NodeId } from "@dister/types/internal";
+import type { ChecksVersion } from "./agent-messages.ts";
 
 /**
  * How long a server may take for a call of a client node, in milliseconds. It is short so that the client node can retry at
@@ -14,7 +15,7 @@ export const CLIENT_HOLD_MS = 1_200;
 export const CLIENT_ATTEMPT_MS = 1_500;
 /**
  * How long a server waits before it answers a client node's heartbeat, in milliseconds. The client node then sends the next one,
- * so this is also the interval between heartbeats.
+ * so this is also the interval between heartbeats. It is shorter for an agent with a lease of less than four seconds.
  */
 export const HEARTBEAT_MS = 1_000;
 /**
@@ -27,7 +28,7 @@ export const HEARTBEAT_SILENT_MS_MAX = 3 * HEARTBEAT_MS;
 export const REPORTED_PROBLEMS_MAX = 10;
 export const REPORTED_CHARS_MAX = 400;
 
-/** What a heartbeat tells a client node about its cluster. No token is needed to get it. */
+/** What a heartbeat tells a client node. No token is needed to get what it says about the cluster. */
 export interface HeartbeatReply {
   readonly leader: NodeId;
   /** The log id that the server has applied. */
@@ -39,4 +40,6 @@ export interface HeartbeatReply {
   readonly confirmedMs: number;
   /** The ids of all members. */
   readonly memberIds: readonly NodeId[];
+  /** The answer for the node's agent; null if the heartbeat had none. */
+  readonly checksVersion: ChecksVersion;
 }

@@ -82,8 +82,10 @@ export const PEER_CALLS = Object.freeze({
   "client.request": { from: "node", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: CLIENT_ATTEMPT_MS },
   /** Gives an agent a lease and a node in the catalog, unless it already has them. Replies with the agent's id. */
   "agent.join": { from: "node", request: AgentSchema, reply: reply<string>(), timeoutMs: 3_000 },
-  /** Renews the lease of an agent, and replies when its checks have another version or the wait is over. */
+  /** Returns the checks that an agent lacks, or the reason why it must join again. */
   "agent.sync": { from: "node", request: AgentSyncSchema, reply: reply<AgentChecks>(), timeoutMs: 2_000 },
+  /** Says that an agent stops, so that the leader checks the ports of its instances at once. */
+  "agent.stop": { from: "node", request: AgentSchema, reply: reply<void>(), timeoutMs: 1_000 },
   /** Returns what an agent compares with its service files: the checks of its machine, and its instances from files. */
   "agent.instances": { from: "node", request: AgentSchema, reply: reply<AgentInstances>(), timeoutMs: 3_000 },
   /** Sends the check results of an agent to any member, which passes them to the leader as `health.votes`. */
@@ -102,12 +104,14 @@ export const PEER_CALLS = Object.freeze({
   },
   /**
    * The heartbeat of a client node. With `waits`, the server holds the call for `HEARTBEAT_MS`. A call is then always open, so
-   * the client node notices a closed connection at once.
+   * the client node notices a closed connection at once. With `agent`, it renews that agent's lease, and ends early when the
+   * agent's checks change.
    */
   "client.heartbeat": {
     from: "node",
     request: z.object({
       waits: z.boolean(),
+      agent: AgentSchema.optional(),
       problems: z.array(ReportedProblemSchema).max(REPORTED_PROBLEMS_MAX),
     }),
     reply: reply<HeartbeatReply>(),
@@ -226,6 +230,14 @@ export const PEER_CALLS = Object.freeze({
     request: z.object({ votes: z.array(ObserverReportSchema), agent: z.string().optional() }),
     reply: reply<{ readonly wantsAll: boolean }>(),
     timeoutMs: 1_500,
+  },
+  /** Names the agents that have sent a heartbeat to the caller since its last call. The leader renews their leases. */
+  "health.heartbeats": {
+    from: "member",
+    at: "leader",
+    request: z.array(z.string()),
+    reply: reply<void>(),
+    timeoutMs: 1_000,
   },
   /** Sends reports for `ttl` checks. Replies with the log id of a state that includes the reports. */
   "health.report": {

@@ -77,10 +77,7 @@ export function endLeases(context: Context, leases: readonly Lease[], isExpiry: 
     instances.sort((a, b) => compareText(a.service, b.service)),
     { isExpiry },
   );
-  endAgentLeases(
-    context,
-    leases.map(({ id }) => id),
-  );
+  endAgentLeases(context, leases);
   for (const lease of leases) {
     const { id } = lease;
     state.leases.delete(id);

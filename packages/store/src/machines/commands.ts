@@ -8,14 +8,14 @@ import {
   type MachineModeCommand,
   type MachineSetCommand,
 } from "@dister/types/internal";
-import { choice, flag, uint } from "../codec/codec.ts";
+import { choice, constant, flag, uint } from "../codec/codec.ts";
 import { optional, struct } from "../codec/composite.ts";
 import { type ApplyContext, busy, type CommandDefinitions, conflict, Rejection } from "../core/command.ts";
 import { NAME } from "../core/fields.ts";
 import { Demand } from "../core/ledger.ts";
 import { addLease, countLease, endLeases, type LeasesState } from "../leases/lease-changes.ts";
 import { deleteInstances } from "../services/apply-services.ts";
-import { putMachine, removeMachine, updateDrains, updatePresence } from "../services/machine-changes.ts";
+import { putMachine, removeMachine, takeAddress, updateDrains, updatePresence } from "../services/machine-changes.ts";
 import { machineBytes } from "../services/machines.ts";
 import { setInstances } from "../services/registration.ts";
 import { renameMachine } from "./rename.ts";
@@ -38,12 +38,24 @@ export const MACHINE_COMMANDS: CommandDefinitions<MachineCommand["type"], Leases
       isMember: flag,
       isCopy: flag,
       knownAddress: optional(ADDRESS),
+      isBehindNat: optional(constant(true)),
       leaseMs: uint(LIMITS.leaseTtlMsMax),
       keepsAddress: flag,
     }),
     // A join is allowed even when the cluster's memory is full, because an agent must always be able to return.
     grows: "nothing",
     apply: join,
+  },
+  machineStop: {
+    tag: 30,
+    codec: struct({ agent: NAME }),
+    grows: "nothing",
+    apply({ agent }, context) {
+      const machine = context.state.machines.ofAgent(agent);
+      if (machine === undefined || machine.stopped) return 0;
+      putMachine(context, machine.name, { ...machine, stopped: true });
+      return 1;
+    },
   },
   machineSet: {
     tag: 25,
@@ -98,14 +110,17 @@ function join(command: Join, context: Context): number {
 
   const keepsLease = oldLease?.ttlMs === leaseMs && !oldLease.isInherited;
   const lease = { ttlMs: leaseMs, name: `agent ${name}`, ...(caller && { owner: caller }) };
-  const { awaySinceMs: _sinceMs, owner: _owner, formerAddress: _former, ...kept } = old ?? NEW_MACHINE;
+  const kept = withoutAgentState(old ?? NEW_MACHINE);
   const formerAddress = previousAddress(command, old);
+  const staysAtAddress = old?.agent === agent && old.address === address && !old.addressTaken;
+  const addressSinceMs = (staysAtAddress ? old.addressSinceMs : undefined) ?? state.logTimeMs;
   const machine = {
     ...kept,
     name,
     address,
     agent,
     place,
+    ...(!command.isBehindNat && { addressSinceMs }),
     ...(caller && { owner: caller }),
     ...(command.keepsAddress && formerAddress && { formerAddress }),
     // A member keeps its stored aliases, which are set by the command that drains it.
@@ -122,8 +137,23 @@ function join(command: Join, context: Context): number {
   if (!keepsLease) addLease(context, lease);
   putMachine(context, name, machine);
   updatePresence(context, [agent]);
+  if (!staysAtAddress && !command.isBehindNat) takeAddress(context, address);
   if (machine.mode !== "active") updateDrains(context);
   return 1;
+}
+
+/** Returns a machine without the fields that each join sets anew. */
+function withoutAgentState(machine: typeof NEW_MACHINE): typeof NEW_MACHINE {
+  const {
+    awaySinceMs: _awaySinceMs,
+    stopped: _stopped,
+    addressSinceMs: _addressSinceMs,
+    addressTaken: _addressTaken,
+    owner: _owner,
+    formerAddress: _formerAddress,
+    ...kept
+  } = machine;
+  return kept;
 }
 
 /** Updates the instances of an agent that still use the machine's old address (`from`) to its new address. */

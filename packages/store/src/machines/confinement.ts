@@ -69,6 +69,8 @@ function foreignTargets(state: State, node: string, command: Command): string[] 
     case "machineMode":
     case "machineDelete":
       return command.name.toLowerCase() === node ? [] : [`the machine ${command.name}`];
+    case "machineStop":
+      return command.agent === machine?.agent ? [] : [`the agent ${command.agent}`];
     case "machineRename":
       return [`the name of the machine ${command.from}`];
     default:

@@ -1,5 +1,5 @@
 import { type AgentPlace, LIMITS, MACHINE_MODES, type Machine } from "@dister/types/internal";
-import { assertObject, type Codec, choice, convert, text, uint } from "../codec/codec.ts";
+import { assertObject, type Codec, choice, constant, convert, text, uint } from "../codec/codec.ts";
 import { list, optional, pair, struct } from "../codec/composite.ts";
 import { assertLeaseRestored, NAME } from "../core/fields.ts";
 import { defineTable, type Table } from "../core/table.ts";
@@ -38,6 +38,9 @@ export const MACHINE_TABLE: Table<ServicesState, Machine> = defineTable({
     place: optional(PLACE),
     lease: optional(uint()),
     awaySinceMs: optional(uint()),
+    stopped: optional(constant(true)),
+    addressSinceMs: optional(uint()),
+    addressTaken: optional(constant(true)),
     formerAddress: optional(ADDRESS),
     consul: optional(CONSUL_NODE),
   }),

@@ -5,6 +5,8 @@ import {
   type InstanceName,
   LIMITS,
   type ModeChange,
+  PORT_FAILURES,
+  type PortChange,
   type ServiceCommand,
   type ServiceSpec,
   type StatusChange,
@@ -14,8 +16,9 @@ import { type Codec, choice, constant, convert, refine, text, uint } from "../co
 import { list, optional, struct } from "../codec/composite.ts";
 import type { CommandDefinitions } from "../core/command.ts";
 import { INSTANCE_ID, INSTANCE_NAME, NAME } from "../core/fields.ts";
-import { deleteInstances, deleteServices, setModes, setStatuses } from "./apply-services.ts";
+import { changeInstances, deleteInstances, deleteServices, setModes, setStatuses } from "./apply-services.ts";
 import { definitionJson, parseDefinition, SETTINGS } from "./definition.ts";
+import { withPortFailure } from "./instance-changes.ts";
 import { removeForgottenMachines } from "./machine-changes.ts";
 import { setInstances, setServices } from "./registration.ts";
 import type { ServicesState } from "./services.ts";
@@ -54,6 +57,12 @@ const STATUS_CHANGE = refine(
   },
 );
 
+const PORT_CHANGE = struct<PortChange>({
+  ...INSTANCE_NAME,
+  definedIndex: uint(),
+  failure: optional(choice(PORT_FAILURES)),
+});
+
 const MODE_CHANGE = struct<ModeChange>({ ...INSTANCE_NAME, mode: choice(INSTANCE_MODES), lease: optional(uint()) });
 
 export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], ServicesState> = {
@@ -77,6 +86,13 @@ export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], Servic
       if (changes.length === 0) removeForgottenMachines(context);
       return setStatuses(context, changes);
     },
+  },
+  portStatus: {
+    tag: 29,
+    codec: struct({ changes: list(PORT_CHANGE, INSTANCES_MAX) }),
+    grows: "nothing",
+    apply: ({ changes }, context) =>
+      changeInstances(context, changes, (old, service, change) => withPortFailure(context, service, old, change)),
   },
   instanceSet: {
     tag: 6,

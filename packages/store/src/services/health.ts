@@ -7,10 +7,10 @@ import type { Context } from "./service-edit.ts";
 
 /**
  * - `pass`, `warn`: all checks succeed, without or with a warning.
- * - `fail`: the instance has refused a check, or has answered with an error.
- * - `noAnswer`: a check got no answer, or could not run.
+ * - `fail`: the instance has refused a check or a connection of the leader, or has answered with an error.
+ * - `noAnswer`: a check or a connection of the leader got no answer, or a check could not run.
  * - `silence`: the lease of the instance or of its agent has ended, or a `ttl` check got no report.
- * - `timeUp`: the time as a last resort is over.
+ * - `timeUp`: the time as a last resort is over, or the instance has been replaced.
  */
 export type HealthEvent = "pass" | "warn" | "fail" | "noAnswer" | "silence" | "timeUp";
 
@@ -66,12 +66,12 @@ export function afterEvent(
 }
 
 /**
- * Applies the event that the agent and the stored check results of an instance amount to. While results are missing, nothing changes.
- * A critical result counts as no answer here, because `fail` is applied when an answer arrives, and only a success undoes it.
+ * Applies the event that the agent, the port, and the stored check results of an instance amount to. While results are missing,
+ * nothing changes. A failure counts as no answer here, because `fail` is applied when an answer arrives, and only a success undoes it.
  */
 export function afterChecks(context: Context, settings: ServiceSettings, instance: ServiceInstance): ServiceInstance {
-  const { away, checkStates } = instance;
-  const worst = away ? "critical" : worstStatus(checkStates);
+  const { away, portFailure, checkStates } = instance;
+  const worst = away || portFailure ? "critical" : worstStatus(checkStates);
   if (worst === "unknown") return instance;
   if (worst !== "critical") return afterEvent(context, settings, instance, worst === "warning" ? "warn" : "pass");
   const isSilent =

@@ -10,6 +10,7 @@ import {
   SECRET_CHECK_FIELDS,
   secretAudience,
   splitSecret,
+  worstStatus,
 } from "@dister/model";
 import {
   type Check,
@@ -18,6 +19,7 @@ import {
   type InstanceConfig,
   type InstanceMode,
   type ModeChange,
+  type PortChange,
   REDACTED,
   type ServiceInstance,
   type ServiceSettings,
@@ -58,6 +60,10 @@ export function registered(
     definedIndex: isSame ? old.definedIndex : context.state.applied.index,
     ...modes(inheritedMode(old), isDrained),
     ...(old?.away && old.agent === config.agent && { away: true }),
+    ...(isSame &&
+      old.portFailure &&
+      old.agent === config.agent &&
+      old.lease === config.lease && { portFailure: old.portFailure }),
     ...(old?.machineChecks && { machineChecks: old.machineChecks }),
     ...writersAfter(old?.expired ? undefined : old, context),
   };
@@ -72,7 +78,8 @@ export function registered(
 
 function keepsHealth(old: ServiceInstance, fresh: ServiceInstance): boolean {
   if (isAbsent(old)) return isInDoubt(old) && isSameAddress(old, fresh) && !passesOwnChecks(fresh);
-  return fresh.away ?? (old.checkStates.length > 0 && fresh.checkStates.length > 0);
+  if (fresh.away || fresh.portFailure) return true;
+  return old.checkStates.length > 0 && fresh.checkStates.length > 0;
 }
 
 function withHealthOf(
@@ -100,7 +107,14 @@ function isSameAddress(a: ServiceInstance, b: ServiceInstance): boolean {
  * and without a drain that its own program has set. A mode that an operator has set remains.
  */
 export function asAbsent(context: Context, old: ServiceInstance): ServiceInstance {
-  const { lease: _lease, operatorMode: _mode, machineDrained: _drained, away: _away, ...instance } = old;
+  const {
+    lease: _lease,
+    operatorMode: _mode,
+    machineDrained: _drained,
+    away: _away,
+    portFailure: _failure,
+    ...instance
+  } = old;
   return withNewDeadline(context, {
     ...instance,
     statusChangedAtMs: 0,
@@ -125,7 +139,10 @@ export function withResult(
   const next = withCheck(old, check, checkAfter(check, change, context));
   if (change.reachable) return afterEvent(context, settings, next, "fail");
   const hasLostAllResults =
-    next.health !== "unknown" && !next.away && next.checkStates.every(({ status }) => status === "unknown");
+    next.health !== "unknown" &&
+    !next.away &&
+    !next.portFailure &&
+    next.checkStates.every(({ status }) => status === "unknown");
   return hasLostAllResults ? withInitialHealth(next) : afterChecks(context, settings, next);
 }
 
@@ -142,13 +159,35 @@ export function withAway(
   const { checks } = old;
   const checkStates = old.checkStates.map((check, at) => (checks[at]!.type === "ttl" ? check : unknownCheck(check.id)));
   // The time until removal starts again: the agent gets its full time to return, and then the checks get theirs to pass.
-  const { away: _away, ...next } = { ...old, checkStates, statusChangedAtMs: context.state.logTimeMs };
+  const {
+    away: _away,
+    portFailure: _failure,
+    ...next
+  } = { ...old, checkStates, statusChangedAtMs: context.state.logTimeMs };
   if (isAway) return afterChecks(context, settings, { ...next, away: true });
   const hasNeverHadResult = checkStates.every(({ status }, at) => checks[at]!.type === "ttl" && status === "unknown");
   const initial = withInitialHealth(next);
   // A last resort must not drop out of use because its agent has returned.
   const startsAnew = hasNeverHadResult && (passesOwnChecks(initial) || !isInDoubt(next));
   return startsAnew ? initial : afterChecks(context, settings, next);
+}
+
+/** Returns an instance updated with what the leader knows about its port, or the same object if nothing changes. */
+export function withPortFailure(
+  context: Context,
+  settings: ServiceSettings,
+  old: ServiceInstance,
+  { definedIndex, failure }: PortChange,
+): ServiceInstance {
+  if (isAbsent(old) || old.away || old.definedIndex !== definedIndex || old.portFailure === failure) return old;
+  if (failure !== undefined) {
+    const failed = { ...old, portFailure: failure };
+    return failure === "refused"
+      ? afterEvent(context, settings, failed, "fail")
+      : afterChecks(context, settings, failed);
+  }
+  const { portFailure: _failure, ...next } = old;
+  return worstStatus(next.checkStates) === "unknown" ? withInitialHealth(next) : afterChecks(context, settings, next);
 }
 
 /** Returns an instance as it is after its machine was drained, or made active again; the same object if nothing changes. */

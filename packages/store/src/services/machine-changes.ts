@@ -1,7 +1,7 @@
 // Functions that change the record of a machine, and update the machine's instances to match.
 
-import { isMachineForgotten, machineChecksResult, NODE_CHECKS_SERVICE } from "@dister/model";
-import type { ChangeEvent, InstanceChange, InstanceName, LeaseId, Machine } from "@dister/types/internal";
+import { compareText, isAway, isMachineForgotten, machineChecksResult, NODE_CHECKS_SERVICE } from "@dister/model";
+import type { ChangeEvent, InstanceChange, InstanceName, Lease, Machine } from "@dister/types/internal";
 import { changeInstances, deleteInstances } from "./apply-services.ts";
 import { withNewDeadline } from "./health.ts";
 import { machineChecksOf, onItsMachine } from "./on-its-machine.ts";
@@ -19,14 +19,43 @@ export function putMachine({ state, events }: Context, name: string, given: Omit
  * Marks a machine as away if its agent (the node on that machine) holds one of these leases, which are ending. The instances of
  * those agents are updated too.
  */
-export function endAgentLeases(context: Context, leases: readonly LeaseId[]): void {
+export function endAgentLeases(context: Context, leases: readonly Lease[]): void {
   const { machines, logTimeMs } = context.state;
-  const away = leases.flatMap((id) => machines.ofLease(id) ?? []);
-  for (const { lease: _lease, ...machine } of away)
-    putMachine(context, machine.name, { ...machine, awaySinceMs: logTimeMs });
+  const agents: string[] = [];
+  for (const { id, ttlMs } of leases) {
+    const old = machines.ofLease(id);
+    if (old === undefined) continue;
+    const { lease: _lease, ...machine } = old;
+    const isTaken = isAddressTaken(context, machine, logTimeMs - ttlMs);
+    putMachine(context, machine.name, { ...machine, awaySinceMs: logTimeMs, ...(isTaken && { addressTaken: true }) });
+    agents.push(machine.agent!);
+  }
+  updatePresence(context, agents);
+}
+
+/** Ends the last resorts of the machines that are away, if the machine that has just joined has taken their address. */
+export function takeAddress(context: Context, address: string): void {
+  const displaced = context.state.machines
+    .atAddress(address)
+    .filter((one) => isAway(one) && !one.addressTaken && isAddressTaken(context, one, one.awaySinceMs!))
+    .sort((a, b) => compareText(a.name, b.name));
+  for (const machine of displaced) putMachine(context, machine.name, { ...machine, addressTaken: true });
   updatePresence(
     context,
-    away.map(({ agent }) => agent!),
+    displaced.map(({ agent }) => agent!),
+  );
+}
+
+/**
+ * Whether the address of a machine now belongs to another one. It does if agents are present at that address, and all have arrived
+ * after the machine's last sign of life. Otherwise, the machines share the address.
+ * @param heardMs - the log time of that sign.
+ */
+function isAddressTaken({ state }: Context, { agent, address }: Machine, heardMs: number): boolean {
+  const present = state.machines.atAddress(address).filter((one) => one.agent !== agent && !isAway(one));
+  return (
+    present.length > 0 &&
+    present.every(({ addressSinceMs }) => addressSinceMs !== undefined && addressSinceMs >= heardMs)
   );
 }
 

@@ -1,5 +1,6 @@
 import { compareText, machineKeyOf, machineKeys } from "@dister/model";
 import type { InstanceSpec, LeaseId, Machine } from "@dister/types/internal";
+import { Attachments } from "../core/attachments.ts";
 import { type Tally, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 
@@ -16,13 +17,15 @@ export function machineBytes({ meta, consul }: Pick<Machine, "meta" | "consul">)
   return entries.reduce((sum, [name, value]) => sum + META_BYTES + textBytes(name + value), bytes);
 }
 
-/** Stores all machines, indexed by name (ignoring case), by agent, and by lease. */
+/** Stores all machines, indexed by name (ignoring case), by agent, by lease, and by address. */
 export class Machines {
   /** The estimated memory of all machine records, in bytes: the sum of {@link machineBytes}. */
   bytes = 0;
   readonly #byName = new RowMap<string, Machine>();
   readonly #byAgent = new Map<string, Machine>();
   readonly #byLease = new Map<LeaseId, Machine>();
+  /** The ids of the agents at each address. */
+  readonly #agentsAt = new Attachments<string>();
   /**
    * The number of drained machines for each name, alias, or agent by which an instance can be matched to a machine; see
    * `machineKeys`.
@@ -55,6 +58,11 @@ export class Machines {
     return this.#byLease.get(lease);
   }
 
+  /** Returns the machines with an agent that have this address, in no defined order. */
+  atAddress(address: string): Machine[] {
+    return this.#agentsAt.of(address).map((agent) => this.ofAgent(agent)!);
+  }
+
   /** Returns the machines sorted by name. The same array is returned until a machine changes. */
   values(): readonly Machine[] {
     this.#sorted ??= [...this.#byName.values()].sort((a, b) => compareText(a.name, b.name));
@@ -73,6 +81,8 @@ export class Machines {
     if (machine === null) this.#byName.delete(name.toLowerCase());
     else this.#byName.set(name.toLowerCase(), machine);
     if (old?.agent !== undefined) this.#byAgent.delete(old.agent);
+    if (old?.agent !== undefined) this.#agentsAt.delete(old.address, old.agent);
+    if (machine?.agent !== undefined) this.#agentsAt.add(machine.address, machine.agent);
     if (old?.lease !== undefined) this.#byLease.delete(old.lease);
     if (machine?.agent !== undefined) this.#byAgent.set(machine.agent, machine);
     if (machine?.lease !== undefined) this.#byLease.set(machine.lease, machine);

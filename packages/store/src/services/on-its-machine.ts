@@ -1,7 +1,15 @@
 // An instance carries what its machine means for it, so that a caller needs to follow only the service.
 
-import { isAbsent, machineChecksResult, NODE_CHECKS_SERVICE, nodeInstanceId, nodeNameOf } from "@dister/model";
+import {
+  isAbsent,
+  isInDoubt,
+  machineChecksResult,
+  NODE_CHECKS_SERVICE,
+  nodeInstanceId,
+  nodeNameOf,
+} from "@dister/model";
 import type { ServiceInstance, ServiceSettings } from "@dister/types/internal";
+import { afterEvent } from "./health.ts";
 import { withAway, withMachineDrain } from "./instance-changes.ts";
 import type { Context } from "./service-edit.ts";
 
@@ -12,13 +20,15 @@ import type { Context } from "./service-edit.ts";
 const VOUCHING_LEASE_MS_MAX = 60_000;
 
 /**
- * Returns an instance updated to match its machine: whether the machine is drained, whether its agent is away, and what its checks
- * say. Returns the same object if nothing changes.
+ * Returns an instance updated to match its machine: whether the machine is drained, whether its agent is away, whether another
+ * machine has its address, and what its checks say. Returns the same object if nothing changes.
  */
 export function onItsMachine(context: Context, settings: ServiceSettings, old: ServiceInstance): ServiceInstance {
   const drained = withMachineDrain(old, context.state.machines.drains(old));
   const isAway = lacksAgent(context, drained);
-  const instance = isAway === (drained.away ?? false) ? drained : withAway(context, settings, drained, isAway);
+  const present = isAway === (drained.away ?? false) ? drained : withAway(context, settings, drained, isAway);
+  const isReplaced = isInDoubt(present) && isAtTakenAddress(context, present);
+  const instance = isReplaced ? afterEvent(context, settings, present, "timeUp") : present;
   const machineChecks = machineChecksOf(context, settings, instance);
   if (machineChecks === instance.machineChecks) return instance;
   const { machineChecks: _old, ...rest } = instance;
@@ -41,6 +51,11 @@ export function machineChecksOf(
   // The loss of an agent must not bring the instances of a failing machine back into use.
   const result = checks?.away ? instance.machineChecks : machineChecksResult(checks);
   return result === "unknown" && service.lastResort === false ? "critical" : result;
+}
+
+function isAtTakenAddress({ state }: Context, { agent = "", local, host }: ServiceInstance): boolean {
+  const machine = state.machines.ofAgent(agent);
+  return machine?.addressTaken === true && (local ?? host) === machine.address;
 }
 
 function lacksAgent(context: Context, instance: ServiceInstance): boolean {

@@ -1,4 +1,4 @@
-import { compareText, instanceKey, ServiceState } from "@dister/model";
+import { compareText, instanceKey, isInDoubt, ServiceState } from "@dister/model";
 import {
   CHECK_TIMING,
   type InstanceName,
@@ -54,6 +54,8 @@ export interface ServicesState extends LeaseIds, LedgerState {
 export class StoredService extends ServiceState {
   /** The total size of the JSON definitions of this service's instances, in bytes. */
   bytes = 0;
+  /** The ids of the instances that do not pass, although nobody has seen them fail. */
+  readonly inDoubt = new Set<string>();
 }
 
 export interface StoredInstance {
@@ -172,6 +174,8 @@ export class Services {
     if (old !== undefined) countInstance(this.#ledger, old, -1);
     const service = this.get(name.service)!;
     service.bytes += addedBytes;
+    if (next !== undefined && isInDoubt(next.instance)) service.inDoubt.add(name.id);
+    else service.inDoubt.delete(name.id);
     service.replace(name.id, next?.instance);
   }
 }

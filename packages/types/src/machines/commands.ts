@@ -13,6 +13,8 @@ export interface AgentClaim extends Pick<Machine, "name" | "address" | "aliases"
   readonly isCopy: boolean;
   /** The address that the cluster last confirmed to this process. */
   readonly knownAddress?: string | undefined;
+  /** Present if no interface of the machine has `address`, which other machines may then have too. */
+  readonly isBehindNat?: true | undefined;
 }
 
 /**
@@ -28,6 +30,12 @@ export interface MachineJoinCommand extends AgentClaim {
    * address then move to the new address.
    */
   readonly keepsAddress: boolean;
+}
+
+/** Records that an agent stops. Its lease stays, because it may only be restarting. An unknown agent is ignored. */
+export interface MachineStopCommand {
+  readonly type: "machineStop";
+  readonly agent: string;
 }
 
 /** Creates or replaces an external node of Consul's catalog. If the machine has an agent, its address stays. */
@@ -69,6 +77,7 @@ export interface MachineRenameCommand {
 /** Commands for machines. */
 export type MachineCommand =
   | MachineJoinCommand
+  | MachineStopCommand
   | MachineSetCommand
   | MachineModeCommand
   | MachineDeleteCommand

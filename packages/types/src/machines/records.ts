@@ -45,6 +45,12 @@ export interface Machine {
   readonly lease?: LeaseId;
   /** Present while the agent is away: the log time at which its lease ended. */
   readonly awaySinceMs?: number;
+  /** Present from when the agent says that it stops until it joins again. */
+  readonly stopped?: true;
+  /** The log time at which the agent first joined from `address`. Absent if the machine is behind NAT. */
+  readonly addressSinceMs?: number;
+  /** Present while the agent is away, and another machine has got its address. */
+  readonly addressTaken?: true;
   /**
    * The machine's previous address, as long as the machine still has it too. The instances at that address move when the machine
    * loses it.

@@ -43,6 +43,8 @@ export interface InstanceChecks extends Writers {
   readonly machineChecks?: "critical" | "unknown";
   /** Present if the instance is critical because the agent on its machine has stopped renewing its lease. */
   readonly away?: true;
+  /** Present if the instance is critical because its agent fell silent, and the leader could not connect to its port. */
+  readonly portFailure?: "refused" | "unreachable";
   /** The results of each check, in the order of their definitions. */
   readonly checks: readonly CheckResults[];
 }

@@ -1,5 +1,5 @@
 import type { LeaseId } from "../base/ids.ts";
-import type { CheckStatus, InstanceMode } from "./records.ts";
+import type { CheckStatus, InstanceMode, PortFailure } from "./records.ts";
 import type { ServiceSpec } from "./service-schema.ts";
 
 /** Registers or replaces complete services atomically. */
@@ -87,11 +87,26 @@ export interface ServiceStatusCommand {
   readonly changes: readonly StatusChange[];
 }
 
+/** What the leader knows about the port of an instance. */
+export interface PortChange extends InstanceName {
+  /** As in {@link StatusChange}. */
+  readonly definedIndex: number;
+  /** Absent if the failure is over, so that the checks of the instance decide again. */
+  readonly failure?: PortFailure | undefined;
+}
+
+/** Sets or ends the `portFailure` of instances. Instances that are missing, absent, or away are ignored. */
+export interface PortStatusCommand {
+  readonly type: "portStatus";
+  readonly changes: readonly PortChange[];
+}
+
 /** Commands for services and instances. */
 export type ServiceCommand =
   | ServiceSetCommand
   | ServiceDeleteCommand
   | ServiceStatusCommand
+  | PortStatusCommand
   | InstanceSetCommand
   | InstanceDeleteCommand
   | InstanceModeCommand;

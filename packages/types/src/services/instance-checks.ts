@@ -18,6 +18,7 @@ export const INSTANCE_STATE_FIELDS = Object.freeze([
   "operatorMode",
   "machineDrained",
   "away",
+  "portFailure",
   "lastResortUntilMs",
   "expired",
   "modeKeptUntilMs",

@@ -24,7 +24,7 @@ export type InstanceState = CheckStatus | "draining" | "maintenance" | "absent";
  * What the cluster knows about an instance. docs/guides/health-checks.md shows the transitions.
  * - `unknown`: its checks have no result yet.
  * - `passing`, `warning`: its checks succeed.
- * - `unreachable`: it was in use when a check got no answer, or could no longer run. It is a last resort.
+ * - `unreachable`: it was in use when a check or the leader got no answer, or a check could no longer run. It is a last resort.
  * - `silent`: it was in use when its lease, its agent, or its reports ended. It is a last resort for a limited time.
  * - `critical`: it has failed, or is no last resort for another reason.
  */
@@ -40,6 +40,10 @@ export type Health = (typeof HEALTH_STATES)[number];
 
 /** What the checks of a machine say if they do not pass: one has failed, or has no result. */
 export const MACHINE_CHECK_RESULTS = Object.freeze(["critical", "unknown"] as const);
+
+/** What the leader has found at the port of an instance whose agent is silent. */
+export const PORT_FAILURES = Object.freeze(["refused", "unreachable"] as const);
+export type PortFailure = (typeof PORT_FAILURES)[number];
 
 /** The replicated result of one check. */
 export interface CheckState {
@@ -111,6 +115,11 @@ export interface ServiceInstance extends Readonly<Omit<InstanceConfig, "draining
   readonly machineDrained?: true;
   /** Present while the instance is critical because the agent on its machine has stopped renewing its lease. */
   readonly away?: true;
+  /**
+   * Present while the instance does not pass because the leader could not connect to its port while its agent was silent. The
+   * results of its checks stay as the agent has last reported them.
+   */
+  readonly portFailure?: PortFailure;
   /** Present exactly while the instance is `silent`: the log time at which it becomes `critical`. */
   readonly lastResortUntilMs?: number;
   /**

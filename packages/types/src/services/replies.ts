@@ -4,7 +4,13 @@ import type { BalanceExplanation } from "./balance.ts";
 import { CHECK_FIELDS, CheckTypeSchema } from "./check-schema.ts";
 import type { ServiceChecks } from "./checks.ts";
 import { INSTANCE_FIELDS } from "./instance-schema.ts";
-import { type InstanceView, MACHINE_CHECK_RESULTS, type ServiceSettings, type ServiceView } from "./records.ts";
+import {
+  type InstanceView,
+  MACHINE_CHECK_RESULTS,
+  PORT_FAILURES,
+  type ServiceSettings,
+  type ServiceView,
+} from "./records.ts";
 import { SETTINGS_FIELDS } from "./service-schema.ts";
 
 const checkState = z.enum(["passing", "warning", "critical", "unknown"]);
@@ -98,6 +104,12 @@ export const ServiceChecksSchema: z.ZodType<ServiceChecks> = z.object({
         .exactOptional()
         .describe("A check of its machine has failed, or has no result."),
       away: z.literal(true).exactOptional().describe("The instance is critical because its agent does not answer."),
+      portFailure: z
+        .enum(PORT_FAILURES)
+        .exactOptional()
+        .describe(
+          "The instance is critical because its agent fell silent, and the leader could not connect to its port.",
+        ),
       owner: name.exactOptional().describe("The token that first registered the instance."),
       author: name.exactOptional().describe("The token that last registered it or changed its mode."),
       checks: listOf(z.object({ id: name, type: CheckTypeSchema, state: checkState, observers })),

@@ -82,10 +82,11 @@ export class AgentRegistry {
 
   /**
    * Converts a check from {@link checksOf} into the form that is sent to the agent that runs it. This form includes the check's
-   * current status, so that a restarted agent can continue from that status.
+   * current status, so that a restarted agent can continue from that status. After a failure of the port, that status is outdated.
    */
   assigned({ key, type, definition, service, instance: { id, definedIndex } }: KnownCheck): AssignedCheck {
-    const { status } = this.#state.instance({ service, id })!.checkStates.find((one) => one.id === definition.id)!;
+    const { checkStates, portFailure } = this.#state.instance({ service, id })!;
+    const status = portFailure ? "unknown" : checkStates.find((one) => one.id === definition.id)!.status;
     return { key, type, definition, instance: { definedIndex }, published: { status } };
   }
 

@@ -23,6 +23,7 @@ import {
   type Member,
   type Membership,
   type NodeInfo,
+  type Permission,
   ROLE,
   type ServiceInstance,
 } from "@dister/types/internal";
@@ -32,13 +33,18 @@ import type { Writes } from "../../dispatch/call.ts";
 import { type AccessControl, RequestAuth } from "../../dispatch/request-auth.ts";
 import { tokenOf } from "../../dispatch/token-secret.ts";
 import type { Reads } from "../../gateway/reads.ts";
-import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
-import type { AgentChecks, AgentCredentials, AgentInstances } from "../../peers/agent-messages.ts";
+import type { LeaderCaller } from "../../gateway/retry.ts";
+import type { AgentChecks, AgentCredentials, AgentInstances, ChecksVersion } from "../../peers/agent-messages.ts";
+import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX } from "../../peers/client-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
 import { type AgentRegistry, type AgentState, agentIdOf, agentsIn } from "./agent-registry.ts";
+import { HeardAgents } from "./heard-agents.ts";
 
 /** Maximum number of checks in one reply. This many checks fit into a frame even at their largest size. */
 const PART_CHECKS = 100;
+
+/** How many heartbeats an agent sends at least per TTL of its lease. Two in a row can be lost without ending the lease. */
+const HEARTBEATS_PER_LEASE = 4;
 
 /** The node that calls. */
 type From = Pick<NodeInfo, "id" | "ip" | "role">;
@@ -64,13 +70,15 @@ interface AgentServerParts extends LeaderCaller {
  */
 export class AgentServer {
   readonly #parts: AgentServerParts;
-  /** For each agent with a pending `agent.sync`, the function that ends its wait. An agent has at most one such wait. */
+  readonly #heard: HeardAgents;
+  /** For each agent whose heartbeat is being held, the function that ends its wait. An agent has at most one such wait. */
   readonly #waiting = new Map<string, () => void>();
   readonly #stopListening: readonly (() => void)[];
   #isStopped = false;
 
   constructor(parts: AgentServerParts) {
     this.#parts = parts;
+    this.#heard = new HeardAgents(parts);
     this.#stopListening = [
       parts.state.onChange((event) => {
         if (event.type === "service") for (const agent of agentsIn(event)) this.#waiting.get(agent)?.();
@@ -101,10 +109,8 @@ export class AgentServer {
     const reason = this.#conflict(claim);
     if (reason !== undefined) throw conflict("nameFree", reason);
     const old = state.machine(name);
-    const lease = this.#leaseOf(old);
     const writer = { address: from.ip, auth };
-    const hasJoined = isRecordOf(request, claim, old) && lease?.ttlMs === request.leaseMs && !lease.isInherited;
-    if (!hasJoined) {
+    if (!this.#hasJoined(request, claim, old) || this.#leaseOf(old)!.ttlMs !== request.leaseMs) {
       // Called only to validate: the name and the address become part of instances, so they must be valid there.
       checksInstance(claim, undefined);
       const keepsAddress = !hasLost(request, previousAddress(claim, old));
@@ -119,32 +125,40 @@ export class AgentServer {
   }
 
   /**
-   * Handles `agent.sync`: renews the lease of the agent, and returns its next checks or waits for them to change.
-   * @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if the agent must join again.
+   * Handles the heartbeat of an agent: the leader renews its lease a moment later. This reads only the state of this member, and
+   * ignores an agent that it does not accept.
+   * @param waits - holds the heartbeat until the next one is due, or until the checks of the agent change.
    */
-  async sync(request: PeerRequest<"agent.sync">, from: From): Promise<AgentChecks> {
-    const { agents, reads, clock } = this.#parts;
+  async heartbeat(request: AgentCredentials, from: From, waits: boolean): Promise<ChecksVersion> {
     const id = agentIdOf(request);
-    const endMs = clock.nowMs() + request.waitMs;
+    const isAccepted = this.#isAccepted(request, from);
+    if (isAccepted) this.#heard.add(id);
+    if (waits) await this.#nextChange(id, Math.min(HEARTBEAT_MS, request.leaseMs / HEARTBEATS_PER_LEASE));
+    return isAccepted ? this.#parts.agents.checksOf(id).version : null;
+  }
+
+  /** False if this member has been unable to pass heartbeats to the leader for so long that an agent must find another server. */
+  canRenew({ leaseMs }: AgentCredentials): boolean {
+    return this.#heard.failingMs <= Math.min(HEARTBEAT_SILENT_MS_MAX, leaseMs / HEARTBEATS_PER_LEASE);
+  }
+
+  /** Handles `agent.sync`. @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if the agent must join again. */
+  async sync(request: PeerRequest<"agent.sync">, from: From): Promise<AgentChecks> {
+    const { agents, reads } = this.#parts;
     await reads.ready("linearizable");
+    await this.#authorize(request, from);
+    const { address, agent } = this.#ownMachine(request, from);
+    const { version, checks } = agents.checksOf(agent!);
+    const offset = version === request.version ? request.offset : 0;
+    const page = checks.slice(offset, offset + PART_CHECKS);
+    return { address, version, total: checks.length, checks: page.map((check) => agents.assigned(check)) };
+  }
+
+  /** Handles `agent.stop`. */
+  async agentStops(request: AgentCredentials, from: From): Promise<void> {
     const auth = await this.#authorize(request, from);
-    const { lease, address } = this.#ownMachine(request, from);
-    await atAnyLeader(this.#parts, "lease.renew", [lease!]);
-    for (;;) {
-      if (this.#isStopped) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
-      const { version, checks } = agents.checksOf(id);
-      const offset = version === request.version ? request.offset : 0;
-      if (version !== request.version || offset < checks.length || clock.nowMs() >= endMs) {
-        auth?.confirm();
-        return {
-          address,
-          version,
-          total: checks.length,
-          checks: checks.slice(offset, offset + PART_CHECKS).map((check) => agents.assigned(check)),
-        };
-      }
-      await this.#nextChange(id, endMs);
-    }
+    const { agent } = this.#ownMachine(request, from);
+    await this.#parts.writes.write({ type: "machineStop", agent: agent! }, { address: from.ip, auth });
   }
 
   /** Handles `agent.instances`. */
@@ -173,8 +187,10 @@ export class AgentServer {
     return this.#parts.peers.atLeader("health.votes", { votes, agent: agentIdOf(request) });
   }
 
+  /** Ends all waits, and passes no more heartbeats to the leader. */
   stop(): void {
     this.#isStopped = true;
+    this.#heard.stop();
     for (const stop of this.#stopListening) stop();
     this.#wakeAll();
   }
@@ -191,7 +207,8 @@ export class AgentServer {
     const address = ip || (!isMember && knownAddress && isOwn(knownAddress) ? knownAddress : seen);
     // Use the observed address as an alias only if the machine has it. Behind NAT, it belongs to another machine.
     const aliases = isOwn(seen) ? [seen] : [];
-    return { agent: agentIdOf(request), name, address, aliases, place, isMember, isCopy, knownAddress };
+    const claim = { agent: agentIdOf(request), name, address, aliases, place, isMember, isCopy, knownAddress };
+    return isOwn(address) ? claim : { ...claim, isBehindNat: true };
   }
 
   /**
@@ -247,24 +264,48 @@ export class AgentServer {
     return machine?.lease === undefined ? undefined : this.#parts.state.lease(machine.lease);
   }
 
+  /** Whether the record of a machine is that of a running agent with this claim, and has a lease that can be renewed. */
+  #hasJoined(request: AgentCredentials, claim: AgentClaim, machine: Machine | undefined): boolean {
+    const lease = this.#leaseOf(machine);
+    return lease !== undefined && !lease.isInherited && !machine!.stopped && isRecordOf(request, claim, machine);
+  }
+
+  /** Whether a heartbeat counts. A refusal is neither audited nor explained, because the agent then calls `agent.sync`. */
+  #isAccepted(request: AgentCredentials, from: From): boolean {
+    const { authorizer } = this.#parts.control;
+    try {
+      if (from.role === ROLE.client) authorizer.authorize(this.#secretOf(request), needsOf(request));
+      this.#ownMachine(request, from);
+      return true;
+    } catch (error) {
+      if (isDisterError(error)) return false;
+      throw error;
+    }
+  }
+
+  #secretOf({ secret }: AgentCredentials): string | undefined {
+    return this.#parts.control.authorizer.isOn ? secret : undefined;
+  }
+
   /** Verifies the identity and the address of an agent. @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if it must join again. */
   #ownMachine(request: AgentCredentials, from: From): Machine {
     const claim = this.#claim(request, from);
     const machine = this.#parts.state.machine(request.name);
     const isRenamed = (this.#memberName(from) ?? request.name) !== request.name;
-    if (!isRenamed && machine?.lease !== undefined && isRecordOf(request, claim, machine)) return machine;
+    if (!isRenamed && this.#hasJoined(request, claim, machine)) return machine!;
     const hasMoved = machine?.lease !== undefined && machine.address !== claim.address;
     const problem = hasMoved ? `is at ${claim.address}, but its lease is for ${machine.address}` : "has lost its lease";
     throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", {}, { message: `agent ${claim.name} ${problem}` });
   }
 
-  async #authorize({ name, secret }: AgentCredentials, from: From): Promise<RequestAuth | undefined> {
+  async #authorize(request: AgentCredentials, from: From): Promise<RequestAuth | undefined> {
     const { control } = this.#parts;
+    const { name, secret } = request;
     if (from.role !== ROLE.client) return undefined;
-    const caller = { address: from.ip, channel: "peer", secret: control.authorizer.isOn ? secret : undefined } as const;
+    const caller = { address: from.ip, channel: "peer", secret: this.#secretOf(request) } as const;
     const auth = new RequestAuth(control, caller, "agent");
     try {
-      await auth.require([{ right: "agent", name: name.toLowerCase() }]);
+      await auth.require(needsOf(request));
       return auth;
     } catch (cause) {
       if (!isDisterError(cause, "DISTER_ERR_TOKEN") && !isDisterError(cause, "DISTER_ERR_DENIED")) throw cause;
@@ -276,11 +317,12 @@ export class AgentServer {
     }
   }
 
-  /** Resolves after a change of an instance of the agent, or at `endMs`. */
-  async #nextChange(id: string, endMs: number): Promise<void> {
+  /** Resolves after a change of an instance of the agent, or after `waitMs`. */
+  async #nextChange(id: string, waitMs: number): Promise<void> {
     const { clock } = this.#parts;
+    if (this.#isStopped) return;
     const changed = Promise.withResolvers<void>();
-    const timer = clock.setTimer(endMs - clock.nowMs(), changed.resolve);
+    const timer = clock.setTimer(waitMs, changed.resolve);
     this.#waiting.set(id, changed.resolve);
     await changed.promise;
     timer.cancel();
@@ -300,6 +342,10 @@ function drainedOrigin({ key, name, lastName }: AgentCredentials, state: NameRec
   if (lastName === undefined || state.machine(name)?.mode === "draining") return undefined;
   const origin = state.machine(lastName);
   return origin?.mode === "draining" && origin.agent === agentIdOf({ key, name: lastName }) ? origin : undefined;
+}
+
+function needsOf({ name }: AgentCredentials): Permission[] {
+  return [{ right: "agent", name: name.toLowerCase() }];
 }
 
 function keptName(recordedName: string, reason: string): DisterError {

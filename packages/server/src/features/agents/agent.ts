@@ -15,22 +15,27 @@ import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
 import type { KeptName } from "../../cluster/membership/renaming.ts";
 import { classifyError, retryUntilKnown } from "../../gateway/retry.ts";
-import { AGENT_ADDRESSES_MAX, type AgentCredentials, type AssignedCheck } from "../../peers/agent-messages.ts";
-import { type AgentCall, PEER_CALLS, type PeerReply, type PeerRequest } from "../../peers/peer-calls.ts";
+import {
+  AGENT_ADDRESSES_MAX,
+  type AgentCredentials,
+  type AssignedCheck,
+  type ChecksVersion,
+} from "../../peers/agent-messages.ts";
+import type { AgentCall, PeerReply, PeerRequest } from "../../peers/peer-calls.ts";
 import { Checker, type CheckerOptions } from "../health/checker.ts";
 import { ReportSender } from "../health/report-sender.ts";
 import type { AgentWrite } from "./agent-write.ts";
 import { ServiceDirectory, type ServiceFiles } from "./service-directory.ts";
 
-/** How often the lease is renewed per TTL. Two renewals in a row can fail without ending the lease. */
-const RENEWALS = 4;
-const WAIT_MS_MAX = 30_000;
+/** A refused agent tries to join this often per TTL of a lease, but it waits for at most `REFUSED_MS_MAX`. */
+const JOINS_PER_LEASE = 4;
+const REFUSED_MS_MAX = 30_000;
 /** Delays after a failure of a server. They stay short, because the lease of the agent is running out. */
 const BACKOFF: Backoff = { firstMs: 100, maxMs: 400 };
 /** Time for which a registration waits for a server, in milliseconds. */
 const JOIN_HOLD_MS = 4_000;
-/** The longest time by which the last checks delay the stop of a node, in milliseconds. */
-const LAST_CHECKS_MS = 500;
+/** The longest time for which a stopping node waits until the cluster knows that, in milliseconds. */
+const ANNOUNCE_MS = 500;
 /**
  * An agent whose name stays taken for this many lease periods is a clone of a running agent. The lease of a stopped agent would
  * have ended within two periods.
@@ -67,7 +72,7 @@ export interface AgentOptions {
 /** How an agent calls the cluster. */
 export interface AgentLink {
   /** Calls one member once, without retries. */
-  call<N extends AgentCall>(name: N, request: PeerRequest<N>, timeoutMs?: number): Promise<PeerReply<N>>;
+  call<N extends AgentCall>(name: N, request: PeerRequest<N>): Promise<PeerReply<N>>;
 }
 
 export interface AgentParts {
@@ -79,15 +84,18 @@ export interface AgentParts {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
+  /** Called when the agent is no longer idle. Its node must then send heartbeats for it. */
+  readonly onStart?: () => void;
 }
 
 /**
- * The agent of a machine, on a node of any role. It keeps a lease, runs the checks of its instances, and reports their results.
+ * The agent of a machine, on a node of any role. It has a lease, runs the checks of its instances, and reports their results.
  * It stores only its key and its name; its instances are stored in the cluster.
  *
  * The agent is *idle* until it first joins, or until {@link start} finds that it is needed. It then runs a loop that is either
- * *joining* or *joined* (renewing its lease and receiving its checks), until it is *stopped*. Every call carries the agent's
- * identity and address. If they differ from the record of its machine, the call is refused, and the agent joins again.
+ * *joining*, *syncing* (receiving its checks), or *resting*, until it is *stopped*. The heartbeats of its node renew its lease in all
+ * these states, and their answers end the rest. Every call and every heartbeat carries the agent's identity and address. If they
+ * differ from the record of its machine, they are refused, and the agent joins again.
  */
 export class Agent {
   readonly #parts: AgentParts;
@@ -103,17 +111,21 @@ export class Agent {
   #joined: Promise<string> | undefined;
   /** True once the loop has started. The loop runs until the agent is stopped. */
   #isRunning = false;
-  /** The message of the refusal that was last logged; undefined after a successful renewal. */
+  /** The version of the checks that the agent has received, and those checks. */
+  readonly #received = { version: "", checks: [] as AssignedCheck[] };
+  /** Resolves when a heartbeat has shown, since the last sync began, that another sync is needed. */
+  #isOutdated = Promise.withResolvers<void>();
+  /** The message of the refusal that was last logged; undefined after a successful sync. */
   #problem: string | undefined;
   /** True if the last refusal lasts until an operator acts. A lost lease does not, because the agent joins again. */
   #isRefusedForGood = false;
-  /** The addresses of this machine, read before each renewal. */
+  /** The addresses of this machine, read before each heartbeat and each sync. */
   #addresses: string[] = [];
   /** True if an interface of the machine has ever had the configured `Ip`. If none has, the machine is behind NAT. */
   #hasHadIp: boolean;
-  /** The address that the cluster had recorded for this machine when the agent last renewed its lease. */
+  /** The address that the cluster had recorded for this machine at the last sync. */
   #knownAddress: string | undefined;
-  /** For how long the servers have refused this agent, since its last renewal, because its name is taken. */
+  /** For how long the servers have refused this agent, since its last sync, because its name is taken. */
   #refusedMs = 0;
   /** The name that this node keeps in the cluster, and why, if that is not the configured name. */
   #keptName: KeptName | undefined;
@@ -155,24 +167,39 @@ export class Agent {
     this.#directory?.reload();
   }
 
+  /** Returns what the next heartbeat of the node must carry for this agent; undefined if it is idle or stopped, or has no key yet. */
+  heartbeat(): AgentCredentials | undefined {
+    const { agentKey } = this.#parts.identity.current;
+    if (!this.#isRunning || this.#stopped.signal.aborted || agentKey === undefined) return undefined;
+    this.#readAddresses();
+    void this.#rememberIp();
+    return this.#credentialsWith(agentKey);
+  }
+
+  /** Takes the answer to a heartbeat that has carried this agent. */
+  answered(version: ChecksVersion): void {
+    if (version !== this.#received.version) this.#isOutdated.resolve();
+  }
+
   /**
-   * Runs the checks a last time before the node stops, and reports their failures. In the shutdown of a machine, a program that has
-   * already ended is then out of use at once. The lease stays, because the node may only be restarting.
+   * Stops the agent, and tells the cluster. The leader then checks the ports of the agent's instances, so that a program which ends in
+   * a shutdown is out of use at once. The lease stays, because the node may only be restarting.
    */
-  async reportLastChecks(): Promise<void> {
+  async announceStop(): Promise<void> {
     const { link, clock } = this.#parts;
+    const credentials = this.heartbeat();
+    this.stop();
+    if (credentials === undefined) return;
     const over = new AbortController();
-    const reported = this.#checker.runLastChecks(over.signal, async (vote) => {
-      // The sender would repeat the earlier result.
-      this.#sender?.stop();
-      await link.call("agent.votes", { ...(await this.credentials()), votes: [vote] });
-    });
-    await Promise.race([reported, sleep(clock, LAST_CHECKS_MS, over.signal)]);
+    // After a failure, the leader notices the silence instead.
+    const announced = link.call("agent.stop", credentials).catch(() => undefined);
+    await Promise.race([announced, sleep(clock, ANNOUNCE_MS, over.signal)]);
     over.abort();
   }
 
   stop(): void {
     this.#stopped.abort();
+    this.#isOutdated.resolve();
     this.#sender?.stop();
     this.#checker.stop();
   }
@@ -193,12 +220,17 @@ export class Agent {
 
   /** Returns the identity that the agent sends with every call. At the first use, this creates the key and writes it to disk. */
   async credentials(): Promise<AgentCredentials> {
-    const { identity, self, rng } = this.#parts;
-    const { name, ip } = self.info();
+    const { identity, rng } = this.#parts;
     if (identity.current.agentKey === undefined) await identity.setAgentKey(Buffer.from(rng.bytes(32)).toString("hex"));
+    return this.#credentialsWith(identity.current.agentKey!);
+  }
+
+  #credentialsWith(key: string): AgentCredentials {
+    const { identity, self } = this.#parts;
+    const { name, ip } = self.info();
     const { token: secret, place = { directory: "", boot: "" } } = this.#options;
     return {
-      key: identity.current.agentKey!,
+      key,
       name: this.#keptName?.name ?? name,
       lastName: identity.current.agentName,
       secret,
@@ -250,7 +282,7 @@ export class Agent {
   async #rememberIp(): Promise<void> {
     const { identity, self } = this.#parts;
     const ownIp = this.#hasHadIp ? self.info().ip : undefined;
-    // A full disk must not cost the lease. The next renewal tries again.
+    // A full disk must not cost the lease. The next heartbeat tries again.
     if (ownIp !== identity.current.ownIp) await identity.setOwnIp(ownIp).catch(() => undefined);
   }
 
@@ -303,6 +335,7 @@ export class Agent {
     const { signal } = this.#stopped;
     if (this.#isRunning || signal.aborted) return;
     this.#isRunning = true;
+    this.#parts.onStart?.();
     this.#sender = new ReportSender({
       clock,
       logger,
@@ -310,8 +343,7 @@ export class Agent {
       keys: () => this.#checker.keys(),
       vote: (key) => this.#checker.vote(key),
     });
-    const periodMs = Math.min(this.#leaseMs / RENEWALS, WAIT_MS_MAX);
-    const received = { version: "", checks: [] as AssignedCheck[] };
+    const periodMs = Math.min(this.#leaseMs / JOINS_PER_LEASE, REFUSED_MS_MAX);
     let wasConnected = false;
     let failures = 0;
     while (!signal.aborted) {
@@ -319,11 +351,12 @@ export class Agent {
         this.#readAddresses();
         await this.#rememberIp();
         await this.#joinOnce();
-        await this.#sync(received, wasConnected ? periodMs : 0);
+        const hasAll = await this.#sync();
         this.#report(undefined);
         if (!wasConnected) this.#directory?.apply();
         wasConnected = true;
         failures = 0;
+        if (hasAll && !signal.aborted) await this.#isOutdated.promise;
       } catch (error) {
         wasConnected = false;
         const isRefused = classifyError(error) === "final";
@@ -337,28 +370,22 @@ export class Agent {
     }
   }
 
-  /**
-   * Makes one `agent.sync` call, which renews this agent's lease and returns the next page of the checks that the agent must run.
-   * If the agent already has all of them, the call waits up to `waitMs` for them to change.
-   */
-  async #sync(received: { version: string; checks: AssignedCheck[] }, waitMs: number): Promise<void> {
-    const request = {
-      ...(await this.credentials()),
-      version: received.version,
-      offset: received.checks.length,
-      waitMs,
-    };
-    const timeoutMs = waitMs + PEER_CALLS["agent.sync"].timeoutMs;
-    const { address, version, total, checks } = await this.#parts.link.call("agent.sync", request, timeoutMs);
+  /** Receives the next page of the checks that the agent must run. @returns true if it was the last one. */
+  async #sync(): Promise<boolean> {
+    const received = this.#received;
+    this.#isOutdated = Promise.withResolvers();
+    const request = { ...(await this.credentials()), version: received.version, offset: received.checks.length };
+    const { address, version, total, checks } = await this.#parts.link.call("agent.sync", request);
     this.#knownAddress = address;
     this.#refusedMs = 0;
-    if (this.#stopped.signal.aborted || (version === received.version && checks.length === 0)) return;
+    if (this.#stopped.signal.aborted || (version === received.version && checks.length === 0)) return true;
     if (version !== received.version) Object.assign(received, { version, checks: [] });
     received.checks.push(...checks);
     for (const check of checks) this.#checker.set(check);
-    if (received.checks.length < total) return;
+    if (received.checks.length < total) return false;
     const keys = new Set(received.checks.map(({ key }) => key));
     for (const key of [...this.#checker.keys()]) if (!keys.has(key)) this.#checker.delete(key);
+    return true;
   }
 
   /** Logs each new refusal once, and logs when the refusals have ended. `error` is undefined after a success. */

@@ -1,5 +1,5 @@
 import { ManualClock } from "@dister/testing";
-import { NO_ACCESS_CONTROL } from "@dister/types/internal";
+import { NO_ACCESS_CONTROL, ROLE } from "@dister/types/internal";
 import { expect, it } from "vitest";
 import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX } from "../../peers/client-messages.ts";
 import { ClientNodes } from "./client-nodes.ts";
@@ -13,11 +13,12 @@ function server() {
   const clients = new ClientNodes({
     state,
     clock,
+    agents: { heartbeat: async () => null, canRenew: () => true },
     member: { services: { raft: { leader: "L", freshness: () => now } } },
   });
   const connection = new AbortController();
   const beat = (waits = false, closed = connection.signal) =>
-    clients.heartbeat({ waits, problems: [] }, CLIENT, closed);
+    clients.heartbeat({ waits, problems: [] }, { ...CLIENT, role: ROLE.client }, closed);
   return { clock, now, clients, connection, beat };
 }
 

@@ -12,6 +12,7 @@ import {
 } from "@dister/types/internal";
 import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply } from "../../peers/client-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
+import type { AgentServer } from "../agents/agent-server.ts";
 import { boundedReport, clientProblemsOf } from "../problems/problem-list.ts";
 
 type ConnectedClient = Pick<NodeInfo, "id" | "name" | "ip" | "version">;
@@ -25,6 +26,7 @@ interface LastHeartbeat {
 interface ClientNodesParts {
   readonly state: Pick<StateReader, "appliedLogId" | "access">;
   readonly member: { readonly services: { readonly raft: { readonly leader: NodeId | null; freshness(): Freshness } } };
+  readonly agents: Pick<AgentServer, "heartbeat" | "canRenew">;
   readonly clock: Clock;
 }
 
@@ -55,27 +57,32 @@ export class ClientNodes {
 
   /**
    * Handles `client.heartbeat`.
-   * @throws DisterError if this server may lack changes: `DISTER_ERR_NO_LEADER`, `DISTER_ERR_BEHIND`, `DISTER_ERR_STOPPED`.
+   * @throws DisterError if this server may lack changes, or cannot renew the lease of the agent: `DISTER_ERR_NO_LEADER`, `DISTER_ERR_BEHIND`, `DISTER_ERR_STOPPED`.
    */
   async heartbeat(
-    { waits, problems }: PeerRequest<"client.heartbeat">,
-    { id, name, ip, version }: ConnectedClient,
+    { waits, agent, problems }: PeerRequest<"client.heartbeat">,
+    from: ConnectedClient & Pick<NodeInfo, "role">,
     closed: AbortSignal,
   ): Promise<Omit<HeartbeatReply, "memberIds">> {
-    const { state, member, clock } = this.#parts;
+    const { state, member, agents, clock } = this.#parts;
+    const { id, name, ip, version } = from;
     const seenMs = clock.nowMs();
     this.#leader();
+    if (agent !== undefined && !agents.canRenew(agent))
+      throw new DisterError("DISTER_ERR_BEHIND", { reason: "its calls to the leader fail" });
     if (!this.#clients.has(closed)) this.#removeGone();
     this.#clients.set(closed, {
       client: { id, name, ip, version },
       seenMs,
       problems: clientProblemsOf(boundedReport(problems), name),
     });
-    if (waits) await sleep(clock, HEARTBEAT_MS, this.#stopped.signal);
+    const checksVersion = agent === undefined ? null : await agents.heartbeat(agent, from, waits);
+    if (waits && agent === undefined) await sleep(clock, HEARTBEAT_MS, this.#stopped.signal);
     // Compare the objects, not `rulesIndex`, because revoking a token does not change `rulesIndex`.
     if (this.#rules?.access !== state.access()) this.#rules = { access: state.access(), logId: state.appliedLogId() };
     return {
       leader: this.#leader(),
+      checksVersion,
       logId: state.appliedLogId(),
       rulesLogId: this.#rules.logId,
       hasTokens: this.#rules.access.tokens.size > 0,

@@ -3,6 +3,7 @@ import { CheckScheduler, type CheckTarget, type CustomChecks, type ProbeResult, 
 import { allowChecks, type ProbeSettings, probeFor } from "@dister/health/internal";
 import { countText } from "@dister/model";
 import {
+  CHECK_TIMING,
   CHECK_TYPE_NAMES,
   type Check,
   type Clock,
@@ -13,8 +14,12 @@ import {
   type Rng,
   type Status,
 } from "@dister/types/internal";
+import { UnpausedClock } from "../../gateway/unpaused-clock.ts";
 import type { AssignedCheck } from "../../peers/agent-messages.ts";
 import type { ObserverReport } from "./observer-reports.ts";
+
+/** The time limit of {@link Checker.connect}, in milliseconds. TCP repeats a lost first packet after a second. */
+const CONNECT_MS = 1_200;
 
 /** Settings for the checks of this node. */
 export interface CheckerOptions {
@@ -60,7 +65,10 @@ export class Checker {
   readonly #settings: ProbeSettings;
   readonly #allowWithoutLoopback: ProbeSettings["allow"];
   readonly #scheduler: CheckScheduler<AssignedTarget>;
-  readonly #openMax: number;
+  readonly #probe: CheckerOptions["probe"];
+  /** Times {@link connect}, where a single timeout counts. A pause of this process must not be taken for one. */
+  readonly #unpausedClock: Clock;
+  readonly #stopped = new AbortController();
   readonly #isOwnScript: IsOwnScript | undefined;
   readonly #targets = new Map<string, AssignedTarget>();
   /** For each check that could not run the last time, the reason. */
@@ -80,7 +88,8 @@ export class Checker {
     { custom, targets, loopbackNames, secureContext, openMax, jitter, probe }: CheckerOptions,
   ) {
     const { clock, rng, logger, onState } = parts;
-    this.#openMax = openMax;
+    this.#probe = probe;
+    this.#unpausedClock = new UnpausedClock(clock);
     this.#isOwnScript = parts.isOwnScript;
     this.#allowWithoutLoopback = allowChecks(targets);
     this.#settings = {
@@ -153,22 +162,13 @@ export class Checker {
   }
 
   /**
-   * Runs each check that is not a script up to `fall` times, without waiting for its interval. Calls `report` for each instance
-   * that refuses or answers with an error every time.
+   * Opens one connection to a port, and closes it without sending data. The result is `notRun` for an address that checks may not
+   * use, and for a name that means this machine.
    */
-  async runLastChecks(signal: AbortSignal, report: (vote: ObserverReport) => Promise<unknown>): Promise<void> {
-    const probed = [...this.#targets.values()].filter(({ isProcess }) => !isProcess);
-    const runs = probed.slice(0, this.#openMax).map(async (target) => {
-      const vote = this.vote(target.key);
-      if (vote === undefined) return;
-      const fall = target.known.definition.fall;
-      for (let count = 1; count <= fall && !signal.aborted; count++) {
-        const { ok, answered, output } = await this.#check(target, AbortSignal.any([signal]));
-        if (ok || !answered) return;
-        if (count === fall) await report({ ...vote, status: 0, warning: false, cause: "answered", output });
-      }
-    });
-    await Promise.allSettled(runs);
+  connect({ host, port }: Pick<Check, "host" | "port">): Promise<ProbeResult> {
+    const check: Check = { ...CHECK_TIMING, id: "port", type: "tcp", host, port, timeoutMs: CONNECT_MS };
+    const settings = { ...this.#settings, clock: this.#unpausedClock, allow: this.#allowWithoutLoopback };
+    return this.#probe?.(check) ?? probeFor("tcp", check, settings)(AbortSignal.any([this.#stopped.signal]));
   }
 
   /** Number of started and late checks, and the largest delay in milliseconds. */
@@ -177,6 +177,7 @@ export class Checker {
   }
 
   stop(): void {
+    this.#stopped.abort();
     this.#scheduler.stop();
   }
 

@@ -6,6 +6,7 @@ import {
   DisterError,
   type Finding,
   type InstanceChecks,
+  type LeaseId,
   type Logger,
   NO_MEMBERSHIP,
   type NodeId,
@@ -19,6 +20,7 @@ import {
 import type { ServiceReport } from "@dister/types/internal/schemas";
 import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
+import { UnpausedClock } from "../../gateway/unpaused-clock.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
 import type { Peers } from "../../peers/peers.ts";
 import { CHECKER_DEFAULTS, Checker, type CheckerOptions } from "./checker.ts";
@@ -26,6 +28,8 @@ import { HealthAggregator } from "./health-aggregator.ts";
 import { Instances, type KnownCheck } from "./instances.ts";
 import { meanLatencyMs, type ObserverReport } from "./observer-reports.ts";
 import { isRanked, isSamePool, type ObserverPool, observersOf, poolOf } from "./observers.ts";
+import { PortChecks } from "./ports/port-checks.ts";
+import { ReachablePorts } from "./ports/reachable-ports.ts";
 import { ReportSender } from "./report-sender.ts";
 import { TtlChecks } from "./ttl-checks.ts";
 
@@ -48,7 +52,7 @@ export interface HealthParts {
   readonly raft: { status(): Pick<CoreStatus, "role" | "term" | "leader" | "membership" | "progress"> };
   readonly state: Pick<
     StateReader,
-    "services" | "service" | "instance" | "machines" | "machineOfAgent" | "onChange" | "onReset"
+    "services" | "service" | "instance" | "machines" | "machineOfAgent" | "instancesOfAgent" | "onChange" | "onReset"
   >;
   readonly gateway: LeaderGateway;
   readonly peers: Peers;
@@ -63,7 +67,7 @@ export interface HealthParts {
  * writes changes of status to the log.
  *
  * The monitor is either *following* (`#term` is 0, and results are sent to the leader) or *leading* (`#term` is the current
- * term). `#aggregator` and `#ttlChecks` exist exactly while it is leading, and are created anew for each term.
+ * term). `#aggregator`, `#ttlChecks`, and `#portChecks` exist exactly while it is leading, and are created anew for each term.
  */
 export class HealthMonitor {
   readonly #parts: HealthParts;
@@ -75,6 +79,8 @@ export class HealthMonitor {
   #term = 0;
   #aggregator: HealthAggregator | null = null;
   #ttlChecks: TtlChecks | null = null;
+  #portChecks: PortChecks | null = null;
+  readonly #reachable: ReachablePorts;
   #pool: ObserverPool;
   /** For each check key, the members that were chosen by hashing to run the check. The cache is cleared when the members change. */
   readonly #ranked = new Map<string, readonly NodeId[]>();
@@ -93,6 +99,12 @@ export class HealthMonitor {
     const onState = (key: string): void => this.#resultChanged(key);
     this.#checker = new Checker({ clock, rng, logger, onState }, this.#options);
     this.#sender = this.#makeSender();
+    this.#reachable = new ReachablePorts({
+      state: parts.state,
+      instances: this.#instances,
+      checker: this.#checker,
+      clock,
+    });
   }
 
   start(): void {
@@ -101,10 +113,12 @@ export class HealthMonitor {
     this.#stopListening.push(
       state.onChange((event) => {
         if (event.type === "service") this.#serviceChanged(event);
+        if (event.type === "machine") this.#portChecks?.machineChanged(event);
       }),
       state.onReset(() => {
         this.#instances.load(state.services());
         this.#ranked.clear();
+        this.#reachable.reload();
         void this.#reassign([...this.#checker.keys(), ...this.#checkKeys()]);
       }),
     );
@@ -117,6 +131,7 @@ export class HealthMonitor {
     this.#unassigned.clear();
     this.#sender.stop();
     this.#startTerm(0);
+    this.#reachable.enable(false);
     this.#checker.stop();
   }
 
@@ -127,6 +142,7 @@ export class HealthMonitor {
     const { leader, membership } = this.#parts.raft.status();
     const before = this.#pool;
     this.#pool = poolOf(membership, leader, before.observers);
+    this.#reachable.enable(this.#pool.members.includes(this.#parts.self));
     const term = this.#ledTerm();
     const isNewTerm = term !== this.#term;
     if (isNewTerm) this.#startTerm(term);
@@ -140,6 +156,16 @@ export class HealthMonitor {
   /** Handles `health.votes`. */
   receiveVotes(from: NodeId, { votes, agent }: PeerRequest<"health.votes">): { wantsAll: boolean } {
     return { wantsAll: this.#leader().record(agent ?? from, votes, agent !== undefined) };
+  }
+
+  /** Takes the agents of the call `health.heartbeats`. */
+  heard(agents: readonly string[]): void {
+    this.#portChecks?.heard(agents);
+  }
+
+  /** Call this when programs renew their leases at this leader, which shows that they run. */
+  leasesRenewed(ids: readonly LeaseId[]): void {
+    this.#portChecks?.leasesRenewed(ids);
   }
 
   /**
@@ -195,7 +221,7 @@ export class HealthMonitor {
         known?.checks.map((check) =>
           check.type === "ttl" ? this.#reportedResults(check) : resultsOf(check, aggregator, this.#parts.state),
         ) ?? [];
-      const { machineChecks, away, owner, author } = instance;
+      const { machineChecks, away, portFailure, owner, author } = instance;
       const writers = { ...(owner && { owner }), ...(author && { author }) };
       return {
         id,
@@ -205,6 +231,7 @@ export class HealthMonitor {
         ...(lastResort && { lastResort }),
         ...(machineChecks && { machineChecks }),
         ...(away && { away }),
+        ...(portFailure && { portFailure }),
         ...writers,
         checks: results,
       };
@@ -238,7 +265,9 @@ export class HealthMonitor {
   #startTerm(term: number): void {
     this.#aggregator?.stop();
     this.#ttlChecks?.stop();
+    this.#portChecks?.stop();
     this.#term = term;
+    this.#portChecks = null;
     this.#aggregator = null;
     this.#ttlChecks = null;
     if (term === 0) return;
@@ -258,6 +287,14 @@ export class HealthMonitor {
       },
       this.#options,
     );
+    this.#portChecks = new PortChecks({
+      ...shared,
+      reachable: this.#reachable,
+      results: this.#aggregator,
+      checker: this.#checker,
+      clock: new UnpausedClock(clock),
+      scheduler,
+    });
   }
 
   /** Returns the results of a `ttl` check. The leader is shown as the observer, because it receives the reports. */
@@ -272,6 +309,8 @@ export class HealthMonitor {
   #serviceChanged(change: ServiceChange): void {
     void this.#reassign(this.#instances.update(change));
     this.#aggregator?.serviceChanged(change);
+    this.#reachable.serviceChanged(change);
+    this.#portChecks?.serviceChanged(change);
   }
 
   #checkKeys(): string[] {

@@ -62,6 +62,10 @@ export class Instances {
     return this.#byKey.get(key);
   }
 
+  keys(): Iterable<string> {
+    return this.#byKey.keys();
+  }
+
   check(key: string): KnownCheck | undefined {
     return this.get(instanceKeyOf(key))?.checks.find((check) => check.key === key);
   }

@@ -138,6 +138,19 @@ export class LeaseKeeper {
     return leases;
   }
 
+  /**
+   * Renews the leases of agents on the leader, for the call `health.heartbeats`. Agents whose leases have ended are ignored. Nobody
+   * relies on the remaining time of these leases, so this neither needs a confirmed leader nor waits for the log.
+   */
+  renewAgents(agents: readonly string[]): void {
+    const { state, logger } = this.#parts;
+    const expiresMs = this.#started();
+    const ids = agents.flatMap((agent) => state.machineOfAgent(agent)?.lease ?? []);
+    const renewable = ids.filter((id) => !state.lease(id)!.isInherited && expiresMs.get(id) !== OVER);
+    // The next heartbeat repeats a write that has failed.
+    this.renewAsLeader(renewable).catch((error: unknown) => logger.debug("renewals of agents not written", { error }));
+  }
+
   /** Handles `lease.left`: returns the time that each lease has left. @param only - the id of one lease, or null for all leases. */
   leftAsLeader(only: LeaseId | null): [id: LeaseId, leftMs: number | null][] {
     const expiresMs = this.#started();

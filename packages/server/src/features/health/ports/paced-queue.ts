@@ -1,0 +1,44 @@
+import type { Clock, Timer } from "@dister/types/internal";
+
+const STEP_MS = 20;
+
+/** Passes keys to a function in the order of their arrival, at a bounded pace. A key that is already waiting is not added again. */
+export class PacedQueue {
+  readonly #clock: Pick<Clock, "setTimer">;
+  readonly #perStep: number;
+  readonly #start: (key: string) => boolean;
+  readonly #keys = new Set<string>();
+  #timer: Timer | undefined;
+
+  /** @param start - returns false if the key no longer needs any work. Such a key does not count toward the pace. */
+  constructor(clock: Pick<Clock, "setTimer">, perSecond: number, start: (key: string) => boolean) {
+    this.#clock = clock;
+    this.#perStep = (perSecond * STEP_MS) / 1_000;
+    this.#start = start;
+  }
+
+  add(key: string): void {
+    this.#keys.add(key);
+    this.#plan();
+  }
+
+  clear(): void {
+    this.#keys.clear();
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+
+  #plan(): void {
+    this.#timer ??= this.#clock.setTimer(STEP_MS, () => this.#step());
+  }
+
+  #step(): void {
+    this.#timer = undefined;
+    let startedCount = 0;
+    for (const key of this.#keys) {
+      if (startedCount >= this.#perStep) return this.#plan();
+      this.#keys.delete(key);
+      if (this.#start(key)) startedCount++;
+    }
+  }
+}

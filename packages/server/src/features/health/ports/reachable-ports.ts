@@ -1,0 +1,118 @@
+import { instanceKey, isAbsent, passesOwnChecks } from "@dister/model";
+import {
+  type Clock,
+  isOwnMachine,
+  type ServiceChange,
+  type ServiceInstance,
+  type StateReader,
+  type Timer,
+  writtenAddress,
+} from "@dister/types/internal";
+import type { Checker } from "../checker.ts";
+import type { Instances } from "../instances.ts";
+import { PacedQueue } from "./paced-queue.ts";
+
+const CONNECTIONS_PER_SECOND = 100;
+/** The delay after the first failure, in milliseconds. It doubles with each further failure, up to `RETRY_MS_MAX`. */
+const RETRY_MS = 1_000;
+const RETRY_MS_MAX = 3_600_000;
+
+interface ReachablePortsParts {
+  readonly state: Pick<StateReader, "machineOfAgent">;
+  readonly instances: Pick<Instances, "get" | "keys">;
+  readonly checker: Pick<Checker, "connect">;
+  readonly clock: Clock;
+}
+
+/** A port is *open* (waiting for an attempt, or in one), *failed* (`retry` is set), or *reached*. */
+interface Port {
+  readonly address: string;
+  isReached: boolean;
+  failureCount: number;
+  retry: Timer | undefined;
+}
+
+/**
+ * Finds out which ports of agents' instances this server can reach. Only at those does a later failure say something about the
+ * program, and not about a firewall. Every server does this, so that a new leader knows it from the start of its term.
+ *
+ * The server connects to a passing instance until it has succeeded once, because some programs log or count bare connections. It
+ * starts over when the port has failed, because the cause may have been a new firewall.
+ */
+export class ReachablePorts {
+  readonly #parts: ReachablePortsParts;
+  /** The ports by the keys of their instances. */
+  readonly #ports = new Map<string, Port>();
+  readonly #queue: PacedQueue;
+  #isEnabled = false;
+
+  constructor(parts: ReachablePortsParts) {
+    this.#parts = parts;
+    this.#queue = new PacedQueue(parts.clock, CONNECTIONS_PER_SECOND, (key) => this.#attempt(key));
+  }
+
+  /** Whether this server has connected to the port of an instance. */
+  has(key: string): boolean {
+    return this.#ports.get(key)?.isReached ?? false;
+  }
+
+  /** Starts or ends the work. A member that cannot become the leader needs to know no port. */
+  enable(isEnabled: boolean): void {
+    if (isEnabled === this.#isEnabled) return;
+    this.#isEnabled = isEnabled;
+    this.#queue.clear();
+    this.reload();
+  }
+
+  /** Call this when all instances have been replaced. */
+  reload(): void {
+    for (const key of new Set([...this.#ports.keys(), ...this.#parts.instances.keys()])) this.#update(key);
+  }
+
+  serviceChanged({ name, instances }: ServiceChange): void {
+    for (const { id, instance, previous } of instances) {
+      const beginsToPass =
+        instance !== null && previous !== null && passesOwnChecks(instance) && !passesOwnChecks(previous);
+      const key = instanceKey({ service: name, id });
+      if (beginsToPass && !this.has(key)) this.#forget(key);
+      this.#update(key);
+    }
+  }
+
+  #update(key: string): void {
+    const instance = this.#parts.instances.get(key)?.instance;
+    const address = instance && this.#addressOf(instance);
+    if (this.#ports.get(key)?.address !== address) this.#forget(key);
+    if (address === undefined || this.#ports.has(key) || !passesOwnChecks(instance!)) return;
+    this.#ports.set(key, { address, isReached: false, failureCount: 0, retry: undefined });
+    this.#queue.add(key);
+  }
+
+  /** Undefined if the leader has no reason to connect to the instance. Loopback would be the server's own machine. */
+  #addressOf(instance: ServiceInstance): string | undefined {
+    const { agent, host, port, away, portFailure } = instance;
+    if (!this.#isEnabled || agent === undefined || !host || !port) return undefined;
+    if (away || portFailure || isAbsent(instance) || isOwnMachine(host)) return undefined;
+    const machine = this.#parts.state.machineOfAgent(agent);
+    // An agent at loopback runs on the only machine of its cluster, with which the leader ends too.
+    return machine === undefined || isOwnMachine(machine.address) ? undefined : writtenAddress(host, port);
+  }
+
+  #forget(key: string): void {
+    this.#ports.get(key)?.retry?.cancel();
+    this.#ports.delete(key);
+  }
+
+  #attempt(key: string): boolean {
+    const { instances, checker, clock } = this.#parts;
+    const port = this.#ports.get(key);
+    if (port === undefined) return false;
+    void checker.connect(instances.get(key)!.instance).then(({ ok }) => {
+      if (this.#ports.get(key) !== port) return;
+      port.isReached = ok;
+      const delayMs = Math.min(RETRY_MS * 2 ** port.failureCount++, RETRY_MS_MAX);
+      port.retry = ok ? undefined : clock.setTimer(delayMs, () => this.#queue.add(key));
+    });
+    return true;
+  }
+}

@@ -1,0 +1,233 @@
+// The leader's connections to the ports of a silent agent. The addresses are only texts: the probes are replaced.
+
+import type { ProbeResult } from "@dister/health";
+import { isHealthy, isLastResort } from "@dister/model";
+import { type InstanceSpec, sleep } from "@dister/types/internal";
+import { expect, test } from "vitest";
+import { LeaderBench } from "./leader-bench.ts";
+
+const AGENT = "00000000000000B1";
+const ADDRESS = "192.0.2.1";
+const NAME = { service: "web", id: "1" };
+const RESULTS = {
+  open: { ok: true, answered: true },
+  refused: { ok: false, answered: true, failure: "refused" },
+  timeout: { ok: false, answered: false, failure: "timeout" },
+  notRun: { ok: false, answered: false, failure: "notRun" },
+} as const;
+
+interface Setup {
+  readonly port?: keyof typeof RESULTS;
+  readonly leaseMs?: number;
+  readonly address?: string;
+  readonly instances?: (bench: LeaderBench) => Promise<Partial<InstanceSpec>[]> | Partial<InstanceSpec>[];
+}
+
+/** A machine whose agent has sent heartbeats for a while, the last one just now. */
+async function machine({ port = "open", leaseMs = 15_000, address = ADDRESS, instances = () => [{}] }: Setup = {}) {
+  const bench = await LeaderBench.open();
+  const now = { port, connectionCount: 0 };
+  bench.probe = async ({ timeoutMs }): Promise<ProbeResult> => {
+    const found = now.port;
+    now.connectionCount++;
+    if (found === "timeout") await sleep(bench.clock, timeoutMs);
+    return { ...RESULTS[found], latencyMs: 0, output: found };
+  };
+  const claim = { name: "web1", agent: AGENT, address, aliases: [], place: { directory: "", boot: "" } };
+  const flags = { isMember: false, isCopy: false, keepsAddress: false };
+  const join = () => bench.write({ type: "machineJoin", ...claim, ...flags, leaseMs });
+  const beat = async (ms = 0): Promise<void> => {
+    for (let passedMs = 0; passedMs <= ms; passedMs += 1_000) {
+      if (passedMs > 0) await bench.pass(1_000);
+      bench.health.heard([AGENT]);
+      bench.leases.renewAgents([AGENT]);
+    }
+  };
+  const instance = () => bench.state.instance(NAME)!;
+  const vote = async (status: 0 | 1): Promise<void> => {
+    const { definedIndex } = instance();
+    const report = { key: "web/1 1", definedIndex, status, output: "", latencyMs: null, checks: 1 };
+    bench.health.receiveVotes("", { agent: AGENT, votes: [{ ...report, cause: status ? undefined : "answered" }] });
+    await bench.pass(300);
+  };
+  await join();
+  const defaults = { host: ADDRESS, agent: AGENT, checks: [] };
+  const given = await instances(bench);
+  await bench.register({
+    name: "web",
+    instances: given.map((fields, at) => ({ id: String(at + 1), port: at + 1, ...defaults, ...fields })),
+  });
+  await beat(3_000);
+  const use = () => (isHealthy(instance()) ? "used" : isLastResort(instance()) ? "last resort" : "unused");
+  const stop = () => bench.write({ type: "machineStop", agent: AGENT });
+  return { bench, now, join, beat, vote, stop, use };
+}
+
+test("a port that does not answer becomes a last resort within four seconds of the last heartbeat", async () => {
+  const { bench, now, beat, use } = await machine();
+  now.port = "timeout";
+  await bench.pass(3_500);
+  expect(use()).toBe("used");
+  await bench.pass(400);
+  expect(use()).toBe("last resort");
+  await beat();
+  await bench.pass(200);
+  expect(use()).toBe("used");
+});
+
+test("a program that ends after its node leaves the answers at once, and is no last resort when the lease ends", async () => {
+  const { bench, now, stop, use } = await machine();
+  await stop();
+  await bench.pass(1_000);
+  expect(use()).toBe("used");
+  now.port = "refused";
+  await bench.pass(650);
+  expect(use()).toBe("unused");
+  await bench.pass(20_000);
+  expect([bench.state.instance(NAME)!.away, use()]).toEqual([true, "unused"]);
+});
+
+test.each(["refused", "timeout", "notRun"] as const)(
+  "a port whose result was always %s waits for the lease",
+  async (port) => {
+    const { bench, use } = await machine({ port });
+    await bench.pass(14_000);
+    expect(use()).toBe("used");
+    await bench.pass(2_000);
+    expect(use()).toBe("last resort");
+  },
+);
+
+test("a port that could not be reached at first is tried again", async () => {
+  const { bench, now, beat, use } = await machine({ port: "refused" });
+  now.port = "open";
+  await beat(10_000);
+  now.port = "refused";
+  await bench.pass(3_000);
+  expect(use()).toBe("unused");
+});
+
+test("a new firewall causes one false alarm, and no second one", async () => {
+  const { bench, now, beat, use } = await machine();
+  now.port = "refused";
+  await bench.pass(3_000);
+  expect(use()).toBe("unused");
+  await beat(2_000);
+  await bench.pass(10_000);
+  expect(use()).toBe("used");
+});
+
+test("the failure of a port ends no session", async () => {
+  const { bench, now, vote, stop, use } = await machine({ instances: () => [{ checks: [{ type: "tcp" }] }] });
+  await vote(1);
+  await bench.pass(100);
+  const sessions = [
+    await bench.write({ type: "leaseAdd", lease: { ttlMs: 0, instances: [NAME] } }),
+    await bench.write({ type: "leaseAdd", lease: { ttlMs: 0, instances: [{ ...NAME, check: "1" }] } }),
+    await bench.write({ type: "leaseAdd", lease: { ttlMs: 0, agent: AGENT, needsAgent: true } }),
+  ];
+  now.port = "refused";
+  await stop();
+  await bench.pass(5_000);
+  expect([use(), sessions.map((id) => bench.state.lease(id)?.id)]).toEqual(["unused", sessions]);
+});
+
+test.each([
+  ["the same leader", false],
+  ["a new leader", true],
+])("after a reboot, an instance returns only with a new result of its check, at %s", async (_name, elects) => {
+  const { bench, now, join, beat, vote, stop, use } = await machine({
+    instances: () => [{ checks: [{ type: "tcp" }] }],
+  });
+  await vote(1);
+  now.port = "refused";
+  await stop();
+  await bench.pass(500);
+  if (elects) await bench.restart();
+  await join();
+  await beat(3_000);
+  expect(use()).toBe("unused");
+  await vote(1);
+  expect(use()).toBe("used");
+});
+
+test("an instance whose check fails after a reboot is never in use in between", async () => {
+  const { bench, now, join, vote, stop, use } = await machine({ instances: () => [{ checks: [{ type: "tcp" }] }] });
+  await vote(1);
+  now.port = "refused";
+  await stop();
+  await bench.pass(500);
+  const uses = new Set<string>();
+  bench.state.onChange(() => void uses.add(use()));
+  await join();
+  await vote(0);
+  expect([[...uses], bench.state.instance(NAME)!.portFailure]).toEqual([["unused"], undefined]);
+});
+
+test("a new leader knows the ports that it has reached before, and keeps a failure until it hears the agent", async () => {
+  const { bench, now, use } = await machine();
+  now.port = "refused";
+  await bench.elect();
+  await bench.pass(3_000);
+  expect(use()).toBe("unused");
+  await bench.elect();
+  await bench.pass(2_000);
+  expect(use()).toBe("unused");
+});
+
+test("a program that renews its own lease stays in use, and one that does not is checked", async () => {
+  let lease = 0;
+  const { bench, now, use } = await machine({
+    async instances(bench) {
+      lease = await bench.write({ type: "leaseAdd", lease: { ttlMs: 60_000 } });
+      return [{ lease }];
+    },
+  });
+  now.port = "timeout";
+  await bench.pass(4_000);
+  expect(use()).toBe("last resort");
+  bench.health.leasesRenewed([lease]);
+  await bench.pass(200);
+  expect(use()).toBe("used");
+  await bench.pass(20_000);
+  expect(use()).toBe("used");
+});
+
+test("a pause of the leader is no silence of an agent", async () => {
+  const { bench, now, beat } = await machine();
+  bench.clock.pause(10_000);
+  await bench.pass(1_000);
+  await beat(3_000);
+  expect(now.connectionCount).toBe(1);
+});
+
+test.each<[string, Setup]>([
+  ["at loopback", { instances: () => [{ host: "127.0.0.1" }] }],
+  ["without a port", { instances: () => [{ port: undefined }] }],
+  ["without an agent", { instances: () => [{ agent: undefined }] }],
+  ["of an agent at loopback", { address: "127.0.0.1" }],
+])("the leader never connects to an instance %s", async (_name, setup) => {
+  const { bench, now } = await machine(setup);
+  await bench.pass(10_000);
+  expect(now.connectionCount).toBe(0);
+});
+
+test("a program gets one connection while its agent is heard, and fewer than 100 in a silence of an hour", async () => {
+  const { bench, now, beat } = await machine({ leaseMs: 3_600_000 });
+  await beat(60_000);
+  expect(now.connectionCount).toBe(1);
+  await bench.clock.pass(3_600_000, 1_000);
+  expect(now.connectionCount).toBeGreaterThan(10);
+  expect(now.connectionCount).toBeLessThan(100);
+});
+
+test("the leader opens at most 100 connections a second to new ports, and 500 to those of silent agents", async () => {
+  const { bench, now, beat, stop } = await machine({ instances: () => Array.from({ length: 1_000 }, () => ({})) });
+  expect(now.connectionCount).toBeLessThanOrEqual(300);
+  await beat(10_000);
+  expect(now.connectionCount).toBe(1_000);
+  await stop();
+  await bench.pass(1_000);
+  expect(now.connectionCount - 1_000).toBeGreaterThan(400);
+  expect(now.connectionCount - 1_000).toBeLessThanOrEqual(500);
+});

@@ -52,7 +52,8 @@ test("a new check of a machine that cannot run leaves its instances as last reso
 
 test("a failing check of a machine covers later instances and last resorts, and does not count towards `forgetMs`", async () => {
   const { register, report, fail, pass, use } = await scenario({ start: "passing" });
-  await register({ checks: [PROBE], start: "passing" });
+  // With its tag, the later instance does not replace this one.
+  await register({ checks: [PROBE], start: "passing", tags: ["first"] });
   await report("probe", "critical");
   await fail();
   await register({ id: "later", checks: [PROBE], forgetMs: 60_000 });

@@ -1,0 +1,75 @@
+import { until } from "@dister/testing/internal";
+import { afterEach, expect, it } from "vitest";
+import { MemoryCluster, ready, request, type TestClient, type TestNode } from "./memory-cluster.ts";
+
+let cluster: MemoryCluster;
+afterEach(() => cluster.close());
+
+async function startMachines(numbers: readonly number[]): Promise<TestClient[]> {
+  const start = async (number: number): Promise<TestClient> => {
+    const client = await cluster.startClient(number, { peers: [1, 2, 3] });
+    await ready(client);
+    await client.node.agent.join();
+    return client;
+  };
+  return Promise.all(numbers.map(start));
+}
+
+async function clientCountAt(server: TestNode): Promise<number> {
+  return (await request<{ clients: unknown[] }>(server, "GET", "/api/v1/cluster/status")).body.clients.length;
+}
+
+async function callCount({ url }: { url: string }, method: string): Promise<number> {
+  const { body } = await request<string>({ url }, "GET", "/metrics");
+  return Number(new RegExp(`dister_peer_calls_total\\{method="${method}",outcome="ok"\\} (\\d+)`).exec(body)?.[1] ?? 0);
+}
+
+it("a machine at rest sends heartbeats, and asks for nothing else about its agent", { tags: "slow" }, async () => {
+  cluster = new MemoryCluster();
+  await cluster.bootstrap(3);
+  const [client] = await startMachines([9]);
+  const afterHeartbeats = async (count: number): Promise<number> => {
+    const wanted = (await callCount(client!, "client.heartbeat")) + count;
+    await until(async () => (await callCount(client!, "client.heartbeat")) >= wanted, "further heartbeats");
+    return callCount(client!, "agent.sync");
+  };
+  expect(await afterHeartbeats(3)).toBe(await afterHeartbeats(5));
+});
+
+it("machines leave a server that cannot pass their heartbeats to the leader, and keep their leases", {
+  tags: "slow",
+}, async () => {
+  cluster = new MemoryCluster();
+  const servers = await cluster.bootstrap(3);
+  const clients = await startMachines([4, 5, 6, 7, 8, 9]);
+  const leader = cluster.leader!;
+  const leases = () => leader.state.machines().map(({ lease }) => lease);
+  await until(() => leases().length === clients.length, "all machines");
+  const before = leases();
+  expect(await clientCountAt(leader)).toBeLessThan(clients.length);
+  for (const { id } of servers) cluster.network.cut(id, leader.id, ["call"]);
+  await until(async () => (await clientCountAt(leader)) === clients.length, "all machines at the leader");
+  expect(leases()).toEqual(before);
+});
+
+it("a machine is stopped from when its node says so until the node runs again, with the same lease", async () => {
+  cluster = new MemoryCluster();
+  await cluster.bootstrap(3);
+  const [client] = await startMachines([9]);
+  const machine = () => cluster.leader!.state.machine("client9")!;
+  const { lease } = machine();
+  await client!.node.agent.announceStop();
+  await client!.stop();
+  await until(() => machine().stopped === true, "a stopped machine");
+  await startMachines([9]);
+  expect([machine().stopped, machine().lease]).toEqual([undefined, lease]);
+});
+
+it("a running agent joins again if the stop of its earlier process arrives late", { tags: "slow" }, async () => {
+  cluster = new MemoryCluster();
+  await cluster.bootstrap(3);
+  await startMachines([9]);
+  const { node, state } = cluster.leader!;
+  expect((await node.write({ type: "machineStop", agent: state.machine("client9")!.agent! })).changed).toBe(1);
+  await until(() => state.machine("client9")!.stopped === undefined, "a machine that runs");
+});

@@ -12,6 +12,8 @@ import { DISK_SCRIPT, type Instance, SERVICE, Site, WAYS } from "./site.ts";
 import { flap, losePower, reboot, troubleNode } from "./timed-events.ts";
 
 const EVENTS = 6;
+/** These events are drawn more often, because their rules apply only to a machine that no earlier event has harmed. */
+const FREQUENT_EVENTS = ["reboots", "troubles of a node", "losses of machines"];
 /** The time that the checks get after an event: for an election, a lease or a silent observer, two failed checks, and damping. */
 const SETTLE_MS = 23_000;
 /** A time limit can end between two questions, so a caller that finds a disagreement asks once more after this time. */
@@ -68,10 +70,11 @@ export class HealthRun {
     await this.#add(this.#random.chance(0.7) ? this.#machines : this.#some(this.#machines));
     await this.#verify("the start");
     for (let count = 0; count < EVENTS; count++) {
-      const [name, event] = this.#random.pick(Object.entries(this.#events()));
+      const events = this.#events();
+      const name = this.#random.pick(this.#random.chance(0.3) ? FREQUENT_EVENTS : Object.keys(events));
       this.#world.count(name);
       this.#world.log(`event: ${name}`);
-      await event();
+      await events[name]!();
       await this.#verify(name);
     }
   }

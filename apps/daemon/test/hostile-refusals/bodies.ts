@@ -92,9 +92,16 @@ function mapped(value: unknown, change: (value: unknown) => unknown): unknown {
 
 const isObject = (value: unknown): value is object => typeof value === "object" && !Array.isArray(value);
 
+/** Converting it to Punycode takes far longer than parsing an ASCII name. */
+const INTERNATIONAL_HOST = times(130, (at) => String.fromCodePoint(0x4e00 + at)).join("");
+const withHost = (item: unknown, fields: object) => (isObject(item) && "host" in item ? { ...item, ...fields } : null);
+
 const MISTAKES: Readonly<Record<string, (item: unknown) => unknown>> = {
   "an unknown field": (item) => (isObject(item) ? { ...item, [UNKNOWN]: 1 } : { [UNKNOWN]: 1 }),
   "wrong types": (item) => mapped(item, (value) => (typeof value === "object" ? value : null)),
+  "an international host": (item) => withHost(item, { host: INTERNATIONAL_HOST, checks: [{ type: "tcp" }] }),
+  "an international URL": (item) =>
+    withHost(item, { checks: [{ type: "http", url: `http://${INTERNATIONAL_HOST}/` }] }),
   "invalid texts": (item) => mapped(item, (value) => (typeof value === "string" ? BAD_TEXT : value)),
 };
 

@@ -4,7 +4,7 @@ import { CHECK_TYPE_NAMES } from "./check-types.ts";
 import { boolean, hostName, idText, integer, port, text } from "./field-schemas.ts";
 import { URL_CHARS_MAX, withLoginAsHeader } from "./http-check.ts";
 import { HTTP_CHECK_FIELDS } from "./http-check-schema.ts";
-import { HOST_NAME, urlAddress } from "./instance-id.ts";
+import { HOST_NAME, parseUrl, urlAddress } from "./instance-id.ts";
 
 /**
  * A schema for text that a check sends to its target. It refuses control characters, because a line break could inject another
@@ -16,7 +16,7 @@ export const CheckTypeSchema = z.enum(CHECK_TYPE_NAMES);
 
 /** Whether a check can request a URL. */
 export function isCheckUrl(value: string): boolean {
-  const url = value.length <= URL_CHARS_MAX ? URL.parse(value) : null;
+  const url = value.length <= URL_CHARS_MAX ? parseUrl(value) : null;
   if (url === null || url.hostname.length > 255 || url.port === "0") return false;
   if (!HOST_NAME.test(urlAddress(value)!.host)) return false;
   return (url.protocol === "http:" || url.protocol === "https:") && url.username === "" && url.password === "";
@@ -27,7 +27,8 @@ const webUrl = z
   .max(URL_CHARS_MAX)
   .regex(/^\P{Cc}*$/u, { error: "a URL without control characters" })
   .refine((value) => /^\/(?!\/)/.test(value) || isCheckUrl(value), {
-    error: "a path, or an http or https URL with a host of at most 255 characters",
+    error:
+      "a path, or an http or https URL with a host of at most 255 characters, and an international name in Punycode",
   });
 
 export const CHECK_FIELDS = {

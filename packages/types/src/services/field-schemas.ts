@@ -27,7 +27,7 @@ const isHostAlone = (value: string): boolean => !/[[\]]/.test(value) && value.sp
 
 export const hostName = text(255)
   .refine(isHostAlone, { error: "a host name or address without port; IPv6 without brackets" })
-  .refine((value) => HOST_NAME.test(value), { error: "a host name or address" });
+  .refine((value) => HOST_NAME.test(value), { error: "a host name or address, and an international name in Punycode" });
 
 export const port = integer("a port", 1, 65_535);
 export const weight = integer("a weight", 0, 1_000_000);

@@ -1,3 +1,5 @@
+import { parseUrl } from "./instance-id.ts";
+
 /** Headers that belong to the connection or to the body length; a check sets them itself. */
 const REFUSED_HEADERS = new Set(
   "connection content-length expect keep-alive te trailer transfer-encoding upgrade proxy-connection".split(" "),
@@ -18,7 +20,7 @@ export function isSafeMethod(method = "GET"): boolean {
 export function withLoginAsHeader(check: unknown): unknown {
   if (typeof check !== "object" || check === null) return check;
   const { url: text, headers = "" } = check as Record<string, unknown>;
-  const url = typeof text === "string" && text.length <= URL_CHARS_MAX && text.includes("@") ? URL.parse(text) : null;
+  const url = typeof text === "string" && text.length <= URL_CHARS_MAX && text.includes("@") ? parseUrl(text) : null;
   if (url === null || url.username + url.password === "" || typeof headers !== "string") return check;
   const login = `${url.username}:${url.password}`;
   const bytes = login.replaceAll(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCodePoint(Number.parseInt(hex, 16)));

@@ -113,7 +113,10 @@ it.each([
   ["https://b/", { host: "b", port: 443 }],
   ["http://[::1]:8080/", { host: "::1", port: 8080 }],
   ["http://A.b:80/?q#f", { host: "a.b", port: 80 }],
-  ["https://é/", { host: "xn--9ca", port: 443 }],
+  ["https://xn--9ca/", { host: "xn--9ca", port: 443 }],
+  ["https://é/", undefined],
+  ["https://%C3%A9/", undefined],
+  [`https://xn--${"a".repeat(60)}/`, undefined],
   ["not an address", undefined],
 ])("the URL %s leads to %j", (url, address) => {
   expect(urlAddress(url)).toEqual(address);

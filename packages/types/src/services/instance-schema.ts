@@ -34,7 +34,7 @@ export const INSTANCE_FIELDS = {
     ),
   host: hostName
     .optional()
-    .describe("Host name or address, of letters, digits, and `_ . : % -`; IPv6 without brackets."),
+    .describe("Host name or address, of ASCII letters, digits, and `_ . : % -`; IPv6 without brackets."),
   port: port.optional().describe("TCP port."),
   tags: z
     .array(text(LIMITS.tagCharsMax))
@@ -42,7 +42,7 @@ export const INSTANCE_FIELDS = {
     .optional()
     .describe("Tags for filters, for the policy `first`, and for Prometheus."),
   meta: meta.optional().describe("Your own metadata. Up to 100 names of letters, digits, and `_ . : / -`."),
-  weight: weight.default(100).describe("Weight for balancing; 0 is never chosen. Default: 100."),
+  weight: weight.default(100).describe("Weight for balancing; 0 is never chosen."),
   checks: z
     .array(CheckSchema)
     .max(LIMITS.instanceChecksMax)

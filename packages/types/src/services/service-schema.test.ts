@@ -83,13 +83,16 @@ describe("the definition of a service", () => {
     expect(read.error?.issues[0]?.path).toEqual(["meta", name]);
   });
 
-  it.each(["h", "10.0.0.1", "::1", "2001:db8::5", "fe80::1%eth0", "höst"])("the host %s is valid", (host) => {
+  it.each(["h", "10.0.0.1", "::1", "2001:db8::5", "fe80::1%eth0", "xn--hst-sna"])("the host %s is valid", (host) => {
     expect(reads({ host })).toBe(true);
   });
 
-  it.each(["[::1]", "h:80", "10.0.0.1:80", "[::1]:80", "a b", "u@h"])("the host %s is rejected", (host) => {
-    expect(reads({ host })).toBe(false);
-  });
+  it.each(["[::1]", "h:80", "10.0.0.1:80", "[::1]:80", "a b", "u@h", "höst", "ｌocalhost"])(
+    "the host %s is rejected",
+    (host) => {
+      expect(reads({ host })).toBe(false);
+    },
+  );
 
   it.each([100, 86_400_000])("the interval %j is valid", (intervalMs) => {
     expect(readsCheck({ intervalMs })).toBe(true);

@@ -56,6 +56,7 @@ export function tableBeyond(
 ): string {
   const shared = rows.filter((row) => other.rows.some((otherRow) => isDeepStrictEqual(row, otherRow)));
   const own = rows.filter((row) => !shared.includes(row));
+  if (shared.length === 0) return table(header, own);
   const names = shared.map(([name]) => name).join(", ");
   return blocks(table(header, own), `It shares the following ${header[0]}s with ${linkTo(other.heading)}: ${names}.`);
 }

@@ -139,3 +139,17 @@ test("the options of other methods are refused, and so is a second key in place 
   await expect(kv.delete("k", JSON.parse('{"ifAbsent":true}'))).rejects.toThrow("unknown option ifAbsent.");
   await expect(kv.delete("a", JSON.parse('"b"'))).rejects.toThrow("invalid options: got string, expected an object");
 });
+
+test.each([
+  ["kv.set", "ifModifyIndex"],
+  ["kv.set", "fence"],
+  ["kv.setJson", "ifModifyIndex"],
+  ["kv.setJson", "fence"],
+  ["kv.delete", "ifModifyIndex"],
+  ["kv.delete", "fence"],
+  ["releaseLock", "token"],
+])("%s refuses the condition %s if it is undefined, instead of dropping it", async (name, condition) => {
+  const method = new Map(methodsOf(client)).get(name)!;
+  const result = method(...ARGUMENTS[name]!, { [condition]: undefined });
+  await expect(result).rejects.toThrow(`invalid ${condition}: got undefined`);
+});

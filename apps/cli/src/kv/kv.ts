@@ -46,7 +46,8 @@ export async function deleteKeys(
   keys: readonly string[],
   ifModifyIndex?: number,
 ): Promise<Reply> {
-  return removed(await client.kv.delete(keys, { ...write, ifModifyIndex }), new Set(keys).size);
+  const options = ifModifyIndex === undefined ? write : { ...write, ifModifyIndex };
+  return removed(await client.kv.delete(keys, options), new Set(keys).size);
 }
 
 /** All pairs as one object. A hidden value is null. */

@@ -78,7 +78,7 @@ function addLockSubcommands(lock: Command, session: Session): void {
     .addHelpText("after", examples("dister lock release backup --if-token 50123"))
     .action((name: string, { ifToken: token }: { ifToken?: number }) =>
       session.write(async ({ client }) => {
-        const holder = await client.releaseLock(name, { token });
+        const holder = await client.releaseLock(name, token === undefined ? {} : { token });
         return { data: holder, text: holder === null ? "the lock is not held" : `released, token ${holder.token}` };
       }),
     );

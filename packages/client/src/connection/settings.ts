@@ -191,6 +191,21 @@ export function assertOptions<Options extends object, const Names extends readon
   }
 }
 
+/**
+ * Refuses a condition that is given as undefined. In JavaScript, that is what a wrong property yields, and the write would then
+ * have no condition.
+ * @throws DisterError `DISTER_ERR_INVALID`.
+ */
+export function assertConditions<Options extends object>(
+  options: Options,
+  names: readonly (keyof Options & string)[],
+): void {
+  for (const name of names) {
+    if (Object.hasOwn(options ?? {}, name) && options[name] === undefined)
+      throw invalid(name, "undefined", "a value. Leave the option out for a call without this condition");
+  }
+}
+
 /** @throws DisterError `DISTER_ERR_INVALID`. */
 export function assertFunction(value: unknown, field: string): void {
   if (typeof value !== "function") throw invalid(field, typeof value, "a function");

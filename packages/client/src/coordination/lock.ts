@@ -10,7 +10,7 @@ import {
 import { CALL_OPTIONS, type CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { checkedTtl, type HeldLease, type Lease, type LeaseOptions } from "../connection/lease.ts";
-import { assertOptions, checkedInteger, checkedName } from "../connection/settings.ts";
+import { assertConditions, assertOptions, checkedInteger, checkedName } from "../connection/settings.ts";
 import { isRetryable } from "../connection/tasks.ts";
 import { followState } from "../watches/watch-state.ts";
 import { assertNotNested } from "./nested-locks.ts";
@@ -91,6 +91,7 @@ export async function releaseLock(
   name: string,
   options: ReleaseLockOptions = {},
 ): Promise<LockView["holder"]> {
+  assertConditions(options, ["token"]);
   const allowed = ["token", ...CALL_OPTIONS] as const;
   const { holder } = await caller.call("lock.get", { query: { name } }, options, allowed);
   const { token = holder?.token } = options;

@@ -6,7 +6,7 @@ import {
   WRITE_OPTIONS,
   type WriteOptions,
 } from "../connection/caller.ts";
-import { assertOptions, checkedName, invalid } from "../connection/settings.ts";
+import { assertConditions, assertOptions, checkedName, invalid } from "../connection/settings.ts";
 import { decodeJson, decodeRecord, encodeJson, encodeValue, type KvRecord, type Value } from "../connection/values.ts";
 
 /** Options of reads whose consistency can be chosen. */
@@ -61,11 +61,11 @@ export type SetResult = OperationReply<"kv.setMany">;
 
 /**
  * Conditions for all keys of a write. If one is false, nothing is written: `DISTER_ERR_CONFLICT`, with the name of the option as
- * `details.condition`. The fence is checked first.
+ * `details.condition`. The fence is checked first. A condition that is given as undefined is `DISTER_ERR_INVALID`.
  */
 export interface Conditions extends WriteOptions {
-  /** Write only if the keys still have this `modifyIndex`, from a read or a write, so that nobody has written them since. */
-  readonly ifModifyIndex?: number | undefined;
+  /** Write only if the keys still have this `modifyIndex`, from `kv.record` or a write, so that nobody has written them since. */
+  readonly ifModifyIndex?: number;
   /** Write only while a lock is still held. Pass the `fence` of that lock. */
   readonly fence?: string;
 }
@@ -143,7 +143,8 @@ export interface KvClient {
 export const READ_OPTIONS = ["consistency", ...METADATA_OPTIONS] as const;
 const HISTORY_OPTIONS = ["limit", ...READ_OPTIONS] as const;
 const PAGE_OPTIONS = ["limit", "after", "separator", "contains", ...READ_OPTIONS] as const;
-const DELETE_OPTIONS = ["ifModifyIndex", "fence", ...WRITE_OPTIONS] as const;
+const CONDITIONS = ["ifModifyIndex", "fence"] as const;
+const DELETE_OPTIONS = [...CONDITIONS, ...WRITE_OPTIONS] as const;
 const SET_OPTIONS = ["ifAbsent", "lease", "ttlMs", "flags", "message", ...DELETE_OPTIONS] as const;
 
 export class Kv implements KvClient {
@@ -220,6 +221,7 @@ export class Kv implements KvClient {
     const isOne = typeof first === "string";
     const options = (isOne ? third : (second as SetOptions | undefined)) ?? {};
     const { body, encoding } = this.#encodePairs(isOne ? [[first, second as Value]] : entries(first));
+    assertConditions(options, CONDITIONS);
     const { ifModifyIndex, fence, ifAbsent, lease, ttlMs, flags, message } = options;
     const query = {
       ifModifyIndex,
@@ -244,6 +246,7 @@ export class Kv implements KvClient {
 
   async delete(keys: string | readonly string[], options: Conditions = {}): Promise<WriteResult> {
     const body = [keys].flat().map((key) => this.#absolute(key));
+    assertConditions(options, CONDITIONS);
     const { ifModifyIndex, fence } = options;
     return await this.#caller.call("kv.deleteMany", { query: { ifModifyIndex, fence }, body }, options, DELETE_OPTIONS);
   }

@@ -20,7 +20,7 @@ export class LifecycleInvariants {
   /** The replaced members that nobody has removed. */
   readonly #listed = new Set<GroupMachine>();
   #cluster = "";
-  /** When the last write was acknowledged. Infinite during an outage that the operator has caused. */
+  /** When the last write was acknowledged. Infinite while writes may fail. */
   #writtenMs = 0;
 
   constructor(simulation: Simulation, fleet: Fleet) {
@@ -44,11 +44,16 @@ export class LifecycleInvariants {
     this.#listed.delete(machine);
   }
 
+  /** From now on, demands that writes go on, or allows them to fail. */
+  demandWrites(areDemanded: boolean): void {
+    this.#writtenMs = areDemanded ? this.#simulation.nowMs : Number.POSITIVE_INFINITY;
+  }
+
   /** Allows writes to fail while `outage` runs. */
   async duringOutage(outage: () => Promise<void>): Promise<void> {
-    this.#writtenMs = Number.POSITIVE_INFINITY;
+    this.demandWrites(false);
     await outage();
-    this.#writtenMs = this.#simulation.nowMs;
+    this.demandWrites(true);
   }
 
   /** Servers with empty disks bootstrap a second cluster only if an explicit `MinNode` allows it, and then both clusters report it. */

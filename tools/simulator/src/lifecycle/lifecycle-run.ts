@@ -1,7 +1,9 @@
 // Searches the life of a cluster of whole nodes: an operator restarts, rebuilds, renames, moves, adds, and removes machines under
-// writes. `../bootstrap/group-run.ts` has the accidents of the first day, such as late addresses and copied configurations.
+// writes, and then servers fail and return. `../bootstrap/group-run.ts` has the accidents of the first day, such as late
+// addresses and copied configurations.
 import { Simulation } from "../simulation/simulation.ts";
 import { Trace } from "../simulation/trace.ts";
+import { Accidents } from "./accidents.ts";
 import { Fleet } from "./fleet.ts";
 import { LifecycleInvariants } from "./lifecycle-invariants.ts";
 import { Operator } from "./operator.ts";
@@ -31,6 +33,10 @@ export async function runLifecycle(seed: number): Promise<LifecycleResult> {
       await operator.step();
     }
     await operator.finish();
+    if (random.chance(0.5)) {
+      if (random.chance(0.8)) await operator.grow();
+      await new Accidents({ fleet, invariants, random, steps: operator.steps }).happen();
+    }
     await invariants.checkEnd();
   });
   await Promise.all(fleet.network.machines.map((machine) => machine.close()));

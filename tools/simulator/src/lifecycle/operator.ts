@@ -67,6 +67,11 @@ export class Operator {
     return random.chance(0.6) ? this.#rebuild(machine, { name, address }) : this.#restart(machine, { name, address });
   }
 
+  /** Adds servers until the cluster has five. */
+  async grow(): Promise<void> {
+    while (this.#fleet.withRole("server").length < SERVERS_MAX) await this.#add("server");
+  }
+
   /** Switches on the remaining old machines, and restarts each client node with the configuration of its first day. */
   async finish(): Promise<void> {
     for (const machine of this.#returning.splice(0)) await this.#switchOn(machine);

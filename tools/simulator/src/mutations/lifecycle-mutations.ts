@@ -26,6 +26,15 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   },
   {
     ...OF_LIFECYCLES,
+    name: "learner-always-waits",
+    bug: "a server that has caught up waits for an unreachable voter, although the number of voters is even",
+    file: `${SERVER}/cluster/membership/replacement.ts`,
+    find: "voterIds(membership).length % 2 === 1 && !isAnotherWaiting",
+    replace: "true",
+    detectedBy: ["writes-go-on"],
+  },
+  {
+    ...OF_LIFECYCLES,
     name: "open-connection-is-life",
     bug: "a server that has lost its power counts as live until its connection times out",
     file: `${SERVER}/cluster/membership/newcomers.ts`,

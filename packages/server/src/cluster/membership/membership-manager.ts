@@ -37,8 +37,8 @@ import {
 import { Newcomers } from "./newcomers.ts";
 import { RemovalCheck } from "./removal-check.ts";
 import { type KeptName, type NameRecords, renameObstacle } from "./renaming.ts";
-import { withoutVoteReason } from "./replacement.ts";
 import { RoleReconciler } from "./role-reconciler.ts";
+import { VoteWait } from "./vote-wait.ts";
 
 const RECONCILE_MS = 100;
 /**
@@ -69,6 +69,7 @@ export class MembershipManager {
   readonly #roles: RoleReconciler;
   readonly #invited: InvitedMembers;
   readonly #newcomers: Newcomers;
+  readonly #voteWait: VoteWait;
   readonly #clock: Clock;
   readonly #logger: Logger;
   #timer: Timer | null = null;
@@ -110,6 +111,13 @@ export class MembershipManager {
     this.#roles = new RoleReconciler(parts);
     this.#invited = new InvitedMembers(parts);
     this.#newcomers = new Newcomers(parts);
+    const isUp = (id: NodeId): boolean => parts.transport.isUp(id);
+    this.#voteWait = new VoteWait({
+      id: parts.self.id,
+      isUp,
+      clock: parts.clock,
+      minVoters: options.cleanup.minVoters,
+    });
     this.#clock = parts.clock;
     this.#logger = parts.logger;
   }
@@ -127,20 +135,21 @@ export class MembershipManager {
   /** Connects to the members after a change of role or membership. */
   statusChanged(status: CoreStatus): void {
     for (const member of status.membership.members) this.#directory.addMember(member);
+    this.#voteWait.update(status.membership);
   }
 
   /**
-   * What this server waits for before it votes; undefined once it does, and on a monitor. The vote counts when its entry is
-   * applied, because an entry that is not committed can still be overwritten.
+   * What this server waits for before it votes in place of a server that is gone; undefined once it does, and on a monitor. The vote
+   * counts when its entry is applied, because an entry that is not committed can still be overwritten.
    */
   get withoutVoteReason(): string | undefined {
     const { membership } = this.#raft;
     const { id } = this.#self;
     const applied = this.#state.membership() ?? membership;
-    if (voterIds(membership).includes(id) && voterIds(applied).includes(id)) return undefined;
+    if (voterIds(membership).includes(id) && voterIds(applied).includes(id)) return this.#voteWait.reasonWithVote;
     const own = this.#invited.accepted(this.#self.info(), membership.members);
     if (own.role !== ROLE.server) return undefined;
-    return withoutVoteReason(memberOf(own, false), membership, (peer) => this.#transport.isUp(peer));
+    return this.#voteWait.reasonWithoutVote(memberOf(own, false), membership);
   }
 
   /** Undefined unless the leader will not give this member its configured name. */
@@ -267,6 +276,7 @@ export class MembershipManager {
       const status = this.#raft.status();
       this.#disconnectRemoved(status);
       this.#reportDamage(status);
+      this.#voteWait.update(status.membership);
       this.#duplicates.check(this.#connected(status));
       if (status.role === "leader") await this.#updateMembership(status);
       await this.removal.check(status);

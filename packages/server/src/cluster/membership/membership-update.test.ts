@@ -147,7 +147,9 @@ describe("promotion of learners", () => {
     }
     expect(voters(scenario.next()?.next?.to)).toEqual([1, 2, 3, 4, 5, 6, 7, 8].filter((n) => n !== replaced));
     scenario.peers.set(idOf(5), { silentMs: 59_999 });
-    expect(voters(scenario.settle())).toEqual([1, 2, 3, 4, 5]);
+    // The learner waits for the undecided voter only until a demotion has made the number of voters even.
+    expect([voters(scenario.next()?.to), scenario.next()?.next]).toEqual([[1, 2, 3, 4, 5, 7], undefined]);
+    expect(voters(scenario.settle())).toEqual([1, 2, 3, 4, 5, 8]);
   });
 
   it("a voter that only the leader cannot reach delays a learner for a minute, and keeps its vote", () => {
@@ -158,6 +160,29 @@ describe("promotion of learners", () => {
     expect(scenario.next()).toBeNull();
     scenario.peers.set(idOf(3), { silentMs: 60_000 });
     expect(voters(scenario.next()?.to)).toEqual([1, 2, 3, 4]);
+  });
+
+  it.each([
+    { count: 4, learners: [8], votes: "at once", left: [1, 2, 3, 4, 8] },
+    { count: 6, learners: [8], votes: "at once", left: [1, 2, 3, 4, 5, 6, 8] },
+    { count: 3, learners: [8, 9], votes: "at once", left: [1, 2, 3, 8, 9] },
+    { count: 3, learners: [8], votes: "later", left: [1, 2, 3] },
+    { count: 5, learners: [8], votes: "later", left: [1, 2, 3, 4, 5] },
+  ])("while one of $count voters is unreachable, the learners $learners vote $votes", ({ count, learners, left }) => {
+    const all = Array.from({ length: count }, (_, at) => member(at + 1));
+    const scenario = new Scenario(...all, ...learners.map((n) => member(n, { voter: false })));
+    scenario.away.add(idOf(3));
+    expect(voters(scenario.settle())).toEqual(left);
+    scenario.lose(3);
+    expect(voters(scenario.settle())).toEqual([...all.map((_, at) => at + 1).filter((n) => n !== 3), ...learners]);
+  });
+
+  it("a learner beside four voters still waits for its namesake, and removes it", () => {
+    const scenario = new Scenario(...[1, 2, 3, 4].map((n) => member(n)), member(5, { voter: false, name: "n3" }));
+    scenario.away.add(idOf(3));
+    expect(scenario.next()).toBeNull();
+    scenario.lose(3);
+    expect([voters(scenario.settle()), scenario.membership.members.length]).toEqual([[1, 2, 4, 5], 4]);
   });
 
   it("a monitor replaces only a monitor with its name and its address", () => {

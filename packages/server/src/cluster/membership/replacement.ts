@@ -1,9 +1,9 @@
 // The rules for when a voter loses its vote, and when a newcomer gets one (docs/guides/members.md). A node is known by its id, so a
 // machine that has lost its data returns as a newcomer. Its former id would count toward the majority forever if it kept its vote.
-import { type Member, type Membership, type NodeId, type PeerAddress, ROLE } from "@dister/types/internal";
+import { type Member, type Membership, type NodeId, type PeerAddress, ROLE, voterIds } from "@dister/types/internal";
 
 /** How long a member must be silent before it counts as gone, in milliseconds. */
-const SILENT_MS = 60_000;
+export const SILENT_MS = 60_000;
 /** Two voters tolerate no failure, so nothing is gained if one of three loses its vote. */
 const VOTERS_MIN = 3;
 
@@ -18,10 +18,15 @@ export interface Liveness {
   readonly isConnectedToOthers: (id: NodeId) => boolean;
 }
 
-/** Returns the voters that have not answered the leader for a minute, or none if the cluster cannot spare a vote. */
-export function demotableVoters({ members }: Membership, minVoters: number, silentMs: Liveness["silentMs"]): Member[] {
+/** Returns the voters, or none if the cluster cannot spare a vote. */
+export function spareVoters({ members }: Membership, minVoters: number): Member[] {
   const voters = members.filter(({ voter }) => voter);
-  return voters.length > Math.max(VOTERS_MIN, minVoters) ? voters.filter(({ id }) => silentMs(id) >= SILENT_MS) : [];
+  return voters.length > Math.max(VOTERS_MIN, minVoters) ? voters : [];
+}
+
+/** Returns the voters that have not answered the leader for a minute, or none if the cluster cannot spare a vote. */
+export function demotableVoters(membership: Membership, minVoters: number, silentMs: Liveness["silentMs"]): Member[] {
+  return spareVoters(membership, minVoters).filter(({ id }) => silentMs(id) >= SILENT_MS);
 }
 
 /** What the leader does for a newcomer: a member without a vote that has caught up. */
@@ -40,8 +45,23 @@ export function replaceableMembers(newcomer: Member, { members }: Membership): M
 }
 
 /**
+ * Returns the unreachable members whose fate a newcomer waits for. A server waits for a voter only if its own vote would leave an
+ * even number of voters, which raises the quorum and tolerates no further failure. A newcomer always waits for a namesake, because
+ * only a newcomer removes the former id of its machine.
+ */
+export function awaitedMembers(newcomer: Member, membership: Membership, isLive: Liveness["isLive"]): Member[] {
+  const isAnotherWaiting = membership.members.some(
+    ({ id, role, voter }) => id !== newcomer.id && role === ROLE.server && !voter && isLive(id),
+  );
+  const waitsForVoters = voterIds(membership).length % 2 === 1 && !isAnotherWaiting;
+  return replaceableMembers(newcomer, membership).filter(
+    (member) => member.id !== newcomer.id && !isLive(member.id) && (waitsForVoters || isNamesake(member, newcomer)),
+  );
+}
+
+/**
  * A newcomer replaces a member that is gone: the newcomer answers at its address, or no member has heard from it for a minute. An
- * address that the newcomer only claims proves nothing. While the leader cannot reach a member, the newcomer waits for at most
+ * address that the newcomer only claims proves nothing. The newcomer waits for its {@link awaitedMembers} for at most
  * that minute. A member that is still connected to others then is alive, and keeps its vote.
  */
 export function decideAdmission(newcomer: Member, membership: Membership, liveness: Liveness): Admission {
@@ -49,9 +69,11 @@ export function decideAdmission(newcomer: Member, membership: Membership, livene
   const answersAt = { ...newcomer.address, host: connectedHost(newcomer.id) };
   const hadItsAddress = ({ address }: Member): boolean => isSameAddress(address, answersAt);
   const isDecided = (member: Member): boolean => hadItsAddress(member) || silentMs(member.id) >= SILENT_MS;
+  if (!isLive(newcomer.id) || !awaitedMembers(newcomer, membership, isLive).every(isDecided)) return { do: "wait" };
   const unreachable = replaceableMembers(newcomer, membership).filter(({ id }) => !isLive(id));
-  if (!isLive(newcomer.id) || !unreachable.every(isDecided)) return { do: "wait" };
-  const gone = unreachable.filter((member) => hadItsAddress(member) || !isConnectedToOthers(member.id));
+  const gone = unreachable.filter(
+    (member) => hadItsAddress(member) || (isDecided(member) && !isConnectedToOthers(member.id)),
+  );
   const [member] = gone.sort(
     (a, b) =>
       Number(isNamesake(b, newcomer)) - Number(isNamesake(a, newcomer)) ||
@@ -72,14 +94,4 @@ export function isNamesake(a: Member, b: Member): boolean {
 
 export function isSameAddress(a: PeerAddress, b: PeerAddress): boolean {
   return a.host === b.host && a.ports.raft === b.ports.raft;
-}
-
-/** Tells an operator what a server without a vote waits for, as far as the server itself can see it. */
-export function withoutVoteReason(self: Member, membership: Membership, isUp: (id: NodeId) => boolean): string {
-  const unreachable = replaceableMembers(self, membership).filter(({ id }) => id !== self.id && !isUp(id));
-  if (unreachable.length === 0)
-    return "waiting for a vote, which it gets when it has caught up, or a minute later if the leader cannot reach a voter";
-  const names = unreachable.map(({ name }) => name).join(" and ");
-  const ids = unreachable.map(({ id }) => id).join(" ");
-  return `waiting for a vote until ${names} answers again, or has been silent for a minute. If ${names} will not return, \`dister node rm ${ids}\` ends the wait`;
 }

@@ -13,10 +13,19 @@ import { NamespaceNetwork } from "./network/namespaces.ts";
 import { isInSandbox, runInSandbox } from "./sandbox.ts";
 
 export const LAN_PORTS = { api: 4168, consul: 8500, dns: 8600, program: 8080 } as const;
-/** The exit code of a run on a machine that allows no namespaces. */
-export const NO_NAMESPACES = 77;
+/** The exit code of a run on a machine that allows no namespaces, or lacks a program. */
+export const CANNOT_RUN = 77;
 const REQUEST_MS = 5_000;
-const PROGRAM = `require("node:http").createServer((_, reply) => reply.end("ok")).listen(${LAN_PORTS.program}, () => console.log("ready"))`;
+const PROGRAM = `const [host, port, stopMs] = process.argv.slice(1);
+process.on("SIGTERM", () => setTimeout(() => process.exit(), Number(stopMs)));
+require("node:http").createServer((_, reply) => reply.end("ok")).listen(port, host, () => console.log("ready"))`;
+
+export interface ProgramOptions {
+  readonly host?: string;
+  readonly port?: number;
+  /** How long the program goes on serving after SIGTERM, in milliseconds. */
+  readonly stopMs?: number;
+}
 
 /** A service file for the program of {@link LanMachine.startProgram}, which both dister and Consul can read. */
 export const WEB_SERVICE = {
@@ -46,7 +55,7 @@ export async function runOnLan(
     const code = await runInSandbox({ ownNetwork: true });
     rmSync(directory, { recursive: true, maxRetries: 5 });
     if (code === undefined) console.error("This machine allows no network namespaces.");
-    process.exit(code ?? NO_NAMESPACES);
+    process.exit(code ?? CANNOT_RUN);
   }
   const links = new Links();
   const network = await NamespaceNetwork.open({ size: counts.servers + counts.clients, links });
@@ -114,8 +123,8 @@ export class LanMachine {
     return child;
   }
 
-  async startProgram(): Promise<Child> {
-    const program = this.run([process.execPath, "--eval", PROGRAM]);
+  async startProgram({ host = "::", port = LAN_PORTS.program, stopMs = 0 }: ProgramOptions = {}): Promise<Child> {
+    const program = this.run([process.execPath, "--eval", PROGRAM, host, String(port), String(stopMs)]);
     await program.prints(/ready/);
     return program;
   }
@@ -144,8 +153,24 @@ export class LanMachine {
     await Promise.all(this.#children.splice(0).map((child) => child.signal(signal)));
   }
 
+  /** Returns another machine with an empty disk, which has the address and the cable of this one. */
+  successor(name: string): LanMachine {
+    return new LanMachine(name, this.address, this.peers, this.#enter);
+  }
+
   setCable(state: "up" | "down"): void {
-    const [program, ...args] = [...this.#enter, "ip", "link", "set", "eth0", state];
+    this.#ip(`link set eth0 ${state}`);
+  }
+
+  /** Loses all TCP packets that this machine sends to a port, as a firewall does that drops them. */
+  dropPacketsTo(port: number): void {
+    // Packets for other machines are discarded when they come back through the loopback device.
+    this.#ip(`route add default dev lo table ${port}`);
+    this.#ip(`rule add ipproto tcp dport ${port} table ${port}`);
+  }
+
+  #ip(command: string): void {
+    const [program, ...args] = [...this.#enter, "ip", ...command.split(" ")];
     execFileSync(program!, args);
   }
 }
@@ -158,11 +183,11 @@ export async function fetchJson<T>(url: string, body?: unknown): Promise<T> {
   return (await reply.json()) as T;
 }
 
-/** The addresses of the service `web` in DNS at the caller. */
-export async function dnsAddresses(port: number = LAN_PORTS.dns): Promise<string[]> {
+/** The addresses of a service, or of `TAG.SERVICE`, in DNS at the caller. */
+export async function dnsAddresses(port: number = LAN_PORTS.dns, name = "web"): Promise<string[]> {
   const resolver = new Resolver({ timeout: REQUEST_MS, tries: 1 });
   resolver.setServers([`127.0.0.1:${port}`]);
-  return resolver.resolve4("web.service.consul").catch((error: NodeJS.ErrnoException) => {
+  return resolver.resolve4(`${name}.service.consul`).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOTFOUND" || error.code === "ENODATA") return [];
     throw error;
   });

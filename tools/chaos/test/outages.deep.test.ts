@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { Child } from "@dister/testing/internal";
 import { test } from "vitest";
-import { NO_NAMESPACES } from "../src/lan.ts";
+import { CANNOT_RUN } from "../src/lan.ts";
 
 // Five tests run at once, so the short ones follow each other beside the four that take 15 minutes.
 test.concurrent.for([
@@ -13,6 +13,8 @@ test.concurrent.for([
   ["a program that is removed together with its script is critical", "outages.ts", "removed-program"],
   ["a machine's failing check takes out the only instance for all callers", "outages.ts", "machine-check"],
   ["a dead machine is one warning that names it", "outages.ts", "dead-machine"],
+  ["a last resort ends when a machine of another service gets its address", "outages.ts", "reused-address"],
+  ["callers follow a failover of Patroni by DNS, and never get the old primary again", "patroni.ts"],
   ["a check of the machine's own name works as one of localhost, and needs the same right", "own-name.ts"],
 ])("%s", async ([, file, ...args], { expect, skip, onTestFinished }) => {
   const run = new Child([process.execPath, "--conditions=@dister/source", join(import.meta.dirname, file!), ...args]);
@@ -20,6 +22,6 @@ test.concurrent.for([
   for (const stream of [run.process.stdout, run.process.stderr])
     stream.on("data", (text) => process.stderr.write(text));
   const { code } = await run.ended;
-  skip(code === NO_NAMESPACES, "this machine allows no network namespaces");
+  skip(code === CANNOT_RUN, "this machine allows no network namespaces, or lacks a program");
   expect(code, run.output).toBe(0);
 });

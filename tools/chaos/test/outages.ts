@@ -56,13 +56,15 @@ async function callOnce(): Promise<string[]> {
 async function assertNoLoss(during: () => Promise<unknown>): Promise<void> {
   let isOver = false;
   let rounds = 0;
+  const lost: string[] = [];
   const done = during().finally(() => (isOver = true));
   for (; !isOver; rounds++) {
-    assert.deepEqual(await callOnce(), []);
+    lost.push(...(await callOnce()));
     await delay(PAUSE_MS);
   }
+  console.log(`${name}: ${lost.length} of ${rounds * Object.keys(CALLERS).length} requests were lost`);
+  assert.deepEqual(lost, []);
   await done;
-  console.log(`${name}: none of ${rounds * Object.keys(CALLERS).length} requests was lost`);
 }
 
 /** Asserts that balancing, DNS, and Consul's health API agree on the machines in use, and on their state. */
@@ -214,6 +216,23 @@ async function deadMachine(lan: Lan): Promise<void> {
   await assertStatusNames(lan, machine!);
 }
 
+async function reusedAddress(lan: Lan): Promise<void> {
+  await startWithFile(lan, WEB_SERVICE);
+  const machine = lan.clients[0]!;
+  machine.setCable("down");
+  await machine.signalAll("SIGKILL");
+  await untilProblems(["machineAway", machine.name], ["serviceDown", "web"]);
+  // The other service listens on the same port, so no refused connection ends the last resort.
+  const successor = machine.successor("successor");
+  successor.write("services/mail.json", { service: { ...WEB_SERVICE.service, name: "mail" } });
+  await successor.startProgram();
+  successor.setCable("up");
+  assert.deepEqual(await dnsAddresses(), [machine.address]);
+  await successor.startNode();
+  await until(async () => (await dnsAddresses(LAN_PORTS.dns, "mail")).length === 1);
+  await assertInUse([]);
+}
+
 const CASES: Record<string, readonly [servers: number, clients: number, run: (lan: Lan) => Promise<void>]> = {
   "cut-off-1": [3, 3, (lan) => cutOff(lan, 1)],
   "cut-off-3": [3, 3, (lan) => cutOff(lan, 3)],
@@ -223,6 +242,7 @@ const CASES: Record<string, readonly [servers: number, clients: number, run: (la
   "removed-program": [1, 2, removedProgram],
   "machine-check": [1, 1, machineCheck],
   "dead-machine": [1, 2, deadMachine],
+  "reused-address": [1, 1, reusedAddress],
 };
 const [servers, clients, run] = CASES[name] ?? assert.fail(`choose one of ${Object.keys(CASES).join(", ")}`);
 await runOnLan({ servers, clients }, run);

@@ -131,12 +131,13 @@ export class SystemdMachine {
     await until(isUp, () => `the boot of ${this.name}:\n${nspawn.output}`);
   }
 
-  /** Shuts the machine down in order, and boots it again. */
-  async reboot(): Promise<void> {
+  /** Shuts the machine down in order, and boots it again when `whileDown` has ended. */
+  async reboot(whileDown?: () => Promise<unknown>): Promise<void> {
     await this.attempt("systemctl reboot");
     const { code, stderr } = await this.#nspawn!.ended;
     if (code !== REBOOT) throw new Error(`${this.name} has ended with ${code} instead of rebooting:\n${stderr}`);
     await this.destroy();
+    await whileDown?.();
     await this.boot();
   }
 

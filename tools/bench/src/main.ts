@@ -19,7 +19,11 @@ const BENCHMARKS = [
   { name: "discovery", file: "tools/bench/src/discovery.ts", measures: "plain HTTP and DNS beside Consul" },
   { name: "write", file: "tools/bench/src/write.ts", measures: "a single write beside etcd, and its steps" },
   { name: "times", file: "tools/bench/src/times.ts", measures: "a start, a restart, and a failover" },
-  { name: "failures", file: "tools/bench/src/failures.ts", measures: "how long dead addresses last, beside Consul" },
+  {
+    name: "failures",
+    file: "tools/bench/src/failures/main.ts",
+    measures: "dead addresses and false alarms, beside Consul",
+  },
   { name: "growth", file: "tools/bench/src/growth.ts", measures: "a change in a small and in a large service" },
   { name: "stalls", file: "tools/bench/src/stalls.ts", measures: "how long large requests delay others" },
   { name: "liveness", file: "tools/bench/src/liveness.ts", measures: "the liveness probe of a busy node" },

@@ -339,3 +339,30 @@ describe("https", () => {
     expect(await httpProbe(elsewhere, { lookup })).toMatchObject({ ok: false, output: "ERR_TLS_CERT_ALTNAME_INVALID" });
   });
 });
+
+describe("an http check with showsBody", () => {
+  const showsBody = true;
+
+  test.each([
+    ["503 Unavailable", "disk\nfull\n", {}, "status 503: disk full"],
+    ["503 Unavailable", "", {}, "status 503"],
+    ["503 Unavailable", "x".repeat(9_999), {}, "status 503: ".padEnd(OUTPUT_CHARS_MAX, "x")],
+    ["200 OK", "down", { contains: "up" }, "status 200, the body lacks the expected text: down"],
+    ["200 OK", "fine", {}, "status 200"],
+  ])("shows the start of the body only if it fails (case %#)", async (status, body, options, output) => {
+    const { url } = await answering(answer(status, body));
+    expect(await httpProbe({ url, timeoutMs, showsBody, ...options })).toMatchObject({ output });
+  });
+
+  test("is rejected for its status even if the body breaks off", async () => {
+    const { url } = await answering(answer("503 Unavailable", "disk full").slice(0, -5));
+    const result = await httpProbe({ url, timeoutMs, showsBody });
+    expect(result).toMatchObject({ answered: true, failure: "rejected", status: 503, output: "status 503: disk" });
+  });
+
+  test("does not show the body of a URL that the target has chosen", async () => {
+    const other = await answering(answer("403 Forbidden", "secret"));
+    const { url } = await answering(answer("302 Found", "", `location: ${other.url}`));
+    expect(await httpProbe({ url, timeoutMs, showsBody, redirects: 1 })).toMatchObject({ output: "status 403" });
+  });
+});

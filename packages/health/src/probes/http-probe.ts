@@ -15,6 +15,8 @@ import {
 import {
   type Finish,
   failureOf,
+  OUTPUT_CHARS_MAX,
+  oneLine,
   type ProbeComponents,
   type ProbeOptions,
   type ProbeResult,
@@ -44,6 +46,11 @@ export interface HttpProbeOptions extends ProbeOptions {
   readonly contains?: string | undefined;
   /** Text that the complete body must equal, apart from white space at both ends. */
   readonly equals?: string | undefined;
+  /**
+   * If true, the output of a rejected response ends with the start of its body, unless a redirect led to that response. Whoever reads
+   * the output can then read the URL, so set it only for a request that you have defined yourself. Default: false.
+   */
+  readonly showsBody?: boolean | undefined;
 }
 
 /** The number of bytes of a body that are evaluated. The rest of a longer body does not affect the result. */
@@ -76,7 +83,8 @@ export async function httpProbe(options: HttpProbeOptions, components: ProbeComp
   const expectation = expectationOf(options);
   const headers = read("headers", options.headers ?? "", parseCheckHeaders);
   const { method = "GET", body, redirects = 0, allow = allowAddress } = options;
-  return runProbe(options, components, (finish) => {
+  let rejection: Rejection | undefined;
+  const result = await runProbe(options, components, (finish) => {
     const closers: (() => void)[] = [];
     let isEnded = false;
     const send = (request: HttpRequest): void => {
@@ -91,7 +99,8 @@ export async function httpProbe(options: HttpProbeOptions, components: ProbeComp
       const end: Finish = (verdict, ...rest) =>
         finish(isRedirected && verdict === "notRun" ? "unreachable" : verdict, ...rest);
       try {
-        closers.push(exchange(request, { options, components, expectation, finish: end, follow }));
+        const onRejected = options.showsBody && !isRedirected ? (one: Rejection) => (rejection = one) : undefined;
+        closers.push(exchange(request, { options, components, expectation, finish: end, follow, onRejected }));
       } catch (error) {
         end("notRun", reasonOf(error));
       }
@@ -105,6 +114,21 @@ export async function httpProbe(options: HttpProbeOptions, components: ProbeComp
       for (const close of closers) close();
     };
   });
+  // The status has decided, even if the rest of the body was late or broken.
+  if (rejection === undefined || result.failure === "rejected" || options.signal?.aborted) return result;
+  return {
+    ...result,
+    answered: true,
+    failure: "rejected",
+    status: rejection.status,
+    output: oneLine(rejection.output()),
+  };
+}
+
+/** An unexpected status, while its body is still being read. */
+interface Rejection {
+  readonly status: number;
+  readonly output: () => string;
 }
 
 interface ExchangeParts {
@@ -113,6 +137,8 @@ interface ExchangeParts {
   readonly expectation: Expectation;
   readonly finish: Finish;
   readonly follow: (status: number, location: string) => void;
+  /** Present if the output shows the body. */
+  readonly onRejected: ((rejection: Rejection) => void) | undefined;
 }
 
 /**
@@ -121,7 +147,7 @@ interface ExchangeParts {
  */
 function exchange(
   request: HttpRequest,
-  { options, components, expectation, finish, follow }: ExchangeParts,
+  { options, components, expectation, finish, follow, onRejected }: ExchangeParts,
 ): () => void {
   const socket = open(request, options, components);
   let state: "open" | "failed" | "answered" | "redirected" = "open";
@@ -131,7 +157,7 @@ function exchange(
     act();
   };
   const fail: Finish = (failure, output) => end("failed", () => finish(failure, output));
-  const handler = evaluator(expectation, (...result) => end("answered", () => finish(...result)));
+  const handler = evaluator(expectation, (...result) => end("answered", () => finish(...result)), onRejected);
   const reader = new ResponseReader(request.method, {
     ...handler,
     onStatus(status, location) {
@@ -241,28 +267,36 @@ function read<T>(field: "headers" | "expect", text: string, parse: (text: string
 }
 
 /** Returns a handler that judges a response, and finishes the probe as soon as the result is certain. */
-function evaluator(expectation: Expectation, finish: Finish): ResponseHandler {
+function evaluator(expectation: Expectation, finish: Finish, onRejected: ExchangeParts["onRejected"]): ResponseHandler {
   const { mismatch, warningStatus } = expectation;
   const chunks: Buffer[] = [];
   let bytes = 0;
   let output = "";
+  let rejectedStatus: number | undefined;
+  const withBody = (reason: string): string => {
+    const shown = onRejected && Buffer.concat(chunks).toString("utf8", 0, OUTPUT_CHARS_MAX).trim();
+    return shown ? `${reason}: ${shown}` : reason;
+  };
   const end = (complete: boolean): void => {
+    if (rejectedStatus !== undefined) return finish("rejected", withBody(output), rejectedStatus);
     const reason = mismatch(() => Buffer.concat(chunks), complete);
     if (reason === undefined) finish("passed", output);
-    else finish("rejected", `${output}, ${reason}`);
+    else finish("rejected", withBody(`${output}, ${reason}`));
   };
   return {
     onStatus(status) {
       output = `status ${status}`;
       if (accepts(expectation, status)) return;
-      if (status === warningStatus) finish("warning", output);
-      else finish("rejected", output, status);
+      if (status === warningStatus) return finish("warning", output);
+      rejectedStatus = status;
+      if (onRejected === undefined) end(false);
+      else onRejected({ status, output: () => withBody(output) });
     },
     onBody(chunk) {
       if (bytes >= BODY_BYTES_MAX) return;
       chunks.push(chunk.subarray(0, BODY_BYTES_MAX - bytes));
       bytes += chunk.length;
-      if (bytes >= BODY_BYTES_MAX) end(false);
+      if (bytes >= (rejectedStatus === undefined ? BODY_BYTES_MAX : OUTPUT_CHARS_MAX)) end(false);
     },
     onEnd: () => end(true),
     onFailure: (reason) => finish("broken", reason),

@@ -15,7 +15,7 @@ export type ProbedType = Exclude<CheckType, "ttl">;
 export interface ProbeSettings extends ProbeComponents, Pick<ProbeOptions, "allow" | "secureContext"> {
   /** Executables that `custom` checks may run; default: none. */
   readonly custom?: CustomChecks;
-  /** True for a script from a service file of this machine. */
+  /** True for a script or an HTTP request from a service file of this machine. The output then shows what it has returned. */
   readonly isTrusted?: boolean;
 }
 
@@ -37,7 +37,7 @@ export function probeFor(type: ProbedType, check: Omit<Check, "id" | "type">, se
     case "http": {
       const { method, headers, body, expect, contains, equals } = check;
       const request = { url: required("url"), method, headers, body, redirects: check.redirects ?? 0 };
-      const options = { ...request, expect, contains, equals, ...common };
+      const options = { ...request, expect, contains, equals, showsBody: isTrusted, ...common };
       return run(options, httpProbe, components);
     }
     case "mysql":

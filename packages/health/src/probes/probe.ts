@@ -31,6 +31,7 @@ export interface ProbeResult {
   /**
    * Reason in one line of at most 320 characters: `status 503`, `connect ECONNREFUSED`,
    * `timed out after 200 ms`. It contains no data from the target except a status code, and not the address.
+   * Only `showsBody` and `isTrusted` add such data.
    * It is written for people; programs read `answered`, `failure`, and `status`.
    */
   readonly output: string;
@@ -152,6 +153,6 @@ export function reasonOf(error: unknown): string {
   return typeof syscall === "string" ? `${syscall} ${code}` : code;
 }
 
-function oneLine(text: string): string {
+export function oneLine(text: string): string {
   return text.replace(/[\p{Cc}\p{Zl}\p{Zp}]/gu, " ").slice(0, OUTPUT_CHARS_MAX);
 }

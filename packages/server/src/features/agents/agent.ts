@@ -149,8 +149,8 @@ export class Agent {
         stored: async () => link.call("agent.instances", await this.credentials()),
       });
     const onState = (key: string) => this.#sender?.changed(key);
-    const isOwnScript = (check: AssignedCheck) => this.#directory?.hasScript(check);
-    this.#checker = new Checker({ clock, rng, logger, onState, isOwnScript }, options.checks);
+    const isOwnCheck = (check: AssignedCheck) => this.#directory?.hasCheck(check);
+    this.#checker = new Checker({ clock, rng, logger, onState, isOwnCheck }, options.checks);
   }
 
   /**

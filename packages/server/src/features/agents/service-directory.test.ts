@@ -78,7 +78,11 @@ class Machine {
   }
 
   runs(service: string, script: string): Promise<boolean> {
-    return this.#directory!.hasScript({ key: `${service}/n c`, definition: { script } } as AssignedCheck);
+    return this.has(service, { type: "custom", script });
+  }
+
+  has(service: string, definition: object): Promise<boolean> {
+    return this.#directory!.hasCheck({ key: `${service}/n c`, definition } as AssignedCheck);
   }
 
   #fromFiles() {
@@ -171,4 +175,14 @@ test("a script needs no permission only with the whole command and the instance 
   machine.instances = [];
   await machine.reload();
   expect(await allowed()).toEqual([false, false]);
+});
+
+test("an HTTP check is the node's own only if its files define that very request for that instance", async () => {
+  const machine = new Machine();
+  machine.instances = [inFile("a", "web", { port: 80, checks: [{ type: "http", url: "/health" }] })];
+  await machine.start();
+  const check = { type: "http", url: "http://n.invalid:80/health" };
+  expect([await machine.has("web", check), await machine.has("other", check)]).toEqual([true, false]);
+  for (const change of [{ url: `${check.url}/admin` }, { method: "POST" }, { headers: "host: admin" }, { body: "x" }])
+    expect(await machine.has("web", { ...check, ...change })).toBe(false);
 });

@@ -1,6 +1,8 @@
 import { type CatalogNode, retry } from "@dister/model";
 import {
+  type Check,
   type Clock,
+  checksOf,
   type DirectoryContent,
   type Finding,
   isDisterError,
@@ -40,10 +42,10 @@ export class ServiceDirectory {
   /** The files from the last successful read. Undefined if the directory has never been readable. */
   #files: Promise<ServiceFiles | undefined>;
   /**
-   * The script commands in the files, by the key of their instance. They are never taken from the cluster, where any caller could
+   * What the checks in the files do (see {@link actionOf}), by the key of their instance. They are never taken from the cluster, where any caller could
    * write them.
    */
-  readonly #scripts = new Map<string, Set<string>>();
+  readonly #actions = new Map<string, Set<string>>();
   /** Resolves when the first attempt to apply the service files to the cluster has ended, successfully or not. */
   readonly #firstPass = Promise.withResolvers<void>();
   /** The warnings that have been logged since the files were last read, so that each is logged once. */
@@ -92,12 +94,12 @@ export class ServiceDirectory {
   }
 
   /**
-   * True if the local service files define exactly this script command for the check's instance. After the node has started, the
-   * answer waits until the first attempt to apply the files has ended.
+   * True if the local service files define exactly this script command or HTTP request for the check's instance. After the node has
+   * started, the answer for a script waits until the first attempt to apply the files has ended, because it decides whether the script runs.
    */
-  async hasScript({ key, definition: { script = "" } }: AssignedCheck): Promise<boolean> {
-    await this.#firstPass.promise;
-    return this.#scripts.get(instanceKeyOf(key))?.has(script) ?? false;
+  async hasCheck({ key, definition }: AssignedCheck): Promise<boolean> {
+    if (definition.type === "custom") await this.#firstPass.promise;
+    return this.#actions.get(instanceKeyOf(key))?.has(actionOf(definition)) ?? false;
   }
 
   async #read(before: ServiceFiles | undefined): Promise<ServiceFiles | undefined> {
@@ -139,18 +141,18 @@ export class ServiceDirectory {
     for (const [file, fields] of omitted) this.#warn("fields of a service file ignored", { file, fields });
     for (const [file, reason] of errors) this.#warn("service file refused", { file, reason });
     for (const { service } of instances) {
-      this.#scripts.set(keyOf(service), new Set([...(this.#scripts.get(keyOf(service)) ?? []), ...scriptsOf(service)]));
+      this.#actions.set(keyOf(service), new Set([...(this.#actions.get(keyOf(service)) ?? []), ...actionsOf(service)]));
     }
     const changes = changesOf(instances, stored, secret);
     const refused = new Map(errors);
     const [set, removed] = await this.#write(changes, refused);
     this.#refusals = refused;
     if (set + removed > 0) this.#parts.logger.info("service files applied", { set, removed });
-    // An instance that could not be changed keeps its old commands.
+    // An instance that could not be changed keeps its old actions.
     const open = new Set(changes.filter(({ isDone }) => !isDone).map(({ key }) => key));
-    for (const key of this.#scripts.keys()) if (!open.has(key)) this.#scripts.delete(key);
+    for (const key of this.#actions.keys()) if (!open.has(key)) this.#actions.delete(key);
     for (const { service } of instances) {
-      if (!open.has(keyOf(service))) this.#scripts.set(keyOf(service), new Set(scriptsOf(service)));
+      if (!open.has(keyOf(service))) this.#actions.set(keyOf(service), new Set(actionsOf(service)));
     }
   }
 
@@ -204,6 +206,11 @@ function isRefusal(error: unknown): boolean {
   return !isDisterError(error) || !error.retryable || ["DISTER_ERR_STATE_FULL", "DISTER_ERR_BUSY"].includes(error.code);
 }
 
-function scriptsOf(service: ServiceSpec): string[] {
-  return service.instances[0]!.checks.flatMap(({ script }) => script ?? []);
+function actionsOf(service: ServiceSpec): string[] {
+  return checksOf(service.instances[0]!).map(actionOf);
+}
+
+/** Returns a text with everything that decides what a script or an HTTP request returns. */
+function actionOf({ type, script, url, method, headers, body, verify }: Check): string {
+  return JSON.stringify([type, script, url, method, headers, body, verify]);
 }

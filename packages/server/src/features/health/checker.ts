@@ -53,8 +53,11 @@ export const CHECKER_DEFAULTS: CheckerOptions = Object.freeze({
   openMax: LIMITS.checksOpenMax,
 });
 
-/** Tells whether the command of a script check comes from this node's own service files. Such a command runs without permission. */
-type IsOwnScript = (check: AssignedCheck) => Promise<boolean> | undefined;
+/**
+ * Tells whether the script or the HTTP request of a check comes from this node's own service files. Such a script runs without
+ * permission, and the output of such a check shows what the script has printed, or the start of the body.
+ */
+type IsOwnCheck = (check: AssignedCheck) => Promise<boolean> | undefined;
 
 interface AssignedTarget extends CheckTarget {
   readonly known: AssignedCheck;
@@ -69,7 +72,7 @@ export class Checker {
   /** Times {@link connect}, where a single timeout counts. A pause of this process must not be taken for one. */
   readonly #unpausedClock: Clock;
   readonly #stopped = new AbortController();
-  readonly #isOwnScript: IsOwnScript | undefined;
+  readonly #isOwnCheck: IsOwnCheck | undefined;
   readonly #targets = new Map<string, AssignedTarget>();
   /** For each check that could not run the last time, the reason. */
   readonly #notRun = new Map<string, string>();
@@ -83,14 +86,14 @@ export class Checker {
       rng: Rng;
       logger: Logger;
       onState: (key: string) => void;
-      isOwnScript?: IsOwnScript;
+      isOwnCheck?: IsOwnCheck;
     },
     { custom, targets, loopbackNames, secureContext, openMax, jitter, probe }: CheckerOptions,
   ) {
     const { clock, rng, logger, onState } = parts;
     this.#probe = probe;
     this.#unpausedClock = new UnpausedClock(clock);
-    this.#isOwnScript = parts.isOwnScript;
+    this.#isOwnCheck = parts.isOwnCheck;
     this.#allowWithoutLoopback = allowChecks(targets);
     this.#settings = {
       clock,
@@ -187,7 +190,7 @@ export class Checker {
     if (!CHECK_TYPE_NAMES.includes(type)) {
       return { ok: false, answered: false, failure: "notRun", latencyMs: 0, output: "this type needs a newer release" };
     }
-    const isOwn = type === "custom" && (await this.#isOwnScript?.(known));
+    const isOwn = await this.#isOwnCheck?.(known);
     const allow = definition.loopback === false ? this.#allowWithoutLoopback : this.#settings.allow;
     return probeFor(type, definition, { ...this.#settings, allow, isTrusted: isOwn === true })(signal);
   }

@@ -118,7 +118,9 @@ export class TlsFiles {
     if (leftMs > SOON_MS || isReported) return;
     this.#warnedMs = clock.nowMs();
     this.#isExpiryReported = expired;
-    const fields = { cert: this.#config.Tls.cert, validTo: new Date(this.#current.validToMs).toISOString() };
+    const { validToMs, expiringIssuer: issuer } = this.#current;
+    const validTo = new Date(validToMs).toISOString();
+    const fields = { cert: this.#config.Tls.cert, validTo, ...(issuer !== undefined && { issuer }) };
     if (!expired) logger.warn("certificate expires soon", fields);
     else logger.error("certificate expired", fields);
   }

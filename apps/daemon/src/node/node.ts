@@ -197,6 +197,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
     blockedPorts: () => peers.blockedPorts(),
     addresses: () => reachableAddresses(config, machineNetwork),
     certificateEndMs: () => tls?.current.validToMs,
+    expiringIssuer: () => tls?.current.expiringIssuer,
   };
   const scheduler = new TurnScheduler(clock);
   const network = machineNetwork;

@@ -24,8 +24,10 @@ export interface HostStats {
   readonly blockedPorts?: () => readonly { readonly host: string; readonly port: number }[];
   /** The addresses at which other machines can reach the peer ports. Empty if those listen only on loopback. */
   readonly addresses?: () => readonly string[];
-  /** When the certificate of the node expires, in milliseconds since 1970; undefined without one. */
+  /** When the first certificate in the chain of the node expires, in milliseconds since 1970; undefined without one. */
   readonly certificateEndMs?: () => number | undefined;
+  /** Names that certificate if it belongs to a CA, with the setting whose file contains it. */
+  readonly expiringIssuer?: () => string | undefined;
 }
 
 /** Returns the address at which other machines can reach the node; undefined if it has none, or several. */

@@ -22,7 +22,9 @@ function refusal(pem: TlsPem, use = USE): string {
 describe("X6: TLS credentials", () => {
   test("valid credentials are accepted and have an expiry time", () => {
     const to = new Date(Math.floor(Date.now() / 1_000) * 1_000 + DAY_MS);
-    expect(TlsCredentials.of(nodePem(ca, { to }), USE).validToMs).toBe(to.getTime());
+    expect(TlsCredentials.of(nodePem(certificate({ name: "ca", ca: true, to }), { to }), USE).validToMs).toBe(
+      to.getTime(),
+    );
   });
 
   test("credentials with a certificate chain are accepted if every issuer is a CA", () => {
@@ -33,6 +35,31 @@ describe("X6: TLS credentials", () => {
     const bad = nodePem(stranger);
     expect(refusal({ ...bad, cert: bad.cert + stranger.cert, ca: ca.cert })).toContain("of another CA");
   });
+
+  test.each([
+    ["root", "Tls.cert", "CN=root in Tls.ca"],
+    ["root", "Tls.ca", "CN=root in Tls.ca"],
+    ["between", "Tls.cert", "CN=between in Tls.cert"],
+    ["between", "Tls.ca", "CN=between in Tls.ca"],
+    ["node", "Tls.cert", undefined],
+  ])(
+    "credentials end with the certificate %s if it ends first, with an intermediate CA in %s",
+    (first, file, issuer) => {
+      const endMs = Math.floor(USE.wallMs / 1_000) * 1_000 + DAY_MS;
+      const named = (name: string) => ({ name, to: new Date(name === first ? endMs : endMs + DAY_MS) });
+      const root = certificate({ ...named("root"), ca: true });
+      const between = certificate({ ...named("between"), ca: true, issuer: root });
+      const leaf = nodePem(between, named("node"));
+      // The unrelated CA ends sooner, and must not count.
+      const cas = ca.cert + root.cert;
+      const pem =
+        file === "Tls.ca" ? { ...leaf, ca: cas + between.cert } : { ...leaf, cert: leaf.cert + between.cert, ca: cas };
+      expect(TlsCredentials.of(pem, USE)).toMatchObject({ validToMs: endMs, expiringIssuer: issuer });
+      const cause =
+        issuer === undefined ? "a certificate that expired" : `the CA certificate CN=${first}, which expired`;
+      expect(refusal(pem, { ...USE, wallMs: endMs })).toContain(cause);
+    },
+  );
 
   test("credentials accept several CAs, for the replacement of one", () => {
     expect(refusal({ ...good, ca: authority("next").cert + ca.cert })).toBe("none");

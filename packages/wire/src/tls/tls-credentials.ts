@@ -2,6 +2,7 @@ import { constants, createPrivateKey, X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
 import { accepts, checkBoolean, checkNumber, checkString, DisterError, groupUri } from "@dister/types/internal";
 import { systemClock } from "@dister/types/internal/system";
+import { type ChainEnd, chainEndOf } from "./chain.ts";
 import { groupProblem, isClientCertificate } from "./peer-certificate.ts";
 
 /** PEM texts of a node's certificate, its key, and the CA of the group. */
@@ -32,7 +33,6 @@ const checkUse = accepts.fields<TlsUse>({
 });
 
 const BLOCKS = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
-const CHAIN_MAX = 8;
 const SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
 const CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 
@@ -44,14 +44,17 @@ const CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 export class TlsCredentials {
   /** The TLS context for both incoming and outgoing connections. */
   readonly context: SecureContext;
-  /** End of validity of the node's certificate, in milliseconds since 1970. */
+  /** When the first certificate of the chain expires, up to the CA's root, in milliseconds since 1970. */
   readonly validToMs: number;
+  /** Names that certificate if it is not the node's own, as in `CN=Example Root in Tls.ca`. */
+  readonly expiringIssuer: string | undefined;
   readonly #options: SecureContextOptions;
 
-  private constructor(options: SecureContextOptions, validToMs: number) {
+  private constructor(options: SecureContextOptions, { validToMs, issuer }: ChainEnd) {
     this.#options = options;
     this.context = createSecureContext(options);
     this.validToMs = validToMs;
+    this.expiringIssuer = issuer && `${issuer.subject} in ${issuer.key}`;
   }
 
   /**
@@ -65,8 +68,12 @@ export class TlsCredentials {
     const [own, ...between] = certificatesOf(pem.cert, "Tls.cert");
     const certificate = own!;
     checkKey(certificate, pem.key);
-    checkTime(certificate, use.wallMs ?? systemClock.wallMs());
-    checkChain(certificate, between, cas);
+    const { wallMs = systemClock.wallMs() } = use;
+    checkTime(certificate, wallMs);
+    const end = chainEndOf(certificate, between, cas);
+    if (end === undefined)
+      throw invalid("Tls.cert", "a certificate of another CA", "one that is signed by the CA of Tls.ca");
+    checkIssuers(end, wallMs);
     checkPurpose(certificate);
     const { client = false } = use;
     const uri = groupUri(use.group, client ? "client" : "node");
@@ -84,7 +91,7 @@ export class TlsCredentials {
       // Every connection presents and verifies certificates; a session ticket would skip that.
       secureOptions: constants.SSL_OP_NO_TICKET,
     };
-    return new TlsCredentials(options, Date.parse(certificate.validTo));
+    return new TlsCredentials(options, end);
   }
 
   /**
@@ -127,18 +134,10 @@ function checkTime(certificate: X509Certificate, wallMs: number): void {
   throw invalid("Tls.cert", `a certificate that is valid from ${validFrom} on`, now, cause);
 }
 
-function checkChain(own: X509Certificate, between: readonly X509Certificate[], cas: readonly X509Certificate[]): void {
-  const signs = (issuer: X509Certificate, one: X509Certificate): boolean =>
-    issuer.ca && one.checkIssued(issuer) && one.verify(issuer.publicKey);
-  let current = own;
-  for (let length = 0; length < CHAIN_MAX; length++) {
-    const subject = current;
-    if (cas.some((ca) => signs(ca, subject))) return;
-    const next = between.find((issuer) => signs(issuer, subject));
-    if (next === undefined) break;
-    current = next;
-  }
-  throw invalid("Tls.cert", "a certificate of another CA", "one that is signed by the CA of Tls.ca");
+function checkIssuers({ validToMs, issuer }: ChainEnd, wallMs: number): void {
+  if (issuer === undefined || validToMs > wallMs) return;
+  const got = `the CA certificate ${issuer.subject}, which expired on ${new Date(validToMs).toISOString()}`;
+  throw invalid(issuer.key, got, "one that is valid now");
 }
 
 function checkPurpose(certificate: X509Certificate): void {

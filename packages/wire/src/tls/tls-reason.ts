@@ -3,7 +3,7 @@
  * side.
  */
 const REASONS: ReadonlyMap<string, string> = new Map([
-  ["CERT_HAS_EXPIRED", "its certificate has expired"],
+  ["CERT_HAS_EXPIRED", "its certificate has expired, or that of a CA in its chain or in Tls.ca"],
   ["CERT_NOT_YET_VALID", "its certificate is not valid yet: are both clocks right?"],
   ["CERT_REVOKED", "its certificate was revoked"],
   ["DEPTH_ZERO_SELF_SIGNED_CERT", "its certificate is self-signed, not signed by the CA in Tls.ca"],
@@ -22,7 +22,7 @@ const REASONS: ReadonlyMap<string, string> = new Map([
   ["ERR_SSL_PACKET_LENGTH_TOO_LONG", "it does not use TLS, but Tls is set on this node"],
   ["ERR_SSL_TLSV1_ALERT_PROTOCOL_VERSION", "it does not support TLS 1.3"],
   ["ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED", "it requires a certificate and got none"],
-  ["ERR_SSL_SSLV3_ALERT_CERTIFICATE_EXPIRED", "it rejects the certificate of this node as expired"],
+  ["ERR_SSL_SSLV3_ALERT_CERTIFICATE_EXPIRED", "it rejects the certificate of this node, or that of its CA, as expired"],
   ["ERR_SSL_TLSV1_ALERT_UNKNOWN_CA", "it rejects the certificate of this node: unknown CA"],
   ["ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE", "it does not accept the certificate of this node"],
 ]);

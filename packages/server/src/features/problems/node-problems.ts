@@ -68,14 +68,25 @@ export function* hostProblems(host: HostStats | undefined, wallMs: number): Gene
     };
   }
   const endMs = host?.certificateEndMs?.();
-  if (endMs !== undefined && endMs - wallMs < CERTIFICATE_LEFT_MS_MIN) {
-    yield {
-      type: "certificate",
-      title: `The certificate is valid only until ${new Date(endMs).toISOString()}`,
-      advice:
-        "Other nodes refuse it after that. Renew it. If it should renew itself, the node's log says why it has not.",
-    };
-  }
+  if (endMs !== undefined && endMs - wallMs < CERTIFICATE_LEFT_MS_MIN)
+    yield certificateProblem(endMs, wallMs, host?.expiringIssuer?.());
+}
+
+function certificateProblem(endMs: number, wallMs: number, issuer: string | undefined): Finding {
+  const which = issuer === undefined ? "The certificate" : `The CA certificate ${issuer}`;
+  const [when, effect] =
+    endMs > wallMs
+      ? ["is valid only until", "After that, the node can neither open new connections nor start."]
+      : ["expired on", "The node can neither open new connections nor start, so do not restart it."];
+  const remedy =
+    issuer === undefined
+      ? "Renew it. If it should renew itself, the node's log says why it has not."
+      : "Renew that CA certificate, and replace it on every node.";
+  return {
+    type: "certificate",
+    title: `${which} ${when} ${new Date(endMs).toISOString()}`,
+    advice: `${effect} ${remedy}`,
+  };
 }
 
 export function diskProblems({ directory, freeBytes, totalBytes }: DiskUsage): Finding[] {

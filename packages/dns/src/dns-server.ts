@@ -26,6 +26,8 @@ export interface DnsComponents {
   readonly lookup?: NameLookup;
   /** Called when a limit truncates or drops a query, or closes a connection. */
   readonly onLimit?: (limit: DnsLimit) => void;
+  /** Called for each reply, with the name of its response code, such as `NXDOMAIN`. */
+  readonly onAnswer?: (transport: "udp" | "tcp", rcode: string, seconds: number) => void;
 }
 
 export interface DnsOptions extends ZoneOptions {
@@ -36,6 +38,16 @@ export interface DnsOptions extends ZoneOptions {
   /** Largest reply over UDP, from 512. With the default, 0, it is 8,192 over loopback and otherwise `LIMITS.dnsUdpBytesMax`. */
   readonly udpBytesMax?: number;
 }
+
+const RCODE_NAMES: Readonly<Record<number, string>> = {
+  0: "NOERROR",
+  1: "FORMERR",
+  2: "SERVFAIL",
+  3: "NXDOMAIN",
+  4: "NOTIMP",
+  5: "REFUSED",
+  16: "BADVERS",
+};
 
 const LENGTH_BYTES = 2;
 /**
@@ -97,13 +109,19 @@ export class DnsServer {
    * @param sender - the address of the asker. Over UDP, its rate limits the reply.
    */
   async answer(bytes: Buffer, transport: "udp" | "tcp", sender?: string): Promise<Buffer | undefined> {
+    const startMs = this.#clock.nowMs();
     const query = decodeQuery(bytes);
     if (query === undefined) return undefined;
     const isLocal = sender !== undefined && isLoopback(sender);
     const limited = transport === "udp" ? sender : undefined;
     const udpBytesMax = this.#options.udpBytesMax || (isLocal ? LOOPBACK_UDP_BYTES : LIMITS.dnsUdpBytesMax);
     const bytesMax = transport === "tcp" ? TCP_BYTES : udpBytesOf(query, udpBytesMax);
-    if (query.rcode !== undefined) return encodeReply(query, { rcode: query.rcode }, bytesMax);
+    const replyWith = (content: Parameters<typeof encodeReply>[1], allowed = bytesMax): Buffer => {
+      const reply = encodeReply(query, content, allowed);
+      this.#components.onAnswer?.(transport, RCODE_NAMES[content.rcode]!, (this.#clock.nowMs() - startMs) / 1_000);
+      return reply;
+    };
+    if (query.rcode !== undefined) return replyWith({ rcode: query.rcode });
     try {
       const { backend } = this.#components;
       await backend.sync("local");
@@ -111,18 +129,18 @@ export class DnsServer {
       // Check the rate only now, so that no other reply is counted between this check and the encoding.
       if (limited !== undefined && this.#rates.isExceeded(limited)) {
         this.#components.onLimit?.("dnsBytesPerSecondMax");
-        return encodeReply(query, { rcode: RCODE.ok }, 0);
+        return replyWith({ rcode: RCODE.ok }, 0);
       }
       const { isStale, isBehind } = backend.freshness();
       // Answer SERVFAIL if the state is unreliable. Few resolvers heed the mark of a stale answer, but all ask their next server
       // after a failure.
       const isUnreliable = isBehind || (isStale && resolution.rcode === RCODE.nxDomain);
-      const reply = encodeReply(query, isUnreliable ? { rcode: RCODE.servFail } : { ...resolution, isStale }, bytesMax);
+      const reply = replyWith(isUnreliable ? { rcode: RCODE.servFail } : { ...resolution, isStale });
       if (limited !== undefined) this.#rates.add(limited, reply.length);
       return reply;
     } catch (error) {
       if (!isDisterError(error)) this.#components.logger.error("request failed", { path: query.question!.name, error });
-      return encodeReply(query, { rcode: RCODE.servFail }, bytesMax);
+      return replyWith({ rcode: RCODE.servFail });
     }
   }
 

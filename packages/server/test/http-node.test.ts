@@ -396,7 +396,7 @@ describe("/api/v1/cluster and /metrics", () => {
     expect(text).toMatch(/^dister_raft_is_leader 1$/m);
     expect(text).toMatch(/^dister_kv_keys 1$/m);
     expect(text).toMatch(
-      /^dister_http_request_seconds_count\{method="POST",route="\/api\/v1\/batch\/set-keys",status="200"\} 1$/m,
+      /^dister_http_request_seconds_count\{method="POST",route="\/api\/v1\/batch\/set-keys",status="200",via="api",blocking="false"\} 1$/m,
     );
   });
 });

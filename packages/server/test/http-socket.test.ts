@@ -232,7 +232,7 @@ describe("a WebSocket with the subprotocol", () => {
     const from = nodes[1]!.state.appliedLogId();
     send({ id: 1, op: "kv.value", query: { key: "quiet", from, waitMs: 600_000 } }, { id: 1, method: "CANCEL" });
     await until(() =>
-      counted.mock.calls.some(([route, status]) => route === "GET /api/v1/values/{key}" && status === 499),
+      counted.mock.calls.some(([{ route, status }]) => route === "GET /api/v1/values/{key}" && status === 499),
     );
     send({ id: 2, op: "node.live" });
     await until(() => frames.length > 0);

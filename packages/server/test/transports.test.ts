@@ -207,7 +207,9 @@ async function observe(transport: Transport, sent: Sent) {
   const counted = async (): Promise<Map<string, number>> => {
     const start = `dister_http_request_seconds_count{method="${method}",route="${route}",status="`;
     const lines = (await transport.at.node.metrics.text()).split("\n").filter((line) => line.startsWith(start));
-    return new Map(lines.map((line) => [line.slice(start.length, start.length + 3), Number(line.split(" ")[1])]));
+    const byStatus = Map.groupBy(lines, (line) => line.slice(start.length, start.length + 3));
+    const sumOf = (series: string[]): number => series.reduce((sum, line) => sum + Number(line.split(" ")[1]), 0);
+    return new Map(Array.from(byStatus, ([status, series]) => [status, sumOf(series)]));
   };
   const before = await counted();
   const auditFrom = cluster.audit.length;

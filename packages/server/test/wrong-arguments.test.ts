@@ -180,7 +180,14 @@ const TABLE: Record<string, (() => EdgeCall) | undefined> = {
   "ClientNode#stop": NO_ARGUMENTS,
   "new AdapterServer": () => {
     const adapter = { handle: nothing, errorReply: nothing, stop: nothing };
-    const parts = { adapter, accounts: member.accounts, clock, scheduler: new TurnScheduler(clock), refused: nothing };
+    const parts = {
+      adapter,
+      metrics: member.metrics,
+      accounts: member.accounts,
+      clock,
+      scheduler: new TurnScheduler(clock),
+      refused: nothing,
+    };
     return {
       args: [parts, { host: "127.0.0.1", port: 0, hosts: ["api.test"] }],
       call: (given, options) => new AdapterServer(given, options),

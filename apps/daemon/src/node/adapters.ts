@@ -43,7 +43,7 @@ interface Listener {
  * @throws DisterError `DISTER_ERR_CONFIG` for a port in use.
  */
 export async function openMemberAdapters(node: MemberNode, parts: AdapterParts): Promise<void> {
-  const { backend, accounts, agents } = node;
+  const { backend, accounts, agents, metrics } = node;
   const { config, api, closers } = parts;
   const { Consul, Dns, Datacenter: datacenter } = config;
   let loaded: Promise<HttpAdapter> | undefined;
@@ -60,6 +60,7 @@ export async function openMemberAdapters(node: MemberNode, parts: AdapterParts):
       {
         ...parts,
         accounts,
+        metrics,
         adapter: await agents.adapter(),
         refused: (caller, name, code) => backend.open(caller, name).end(code),
         agentOf: (caller) => agents.joinFor(caller),
@@ -102,7 +103,10 @@ export async function openClientAdapters(node: ClientNode, parts: AdapterParts):
     const adapter = new ConsulRelay(relay, Consul, daemonOf(node.agent, parts));
     await open(
       "Consul",
-      new AdapterServer({ ...parts, accounts: node.accounts, adapter }, { ...parts.api, ...Consul }),
+      new AdapterServer(
+        { ...parts, accounts: node.accounts, metrics: node.metrics, adapter },
+        { ...parts.api, ...Consul },
+      ),
       parts,
     );
   }
@@ -125,9 +129,10 @@ async function openDns({ metrics }: MemberNode | ClientNode, backend: DnsBackend
   const { Dns, Datacenter: datacenter } = parts.config;
   const { DnsServer } = await import("@dister/dns");
   const onLimit = (limit: string): void => metrics.dnsLimited(limit);
+  const onAnswer = metrics.dnsAnswered.bind(metrics);
   const { lookup: systemLookup } = await import("node:dns/promises");
   const lookup = (name: string) => systemLookup(name, { all: true });
-  await open("Dns", new DnsServer({ ...parts, backend, lookup, onLimit }, { ...Dns, datacenter }), parts);
+  await open("Dns", new DnsServer({ ...parts, backend, lookup, onLimit, onAnswer }, { ...Dns, datacenter }), parts);
 }
 
 async function open(

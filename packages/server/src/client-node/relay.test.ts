@@ -36,6 +36,8 @@ it("local reads include a write of the Consul API", async () => {
     dispatcher: {} as Dispatcher,
     scheduler: new TurnScheduler(clock),
     accounts: new Accounts(clock),
+    metrics: { request: () => {} },
+    clock,
     applied: async () => {},
     state: { appliedLogId: () => logId },
     adapter: async () => ({ handle: write }) as HttpAdapter,

@@ -98,7 +98,7 @@ export class Dispatcher {
     } catch (error) {
       reply = await this.#sendFailure(call, error);
     }
-    this.#count(request, request.sentStatus ?? reply.status, startMs);
+    this.#count(call, request.sentStatus ?? reply.status, startMs);
     this.#end(request);
   }
 
@@ -118,7 +118,7 @@ export class Dispatcher {
   refuse(caller: Caller, route: string, error: unknown): ErrorReply {
     const known = this.#known(error, route);
     new RequestAuth(this.#parts.control, caller, route).end(known.code);
-    this.#parts.metrics.request(route, known.httpStatus, 0);
+    this.#parts.metrics.request({ via: "api", route, status: known.httpStatus, isBlocking: false }, 0);
     return { status: known.httpStatus, logId: undefined, body: errorBody(known) };
   }
 
@@ -195,7 +195,7 @@ export class Dispatcher {
         reserve(request, value);
         if (!isStarted) {
           auth.end("ok", call.logId);
-          this.#count(request, 200, startMs);
+          this.#count(call, 200, startMs);
           isStarted = true;
         }
         await request.push?.(value, { logId: call.logId, cluster: this.#parts.cluster() });
@@ -225,8 +225,11 @@ export class Dispatcher {
     this.#openCount--;
   }
 
-  #count({ route }: ApiRequest, status: number, startMs: number): void {
-    this.#parts.metrics.request(route, status, (this.#parts.clock.nowMs() - startMs) / 1_000);
+  #count({ request, waitMs }: Call, status: number, startMs: number): void {
+    const { metrics, clock } = this.#parts;
+    const via = request.caller.channel === "peer" ? "client_node" : "api";
+    const isBlocking = waitMs > 0 || operationNamed(request.operation).stream === "events";
+    metrics.request({ via, route: request.route, status, isBlocking }, (clock.nowMs() - startMs) / 1_000);
   }
 
   #failure({ request, auth, logId, metadata, requestId }: Call, error: unknown): Reply {

@@ -12,6 +12,7 @@ import {
   raftGauges,
 } from "./gauges.ts";
 import { Histogram, type Series } from "./histogram.ts";
+import { type Answered, RequestTimes } from "./request-times.ts";
 import { checkMetrics, latencyGauges, type ServiceMetricsSource, serviceGauges } from "./service-gauges.ts";
 
 export type { MetricsSource } from "./gauges.ts";
@@ -53,8 +54,9 @@ export class Metrics {
     apply: this.#histograms.apply.series(),
     batch: this.#histograms.batch.series(),
   };
-  /** The histogram series of requests, by method and route, then by status. */
-  readonly #requests = new Map<string, Map<number, Series>>();
+  readonly #requests = new RequestTimes(this.#histograms.requests);
+  /** The histogram series of DNS queries, by transport, then by the name of the response code. */
+  readonly #queries = { udp: new Map<string, Series>(), tcp: new Map<string, Series>() };
   /** The delays of the event loop since the last scrape, in microseconds. */
   readonly #delay = createHistogram();
   #term = 0;
@@ -153,15 +155,14 @@ export class Metrics {
     this.#counters.dnsLimits.inc({ limit });
   }
 
-  request(call: string, status: number, seconds: number): void {
-    const byStatus = this.#requests.get(call) ?? new Map<number, Series>();
-    let series = byStatus.get(status);
-    if (series === undefined) {
-      const [method, route] = call.split(" ") as [string, string];
-      series = this.#histograms.requests.series({ method, route, status });
-      this.#requests.set(call, byStatus.set(status, series));
-    }
-    series.observe(seconds);
+  dnsAnswered(transport: "udp" | "tcp", rcode: string, seconds: number): void {
+    const byCode = this.#queries[transport];
+    if (!byCode.has(rcode)) byCode.set(rcode, this.#histograms.queries.series({ transport, rcode }));
+    byCode.get(rcode)!.observe(seconds);
+  }
+
+  request(answered: Answered, seconds: number): void {
+    this.#requests.observe(answered, seconds);
   }
 
   eventLoopDelayed(seconds: number): void {
@@ -226,9 +227,15 @@ export function histogramsOf() {
   return {
     requests: new Histogram({
       name: "dister_http_request_seconds",
-      help: "Duration of API requests over any transport; for a stream, until its start.",
-      labelNames: ["method", "route", "status"],
+      help: "Duration of the requests of the API, over any transport, and of the Consul API; for a stream, until its start.",
+      labelNames: ["method", "route", "status", "via", "blocking"],
       buckets: REQUEST_SECONDS,
+    }),
+    queries: new Histogram({
+      name: "dister_dns_query_seconds",
+      help: "Time to answer a DNS query.",
+      labelNames: ["transport", "rcode"],
+      buckets: [0.0001, 0.00025, ...REQUEST_SECONDS],
     }),
     commit: new Histogram({
       name: "dister_raft_commit_seconds",

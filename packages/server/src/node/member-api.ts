@@ -1,3 +1,4 @@
+import type { MemberEvent } from "@dister/types/internal";
 import { type CommandOutcome, logIdIndex, type NodeId } from "@dister/types/internal";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { OtherClusters } from "../cluster/discovery/other-clusters.ts";
@@ -66,6 +67,7 @@ export interface ClusterParts {
   readonly metrics: Metrics;
   readonly accounts: Accounts;
   readonly history: LeaderHistory;
+  readonly memberEvents: () => readonly MemberEvent[];
   readonly directory: PeerDirectory;
   readonly discovery: Discovery;
   readonly otherClusters: OtherClusters;
@@ -136,6 +138,8 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     dispatcher,
     accounts,
     scheduler,
+    metrics,
+    clock,
     state,
     applied: (logId) => member.services.gateway.applied(logIdIndex(logId), CLIENT_HOLD_MS),
     adapter: (needsLeader) => agents.relayedTo(needsLeader),

@@ -14,6 +14,9 @@ import {
 } from "@dister/types/internal";
 import { KEYS_BODY } from "@dister/types/internal/api";
 import type { CallAccount } from "../dispatch/call-account.ts";
+import { CALLER_GONE } from "../dispatch/request.ts";
+import type { Metrics } from "../metrics/metrics.ts";
+import { consulRoute } from "../metrics/request-times.ts";
 import { identifyCaller } from "./caller.ts";
 import type { ApiOptions } from "./http-api.ts";
 import { HttpListener, type ListenerParts } from "./http-listener.ts";
@@ -29,6 +32,7 @@ const IDLE_MS = 15 * 60_000;
 
 interface AdapterServerParts extends ListenerParts {
   readonly adapter: HttpAdapter;
+  readonly metrics: Pick<Metrics, "request">;
   /** Records a request that was refused before it reached the adapter. */
   readonly refused?: (caller: Caller, name: string, code: ErrorCode) => void;
   /** For a caller on the machine of a member, returns the function that lets the member's agent join. */
@@ -39,6 +43,7 @@ type AdapterServerOptions = Pick<ApiOptions, "host" | "port" | "hosts" | "tls">;
 
 const checkParts = accepts.having({
   adapter: accepts.methods("handle", "errorReply", "stop"),
+  metrics: accepts.methods("request"),
   accounts: accepts.methods("report"),
   clock: CONTRACT_CHECKS.clock,
   scheduler: accepts.methods("next"),
@@ -84,10 +89,13 @@ export class AdapterServer {
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method = "", url = "", headers, socket } = request;
-    const { adapter, refused, agentOf } = this.#parts;
+    const { adapter, refused, agentOf, metrics, clock } = this.#parts;
+    const startMs = clock.nowMs();
     const listener = this.#listener;
     const caller = identifyCaller(request);
     const account = listener.connections.accountOf(request);
+    let isBlocking = false;
+    let status: number;
     try {
       allowedOrigin(request, { hosts: this.#hosts, origins: [] });
       const reply = await adapter.handle({
@@ -98,25 +106,32 @@ export class AdapterServer {
         signal: listener.signalOf(socket),
         joinAgent: agentOf?.(caller),
         admit: (name, effect) => account.open(name, effect),
-        hold: () => account.wait(),
+        hold: () => {
+          isBlocking = true;
+          account.wait();
+        },
         body: (bytesMax) => readBody(request, { ...KEYS_BODY, bytesMax }, account),
         turn: () => listener.replies.turn(account),
         hasSmallBody: (key) => listener.replies.hasSmallBody(key),
       });
-      this.#send(reply, response, account);
+      status = this.#send(reply, response, account);
     } catch (error) {
       if (isDisterError(error)) refused?.(caller, `${method} unknown`, error.code);
       account.sent();
-      this.#send(adapter.errorReply(error), response, account);
+      status = this.#send(adapter.errorReply(error), response, account);
     }
+    const route = consulRoute(method, url);
+    metrics.request({ via: "consul", route, status, isBlocking }, (clock.nowMs() - startMs) / 1_000);
     if (account.isSending) await listener.whenSent(response);
     account.end();
   }
 
-  #send({ status, headers, body, bodyKey }: AdapterReply, response: ServerResponse, account: CallAccount): void {
-    if (response.destroyed) return;
+  /** Returns the status for the metrics. */
+  #send({ status, headers, body, bodyKey }: AdapterReply, response: ServerResponse, account: CallAccount): number {
+    if (response.destroyed) return CALLER_GONE.httpStatus;
     const payload = body instanceof Uint8Array ? body : this.#listener.replies.join(body, account, bodyKey);
     reservePayload(payload, account);
     this.#listener.send(response, status, headers, payload);
+    return status;
   }
 }

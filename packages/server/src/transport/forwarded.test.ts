@@ -19,6 +19,8 @@ it("a client node cannot cancel the request of another one with the same ids", a
     dispatcher: { dispatch } as Dispatcher,
     scheduler,
     accounts: new Accounts(new ManualClock()),
+    metrics: { request: () => {} },
+    clock: new ManualClock(),
     applied: async () => {},
     state: { appliedLogId: () => 0 },
     adapter: () => Promise.reject(new Error("no adapter")),

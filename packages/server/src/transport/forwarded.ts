@@ -3,8 +3,10 @@ import {
   type AdapterRequest,
   type AgentNode,
   type Caller,
+  type Clock,
   DisterError,
   type HttpAdapter,
+  isDisterError,
   isOperationName,
   type LogId,
   type NodeInfo,
@@ -19,7 +21,9 @@ import { CallAccount, SMALL_REPLY_BYTES } from "../dispatch/call-account.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import { encodeInSlices, isSmall, MESSAGE_BYTES_MAX } from "../dispatch/json-chunks.ts";
 import { countValues } from "../dispatch/json-text.ts";
-import type { Reply } from "../dispatch/request.ts";
+import { CALLER_GONE, type Reply } from "../dispatch/request.ts";
+import type { Metrics } from "../metrics/metrics.ts";
+import { consulRoute } from "../metrics/request-times.ts";
 import { type AgentCredentials, AgentSchema } from "../peers/agent-messages.ts";
 import { NODE_JSON, parseNodeJson } from "../peers/node-json.ts";
 
@@ -81,6 +85,8 @@ interface ForwardedRequestsParts {
   readonly dispatcher: Dispatcher;
   readonly scheduler: Scheduler;
   readonly accounts: Accounts;
+  readonly metrics: Pick<Metrics, "request">;
+  readonly clock: Pick<Clock, "nowMs">;
   /** Resolves when the state of this node includes a log id. */
   readonly applied: (logId: LogId) => Promise<void>;
   readonly state: { appliedLogId(): LogId };
@@ -189,7 +195,9 @@ export class ForwardedRequests {
   /** Answers a request of the Consul API for the node that has relayed it. */
   async #passToAdapter(head: Relayed, { body, from, caller, account, gone }: Received): Promise<Uint8Array> {
     const { method, url, agent } = head;
-    const { scheduler, agents } = this.#parts;
+    const { scheduler, agents, metrics, clock } = this.#parts;
+    const startMs = clock.nowMs();
+    const answered = { via: "client_node" as const, route: consulRoute(method, url), status: 500, isBlocking: false };
     const request: AdapterRequest = {
       method,
       url,
@@ -199,18 +207,29 @@ export class ForwardedRequests {
       node: agents.identify(agent, from),
       joinAgent: () => agents.join(agent, from),
       admit: (name, effect) => account.open(name, effect),
-      hold: () => account.wait(),
+      hold: () => {
+        answered.isBlocking = true;
+        account.wait();
+      },
       body: async (bytesMax) => acceptBody(body, { bytesMax, valuesMax: () => body.length }, account),
       turn: async () => scheduler.next(account.caller),
     };
     try {
       const adapter = await this.#parts.adapter(head.needsLeader);
       const reply = await adapter.handle(request);
+      answered.status = reply.status;
       return await this.#encodeRelayed(reply, account).catch((error: unknown) => {
+        const failure = adapter.errorReply(error);
+        answered.status = failure.status;
         account.sent();
-        return this.#encodeRelayed(adapter.errorReply(error), account);
+        return this.#encodeRelayed(failure, account);
       });
+    } catch (error) {
+      if (isDisterError(error)) answered.status = error.httpStatus;
+      throw error;
     } finally {
+      if (gone.signal.aborted) answered.status = CALLER_GONE.httpStatus;
+      metrics.request(answered, (clock.nowMs() - startMs) / 1_000);
       account.end();
     }
   }

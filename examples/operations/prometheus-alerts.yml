@@ -9,7 +9,8 @@ groups:
         annotations:
           summary: "Cluster {{ $labels.cluster }} has no leader: writes fail"
           description: "`dister status` at any node lists the unreachable voters."
-      # These two rules cover the list of problems; see docs/reference/problems.md.
+      # These two rules cover the list of problems, and the effects of each, such as a service that is down; see
+      # docs/reference/problems.md.
       - alert: DisterCriticalProblem
         expr: max by (cluster, type, node, service) (dister_problems{severity="critical"}) > 0
         for: 1m
@@ -26,7 +27,7 @@ groups:
           description: "`dister status` at any node says what to do."
       # This rule does not wait, because the leader often repairs a log within seconds.
       - alert: DisterDamagedLog
-        expr: max by (cluster, node) (dister_problems{type="damagedLog"}) > 0
+        expr: max by (cluster, type, node) (dister_problems{type="damagedLog"}) > 0
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.node }} has a damaged log: check the disk"
@@ -50,6 +51,20 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }} answers local reads from an old state"
           description: "Usual causes are a blocked repl port, dropped large packets, and a hanging disk."
+      - alert: DisterRequestErrors
+        expr: sum by (instance) (rate(dister_http_request_seconds_count{status=~"5.."}[5m])) > 0.1 * sum by (instance) (rate(dister_http_request_seconds_count[5m]))
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Node {{ $labels.instance }} fails more than 10 % of its requests"
+          description: "The labels route and status of dister_http_request_seconds_count show which."
+      - alert: DisterDnsErrors
+        expr: sum by (instance) (rate(dister_dns_query_seconds_count{rcode="SERVFAIL"}[5m])) > 0.1 * sum by (instance) (rate(dister_dns_query_seconds_count[5m]))
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Node {{ $labels.instance }} fails more than 10 % of its DNS queries"
+          description: "Its data is stale or missing: run `dister status` there."
       - alert: DisterUnsteadyLeader
         expr: max by (cluster) (increase(dister_raft_terms_total[15m])) > 5
         labels: { severity: ticket }
@@ -114,6 +129,13 @@ groups:
         annotations:
           summary: "An instance of service {{ $labels.service }} cannot write its state file"
           description: "`dister ps {{ $labels.service }}` names the machine. Check the free space and the permissions there."
+      - alert: DisterNotifyFailing
+        expr: max by (cluster, service) (dister_service_problems{type="notify"} and on (instance) dister_raft_has_leader == 1) > 0
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The notify command of service {{ $labels.service }} fails"
+          description: "`dister logs {{ $labels.service }}` shows its output."
       - alert: DisterRequestsFailing
         expr: max by (cluster, service) (dister_service_problems{type="failing"} and on (instance) dister_raft_has_leader == 1) > 0
         for: 1m

@@ -57,7 +57,7 @@ test("a version is rejected during its bake: --wait fails, notify runs, and stat
   expect(readFileSync(notice, "utf8")).toBe("rolledBack POST /checkout\n");
   await until(async () => (await ask(port)).env["RELEASE"] === undefined);
   expect(await outputOf("rollout", "status", "shop")).toMatch(verdict);
-  expect(await outputOf("status")).toMatch(/\nproblem +shop has rolled back r2 \(#2\): POST \/checkout failed/);
+  expect(await outputOf("status")).toMatch(/\nwarning +shop has rolled back r2 \(#2\): POST \/checkout failed/);
   expect(await outputOf("history", "shop")).toMatch(/current +rollback to #1 .*\nr2 +#2 .* rolled back /);
   expect(await outputOf("rollout", "accept", "shop")).toMatch(/^exit 8\n.*rolled back.*dister rollout dismiss shop/);
   expect(await outputOf("rollout", "dismiss", "shop")).toMatch(/^exit 0\ndismissed/);

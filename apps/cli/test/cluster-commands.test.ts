@@ -57,6 +57,8 @@ const STATUS = {
   cluster: "0000000000000C00",
   waitingFor: null,
   nodeProblems: [],
+  quorum: { voters: 2, working: 2, needed: 2, failureTolerance: 0 },
+  memberEvents: [{ time: "2026-11-22T10:01:00.000Z", id: C, name: "gamma", type: "down" }],
   raft: {
     role: "leader",
     term: 7,
@@ -111,6 +113,8 @@ describe("status", () => {
       "cluster  0000000000000C00, 3 members",
       "leader   alpha (00000000000000AA), term 7, since 2026-11-22T10:00:00.000Z (12.3 s); reason for the election: silence of the leader",
       "previous beta, term 6, 2026-11-21T10:00:00.000Z to 2026-11-22T09:59:59.000Z; reason for the election: only voter; lost: higher term",
+      "voters   2 of 2 voters working, 2 needed; the next failure stops the cluster",
+      "event    2026-11-22T10:01:00.000Z: gamma went down",
       "node     alpha (00000000000000AA), leader",
       "log      last index 20, committed 19, applied 18 (log id 180042)",
       "data     3 keys, 1 service",
@@ -136,8 +140,8 @@ describe("status", () => {
   });
 
   test.each([
-    ["critical", 13, "problem "],
-    ["warning", 13, "problem "],
+    ["critical", 13, "critical"],
+    ["warning", 13, "warning "],
     ["info", 0, "info    "],
   ])("for a problem of the severity %s, exits with %i", async (severity, code, label) => {
     api.on("GET /api/v1/cluster/status", {
@@ -146,20 +150,6 @@ describe("status", () => {
     });
     expect(await dister("status")).toBe(code);
     expect(io.out).toContain(`\n${label} It is wrong. Act.\n`);
-  });
-
-  test("lists a dead machine before its services, even if they fill the list", async () => {
-    const down = { type: "serviceDown", severity: "critical", title: "web is down", advice: "Act." };
-    const away = { type: "machineAway", severity: "warning", title: "vm7 is away", advice: "Act." };
-    api.on("GET /api/v1/cluster/status", { ...STATUS, nodeProblems: [...Array(30).fill(down), away] });
-    await dister("status");
-    expect(io.out).toContain("\n\nproblem  vm7 is away. Act.\nproblem  web is down.");
-  });
-
-  test("warns of two servers", async () => {
-    api.on("GET /api/v1/cluster/status", { ...STATUS, members: MEMBERS });
-    await dister("status");
-    expect(io.out).toContain("warning: two servers are less available than one");
   });
 
   test("shows the last poll of the voters", async () => {
@@ -200,12 +190,14 @@ describe("status", () => {
     expect(io.out).toMatch(/alpha .* alive .*\nbeta .* damaged .*\ngamma .* lost data /);
   });
 
-  const nodeProblems = [{ type: "otherCluster", title: "The group has a second cluster", advice: "Choose one." }];
+  const nodeProblems = [
+    { type: "otherCluster", severity: "critical", title: "The group has a second cluster", advice: "Choose one." },
+  ];
 
   test("with a leader and a problem of the cluster, shows the problem and exits with 13", async () => {
     api.on("GET /api/v1/cluster/status", { ...STATUS, nodeProblems });
     expect(await dister("status")).toBe(13);
-    expect(io.out).toContain("\nproblem  The group has a second cluster. Choose one.");
+    expect(io.out).toContain("\ncritical The group has a second cluster. Choose one.");
   });
 
   test("without a leader, shows the duration and the reason, and exits with 6", async () => {
@@ -218,7 +210,7 @@ describe("status", () => {
       "\nleader   none since 2026-11-22T10:00:00.000Z (6 min 40 s): lost touch with a majority\n",
     );
     expect(io.out).toContain(`\nwaiting  ${waitingFor}\n`);
-    expect(io.out).toContain("\nproblem  The group has a second cluster. Choose one.");
+    expect(io.out).toContain("\ncritical The group has a second cluster. Choose one.");
     io.out = "";
     expect(await dister("status", "--json")).toBe(6);
     expect(document()).toMatchObject({ result: 1, data: { leaderless, waitingFor } });
@@ -250,6 +242,8 @@ describe("status", () => {
       cluster: "0000000000000C00",
       waitingFor: null,
       nodeProblems: [],
+      quorum: { voters: 5, working: 5, needed: 3, failureTolerance: 2 },
+      memberEvents: [],
       raft: null,
       services: 3,
       callers: [],
@@ -263,6 +257,7 @@ describe("status", () => {
       "servers  alpha",
       "source   alpha; up to date 250 ms ago",
       "cache    2 keys (2.0 KiB), 3 services",
+      "voters   5 of 5 voters working, 3 needed; the cluster survives 2 more failures",
       "",
       ...TABLE,
       "",

@@ -116,9 +116,9 @@ test("ps leaves out what the token cannot read, and fails only for a service tha
 
 test("status lists the problems that the token can see, and the command in the advice ends one", async () => {
   const { code, out } = await dister("root", "status");
-  expect([code, out]).toEqual([13, expect.stringContaining(`\n\nproblem  ${CRASHING}\nproblem  ${ABSENT}\n`)]);
+  expect([code, out]).toEqual([13, expect.stringContaining(`\n\nwarning  ${CRASHING}\nwarning  ${ABSENT}\n`)]);
   const observed = (await dister("observer", "status")).out;
-  expect(observed.match(/^problem [^.]*/gm)).toEqual(["problem  mail is down"]);
+  expect(observed.match(/^(critical|warning) [^.]*/gm)).toEqual(["critical mail is down"]);
   expect((await dister("root", "service", "get", "shop", "--table")).out).toContain("shop: 2 of 3 eligible");
 
   await dister("root", ...ABSENT.split("`")[1]!.split(" ").slice(1));

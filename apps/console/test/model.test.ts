@@ -5,7 +5,7 @@ import { hrefOf, parseAddress } from "../src/model/address.ts";
 import { clusterTimeline, instanceEvents } from "../src/model/events.ts";
 import { visible } from "../src/model/format.ts";
 import { ALL, mergeServices } from "../src/model/merge-services.ts";
-import { findProblems } from "../src/model/problems.ts";
+import { findProblems, watchedProblems } from "../src/model/problems.ts";
 import { missingRight } from "../src/model/rights.ts";
 import { filterServices } from "../src/model/services.ts";
 import type { Status } from "../src/model/status.ts";
@@ -55,20 +55,23 @@ test("the state of a watch replaces the listed instances of its services", () =>
   expect(idsWith("web")).toEqual(["listed/1", "web/2"]);
 });
 
-test("the problems are those of the node, and a watched service has its present problem in place of the listed one", () => {
+test("the problems are those of the node, and those of the watched services only if the list lacks them", () => {
   const nodeProblems = [
-    { type: "serviceDown", severity: "critical", service: "web", title: "web is down", advice: "" },
-    { type: "serviceDown", severity: "critical", service: "db", title: "db is down", advice: "" },
-    { type: "lag", severity: "warning", node: "b", title: "b lags", advice: "" },
+    {
+      type: "machineAway",
+      severity: "critical",
+      title: "b is away",
+      advice: "",
+      effects: [{ type: "serviceDown", severity: "critical", service: "web" }],
+    },
   ] as const;
   const status: Partial<Status> = { nodeProblems };
-  const problems = findProblems(undefined, status as Status, [
+  const watched = watchedProblems([
     { name: "web", instances: [{ ...instance("1", "critical"), inUse: false, lastResort: true }] },
   ]);
-  expect(problems.map(({ title }) => title)).toEqual([
-    "db is down",
-    "web has no passing instance, so callers get a last resort",
-    "b lags",
+  expect(findProblems(undefined, status as Status, watched)).toEqual(nodeProblems);
+  expect(findProblems(undefined, undefined, watched)).toMatchObject([
+    { title: "web has no passing instance, so callers get a last resort" },
   ]);
 });
 
@@ -79,7 +82,7 @@ test.each([{ state: "critical" }, { state: "unknown" }, { state: "draining" }, {
       { name: "a", instances: [instance("1"), { ...instance("2", "critical"), inUse: false }] },
       { name: "z", instances: [{ ...instance("1"), inUse: false, ...fields }] },
     ];
-    expect(findProblems(undefined, undefined, services).map(({ severity }) => severity)).toEqual(["critical", "info"]);
+    expect(watchedProblems(services).map(({ severity }) => severity)).toEqual(["warning", "critical"]);
     expect(filterServices(services, {}).map(({ name }) => name)).toEqual(["z", "a"]);
   },
 );

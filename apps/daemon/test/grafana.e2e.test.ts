@@ -1,7 +1,8 @@
+import { Resolver } from "node:dns/promises";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { until } from "@dister/testing/internal";
+import { reservePort, until } from "@dister/testing/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
 import { PROMETHEUS, Prometheus } from "./real-prometheus.ts";
@@ -33,7 +34,13 @@ it.skipIf(PROMETHEUS === undefined)(
   async () => {
     const backups = mkdtempSync(join(tmpdir(), "dister-grafana-"));
     onTestFinished(() => rmSync(backups, { recursive: true }));
-    const cluster = await DaemonCluster.start(3, (name) => [`--BackupsDirectory=${join(backups, name)}`]);
+    const { port } = await reservePort();
+    const dns = new Resolver();
+    dns.setServers([`127.0.0.1:${port}`]);
+    const cluster = await DaemonCluster.start(3, (name) => [
+      `--BackupsDirectory=${join(backups, name)}`,
+      `--DnsPort=${name === "node1" ? port : 0}`,
+    ]);
     onTestFinished(() => cluster.close());
     const prometheus = await Prometheus.start(configuration(cluster.running.map((i) => cluster.url(i))));
     onTestFinished(() => prometheus.end());
@@ -49,7 +56,8 @@ it.skipIf(PROMETHEUS === undefined)(
     expect(empty.size).toBeGreaterThan(10);
     await until(
       async () => {
-        // Rates and percentiles need writes between two scrapes.
+        // Rates and percentiles need writes and queries between two scrapes.
+        await dns.resolve4("shop.service.consul").catch(() => undefined);
         await api(cluster.url(0), "POST", "/api/v1/batch/set-keys", { a: "1" });
         for (const query of empty) if (Number.isFinite(await prometheus.query(query))) empty.delete(query);
         return empty.size === 0;

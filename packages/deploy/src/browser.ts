@@ -40,13 +40,12 @@ export {
   readWithLists,
 } from "./records/history.ts";
 export type { BakePolicy } from "./records/policy.ts";
-export { namesText, type Problem, problemsOf } from "./records/problems.ts";
+export { addedProblems, namesText, type Problem, problemsOf } from "./records/problems.ts";
 export { DEFAULT_RELEASE_TIMEOUT_MS, jobText, type ReleaseJob } from "./records/release-job.ts";
 export { withoutRepeats } from "./records/repeated-lines.ts";
 export {
   type InstanceReport,
   judgedCounts,
-  START_NOTES,
   type TrialReport,
 } from "./records/report.ts";
 export { expectAdvice, type Retry, recordedCommand } from "./records/retry.ts";

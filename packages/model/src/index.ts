@@ -83,7 +83,7 @@ export {
   previousAddress,
 } from "./services/machine.ts";
 export { lastInstancesWarning, machineServices } from "./services/machine-texts.ts";
-export { reportedNote, reportedOutput } from "./services/reported-output.ts";
+export { isStartOutput, reportedNote, reportedOutput, START_NOTES } from "./services/reported-output.ts";
 export {
   addressKey,
   checksIdentity,
@@ -113,12 +113,13 @@ export {
 } from "./services/service.ts";
 export { ServiceCache } from "./services/service-cache.ts";
 export { ServiceIndex } from "./services/service-index.ts";
-export { isMachineFault, serviceProblems } from "./services/service-problems.ts";
+export { hasFailed, instanceHealthOf, serviceProblems } from "./services/service-problems.ts";
 export { ServiceState } from "./services/service-state.ts";
 export { staleBackupText } from "./stale-backup.ts";
 export { fromBase64, toBase64 } from "./text/base64.ts";
 export { commandLine, shellQuoted } from "./text/command-line.ts";
 export { formatDuration, parseDuration, UNITS_MS } from "./text/duration.ts";
+export { MEMBER_EVENT_TEXTS, problemText, quorumText } from "./text/status-texts.ts";
 export { bytesText, countText, durationText, numberText } from "./text/units.ts";
 export { changesAfter, contentChars, type QueueRoom, queueRoom, valueBytes } from "./watches/change-queue.ts";
 export { WaitingWatches, type WaitTarget } from "./watches/waiting-watches.ts";

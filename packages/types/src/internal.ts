@@ -32,11 +32,13 @@ export { NODE_PROBLEMS, QUOTA_WARNING_PART, SEVERITIES } from "./admin/node-prob
 export type {
   AccountUse,
   ClientStatus,
+  MemberEvent,
   MemberStatus,
   NodeProblem,
   NodeResource,
   NodeSummary,
   NodeView,
+  VoterCounts,
 } from "./admin/status.ts";
 export type { OperationBody, OperationInput, OperationQuery, OperationReply } from "./api/operations.ts";
 export {

@@ -58,7 +58,7 @@ async function healedPartition(machines: Machines): Promise<void> {
     await machines.until(at, "the report of the second cluster", ({ nodeProblems }) =>
       nodeProblems.some(({ type }) => type === "otherCluster"),
     );
-    assert.match(await machines.run(at, "status", 13), /problem +The group has a second cluster/);
+    assert.match(await machines.run(at, "status", 13), /critical +The group has a second cluster/);
     assert.match(machines.log(at), /found another cluster of this group/);
   }
 

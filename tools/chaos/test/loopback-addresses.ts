@@ -62,7 +62,9 @@ async function startServer(machines: Machines, config: object = {}): Promise<voi
 async function expectMachineAddress(machines: Machines): Promise<void> {
   machines.start(CLIENT_NODE, { Role: "client", Peers: [machines.address(0)] });
   await untilInstanceAt(machines, CLIENT_NODE, machines.address(0));
-  await machines.until(0, "a cluster without problems", ({ nodeProblems }) => nodeProblems.length === 0);
+  await machines.until(0, "a cluster without problems, except for having two servers", ({ nodeProblems }) =>
+    nodeProblems.every(({ type }) => type === "noSpareVoter"),
+  );
   await machines.stop(CLIENT_NODE);
 }
 

@@ -86,7 +86,10 @@ async function assertInUse(machines: readonly LanMachine[], expected = PASSING):
 function untilProblems(...expected: (readonly [type: NodeProblem["type"], named: string])[]): Promise<void> {
   return eventually(async () => {
     const { nodeProblems } = await fetchJson<{ nodeProblems: NodeProblem[] }>(`${API}/api/v1/cluster/status`);
-    const problems = nodeProblems.filter(
+    const effects = nodeProblems
+      .flatMap((one) => one.effects ?? [])
+      .map((one) => ({ ...one, title: one.service ?? "" }));
+    const problems = [...nodeProblems, ...effects].filter(
       ({ type, severity }) => severity !== "info" && /^(service|check|machine)/.test(type),
     );
     const isListed = expected.every(([type, named]) =>
@@ -103,7 +106,7 @@ function dister({ caller }: Lan, ...args: string[]) {
 async function assertStatusNames(lan: Lan, machine: LanMachine): Promise<void> {
   const { code, stdout } = await dister(lan, "status");
   assert.equal(code, EXIT_PROBLEMS);
-  assert.match(stdout, new RegExp(`^problem +${machine.name}: `, "m"));
+  assert.match(stdout, new RegExp(`^(critical|warning) +${machine.name}: `, "m"));
 }
 
 /** Starts the program and a node with a service file on each client machine. Returns the programs. */
@@ -185,7 +188,7 @@ async function removedProgram(lan: Lan): Promise<void> {
   rmSync(join(machine!.directory, "check"));
   await program!.signal("SIGTERM");
   await eventually(() => assertInUse([survivor!]));
-  await untilProblems(["check", "web"]);
+  await untilProblems(["check", "web"], ["serviceHalfFailed", "web"]);
   assert.deepEqual((await library.services.get("web"))!.instances.map(({ state }) => state).sort(), [
     "critical",
     "passing",
@@ -212,7 +215,7 @@ async function deadMachine(lan: Lan): Promise<void> {
   machine!.setCable("down");
   await machine!.signalAll("SIGKILL");
   await eventually(() => assertInUse([survivor!]));
-  await untilProblems(["machineAway", machine!.name]);
+  await untilProblems(["machineAway", machine!.name], ["serviceHalfFailed", "web"]);
   await assertStatusNames(lan, machine!);
 }
 

@@ -61,7 +61,7 @@ describe.skipIf(!canOpenTerminals())("after npm start", () => {
 
     const [get, status] = section("Kill the leader");
     expect(await terminal.type((await killCommandOf(terminal))!, get!)).toContain("hello");
-    await poll(`${status} | grep ^problem`).toMatch(/^problem +sites is down[^\n]*$/);
+    await poll(`${status} | grep -E "^(critical|warning)"`).toMatch(/^critical +sites is down[^\n]*$/);
   });
 
   test("the filler of the guide for secrets clears a purged password from all data directories", async () => {

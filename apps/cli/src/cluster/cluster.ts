@@ -7,10 +7,7 @@ import { printable } from "../terminal/table.ts";
 import { machineLines } from "./machines.ts";
 import { clientText, statusText, withProblems } from "./status-text.ts";
 
-export const TWO_SERVERS =
-  "two servers are less available than one, because the cluster stops if either of them fails. Add a third server";
-
-/** Shows the leader, the members, and problems. The exit code tells whether the node is ready, and whether there is any problem. */
+/** Shows the leader, the members, and problems. The exit code tells whether the node is ready, and whether an operator must act. */
 export async function showStatus(client: Client, applications: Applications): Promise<Reply> {
   const report = await client.status();
   const { node, raft, waitingFor, nodeProblems } = report;
@@ -28,14 +25,13 @@ export async function showStatus(client: Client, applications: Applications): Pr
     hasStates: true,
     exitCode,
   };
-  if (report.members.filter(({ voter }) => voter).length === 2) reply.text += `\n\nwarning: ${TWO_SERVERS}`;
   // Skip machines and services if the node is not ready, because it would show outdated instances, or keep the command waiting.
   if (exitCode === EXIT.noLeader) return reply;
   // Ignore errors, so that a caller who may not list machines still gets the status.
   const lines = machineLines(await client.nodes.machines().catch(() => []));
   if (lines.length > 0) reply.text += `\n\n${lines.join("\n")}`;
   try {
-    const problems = await applications.readProblems(client);
+    const problems = await applications.readProblems(client, nodeProblems);
     const text = withProblems(reply.text, problems);
     return { ...reply, data: { ...report, problems }, text, exitCode: problems.length > 0 ? EXIT.problem : exitCode };
   } catch (error) {

@@ -66,7 +66,7 @@ export function addCluster(program: Command, session: Session, applications: App
   program
     .command("status")
     .description(
-      "Show the leader, the members, and problems; exits with 6 without a leader, and with 13 for any problem",
+      "Show the leader, the members, and problems; exits with 6 without a leader, and with 13 for a warning or a critical problem",
     )
     .addHelpText("after", examples("dister status --json"))
     .action(() => session.read(({ client }) => showStatus(client, applications)));

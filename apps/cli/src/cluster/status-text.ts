@@ -1,11 +1,18 @@
-import { bytesText, countText, durationText, isMachineFault, UNITS_MS } from "@dister/model";
+import {
+  bytesText,
+  countText,
+  durationText,
+  MEMBER_EVENT_TEXTS,
+  problemText,
+  quorumText,
+  UNITS_MS,
+} from "@dister/model";
 import type { ClientStatus, MemberStatus, NodeProblem } from "@dister/types/internal";
 import { callersTable, ownersTable } from "../access/usage-table.ts";
-import type { ApplicationProblem } from "../session/applications.ts";
 import { type Column, formatTable, printable } from "../terminal/table.ts";
 import { MEMBER_COLUMNS, memberRow } from "./members.ts";
 
-/** How many previous leaders the text output shows; `--json` shows more. */
+/** How many previous leaders, and events of members, the text output shows; `--json` shows more. */
 const PREVIOUS_SHOWN = 4;
 /** How many problems the text output shows; `--json` shows all. */
 const PROBLEMS_SHOWN = 20;
@@ -42,23 +49,28 @@ export function clientText(report: ClientStatus): string {
     ["source", `${following === null ? "none" : nameOf(following)}; ${age}`],
     ["cache", `${countText(cache.keys, "key")} (${bytesText(cache.bytes)}), ${countText(services, "service")}`],
   ];
-  facts.push(...certificateFact(report));
+  facts.push(...voterFacts(report), ...certificateFact(report));
   if (waitingFor !== null) facts.push(["waiting", waitingFor]);
   const members = report.members.map((member) => memberRow(member, leader));
   const table = members.length === 0 ? undefined : formatTable(MEMBER_COLUMNS, members);
   return [factLines(facts), table, callersTable(report.callers)].filter(Boolean).join("\n\n");
 }
 
-/** Appends problems to a text, each with what to do about it. The faults of machines come first, because they cause others. */
-export function withProblems(text: string, problems: readonly (NodeProblem | ApplicationProblem)[]): string {
+/** Appends problems to a text, each with its severity, and with what to do about it. */
+export function withProblems(text: string, problems: readonly NodeProblem[]): string {
   if (problems.length === 0) return text;
-  const sorted = problems.toSorted((a, b) => Number(isMachineFault(b)) - Number(isMachineFault(a)));
-  const lines = sorted.slice(0, PROBLEMS_SHOWN).map((one): [string, string] => {
-    return ["severity" in one && one.severity === "info" ? "info" : "problem", `${one.title}. ${one.advice}`];
-  });
-  if (problems.length > PROBLEMS_SHOWN)
-    lines.push(["problem", `${problems.length - PROBLEMS_SHOWN} more; --json lists all`]);
+  const lines = problems
+    .slice(0, PROBLEMS_SHOWN)
+    .map((one): [string, string] => [one.severity, `${one.title}. ${problemText(one)}`]);
+  if (problems.length > PROBLEMS_SHOWN) lines.push(["", `${problems.length - PROBLEMS_SHOWN} more; --json lists all`]);
   return `${text}\n\n${factLines(lines)}`;
+}
+
+function voterFacts({ quorum, memberEvents }: MemberStatus | ClientStatus): [string, string][] {
+  const events = memberEvents
+    .slice(0, PREVIOUS_SHOWN)
+    .map((event): [string, string] => ["event", `${event.time}: ${event.name} ${MEMBER_EVENT_TEXTS[event.type]}`]);
+  return quorum === null ? events : [["voters", quorumText(quorum)], ...events];
 }
 
 function certificateFact({ certificateExpires }: MemberStatus | ClientStatus): [string, string][] {
@@ -83,6 +95,7 @@ function factsText(report: MemberStatus): string {
     ["leader", leaderText(report)],
   ];
   for (const text of previousLeaders(report)) facts.push(["previous", text]);
+  facts.push(...voterFacts(report));
   facts.push(["node", `${node.name} (${node.id}), ${raft === null ? "not a member" : raft.role}`]);
   if (raft !== null) {
     const { appliedIndex, commitIndex, lastIndex } = raft;

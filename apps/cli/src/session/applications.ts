@@ -2,13 +2,13 @@
 // this, and program.ts passes it to those commands.
 
 import type { Client, Instance } from "@dister/client";
-import type { Rule } from "@dister/types/internal";
+import type { NodeProblem, Rule } from "@dister/types/internal";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 
 export interface Applications {
-  /** Returns what an operator must act on, for `status`. */
-  readProblems(client: Client): Promise<ApplicationProblem[]>;
+  /** Returns what an operator must act on, for `status`. @param listed - the problems that the node has listed. */
+  readProblems(client: Client, listed: readonly NodeProblem[]): Promise<NodeProblem[]>;
   /** Adds to the reply of a drain whether requests still arrive at the drained instances. */
   withArrivals(reply: Reply, client: Client, drain: Drain): Promise<Reply>;
   /** @throws CommandError if one of these instances belongs to an application, which would register the service again. */
@@ -19,14 +19,6 @@ export interface Applications {
   tokenRules(services: { readonly run: readonly string[]; readonly deploy: readonly string[] }): Rule[];
   /** Returns the private keys of these services as one line, for `token create --with-keys`. */
   keyLine(services: readonly string[], env: Io["env"], client: Client): Promise<string>;
-}
-
-export interface ApplicationProblem {
-  readonly type: string;
-  /** A short description, without a final period. */
-  readonly title: string;
-  /** What the operator should do, in whole sentences. */
-  readonly advice: string;
 }
 
 export interface Drain {

@@ -10,7 +10,6 @@ import {
   useInvitation,
 } from "@dister/certificates";
 import { DisterError, isDisterError, type RoleName, tokenIdOf } from "@dister/types/internal";
-import { TWO_SERVERS } from "../cluster/cluster.ts";
 import { exists, readText } from "../files/files.ts";
 import type { ServerAddress } from "../machine/config-changes.ts";
 import { asideSuffix, Machine, type MachineOptions, setupError } from "../machine/machine.ts";
@@ -125,7 +124,11 @@ async function makeAdministrator(machine: Machine, service: Service): Promise<vo
   await machine.write(serverToken, secret);
   await using admin = service.connect(secret);
   const servers = (await admin.nodes.list()).filter(({ role }) => role === "server");
-  if (servers.length === 2) machine.report(`warning: ${TWO_SERVERS}`);
+  if (servers.length === 2) {
+    machine.report(
+      "warning: two servers are less available than one, because the cluster stops if either of them fails. Add a third server",
+    );
+  }
 }
 
 /** Returns true if the cluster accepts the token in a file. */

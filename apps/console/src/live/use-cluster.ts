@@ -1,7 +1,7 @@
-import { useMemo } from "preact/hooks";
+import { useEffect, useMemo } from "preact/hooks";
 import { withStarts } from "../model/applications.ts";
 import { hostsOf } from "../model/hosts.ts";
-import { findProblems, groupByHost } from "../model/problems.ts";
+import { findProblems, watchedProblems } from "../model/problems.ts";
 import { latestRollout } from "../model/rollouts.ts";
 import type { Status } from "../model/status.ts";
 import { route } from "./route.ts";
@@ -31,7 +31,11 @@ export function useCluster() {
   const status = useRead<Status>(() => (canObserve ? client.status() : undefined), [], everyMs);
   const machines = useRead(() => (canObserve ? client.nodes.machines() : undefined), [], everyMs);
   useChanges(canObserve ? [{ members: true }] : [], status.refresh);
-  const hosts = hostsOf(data ?? [], machines.data);
-  const problems = groupByHost(findProblems(health.value, status.data, data ?? [], applications), data ?? [], hosts);
+  const hosts = hostsOf(data ?? [], machines.data, status.data?.members);
+  const watched = watchedProblems(data ?? []);
+  // Read the list again when a watch shows that it has changed, so that the problem of a service appears at once.
+  useEffect(status.refresh, [watched.map(({ title }) => title).join()]);
+  const lacksServices = !canObserve || health.value?.ready === false;
+  const problems = findProblems(health.value, status.data, lacksServices ? watched : [], applications);
   return { services, applications, rollouts, status, machines, hosts, problems };
 }

@@ -1,6 +1,6 @@
 import type { WatchEvent } from "@dister/client";
-import { START_NOTES } from "@dister/deploy/internal/browser";
-import { countText, reportedNote } from "@dister/model";
+import { countText, isStartOutput, MEMBER_EVENT_TEXTS } from "@dister/model";
+import type { MemberEvent } from "@dister/types/internal";
 import { hrefOf } from "./address.ts";
 import { progressText, rolloutTitle, rolloutTone, type ServiceRollout, statusText } from "./rollouts.ts";
 import type { Leadership } from "./status.ts";
@@ -42,7 +42,7 @@ export function instanceEvents(event: WatchEvent): InstanceEvent[] {
   if (instance === null) {
     found.push(expired ? { tone: "warning", text: "expired with its lease" } : { tone: "unknown", text: "removed" });
   } else if (previous) {
-    const isStart = instance.state === "critical" && Object.values(START_NOTES).includes(reportedNote(output ?? ""));
+    const isStart = instance.state === "critical" && isStartOutput(output ?? "");
     const state = isStart ? "starting" : instance.state;
     if (instance.state !== previous.state)
       found.push({ tone: state, text: state, ...(!isStart && { detail: output }) });
@@ -60,6 +60,7 @@ export function clusterTimeline(
   events: readonly InstanceEvent[],
   rollouts: readonly ServiceRollout[],
   leaders: readonly Leadership[],
+  memberEvents: readonly MemberEvent[] = [],
 ): Happening[] {
   const runs: Run[] = [];
   const open = new Map<string, Run>();
@@ -74,7 +75,12 @@ export function clusterTimeline(
     run.ids.add(event.id);
     run.last = event;
   }
-  const all = [...leaders.map(election), ...rollouts.flatMap(rolloutHappenings), ...runs.map(runHappening)];
+  const all = [
+    ...memberEvents.toReversed().map(memberHappening),
+    ...leaders.map(election),
+    ...rollouts.flatMap(rolloutHappenings),
+    ...runs.map(runHappening),
+  ];
   return all.reverse().sort((a, b) => Date.parse(b.time) - Date.parse(a.time));
 }
 
@@ -93,6 +99,11 @@ function rolloutHappenings(rollout: ServiceRollout): Happening[] {
   if (status === "running") return [start];
   const end = { tone: rolloutTone(rollout), text: `${title}: ${statusText(rollout)}`, detail: progressText(rollout) };
   return [start, { ...about, time: updatedAt, ...end }];
+}
+
+function memberHappening({ time, name, type }: MemberEvent): Happening {
+  const tone = type === "down" ? "critical" : "passing";
+  return { time, tone, subject: name, href: hrefOf("members"), text: MEMBER_EVENT_TEXTS[type] };
 }
 
 function election({ name, leader, since, reason }: Leadership): Happening {

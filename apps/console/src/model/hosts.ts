@@ -1,8 +1,7 @@
 // Groups instances by the address of their machine, whether or not that machine runs a node.
 
-import type { MachineView } from "@dister/client";
-import { NODE_CHECKS_SERVICE } from "@dister/model";
-import { type ShownInstance, type ShownService, stateOf } from "./services.ts";
+import type { MachineView, NodeView } from "@dister/client";
+import type { ShownInstance, ShownService } from "./services.ts";
 
 export interface Placed {
   readonly service: ShownService;
@@ -16,15 +15,19 @@ export interface Host {
   readonly instances: readonly Placed[];
 }
 
-export function instancesOf(services: readonly ShownService[]): Placed[] {
+function instancesOf(services: readonly ShownService[]): Placed[] {
   return services.flatMap((service) => service.instances.map((instance) => ({ service, instance })));
 }
 
 /** An instance that names its node has the address of that node, because its own may be that of a container, or loopback. */
-export function hostsOf(services: readonly ShownService[], machines: readonly MachineView[] = []): Host[] {
+export function hostsOf(
+  services: readonly ShownService[],
+  machines: readonly MachineView[] = [],
+  members: readonly NodeView[] = [],
+): Host[] {
   const byName = new Map(machines.map(({ name, address }) => [name.toLowerCase(), address]));
-  const addressOf = ({ instance: { machine, local, host } }: Placed): string =>
-    byName.get(machine?.toLowerCase() ?? "") || (local ?? host ?? "");
+  const addressOf = ({ instance: { machine, member, local, host } }: Placed): string =>
+    byName.get(machine?.toLowerCase() ?? "") || (members.find(({ id }) => id === member)?.ip ?? local ?? host ?? "");
   const instancesAt = Map.groupBy(instancesOf(services), addressOf);
   const machinesAt = Map.groupBy(machines, ({ address }) => address);
   return [...new Set([...instancesAt.keys(), ...machinesAt.keys()])].filter(Boolean).map((address) => {
@@ -35,9 +38,4 @@ export function hostsOf(services: readonly ShownService[], machines: readonly Ma
 
 export function hostTitle({ address, machine }: Host): string {
   return machine ? `${machine.name} (${address})` : address;
-}
-
-/** The checks of a machine do not count, because they have the problem `machineCheck`. */
-export function isFailing({ service, instance }: Placed): boolean {
-  return service.name !== NODE_CHECKS_SERVICE && ["critical", "absent"].includes(stateOf(instance));
 }

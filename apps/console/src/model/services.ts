@@ -43,7 +43,7 @@ export function isDown({ instances }: ShownService): boolean {
 }
 
 /** Returns true if a caller can choose an instance, or if the instance is about to be ready. */
-export function isUsable(instance: ShownInstance): boolean {
+function isUsable(instance: ShownInstance): boolean {
   return instance.isStarting || isInUse(instance);
 }
 

@@ -1,4 +1,4 @@
-import { countText, numberText } from "@dister/model";
+import { countText, numberText, problemText } from "@dister/model";
 import { route } from "../live/route.ts";
 import { client, denied } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
@@ -21,13 +21,13 @@ export function HostPage({ hosts, services, status }: Cluster) {
   const reasons = useRead(() => readReasons(names), [[...names].join("/")], RARE_REFRESH_MS);
   const reason = ({ service, instance }: Placed) => visible(reasons.data?.get(`${service.name}/${instance.id}`) ?? "");
   const href = ({ service, instance }: Placed) => hrefOf(`services/${service.name}`, { instance: instance.id });
-  const problems = machine && status.data?.nodeProblems.filter(({ node }) => node === machine.name);
+  const problems = status.data?.nodeProblems.filter(({ node }) => node === (machine?.name ?? address));
   const inUseCount = rows.filter(({ instance }) => isInUse(instance)).length;
   const note = `${numberText(inUseCount)} of ${countText(rows.length, "instance")} in use`;
   return (
     <Page title={hostTitle(host)} note={note}>
-      {problems?.map(({ title, advice }) => (
-        <Notice key={title} text={`${title}. ${advice}`} />
+      {problems?.map((problem) => (
+        <Notice key={problem.title} text={`${problem.title}. ${problemText(problem)}`} />
       ))}
       <Notice level="warning" text={reasons.error && `Check results cannot be refreshed: ${reasons.error.message}`} />
       <div class="card">

@@ -1,5 +1,5 @@
 import type { MachineView, NodeView } from "@dister/client";
-import { countText, durationText, machineServices, numberText } from "@dister/model";
+import { durationText, machineServices, numberText, quorumText } from "@dister/model";
 import { writtenAddress } from "@dister/types/internal";
 import { removeMember, saveBackup, toggleMachine, transferLeadership } from "../actions/members.ts";
 import { denied, health } from "../live/session.ts";
@@ -15,8 +15,7 @@ import { Table } from "../parts/table.tsx";
 const MACHINE_BADGES = { alive: "passing", away: "critical", unknown: "unknown" };
 
 export function MembersPage({ status, machines }: Cluster) {
-  const voters = status.data?.members.filter(({ voter }) => voter).length;
-  const note = voters ? `${countText(voters, "voter")} · quorum ${Math.floor(voters / 2) + 1}` : "";
+  const note = status.data?.quorum ? quorumText(status.data.quorum) : "";
   return (
     <Page title="Members" note={note} tools={<ActionButton action={saveBackup(status.data)} />}>
       <Loaded from={status} denial={denied("observe")}>

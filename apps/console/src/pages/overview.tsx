@@ -1,4 +1,4 @@
-import { countText } from "@dister/model";
+import { countText, problemText, quorumText } from "@dister/model";
 import { denied, health } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
 import { useEvents } from "../live/use-events.ts";
@@ -29,12 +29,13 @@ function unseenText(): string | undefined {
 
 export function OverviewPage({ applications, problems, rollouts, services, status }: Cluster) {
   const events = useEvents(serviceTargets(services.data));
-  const timeline = clusterTimeline(events, rollouts, status.data?.leaders ?? []).slice(0, EVENTS_MAX);
-  const members = status.data?.members;
+  const { members, quorum, leaders = [], memberEvents } = status.data ?? {};
+  const timeline = clusterTimeline(events, rollouts, leaders, memberEvents).slice(0, EVENTS_MAX);
   const leader = members?.find(({ id }) => id === health.value?.leader);
   const summary = [
     members &&
       `${members.filter((one) => one.status === "alive").length} of ${countText(members.length, "member")} alive`,
+    quorum && quorumText(quorum),
     leader && `leader ${leader.name}`,
     services.data && countText(services.data.length, "service"),
   ];
@@ -59,7 +60,7 @@ export function OverviewPage({ applications, problems, rollouts, services, statu
                       <Message text={problem.title} />
                     </strong>
                     <span class="muted">
-                      <Message text={problem.advice} />
+                      <Message text={problemText(problem)} />
                     </span>
                   </a>
                 </li>

@@ -1,6 +1,6 @@
 import type { Client, InstanceChecks } from "@dister/client";
-import { reportedNote } from "@dister/model";
-import { PROCESSES_CHECK, START_NOTES } from "../records/report.ts";
+import { reportedNote, START_NOTES } from "@dister/model";
+import { PROCESSES_CHECK } from "../records/report.ts";
 
 export interface ListingListener {
   /** Called after each change of the instance's state, which may mean that the instance has a new lease. */

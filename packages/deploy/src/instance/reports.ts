@@ -1,10 +1,10 @@
 // Turns the status of a supervisor into what the cluster stores about its instance.
 
+import { START_NOTES } from "@dister/model";
 import type { SupervisorStatus } from "@dister/supervisor";
 import type { TrafficReport } from "@dister/supervisor/internal/reports";
 import { startingChecks } from "../records/activity.ts";
 import type { InstanceReport } from "../records/report.ts";
-import { START_NOTES } from "../records/report.ts";
 import { type Version, versionText } from "../records/version.ts";
 import { DONE, type Outcome } from "./state-keeper.ts";
 

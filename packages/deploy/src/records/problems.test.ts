@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { application, HEAD_INDEX, head, instance, refusal, report, version } from "../../test/written-shop.ts";
 import type { Application } from "./application.ts";
-import { assertAgreement, driftText, namesText, problemsOf } from "./problems.ts";
+import { addedProblems, assertAgreement, driftText, namesText, problemsOf } from "./problems.ts";
 
 const kept = { head: head(version(2)), counts: {} };
 const DRIFTED = instance("vm1", { report: report({ kept }) });
@@ -90,4 +90,15 @@ test("a list of names is cut after the tenth", () => {
   const textOf = (letters: string) => namesText(letters.split("").map((name) => ({ name })));
   const ten = "a, b, c, d, e, f, g, h, i, j";
   expect([textOf("abcdefghij"), textOf("abcdefghijk")]).toEqual([ten, `${ten}, …`]);
+});
+
+test.each([
+  ["warning", "shop:mailer", []],
+  ["info", "shop:mailer", ["warning"]],
+  ["warning", "shop", ["warning"]],
+] as const)("beside a machine's %s about %s, an absent mailer adds the problems %j", (severity, service, added) => {
+  const applications = [application({ instances: [CONTENT, instance("vm7/mailer", { state: "absent" })] })];
+  const effects = [{ type: "serviceDegraded", severity: "info", service }] as const;
+  const listed = [{ type: "machineAway", severity, title: "", advice: "", effects }];
+  expect(addedProblems(applications, listed).map((one) => one.severity)).toEqual(added);
 });

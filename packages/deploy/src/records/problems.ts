@@ -2,7 +2,7 @@
 
 import { commandLine, shellQuoted } from "@dister/model";
 import { type ReportedProblem, serviceOfProcess } from "@dister/model/deploys";
-import { DisterError } from "@dister/types/internal";
+import { DisterError, type NodeProblem } from "@dister/types/internal";
 import type { Application, DeployState, RunningInstance } from "./application.ts";
 import { awaitsJob, hasCurrentFailed, releaseJobOf } from "./application.ts";
 import { jobText } from "./release-job.ts";
@@ -27,6 +27,27 @@ export interface Problem {
 export const UNKNOWN_JOB_ADVICE =
   "Make sure that it no longer runs, and look at the database. Then deploy with --rerun-release-command or --skip-release-command";
 const NAMES_MAX = 10;
+/** The problems with which visitors are harmed now. Their alerts page. */
+const CRITICAL_TYPES: readonly Problem["type"][] = ["failing", "alert"];
+
+/**
+ * Returns the problems that `dister status` and the console add to the list of a node. Absent instances are left out if a warning
+ * about a machine already names their service.
+ */
+export function addedProblems(
+  applications: readonly Application[],
+  listed: readonly NodeProblem[],
+): (Problem & NodeProblem)[] {
+  const effects = listed.flatMap(({ severity, effects = [] }) => (severity === "info" ? [] : effects));
+  const explained = new Set(effects.map(({ service }) => service));
+  return applications.flatMap((application) => {
+    const absent = application.instances.filter(({ state }) => state === "absent");
+    const isExplained = absent.every(({ type }) => explained.has(serviceOfProcess(application.service, type)));
+    return problemsOf(application)
+      .filter(({ type }) => type !== "absent" || !isExplained)
+      .map((problem) => ({ ...problem, severity: CRITICAL_TYPES.includes(problem.type) ? "critical" : "warning" }));
+  });
+}
 
 /** Returns the instances that keep another version than the present head's. */
 export function driftedInstances({ instances, headIndex }: Application): RunningInstance[] {

@@ -92,8 +92,6 @@ export interface TrialReport {
 
 /** The id of the `ttl` check with which `dister run` reports the health of its processes. */
 export const PROCESSES_CHECK = "processes";
-/** The notes with which an instance reports itself as dead only because it has not started yet. */
-export const START_NOTES = { fetching: "fetching a release", starting: "starting" };
 
 const OVERRIDES_MAX = 50;
 

@@ -11,3 +11,12 @@ export function reportedNote(output: string): string {
   const text = Object.values(TEXTS).find((one) => `${output}: `.startsWith(`${one}: `));
   return text === undefined ? output : output.slice(`${text}: `.length);
 }
+
+/** The notes with which an instance reports itself as dead only because it has not started yet. */
+export const START_NOTES = Object.freeze({ fetching: "fetching a release", starting: "starting" });
+
+const START_OUTPUTS = Object.values(START_NOTES).map((note) => reportedOutput("critical", note));
+
+export function isStartOutput(output: string): boolean {
+  return START_OUTPUTS.includes(output);
+}

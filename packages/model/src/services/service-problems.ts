@@ -1,7 +1,9 @@
-import type { Finding, InstanceState } from "@dister/types/internal";
+import type { Finding, InstanceState, ServiceInstance } from "@dister/types/internal";
 import { commandLine } from "../text/command-line.ts";
 import { countText } from "../text/units.ts";
 import { NODE_CHECKS_SERVICE } from "./catalog.ts";
+import { isStartOutput } from "./reported-output.ts";
+import { isHealthy, isLastResort, ownStatus, stateOf } from "./service.ts";
 
 /** What the problems of a service depend on, for each of its instances. */
 export interface InstanceHealth {
@@ -11,12 +13,32 @@ export interface InstanceHealth {
   readonly lastResort?: boolean | undefined;
 }
 
-/** Whether a problem of a node takes the instances on its machine out of use, and so can cause problems of services. */
-export function isMachineFault({ type }: { readonly type: string }): boolean {
-  return ["memberDown", "machineAway", "machineCheck", "agent"].includes(type);
+export function instanceHealthOf(instance: ServiceInstance): InstanceHealth {
+  return {
+    state: countedStateOf(instance),
+    isUsable: isHealthy(instance) && instance.weight > 0,
+    lastResort: isLastResort(instance),
+  };
 }
 
-/** Returns the worst problem of a service, if it has any. */
+/** Unlike in `stateOf`, a drain or maintenance also excuses an absent instance. */
+function countedStateOf(instance: ServiceInstance): InstanceHealth["state"] {
+  const { mode, away, machineChecks, checkStates } = instance;
+  const state = mode === "active" ? stateOf(instance) : mode;
+  if (state !== "critical" || away || machineChecks === "critical") return state;
+  // Only the checks of its machine lack a result.
+  if (ownStatus(instance) !== "critical") return "unknown";
+  return checkStates.some(({ output }) => isStartOutput(output)) ? "starting" : state;
+}
+
+export function hasFailed({ state }: Pick<InstanceHealth, "state">): boolean {
+  return state === "critical" || state === "absent";
+}
+
+/**
+ * Returns the worst problem of a service, if it has any. An instance counts neither as failed nor as working while it starts, has
+ * no result, is drained, or is in maintenance.
+ */
 export function serviceProblems(service: string, instances: readonly InstanceHealth[]): Finding[] {
   // A failing check of a machine is a problem of that machine.
   if (service === NODE_CHECKS_SERVICE) return [];
@@ -31,8 +53,13 @@ export function serviceProblems(service: string, instances: readonly InstanceHea
     return found("serviceDown", hasLastResort ? "has no passing instance, so callers get a last resort" : "is down");
   }
   const countOf = (wanted: InstanceState): number => instances.filter(({ state }) => state === wanted).length;
-  const criticalCount = countOf("critical");
-  if (criticalCount > 0) return found("serviceDegraded", `has ${countText(criticalCount, "critical instance")}`);
+  const failedCount = instances.filter(hasFailed).length;
+  const workingCount = countOf("passing") + countOf("warning");
+  if (failedCount > 0 && failedCount >= workingCount) {
+    const counted = countText(failedCount + workingCount, "instance");
+    return found("serviceHalfFailed", `has lost ${failedCount} of ${counted}`);
+  }
+  if (failedCount > 0) return found("serviceDegraded", `has ${countText(failedCount, "failed instance")}`);
   const warningCount = countOf("warning");
   return warningCount > 0 ? found("serviceDegraded", `has ${countText(warningCount, "warning")}`) : [];
 }

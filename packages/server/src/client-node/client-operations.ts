@@ -50,8 +50,8 @@ export class ClientOperations {
     return `not connected to a server that can answer: ${servers.unavailableReason}; ${cache}`;
   }
 
-  /** The status of this client node, except for the list of members, which a server has to supply. */
-  get view(): Omit<ClientStatus, "members"> {
+  /** The status of this client node, except for the facts about the members, which a server has to supply. */
+  get view(): Omit<ClientStatus, "members" | "quorum" | "memberEvents"> {
     const { self, servers, heartbeat, cache, accounts } = this.#parts;
     const { connected } = servers;
     return {

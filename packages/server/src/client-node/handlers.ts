@@ -73,9 +73,9 @@ export function clientHandlers(parts: ClientParts) {
       return parts.metrics.text();
     },
     "cluster.status": async (_input, call) => {
-      const { members, nodeProblems } = await clusterStatus(parts, call);
+      const { members, quorum, memberEvents, nodeProblems } = await clusterStatus(parts, call);
       operations.collected = nodeProblems;
-      return { ...operations.view, members };
+      return { ...operations.view, members, quorum, memberEvents };
     },
     "kv.value": cached<"kv.value">(readValue),
     "kv.get": cached<"kv.get">(({ query }, call) => readKey(query, call)),
@@ -90,7 +90,7 @@ export function clientHandlers(parts: ClientParts) {
 }
 
 /**
- * Reads the members and the problems at a server. In a cluster without tokens, both are empty if no server answers.
+ * Reads the members and the problems at a server. In a cluster without tokens, they are empty if no server answers.
  * @throws DisterError unless a server confirms that the caller has the right `observe`, which a client node cannot check.
  */
 async function clusterStatus({ forwarder, heartbeat }: ClientParts, call: Call) {
@@ -98,7 +98,7 @@ async function clusterStatus({ forwarder, heartbeat }: ClientParts, call: Call) 
   if (secret !== undefined || heartbeat.hasTokens)
     return replyData(await forwarder.read("cluster.status", {}, { secret }));
   const reading = forwarder.read("cluster.status", {}, { secret, holdMs: STATUS_HOLD_MS });
-  return reading.then(replyData).catch(() => ({ members: [], nodeProblems: [] }));
+  return reading.then(replyData).catch(() => ({ members: [], quorum: null, memberEvents: [], nodeProblems: [] }));
 }
 
 /** Returns the handler that forwards an operation to a server. Equal long polls share one request, and the bytes of its reply. */

@@ -1,11 +1,19 @@
 import type { CoreStatus, PeerProgress } from "@dister/raft/internal";
-import { type AccountUse, type NodeProblem, type OwnerUsage, RESOURCE_NAMES } from "@dister/types/internal";
+import {
+  type AccountUse,
+  type NodeProblem,
+  type OwnerUsage,
+  RESOURCE_NAMES,
+  type VoterCounts,
+} from "@dister/types/internal";
 import { Counter, Gauge, type Registry } from "prom-client";
 import type { DiskUsage, HostStats } from "./host-stats.ts";
 
 /** Source of the values that are read at each scrape. */
 export interface MetricsSource {
   status(): CoreStatus | null;
+  /** Null on a client node, and without a cluster. */
+  quorum(): VoterCounts | null;
   notReady(): string | undefined;
   /** Upper bound for the age of the state, in milliseconds; infinity if it is unknown. */
   ageMs(): number;
@@ -50,13 +58,18 @@ export function gauge(registry: Registry, name: string, help: string, read: Read
 export function problemGauge(registry: Registry, source: MetricsSource): void {
   new Gauge({
     name: "dister_problems",
-    help: "Problems that the status of this node lists, which are those of the whole cluster. A series exists only while its problem lasts.",
+    help: "Problems that the status of this node lists, which are those of the whole cluster, and their effects. A series exists only while its problem lasts.",
     labelNames: ["type", "severity", "node", "service"],
     registers: [registry],
     async collect() {
       const problems = await source.problems();
       this.reset();
-      for (const { type, severity, node = "", service = "" } of problems) this.inc({ type, severity, node, service });
+      for (const { type, severity, node = "", service = "", count = 1, effects = [] } of problems) {
+        this.inc({ type, severity, node, service }, count);
+        // An effect has the same series as if it had no known cause, so that its alert does not start anew when a cause is found.
+        for (const one of effects)
+          this.set({ type: one.type, severity: one.severity, node: "", service: one.service ?? "" }, 1);
+      }
     },
   });
 }
@@ -83,6 +96,13 @@ export function raftGauges(registry: Registry, source: MetricsSource): void {
     "dister_raft_members",
     "Members of the cluster; 0 without a cluster.",
     ({ membership }) => membership.members.length,
+  );
+  gauge(registry, "dister_raft_voters", "Members that vote; 0 on a client node.", () => source.quorum()?.voters ?? 0);
+  gauge(
+    registry,
+    "dister_raft_failure_tolerance",
+    "How many more voters can fail, as this member sees it. Negative if it reaches no majority, and NaN on a client node.",
+    () => source.quorum()?.failureTolerance ?? Number.NaN,
   );
   ofStatus(
     "dister_raft_log_damaged",
@@ -241,8 +261,10 @@ export function hostGauges(registry: Registry, source: MetricsSource): void {
     "Time between two backups; 0 without a schedule.",
     () => host.backups?.()?.everyMs,
   );
-  ofMs("dister_certificate_expiry_timestamp_seconds", "When the certificate expires; 0 without one.", () =>
-    host.certificateEndMs?.(),
+  ofMs(
+    "dister_certificate_expiry_timestamp_seconds",
+    "When the first certificate of the chain expires; 0 without one.",
+    () => host.certificateEndMs?.(),
   );
 }
 

@@ -190,6 +190,7 @@ export class ClientNode {
     return new Metrics(
       {
         status: () => null,
+        quorum: () => null,
         notReady: () => this.notReady,
         ageMs: () => this.#heartbeat.ageMs ?? Number.POSITIVE_INFINITY,
         problems: () => this.operations.problems,

@@ -36,6 +36,7 @@ import { leaderView } from "../features/admin/members-report.ts";
 import { HealthMonitor } from "../features/health/health-monitor.ts";
 import { LeaseKeeper } from "../features/leases/lease-keeper.ts";
 import type { ProblemCollector } from "../features/problems/problem-collector.ts";
+import { seenQuorum } from "../features/problems/quorum.ts";
 import { Gateway } from "../gateway/gateway.ts";
 import { InstrumentedLog } from "../metrics/instrumented-log.ts";
 import { Metrics } from "../metrics/metrics.ts";
@@ -164,7 +165,7 @@ export class MemberNode {
       this.#slowness.stored(write);
     });
     this.#events = new ClusterEventReporter({ self: self.id, clock, logger, peers, metrics });
-    const { history } = this.#events;
+    const events = { history: this.#events.history, memberEvents: () => this.#events.memberEvents };
     const problems = memberProblemCollector(
       components,
       { member, peers, discovery, otherClusters, members: asMember.members, api: () => this.#api },
@@ -173,7 +174,7 @@ export class MemberNode {
     this.#problems = problems;
     this.#api = memberApi(
       components,
-      { member, peers, metrics, accounts: this.accounts, history, directory, discovery, otherClusters, problems },
+      { member, peers, metrics, accounts: this.accounts, ...events, directory, discovery, otherClusters, problems },
       options,
     );
     peers.serve({ ...this.#peerHandlers(), ...this.#api.peerHandlers });
@@ -289,6 +290,11 @@ export class MemberNode {
     return new Metrics(
       {
         status: () => this.#member.status,
+        quorum: () => {
+          const isUp = (id: string): boolean => id === parts.self.id || parts.transport.isUp(id);
+          const members = this.#members();
+          return members.length === 0 ? null : seenQuorum({ members, isUp, raft: this.#member.status });
+        },
         notReady: () => this.notReady,
         ageMs: () => this.#member.freshness.ageMs,
         problems: () => this.#problems.list(),

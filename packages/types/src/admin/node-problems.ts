@@ -16,6 +16,8 @@ export const NODE_PROBLEMS = Object.freeze({
   quota: "warning",
   /** Members on different machines have the same name. */
   sameName: "warning",
+  /** A cluster of more than one server stops if one more voter fails: it has two voters, or too many are down or damaged. */
+  noSpareVoter: "warning",
   /** A member is not connected, whether it votes or not. */
   memberDown: "warning",
   /** A connected member has not reported its problems within 300 ms. */
@@ -27,11 +29,11 @@ export const NODE_PROBLEMS = Object.freeze({
 
   // Table: Problems of a service
 
-  /**
-   * A service has no instance in use, or only last resorts. The console leaves it out while an instance of `dister run` starts.
-   */
+  /** A service has no instance in use, or only last resorts. */
   serviceDown: "critical",
-  /** A service works, but has a critical instance or a warning. */
+  /** A service works, but at least half of its instances have failed. */
+  serviceHalfFailed: "warning",
+  /** A service works, but has a failed instance or a warning. */
   serviceDegraded: "info",
 
   // Table: Problems of a node
@@ -54,12 +56,14 @@ export const NODE_PROBLEMS = Object.freeze({
   disk: "warning",
   /** A scheduled backup fails, or is late by half its interval. */
   backup: "warning",
-  /** A node's certificate expires within 14 days. */
+  /** A certificate in a node's chain, up to the CA's root, expires within 14 days or has expired. */
   certificate: "warning",
   /** The agent of a machine has lost its lease, and the machine is neither a member nor drained. After a restore, it may be a former server. */
   machineAway: "warning",
   /** A check of a machine does not pass, so the instances on that machine are out of use. */
   machineCheck: "warning",
+  /** All checked instances on a machine or at an address have failed, and they belong to two or more services. */
+  machineFailing: "info",
   /** The servers refuse the agent of a node, or a client node reaches them and cannot follow their cluster. */
   agent: "warning",
   /** A service file is not in effect. */
@@ -70,6 +74,12 @@ export const NODE_PROBLEMS = Object.freeze({
 
 export type ProblemType = keyof typeof NODE_PROBLEMS;
 
+/** A problem that another problem has caused. The line of its cause stands for it. */
+interface ProblemEffect {
+  readonly type: ProblemType;
+  readonly service?: string;
+}
+
 /** A problem as the code that finds it describes it. The list of problems adds the severity and the node. */
 export interface Finding {
   readonly type: ProblemType;
@@ -77,6 +87,11 @@ export interface Finding {
   readonly service?: string;
   /** The name of the node that has the problem, if another node has found it. */
   readonly node?: string;
+  /** The address of the machine that has the problem. */
+  readonly address?: string;
+  /** The number of machines that have the problem, if it stands for several. */
+  readonly count?: number;
+  readonly effects?: readonly ProblemEffect[];
   /** What is wrong, without a final period. Other nodes show it too, so it does not say "this node". */
   readonly title: string;
   /** What the operator should do, in whole sentences. */

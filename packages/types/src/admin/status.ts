@@ -113,18 +113,50 @@ const AccountUseSchema = z
 export type AccountUse = z.output<typeof AccountUseSchema>;
 export type NodeResource = AccountUse["resource"];
 
+const problemType = z.string().describe("The kind of problem, such as `serviceDown`. New versions may add types.");
+const severity = z.enum(SEVERITIES).describe("`critical`: callers are harmed now. `warning`: an operator must act.");
+const service = z.string().optional().describe("The service that has the problem.");
+
 const NodeProblemSchema = z
   .object({
-    type: z.string().describe("The kind of problem, such as `serviceDown`. New versions may add types."),
-    severity: z.enum(SEVERITIES).describe("`critical`: callers are harmed now. `warning`: an operator must act."),
-    node: z.string().optional().describe("The name of the node that has the problem."),
-    service: z.string().optional().describe("The service that has the problem."),
+    type: problemType,
+    severity,
+    node: z.string().optional().describe("The name of the node or machine that has the problem."),
+    address: z.string().optional().describe("The address of that machine."),
+    count: count.optional().describe("The number of machines that have the problem, if it stands for several."),
+    service,
+    effects: listOf(z.object({ type: problemType, severity, service }).meta({ id: "ProblemEffect" }))
+      .optional()
+      .describe("The problems that this one has caused. They are not listed again, and can raise its severity."),
+    impact: z.string().optional().describe("The effects, in whole sentences."),
     title: z.string().describe("What is wrong, without a final period."),
     advice: z.string().describe("What the operator should do, in whole sentences."),
   })
   .meta({ id: "NodeProblem" });
 /** Something that is wrong with a node or its cluster, although the node may be ready. */
 export type NodeProblem = Readonly<z.output<typeof NodeProblemSchema>>;
+
+const VoterCountsSchema = z
+  .object({
+    voters: count,
+    working: count.describe("The voters that answer, and whose logs are intact."),
+    needed: count.describe("The majority of the voters."),
+    failureTolerance: z.int().describe("How many more voters can fail; negative if the majority is lost."),
+  })
+  .meta({ id: "VoterCounts" });
+/** The voters of a cluster, and the failures that the cluster can still survive. */
+export type VoterCounts = Readonly<z.output<typeof VoterCountsSchema>>;
+
+const MemberEventSchema = z
+  .object({
+    time,
+    id,
+    name: z.string(),
+    type: z.enum(["down", "up"]).describe("`down`: the connection to the member was lost. `up`: it has returned."),
+  })
+  .meta({ id: "MemberEvent" });
+/** A member went down or returned, as another member saw it. */
+export type MemberEvent = Readonly<z.output<typeof MemberEventSchema>>;
 
 const ofEveryNode = {
   node: NodeSummarySchema,
@@ -134,10 +166,16 @@ const ofEveryNode = {
     "What is wrong with the cluster, its nodes, and its services, most urgent first.",
   ),
   members: listOf(NodeViewSchema).describe("Empty without a cluster. A client node has them from a server."),
+  quorum: VoterCountsSchema.nullable().describe("Null without `members`."),
+  memberEvents: listOf(MemberEventSchema).describe(
+    "The last 20 times that a member went down or returned, newest first. A client node has them from a server.",
+  ),
   up: listOf(id).describe("Connected members."),
   appliedLogId: count.describe("What is applied; for a client node, at its server."),
   services: count.describe("Number of services; for a client node, in its cache."),
-  certificateExpires: time.nullable().describe("When the certificate of this node expires, ISO 8601 in UTC."),
+  certificateExpires: time
+    .nullable()
+    .describe("When the first certificate in the chain of this node expires, ISO 8601 in UTC."),
   callers: listOf(AccountUseSchema).describe("For each resource of this node, its total and the ten largest callers."),
 };
 

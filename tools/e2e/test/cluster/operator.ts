@@ -41,7 +41,9 @@ export class Operator {
     const { output, code } = await this.type(node, "--json", "status");
     const data = code === 0 || code === 13 ? JSON.parse(output).data : undefined;
     // A restored cluster misses the machines of its backup.
-    const isWell = code === 0 || data?.nodeProblems.every(({ type }: { type: string }) => type === "machineAway");
+    // Two servers have no spare voter.
+    const isExpected = ({ type }: { type: string }) => type === "machineAway" || type === "noSpareVoter";
+    const isWell = code === 0 || data?.nodeProblems.every(isExpected);
     return isWell ? data : { members: [] };
   }
 

@@ -1,8 +1,10 @@
 // Each test causes a problem, does what `dister status` advises, and sees the problem end with the data intact.
 
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import type { Socket } from "node:net";
+import { createServer } from "node:http";
+import type { AddressInfo, Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { reservePort, until } from "@dister/testing/internal";
@@ -10,6 +12,7 @@ import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import { run } from "../../../../apps/cli/src/index.ts";
 import { Capture } from "../../../../apps/cli/test/capture.ts";
 import { type CreateNodeOptions, createNode, type RunningNode } from "../../../../apps/daemon/src/index.ts";
+import { certificate, nodePem } from "../../../../packages/wire/test/certificates.ts";
 
 const Ports = { raft: 0, repl: 0, api: 0 };
 const nodes: RunningNode[] = [];
@@ -43,14 +46,19 @@ async function dister({ url }: RunningNode, ...argv: string[]): Promise<string> 
 
 /** Waits for a problem, and returns its line. */
 async function expectProblem(node: RunningNode, text: string): Promise<string> {
-  const pattern = new RegExp(`^exit 13\\n[^]*\\nproblem +(${text}.*)`);
+  const pattern = new RegExp(`^exit 13\\n[^]*\\n(?:critical|warning) +(${text}.*)`);
   let output = "";
   await expect.poll(async () => (output = await dister(node, "status"))).toMatch(pattern);
   return pattern.exec(output)![1]!;
 }
 
+/** The lines of the problems that an operator must act on, except the one that every cluster of two servers has. */
+const URGENT = /^(?:critical|warning) (?!.*Two servers are less available)/m;
+
 async function expectMended(node: RunningNode): Promise<void> {
-  await expect.poll(() => dister(node, "status")).toMatch(/^exit 0/);
+  const isMended = (output: string): boolean =>
+    output.startsWith("exit 0") || (output.startsWith("exit 13") && !URGENT.test(output));
+  await expect.poll(() => dister(node, "status")).toSatisfy(isMended);
   expect(await dister(node, "kv", "get", "kept")).toBe("exit 0\nintact\n");
 }
 
@@ -127,6 +135,74 @@ it("memberDown: a member is started again, or removed with `node rm`", async () 
   await returned.stop();
   await follow(first, await expectProblem(first, `c: The member does not answer.*node rm ${returned.id}`));
   await expectMended(first);
+});
+
+it("noSpareVoter: two servers get a third, and every node shows the voters and who went down", async () => {
+  const first = await start("a");
+  const options = { Peers: peersOf(first) };
+  const nodesAsked = [first, await start("b", options), await start("app", { ...options, Role: "client" })];
+  const expectEverywhere = async (pattern: RegExp): Promise<void> => {
+    for (const node of nodesAsked) await expect.poll(() => dister(node, "status")).toMatch(pattern);
+  };
+  await expectProblem(first, "The cluster has 2 working voters.*Add a third server");
+  const third = await start("c", options);
+  await expectEverywhere(/^exit 0.*3 of 3 voters working, 2 needed; the cluster survives 1 more failure/s);
+  expect(await first.node.metrics.text()).toMatch(/^dister_raft_voters 3$.*^dister_raft_failure_tolerance 1$/ms);
+
+  await third.stop();
+  await expectEverywhere(/^exit 13.*2 of 3 voters working.*: c went down.*The cluster stops if one more voter fails/s);
+  expect(await first.node.metrics.text()).toMatch(/^dister_raft_failure_tolerance 0$.*type="noSpareVoter"/ms);
+  await start("c", options);
+  await expectEverywhere(/^exit 0.*: c returned\n.*: c went down/s);
+});
+
+it("certificate: a root that ends before the node's certificate is named, and replaced", async () => {
+  const inDays = (days: number) => new Date(Date.now() + days * 86_400_000);
+  const startWithRoot = (days: number) => {
+    const root = certificate({ name: "Own Root", ca: true, from: inDays(-9), to: inDays(days) });
+    const Tls = { cert: join(directory, "cert"), key: join(directory, "key"), ca: join(directory, "ca") };
+    const pem = nodePem(root, { to: inDays(365) });
+    for (const field of ["cert", "key", "ca"] as const) writeFileSync(Tls[field], pem[field], { mode: 0o600 });
+    return start("a", { Group: "g", Tls });
+  };
+  const node = await startWithRoot(13.5);
+  await expectProblem(node, "a: The CA certificate CN=Own Root in Tls.ca is valid only until");
+  expect(await dister(node, "status")).toContain("(13 days left)");
+  await node.stop();
+  await expect(startWithRoot(-1)).rejects.toThrow(
+    "invalid Tls.ca: got the CA certificate CN=Own Root, which expired on",
+  );
+  await expectMended(await startWithRoot(15));
+});
+
+it("serviceHalfFailed: `service checks` shows the body of the failing check, but only if a service file defines it", async () => {
+  await using program = createServer((_, response) => response.writeHead(503).end("the disk is full"));
+  await once(program.listen(0, "127.0.0.1"), "listening");
+  const { port } = program.address() as AddressInfo;
+  const url = `http://127.0.0.1:${port}/health`;
+  const Agent = { directory: join(directory, "services") };
+  mkdirSync(Agent.directory);
+  const service = { name: "web", port, check: { http: url, interval: "1s" } };
+  writeFileSync(join(Agent.directory, "web.json"), JSON.stringify({ service }));
+  const Consul = { port: (await reservePort()).port };
+  const node = await start("a", { Agent, Consul });
+  for (const body of [
+    { Name: "web", ID: "second", Port: 1 },
+    { ...service, name: "api" },
+  ])
+    await fetch(`http://127.0.0.1:${Consul.port}/v1/agent/service/register`, {
+      method: "PUT",
+      body: JSON.stringify(body),
+    });
+  await register(node, {
+    name: "db",
+    instances: [{ host: "127.0.0.1", port, checks: [{ type: "tcp", intervalMs: 100 }] }],
+  });
+
+  const problem = await expectProblem(node, "web has lost 1 of 2 instances");
+  await expect.poll(() => follow(node, problem)).toContain("status 503: the disk is full");
+  await expect.poll(() => dister(node, "service", "checks", "api")).toContain("status 503");
+  expect(await dister(node, "service", "checks", "api")).not.toContain("the disk is full");
 });
 
 it("stateFull: the state gets room from a higher State.bytesMax", async () => {

@@ -22,7 +22,7 @@ describe.runIf(hasBrowser)("the console", () => {
   });
   const rows = (hasText: string | RegExp) => page.getByLabel("Instances").getByRole("row").filter({ hasText });
 
-  test("shows 30 failing instances at an address as one problem, which leads to all that runs there", async () => {
+  test("shows 30 failing instances on a machine as one problem, which leads to all that runs there", async () => {
     const host = "127.0.0.7";
     await client.services.register([
       ...Array.from({ length: 30 }, (_, n) => ({ name: `app-${n + 10}`, instances: [{ host, port: 900 + n }] })),
@@ -30,10 +30,10 @@ describe.runIf(hasBrowser)("the console", () => {
     ]);
     await open(url, "");
     await page.goto(url);
-    await see("127.0.0.7 has 30 failing instances");
+    await see("node1: All 30 checked instances there have failed");
     expect(await page.locator(".problems li").count()).toBe(1);
-    await follow("127.0.0.7 has");
-    await see("1 of 31 instances in use");
+    await follow("node1: All");
+    await see("0 of 30 instances in use");
     await expect.poll(() => rows(/critical.*refused/i).count()).toBe(30);
     await expectAccessible();
     await page.setViewportSize({ width: 360, height: 720 });
@@ -57,7 +57,8 @@ describe.runIf(hasBrowser)("the console", () => {
     await cluster.kill(node);
     await page.locator(".problems code", { hasText: "dister node rm vm9" }).waitFor();
     expect(await page.locator(".problems li").allTextContents()).toEqual([expect.not.stringContaining("`")]);
-    await follow("vm9 (127.0.0.9) does not answer, and has 2 failing instances");
+    await see(/Down: (api, container|container, api)\./);
+    await follow("vm9: The machine at 127.0.0.9 is away");
     await page.locator(".notice code", { hasText: "dister node rm vm9" }).waitFor();
     await expect.poll(() => rows("the agent of its machine does not answer").count()).toBe(2);
     await expectAccessible();

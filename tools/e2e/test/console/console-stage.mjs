@@ -15,7 +15,7 @@ import { BROWSER, EXAMPLES, ROOT, start } from "../programs.ts";
 
 /** Every page with its address, and a text that it has when the shop is loaded. */
 export const PAGES = [
-  { name: "overview", hash: "#/", text: "checkout has 1 critical instance" },
+  { name: "overview", hash: "#/", text: "checkout has 1 failed instance" },
   { name: "services", hash: "#/services", text: "No instances" },
   { name: "service", hash: "#/services/checkout", text: "status 503" },
   { name: "keys", hash: "#/keys?prefix=shop/&key=shop/checkout", text: "Version 1" },

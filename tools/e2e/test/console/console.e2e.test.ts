@@ -93,7 +93,7 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
 
   test("leads from the overview to the output of a failing check in one click", async () => {
     await openAsAdmin("");
-    await page.getByText("checkout has 1 critical instance").click();
+    await page.getByText("checkout has 1 failed instance").click();
     expect(await page.locator("samp.critical").textContent()).toContain("503");
     await see(/critical · \d+ checks? by node\d/);
     await see("excluded: critical");
@@ -227,7 +227,7 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
   test("creates and revokes a token at a client node", async () => {
     await shop.start(3);
     await openAsAdmin("", 3);
-    await see("checkout has 1 critical instance");
+    await see("checkout has 1 failed instance");
     await see("checkout-3: critical");
     await follow("Members");
     await see("Only servers record elections");

@@ -58,7 +58,8 @@ export function* disagreements(site: Site, machines: readonly AgentMachine[], an
   const isRegistered = [...site.instances].some(
     ({ way, program, machine }) => way !== "library" || (program && !site.isAway(machine)),
   );
-  const down = answers.problems.filter(({ type }) => type === "serviceDown").map(({ service }) => service);
+  const all = answers.problems.flatMap((problem) => [problem, ...(problem.effects ?? [])]);
+  const down = [...new Set(all.filter(({ type }) => type === "serviceDown").map(({ service }) => service))];
   if (down.join() !== (isRegistered && passing.length === 0 ? SERVICE : ""))
     yield `${passing.length} instances pass, and the services that are called down are [${down.join()}]`;
   for (const machine of machines) {

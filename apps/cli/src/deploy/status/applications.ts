@@ -3,16 +3,15 @@
 import type { Client, Instance, ReplyMetadata } from "@dister/client";
 import {
   type Application,
+  addedProblems,
   applicationOf,
   applicationProblem,
   isSupervised,
-  type Problem,
-  problemsOf,
   readApplication,
 } from "@dister/deploy/internal/browser";
 import { commandLine } from "@dister/model";
 import { processOfService } from "@dister/model/deploys";
-import { isDisterError } from "@dister/types/internal";
+import { isDisterError, type NodeProblem } from "@dister/types/internal";
 import { refused } from "../../terminal/failure.ts";
 
 /** Reads one application, and the metadata that says whether a leader has confirmed that data lately. */
@@ -48,8 +47,9 @@ export async function readAllLocally(client: Client) {
   return all;
 }
 
-export async function readProblems(client: Client): Promise<Problem[]> {
-  return (await readAllLocally(client)).flatMap(({ application }) => problemsOf(application));
+export async function readProblems(client: Client, listed: readonly NodeProblem[]): Promise<NodeProblem[]> {
+  const applications = (await readAllLocally(client)).map(({ application }) => application);
+  return addedProblems(applications, listed);
 }
 
 /** @throws CommandError if `dister run` is running one of these instances of a service. */

@@ -1,5 +1,14 @@
 import type { CoreStatus, RaftObserver } from "@dister/raft/internal";
-import { type Clock, type Logger, type Member, type NodeId, ROLE, sleep, voterIds } from "@dister/types/internal";
+import {
+  type Clock,
+  type Logger,
+  type Member,
+  type MemberEvent,
+  type NodeId,
+  ROLE,
+  sleep,
+  voterIds,
+} from "@dister/types/internal";
 import { CommitTimes } from "../../metrics/commit-times.ts";
 import type { Metrics } from "../../metrics/metrics.ts";
 import type { Peers } from "../../peers/peers.ts";
@@ -7,6 +16,7 @@ import { LeaderHistory, type Leadership, type Timestamp } from "./leader-history
 
 const ATTEMPTS_MAX = 3;
 const RETRY_MS = 200;
+const MEMBER_EVENTS_MAX = 20;
 
 /** Reports events of Raft as log lines, metrics, and leader history, each event once. */
 export class ClusterEventReporter {
@@ -20,6 +30,7 @@ export class ClusterEventReporter {
   #members: readonly Member[] = [];
   /** Disconnected peers. */
   readonly #down = new Set<NodeId>();
+  #memberEvents: readonly MemberEvent[] = [];
   #campaignedInTerm = 0;
   #stopped = false;
 
@@ -37,6 +48,11 @@ export class ClusterEventReporter {
     this.#stopped = true;
   }
 
+  /** The last times that a member went down or returned, newest first. */
+  get memberEvents(): readonly MemberEvent[] {
+    return this.#memberEvents;
+  }
+
   /** Receives the events of Raft. */
   get observer(): RaftObserver {
     const clock = this.#clock;
@@ -45,10 +61,11 @@ export class ClusterEventReporter {
       committed: (index) => this.#commits.committed(index, clock.nowMs()),
       applied: (entryCount, durationMs) => this.#metrics.applied(entryCount, durationMs / 1_000),
       peerUp: (peer) => {
-        this.#down.delete(peer);
+        if (this.#down.delete(peer)) this.#record(peer, "up");
         this.#logger.info("peer connected", { node: peer, name: this.#nameOf(peer) });
       },
       peerDown: (peer) => {
+        if (!this.#down.has(peer)) this.#record(peer, "down");
         this.#down.add(peer);
         this.#logger.warn("peer disconnected", { node: peer, name: this.#nameOf(peer) });
       },
@@ -62,6 +79,13 @@ export class ClusterEventReporter {
     this.#reportMembers(status.membership.members);
     this.#reportElection(status);
     this.#reportLeader(status);
+  }
+
+  #record(id: NodeId, type: MemberEvent["type"]): void {
+    const name = this.#nameOf(id);
+    if (name === null) return;
+    const time = new Date(this.#clock.wallMs()).toISOString();
+    this.#memberEvents = [{ time, id, name, type }, ...this.#memberEvents].slice(0, MEMBER_EVENTS_MAX);
   }
 
   #reportElection({ role, term, reason }: CoreStatus): void {

@@ -2,6 +2,7 @@ import { fullestOwners } from "@dister/model";
 import type { CoreStatus } from "@dister/raft/internal";
 import {
   type Clock,
+  type MemberEvent,
   type MemberStatus,
   type NodeProblem,
   type StateMachine,
@@ -14,6 +15,7 @@ import type { Accounts } from "../../dispatch/accounts.ts";
 import { knownAge } from "../../gateway/reads.ts";
 import { certificateExpires, type HostStats } from "../../metrics/host-stats.ts";
 import type { ClientNodes } from "../client-nodes/client-nodes.ts";
+import { countVoters } from "../problems/quorum.ts";
 import type { LeaderHistory, Leadership, Timestamp } from "./leader-history.ts";
 import { leaderlessReason } from "./leaderless.ts";
 import { type MembersReportParts, membersReport } from "./members-report.ts";
@@ -28,6 +30,7 @@ export interface StatusReportParts extends MembersReportParts {
   readonly otherClusters: OtherClusters;
   readonly problems: { list(): Promise<readonly NodeProblem[]> };
   readonly history: LeaderHistory;
+  readonly memberEvents: () => readonly MemberEvent[];
   readonly clients: Pick<ClientNodes, "connected">;
   readonly accounts: Pick<Accounts, "report">;
 }
@@ -52,6 +55,8 @@ export async function statusReport(parts: StatusReportParts): Promise<MemberStat
     raft: status === null ? null : raftReport(status, clock.nowMs()),
     ...leaderReport(parts),
     members,
+    quorum: shownQuorum(members),
+    memberEvents: parts.memberEvents(),
     up: ids.filter(isUp),
     appliedLogId: state.appliedLogId(),
     ageMs: knownAge(member.freshness).ageMs ?? null,
@@ -64,6 +69,13 @@ export async function statusReport(parts: StatusReportParts): Promise<MemberStat
     callers: parts.accounts.report(),
     disk,
   };
+}
+
+/** Counts the voters as the list of members shows them. */
+function shownQuorum(members: MemberStatus["members"]): MemberStatus["quorum"] {
+  const voters = members.filter(({ voter }) => voter).map(({ id }) => id);
+  const working = members.filter(({ status, mark }) => status === "alive" && mark === null).map(({ id }) => id);
+  return voters.length === 0 ? null : countVoters(voters, (id) => working.includes(id));
 }
 
 function waitingFor(member: MemberState, isUp: (id: string) => boolean): string | null {

@@ -2,43 +2,38 @@
 import {
   bytesText,
   commandLine,
+  instanceHealthOf,
   isAway,
-  isHealthy,
-  isLastResort,
   listed,
   machineChecksResult,
   NODE_CHECKS_SERVICE,
   nodeNameOf,
   serviceProblems,
-  stateOf,
 } from "@dister/model";
-import type { CoreStatus } from "@dister/raft/internal";
 import {
   type Finding,
   fullness,
   LIMITS,
   type Member,
-  type NodeId,
+  NODE_PROBLEMS,
   type OwnerUsage,
   type PublicMachine,
   QUOTA_WARNING_PART,
+  SEVERITIES,
   type Service,
   type ServiceInstance,
   writtenAddress,
 } from "@dister/types/internal";
 import type { OtherCluster } from "../../cluster/discovery/other-clusters.ts";
+import { withCauses } from "./causes.ts";
+import { spareVoterProblems, type VoterFacts } from "./quorum.ts";
 
 /** The number of nodes that the description of another cluster names. */
 const NODES_SHOWN = 5;
 const LAG_ENTRIES_MAX = 1_000;
 
-export interface ClusterFacts {
+export interface ClusterFacts extends VoterFacts {
   readonly others: readonly OtherCluster[];
-  readonly members: readonly Member[];
-  /** True for this node, and for the members that are connected. */
-  readonly isUp: (id: NodeId) => boolean;
-  /** Only the leader knows the progress of the members. */
-  readonly raft: Pick<CoreStatus, "leader" | "lastIndex" | "progress"> | null;
   /** The memory of the state, and the limit beyond which keys can only be deleted. */
   readonly stateBytes: number;
   readonly stateBytesMax: number;
@@ -48,17 +43,30 @@ export interface ClusterFacts {
 }
 
 export function clusterProblems(facts: ClusterFacts): Finding[] {
-  const { others, members, isUp, owners, services } = facts;
-  return [
+  const { others, members, isUp, owners } = facts;
+  const services = facts.services.flatMap((service) => listed(service) ?? []);
+  const faults = [
     ...others.map(otherClusterProblem),
-    ...members.flatMap((member) => replicationProblems(member, facts)),
+    ...membershipProblems(facts),
     ...sameNameProblems(members.filter(({ id }) => isUp(id))),
     ...awayProblems(facts),
     ...(services.find(({ name }) => name === NODE_CHECKS_SERVICE)?.instances.flatMap(machineCheckProblems) ?? []),
     ...stateProblems(facts),
     ...owners.flatMap(quotaProblems),
-    ...worstServiceProblems(services),
   ];
+  return withCauses(faults, worstServiceProblems(services), { ...facts, services });
+}
+
+/** If voters are down, the lack of a spare voter is their effect. */
+function membershipProblems(facts: ClusterFacts): Finding[] {
+  const { members, isUp } = facts;
+  const ofQuorum = spareVoterProblems(facts);
+  const causes = ofQuorum.length === 0 ? [] : members.filter(({ id, voter }) => voter && !isUp(id));
+  const effects = ofQuorum.map(({ type }) => ({ type }));
+  const ofMembers = members.flatMap((member) =>
+    replicationProblems(member, facts).map((problem) => (causes.includes(member) ? { ...problem, effects } : problem)),
+  );
+  return causes.length > 0 ? ofMembers : [...ofMembers, ...ofQuorum];
 }
 
 /** The advice names the member by its id, because its replacement may have the same name or address. */
@@ -66,8 +74,8 @@ function replicationProblems({ id, name: node }: Member, { isUp, raft }: Cluster
   if (!isUp(id)) {
     // Without a leader, no member can be removed, and this node may be the one that is cut off.
     const advice = raft?.leader
-      ? `Start it. If it was replaced or is gone for good, run \`dister node rm ${id}\`.`
-      : "Start it, or repair the network. If most servers have lost their data for good, see `dister recover` in docs/guides/backup.md.";
+      ? `Start the member. If it was replaced or is gone for good, run \`dister node rm ${id}\`.`
+      : "Start the member, or repair the network. If most servers have lost their data for good, see `dister recover` in docs/guides/backup.md.";
     return [{ type: "memberDown", node, title: "The member does not answer", advice }];
   }
   const progress = raft?.progress.find((peer) => peer.id === id);
@@ -124,23 +132,13 @@ function quotaProblems(usage: OwnerUsage): Finding[] {
 
 /** Returns no more problems than the list can show. The leader builds them for each scrape of any member, in one step. */
 function worstServiceProblems(services: readonly Service[]): Finding[] {
-  const down: Finding[] = [];
-  const degraded: Finding[] = [];
-  for (const service of services) {
-    for (const problem of storedServiceProblems(service))
-      (problem.type === "serviceDown" ? down : degraded).push(problem);
-    if (down.length === LIMITS.metricServicesMax) break;
+  const found: Record<(typeof SEVERITIES)[number], Finding[]> = { critical: [], warning: [], info: [] };
+  for (const { name, instances } of services) {
+    for (const problem of serviceProblems(name, instances.map(instanceHealthOf)))
+      found[NODE_PROBLEMS[problem.type]].push(problem);
+    if (found.critical.length === LIMITS.metricServicesMax) break;
   }
-  return [...down, ...degraded].slice(0, LIMITS.metricServicesMax);
-}
-
-function storedServiceProblems(stored: Service): Finding[] {
-  const instances = listed(stored)?.instances.map((instance) => ({
-    state: stateOf(instance),
-    isUsable: isHealthy(instance) && instance.weight > 0,
-    lastResort: isLastResort(instance),
-  }));
-  return instances === undefined ? [] : serviceProblems(stored.name, instances);
+  return SEVERITIES.flatMap((severity) => found[severity]).slice(0, LIMITS.metricServicesMax);
 }
 
 function otherClusterProblem({ cluster, nodes }: OtherCluster): Finding {

@@ -128,3 +128,14 @@ test("of very many services, only as many get a problem as the list shows, and t
   const problems = clusterProblems({ ...HEALTHY, services: [...degraded, ...web({ health: "critical" }).services] });
   expect([problems.length, problems[0]!.type]).toEqual([LIMITS.metricServicesMax, "serviceDown"]);
 });
+
+test.each([
+  [13, undefined, /^The certificate is valid only until 1970-01-14.* Renew it/],
+  [13, "CN=root in Tls.ca", /^The CA certificate CN=root in Tls.ca is valid only until .* on every node/],
+  [-1, "CN=root in Tls.ca", /^The CA certificate CN=root in Tls.ca expired on 1969-12-31.* do not restart/],
+])("with %i days left of %s, the problem names that certificate", (days, issuer, text) => {
+  const host = { certificateEndMs: () => days * 86_400_000, expiringIssuer: () => issuer } as HostStats;
+  expect(Array.from(hostProblems(host, 0), ({ title, advice }) => `${title}. ${advice}`)).toEqual([
+    expect.stringMatching(text),
+  ]);
+});

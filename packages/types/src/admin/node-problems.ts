@@ -60,6 +60,8 @@ export const NODE_PROBLEMS = Object.freeze({
   certificate: "warning",
   /** The agent of a machine has lost its lease, and the machine is neither a member nor drained. After a restore, it may be a former server. */
   machineAway: "warning",
+  /** As `machineAway`, but the node has said that it stops, as in a shutdown. Its effects on services can raise the severity. */
+  machineStopped: "info",
   /** A check of a machine does not pass, so the instances on that machine are out of use. */
   machineCheck: "warning",
   /** All checked instances on a machine or at an address have failed, and they belong to two or more services. */

@@ -42,7 +42,7 @@ export class Operator {
     const data = code === 0 || code === 13 ? JSON.parse(output).data : undefined;
     // A restored cluster misses the machines of its backup.
     // Two servers have no spare voter.
-    const isExpected = ({ type }: { type: string }) => type === "machineAway" || type === "noSpareVoter";
+    const isExpected = ({ type }: { type: string }) => ["machineAway", "machineStopped", "noSpareVoter"].includes(type);
     const isWell = code === 0 || data?.nodeProblems.every(isExpected);
     return isWell ? data : { members: [] };
   }

@@ -273,18 +273,18 @@ it.each([
   },
 );
 
-it("machineAway: the problem ends when the node starts again, or with `node rm`", async () => {
+it("machineStopped: the problem ends when the node starts again, or with `node rm`", async () => {
   const server = await start("a");
   const startClient = () => start("c", { Role: "client", Peers: peersOf(server), Agent: { leaseMs: 4_000 } });
   const first = await startClient();
   await register(first, { name: "web", instances: [{ host: "127.0.0.1", port: 1, checks: [] }] });
   await first.stop();
-  await expectProblem(server, "c: The machine at .* is away");
+  await expectProblem(server, "c: The node at .* was stopped");
   const second = await startClient();
   await expectMended(server);
 
   await second.stop();
-  expect(await expectProblem(server, "c: The machine")).toContain("`dister node rm c`");
+  expect(await expectProblem(server, "c: The node")).toContain("`dister node rm c`");
   expect(await dister(server, "node", "rm", "c")).toMatch(/^exit 0/);
   await expectMended(server);
 });

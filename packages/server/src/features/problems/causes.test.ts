@@ -171,3 +171,15 @@ test("a voter with a damaged log is no spare, and a node without a leader does n
   expect(typesOf({ ...clusterOf("vvv"), raft: { leader: "0", lastIndex: 0, progress: [peer] } })).toBe("noSpareVoter");
   expect(typesOf({ ...clusterOf("vv"), raft: { leader: null, lastIndex: 0, progress: [] } })).toBe("");
 });
+
+test.each([
+  ["other instances serve", [passing(), passing()], "info"],
+  ["half of a service is lost", [passing()], "warning"],
+  ["a service is down", [], "critical"],
+])("a node that was stopped in good order is as urgent as its effect when %s", (_when, others, severity) => {
+  for (const one of [machine("vm7"), away("vm7")]) {
+    const services = servicesOf({ web: [failed(), ...others] });
+    const list = listOf({ machines: [{ ...one, stopped: true }], services });
+    expect(list).toMatchObject([{ type: "machineStopped", node: "vm7", severity }]);
+  }
+});

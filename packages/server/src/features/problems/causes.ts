@@ -18,6 +18,7 @@ const NAMES_MAX = 5;
 const MACHINE_FAULTS: Partial<Record<ProblemType, { readonly many: string; readonly advice: string }>> = {
   memberDown: { many: "are members that do not answer", advice: "Start them, or repair the network." },
   machineAway: { many: "are away", advice: "Check their network and their power. `dister nodes` lists them all." },
+  machineStopped: { many: "were stopped", advice: "Start their nodes. `dister nodes` lists them all." },
   machineCheck: { many: "fail a check", advice: `Run \`dister service checks ${NODE_CHECKS_SERVICE}\` to see why.` },
   machineFailing: { many: "have only failed instances", advice: "Check their network and their power." },
 };

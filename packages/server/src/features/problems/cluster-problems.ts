@@ -94,11 +94,12 @@ function replicationProblems({ id, name: node }: Member, { isUp, raft }: Cluster
 function awayProblems({ machines, members }: ClusterFacts): Finding[] {
   const memberNames = new Set(members.map(({ name }) => name.toLowerCase()));
   return machines
-    .filter((machine) => isAway(machine) && machine.mode === "active" && !memberNames.has(machine.name.toLowerCase()))
-    .map(({ name, address }) => ({
-      type: "machineAway",
+    .filter((machine) => isAway(machine) || machine.stopped)
+    .filter(({ mode, name }) => mode === "active" && !memberNames.has(name.toLowerCase()))
+    .map(({ name, address, stopped }) => ({
+      type: stopped ? "machineStopped" : "machineAway",
       node: name,
-      title: `The machine at ${address} is away`,
+      title: stopped ? `The node at ${address} was stopped` : `The machine at ${address} is away`,
       advice: `Start its node, or run \`dister status\` there. If it is gone for good, run \`${commandLine("node rm", name)}\`.`,
     }));
 }

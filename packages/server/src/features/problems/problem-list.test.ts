@@ -59,6 +59,7 @@ test.each<[string, Partial<ClusterFacts>, string]>([
   ["only an instance on a failing machine", web({ machineChecks: "critical" }), "serviceDown"],
   ["a machine that is present", { machines: [{ ...MACHINE, lease: 1 }] }, ""],
   ["a machine that is away", away(), "machineAway"],
+  ["a machine that was shut down", away({ stopped: true }), "machineStopped"],
   ["a drained machine that is away", away({ mode: "draining" }), ""],
   ["a member that is away", { ...away({ name: "B" }), isUp: () => false }, "memberDown"],
   ["a machine's check that passes", diskCheck({ health: "passing" }), ""],

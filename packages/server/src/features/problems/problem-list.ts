@@ -78,10 +78,10 @@ export function problemList(problems: readonly NodeProblem[]): NodeProblem[] {
 
 /** If the servers refuse an agent, that is why its machine is away. The refusal takes the place of that problem, with its effects. */
 function withRefusalsAsCauses(problems: readonly NodeProblem[]): NodeProblem[] {
-  const byNode = (type: ProblemType) =>
-    new Map(problems.filter((one) => one.type === type).map((one) => [one.node, one]));
-  const [refused, away] = [byNode("agent"), byNode("machineAway")];
+  const isAbsence = ({ type }: NodeProblem): boolean => type === "machineAway" || type === "machineStopped";
+  const refused = new Set(problems.filter(({ type }) => type === "agent").map(({ node }) => node));
+  const away = new Map(problems.filter(isAbsence).map((one) => [one.node, one]));
   return problems
-    .filter(({ type, node }) => type !== "machineAway" || !refused.has(node))
+    .filter((one) => !isAbsence(one) || !refused.has(one.node))
     .map((one) => (one.type === "agent" ? withEffects(one, away.get(one.node)?.effects) : one));
 }

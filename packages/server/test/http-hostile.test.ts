@@ -441,7 +441,7 @@ describe("a client that disconnects", () => {
       if (client % 2 === 0) socket.destroy();
       else socket.resetAndDestroy();
     }
-    await until(() => counted.mock.calls.filter(([, status]) => status === 499).length === 20);
+    await until(() => counted.mock.calls.filter(([{ status }]) => status === 499).length === 20);
     expect((await request(node, "GET", "/api/v1/values/left")).status).toBe(404);
   });
 

@@ -21,7 +21,7 @@ async function scenario() {
     make,
     add,
     pass,
-    async addLastResort(id: string, tags?: string[]) {
+    addLastResort: async (id: string, tags?: string[]) => {
       await add(id, tags, { start: "passing" });
       await report("probe", "critical", { id });
     },

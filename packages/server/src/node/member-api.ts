@@ -135,11 +135,8 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const httpParts = { dispatcher, accounts, scheduler, clock, logger };
   const http = components.createApi?.(httpParts) ?? new HttpApi(httpParts, options.api);
   const forwarded = new ForwardedRequests({
-    dispatcher,
-    accounts,
-    scheduler,
+    ...httpParts,
     metrics,
-    clock,
     state,
     applied: (logId) => member.services.gateway.applied(logIdIndex(logId), CLIENT_HOLD_MS),
     adapter: (needsLeader) => agents.relayedTo(needsLeader),

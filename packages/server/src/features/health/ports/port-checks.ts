@@ -199,7 +199,7 @@ export class PortChecks {
       }
     } catch (error) {
       // The next connection finds a failure again, and the next search finds those that are over.
-      if (!this.#isStopped) logger.warn("cannot replicate the failure of a port, retrying", { error });
+      if (!this.#isStopped) logger.warn("cannot replicate a port failure, retrying", { error });
     }
     this.#timer = undefined;
     if (this.#found.size + this.#stored.size > 0) this.#plan(this.#found.size > 0 ? COALESCE_MS : AGAIN_MS);
@@ -233,7 +233,7 @@ function changeOf(
 
 function logChanges(logger: Logger, changes: readonly PortChange[]): void {
   for (const { service, id: instance, failure } of changes) {
-    if (failure === undefined) logger.info("the checks of an instance decide again", { service, instance });
-    else logger.info("the port of a silent agent's instance has failed", { service, instance, failure });
+    if (failure === undefined) logger.info("port failure ended", { service, instance });
+    else logger.info("port failed", { service, instance, failure });
   }
 }

@@ -9,8 +9,10 @@ import { type Child, eventually, until } from "@dister/testing/internal";
 import { CANNOT_RUN, dnsAddresses, fetchJson, LAN_PORTS, type LanMachine, runOnLan } from "../src/lan.ts";
 
 const POSTGRES = "/usr/lib/postgresql/15/bin";
-/** PostgreSQL refuses root. With a namespace for IPC, its shared memory ends with the run. */
-const AS_NOBODY = ["unshare", "--map-user=65534", "--map-group=65534", "--ipc"];
+/** PostgreSQL refuses root. */
+const AS_NOBODY = ["unshare", "--map-user=65534", "--map-group=65534"];
+/** As in a container, Patroni is the first process, and so collects its ended PostgreSQL. Shared memory ends with Patroni. */
+const CONTAINED = ["--ipc", "--pid", "--mount-proc", "--kill-child"];
 const POLL_MS = 50;
 
 function startPatroni(machine: LanMachine): Child {
@@ -35,7 +37,7 @@ function startPatroni(machine: LanMachine): Child {
       authentication: { superuser: { username: "postgres" }, replication: { username: "replicator" } },
     },
   });
-  return machine.run([...AS_NOBODY, "patroni", "patroni.yml"]);
+  return machine.run([...AS_NOBODY, ...CONTAINED, "patroni", "patroni.yml"]);
 }
 
 const addressesOf = (tag: string) => dnsAddresses(LAN_PORTS.dns, `${tag}.orders`);
@@ -94,8 +96,8 @@ await runOnLan({ servers: 1, clients: 2 }, async ({ servers, clients, caller }) 
     await eventually(() => query(caller, "insert into orders values (2)"));
     console.log(`patroni: the caller wrote again ${Math.round((performance.now() - cutMs) / 1_000)} s after the cut`);
 
-    // Without its Patroni, the new primary fails its check.
-    patroni.process.kill("SIGKILL");
+    // The new primary crashes, and so fails its check, while the old machine is still cut off.
+    await patroni.signal("SIGKILL");
     await until(async () => (await primaries()).length === 0, "an answer without a primary");
     startPatroni(promoted);
     await untilPrimary(promoted);

@@ -1,5 +1,5 @@
 import type { MemberNode } from "@dister/server";
-import { type Member, ROLE } from "@dister/types/internal";
+import { type Member, ROLE, voterIds } from "@dister/types/internal";
 import type { GroupMachine } from "../bootstrap/group-machine.ts";
 import type { Random } from "../simulation/random.ts";
 import type { Simulation } from "../simulation/simulation.ts";
@@ -19,6 +19,8 @@ export class LifecycleInvariants {
   readonly #random: Random;
   /** The replaced members that nobody has removed. */
   readonly #listed = new Set<GroupMachine>();
+  /** The replacement that is under way. */
+  #replacement: { readonly old: GroupMachine; readonly newcomer: GroupMachine } | undefined;
   #cluster = "";
   /** When the last write was acknowledged. Infinite while writes may fail. */
   #writtenMs = 0;
@@ -54,6 +56,13 @@ export class LifecycleInvariants {
     this.demandWrites(false);
     await outage();
     this.demandWrites(true);
+  }
+
+  /** While `boot` runs, the newcomer may vote beside the old machine only if that makes the number of voters odd. */
+  async duringReplacement(machines: { old: GroupMachine; newcomer: GroupMachine }, boot: () => Promise<void>) {
+    this.#replacement = machines;
+    await boot();
+    this.#replacement = undefined;
   }
 
   /** Servers with empty disks bootstrap a second cluster only if an explicit `MinNode` allows it, and then both clusters report it. */
@@ -132,6 +141,15 @@ export class LifecycleInvariants {
     return this.#fleet.withRole("server")[0]!.member!;
   }
 
+  #checkReplacement(): void {
+    const membership = this.#replacement?.newcomer.member?.status?.membership;
+    if (this.#replacement === undefined || membership === undefined) return;
+    const { old, newcomer } = this.#replacement;
+    const voters = voterIds(membership);
+    if (voters.length % 2 === 0 && voters.includes(old.id!) && voters.includes(newcomer.id!))
+      throw new Violation("newcomers-replace", `${newcomer.config.name} votes beside ${old.config.name}`);
+  }
+
   #writeAndCheck(): void {
     const simulation = this.#simulation;
     const running = this.#fleet.machines.filter((machine) => machine.running !== undefined);
@@ -142,6 +160,7 @@ export class LifecycleInvariants {
     const stray = running.find(({ cluster }) => ![this.#cluster, ""].includes(cluster));
     if (stray !== undefined)
       throw new Violation("nodes-keep-their-cluster", `${stray.config.name} has another cluster`);
+    this.#checkReplacement();
     if (running.length > 0) void this.#write(this.#random.pick(running), `at-${Math.round(simulation.nowMs)}`);
     simulation.after(WRITE_EVERY_MS, "write", () => this.#writeAndCheck());
   }

@@ -175,7 +175,8 @@ export class Operator {
     // An invitation needs an unused name, and keeps its name for itself.
     if (isNamesake && (joinsBy === "an invitation" || old.config.isInvited)) await this.#nodeRm(old, name);
     else if (!isNamesake && old.config.role !== "client") this.#invariants.expectListed(old);
-    await this.#boot(await fleet.install({ role: old.config.role, name, address, joinsBy }));
+    const newcomer = await fleet.install({ role: old.config.role, name, address, joinsBy });
+    await this.#invariants.duringReplacement({ old, newcomer }, () => this.#boot(newcomer));
     if (this.#random.chance(0.4)) this.#returning.push(old);
   }
 

@@ -22,7 +22,7 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     file: `${SERVER}/cluster/membership/replacement.ts`,
     find: ".filter(({ id }) => !isLive(id));",
     replace: ".filter(({ id, name }) => !isLive(id) && name === newcomer.name);",
-    detectedBy: NO_MAJORITY,
+    detectedBy: ["newcomers-replace"],
   },
   {
     ...OF_LIFECYCLES,
@@ -40,7 +40,7 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     file: `${SERVER}/cluster/membership/newcomers.ts`,
     find: "views[at] !== undefined",
     replace: "true",
-    detectedBy: NO_MAJORITY,
+    detectedBy: ["newcomers-replace", ...NO_MAJORITY],
   },
   {
     ...OF_LIFECYCLES,

@@ -44,8 +44,7 @@ async function machine({ port = "open", leaseMs = 15_000, address = ADDRESS, ins
     }
   };
   const instance = () => bench.state.instance(NAME)!;
-  const vote = async (status: 0 | 1): Promise<void> => {
-    const { definedIndex } = instance();
+  const vote = async (status: 0 | 1, definedIndex = instance().definedIndex): Promise<void> => {
     const report = { key: "web/1 1", definedIndex, status, output: "", latencyMs: null, checks: 1 };
     bench.health.receiveVotes("", { agent: AGENT, votes: [{ ...report, cause: status ? undefined : "answered" }] });
     await bench.pass(300);
@@ -163,6 +162,38 @@ test("an instance whose check fails after a reboot is never in use in between", 
   await vote(0);
   expect([[...uses], bench.state.instance(NAME)!.portFailure]).toEqual([["unused"], undefined]);
 });
+
+test("the result that a paused agent had before the failure does not end it", async () => {
+  const { bench, now, beat, vote, use } = await machine({ instances: () => [{ checks: [{ type: "tcp" }] }] });
+  const { definedIndex } = bench.state.instance(NAME)!;
+  await vote(1);
+  now.port = "refused";
+  await bench.pass(5_000);
+  await beat();
+  await vote(1, definedIndex);
+  expect(use()).toBe("unused");
+});
+
+test.each([
+  ["refused", "unused"],
+  ["timeout", "used"],
+] as const)(
+  "after the result %s, an instance with an earlier report is %s when its agent returns",
+  async (port, then) => {
+    const { bench, now, beat, use } = await machine({
+      instances: () => [{ checks: [{ type: "ttl", ttlMs: 3_600_000 }] }],
+    });
+    await bench.report({ name: "web", id: "1" });
+    await beat(1_000);
+    now.port = port;
+    await bench.pass(5_000);
+    await beat(2_000);
+    expect(use()).toBe(then);
+    await bench.report({ name: "web", id: "1" });
+    await bench.pass(200);
+    expect(use()).toBe("used");
+  },
+);
 
 test("a new leader knows the ports that it has reached before, and keeps a failure until it hears the agent", async () => {
   const { bench, now, use } = await machine();

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { stateHash } from "../src/index.ts";
 import { EntryMaker } from "./check.ts";
 import { open, transfer } from "./harness.ts";
-import { HERE, joined, NAME, PROBE, THERE } from "./machine-steps.ts";
+import { joined, NAME, PROBE, THERE, TTL } from "./machine-steps.ts";
 
 async function scenario() {
   const store = await open();
@@ -93,12 +93,16 @@ test("a node that has loaded its state ends the same last resorts", async () => 
   expect(stateHash(copy)).toEqual(stateHash(store));
 });
 
-const OTHER = { name: "mail1", agent: "B" };
+const OTHER = { name: "mail1", agent: "B", isAddressVerified: true } as const;
 
 test.each([
   ["after", async ({ loseAgent, join }: Steps) => [await loseAgent(), await join(OTHER)]],
   ["shortly before", async ({ loseAgent, join }: Steps) => [await join(OTHER), await loseAgent()]],
-])("a machine that joins %s the lease of another has ended takes its address", async (_when, replace) => {
+  [
+    "up to two TTLs before",
+    async ({ loseAgent, join, wait }: Steps) => [await join(OTHER), await wait(25_000), await loseAgent()],
+  ],
+])("a machine takes the address of another if it joins %s the end of that machine's lease", async (_when, replace) => {
   const steps = await scenario();
   const { register, newLease, expire, join, use } = steps;
   const lease = await newLease();
@@ -120,15 +124,15 @@ test("machines that share an address keep their last resorts", async () => {
   await join(OTHER);
   await wait(60_000);
   await loseAgent();
-  await join({ name: "third", agent: "C" });
+  await join({ ...OTHER, name: "third", agent: "C" });
   expect(use()).toBe("last resort");
 });
 
-test("a machine behind NAT takes no address", async () => {
+test("a machine takes no address that it has not connected from, as behind NAT", async () => {
   const { register, join, loseAgent, use } = await scenario();
   await register();
   await loseAgent();
-  await join({ ...OTHER, address: HERE, aliases: [], isBehindNat: true });
+  await join({ ...OTHER, isAddressVerified: undefined });
   expect(use()).toBe("last resort");
 });
 
@@ -143,6 +147,33 @@ test.each([[[]], [[PROBE]]])("an instance with the checks %j follows the failure
   await wait(5_000);
   expect(use()).toBe("unused");
   await setPort(undefined);
+  expect(use()).toBe("used");
+});
+
+test.each([
+  ["its port has refused", async ({ setPort, loseAgent }: Steps) => [await setPort("refused"), await loseAgent()]],
+  [
+    "it was replaced before the lease ended",
+    async ({ setPort, add, pass, loseAgent }: Steps) => [
+      await setPort("unreachable"),
+      await add("new"),
+      await pass("new"),
+      await loseAgent(),
+    ],
+  ],
+  [
+    "it was replaced afterwards",
+    async ({ add, pass, loseAgent }: Steps) => [await loseAgent(), await add("new"), await pass("new")],
+  ],
+])("an earlier report does not bring an instance back with its agent if %s", async (_what, end) => {
+  const steps = await scenario();
+  const { register, report, join, use } = steps;
+  await register({ checks: [TTL], start: "passing" });
+  await report("ttl", "passing");
+  await end(steps);
+  await join();
+  expect(use()).toBe("unused");
+  await report("ttl", "passing");
   expect(use()).toBe("used");
 });
 

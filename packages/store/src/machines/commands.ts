@@ -38,7 +38,7 @@ export const MACHINE_COMMANDS: CommandDefinitions<MachineCommand["type"], Leases
       isMember: flag,
       isCopy: flag,
       knownAddress: optional(ADDRESS),
-      isBehindNat: optional(constant(true)),
+      isAddressVerified: optional(constant(true)),
       leaseMs: uint(LIMITS.leaseTtlMsMax),
       keepsAddress: flag,
     }),
@@ -120,7 +120,7 @@ function join(command: Join, context: Context): number {
     address,
     agent,
     place,
-    ...(!command.isBehindNat && { addressSinceMs }),
+    ...(command.isAddressVerified && { addressSinceMs }),
     ...(caller && { owner: caller }),
     ...(command.keepsAddress && formerAddress && { formerAddress }),
     // A member keeps its stored aliases, which are set by the command that drains it.
@@ -137,7 +137,7 @@ function join(command: Join, context: Context): number {
   if (!keepsLease) addLease(context, lease);
   putMachine(context, name, machine);
   updatePresence(context, [agent]);
-  if (!staysAtAddress && !command.isBehindNat) takeAddress(context, address);
+  if (!staysAtAddress && command.isAddressVerified) takeAddress(context, address);
   if (machine.mode !== "active") updateDrains(context);
   return 1;
 }

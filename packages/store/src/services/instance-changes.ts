@@ -157,7 +157,10 @@ export function withAway(
   isAway: boolean,
 ): ServiceInstance {
   const { checks } = old;
-  const checkStates = old.checkStates.map((check, at) => (checks[at]!.type === "ttl" ? check : unknownCheck(check.id)));
+  const results = old.portFailure && old.health === "critical" ? withoutReports(context, old) : old;
+  const checkStates = results.checkStates.map((check, at) =>
+    checks[at]!.type === "ttl" ? check : unknownCheck(check.id),
+  );
   // The time until removal starts again: the agent gets its full time to return, and then the checks get theirs to pass.
   const {
     away: _away,
@@ -172,16 +175,32 @@ export function withAway(
   return startsAnew ? initial : afterChecks(context, settings, next);
 }
 
-/** Returns an instance updated with what the leader knows about its port, or the same object if nothing changes. */
+/**
+ * Returns a critical instance whose `ttl` checks need new reports. An earlier report can be valid for a long time, and would bring
+ * the instance back with its agent although its program has ended.
+ */
+export function withoutReports(context: Context, old: ServiceInstance): ServiceInstance {
+  const result = { status: "critical", output: "no report since the instance was taken out of use" } as const;
+  const checkStates = old.checkStates.map((check, at) =>
+    old.checks[at]!.type === "ttl" && check.status !== "critical" ? checkAfter(check, result, context) : check,
+  );
+  return { ...old, checkStates };
+}
+
+/**
+ * Returns an instance updated with what the leader knows about its port, or the same object if nothing changes. A failure gives the
+ * instance a new `definedIndex`, so that its checks start again, and no result from before the failure counts.
+ */
 export function withPortFailure(
   context: Context,
   settings: ServiceSettings,
   old: ServiceInstance,
   { definedIndex, failure }: PortChange,
 ): ServiceInstance {
-  if (isAbsent(old) || old.away || old.definedIndex !== definedIndex || old.portFailure === failure) return old;
+  if (old.agent === undefined || isAbsent(old) || old.away) return old;
+  if (old.definedIndex !== definedIndex || old.portFailure === failure) return old;
   if (failure !== undefined) {
-    const failed = { ...old, portFailure: failure };
+    const failed = { ...old, portFailure: failure, definedIndex: context.state.applied.index };
     return failure === "refused"
       ? afterEvent(context, settings, failed, "fail")
       : afterChecks(context, settings, failed);
@@ -230,7 +249,11 @@ export function writersAfter(old: Writers | undefined, { caller }: Context): Wri
   return { ...(owner && { owner }), ...(caller && { author: caller }) };
 }
 
-function checkAfter(old: CheckState, { status, output = "" }: StatusChange, { state, wallMs }: Context): CheckState {
+function checkAfter(
+  old: CheckState,
+  { status, output = "" }: Pick<StatusChange, "status" | "output">,
+  { state, wallMs }: Context,
+): CheckState {
   if (status === "unknown") return old.status === status ? old : unknownCheck(old.id);
   if (status === old.status) return output === old.output ? old : { ...old, output };
   return { id: old.id, status, statusChangedAtMs: state.logTimeMs, sinceMs: wallMs, output };

@@ -26,7 +26,8 @@ export function endAgentLeases(context: Context, leases: readonly Lease[]): void
     const old = machines.ofLease(id);
     if (old === undefined) continue;
     const { lease: _lease, ...machine } = old;
-    const isTaken = isAddressTaken(context, machine, logTimeMs - ttlMs);
+    // A new leader gives a lease its full time again, so the last heartbeat can be two TTLs old.
+    const isTaken = isAddressTaken(context, machine, logTimeMs - 2 * ttlMs);
     putMachine(context, machine.name, { ...machine, awaySinceMs: logTimeMs, ...(isTaken && { addressTaken: true }) });
     agents.push(machine.agent!);
   }
@@ -49,7 +50,7 @@ export function takeAddress(context: Context, address: string): void {
 /**
  * Whether the address of a machine now belongs to another one. It does if agents are present at that address, and all have arrived
  * after the machine's last sign of life. Otherwise, the machines share the address.
- * @param heardMs - the log time of that sign.
+ * @param heardMs - the earliest log time that this sign can have.
  */
 function isAddressTaken({ state }: Context, { agent, address }: Machine, heardMs: number): boolean {
   const present = state.machines.atAddress(address).filter((one) => one.agent !== agent && !isAway(one));

@@ -4,6 +4,7 @@ import { compareText, isHealthy } from "@dister/model";
 import { type ChangeEvent, type InstanceChange, joinTags, type ServiceInstance } from "@dister/types/internal";
 import { changeInstances } from "./apply-services.ts";
 import { afterEvent } from "./health.ts";
+import { withoutReports } from "./instance-changes.ts";
 import type { Context } from "./service-edit.ts";
 
 /** Ends the last resorts that a command has replaced. @param events - those of that command. */
@@ -16,7 +17,10 @@ export function endReplacedLastResorts(context: Context, events: readonly Change
     if (successors.length === 0) continue;
     const lastResorts = Array.from(service.inDoubt, (id) => service.instances.get(id)!);
     const names = replacedBy(successors, lastResorts).map((id) => ({ service: event.name, id }));
-    changeInstances(context, names, (old, settings) => afterEvent(context, settings, old, "timeUp"));
+    changeInstances(context, names, (old, settings) => {
+      const ended = afterEvent(context, settings, old, "timeUp");
+      return ended.away ? withoutReports(context, ended) : ended;
+    });
   }
 }
 

@@ -13,8 +13,8 @@ export interface AgentClaim extends Pick<Machine, "name" | "address" | "aliases"
   readonly isCopy: boolean;
   /** The address that the cluster last confirmed to this process. */
   readonly knownAddress?: string | undefined;
-  /** Present if no interface of the machine has `address`, which other machines may then have too. */
-  readonly isBehindNat?: true | undefined;
+  /** Present if the machine has `address` itself, and has connected from it. It is then neither behind NAT, nor only claims it. */
+  readonly isAddressVerified?: true | undefined;
 }
 
 /**

@@ -47,7 +47,7 @@ export interface Machine {
   readonly awaySinceMs?: number;
   /** Present from when the agent says that it stops until it joins again. */
   readonly stopped?: true;
-  /** The log time at which the agent first joined from `address`. Absent if the machine is behind NAT. */
+  /** The log time at which the agent first joined from `address`. Absent if that address is not verified, as behind NAT. */
   readonly addressSinceMs?: number;
   /** Present while the agent is away, and another machine has got its address. */
   readonly addressTaken?: true;

@@ -95,7 +95,7 @@ export interface PortChange extends InstanceName {
   readonly failure?: PortFailure | undefined;
 }
 
-/** Sets or ends the `portFailure` of instances. Instances that are missing, absent, or away are ignored. */
+/** Sets or ends the `portFailure` of instances. Instances that are missing, absent, away, or without an agent are ignored. */
 export interface PortStatusCommand {
   readonly type: "portStatus";
   readonly changes: readonly PortChange[];

@@ -90,8 +90,8 @@ export interface ServiceInstance extends Readonly<Omit<InstanceConfig, "draining
   /** Present while the checks of the instance's machine do not pass. */
   readonly machineChecks?: (typeof MACHINE_CHECK_RESULTS)[number];
   /**
-   * The index of the log entry that last defined what the instance's checks test. Check results for another definition are
-   * ignored.
+   * The index of the log entry that last defined what the instance's checks test, or started them again. Check results for another
+   * index are ignored.
    */
   readonly definedIndex: number;
   /**

@@ -48,12 +48,20 @@ export async function reuseAddress(scene: Scene): Promise<void> {
   old.machine.powerOff();
   await wait(scene, random.pick([1_000, 2 * TTL_MS]));
   const next = await startGuest(scene, { service: "mail" }, old.machine.address);
+  if (random.chance(0.5)) await replaceLeader(scene);
   await wait(scene, TTL_MS + CHECKED_MS);
   await assertNoAnswer(scene, "web", "an address that another machine has");
   site.machinesOff.delete(old.machine);
   site.guests.delete(old);
   await operator.nodes.remove(old.machine.name);
   await dismiss(scene, next);
+}
+
+/** A new leader gives all leases their full time again. */
+async function replaceLeader(scene: Scene): Promise<void> {
+  await wait(scene, TTL_MS / 2);
+  scene.world.cluster.leader?.running?.host.pause(3_000, "timers");
+  await wait(scene, 3_000);
 }
 
 /** Starts a new machine with one instance. */

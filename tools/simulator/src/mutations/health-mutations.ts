@@ -64,7 +64,7 @@ const BUGS: readonly PlantedBug[] = [
     bug: "after a reboot, an instance returns with the result that its check had before",
     rule: "dead-addresses",
     file: "server/src/features/health/ports/port-checks.ts",
-    find: "results.isPublished(known)",
+    find: "this.#hasNewResults(known)",
     replace: "true",
   },
   {

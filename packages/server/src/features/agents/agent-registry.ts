@@ -95,8 +95,13 @@ export class AgentRegistry {
   }
 }
 
-/** Returns the old and new agents of the instances that a change has registered or removed. A change of status returns none. */
+/**
+ * Returns the old and new agents of the instances that a change has registered or removed, or whose checks it has started again. A
+ * change of status returns none.
+ */
 export function agentsIn({ service, previous: before, instances }: ServiceChange): string[] {
-  if (service?.definedIndex === before?.definedIndex) return [];
-  return instances.flatMap(({ instance, previous }) => [instance?.agent ?? [], previous?.agent ?? []].flat());
+  const isRegistration = service?.definedIndex !== before?.definedIndex;
+  return instances
+    .filter(({ instance, previous }) => isRegistration || instance?.definedIndex !== previous?.definedIndex)
+    .flatMap(({ instance, previous }) => [instance?.agent ?? [], previous?.agent ?? []].flat());
 }

@@ -208,7 +208,8 @@ export class AgentServer {
     // Use the observed address as an alias only if the machine has it. Behind NAT, it belongs to another machine.
     const aliases = isOwn(seen) ? [seen] : [];
     const claim = { agent: agentIdOf(request), name, address, aliases, place, isMember, isCopy, knownAddress };
-    return isOwn(address) ? claim : { ...claim, isBehindNat: true };
+    const isVerified = isOwn(address) && (address === seen || (isOwnMachine(address) && isOwnMachine(seen)));
+    return isVerified ? { ...claim, isAddressVerified: true } : claim;
   }
 
   /**

@@ -2,7 +2,7 @@ import type { PeerProgress } from "@dister/raft/internal";
 import type { Clock, Logger, NodeId, Scheduler, ServiceChange, StateReader, Timer } from "@dister/types/internal";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 import type { Checker } from "./checker.ts";
-import { type Instances, instanceKeyOf, type KnownCheck, type KnownInstance } from "./instances.ts";
+import { type Instances, instanceKeyOf, type KnownCheck } from "./instances.ts";
 import { majorityDecision, type NamedReport, type ObserverReport, ObserverReports } from "./observer-reports.ts";
 import { type Decision, StatusPublisher } from "./status-publisher.ts";
 import { TimeLimits } from "./time-limits.ts";
@@ -90,17 +90,6 @@ export class HealthAggregator {
       this.schedule(vote.key);
     }
     return isNew;
-  }
-
-  /** Drops what the agent of an instance has reported about it, and asks the agent for all its results at its next report. */
-  discardResults({ instance, checks }: KnownInstance): void {
-    for (const { key } of checks) this.#reports.keep(key, []);
-    this.#reportedMs.delete(instance.agent!);
-  }
-
-  /** Whether each probing check of an instance has a result here, and the state shows that result. */
-  isPublished({ checks }: KnownInstance): boolean {
-    return checks.every((check) => check.type === "ttl" || this.decisionOf(check)?.status === check.published.status);
   }
 
   /** Returns the latest result of a check from each node that runs it and has reported one. */

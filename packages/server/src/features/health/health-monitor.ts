@@ -290,7 +290,8 @@ export class HealthMonitor {
     this.#portChecks = new PortChecks({
       ...shared,
       reachable: this.#reachable,
-      results: this.#aggregator,
+      aggregator: this.#aggregator,
+      ttlChecks,
       checker: this.#checker,
       clock: new UnpausedClock(clock),
       scheduler,

@@ -17,6 +17,7 @@ import type { Checker } from "../checker.ts";
 import type { HealthAggregator } from "../health-aggregator.ts";
 import type { Instances, KnownInstance } from "../instances.ts";
 import { WRITE_INSTANCES } from "../status-publisher.ts";
+import type { TtlChecks } from "../ttl-checks.ts";
 import { AgentSilence } from "./agent-silence.ts";
 import { PacedQueue } from "./paced-queue.ts";
 import type { ReachablePorts } from "./reachable-ports.ts";
@@ -37,7 +38,8 @@ export interface PortChecksParts {
   readonly gateway: Pick<Gateway, "writeAsLeader">;
   readonly instances: Pick<Instances, "get" | "keys">;
   readonly reachable: Pick<ReachablePorts, "has">;
-  readonly results: Pick<HealthAggregator, "discardResults" | "isPublished">;
+  readonly aggregator: Pick<HealthAggregator, "decisionOf">;
+  readonly ttlChecks: Pick<TtlChecks, "reportCount">;
   readonly checker: Pick<Checker, "connect">;
   /** Stands still while this process is paused. */
   readonly clock: Pick<Clock, "nowMs" | "setTimer">;
@@ -138,9 +140,9 @@ export class PortChecks {
   }
 
   #round(agent: string, silence: Silence): void {
-    const { clock } = this.#parts;
+    const { state, clock } = this.#parts;
     const open = this.#instancesOf(agent).filter(({ instance }) => this.#isWorthChecking(instance));
-    if (open.length === 0) return;
+    if (open.length === 0 && state.machineOfAgent(agent)?.lease === undefined) return;
     for (const { key } of open) this.#queue.add(key);
     const pauseMs = Math.max(PAUSE_MS_MIN, (clock.nowMs() - silence.sinceMs) / PAUSES_PER_SILENCE);
     silence.timer = clock.setTimer(pauseMs, () => this.#round(agent, silence));
@@ -179,7 +181,6 @@ export class PortChecks {
   }
 
   #fail(known: KnownInstance, failure: PortFailure): void {
-    this.#parts.results.discardResults(known);
     this.#found.set(known.key, changeOf(known, failure));
     this.#plan(COALESCE_MS);
   }
@@ -215,12 +216,25 @@ export class PortChecks {
   }
 
   #endedFailures(): PortChange[] {
-    const { instances, results } = this.#parts;
+    const { instances } = this.#parts;
     const isOver = (known: KnownInstance): boolean =>
-      this.#silences.has(known.instance.agent!) ? !this.#isUnheard(known.instance) : results.isPublished(known);
+      this.#silences.has(known.instance.agent!) ? !this.#isUnheard(known.instance) : this.#hasNewResults(known);
     return Array.from(this.#stored, (key) => instances.get(key)!)
       .filter(isOver)
       .map((known) => changeOf(known, undefined));
+  }
+
+  /**
+   * Whether the state shows a result for each check from after the failure, which has started the checks again. An instance that was
+   * only unreachable needs no new report, because the TTL of a report can be an hour.
+   */
+  #hasNewResults({ instance, checks }: KnownInstance): boolean {
+    const { aggregator, ttlChecks } = this.#parts;
+    return checks.every((check) => {
+      const { status } = check.published;
+      if (check.type !== "ttl") return aggregator.decisionOf(check)?.status === status;
+      return isInDoubt(instance) || status === "critical" || ttlChecks.reportCount(check.key) > 0;
+    });
   }
 }
 

@@ -135,37 +135,20 @@ test("requests and waiting queries at an agent outlast each server, and its toke
   expect((await call("GET health/service/web?passing", undefined, root)).json).toHaveLength(1);
 });
 
-test("a node that stops reports the programs that have ended, and leaves all other instances as they are", async () => {
+// The leader checks no port at loopback. tools/release/test has a shutdown between machines.
+test("a node that stops says so, and leaves its instances as they are, even if their checks depend on it", async () => {
   const { cluster, addAgent } = await start(1);
   const { slot } = await addAgent(0, { leaseMs: 3_600_000 });
-  const [ended, hanging, flaky] = [0, 1, 2].map(() =>
-    createServer((_, response) => response.end()).listen(0, "127.0.0.1"),
-  );
-  await Promise.all([ended, hanging, flaky].map((server) => once(server!, "listening")));
-  onTestFinished(() => void hanging!.close());
-  onTestFinished(() => void flaky!.close());
-  const urlOf = (server: typeof ended) => `http://127.0.0.1:${(server!.address() as AddressInfo).port}/`;
-  const instances = [
-    { id: "ended", url: urlOf(ended), fall: 2 },
-    { id: "flaky", url: urlOf(flaky), fall: 2 },
-    { id: "hanging", url: urlOf(hanging), fall: 1 },
-    { id: "dependent", url: `${cluster.url(slot)}/health/ready`, fall: 1 },
-  ].map(({ id, url, fall }) => ({
-    id,
-    host: "127.0.0.1",
-    port: Number(new URL(url).port),
-    checks: [{ type: "http", url, fall, intervalMs: 3_600_000, timeoutMs: 60_000 }],
-  }));
-  await api(cluster.url(slot), "POST", "/api/v1/batch/set-services?replace=true", [{ name: "web", instances }]);
-  const states = async () =>
-    (
-      (await api(cluster.url(0), "GET", "/api/v1/services/web")).data as { instances: { state: string }[] }
-    ).instances.map(({ state }) => state);
-  await expect.poll(states).toEqual(["passing", "passing", "passing", "passing"]);
+  const url = `${cluster.url(slot)}/health/ready`;
+  const checks = [{ type: "http", url, fall: 1, intervalMs: 100, timeoutMs: 60_000 }];
+  await api(cluster.url(slot), "PUT", "/api/v1/services/web/instances/a", { host: "127.0.0.1", port: 1, checks });
+  const read = async (path: string) => (await api(cluster.url(0), "GET", `/api/v1/${path}`)).data;
+  const passing = { instances: [{ state: "passing" }] };
+  await expect.poll(() => read("services/web")).toMatchObject(passing);
 
-  ended!.close();
-  hanging!.removeAllListeners("request");
-  flaky!.prependOnceListener("request", (_, response) => response.writeHead(500));
   expect(await cluster.slots[slot]!.daemon!.signal("SIGTERM")).toMatchObject({ code: 0 });
-  await expect.poll(states).toEqual(["critical", "passing", "passing", "passing"]);
+  await expect
+    .poll(() => read("cluster/status"))
+    .toMatchObject({ nodeProblems: expect.arrayContaining([expect.objectContaining({ type: "machineStopped" })]) });
+  expect(await read("services/web")).toMatchObject(passing);
 });

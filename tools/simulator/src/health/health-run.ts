@@ -146,7 +146,8 @@ export class HealthRun {
   async #disagreement(): Promise<string | undefined> {
     const answers = await ask(this.#callerMachine, this.#client, this.#balancer!);
     const hasLastResorts = answers.passingInConsul.length === 0 && answers.chosen.DNS.length > 0;
-    this.#world.count(hasLastResorts ? "answers with last resorts" : "answers");
+    this.#world.count("answers");
+    if (hasLastResorts) this.#world.count("answers with last resorts");
     const [first] = disagreements(this.#site, this.#machines, answers);
     return first;
   }

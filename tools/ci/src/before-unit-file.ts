@@ -1,5 +1,6 @@
 // Vitest runs this before each file of the unit tier.
 import { flushCompileCache } from "node:module";
+import "./only-loopback.ts";
 import fc from "fast-check";
 import { beforeAll } from "vitest";
 

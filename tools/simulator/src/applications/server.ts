@@ -5,6 +5,7 @@ import { MemoryFileSystem, type MemoryLogStore, type MemoryNetwork, type MemoryP
 import { type ClusterId, type Member, type Membership, NO_LOGGER, type Scheduler } from "@dister/types/internal";
 import { applicationRules } from "../../../../apps/daemon/src/deploys/application-rules.ts";
 import { openReplica } from "../restores/replica.ts";
+import { WITHOUT_PROGRAMS } from "../simulation/probe-results.ts";
 import type { Random } from "../simulation/random.ts";
 import type { Simulation } from "../simulation/simulation.ts";
 import type { History } from "./history.ts";
@@ -49,7 +50,7 @@ export class Server {
   transport: Transport | undefined;
   hasPower = true;
   /** How it runs health checks from its next start. */
-  checks: NonNullable<NodeOptions["checks"]> = {};
+  checks: NonNullable<NodeOptions["checks"]> = WITHOUT_PROGRAMS;
   readonly #parts: ServerParts;
   readonly #log: MemoryLogStore;
   readonly #fileSystem = new MemoryFileSystem();

@@ -24,6 +24,7 @@ import {
 import { Host } from "../applications/host.ts";
 import { DIRECTORY, GROUP, schedulerOf } from "../applications/server.ts";
 import { openReplica } from "../restores/replica.ts";
+import { WITHOUT_PROGRAMS } from "../simulation/probe-results.ts";
 import type { Random } from "../simulation/random.ts";
 import type { Simulation } from "../simulation/simulation.ts";
 
@@ -187,11 +188,11 @@ export class GroupMachine {
   async #makeNode(components: ClientComponents, onFatal: (error: unknown) => void): Promise<Running["node"]> {
     const { role, minNode, scan, peers, isInvited = false } = this.config;
     const agent = { ...this.config.agent, place: { directory: components.self.id, boot: components.self.info().boot } };
-    if (role === "client") return new ClientNode(components, { scan, peers, agent });
+    if (role === "client") return new ClientNode(components, { scan, peers, agent, checks: WITHOUT_PROGRAMS });
     const state = await openReplica(this.#state?.image());
     this.#state = state;
     this.#stores.push(state);
-    const options = { minNode, scan, peers, agent, isInvited, raft: RAFT, onFatal };
+    const options = { minNode, scan, peers, agent, isInvited, checks: WITHOUT_PROGRAMS, raft: RAFT, onFatal };
     return new MemberNode({ ...components, state, log: this.#log }, options);
   }
 

@@ -3,7 +3,8 @@
 import type { Check } from "@dister/types/internal";
 import type { Cluster } from "../applications/cluster.ts";
 import type { Server } from "../applications/server.ts";
-import { type AgentMachine, type ProbeResult, type Program, RESULTS } from "../machines/agent-machine.ts";
+import type { AgentMachine, Program } from "../machines/agent-machine.ts";
+import { type ProbeResult, RESULTS } from "../simulation/probe-results.ts";
 
 export const SERVICE = "shop";
 export const DISK_SCRIPT = "/check-disk";

@@ -11,16 +11,7 @@ import { SimulatedPlatform } from "../applications/platform.ts";
 import { DIRECTORY, GROUP, schedulerOf } from "../applications/server.ts";
 import { Transport } from "../applications/transport.ts";
 import { textOf, type World } from "../applications/world.ts";
-
-/** What a simulated check can find. */
-export const RESULTS = {
-  passed: { ok: true, answered: true, latencyMs: 1, output: "connected" },
-  refused: { ok: false, answered: true, failure: "refused", latencyMs: 1, output: "refused" },
-  unreachable: { ok: false, answered: false, failure: "unreachable", latencyMs: 1, output: "no route" },
-  notRun: { ok: false, answered: false, failure: "notRun", latencyMs: 0, output: "no such script" },
-} as const;
-
-export type ProbeResult = (typeof RESULTS)[keyof typeof RESULTS];
+import { type ProbeResult, RESULTS } from "../simulation/probe-results.ts";
 
 interface Running {
   readonly node: ClientNode;
@@ -149,6 +140,12 @@ export class AgentMachine {
     const onError = (error: Error): void => this.#world.log(`${host.name} reports ${textOf(error)}`);
     this.#programs.push(host);
     return { host, client: connect({ urls: ["http://agent.invalid"], onError }, platform) };
+  }
+
+  /** Returns what a server finds at a port of this machine. */
+  resultAt(port: number): ProbeResult {
+    if (this.#cutCount > 0 || (this.running === undefined && this.#programs.length === 0)) return RESULTS.unreachable;
+    return RESULTS[this.listening.has(port) ? "passed" : "refused"];
   }
 
   /** Drops all packets between this machine and the servers for a time. Cuts can overlap. */

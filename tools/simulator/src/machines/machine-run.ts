@@ -1,7 +1,8 @@
 import { isHealthy } from "@dister/model";
-import type { InstanceMode } from "@dister/types/internal";
+import type { Check, InstanceMode } from "@dister/types/internal";
 import type { Rule } from "../applications/rules.ts";
 import type { World } from "../applications/world.ts";
+import { RESULTS } from "../simulation/probe-results.ts";
 import type { Random } from "../simulation/random.ts";
 import { AgentMachine } from "./agent-machine.ts";
 import { failOver } from "./failover.ts";
@@ -64,7 +65,12 @@ export class MachineRun {
       failovers: (machine: AgentMachine) => failOver(this.#world, machine),
       "power losses": (machine: AgentMachine) => this.#losePower(machine),
     };
-    for (const server of this.#world.cluster.servers) await server.start();
+    const probe = async ({ host, port }: Check) =>
+      this.#machines.find(({ address }) => address === host)?.resultAt(port!) ?? RESULTS.unreachable;
+    for (const server of this.#world.cluster.servers) {
+      server.checks = { probe };
+      await server.start();
+    }
     for (const machine of this.#machines) await this.#boot(machine);
     await this.#settle();
     for (let count = 0; count < STORIES; count++) {

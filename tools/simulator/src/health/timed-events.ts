@@ -57,7 +57,9 @@ export async function losePower(scene: Scene, machines: readonly AgentMachine[])
 /** Pauses, restarts, or crashes a node for less than its lease, while its programs run. */
 export async function troubleNode(scene: Scene, machine: AgentMachine): Promise<void> {
   const { world, site, random, caller } = scene;
-  const passing = [...site.instances].filter((one) => site.passes(one));
+  // The stated price: a leader that has lost its way to a port cannot tell a silent node from a dead machine.
+  const isExcused = (instance: Instance): boolean => instance.machine === machine && site.blind.size > 0;
+  const passing = [...site.instances].filter((one) => site.passes(one) && !isExcused(one));
   const session = await createSession(machine);
   const trouble = async (): Promise<void> => {
     const durationMs = random.next() * (TTL_MS / 2);

@@ -25,7 +25,7 @@ function valuesIn(value: unknown): number {
 /** Returns as many items as fit, with a little room to spare. */
 export function fill<Item>(room: Room, create: (at: number) => Item, countMax = Number.POSITIVE_INFINITY): Item[] {
   const widest = create(room.valuesMax);
-  const byBytes = (room.bytesMax - KIB) / (JSON.stringify(widest).length + 1);
+  const byBytes = (room.bytesMax - KIB) / (Buffer.byteLength(JSON.stringify(widest)) + 1);
   return times(Math.floor(Math.min(countMax, byBytes, (room.valuesMax - 50) / valuesIn(widest))), create);
 }
 

@@ -195,7 +195,7 @@ export const SERVICE_ATTACKS = {
           expectRefusal(await attacker.send(request), { code: "DISTER_ERR_INVALID" }, request.path);
         }
       }
-      const tooWide = await stranger.send(withFields({ meta: meta(2 * LIMITS.keysPerWriteMax, "\u0000") }));
+      const tooWide = await stranger.send(withFields({ meta: meta(invalid.length, "\u0000") }));
       expectRefusal(tooWide, { code: "DISTER_ERR_BODY", naming: "fields" });
       // These routes take only small bodies.
       for (const request of [put("/api/v1/services/shop/instances/i0/mode", invalid), report(["i0"], invalid)]) {

@@ -10,12 +10,13 @@ import {
   type StateReader,
   sleep,
 } from "@dister/types/internal";
+import type { AgentCredentials, ChecksVersion } from "../../peers/agent-messages.ts";
 import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply } from "../../peers/client-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
-import type { AgentServer } from "../agents/agent-server.ts";
 import { boundedReport, clientProblemsOf } from "../problems/problem-list.ts";
 
 type ConnectedClient = Pick<NodeInfo, "id" | "name" | "ip" | "version">;
+type Caller = ConnectedClient & Pick<NodeInfo, "role">;
 
 interface LastHeartbeat {
   readonly client: ConnectedClient;
@@ -26,7 +27,11 @@ interface LastHeartbeat {
 interface ClientNodesParts {
   readonly state: Pick<StateReader, "appliedLogId" | "access">;
   readonly member: { readonly services: { readonly raft: { readonly leader: NodeId | null; freshness(): Freshness } } };
-  readonly agents: Pick<AgentServer, "heartbeat" | "canRenew">;
+  /** Takes the part of a heartbeat that concerns the node's agent; see `AgentServer`. */
+  readonly agents: {
+    heartbeat(agent: AgentCredentials, from: Caller, waits: boolean): Promise<ChecksVersion>;
+    canRenew(agent: AgentCredentials): boolean;
+  };
   readonly clock: Clock;
 }
 
@@ -61,7 +66,7 @@ export class ClientNodes {
    */
   async heartbeat(
     { waits, agent, problems }: PeerRequest<"client.heartbeat">,
-    from: ConnectedClient & Pick<NodeInfo, "role">,
+    from: Caller,
     closed: AbortSignal,
   ): Promise<Omit<HeartbeatReply, "memberIds">> {
     const { state, member, agents, clock } = this.#parts;

@@ -30,6 +30,7 @@ async function memberPorts({ url }: RunningNode): Promise<unknown[]> {
 
 it("a node without peers serves its first request, on the ports that the system has assigned", async () => {
   const node = await start("alone", { Checks: { dampingMs: 0 } });
+  expect(node.node.notReady).toBeUndefined();
   expect(await api(node.url, "POST", "/api/v1/batch/set-keys", { a: "1" })).toMatchObject({ status: 200 });
   expect(node.url).toBe(`http://127.0.0.1:${node.ports.api}`);
   expect(Object.values(node.ports)).not.toContain(0);
@@ -41,6 +42,7 @@ it("a node with ports of 0 has its data after a restart, and records its new por
   await api(first.url, "POST", "/api/v1/batch/set-keys", { a: "1" });
   await first.stop();
   const second = await start("alone");
+  expect(second.node.notReady).toBeUndefined();
   expect(await api(second.url, "GET", "/api/v1/values/a")).toMatchObject({ data: "1" });
   await expect.poll(() => memberPorts(second)).toEqual([second.ports]);
 });

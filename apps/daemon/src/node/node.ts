@@ -119,8 +119,7 @@ export async function createNode({ logger = NO_LOGGER, audit, ...keys }: CreateN
     audit,
   });
   const endMs = clock.nowMs() + BOOTSTRAP_MS;
-  while (isAlone && !(running.node instanceof ClientNode) && running.node.status === null && clock.nowMs() < endMs)
-    await sleep(clock, 5);
+  while (isAlone && running.node.notReady !== undefined && clock.nowMs() < endMs) await sleep(clock, 5);
   return running;
 }
 

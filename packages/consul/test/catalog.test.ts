@@ -282,3 +282,11 @@ test("the registrations of one token do not wait for all earlier ones of another
   const shop = await indexesOf("shop");
   expect([shop.length, shop.filter((index) => index < bank!).length]).toEqual([20, 1]);
 });
+
+test("the services of an agent are listed without reading the instances of other machines", async () => {
+  const agent = await Agent.open();
+  await agent.json("PUT catalog/register", { Node: "far", Address: "127.0.0.9", Service: { Service: "web" } });
+  for (const ID of ["b", "a"]) await agent.json("PUT agent/service/register", { Name: "web", ID });
+  Object.defineProperty(agent.store.service("web"), "instances", { get: () => expect.fail("all instances were read") });
+  expect(Object.keys(await agent.json("GET agent/services"))).toEqual(["b", "a"]);
+});

@@ -93,15 +93,17 @@ export class Catalog {
 
   /** Returns the instances of a service, in the order of their registration. */
   ofService(name: string): Entry[] {
-    const stored = this.storedName(name);
-    const service = stored === NODE_CHECKS_SERVICE ? undefined : this.#backend.state.service(stored);
+    const service = this.#listed(name);
     if (service !== undefined) return entriesOf(service);
     return foldedName(name) === SERVERS_SERVICE ? this.#servers().flatMap(entriesOf) : [];
   }
 
   /** The instances of a service at one node. */
-  atNode(service: string, node: string): Entry[] {
-    return this.ofService(service).filter(({ instance }) => nodeKey(nodeNameOf(instance)) === nodeKey(node));
+  atNode(name: string, node: string): Entry[] {
+    const stored = this.#listed(name);
+    if (stored === undefined)
+      return this.ofService(name).filter(({ instance }) => nodeKey(nodeNameOf(instance)) === nodeKey(node));
+    return this.#instancesWith(nodeKey(node), stored).map((instance) => ({ service: stored, instance }));
   }
 
   /** Returns the built-in instance that represents a server, if the node is a server and the caller can see it. */
@@ -112,13 +114,15 @@ export class Catalog {
   /** The registered instances of a node. @param visible - default: all. */
   ofNode(name: string, visible?: VisibleNames): Iterable<Entry> {
     const key = nodeKey(name);
-    // If a service has only one instance, the index has already matched that instance.
-    const has = ({ service, instance }: Entry): boolean =>
-      service.instances.length === 1 || this.#keysOf(service.name, instance).includes(key);
     const services = this.#index
       .get(key)
       .filter((one) => one.name !== NODE_CHECKS_SERVICE && (visible?.has(one.name) ?? true));
-    return entriesIn(services, has);
+    const found = services.map((service) => ({ service, instances: this.#instancesWith(key, service) }));
+    return {
+      *[Symbol.iterator]() {
+        for (const { service, instances } of found) for (const instance of instances) yield { service, instance };
+      },
+    };
   }
 
   findAll({ kind, id, node }: Lookup): Entry[] {
@@ -162,6 +166,20 @@ export class Catalog {
 
   stop(): void {
     this.#index.stop();
+  }
+
+  /** Returns the stored service that a query names, unless that is the hidden one for the checks of nodes. */
+  #listed(name: string): Service | undefined {
+    const stored = this.storedName(name);
+    return stored === NODE_CHECKS_SERVICE ? undefined : this.#backend.state.service(stored);
+  }
+
+  /** Returns a service's instances with a key of the index, in the order of their registration. It does not read the others. */
+  #instancesWith(key: string, { name: service }: Service): ServiceInstance[] {
+    const instances = this.#index
+      .ids(key, service)
+      .flatMap((id) => this.#backend.state.instance({ service, id }) ?? []);
+    return instances.sort((a, b) => a.position - b.position);
   }
 
   #servers(): Service[] {

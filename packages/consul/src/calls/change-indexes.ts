@@ -8,7 +8,13 @@ import {
   prefixIncludes,
   SERVERS_SERVICE,
 } from "@dister/model";
-import { type BackendState, type ChangeEvent, logIdIndex, type ServiceChange } from "@dister/types/internal";
+import {
+  type BackendState,
+  type ChangeEvent,
+  logIdIndex,
+  type Service,
+  type ServiceChange,
+} from "@dister/types/internal";
 import { foldedName } from "../base/ids.ts";
 import { checksOfEntry } from "../definitions/checks.ts";
 
@@ -70,8 +76,17 @@ export class ChangeIndexes {
       return Math.max(services.of(foldedName(name)), name === SERVERS_SERVICE ? this.last.nodes : 0);
     const own = Math.min(service[field], shown.get(service.name) ?? service[field]);
     if (own >= this.last.nodes) return own;
-    const { nodes } = catalog;
-    return service.instances.reduce((index, one) => Math.max(index, this.#node(nodes.nodeOf(one))), own);
+    return Math.max(own, this.#nodesOf(service, catalog.nodes));
+  }
+
+  /** Returns the index of the last change of a service's nodes. It is cached, because a change of any machine wakes all queries. */
+  #nodesOf(service: Service, nodes: CatalogNodes): number {
+    const { nodesOf } = this.#known;
+    const known = nodesOf.get(service);
+    if (known?.asOf === this.last.nodes) return known.index;
+    const index = service.instances.reduce((newest, one) => Math.max(newest, this.#node(nodes.nodeOf(one))), 0);
+    nodesOf.set(service, { asOf: this.last.nodes, index });
+    return index;
   }
 
   /**
@@ -158,6 +173,7 @@ function nothingAfter(index: number) {
     start: index,
     last,
     shown,
+    nodesOf: new WeakMap<Service, { readonly asOf: number; readonly index: number }>(),
     keys: new Tombstones(index),
     services: new Tombstones(index),
     nodes: new Tombstones(index),

@@ -1,7 +1,7 @@
 import { type Member, ROLE, type ServiceInstance } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { instance, machine, serviceRecord } from "../../test/samples.ts";
-import { CatalogNodes, NODE_CHECKS_SERVICE, nodeInstanceId, weightsOf } from "./catalog.ts";
+import { CatalogNodes, NODE_CHECKS_SERVICE, nodeInstanceId, unescapedId, weightsOf } from "./catalog.ts";
 
 const member = (name: string, role: Member["role"]) =>
   ({ name, role, address: { host: "10.0.0.9", ports: { raft: 7, repl: 8, api: 9 } } }) as Member;
@@ -28,6 +28,17 @@ test("the nodes are built again only after a change of the members, the machines
     expect(CatalogNodes.of({ ...first, state: { ...first.state, ...change } }, known)).not.toBe(known);
 });
 
+test("a node is found through the index of the state, and stays as it was when the state changes", () => {
+  const box = machine({});
+  let machines = new Proxy([box], { get: () => expect.fail("all machines were read") });
+  const state = { machines: () => machines, machine: () => box, service: () => undefined };
+  expect(CatalogNodes.of({ members: () => [], state }).get("box")?.machine).toBe(box);
+  machines = [machine({ address: "10.0.0.2" })];
+  const before = CatalogNodes.of({ members: () => [], state });
+  machines = [box];
+  expect(before.get("box")?.address).toBe("10.0.0.2");
+});
+
 test("the agent of another machine cannot add checks to a node", () => {
   const checksFrom = (agent: string) =>
     CatalogNodes.of(backend([], instance({ ...at("box"), agent }))).get("box")!.checks;
@@ -51,6 +62,7 @@ test("the service consul lists only the servers, with their Raft ports", () => {
 
 test("a name with a space and its escaped form get different ids", () => {
   expect(["A b", "a%20b"].map(nodeInstanceId)).toEqual(["a%20b", "a%2520b"]);
+  expect(["a%20b", "a%2520b", "a%40b%"].map(unescapedId)).toEqual(["a b", "a%20b", "a@b%"]);
 });
 
 test.each([

@@ -9,6 +9,7 @@ import {
   ROLE,
   type Service,
   type ServiceInstance,
+  type StateReader,
 } from "@dister/types/internal";
 
 /** The service for Consul's checks without a `ServiceID`. It has one instance for each node with such checks. */
@@ -41,6 +42,11 @@ export function escapedId(id: string): string {
   return id.replaceAll(/[ %@]/g, encodeURIComponent);
 }
 
+/** The inverse of {@link escapedId}. */
+export function unescapedId(id: string): string {
+  return id.replaceAll(/%(?:20|25|40)/g, decodeURIComponent);
+}
+
 /** Returns the id of the instance of {@link NODE_CHECKS_SERVICE} that holds the Consul checks of the node with this name. */
 export function nodeInstanceId(name: string): string {
   return escapedId(name.toLowerCase());
@@ -58,48 +64,52 @@ export function weightsOf({ weight, consul }: InstanceSpec): { passing: number; 
   return { passing: weight, warning: consul?.warningWeight ?? weight };
 }
 
-/** The nodes of Consul's catalog at one moment: the members and the machines. Names are case-insensitive. */
+type NodesState = Pick<Backend["state"], "service" | "machines"> & Partial<Pick<StateReader, "machine">>;
+
+/**
+ * The nodes of Consul's catalog at one moment: the members and the machines. Names are case-insensitive. A node is built when it is
+ * first asked for, because every change of a machine begins a new moment.
+ */
 export class CatalogNodes {
+  readonly #state: NodesState;
   readonly #members: readonly Member[];
   readonly #machines: readonly PublicMachine[];
   readonly #service: Service | undefined;
-  readonly #byName = new Map<string, CatalogNode>();
+  // The keys of these maps are names in lower case.
+  readonly #nodes = new Map<string, CatalogNode>();
+  #machinesByName: ReadonlyMap<string, PublicMachine> | undefined;
+  #checksByNode: ReadonlyMap<string, readonly ServiceInstance[]> | undefined;
 
   /** Returns the current nodes. If nothing has changed, it returns `known` again. */
-  static of(
-    backend: Pick<Backend, "members"> & { state: Pick<Backend["state"], "service" | "machines"> },
-    known?: CatalogNodes,
-  ): CatalogNodes {
+  static of(backend: Pick<Backend, "members"> & { state: NodesState }, known?: CatalogNodes): CatalogNodes {
     const { state } = backend;
     const members = backend.members();
-    const machines = state.machines();
-    const service = state.service(NODE_CHECKS_SERVICE);
-    return known && known.#members === members && known.#machines === machines && known.#service === service
-      ? known
-      : new CatalogNodes(members, machines, service);
+    const hasSameChecks = known !== undefined && known.#service === state.service(NODE_CHECKS_SERVICE);
+    if (hasSameChecks && known.#members === members && known.#machines === state.machines()) return known;
+    const nodes = new CatalogNodes(members, state);
+    if (hasSameChecks) nodes.#checksByNode = known.#checksByNode;
+    return nodes;
   }
 
-  private constructor(members: readonly Member[], machines: readonly PublicMachine[], service: Service | undefined) {
+  private constructor(members: readonly Member[], state: NodesState) {
+    this.#state = state;
     this.#members = members;
-    this.#machines = machines;
-    this.#service = service;
-    for (const machine of machines) this.#add({ name: machine.name, address: machine.address, machine });
-    for (const member of members)
-      this.#add({ ...this.get(member.name), name: member.name, address: member.address.host, member });
-    for (const instance of service?.instances ?? []) {
-      const node = this.get(nodeNameOf(instance));
-      // Node checks from the agent of another machine are ignored, so that one machine cannot make another look unhealthy.
-      const isOwn = instance.agent === undefined || instance.agent === node?.machine?.agent;
-      if (node !== undefined && isOwn) this.#add({ ...node, checks: { service: service!, instance } });
-    }
+    this.#machines = state.machines();
+    this.#service = state.service(NODE_CHECKS_SERVICE);
   }
 
   all(): CatalogNode[] {
-    return [...this.#byName.values()];
+    const names = new Set([...this.#machines, ...this.#members].map(({ name }) => name.toLowerCase()));
+    return Array.from(names, (name) => this.get(name)!);
   }
 
   get(name: string): CatalogNode | undefined {
-    return this.#byName.get(name.toLowerCase());
+    const key = name.toLowerCase();
+    const known = this.#nodes.get(key);
+    if (known !== undefined) return known;
+    const node = this.#build(key);
+    if (node !== undefined) this.#nodes.set(key, node);
+    return node;
   }
 
   /** Returns the node of an instance. If that node is not in the catalog, it makes one up with the address of the instance. */
@@ -114,8 +124,27 @@ export class CatalogNodes {
     return { name: SERVERS_SERVICE, instances, ...indexes };
   }
 
-  #add(node: CatalogNode): void {
-    this.#byName.set(node.name.toLowerCase(), node);
+  #build(key: string): CatalogNode | undefined {
+    const machine = this.#machine(key);
+    const member = this.#members.findLast(({ name }) => name.toLowerCase() === key);
+    const ofMachine = machine && { name: machine.name, address: machine.address, machine };
+    const node = member ? { ...ofMachine, name: member.name, address: member.address.host, member } : ofMachine;
+    const service = this.#service;
+    if (node === undefined || service === undefined) return node;
+    this.#checksByNode ??= Map.groupBy(service.instances, (one) => nodeNameOf(one).toLowerCase());
+    // Node checks from the agent of another machine are ignored, so that one machine cannot make another look unhealthy.
+    const instance = this.#checksByNode
+      .get(key)
+      ?.findLast(({ agent }) => agent === undefined || agent === machine?.agent);
+    return instance ? { ...node, checks: { service, instance } } : node;
+  }
+
+  /** Uses the index of the state, if the state has one and its machines have not changed since this moment. */
+  #machine(key: string): PublicMachine | undefined {
+    const state = this.#state;
+    if (state.machine !== undefined && state.machines() === this.#machines) return state.machine(key);
+    this.#machinesByName ??= new Map(this.#machines.map((machine) => [machine.name.toLowerCase(), machine]));
+    return this.#machinesByName.get(key);
   }
 }
 

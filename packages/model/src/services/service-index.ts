@@ -38,6 +38,11 @@ export class ServiceIndex {
     return [...ids.keys()].sort().flatMap((name) => this.#state.service(name) ?? []);
   }
 
+  /** Returns the ids of a service's instances that have this key, in no defined order. */
+  ids(key: string, service: string): string[] {
+    return [...(this.#ids.get(key)?.get(service) ?? [])];
+  }
+
   /**
    * Returns the instances that have both keys, sorted by service. In each service, it scans only the instances with the rarer
    * key.

@@ -37,6 +37,7 @@ export type BackendState = Pick<
   | "service"
   | "services"
   | "instance"
+  | "machine"
   | "machines"
   | "machineOfAgent"
   | "instancesOfAgent"

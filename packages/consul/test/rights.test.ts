@@ -103,6 +103,21 @@ test.each(["kv/shop?", "kv/?keys", "health/service/shop?", "catalog/services?", 
   },
 );
 
+test("a further token wakes no blocking query", async () => {
+  const agent = await twoTeams();
+  const path = "GET health/service/shop?token=shop";
+  const reply = agent.call(`${path}&index=${(await agent.call(path)).index}&wait=1s`);
+  await agent.waiting();
+  // A query that has woken sets a new timer.
+  const setTimer = vi.spyOn(agent.clock, "setTimer");
+  const token = { id: "new", hash: "0", name: "new", rules: RIGHTS, roles: [], expiresMs: 0 };
+  await agent.write({ type: "tokenAdd", token, isFirst: false });
+  await new Promise(setImmediate);
+  expect(setTimer).not.toHaveBeenCalled();
+  agent.clock.advance(2_000);
+  await reply;
+});
+
 test("an empty list waits through changes that its caller cannot see, and returns with a new right", async () => {
   const agent = await twoTeams();
   const path = "GET health/service/bank?token=shop";

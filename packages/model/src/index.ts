@@ -1,7 +1,7 @@
 export { isLoopback } from "@dister/types/internal";
-export { isExpired, nodeOfToken, rulesOf, storedRequestId, tokenOfNode } from "./access/access.ts";
+export { grantsRights, isExpired, nodeOfToken, rulesOf, storedRequestId, tokenOfNode } from "./access/access.ts";
 export { localNodeKeyPath } from "./access/local-node-key.ts";
-export { fullestOwners, quotasByOwner } from "./access/quotas.ts";
+export { fullestOwners, quotaOf } from "./access/quotas.ts";
 export {
   type OpenRequest,
   opaqueRequestId,
@@ -61,6 +61,7 @@ export {
   nodeInstanceId,
   nodeNameOf,
   SERVERS_SERVICE,
+  unescapedId,
   weightsOf,
 } from "./services/catalog.ts";
 export {

@@ -56,9 +56,13 @@ export function machine(fields: Partial<Machine> = {}): Machine {
   };
 }
 
-export function accessOf(tokens: readonly object[], roles: Record<string, object> = {}): Access {
+export function accessOf(
+  tokens: readonly { name: string; [field: string]: unknown }[],
+  roles: Record<string, object> = {},
+): Access {
+  const all = tokens.map((token) => ({ rules: [], roles: [], ...token }));
   return {
-    tokens: new Map(tokens.map((token, id) => [String(id), { rules: [], roles: [], ...token }])),
+    tokens: { named: (name: string) => all.filter((token) => token.name === name) },
     roles: new Map(Object.entries(roles)),
   } as unknown as Access;
 }

@@ -15,7 +15,10 @@ const statusOf = async (token: TestToken, method: string, path: string, body?: u
 async function laggingBehind(change: () => Promise<unknown>, upTo: "write" | "read") {
   const member = follower();
   await member.node.backend.sync("linearizable");
-  const old = vi.spyOn(member.state, "access").mockReturnValue(member.state.access());
+  const access = member.state.access();
+  const byId = new Map([...access.tokens.values()].map((token) => [token.id, token]));
+  const tokens = Object.assign(byId, { named: () => [] });
+  const old = vi.spyOn(member.state, "access").mockReturnValue({ ...access, tokens });
   onTestFinished(() => old.mockRestore());
   await change();
   // It has caught up when it reads the key, or the outcome of the write.

@@ -107,7 +107,7 @@ async function holdings() {
     locks: state.locks(),
     instances: state.services().flatMap(({ name, instances }) => instances.map(({ id, mode }) => [name, id, mode])),
     machines: state.machines().map(({ name, mode }) => [name, mode]),
-    tokens: [...state.access().tokens.keys()],
+    tokens: Array.from(state.access().tokens.values(), ({ id }) => id),
     roles: [...state.access().roles.keys()],
     members: members.items.map(({ name }) => name),
   });

@@ -7,7 +7,7 @@ import type { State } from "./state.ts";
 import { TABLES } from "./tables.ts";
 
 /** Version of the digest algorithm. Increase it whenever the same state would get a different digest. */
-const VERSION = 6;
+const VERSION = 7;
 /** Minimum number of entries between two digests. */
 const ENTRIES_MIN = 256;
 /** For each record in the state, this many entries pass between two digests. That keeps the cost of digests per entry constant. */

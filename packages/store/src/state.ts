@@ -1,4 +1,5 @@
-import type { AccessState } from "./access/table.ts";
+import { type AccessState, getAccess } from "./access/table.ts";
+import { StoredTokens } from "./access/tokens.ts";
 import { Attachments } from "./core/attachments.ts";
 import { Ledger } from "./core/ledger.ts";
 import { RowMap } from "./core/row-map.ts";
@@ -20,7 +21,9 @@ export interface State extends StateHead, LeasesState, AccessState, HistoryState
 }
 
 export function emptyState(): State {
-  const ledger = new Ledger();
+  const access: State["access"] = new RowMap();
+  const tokens = new StoredTokens();
+  const ledger = new Ledger((owner) => tokens.quotaOf(owner, getAccess({ access }).roles));
   const leases: State["leases"] = new RowMap();
   const vacatedLeases: State["vacatedLeases"] = new Set();
   return {
@@ -40,7 +43,8 @@ export function emptyState(): State {
     machines: new Machines(ledger),
     services: new Services(ledger, new Attachments(vacatedLeases)),
     requests: new RequestIds(ledger),
-    access: new RowMap(),
+    access,
+    tokens,
     history: new ChangeHistory(),
   };
 }

@@ -1,4 +1,4 @@
-import { ACCESS_TABLE } from "./access/table.ts";
+import { ACCESS_TABLE, TOKEN_TABLE } from "./access/table.ts";
 import type { StateHead } from "./core/state-head.ts";
 import type { Table } from "./core/table.ts";
 import { HISTORY_TABLE } from "./history/table.ts";
@@ -28,6 +28,7 @@ const TABLES_BY_PART: Readonly<Record<Exclude<keyof State, keyof StateHead>, rea
   services: [SERVICE_TABLE, INSTANCE_TABLE],
   requests: [REQUEST_TABLE],
   access: [ACCESS_TABLE],
+  tokens: [TOKEN_TABLE],
   history: [HISTORY_TABLE],
 };
 

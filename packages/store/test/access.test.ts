@@ -1,7 +1,7 @@
 import { type Authorization, type Command, LIMITS, type Token } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { decodeCommand, encodeCommand, type Store } from "../src/index.ts";
-import { commandEntry, drain, open } from "./harness.ts";
+import { commandEntry, drain, open, transfer } from "./harness.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 const add = (id: string, more: Partial<Token> = {}, isFirst = false): Command => ({
@@ -11,6 +11,14 @@ const add = (id: string, more: Partial<Token> = {}, isFirst = false): Command =>
 });
 const SET: Command = { type: "kvSet", pairs: [["k", "v"]] };
 const ROLE: Command = { type: "roleSet", role: { name: "r", rules: ["kv:read"] } };
+const RULES = Array.from({ length: LIMITS.rulesMax }, (_, at) => `kv:read ${"x".repeat(1_000)}${at}` as const);
+const INVITATION = { rules: [], node: { role: 1, joinedMs: 0 } } as const;
+const idsOf = (store: Store) => Array.from(store.access().tokens.values(), ({ id }) => id).sort();
+const use = (id: string, newId: string, name: string, rules: Token["rules"] = []): Command => ({
+  type: "invitationUse",
+  id,
+  token: { id: newId, hash: "h", name, rules, roles: [], expiresMs: 0, node: { role: 1, joinedMs: 5 } },
+});
 
 /** Applies a command at the wall clock 1000, and returns the number of changes or the code of its error. */
 async function run(store: Store, command: Command, authorization?: Authorization, id?: string) {
@@ -74,14 +82,80 @@ test.each<[string, Command]>([
   const access = store.access();
   expect(await run(store, command)).toBe("DISTER_ERR_CONFLICT");
   expect(store.access()).toBe(access);
+  expect(idsOf(store)).toEqual(["a"]);
 });
 
-test("roles beyond the size of all tokens and roles are rejected", async () => {
+test("roles beyond the size of all roles are rejected", async () => {
   const store = await open();
-  const rules = Array.from({ length: LIMITS.rulesMax }, (_, at) => `kv:read ${"x".repeat(1_000)}${at}` as const);
   const errors: unknown[] = [];
-  for (let at = 0; at < 11; at++) errors.push(await run(store, { type: "roleSet", role: { name: `r${at}`, rules } }));
+  for (let at = 0; at < 11; at++)
+    errors.push(await run(store, { type: "roleSet", role: { name: `r${at}`, rules: RULES } }));
   expect([store.access().roles.size, errors.at(-1)]).toEqual([10, "DISTER_ERR_TOO_LARGE"]);
+});
+
+test("a reusable invitation leaves a quarter of the room for other tokens", async () => {
+  const original = await open();
+  await run(original, add("a"));
+  await run(original, add("i", { ...INVITATION, invitation: { services: [], reusable: true } }));
+  // A token with these rules takes a little more than 100,000 bytes.
+  let joined = 0;
+  while ((await run(original, use("i", `n${joined}`, `node:n${joined}`, RULES))) === 1) joined++;
+  const store = await open();
+  await transfer(original, store);
+  expect(await run(store, use("i", "n", "node:n"))).toBe("DISTER_ERR_TOO_LARGE");
+  let added = 0;
+  while ((await run(store, add(`t${added}`, { rules: RULES }))) === 1) added++;
+  expect([joined, added]).toEqual([63, 19]);
+  expect(await run(store, add("t", { rules: RULES }))).toBe("DISTER_ERR_TOO_LARGE");
+  await run(store, { type: "tokenDelete", ids: ["t0"] });
+  expect(await run(store, add("t", { rules: RULES }))).toBe(1);
+});
+
+test.each<[string, Command, boolean]>([
+  ["a further token", add("c"), false],
+  ["the use of an invitation", use("i", "n", "node:one"), false],
+  ["the deletion of an invitation", { type: "tokenDelete", ids: ["i"] }, false],
+  ["the deletion of a token with rules", { type: "tokenDelete", ids: ["i", "b"] }, true],
+  ["the deletion of a token with a role", { type: "tokenDelete", ids: ["with-role"] }, true],
+  ["the change of a role", ROLE, true],
+])("only what can take rights away changes the log id of the rules: %s", async (_name, command, takesRights) => {
+  const store = await open();
+  for (const before of [ROLE, add("a")]) await run(store, before);
+  const turnedOn = store.appliedLogId();
+  for (const before of [add("b"), add("i", INVITATION), add("with-role", { rules: [], roles: ["r"] })])
+    await run(store, before);
+  const access = store.access();
+  expect(await run(store, command)).toBeGreaterThan(0);
+  expect(store.access().rulesLogId).toBe(takesRights ? store.appliedLogId() : turnedOn);
+  expect(store.access() !== access).toBe(takesRights);
+});
+
+test("a start from old data changes the log id of the rules, because later tokens are missing", async () => {
+  const store = await open();
+  await run(store, add("a"));
+  store.renumber(1_000);
+  expect(store.access().rulesLogId).toBe(store.appliedLogId());
+});
+
+test("a rejection names the same token on a member that has loaded its tokens in another order", async () => {
+  const [store, copy] = [await open(), await open()];
+  for (const command of [ROLE, add("z", { roles: ["r"] }), add("a", { roles: ["r"] })]) await run(store, command);
+  await transfer(store, copy);
+  const entry = commandEntry(4, { type: "roleDelete", names: ["r"] });
+  expect(await copy.apply([entry])).toEqual(await store.apply([entry]));
+});
+
+test("the quota of an owner follows each change of its tokens and their roles", async () => {
+  const store = await open();
+  const role = (leases: number): Command => ({ type: "roleSet", role: { name: "r", rules: [], quota: { leases } } });
+  for (const command of [role(1), add("a")]) await run(store, command);
+  const quotas: number[] = [];
+  const changes = [add("b", { name: "shop", roles: ["r"] }), add("c", { name: "shop", quota: { leases: 5 } })];
+  for (const command of [...changes, { type: "tokenDelete", ids: ["c"] } as const, role(3)]) {
+    await run(store, command);
+    quotas.push(store.usage("shop").quota.leases);
+  }
+  expect(quotas).toEqual([1, 5, 1, 3]);
 });
 
 test("tokens, roles, and the owners of leases survive a restart and a snapshot", async () => {
@@ -97,6 +171,7 @@ test("tokens, roles, and the owners of leases survive a restart and a snapshot",
   await Promise.all([store.close(), restored.close()]);
   for (const copy of [restored, await open(path), await open(`${path}2`)]) {
     expect(copy.access()).toEqual(store.access());
+    expect(copy.access().tokens.named("user-a")).toEqual([store.access().tokens.get("a")]);
     expect([...copy.leases()]).toMatchObject([{ owner: "user-a" }]);
   }
 });
@@ -118,18 +193,12 @@ test.each([
 
 test("an invitation can be used once, for a name and an id that no token has", async () => {
   const store = await open();
-  const invitation = { rules: [], node: { role: 1, joinedMs: 0 } } as const;
-  for (const command of [add("a"), add("i", invitation), add("j", invitation)]) await run(store, command);
-  const use = (id: string, newId: string, name: string): Command => ({
-    type: "invitationUse",
-    id,
-    token: { id: newId, hash: "h", name, rules: [], roles: [], expiresMs: 0, node: { role: 1, joinedMs: 5 } },
-  });
+  for (const command of [add("a"), add("i", INVITATION), add("j", INVITATION)]) await run(store, command);
   expect(await run(store, use("i", "n", "node:one"))).toBe(1);
   for (const id of ["i", "n", "a"]) expect(await run(store, use(id, "m", "node:two"))).toBe("DISTER_ERR_TOKEN");
   expect(await run(store, use("j", "m", "node:one"))).toBe("DISTER_ERR_CONFLICT");
   expect(await run(store, use("j", "a", "node:two"))).toBe("DISTER_ERR_CONFLICT");
-  expect([...store.access().tokens.keys()]).toEqual(["a", "j", "n"]);
+  expect(idsOf(store)).toEqual(["a", "j", "n"]);
 });
 
 test("a CA is replaced only by a later one, and its key can be encrypted again", async () => {

@@ -26,7 +26,7 @@ const MEMBER = {
 const PAGE_BYTES = 4_096;
 const SQL_TABLES = [HEAD_TABLE, ...TABLES.flatMap(({ sqlTables }) => sqlTables)];
 
-/** Seven entries from an index on that change every table. */
+/** Eight entries from an index on that change every table. */
 function changesOfAllTables(first: number, text: string): LogEntry[] {
   const commands: Command[] = [
     { type: "leaseAdd", lease: { ttlMs: 0, name: text } },
@@ -47,13 +47,18 @@ function changesOfAllTables(first: number, text: string): LogEntry[] {
     { type: "machineSet", name: text, address: "127.0.0.1", meta: {} },
     { type: "instanceSet", services: [{ name: text, instances: [someNode(1)] }] },
     { type: "roleSet", role: { name: text, rules: [] } },
+    {
+      type: "tokenAdd",
+      isFirst: false,
+      token: { id: text, hash: "h", name: text, rules: ["admin"], roles: [], expiresMs: 0 },
+    },
   ];
   return commands.map((command, at) => commandEntry(first + at, command));
 }
 
 const OLD = changesOfAllTables(1, "old");
-const NEW = changesOfAllTables(8, "new");
-const LAST = setEntry(15, ["small", "last"]);
+const NEW = changesOfAllTables(9, "new");
+const LAST = setEntry(17, ["small", "last"]);
 
 let directory: ReturnType<typeof temporaryDirectory>;
 let path: string;
@@ -137,7 +142,7 @@ describe.each(sampleOf(Object.entries({ ...DAMAGE, "an old copy": () => copyFile
 
     test("affects neither a backup nor the snapshot for a peer", async () => {
       expect(await stateHash(store)).toBe(await hashAfter(...OLD, ...NEW));
-      expect((await store.outgoing(0)).position.index).toBe(14);
+      expect((await store.outgoing(0)).position.index).toBe(16);
     });
 
     test.each(["before", "after"])("is repaired by a scrub %s a checkpoint", async (order) => {
@@ -145,7 +150,7 @@ describe.each(sampleOf(Object.entries({ ...DAMAGE, "an old copy": () => copyFile
       if (order === "after") await store.checkpoint();
       await store.scrub();
       // The new file takes further changes.
-      const more = setEntry(16, ["large", textOf(1, 600)]);
+      const more = setEntry(18, ["large", textOf(1, 600)]);
       await store.apply([more]);
       await store.close();
       expect(await stateHash(await open(path))).toBe(await hashAfter(...OLD, ...NEW, LAST, more));
@@ -158,7 +163,7 @@ test("a checkpoint that finds damage writes the database again", async () => {
   const store = await open(path);
   DAMAGE["a zeroed page"]!();
   await store.apply([LAST]);
-  expect([(await store.checkpoint()).index, store.fileNumber]).toEqual([15, 1]);
+  expect([(await store.checkpoint()).index, store.fileNumber]).toEqual([17, 1]);
   const changes = store.changesSince(0, 100);
   await store.close();
   const reopened = await open(path);
@@ -221,18 +226,18 @@ describe("the digest that members compare", () => {
   test("is computed at a command `digest`, also in the middle of a batch, and many regular ones do not displace it", async () => {
     const one = await open();
     const other = await open();
-    const request = commandEntry(8, { type: "digest" });
+    const request = commandEntry(9, { type: "digest" });
     const empty = (_: unknown, at: number) => ({
-      index: 10 + at,
+      index: 11 + at,
       term: 1,
       r: 0,
       kind: ENTRY_KIND.empty,
       payload: new Uint8Array(),
     });
     await one.apply([...OLD, request]);
-    await other.apply([...OLD, request, setEntry(9, ["small", "later"])]);
+    await other.apply([...OLD, request, setEntry(10, ["small", "later"])]);
     await other.apply(Array.from({ length: 20_000 }, empty));
-    await expect.poll(() => one.digests()).toMatchObject([{ index: 8 }]);
+    await expect.poll(() => one.digests()).toMatchObject([{ index: 9 }]);
     await expect.poll(() => other.digests()[0]).toEqual(one.digests()[0]);
   });
 });

@@ -24,6 +24,7 @@ export {
   nodeTokenName,
   type Rule,
   type Token,
+  type Tokens,
   type TokenView,
 } from "./access/records.ts";
 export { newTokenSecret, tokenIdOf } from "./access/token-secret.ts";

@@ -31,6 +31,7 @@ const BENCHMARKS = [
   { name: "agents", file: "tools/bench/src/agents.ts", measures: "an idle agent, and servers with 200 agents" },
   { name: "disk-use", file: "apps/daemon/bench/disk-use.ts", measures: "the disk of a node under endless writes" },
   { name: "test-node", file: "apps/daemon/bench/test-node.ts", measures: "the start of nodes for tests" },
+  { name: "state", file: "packages/store/bench/fleet.ts", measures: "a write in a small and in a large fleet" },
   { name: "balance", file: "packages/balance/bench/pick.ts", measures: "a pick with each balancing policy" },
   { name: "health", file: "packages/health/bench/scale.ts", measures: "10,000 health checks in one process" },
   {

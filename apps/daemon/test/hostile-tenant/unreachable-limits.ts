@@ -29,7 +29,8 @@ export const UNREACHABLE_LIMITS = {
   peerCallsMax: testsIn("wire/src/peers/tcp-peers")("a peer cannot run more simultaneous calls than the limit"),
 
   // It takes the right `admin`.
-  accessBytesMax: testsIn("store/test/access")("roles beyond the size of all tokens and roles are rejected"),
+  tokensBytesMax: testsIn("store/test/access")("a reusable invitation leaves a quarter of the room for other tokens"),
+  rolesBytesMax: testsIn("store/test/access")("roles beyond the size of all roles are rejected"),
 
   // Sizes and times by which a node divides its own work.
   requestIdRetentionMs: testsIn("store/test/snapshot")("expired and retained requests are equal on a restored node"),

@@ -38,7 +38,7 @@ export class BlockingQueries {
     this.#waiting = new WaitingWatches(components.clock, () => state.appliedLogId());
     let access = state.access();
     this.#stopListening = [
-      // Wake all queries when tokens or roles change, so that each checks its token again.
+      // Wake all queries when a caller may have lost rights, so that each checks its token again.
       state.onCommands(() => {
         if (access !== state.access()) this.#waiting.wakeAll(state.appliedLogId());
         access = state.access();

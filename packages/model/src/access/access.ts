@@ -11,7 +11,12 @@ export function nodeOfToken(token: Token | undefined): string | undefined {
 
 /** The token that a node got when it joined. */
 export function tokenOfNode(name: string, { tokens }: Access): Token | undefined {
-  return [...tokens.values()].find((token) => nodeOfToken(token) === name.toLowerCase());
+  return tokens.named(nodeTokenName(name.toLowerCase())).find((token) => nodeOfToken(token) !== undefined);
+}
+
+/** False for a token without rules and roles, such as an invitation. The deletion of such a token takes no rights away. */
+export function grantsRights({ rules, roles }: Pick<Token, "rules" | "roles">): boolean {
+  return rules.length + roles.length > 0;
 }
 
 /** Rules of a token, including those of its roles. */

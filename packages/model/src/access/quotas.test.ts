@@ -1,7 +1,7 @@
 import { ANONYMOUS } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { accessOf } from "../../test/samples.ts";
-import { quotasByOwner } from "./quotas.ts";
+import { quotaOf } from "./quotas.ts";
 
 test("an owner gets the highest limit of all its tokens and their roles", () => {
   const tokens = [
@@ -10,11 +10,11 @@ test("an owner gets the highest limit of all its tokens and their roles", () => 
     { name: "blocked", quota: { bytes: 0 } },
     { name: "plain", roles: ["removed"] },
   ];
-  const quotas = quotasByOwner(accessOf(tokens, { large: { quota: { bytes: 9 } } }));
-  expect(Object.fromEntries(quotas)).toEqual({ shop: { bytes: 9 }, blocked: { bytes: 0 } });
+  const access = accessOf(tokens, { large: { quota: { bytes: 9 } } });
+  expect(["shop", "blocked", "plain"].map((owner) => quotaOf(owner, access))).toEqual([{ bytes: 9 }, { bytes: 0 }, {}]);
 });
 
 test("the quota of the anonymous role applies only to callers without a token", () => {
   const access = accessOf([{ name: "shop" }], { [ANONYMOUS]: { quota: { bytes: 1 } } });
-  expect([...quotasByOwner(access)]).toEqual([[ANONYMOUS, { bytes: 1 }]]);
+  expect([quotaOf(ANONYMOUS, access), quotaOf("shop", access)]).toEqual([{ bytes: 1 }, {}]);
 });

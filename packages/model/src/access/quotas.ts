@@ -11,25 +11,19 @@ import {
 import { compareText } from "../collections/compare-text.ts";
 
 /**
- * Returns the storage limits that override the default quota, for each owner (the name of a token). If several of the owner's
- * tokens or roles set a limit, the highest applies.
+ * Returns the storage limits that override the default quota of an owner (the name of a token). If several of the owner's tokens or
+ * roles set a limit, the highest applies.
  */
-export function quotasByOwner({ tokens, roles }: Access): Map<string, Partial<Amounts>> {
-  const quotas = new Map<string, Partial<Record<Resource, number>>>();
-  const raise = (owner: string, given: Partial<Amounts> | undefined): void => {
-    if (given === undefined) return;
-    const quota = quotas.get(owner) ?? {};
+export function quotaOf(owner: string, { tokens, roles }: Pick<Access, "tokens" | "roles">): Partial<Amounts> {
+  const sources = tokens.named(owner).flatMap((token) => [token, ...token.roles.map((name) => roles.get(name))]);
+  if (owner === ANONYMOUS) sources.push(roles.get(ANONYMOUS));
+  const quota: Partial<Record<Resource, number>> = {};
+  for (const given of sources.flatMap((source) => source?.quota ?? [])) {
     for (const resource of RESOURCE_NAMES) {
       if (given[resource] !== undefined) quota[resource] = Math.max(quota[resource] ?? 0, given[resource]);
     }
-    quotas.set(owner, quota);
-  };
-  raise(ANONYMOUS, roles.get(ANONYMOUS)?.quota);
-  for (const token of tokens.values()) {
-    raise(token.name, token.quota);
-    for (const role of token.roles) raise(token.name, roles.get(role)?.quota);
   }
-  return quotas;
+  return quota;
 }
 
 /** Returns how much of its storage quota each owner uses, starting with the owner that is closest to a limit. */

@@ -1,4 +1,4 @@
-import { isExpired } from "@dister/model";
+import { grantsRights, isExpired } from "@dister/model";
 import {
   type Access,
   type AccountName,
@@ -41,7 +41,7 @@ interface ClientAuthorizerParts {
 const NODE_LIMIT =
   ". A node has that right only for its own instances, and only for the services that dister invite --service listed. For other services, run dister leave, and join with a new invitation";
 
-/** How many token names a client node caches. This is more than the number of tokens that a cluster can have. */
+/** How many token names a client node caches. */
 const NAMES_MAX = 10_000;
 
 /** Returns the authorizer of a client node. It checks no rights, because the server that receives the forwarded request does so. */
@@ -84,7 +84,7 @@ export class MemberAuthorizer implements Authorizer {
   readonly #parts: MemberAuthorizerParts;
   /** The cached policy for each secret. Only valid secrets are cached, so the size is bounded. */
   readonly #policies = new Map<string | undefined, Policy>();
-  /** The tokens and roles from which the cached policies were built. */
+  /** The rules from which the cached policies were built. A further token does not replace this object. */
   #access: Access | undefined;
 
   constructor(parts: MemberAuthorizerParts) {
@@ -136,7 +136,8 @@ export class MemberAuthorizer implements Authorizer {
       throw invalidToken(tokenIdOf(secret) === undefined ? "a malformed token" : "an unknown or revoked token");
     }
     const policy = new Policy(token, access, this.#parts.applicationRules);
-    this.#policies.set(secret, policy);
+    // A token without rights, such as an invitation, is deleted without a change of `access`.
+    if (token === undefined || grantsRights(token)) this.#policies.set(secret, policy);
     return policy;
   }
 }

@@ -11,7 +11,7 @@ test.each(APPLICATION_RIGHTS)("the rule %s allows nothing at a node that was giv
     roles: [],
     expiresMs: 0,
   };
-  const policy = new Policy(token, { ...NO_ACCESS_CONTROL, tokens: new Map([[token.id, token]]) });
+  const policy = new Policy(token, { ...NO_ACCESS_CONTROL, tokens: { ...NO_ACCESS_CONTROL.tokens, size: 1 } });
   const unread = {} as LeaseOwners;
   for (const right of RIGHTS) {
     expect([...policy.prefixes(right), ...policy.names(right)]).toEqual([]);

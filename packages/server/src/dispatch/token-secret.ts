@@ -12,7 +12,7 @@ export function serverRootName(node: string): string {
 
 /** Returns the ids of the tokens with that name. */
 export function serverRootIds(node: string, { tokens }: Access): string[] {
-  return [...tokens.values()].filter(({ name }) => name === serverRootName(node)).map(({ id }) => id);
+  return tokens.named(serverRootName(node)).map(({ id }) => id);
 }
 
 /**

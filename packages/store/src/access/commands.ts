@@ -1,4 +1,4 @@
-import { isExpired, nodeOfToken, rulesOf } from "@dister/model";
+import { compareText, grantsRights, isExpired, nodeOfToken, rulesOf } from "@dister/model";
 import {
   type Access,
   type AccessCommand,
@@ -11,14 +11,24 @@ import { encode, flag } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";
 import { type ApplyContext, type CommandDefinitions, conflict, Rejection } from "../core/command.ts";
 import { NAME } from "../core/fields.ts";
-import { invitedName, type NamesState, nameConflict } from "./node-names.ts";
-import { ACCESS_TABLE, type AccessState, AUTHORITY, getAccess, ROLE, setAccess, TOKEN, TOKEN_ID } from "./table.ts";
+import { type NamesState, nameConflict } from "./node-names.ts";
+import {
+  type AccessState,
+  AUTHORITY,
+  getAccess,
+  ROLE,
+  ROLES,
+  setAccess,
+  TOKEN,
+  TOKEN_ID,
+  tokenBytes,
+} from "./table.ts";
+import { invitedName } from "./tokens.ts";
 
-/**
- * Joins through a reusable invitation can fill only this much of the access table, so that room remains for administrators'
- * tokens.
- */
-const REUSABLE_BYTES_MAX = 0.75 * LIMITS.accessBytesMax;
+type Context = ApplyContext<AccessState>;
+
+/** Joins through a reusable invitation stop at this size of all tokens, so that room remains for administrators' tokens. */
+const REUSABLE_BYTES_MAX = 0.75 * LIMITS.tokensBytesMax;
 
 export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesState> = {
   tokenAdd: {
@@ -26,11 +36,11 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
     codec: struct({ token: TOKEN, isFirst: flag }),
     grows: "nothing",
     apply({ token, isFirst }, context) {
-      const { tokens } = getAccess(context.state);
-      if (tokens.has(token.id)) return 0;
+      const { tokens } = context.state;
+      if (tokens.get(token.id) !== undefined) return 0;
       if (isFirst && tokens.size > 0) throw conflict("noTokens", "the cluster already has tokens");
       assertFreeName(invitedName(token), token, context);
-      update(context, { tokens: new Map(tokens).set(token.id, token) });
+      changeTokens(context, { added: [token] });
       return 1;
     },
   },
@@ -39,10 +49,9 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
     codec: struct({ ids: list(TOKEN_ID, LIMITS.rulesMax) }),
     grows: "nothing",
     apply({ ids }, context) {
-      const tokens = new Map(getAccess(context.state).tokens);
-      const deleted = ids.filter((id) => tokens.delete(id)).length;
-      if (deleted > 0) update(context, { tokens });
-      return deleted;
+      const deleted = [...new Set(ids)].flatMap((id) => context.state.tokens.get(id) ?? []);
+      if (deleted.length > 0) changeTokens(context, { deleted });
+      return deleted.length;
     },
   },
   roleSet: {
@@ -50,7 +59,7 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
     codec: struct({ role: ROLE }),
     grows: "nothing",
     apply({ role }, context) {
-      update(context, { roles: new Map(getAccess(context.state).roles).set(role.name, role) });
+      setRoles(context, new Map(getAccess(context.state).roles).set(role.name, role));
       return 1;
     },
   },
@@ -61,7 +70,7 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
     apply({ names }, context) {
       const roles = new Map(getAccess(context.state).roles);
       const deleted = names.filter((name) => roles.delete(name)).length;
-      if (deleted > 0) update(context, { roles });
+      if (deleted > 0) setRoles(context, roles);
       return deleted;
     },
   },
@@ -70,19 +79,19 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
     codec: struct({ id: TOKEN_ID, token: TOKEN }),
     grows: "nothing",
     apply({ id, token }, context) {
-      const tokens = new Map(getAccess(context.state).tokens);
+      const { tokens } = context.state;
       const invitation = tokens.get(id);
       if (invitation?.node?.joinedMs !== 0) throw new Rejection("DISTER_ERR_TOKEN", { got: "a used invitation" });
       assertFreeName(nodeOfToken(token), invitation, context);
-      if (tokens.has(token.id) || [...tokens.values()].some(({ name }) => name === token.name)) {
+      if (tokens.get(token.id) !== undefined || tokens.named(token.name).length > 0) {
         throw conflict(
           "nameFree",
           `the token '${token.name}' exists: choose another --name, or first run dister node rm`,
         );
       }
-      if (invitation.invitation?.reusable) assertSize(getAccess(context.state), REUSABLE_BYTES_MAX);
-      else tokens.delete(id);
-      update(context, { tokens: tokens.set(token.id, token) });
+      const isReusable = invitation.invitation?.reusable;
+      if (isReusable) assertSize("tokens", tokens.bytes, REUSABLE_BYTES_MAX);
+      changeTokens(context, { added: [token], deleted: isReusable ? [] : [invitation] });
       return 1;
     },
   },
@@ -118,34 +127,61 @@ export function authorizedCaller(state: AccessState, given: Authorization, wallM
   return token?.name ?? (tokens.size > 0 ? ANONYMOUS : undefined);
 }
 
+/**
+ * Adds and deletes tokens. It reads the other tokens only if it deletes that of an administrator.
+ * @throws Rejection `DISTER_ERR_CONFLICT`, `DISTER_ERR_TOO_LARGE`.
+ */
+function changeTokens({ state }: Context, { added = [], deleted = [] }: { added?: Token[]; deleted?: Token[] }): void {
+  const { tokens } = state;
+  const access = getAccess(state);
+  const turnsOn = tokens.size === 0;
+  assertRolesExist(added, access);
+  if (turnsOn || deleted.some((token) => isLastingAdmin(token, access))) {
+    const kept = [...tokens.values()].filter((token) => !deleted.includes(token));
+    assertAdminRemains([...kept, ...added], access);
+  }
+  const bytesOf = (some: Token[]): number => some.reduce((sum, token) => sum + tokenBytes(token), 0);
+  assertSize("tokens", tokens.bytes + bytesOf(added) - bytesOf(deleted), LIMITS.tokensBytesMax);
+
+  for (const token of deleted) tokens.delete(token, tokenBytes(token));
+  for (const token of added) tokens.add(token, tokenBytes(token));
+  if (turnsOn) setAccess(state, { ...access, rulesIndex: state.applied.index, rulesLogId: state.appliedLogId });
+  else if (deleted.some(grantsRights)) setAccess(state, { ...access, rulesLogId: state.appliedLogId });
+}
+
 /** @throws Rejection `DISTER_ERR_CONFLICT`, `DISTER_ERR_TOO_LARGE`. */
-function update({ state }: ApplyContext<AccessState>, change: Pick<Access, "tokens"> | Pick<Access, "roles">): void {
-  const before = getAccess(state);
-  const wasOn = before.tokens.size > 0;
-  const keepsRules = wasOn && "tokens" in change;
-  const after = { ...before, ...change, rulesIndex: keepsRules ? before.rulesIndex : state.applied.index };
-  assertUsable(after, wasOn || after.tokens.size > 0);
-  setAccess(state, after);
+function setRoles({ state }: Context, roles: Access["roles"]): void {
+  const tokens = [...state.tokens.values()];
+  assertRolesExist(tokens, { roles });
+  if (tokens.length > 0) assertAdminRemains(tokens, { roles });
+  assertSize("roles", encode(ROLES, roles).length, LIMITS.rolesBytesMax);
+  setAccess(state, { ...getAccess(state), roles, rulesIndex: state.applied.index, rulesLogId: state.appliedLogId });
 }
 
-function assertUsable(access: Access, isOn: boolean): void {
-  const tokens = [...access.tokens.values()];
-  for (const { name, roles } of tokens) {
-    const missing = roles.find((role) => !access.roles.has(role));
-    if (missing !== undefined)
-      throw conflict("roleExists", `token '${name}' requires the role '${missing}' to exist`, { role: missing });
-  }
-  // At least one admin token must never expire, because an expiry needs no command and so could not be refused. This rule also
-  // keeps access control from being turned off.
-  if (isOn && !tokens.some((token) => token.expiresMs === 0 && rulesOf(token, access).includes("admin"))) {
-    throw conflict("adminRemains", "one token must keep the right admin and never expire");
-  }
-  assertSize(access, LIMITS.accessBytesMax);
+function assertRolesExist(tokens: readonly Token[], { roles }: Pick<Access, "roles">): void {
+  const isMissing = (role: string): boolean => !roles.has(role);
+  // Sorted, because the outcome names a token, and the order of tokens depends on when a member has loaded its state.
+  const [token] = tokens.filter((one) => one.roles.some(isMissing)).sort((a, b) => compareText(a.id, b.id));
+  if (token === undefined) return;
+  const role = token.roles.find(isMissing)!;
+  throw conflict("roleExists", `token '${token.name}' requires the role '${role}' to exist`, { role });
 }
 
-function assertSize(access: Access, allowed: number): void {
-  const bytes = encode(ACCESS_TABLE.codec, access).length;
-  if (bytes > allowed) throw new Rejection("DISTER_ERR_TOO_LARGE", { field: "tokens and roles", bytes, allowed });
+/**
+ * At least one admin token must never expire, because an expiry needs no command and so could not be refused. This rule also keeps
+ * access control from being turned off.
+ */
+function assertAdminRemains(tokens: readonly Token[], access: Pick<Access, "roles">): void {
+  if (tokens.some((token) => isLastingAdmin(token, access))) return;
+  throw conflict("adminRemains", "one token must keep the right admin and never expire");
+}
+
+function isLastingAdmin(token: Token, access: Pick<Access, "roles">): boolean {
+  return token.expiresMs === 0 && rulesOf(token, access).includes("admin");
+}
+
+function assertSize(field: string, bytes: number, allowed: number): void {
+  if (bytes > allowed) throw new Rejection("DISTER_ERR_TOO_LARGE", { field, bytes, allowed });
 }
 
 function assertFreeName(name: string | undefined, invitation: Token, context: ApplyContext<NamesState>): void {

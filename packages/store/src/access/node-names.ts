@@ -3,20 +3,13 @@
 import { isExpired } from "@dister/model";
 import { type Machine, nodeTokenName, type ServiceInstance, type Token } from "@dister/types/internal";
 import type { ApplyContext } from "../core/command.ts";
-import { type AccessState, getAccess } from "./table.ts";
+import type { AccessState } from "./table.ts";
+import { invitedName } from "./tokens.ts";
 
 /** The parts of the state that contain names of nodes. */
 export interface NamesState extends AccessState {
   readonly machines: { get(name: string): Machine | undefined };
-  readonly services: { find(matches: (instance: ServiceInstance) => boolean): readonly unknown[] };
-}
-
-/**
- * Returns the only node name under which a machine can join with this invitation token, or undefined if the machine can choose
- * its own name.
- */
-export function invitedName({ invitation }: Token): string | undefined {
-  return invitation?.reusable ? undefined : invitation?.name;
+  readonly services: { atNode(name: string): readonly { readonly instance: ServiceInstance }[] };
 }
 
 /**
@@ -25,18 +18,17 @@ export function invitedName({ invitation }: Token): string | undefined {
  */
 export function nameConflict(name: string, invitation: Token, context: ApplyContext<NamesState>): string | undefined {
   const { state, wallMs } = context;
-  const tokens = [...getAccess(state).tokens.values()];
   const isNamed = invitedName(invitation) === name;
   const inUse = (by: string) => `${by} has the name ${name}: choose another name, or first run dister node rm ${name}`;
-  if (tokens.some((token) => token.name === nodeTokenName(name))) return inUse("a node");
+  if (state.tokens.named(nodeTokenName(name)).length > 0) return inUse("a node");
   const member = state.membership?.members.find((one) => one.name.toLowerCase() === name);
   // An administrator can invite a member that lacks a token, as `dister init` does for the first server.
   if (member !== undefined) return isNamed && member.role === invitation.node?.role ? undefined : inUse("a member");
   if (state.machines.get(name) !== undefined) return inUse("a machine of the catalog");
   if (isNamed) return undefined;
   const isReserved =
-    tokens.some((token) => invitedName(token) === name && !isExpired(token, wallMs)) ||
-    state.services.find(({ machine }) => machine?.toLowerCase() === name).length > 0;
+    state.tokens.inviting(name).some((token) => !isExpired(token, wallMs)) ||
+    state.services.atNode(name).some(({ instance }) => instance.machine?.toLowerCase() === name);
   if (!isReserved) return undefined;
   return `another invitation or an instance refers to the node ${name}: choose another name, or use the line of dister invite ${name}`;
 }

@@ -10,17 +10,22 @@ import {
   type Rule,
   type Token,
 } from "@dister/types/internal";
-import { type Codec, choice, convert, flag, text, uint } from "../codec/codec.ts";
+import { BytesError } from "../codec/bytes.ts";
+import { type Codec, choice, convert, encode, flag, text, uint } from "../codec/codec.ts";
 import { list, optional, struct } from "../codec/composite.ts";
 import { NAME } from "../core/fields.ts";
-import type { LedgerState } from "../core/ledger.ts";
 import type { RowMap } from "../core/row-map.ts";
 import { defineTable, type Table } from "../core/table.ts";
+import type { StoredTokens } from "./tokens.ts";
 
-/** The part of the state that stores the tokens, the roles, and the CA. They all share one row, which the first change creates. */
-export interface AccessState extends LedgerState {
+/** The part of the state that stores the tokens, the roles, and the CA. */
+export interface AccessState {
+  /** The roles and the CA share one row, which the first change of the rules creates. */
   readonly access: RowMap<typeof ONLY_ROW, Access>;
+  readonly tokens: StoredTokens;
 }
+
+type AccessRow = Omit<Access, "tokens">;
 
 const ONLY_ROW = 0;
 
@@ -66,34 +71,44 @@ export const AUTHORITY: Codec<Authority> = struct<Authority>({
 
 export const ROLE: Codec<AccessRole> = struct<AccessRole>({ name: NAME, rules: RULES, quota: QUOTA });
 
-export const ACCESS_TABLE: Table<AccessState, Access> = defineTable({
+/** Stores only the values, because each role contains its name. */
+export const ROLES: Codec<Access["roles"]> = convert(list(ROLE, LIMITS.rolesBytesMax), {
+  pack: (roles: Access["roles"]) => [...roles.values()],
+  unpack: (roles) => new Map(roles.map((role) => [role.name, role])),
+});
+
+export const ACCESS_TABLE: Table<AccessState, AccessRow> = defineTable<AccessState, AccessRow>({
   name: "access",
   tag: 9,
-  codec: struct<Access>({
-    rulesIndex: uint(),
-    tokens: valuesBy(TOKEN, ({ id }) => id),
-    roles: valuesBy(ROLE, ({ name }) => name),
-    authority: optional(AUTHORITY),
-  }),
+  codec: struct<AccessRow>({ rulesIndex: uint(), rulesLogId: uint(), roles: ROLES, authority: optional(AUTHORITY) }),
   keyOf: () => ONLY_ROW,
   rows: ({ access }) => access,
   restore: setAccess,
-  weight: (state) => getAccess(state).tokens.size + getAccess(state).roles.size,
+  weight: (state) => getAccess(state).roles.size,
 });
 
-export function getAccess({ access }: AccessState): Access {
+export const TOKEN_TABLE: Table<AccessState, Token> = defineTable<AccessState, Token>({
+  name: "token",
+  tag: 11,
+  codec: TOKEN,
+  keyOf: ({ id }) => id,
+  rows: ({ tokens }) => tokens.rows,
+  restore(state, token) {
+    // Without that row, the state would show no tokens, and so allow everything.
+    if (state.access.size === 0) throw new BytesError("a token has no access rules");
+    state.tokens.add(token, tokenBytes(token));
+  },
+});
+
+export function getAccess({ access }: Pick<AccessState, "access">): Access {
   return access.get(ONLY_ROW) ?? NO_ACCESS_CONTROL;
 }
 
-export function setAccess(state: AccessState, access: Access): void {
-  state.access.set(ONLY_ROW, access);
-  state.ledger.setQuotas(access);
+export function setAccess({ access, tokens }: AccessState, row: AccessRow): void {
+  access.set(ONLY_ROW, { ...row, tokens });
 }
 
-/** Returns a codec for a map that stores only the values, because `keyOf` can compute each key from its value. */
-function valuesBy<T>(codec: Codec<T>, keyOf: (value: T) => string): Codec<ReadonlyMap<string, T>> {
-  return convert(list(codec, LIMITS.accessBytesMax), {
-    pack: (map) => [...map.values()],
-    unpack: (values) => new Map(values.map((value) => [keyOf(value), value])),
-  });
+/** Returns the size of a token's row, in bytes. */
+export function tokenBytes(token: Token): number {
+  return encode(TOKEN, token).length;
 }

@@ -7,6 +7,7 @@ import {
   logIdIndex,
   logIdOf,
 } from "@dister/types/internal";
+import { getAccess, setAccess } from "../access/table.ts";
 import { rangeOf } from "../keys/key-range.ts";
 import type { State } from "../state.ts";
 
@@ -84,6 +85,8 @@ export function renumber(state: State, index: number): void {
   state.appliedLogId = logId;
   state.serviceLogId = logId;
   state.history.clear(logId);
+  // The old data lacks the tokens that were added since, so client nodes must verify their callers again.
+  if (state.access.size > 0) setAccess(state, { ...getAccess(state), rulesLogId: logId });
   for (const key of keys.keys(rangeOf("", ""))) keys.set({ ...keys.get(key)!, modifyIndex: index });
   for (const { record } of services.values())
     services.setRecord({ ...record, definedIndex: index, modifyIndex: index });

@@ -1,5 +1,5 @@
 import { LIMITS, RESOURCES } from "@dister/types/internal";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { Ledger } from "./ledger.ts";
 
 test.each([
@@ -15,4 +15,19 @@ test.each([
   for (const owner of ["another", undefined]) {
     expect(() => ledger.assertRoom(owner, resource, 1)).toThrow(`of all owners is at its limit of ${total}`);
   }
+});
+
+test("the search for the largest user of a resource skips the owners that do not use it", () => {
+  const ledger = new Ledger();
+  for (const owner of ["machine", "small", "large", "former"]) ledger.add(owner, "bytes", 1);
+  for (const [owner, amount] of [
+    ["small", 1],
+    ["large", 2],
+    ["former", 3],
+    ["former", -3],
+  ] as const)
+    ledger.add(owner, "versions", amount);
+  const used = vi.spyOn(ledger, "used");
+  expect(ledger.largest("versions")).toBe("large");
+  expect(new Set(used.mock.calls.flat())).toEqual(new Set(["small", "large"]));
 });

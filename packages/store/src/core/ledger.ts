@@ -1,6 +1,5 @@
-import { compareText, quotasByOwner } from "@dister/model";
+import { compareText } from "@dister/model";
 import {
-  type Access,
   type Amounts,
   byResource,
   type KvRecord,
@@ -27,6 +26,8 @@ export interface LedgerState {
  */
 export type Tally = Pick<Ledger, "add">;
 
+type Overrides = (owner: string) => Partial<Amounts> | undefined;
+
 const NOTHING: Amounts = byResource(() => 0);
 const DEFAULT_QUOTA: Amounts = byResource((resource) => RESOURCES[resource].quota);
 const TOTALS: Amounts = byResource((resource) => RESOURCES[resource].total);
@@ -37,9 +38,15 @@ const TOTALS: Amounts = byResource((resource) => RESOURCES[resource].total);
  */
 export class Ledger {
   readonly #used = new Map<Owner, Record<Resource, number>>();
+  /** For each resource, the owners that use it. */
+  readonly #users = byResource(() => new Set<Owner>());
   readonly #total = { ...NOTHING };
-  /** The resource limits that are configured for individual owners (token names), and that replace the default limits. */
-  #overrides: ReadonlyMap<string, Partial<Amounts>> = new Map();
+  /** Returns the resource limits that are configured for an owner (a token name), and that replace the default limits. */
+  readonly #overrides: Overrides;
+
+  constructor(overrides: Overrides = () => undefined) {
+    this.#overrides = overrides;
+  }
 
   get total(): Amounts {
     return this.#total;
@@ -51,7 +58,7 @@ export class Ledger {
 
   quota(owner: Owner, resource: Resource): number {
     if (owner === undefined) return TOTALS[resource];
-    return Math.min(this.#overrides.get(owner)?.[resource] ?? DEFAULT_QUOTA[resource], TOTALS[resource]);
+    return Math.min(this.#overrides(owner)?.[resource] ?? DEFAULT_QUOTA[resource], TOTALS[resource]);
   }
 
   usage(owner: Owner): OwnerUsage {
@@ -64,11 +71,6 @@ export class Ledger {
     return [...this.#used.keys()];
   }
 
-  /** Updates the owners' quotas after tokens or roles have changed. */
-  setQuotas(access: Access): void {
-    this.#overrides = quotasByOwner(access);
-  }
-
   /** Adds `amount` to an owner's usage of a resource, and to the total. The amount is negative when something is removed. */
   add(owner: Owner, resource: Resource, amount: number): void {
     if (amount === 0) return;
@@ -78,7 +80,9 @@ export class Ledger {
       this.#used.set(owner, used);
     }
     this.#total[resource] += amount;
+    if (used[resource] === 0) this.#users[resource].add(owner);
     used[resource] += amount;
+    if (used[resource] === 0) this.#users[resource].delete(owner);
     if (used[resource] === 0 && isNothing(used)) this.#used.delete(owner);
   }
 
@@ -110,7 +114,7 @@ export class Ledger {
 
   /** Returns the owner that uses the most of a resource. Call it only while the resource is in use. */
   largest(resource: Resource): Owner {
-    return this.owners().reduce((largest, owner) => {
+    return [...this.#users[resource]].reduce((largest, owner) => {
       const order =
         this.used(owner)[resource] - this.used(largest)[resource] || compareText(owner ?? "", largest ?? "");
       return order > 0 ? owner : largest;

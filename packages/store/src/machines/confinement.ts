@@ -11,7 +11,7 @@ import {
   type ServiceSpec,
   type StampedCommand,
 } from "@dister/types/internal";
-import { type AccessState, getAccess } from "../access/table.ts";
+import type { AccessState } from "../access/table.ts";
 import { Rejection } from "../core/command.ts";
 import type { StateHead } from "../core/state-head.ts";
 import type { ServicesState } from "../services/services.ts";
@@ -23,7 +23,7 @@ type State = ServicesState & AccessState & StateHead;
  * @throws Rejection `DISTER_ERR_FORBIDDEN` if it would change what belongs to others.
  */
 export function assertConfined(state: State, { command, authorization }: StampedCommand): void {
-  const node = authorization && nodeOfToken(getAccess(state).tokens.get(authorization.token));
+  const node = authorization && nodeOfToken(state.tokens.get(authorization.token));
   if (node === undefined) return;
   const [foreign] = foreignTargets(state, node, command);
   if (foreign === undefined) return;

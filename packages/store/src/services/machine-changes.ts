@@ -1,6 +1,13 @@
 // Functions that change the record of a machine, and update the machine's instances to match.
 
-import { compareText, isAway, isMachineForgotten, machineChecksResult, NODE_CHECKS_SERVICE } from "@dister/model";
+import {
+  compareText,
+  isAway,
+  isMachineForgotten,
+  machineChecksResult,
+  NODE_CHECKS_SERVICE,
+  unescapedId,
+} from "@dister/model";
 import type { ChangeEvent, InstanceChange, InstanceName, Lease, Machine } from "@dister/types/internal";
 import { changeInstances, deleteInstances } from "./apply-services.ts";
 import { withNewDeadline } from "./health.ts";
@@ -27,7 +34,7 @@ export function endAgentLeases(context: Context, leases: readonly Lease[]): void
     if (old === undefined) continue;
     const { lease: _lease, ...machine } = old;
     // A new leader gives a lease its full time again, so the last heartbeat can be two TTLs old.
-    const isTaken = isAddressTaken(context, machine, logTimeMs - 2 * ttlMs);
+    const isTaken = takenSinceMs(context, machine) >= logTimeMs - 2 * ttlMs;
     putMachine(context, machine.name, { ...machine, awaySinceMs: logTimeMs, ...(isTaken && { addressTaken: true }) });
     agents.push(machine.agent!);
   }
@@ -36,9 +43,10 @@ export function endAgentLeases(context: Context, leases: readonly Lease[]): void
 
 /** Ends the last resorts of the machines that are away, if the machine that has just joined has taken their address. */
 export function takeAddress(context: Context, address: string): void {
+  const sinceMs = takenSinceMs(context, { address });
   const displaced = context.state.machines
     .atAddress(address)
-    .filter((one) => isAway(one) && !one.addressTaken && isAddressTaken(context, one, one.awaySinceMs!))
+    .filter((one) => isAway(one) && !one.addressTaken && sinceMs >= one.awaySinceMs!)
     .sort((a, b) => compareText(a.name, b.name));
   for (const machine of displaced) putMachine(context, machine.name, { ...machine, addressTaken: true });
   updatePresence(
@@ -48,16 +56,14 @@ export function takeAddress(context: Context, address: string): void {
 }
 
 /**
- * Whether the address of a machine now belongs to another one. It does if agents are present at that address, and all have arrived
- * after the machine's last sign of life. Otherwise, the machines share the address.
- * @param heardMs - the earliest log time that this sign can have.
+ * Returns the log time at which the first of the other agents that are present at a machine's address has arrived there. If that is
+ * after the machine's last sign of life, the address now belongs to another machine. Otherwise, the machines share it.
+ * @returns minus infinity if there is no such agent, or the address of one is not verified.
  */
-function isAddressTaken({ state }: Context, { agent, address }: Machine, heardMs: number): boolean {
+function takenSinceMs({ state }: Context, { agent, address }: Pick<Machine, "agent" | "address">): number {
   const present = state.machines.atAddress(address).filter((one) => one.agent !== agent && !isAway(one));
-  return (
-    present.length > 0 &&
-    present.every(({ addressSinceMs }) => addressSinceMs !== undefined && addressSinceMs >= heardMs)
-  );
+  if (present.length === 0) return Number.NEGATIVE_INFINITY;
+  return Math.min(...present.map(({ addressSinceMs = Number.NEGATIVE_INFINITY }) => addressSinceMs));
 }
 
 /**
@@ -75,12 +81,22 @@ export function updateMachineChecks(context: Context, events: readonly ChangeEve
     machineChecksResult(instance) !== machineChecksResult(previous) ||
     instance?.away !== previous?.away ||
     instance?.agent !== (previous ?? instance)?.agent;
-  if (!events.some((one) => one.type === "service" && one.name === NODE_CHECKS_SERVICE && one.instances.some(isNews)))
-    return;
-  const outdated = context.state.services.find(
-    (one, service) => one.machineChecks !== machineChecksOf(context, service, one),
+  const news = events.flatMap((one) =>
+    one.type === "service" && one.name === NODE_CHECKS_SERVICE ? one.instances.filter(isNews) : [],
   );
-  changeInstances(context, outdated, (old, settings) => onItsMachine(context, settings, old));
+  const concerned = news
+    .flatMap(({ id }) => instancesOfNode(context, unescapedId(id)))
+    .sort((a, b) => compareText(a.service, b.service));
+  changeInstances(context, concerned, (old, settings) =>
+    old.machineChecks === machineChecksOf(context, settings, old) ? old : onItsMachine(context, settings, old),
+  );
+}
+
+/** Returns the instances that name a node or belong to its agent. An instance that does both is listed twice. */
+function instancesOfNode({ state: { machines, services } }: Context, name: string): InstanceName[] {
+  const agent = machines.get(name)?.agent;
+  const named = services.atNode(name).map(({ service, instance }) => ({ service, id: instance.id }));
+  return agent === undefined ? named : [...named, ...services.ofAgent(agent)];
 }
 
 /**

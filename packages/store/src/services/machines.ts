@@ -1,4 +1,4 @@
-import { compareText, machineKeyOf, machineKeys } from "@dister/model";
+import { compareText, machineKeyOf, machineKeys, SortedList } from "@dister/model";
 import type { InstanceSpec, LeaseId, Machine } from "@dister/types/internal";
 import { Attachments } from "../core/attachments.ts";
 import { type Tally, textBytes } from "../core/ledger.ts";
@@ -32,7 +32,8 @@ export class Machines {
    */
   readonly #drained = new Map<string, number>();
   readonly #ledger: Tally;
-  #sorted: readonly Machine[] | undefined;
+  readonly #sorted = new SortedList<Machine>((a, b) => compareText(a.name, b.name));
+  #values: readonly Machine[] | undefined;
 
   constructor(ledger: Tally) {
     this.#ledger = ledger;
@@ -65,8 +66,8 @@ export class Machines {
 
   /** Returns the machines sorted by name. The same array is returned until a machine changes. */
   values(): readonly Machine[] {
-    this.#sorted ??= [...this.#byName.values()].sort((a, b) => compareText(a.name, b.name));
-    return this.#sorted;
+    this.#values ??= this.#sorted.values();
+    return this.#values;
   }
 
   /** Whether an instance is on a drained machine. */
@@ -77,7 +78,9 @@ export class Machines {
   /** Adds or replaces the machine with this name, or removes it if `machine` is null. */
   replace(name: string, machine: Machine | null): void {
     const old = this.get(name);
-    this.#sorted = undefined;
+    this.#values = undefined;
+    if (old !== undefined) this.#sorted.delete(old);
+    if (machine !== null) this.#sorted.set(machine);
     if (machine === null) this.#byName.delete(name.toLowerCase());
     else this.#byName.set(name.toLowerCase(), machine);
     if (old?.agent !== undefined) this.#byAgent.delete(old.agent);

@@ -1,10 +1,11 @@
 // An instance that another one has replaced is no last resort, so that a former primary does not return when its successor fails.
 
 import { compareText, isHealthy } from "@dister/model";
-import { type ChangeEvent, type InstanceChange, joinTags, type ServiceInstance } from "@dister/types/internal";
+import type { ChangeEvent, InstanceChange, ServiceInstance } from "@dister/types/internal";
 import { changeInstances } from "./apply-services.ts";
 import { afterEvent } from "./health.ts";
 import { withoutReports } from "./instance-changes.ts";
+import type { LastResorts } from "./last-resorts.ts";
 import type { Context } from "./service-edit.ts";
 
 /** Ends the last resorts that a command has replaced. @param events - those of that command. */
@@ -12,11 +13,10 @@ export function endReplacedLastResorts(context: Context, events: readonly Change
   for (const event of events) {
     if (event.type !== "service") continue;
     const service = context.state.services.get(event.name);
-    if (service === undefined || service.inDoubt.size === 0) continue;
+    if (service === undefined || service.lastResorts.isEmpty) continue;
     const successors = event.instances.filter((change) => beginsToPass(change) || givenTags(change).length > 0);
     if (successors.length === 0) continue;
-    const lastResorts = Array.from(service.inDoubt, (id) => service.instances.get(id)!);
-    const names = replacedBy(successors, lastResorts).map((id) => ({ service: event.name, id }));
+    const names = replacedBy(successors, service.lastResorts).map((id) => ({ service: event.name, id }));
     changeInstances(context, names, (old, settings) => {
       const ended = afterEvent(context, settings, old, "timeUp");
       return ended.away ? withoutReports(context, ended) : ended;
@@ -31,37 +31,19 @@ export function endReplacedLastResorts(context: Context, events: readonly Change
  *
  * Several last resorts with the same tags stay, because one instance says nothing about a hundred.
  */
-function replacedBy(changes: readonly InstanceChange[], lastResorts: readonly ServiceInstance[]): string[] {
-  const ofTagSet = soleHolders(lastResorts, ({ tags = [] }) => [joinTags(tags.toSorted())]);
-  const ofTag = soleHolders(lastResorts, ({ tags = [] }) => tags);
+function replacedBy(changes: readonly InstanceChange[], lastResorts: LastResorts): string[] {
+  const withUniqueTags = lastResorts.withUniqueTags();
   const replaced = changes.flatMap((change) => {
     const { id, tags = [], local } = change.instance!;
     const hasTagsOf = (other: ServiceInstance): boolean => (other.tags ?? []).every((tag) => tags.includes(tag));
-    const byPassing = beginsToPass(change) ? [...ofTagSet.values()].filter(hasTagsOf) : [];
-    const byTag = givenTags(change).flatMap((tag) => ofTag.get(tag) ?? []);
+    const byPassing = beginsToPass(change) ? withUniqueTags.filter(hasTagsOf) : [];
+    const byTag = givenTags(change).flatMap((tag) => lastResorts.aloneWith(tag));
     // An instance at loopback serves only the callers on its own machine.
     return [...byPassing, ...byTag].filter(
       (other) => other.id !== id && (local === undefined || local === other.local),
     );
   });
   return [...new Set(replaced.map(({ id }) => id))].sort(compareText);
-}
-
-/** Returns the instance for each key that exactly one instance has. */
-function soleHolders(
-  instances: readonly ServiceInstance[],
-  keysOf: (instance: ServiceInstance) => readonly string[],
-): Map<string, ServiceInstance> {
-  const holders = new Map<string, ServiceInstance>();
-  const shared = new Set<string>();
-  for (const instance of instances) {
-    for (const key of new Set(keysOf(instance))) {
-      if (holders.has(key)) shared.add(key);
-      holders.set(key, instance);
-    }
-  }
-  for (const key of shared) holders.delete(key);
-  return holders;
 }
 
 function beginsToPass({ instance, previous }: InstanceChange): boolean {

@@ -1,4 +1,4 @@
-import { compareText, instanceKey, isInDoubt, ServiceState } from "@dister/model";
+import { compareText, instanceKey, isInDoubt, nodeNameOf, ServiceState } from "@dister/model";
 import {
   CHECK_TIMING,
   type InstanceName,
@@ -13,6 +13,7 @@ import type { LeaseIds } from "../core/fields.ts";
 import type { LedgerState, Tally } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 import { SortedMap } from "../core/sorted-map.ts";
+import { LastResorts } from "./last-resorts.ts";
 import type { Machines } from "./machines.ts";
 
 /** An instance takes about this many bytes of memory for each byte of its JSON definition. */
@@ -54,8 +55,7 @@ export interface ServicesState extends LeaseIds, LedgerState {
 export class StoredService extends ServiceState {
   /** The total size of the JSON definitions of this service's instances, in bytes. */
   bytes = 0;
-  /** The ids of the instances that do not pass, although nobody has seen them fail. */
-  readonly inDoubt = new Set<string>();
+  readonly lastResorts = new LastResorts();
 }
 
 export interface StoredInstance {
@@ -66,7 +66,7 @@ export interface StoredInstance {
 }
 
 /**
- * Stores all services and their instances, with indexes of the instances by lease and by agent. Every instance belongs to a
+ * Stores all services and their instances, with indexes of the instances by lease, by agent, and by node. Every instance belongs to a
  * stored service. Every change is reported to the `Ledger`, which tracks the resource usage of each token.
  */
 export class Services {
@@ -75,6 +75,7 @@ export class Services {
   readonly #byName = new Map<string, StoredService>();
   readonly #ofLease: Attachments;
   readonly #ofAgent = new Attachments<string>();
+  readonly #atNode = new Attachments<string>();
   readonly #ledger: Tally;
 
   constructor(ledger: Tally, ofLease: Attachments) {
@@ -119,6 +120,11 @@ export class Services {
       .of(agent)
       .sort(compareText)
       .map((key) => nameOf(this.#instances.get(key)!));
+  }
+
+  /** Returns the instances whose node in Consul's catalog has this name in lower case, in no defined order. */
+  atNode(name: string): StoredInstance[] {
+    return this.#atNode.of(name).map((key) => this.#instances.get(key)!);
   }
 
   /** Reads all instances, and returns those that match, sorted by service. */
@@ -169,13 +175,16 @@ export class Services {
     if (next?.instance.lease !== undefined) this.#ofLease.add(Number(next.instance.lease), key);
     if (old?.instance.agent !== undefined) this.#ofAgent.delete(old.instance.agent, key);
     if (next?.instance.agent !== undefined) this.#ofAgent.add(next.instance.agent, key);
+    const [oldNode, node] = [old, next].map((one) => one && nodeNameOf(one.instance));
+    if (oldNode !== node && oldNode !== undefined) this.#atNode.delete(oldNode.toLowerCase(), key);
+    if (oldNode !== node && node !== undefined) this.#atNode.add(node.toLowerCase(), key);
     const addedBytes = (next?.bytes ?? 0) - (old?.bytes ?? 0);
     if (next !== undefined) countInstance(this.#ledger, next, 1);
     if (old !== undefined) countInstance(this.#ledger, old, -1);
     const service = this.get(name.service)!;
     service.bytes += addedBytes;
-    if (next !== undefined && isInDoubt(next.instance)) service.inDoubt.add(name.id);
-    else service.inDoubt.delete(name.id);
+    if (old !== undefined && isInDoubt(old.instance)) service.lastResorts.delete(old.instance);
+    if (next !== undefined && isInDoubt(next.instance)) service.lastResorts.add(next.instance);
     service.replace(name.id, next?.instance);
   }
 }

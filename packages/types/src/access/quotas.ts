@@ -43,6 +43,8 @@ export type Resource = keyof typeof RESOURCES;
 
 export const RESOURCE_NAMES = Object.keys(RESOURCES) as readonly Resource[];
 
+const REFUSING = RESOURCE_NAMES.filter((resource) => RESOURCES[resource].atQuota === "refuse");
+
 /** An amount of each resource. */
 export type Amounts = Readonly<Record<Resource, number>>;
 
@@ -57,7 +59,10 @@ export interface OwnerUsage {
 
 /** Returns an object with a value for each resource. */
 export function byResource<T>(valueFor: (resource: Resource) => T): Record<Resource, T> {
-  return Object.fromEntries(RESOURCE_NAMES.map((name) => [name, valueFor(name)])) as Record<Resource, T>;
+  // A loop is several times faster than `Object.fromEntries`, and a status calls this for each machine of a fleet.
+  const values = {} as Record<Resource, T>;
+  for (const name of RESOURCE_NAMES) values[name] = valueFor(name);
+  return values;
 }
 
 /**
@@ -65,6 +70,5 @@ export function byResource<T>(valueFor: (resource: Resource) => T): Record<Resou
  * result can exceed 1. Only limits that refuse writes count, and not those that evict old records.
  */
 export function fullness({ used, quota }: OwnerUsage): number {
-  const refusing = RESOURCE_NAMES.filter((resource) => RESOURCES[resource].atQuota === "refuse");
-  return Math.max(...refusing.map((resource) => used[resource] / Math.max(1, quota[resource])));
+  return REFUSING.reduce((part, resource) => Math.max(part, used[resource] / Math.max(1, quota[resource])), 0);
 }

@@ -1,3 +1,4 @@
+import type { LogId } from "../base/ids.ts";
 import type { ApplicationRight, PREFIX_RIGHTS, Right } from "../base/permission.ts";
 import type { Role } from "../cluster/node-info.ts";
 import type { Amounts } from "./quotas.ts";
@@ -89,18 +90,40 @@ export interface AccessRole {
   readonly quota?: Partial<Amounts>;
 }
 
-/** Tokens and roles. Access control is on if there is a token. A change replaces the whole object. */
+/** The tokens of a cluster. Lists have no defined order. */
+export interface Tokens {
+  readonly size: number;
+  get(id: string): Token | undefined;
+  /** Returns the tokens with this name, without reading the others. */
+  named(name: string): Token[];
+  values(): Iterable<Token>;
+}
+
+/**
+ * Tokens and roles. Access control is on if there is a token. The object is replaced when `rulesLogId` or the CA changes, so the
+ * rights that were computed for a token with rules or roles hold as long as the object is current.
+ */
 export interface Access {
-  /** The index of the last log entry that changed the access rules of existing callers; 0 if none has. */
+  /** The index of the last log entry that changed a role or added the first token; 0 if none has. */
   readonly rulesIndex: number;
-  /** By id, oldest first. */
-  readonly tokens: ReadonlyMap<string, Token>;
+  /**
+   * The log id of the last entry that may have taken rights from a caller; 0 if none has. That is the entry of `rulesIndex`, the
+   * deletion of a token with rules or roles, or the start from a backup. A further token does not change it.
+   */
+  readonly rulesLogId: LogId;
+  /** The current tokens. Unlike the other fields, they change in place. */
+  readonly tokens: Tokens;
   readonly roles: ReadonlyMap<string, AccessRole>;
   /** The CA of the cluster. Present only if the cluster was created by `dister init`. */
   readonly authority?: Authority;
 }
 
-export const NO_ACCESS_CONTROL: Access = Object.freeze({ rulesIndex: 0, tokens: new Map(), roles: new Map() });
+export const NO_ACCESS_CONTROL: Access = Object.freeze({
+  rulesIndex: 0,
+  rulesLogId: 0,
+  tokens: { size: 0, get: () => undefined, named: () => [], values: () => [] },
+  roles: new Map(),
+});
 
 /**
  * The token and the version of the rules under which a node allowed a command. The state machine refuses the command if they have

@@ -345,10 +345,12 @@ export const LIMITS = Object.freeze({
    */
   changesRetainedBytesMax: 32 * MIB,
   /**
-   * Stored size of all tokens and roles, which allows about 5,000 tokens. It is small because each change copies all of them.
-   * Beyond the limit, the error is `DISTER_ERR_TOO_LARGE`.
+   * Stored size of all tokens. The token of a node with four services takes about 250 bytes. Joins with a reusable invitation stop
+   * at three quarters, so that room remains for administrators. Beyond the limit, the error is `DISTER_ERR_TOO_LARGE`.
    */
-  accessBytesMax: MIB,
+  tokensBytesMax: 8 * MIB,
+  /** Stored size of all roles. Beyond the limit, the error is `DISTER_ERR_TOO_LARGE`. */
+  rolesBytesMax: MIB,
   /** Members of one cluster. Beyond the limit, the error is `DISTER_ERR_MEMBERSHIP`. Metric: `dister_raft_members`. */
   membersMax: 64,
 

@@ -201,7 +201,7 @@ export interface StateReader {
   /** Returns a lock; undefined if nobody holds it or waits for it, and no delay keeps it free. */
   lock(name: string): Lock | undefined;
   /**
-   * Tokens and roles: the same object until they change.
+   * Tokens and roles: the same object until a caller may have lost rights, or the CA changes.
    * @internal
    */
   access(): Access;

@@ -22,13 +22,13 @@ function server() {
   return { clock, now, clients, connection, beat };
 }
 
-it("a heartbeat reports every change of tokens or roles, also one that keeps the index of the rules", async () => {
+it("a heartbeat reports the log id of the rules from the state, which is the same on all servers", async () => {
   const { now, beat } = server();
   await beat();
   now.logId = 20;
-  expect(await beat()).toMatchObject({ logId: 20, rulesLogId: 10 });
-  now.access = { ...now.access };
-  expect(await beat()).toMatchObject({ logId: 20, rulesLogId: 20 });
+  expect(await beat()).toMatchObject({ logId: 20, rulesLogId: 0 });
+  now.access = { ...now.access, rulesLogId: 15 };
+  expect(await beat()).toMatchObject({ logId: 20, rulesLogId: 15 });
 });
 
 it("a heartbeat has the age of the state at its end, and fails if that is stale or the server stops", async () => {

@@ -1,9 +1,7 @@
 import {
-  type Access,
   type Clock,
   DisterError,
   type Freshness,
-  type LogId,
   type NodeId,
   type NodeInfo,
   type NodeProblem,
@@ -41,8 +39,6 @@ export class ClientNodes {
   /** The client nodes by their connection. The id is no safe key, because a client node can claim the id of another one. */
   readonly #clients = new Map<AbortSignal, LastHeartbeat>();
   readonly #stopped = new AbortController();
-  /** The current tokens and roles, and the log id at which a heartbeat first saw them. */
-  #rules: { readonly access: Access; readonly logId: LogId } | undefined;
 
   constructor(parts: ClientNodesParts) {
     this.#parts = parts;
@@ -83,14 +79,13 @@ export class ClientNodes {
     });
     const checksVersion = agent === undefined ? null : await agents.heartbeat(agent, from, waits);
     if (waits && agent === undefined) await sleep(clock, HEARTBEAT_MS, this.#stopped.signal);
-    // Compare the objects, not `rulesIndex`, because revoking a token does not change `rulesIndex`.
-    if (this.#rules?.access !== state.access()) this.#rules = { access: state.access(), logId: state.appliedLogId() };
+    const { rulesLogId, tokens } = state.access();
     return {
       leader: this.#leader(),
       checksVersion,
       logId: state.appliedLogId(),
-      rulesLogId: this.#rules.logId,
-      hasTokens: this.#rules.access.tokens.size > 0,
+      rulesLogId,
+      hasTokens: tokens.size > 0,
       confirmedMs: clock.nowMs() - member.services.raft.freshness().ageMs - seenMs,
     };
   }

@@ -59,7 +59,8 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
   const { members, state, writes, rng, clock } = parts;
   /** Deletes the unused invitations for which `isGone` is true. */
   const removeInvitations = async (isGone: (token: Token) => boolean): Promise<void> => {
-    const gone = [...state.access().tokens.values()].filter((token) => token.node?.joinedMs === 0 && isGone(token));
+    const invitations = Object.keys(ROLE).flatMap((role) => state.access().tokens.named(invitationName(role)));
+    const gone = invitations.filter((token) => token.node?.joinedMs === 0 && isGone(token));
     const ids = gone.map(({ id }) => id);
     while (ids.length > 0) await writes.write({ type: "tokenDelete", ids: ids.splice(0, LIMITS.rulesMax) });
   };
@@ -73,7 +74,7 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
       const { name, reusable } = invitation;
       const expiresMs = reusable && ttlMs === undefined ? 0 : clock.wallMs() + (ttlMs ?? INVITATION_MS);
       const { token, secret } = newToken(rng, {
-        name: `invitation:${role}`,
+        name: invitationName(role),
         rules: [],
         roles: [],
         expiresMs,
@@ -123,6 +124,11 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
       return { generation: authority.generation, ca: authority.cert };
     },
   };
+}
+
+/** The name that the tokens of all invitations for a role share. */
+function invitationName(role: string): string {
+  return `invitation:${role}`;
 }
 
 /**

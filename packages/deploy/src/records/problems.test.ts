@@ -102,3 +102,12 @@ test.each([
   const listed = [{ type: "machineAway", severity, title: "", advice: "", effects }];
   expect(addedProblems(applications, listed).map((one) => one.severity)).toEqual(added);
 });
+
+test("the same problem of more than five instances is one problem", () => {
+  const titlesWith = (count: number) => {
+    const instances = Array.from({ length: count }, (_, n) => instance(`vm${n}`, { state: "absent" }));
+    return addedProblems([application({ instances })], []).map(({ title }) => title);
+  };
+  expect(titlesWith(5)).toHaveLength(5);
+  expect(titlesWith(1_000)).toEqual(["1,000 instances of shop have the problem absent"]);
+});

@@ -1,6 +1,6 @@
 // What an operator must know about an application, for `dister status`, `dister ps`, and the console.
 
-import { commandLine, shellQuoted } from "@dister/model";
+import { commandLine, countText, shellQuoted } from "@dister/model";
 import { type ReportedProblem, serviceOfProcess } from "@dister/model/deploys";
 import { DisterError, type NodeProblem } from "@dister/types/internal";
 import type { Application, DeployState, RunningInstance } from "./application.ts";
@@ -27,12 +27,14 @@ export interface Problem {
 export const UNKNOWN_JOB_ADVICE =
   "Make sure that it no longer runs, and look at the database. Then deploy with --rerun-release-command or --skip-release-command";
 const NAMES_MAX = 10;
+/** More instances than this with the same problem are one entry in the list of problems. */
+const SEPARATE_MAX = 5;
 /** The problems with which visitors are harmed now. Their alerts page. */
 const CRITICAL_TYPES: readonly Problem["type"][] = ["failing", "alert"];
 
 /**
  * Returns the problems that `dister status` and the console add to the list of a node. Absent instances are left out if a warning
- * about a machine already names their service.
+ * about a machine already names their service. The same problem of many instances is one problem.
  */
 export function addedProblems(
   applications: readonly Application[],
@@ -43,9 +45,25 @@ export function addedProblems(
   return applications.flatMap((application) => {
     const absent = application.instances.filter(({ state }) => state === "absent");
     const isExplained = absent.every(({ type }) => explained.has(serviceOfProcess(application.service, type)));
-    return problemsOf(application)
-      .filter(({ type }) => type !== "absent" || !isExplained)
-      .map((problem) => ({ ...problem, severity: CRITICAL_TYPES.includes(problem.type) ? "critical" : "warning" }));
+    const problems = problemsOf(application).filter(({ type }) => type !== "absent" || !isExplained);
+    return withInstancesJoined(problems).map((problem) => ({
+      ...problem,
+      severity: CRITICAL_TYPES.includes(problem.type) ? "critical" : "warning",
+    }));
+  });
+}
+
+/** @param problems - the problems of one application. */
+function withInstancesJoined(problems: readonly Problem[]): Problem[] {
+  const groups = Map.groupBy(problems, (problem) => (problem.id === undefined ? problem : problem.type));
+  return problems.flatMap((problem) => {
+    const group = groups.get(problem.id === undefined ? problem : problem.type)!;
+    if (group.length <= SEPARATE_MAX) return [problem];
+    if (problem !== group[0]) return [];
+    const { type, service, title, advice } = problem;
+    const others = `\`${commandLine("ps", service)}\` lists the others.`;
+    const joined = `${countText(group.length, "instance")} of ${service} have the problem ${type}`;
+    return [{ type, service, title: joined, advice: `For example, ${title}. ${advice} ${others}` }];
   });
 }
 

@@ -33,7 +33,16 @@ export type {
 } from "@dister/types/internal";
 export { DisterError, ERRORS, isDisterError } from "@dister/types/internal";
 export type { NewToken, OwnerHoldings, OwnersClient, RolesClient, TokenRequest, TokensClient } from "./admin/access.ts";
-export type { Invitation, InviteOptions, MachineView, NodesClient } from "./admin/nodes.ts";
+export type {
+  ClientNodePage,
+  Invitation,
+  InviteOptions,
+  MachineFilter,
+  MachinePage,
+  MachineView,
+  NodePageOptions,
+  NodesClient,
+} from "./admin/nodes.ts";
 export type { SnapshotDownload, SnapshotOptions } from "./admin/snapshot.ts";
 export type { Followed } from "./admin/subscribers.ts";
 export {

@@ -43,6 +43,8 @@ const ARGUMENTS: Record<string, readonly unknown[] | null> = {
   "services.remove": ["s"],
   "nodes.list": [],
   "nodes.machines": [],
+  "nodes.machinePage": [],
+  "nodes.clientPage": [],
   "nodes.drain": ["n"],
   "nodes.resume": ["n"],
   "nodes.add": ["n"],

@@ -180,6 +180,7 @@ const OTHER_ROWS: readonly Row[] = [
   ...[
     "/metrics",
     "/api/v1/cluster/status",
+    "/api/v1/cluster/clients",
     "/api/v1/members",
     "/api/v1/machines",
     "/api/v1/owners",

@@ -171,8 +171,8 @@ describe("lists", () => {
     }
   });
 
-  // Each read of the audit trail adds to it.
-  it.each(OPERATIONS.filter((name) => isPaged(name) && name !== "audit.list"))(
+  // Each read of the audit trail adds to it. This cluster has one client node, so fleet.test.ts walks the pages of those.
+  it.each(OPERATIONS.filter((name) => isPaged(name) && name !== "audit.list" && name !== "cluster.clients"))(
     "the pages of %s add up to the list",
     async (operation) => {
       const whole = (await call<Page>(operation, {})).body;

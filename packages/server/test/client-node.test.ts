@@ -124,12 +124,13 @@ describe("a client node", () => {
   it("is listed as a client of the server that it follows", async () => {
     const { servers, client } = await withClient();
     const followed = servers.find(({ id }) => id === viewOf(client).client.following)!;
-    const { body } = await request<{ clients: object[] }>(followed, "GET", "/api/v1/cluster/status");
-    expect(body.clients).toEqual([{ id: client.id, name: "client9", ip: "127.0.0.1", version: "0.0.0" }]);
+    const { body } = await request(followed, "GET", "/api/v1/cluster/clients");
+    const items = [{ id: client.id, name: "client9", ip: "127.0.0.1", version: "0.0.0", problems: [] }];
+    expect(body).toEqual({ items, next: null, total: 1 });
     await client.stop();
     await until(async () => {
-      const status = await request<{ clients: object[] }>(followed, "GET", "/api/v1/cluster/status");
-      return status.body.clients.length === 0;
+      const status = await request<{ clients: number }>(followed, "GET", "/api/v1/cluster/status");
+      return status.body.clients === 0;
     });
   });
 });

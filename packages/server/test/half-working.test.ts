@@ -84,6 +84,7 @@ const READS: Record<
   "machine.list": { is: "marked" },
   "member.list": { is: "marked" },
   "cluster.status": { is: "about the node" },
+  "cluster.clients": { is: "about the node" },
   "cluster.snapshot": fails({ consistency: "local" }),
   "node.live": { is: "about the node" },
   "node.ready": fails(),

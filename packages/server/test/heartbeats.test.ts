@@ -16,7 +16,7 @@ async function startMachines(numbers: readonly number[]): Promise<TestClient[]> 
 }
 
 async function clientCountAt(server: TestNode): Promise<number> {
-  return (await request<{ clients: unknown[] }>(server, "GET", "/api/v1/cluster/status")).body.clients.length;
+  return (await request<{ clients: number }>(server, "GET", "/api/v1/cluster/status")).body.clients;
 }
 
 async function callCount({ url }: { url: string }, method: string): Promise<number> {

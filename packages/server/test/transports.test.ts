@@ -154,6 +154,7 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "cluster.upgrade": { code: "DISTER_ERR_STATE_VERSION" },
   "cluster.transfer": { body: { to: "missing" }, code: "DISTER_ERR_INVALID" },
   "cluster.status": {},
+  "cluster.clients": {},
   "cluster.snapshot": {},
   "node.live": {},
   "node.ready": {},
@@ -164,6 +165,7 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
 /** Their replies are about the node that answers, or change with time. */
 const VARYING: readonly OperationName[] = [
   "cluster.status",
+  "cluster.clients",
   "node.metrics",
   "audit.list",
   "member.list",

@@ -1,5 +1,12 @@
 import type { AccessRole, Amounts, OperationReply, OwnerUsage, Rule, TokenView } from "@dister/types/internal";
-import { type Caller, type CallOptions, itemsOf, WHOLE_LIST, type WriteOptions } from "../connection/caller.ts";
+import {
+  CALL_OPTIONS,
+  type Caller,
+  type CallOptions,
+  itemsOf,
+  WHOLE_LIST,
+  type WriteOptions,
+} from "../connection/caller.ts";
 import { assertOptions } from "../connection/settings.ts";
 import type { WriteResult } from "../kv/kv.ts";
 
@@ -65,9 +72,9 @@ export type OwnerHoldings = OperationReply<"owner.remove">;
 export interface OwnersClient {
   /**
    * Returns how much of its storage quota each owner uses, starting with the owner that is closest to a limit. Needs
-   * the right `observe`.
+   * the right `observe`. With `limit`, from 1 to 1,000, it returns only the first owners.
    */
-  list(options?: CallOptions): Promise<readonly OwnerUsage[]>;
+  list(options?: CallOptions & { readonly limit?: number | undefined }): Promise<readonly OwnerUsage[]>;
   /**
    * Removes everything that belongs to an owner, and returns a summary. It is not atomic, so repeat it after an error. Needs the
    * right `admin`.
@@ -89,7 +96,10 @@ export function accessClients(caller: Caller): { tokens: TokensClient; roles: Ro
       revoke: (id, options) => caller.call("token.revoke", { query: { id } }, options),
     },
     owners: {
-      list: (options) => caller.call("owner.list", WHOLE_LIST, options).then(itemsOf),
+      list: (options) =>
+        caller
+          .call("owner.list", { query: { limit: options?.limit ?? 0 } }, options, ["limit", ...CALL_OPTIONS])
+          .then(itemsOf),
       remove: (query, options) => caller.call("owner.remove", { query }, options),
     },
     roles: {

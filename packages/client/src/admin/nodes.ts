@@ -12,6 +12,31 @@ import { MODE_OPTIONS, type ModeOptions, type ModeResult, modeInput } from "../s
 /** A machine with its services. docs/reference/http-api.md describes the fields. */
 export type MachineView = OperationReply<"machine.list">["items"][number];
 
+/** A page of machines, with the number of all that match. */
+export type MachinePage = OperationReply<"machine.list">;
+
+/** A page of client nodes, with the number of all that match. */
+export type ClientNodePage = OperationReply<"cluster.clients">;
+
+/** Which machines to return. A machine must match each of the given fields. */
+export interface MachineFilter {
+  /** The whole name, ignoring case. */
+  readonly name?: string | undefined;
+  /** A part of the name or of the address, ignoring case. */
+  readonly contains?: string | undefined;
+  readonly role?: MachineView["role"] | undefined;
+  readonly state?: MachineView["state"] | undefined;
+  readonly mode?: MachineView["mode"] | undefined;
+}
+
+/** Which page of machines or client nodes to return. */
+export interface NodePageOptions extends CallOptions {
+  /** Number of items, 1 to 1,000 (default). */
+  readonly limit?: number | undefined;
+  /** `next` of the previous page. */
+  readonly after?: string | undefined;
+}
+
 /** A join token with its id and its expiry. The cluster cannot return it again. */
 export type Invitation = OperationReply<"invitation.create">;
 
@@ -33,8 +58,15 @@ export interface InviteOptions extends CallOptions {
 export interface NodesClient {
   /** Returns all members; a node without a cluster returns only itself. */
   list(options?: CallOptions): Promise<NodeView[]>;
-  /** Returns all machines, sorted by name, or only the one with `name`: members, client nodes, and external nodes of Consul. */
-  machines(options?: CallOptions & { readonly name?: string | undefined }): Promise<readonly MachineView[]>;
+  /** Returns all machines that match, sorted by name: members, client nodes, and external nodes of Consul. */
+  machines(options?: CallOptions & MachineFilter): Promise<readonly MachineView[]>;
+  /** Returns one page of {@link machines}. */
+  machinePage(options?: NodePageOptions & MachineFilter): Promise<MachinePage>;
+  /**
+   * Returns one page of the client nodes that follow the member that answers, sorted by name. `contains` is a part of the name,
+   * the address, the version, or the type of a problem.
+   */
+  clientPage(options?: NodePageOptions & { readonly contains?: string | undefined }): Promise<ClientNodePage>;
   /**
    * Takes the present and future instances of a machine out of use, until `resume`. Needs the right `operate`, or `agent` for its name.
    * @throws DisterError `DISTER_ERR_MACHINE_NOT_FOUND`.
@@ -61,13 +93,27 @@ export interface NodesClient {
 }
 
 const INVITE_OPTIONS = ["role", "name", "services", "reusable", "ttlMs", ...CALL_OPTIONS] as const;
+const FILTER_OPTIONS = ["name", "contains", "role", "state", "mode"] as const;
+const PAGE_OPTIONS = ["limit", "after", ...CALL_OPTIONS] as const;
+
+function filterOf({ name, contains, role, state, mode }: MachineFilter): MachineFilter {
+  return { name, contains, role, state, mode };
+}
 
 export function nodesClient(caller: Caller): NodesClient {
   return {
-    machines: (options) =>
-      caller
-        .call("machine.list", { query: { name: options?.name, limit: 0 } }, options, ["name", ...CALL_OPTIONS])
-        .then(itemsOf),
+    async machines(options = {}) {
+      const query = { ...filterOf(options), limit: 0 };
+      return itemsOf(await caller.call("machine.list", { query }, options, [...FILTER_OPTIONS, ...CALL_OPTIONS]));
+    },
+    async machinePage(options = {}) {
+      const query = { ...filterOf(options), limit: options.limit, after: options.after };
+      return caller.call("machine.list", { query }, options, [...FILTER_OPTIONS, ...PAGE_OPTIONS]);
+    },
+    async clientPage(options = {}) {
+      const query = { contains: options.contains, limit: options.limit, after: options.after };
+      return caller.call("cluster.clients", { query }, options, ["contains", ...PAGE_OPTIONS]);
+    },
     async drain(name, options = {}) {
       const body = { mode: "draining", reason: options.reason } as const;
       return caller.call("machine.setMode", { body, ...modeInput({ name }, options) }, options, [

@@ -216,7 +216,7 @@ export class FallbackTransport implements Transport {
 /** Whether a call asks about the node itself, so that no other node can answer in its place. */
 function isAboutNode({ name, query }: EncodedCall): boolean {
   if (name === "cluster.snapshot") return query?.["consistency"] === "local";
-  return name.startsWith("node.") || name === "cluster.status" || name === "audit.list";
+  return name.startsWith("node.") || ["cluster.status", "cluster.clients", "audit.list"].includes(name);
 }
 
 /**

@@ -38,6 +38,11 @@ export function sortedPageOf<Item>(
   );
 }
 
+/** Whether one of the fields of an item matches the parameter `contains` of a list. */
+export function containsText(fields: readonly string[], text: string): boolean {
+  return fields.some((field) => field.toLowerCase().includes(text.toLowerCase()));
+}
+
 function isAfter(cursor: string | number, after: string): boolean {
   if (typeof cursor === "string") return compareText(cursor, after) > 0;
   if (!/^\d+$/.test(after)) throw invalidArgument("after", after, "the value of next from the previous page");

@@ -58,16 +58,18 @@ export function gauge(registry: Registry, name: string, help: string, read: Read
 export function problemGauge(registry: Registry, source: MetricsSource): void {
   new Gauge({
     name: "dister_problems",
-    help: "Problems that the status of this node lists, which are those of the whole cluster, and their effects. A series exists only while its problem lasts.",
+    help: "Problems that the status of this node lists, which are those of the whole cluster, and on a member their effects. A series exists only while its problem lasts.",
     labelNames: ["type", "severity", "node", "service"],
     registers: [registry],
     async collect() {
       const problems = await source.problems();
+      // One fault can affect every service. Thousands of client nodes would each repeat those series.
+      const isMember = source.status() !== null;
       this.reset();
       for (const { type, severity, node = "", service = "", count = 1, effects = [] } of problems) {
         this.inc({ type, severity, node, service }, count);
         // An effect has the same series as if it had no known cause, so that its alert does not start anew when a cause is found.
-        for (const one of effects)
+        for (const one of isMember ? effects : [])
           this.set({ type: one.type, severity: one.severity, node: "", service: one.service ?? "" }, 1);
       }
     },

@@ -41,10 +41,11 @@ export function memberProblemCollector(
       ...api().agents.own.problems,
     ];
   };
+  const isUp = (id: string): boolean => id === self.id || transport.isUp(id);
   const facts = (): ClusterFacts => ({
     others: otherClusters.all,
     members: members(),
-    isUp: (id) => id === self.id || transport.isUp(id),
+    isUp,
     raft: member.status,
     stateBytes: state.stateBytes(),
     stateBytesMax: options.gateway?.stateBytesMax ?? Number.POSITIVE_INFINITY,
@@ -54,5 +55,15 @@ export function memberProblemCollector(
       ? { services: [], machines: [] }
       : { services: state.services(), machines: state.machines() }),
   });
-  return new ProblemCollector({ self, peers, host, own, facts, ofClients: () => api().clients.problems });
+  return new ProblemCollector({
+    self,
+    peers,
+    host,
+    clock,
+    members,
+    isUp,
+    own,
+    facts,
+    ofClients: () => api().clients.problems,
+  });
 }

@@ -91,8 +91,10 @@ export interface Finding {
   readonly node?: string;
   /** The address of the machine that has the problem. */
   readonly address?: string;
-  /** The number of machines that have the problem, if it stands for several. */
+  /** The number of machines or owners that have the problem, if it stands for several. */
   readonly count?: number;
+  /** The first few of their names. */
+  readonly names?: readonly string[];
   readonly effects?: readonly ProblemEffect[];
   /** What is wrong, without a final period. Other nodes show it too, so it does not say "this node". */
   readonly title: string;

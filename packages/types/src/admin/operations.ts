@@ -6,8 +6,8 @@ import { SnapshotQuerySchema } from "../cluster/backup-schema.ts";
 import { NamesSchema, TransferSchema } from "../cluster/schemas.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
 import { PageQuerySchema, pollMs, several, WAITING_READ } from "../schema/query.ts";
-import { pagedListOf } from "../schema/reply.ts";
-import { NodeViewSchema, StatusSchema } from "./status.ts";
+import { countedListOf, pagedListOf } from "../schema/reply.ts";
+import { ClientNodeViewSchema, NodeViewSchema, StatusSchema } from "./status.ts";
 
 /** Members, the cluster, and the node itself. */
 export const ADMIN_OPERATIONS = {
@@ -50,6 +50,18 @@ export const ADMIN_OPERATIONS = {
   "cluster.status": operation({
     summary: "Returns the state of this node",
     reply: StatusSchema,
+    rights: "`observe`",
+    needs: only("observe"),
+  }),
+  "cluster.clients": operation({
+    summary: "Returns a page of the client nodes that follow this member, or the server of this client node",
+    query: PageQuerySchema.extend({
+      contains: z
+        .string()
+        .optional()
+        .describe("Only those whose name, address, version, or problem contains this text, ignoring case."),
+    }),
+    reply: countedListOf(ClientNodeViewSchema),
     rights: "`observe`",
     needs: only("observe"),
   }),

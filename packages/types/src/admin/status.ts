@@ -40,6 +40,17 @@ export const NodeViewSchema = NodeSummarySchema.extend({
 /** A member in replies. */
 export type NodeView = Readonly<z.output<typeof NodeViewSchema>>;
 
+/** A client node, as the member that it follows knows it. */
+export const ClientNodeViewSchema = z
+  .object({
+    id,
+    name: z.string(),
+    ip: z.string(),
+    version: z.string(),
+    problems: listOf(z.string()).describe("The types of the problems that it has reported about itself."),
+  })
+  .meta({ id: "ClientNode" });
+
 const LeadershipSchema = z
   .object({
     term: count,
@@ -123,7 +134,10 @@ const NodeProblemSchema = z
     severity,
     node: z.string().optional().describe("The name of the node or machine that has the problem."),
     address: z.string().optional().describe("The address of that machine."),
-    count: count.optional().describe("The number of machines that have the problem, if it stands for several."),
+    count: count
+      .optional()
+      .describe("The number of machines or owners that have the problem, if it stands for several."),
+    names: listOf(z.string()).optional().describe("With `count`: the first five of their names."),
     service,
     effects: listOf(z.object({ type: problemType, severity, service }).meta({ id: "ProblemEffect" }))
       .optional()
@@ -204,9 +218,7 @@ const MemberStatusSchema = z.object({
   durableIndex: internal(count, "The last applied entry that is durable in the database."),
   keys: count.describe("Number of keys."),
   owners: listOf(OwnerUsageSchema).describe("The five owners that are closest to their limits."),
-  clients: listOf(z.object({ id, name: z.string(), ip: z.string(), version: z.string() })).describe(
-    "Client nodes that follow this member.",
-  ),
+  clients: count.describe("Number of client nodes that follow this member."),
   disk: z
     .object({ directory: z.string(), logBytes: count, stateBytes: count, freeBytes: count, totalBytes: count })
     .meta({ id: "DiskUse" })

@@ -95,6 +95,7 @@ export const ROUTES = Object.freeze({
   "member.add": once("POST /api/v1/batch/add-members"),
   "member.remove": once("DELETE /api/v1/members/{name}"),
   "cluster.status": read("GET /api/v1/cluster/status"),
+  "cluster.clients": read("GET /api/v1/cluster/clients"),
   "cluster.transfer": once("POST /api/v1/cluster/transfer"),
   "cluster.upgrade": once("POST /api/v1/cluster/upgrade"),
   "cluster.snapshot": read("GET /api/v1/cluster/snapshot"),

@@ -3,7 +3,7 @@ import { LIMITS } from "../base/limits.ts";
 import { machineNeeds, only } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
 import { PageQuerySchema } from "../schema/query.ts";
-import { count, listOf, pagedListOf } from "../schema/reply.ts";
+import { count, countedListOf, listOf } from "../schema/reply.ts";
 import { text } from "../services/field-schemas.ts";
 import { ModeWrittenSchema } from "../services/replies.ts";
 import { WaitQuerySchema } from "../services/schemas.ts";
@@ -11,6 +11,9 @@ import { MACHINE_MODES } from "./records.ts";
 
 const name = text(LIMITS.nameCharsMax).min(1);
 const mode = z.enum(MACHINE_MODES, { error: "active or draining" });
+
+const role = z.enum(["server", "monitor", "client", "external"]);
+const state = z.enum(["alive", "away", "unknown"]);
 
 const MachineViewSchema = z
   .object({
@@ -20,10 +23,8 @@ const MachineViewSchema = z
       .describe(
         "Empty for a node that has a token but no record: it has not connected, or has been away for three days.",
       ),
-    role: z.enum(["server", "monitor", "client", "external"]).describe("`external`: from Consul's `catalog/register`."),
-    state: z
-      .enum(["alive", "away", "unknown"])
-      .describe("`away`: a member does not answer, or an agent has no lease. `unknown`: an external node."),
+    role: role.describe("`external`: from Consul's `catalog/register`."),
+    state: state.describe("`away`: a member does not answer, or an agent has no lease. `unknown`: an external node."),
     mode,
     reason: z.string().exactOptional().describe("Why it is drained."),
     owner: z.string().exactOptional().describe("Name of the token that owns the record."),
@@ -43,8 +44,17 @@ const MachineViewSchema = z
 export const MACHINE_OPERATIONS = {
   "machine.list": operation({
     summary: "Returns a page of machines with their services",
-    query: PageQuerySchema.extend({ name: name.optional().describe("Only this machine.") }),
-    reply: pagedListOf(MachineViewSchema),
+    query: PageQuerySchema.extend({
+      name: name.optional().describe("Only this machine."),
+      contains: z
+        .string()
+        .optional()
+        .describe("Only machines whose name or address contains this text, ignoring case."),
+      role: role.optional().describe("Only machines with this role."),
+      state: state.optional().describe("Only machines in this state."),
+      mode: mode.optional().describe("Only machines in this mode."),
+    }),
+    reply: countedListOf(MachineViewSchema),
     rights: "`observe`; with `name`, `agent` for that machine is enough",
     needs: ({ query }) => (query.name === undefined ? only("observe")() : machineNeeds(query.name, "observe")),
   }),

@@ -26,6 +26,11 @@ export function pagedListOf<Item extends z.ZodType>(item: Item) {
   return z.object({ items: listOf(item), next });
 }
 
+/** One page of a list, with the length of the whole list. */
+export function countedListOf<Item extends z.ZodType>(item: Item) {
+  return pagedListOf(item).extend({ total: count.describe("Number of matching items on all pages.") });
+}
+
 /** A list in a reply. */
 export function listOf<Item extends z.ZodType>(item: Item): z.ZodType<readonly z.output<Item>[]> {
   return z.array(item);

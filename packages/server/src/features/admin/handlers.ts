@@ -3,13 +3,15 @@ import type { Discovery } from "../../cluster/discovery/discovery.ts";
 import { parsePeerAddress } from "../../cluster/discovery/peer-address.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Handlers } from "../../dispatch/call.ts";
+import { Paced } from "../../dispatch/paced.ts";
 import { sortedPageOf } from "../../dispatch/page.ts";
 import type { Gateway } from "../../gateway/gateway.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import type { Backups } from "./backups.ts";
+import { clientsPage } from "./clients-page.ts";
 import { membersReport } from "./members-report.ts";
-import { type StatusReportParts, statusReport } from "./status-report.ts";
+import { fleetReport, type StatusReportParts, statusReport } from "./status-report.ts";
 
 /** How long the reply to a member's removal waits for this node to apply the removal, in milliseconds. */
 const REMOVAL_APPLIED_MS = 500;
@@ -28,6 +30,7 @@ interface AdminParts extends StatusReportParts {
 
 export function adminHandlers(parts: AdminParts): Handlers<"member" | "cluster"> {
   const { peers, watches, reads, backups } = parts;
+  const fleet = new Paced(parts.clock, () => fleetReport(parts));
   return {
     "member.list": async ({ query }, call) => {
       await watches.beforeRead({ type: "members" }, query, call);
@@ -53,7 +56,8 @@ export function adminHandlers(parts: AdminParts): Handlers<"member" | "cluster">
       to: await peers.atLeader("cluster.transfer", { to: body?.to ?? null }),
     }),
     "cluster.upgrade": async () => ({ stateVersion: await peers.atLeader("cluster.upgrade", null) }),
-    "cluster.status": () => statusReport(parts),
+    "cluster.status": () => statusReport(parts, fleet),
+    "cluster.clients": ({ query }) => clientsPage(parts.clients, query),
     "cluster.snapshot": ({ query }, call) => backups.stream(query.consistency, call),
   };
 }

@@ -12,6 +12,7 @@ import {
 import type { OtherClusters } from "../../cluster/discovery/other-clusters.ts";
 import { type MemberState, NO_LEADER_REASON } from "../../cluster/member-state.ts";
 import type { Accounts } from "../../dispatch/accounts.ts";
+import type { Paced } from "../../dispatch/paced.ts";
 import { knownAge } from "../../gateway/reads.ts";
 import { certificateExpires, type HostStats } from "../../metrics/host-stats.ts";
 import type { ClientNodes } from "../client-nodes/client-nodes.ts";
@@ -31,20 +32,28 @@ export interface StatusReportParts extends MembersReportParts {
   readonly problems: { list(): Promise<readonly NodeProblem[]> };
   readonly history: LeaderHistory;
   readonly memberEvents: () => readonly MemberEvent[];
-  readonly clients: Pick<ClientNodes, "connected">;
+  readonly clients: Pick<ClientNodes, "connected" | "problems">;
   readonly accounts: Pick<Accounts, "report">;
 }
 
+type FleetReport = Pick<MemberStatus, "owners" | "clients">;
+
+/** Returns the part of the status whose cost grows with the number of machines. */
+export function fleetReport({ state, clients }: StatusReportParts): FleetReport {
+  return { owners: fullestOwners(state).slice(0, OWNERS_MAX), clients: clients.connected.length };
+}
+
 /** Returns the content of `GET /api/v1/cluster/status`. */
-export async function statusReport(parts: StatusReportParts): Promise<MemberStatus> {
+export async function statusReport(parts: StatusReportParts, fleet: Paced<FleetReport>): Promise<MemberStatus> {
   const { self, state, identity, transport, clock, host, member } = parts;
   const { status } = member;
   const isUp = (id: string): boolean => id === self.id || transport.isUp(id);
   const ids = (status?.membership.members ?? []).map(({ id }) => id);
-  const [members, disk, nodeProblems] = await Promise.all([
+  const [members, disk, nodeProblems, { owners, clients }] = await Promise.all([
     status === null || member.isRemoved ? [] : membersReport(parts),
     host?.disk().catch(() => null) ?? null,
     parts.problems.list(),
+    fleet.next(),
   ]);
   return {
     node: viewNode(self.info()),
@@ -63,8 +72,8 @@ export async function statusReport(parts: StatusReportParts): Promise<MemberStat
     durableIndex: state.durable().index,
     keys: state.kvCount(),
     services: state.services().length,
-    owners: fullestOwners(state).slice(0, OWNERS_MAX),
-    clients: parts.clients.connected,
+    owners,
+    clients,
     certificateExpires: certificateExpires(host),
     callers: parts.accounts.report(),
     disk,

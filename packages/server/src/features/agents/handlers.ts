@@ -7,6 +7,7 @@ import {
   type Machine,
   type Member,
   type NodeId,
+  type OperationInput,
   type OperationReply,
   roleName,
   type ServiceInstance,
@@ -15,7 +16,7 @@ import {
 } from "@dister/types/internal";
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
-import { pageOf } from "../../dispatch/page.ts";
+import { containsText, pageOf } from "../../dispatch/page.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { withPropagation } from "../services/handlers.ts";
 import type { PropagationTracker } from "../watches/propagation.ts";
@@ -48,9 +49,9 @@ export function machineHandlers(parts: MachineParts): Omit<Handlers<"machine">, 
   return {
     "machine.list": async ({ query }, call) => {
       await reads.ready("local");
-      const known = (await knownMachines(parts)).filter(({ name }) => isSameName(name, query.name ?? name));
+      const known = (await knownMachines(parts)).filter((machine) => matches(machine, query));
       const { items, next } = pageOf(known, query, ({ name, address }) => `${name} ${address}`);
-      const byKey = await instancesByKey(state, call);
+      const byKey = await instancesByKey(state, new Set(items.flatMap(({ keys }) => keys)), call);
       const policy = call.auth.confirm();
       const isReadable = ({ service }: Placed) => policy.allows({ right: "service:read", name: service }, state);
       const views: MachineView[] = [];
@@ -61,7 +62,7 @@ export function machineHandlers(parts: MachineParts): Omit<Handlers<"machine">, 
         });
         if (call.isBusy) await call.turn();
       }
-      return call.accept(reads.answer({ items: views, next }, "local"));
+      return call.accept(reads.answer({ items: views, next, total: known.length }, "local"));
     },
     "machine.setMode": async ({ query: { name, minWaitMs }, body: { mode, reason } }, call) => {
       if (mode !== "active") assertOneMachine(name, parts);
@@ -76,13 +77,23 @@ export function machineHandlers(parts: MachineParts): Omit<Handlers<"machine">, 
       });
       // Collect all instances of the machine, not only changed ones: a repeated drain changes nothing, but must wait for the same
       // callers.
-      const byKey = await instancesByKey(state, call);
-      const changes = machineKeys({ name, aliases: [], ...state.machine(name), ...member })
+      const keys = machineKeys({ name, aliases: [], ...state.machine(name), ...member });
+      const byKey = await instancesByKey(state, new Set(keys), call);
+      const changes = keys
         .flatMap((key) => byKey.get(key) ?? [])
         .map(({ service, instance }) => ({ service, id: instance.id, mode }));
       return withPropagation(parts.propagation, call, { written, changes, minWaitMs });
     },
   };
+}
+
+function matches(machine: KnownMachine, query: OperationInput<"machine.list">["query"]): boolean {
+  const { name, contains } = query;
+  return (
+    (name === undefined || isSameName(machine.name, name)) &&
+    (contains === undefined || containsText([machine.name, machine.address], contains)) &&
+    (["role", "state", "mode"] as const).every((field) => query[field] === undefined || query[field] === machine[field])
+  );
 }
 
 /** Throws if running members on different machines have the name, because a drain could then hit the wrong machine. */
@@ -153,13 +164,19 @@ async function resolvedMachine(member: Member, { network }: MachineParts) {
   return memberMachine(member, resolved.slice(0, RESOLVED_MAX));
 }
 
-/** Groups all instances by `machineKeyOf`. */
-async function instancesByKey(state: StateReader, call: Call): Promise<Map<string, Placed[]>> {
+/** Returns the instances whose `machineKeyOf` is one of `keys`. */
+async function instancesByKey(
+  state: StateReader,
+  keys: ReadonlySet<string>,
+  call: Call,
+): Promise<Map<string, Placed[]>> {
   const byKey = new Map<string, Placed[]>();
+  if (keys.size === 0) return byKey;
   for (const { name: service, instances } of state.services()) {
     const inUseCount = instances.filter(isHealthy).length;
     for (const instance of instances) {
       const key = machineKeyOf(instance);
+      if (!keys.has(key)) continue;
       if (!byKey.has(key)) byKey.set(key, []);
       byKey.get(key)!.push({ service, instance, inUseCount });
     }

@@ -10,15 +10,15 @@ import {
   NODE_CHECKS_SERVICE,
 } from "@dister/model";
 import type { Finding, Member, ProblemType, PublicMachine, Service, ServiceInstance } from "@dister/types/internal";
+import { NAMES_MAX, namesText } from "./names.ts";
 
-/** More machines than this with the same fault are one problem. A line also names no more machines or services than this. */
-const NAMES_MAX = 5;
+const LIST_ADVICE = "`dister node ls --state away` lists them all.";
 
 /** The faults that take the instances of a machine out of use, each with its texts for many machines. */
 const MACHINE_FAULTS: Partial<Record<ProblemType, { readonly many: string; readonly advice: string }>> = {
   memberDown: { many: "are members that do not answer", advice: "Start them, or repair the network." },
-  machineAway: { many: "are away", advice: "Check their network and their power. `dister nodes` lists them all." },
-  machineStopped: { many: "were stopped", advice: "Start their nodes. `dister nodes` lists them all." },
+  machineAway: { many: "are away", advice: `Check their network and their power. ${LIST_ADVICE}` },
+  machineStopped: { many: "were stopped", advice: `Start their nodes. ${LIST_ADVICE}` },
   machineCheck: { many: "fail a check", advice: `Run \`dister service checks ${NODE_CHECKS_SERVICE}\` to see why.` },
   machineFailing: { many: "have only failed instances", advice: "Check their network and their power." },
 };
@@ -124,11 +124,7 @@ function merged(faults: readonly Finding[]): readonly Finding[] {
   if (texts === undefined || faults.length <= NAMES_MAX) return faults;
   const all = faults.flatMap((fault) => fault.effects ?? []);
   const effects = [...new Map(all.map((effect) => [effect.service, effect])).values()];
-  const title = `${countText(faults.length, "machine")} ${texts.many}: ${namesText(faults.map(({ node }) => node!))}`;
-  return [{ type, count: faults.length, title, advice: texts.advice, ...(effects.length > 0 && { effects }) }];
-}
-
-export function namesText(names: readonly string[]): string {
-  const shown = names.slice(0, NAMES_MAX).join(", ");
-  return names.length > NAMES_MAX ? `${shown}, and ${names.length - NAMES_MAX} more` : shown;
+  const [count, names] = [faults.length, faults.slice(0, NAMES_MAX).map(({ node }) => node!)];
+  const title = `${countText(count, "machine")} ${texts.many}: ${namesText(names, count)}`;
+  return [{ type, count, names, title, advice: texts.advice, ...(effects.length > 0 && { effects }) }];
 }

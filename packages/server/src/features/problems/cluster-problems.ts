@@ -2,6 +2,7 @@
 import {
   bytesText,
   commandLine,
+  countText,
   instanceHealthOf,
   isAway,
   listed,
@@ -26,6 +27,7 @@ import {
 } from "@dister/types/internal";
 import type { OtherCluster } from "../../cluster/discovery/other-clusters.ts";
 import { withCauses } from "./causes.ts";
+import { NAMES_MAX, namesText } from "./names.ts";
 import { spareVoterProblems, type VoterFacts } from "./quorum.ts";
 
 /** The number of nodes that the description of another cluster names. */
@@ -52,7 +54,7 @@ export function clusterProblems(facts: ClusterFacts): Finding[] {
     ...awayProblems(facts),
     ...(services.find(({ name }) => name === NODE_CHECKS_SERVICE)?.instances.flatMap(machineCheckProblems) ?? []),
     ...stateProblems(facts),
-    ...owners.flatMap(quotaProblems),
+    ...quotaProblems(owners),
   ];
   return withCauses(faults, worstServiceProblems(services), { ...facts, services });
 }
@@ -123,12 +125,19 @@ function stateProblems({ stateBytes, stateBytesMax }: ClusterFacts): Finding[] {
   return [{ type: "stateFull", title, advice }];
 }
 
-function quotaProblems(usage: OwnerUsage): Finding[] {
-  const part = fullness(usage);
-  if (part < QUOTA_WARNING_PART) return [];
-  const title = `The quota of ${usage.owner ?? "records without an owner"} is ${Math.floor(100 * part)} % full`;
+function quotaProblems(owners: readonly OwnerUsage[]): Finding[] {
+  const full = owners.filter((usage) => fullness(usage) >= QUOTA_WARNING_PART);
+  const nameOf = ({ owner }: OwnerUsage): string => owner ?? "records without an owner";
   const advice = "Writes beyond it are refused. Run `dister owner ls` to see what fills it, and delete some of that.";
-  return [{ type: "quota", title, advice }];
+  if (full.length <= NAMES_MAX) {
+    return full.map((usage) => {
+      const title = `The quota of ${nameOf(usage)} is ${Math.floor(100 * fullness(usage))} % full`;
+      return { type: "quota", title, advice };
+    });
+  }
+  const [count, names] = [full.length, full.slice(0, NAMES_MAX).map(nameOf)];
+  const title = `${countText(count, "owner")} use at least ${100 * QUOTA_WARNING_PART} % of a quota: ${namesText(names, count)}`;
+  return [{ type: "quota", count, names, title, advice }];
 }
 
 /** Returns no more problems than the list can show. The leader builds them for each scrape of any member, in one step. */

@@ -93,6 +93,15 @@ test("a node finds a damaged log, an overdue backup, an expiring certificate, an
   expect([ofDisk(2e9, 1e12), ofDisk(5e8, 1e9), ofDisk(5e8, 1e10)]).toEqual(["", "", "disk"]);
 });
 
+test("the full quotas of more than five owners are one problem", () => {
+  const problemsWith = (count: number) =>
+    clusterProblems({ ...HEALTHY, owners: Array(count).fill(using(8).owners[0]) });
+  expect(problemsWith(5)).toHaveLength(5);
+  expect(problemsWith(5_000)).toMatchObject([
+    { count: 5_000, title: "5,000 owners use at least 80 % of a quota: o, o, o, o, o, and 4,995 more" },
+  ]);
+});
+
 test("a client node can report only a few short warnings, and only about itself", () => {
   const types = ["serviceDown", "constructor", ...Array<string>(20).fill("check")];
   const report = boundedReport(types.map((type) => ({ type, node: "other", title: "x", advice: "y".repeat(999) })));

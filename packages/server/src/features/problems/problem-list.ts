@@ -9,7 +9,7 @@ import {
 } from "@dister/types/internal";
 
 import { REPORTED_CHARS_MAX, REPORTED_PROBLEMS_MAX } from "../../peers/client-messages.ts";
-import { namesText } from "./causes.ts";
+import { namesText } from "./names.ts";
 
 type Effects = NonNullable<NodeProblem["effects"]>;
 

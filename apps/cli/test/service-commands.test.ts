@@ -320,6 +320,13 @@ describe("service drain", () => {
     expect(document()).toEqual({ result: 1, message: "ok", data: result(["two", "th\u001bree"], 1) });
   });
 
+  test("names only ten of thousands of pending callers", async () => {
+    const propagation = { acknowledged: 0, pending: Array(3_000).fill("x"), omitted: 2_000 };
+    api.on("PUT /api/v1/services/web/instances/a/mode?waitMs=100", { logId: 1, changed: 1, propagation });
+    expect(await dister("service", "drain", "web", "a", "--wait", "100ms")).toBe(7);
+    expect(io.out).toContain(`pending after 100ms: ${"x, ".repeat(10)}4990 more)`);
+  });
+
   test("passes on --min-wait, and counts the callers that are not listed", async () => {
     const propagation = { acknowledged: 3, pending: ["shop at 127.0.0.7"], omitted: 2 };
     api.on("PUT /api/v1/services/web/instances/a/mode?minWaitMs=50&waitMs=100", { logId: 1, changed: 1, propagation });

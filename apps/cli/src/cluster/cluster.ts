@@ -28,7 +28,7 @@ export async function showStatus(client: Client, applications: Applications): Pr
   // Skip machines and services if the node is not ready, because it would show outdated instances, or keep the command waiting.
   if (exitCode === EXIT.noLeader) return reply;
   // Ignore errors, so that a caller who may not list machines still gets the status.
-  const lines = machineLines(await client.nodes.machines().catch(() => []));
+  const lines = await machineLines(client).catch(() => []);
   if (lines.length > 0) reply.text += `\n\n${lines.join("\n")}`;
   try {
     const problems = await applications.readProblems(client, nodeProblems);

@@ -1,4 +1,5 @@
-import type { Command } from "commander";
+import type { MachineFilter } from "@dister/client";
+import { type Command, Option } from "commander";
 import { type WaitFlags, withWait } from "../service/commands.ts";
 import { propagatedReply } from "../service/instances.ts";
 import type { Applications, InstancePlace } from "../session/applications.ts";
@@ -11,14 +12,7 @@ import { addNodes, listAll, removeNodes } from "./nodes.ts";
 /** Adds the command `node`, and returns it. */
 export function addNode(program: Command, session: Session, applications: Applications): Command {
   const node = program.command("node").description("Manage the members and other machines of the cluster");
-  node
-    .command("ls")
-    .description("List the members, and all machines with their services")
-    .option("--machines", "List only the machines; without this option, --json prints only the members")
-    .addHelpText("after", examples("dister node ls", "dister node ls --machines --json"))
-    .action(({ machines }: { machines?: true }) =>
-      session.read(({ client }) => (machines ? listMachines(client) : listAll(client))),
-    );
+  addList(node, session);
   withWait(node.command("drain"))
     .description("Take all instances of a machine out of use, and wait for their callers")
     .argument("<machine>", "Name of the machine")
@@ -59,6 +53,25 @@ export function addNode(program: Command, session: Session, applications: Applic
     .addHelpText("after", examples("dister node rm node4"))
     .action((names: string[]) => session.write(({ client, write }) => removeNodes(client, names, write)));
   return node;
+}
+
+function addList(node: Command, session: Session): void {
+  node
+    .command("ls")
+    .description("List the members, and all machines with their services")
+    .option("--machines", "List only the machines; without this option or a filter, --json prints only the members")
+    .option("--contains <text>", "List only the machines whose name or address contains this text")
+    .addOption(
+      new Option("--state <state>", "List only the machines in this state").choices(["alive", "away", "unknown"]),
+    )
+    .addOption(new Option("--mode <mode>", "List only the machines in this mode").choices(["active", "draining"]))
+    .addHelpText("after", examples("dister node ls", "dister node ls --state away", "dister node ls --machines --json"))
+    .action(({ machines, contains, state, mode }: MachineFilter & { machines?: true }) => {
+      const hasMembers = (machines ?? contains ?? state ?? mode) === undefined;
+      return session.read(({ client }) =>
+        hasMembers ? listAll(client) : listMachines(client, { contains, state, mode }),
+      );
+    });
 }
 
 /** Adds `status`, `leader`, and `upgrade`. */

@@ -1,6 +1,6 @@
 // Lists, drains, and resumes machines.
 
-import type { Client, MachineView, WriteOptions } from "@dister/client";
+import type { Client, MachineFilter, WriteOptions } from "@dister/client";
 import { countText, lastInstancesWarning, machineServices } from "@dister/model";
 import { isDisterError } from "@dister/types/internal";
 import { propagatedReply } from "../service/instances.ts";
@@ -12,6 +12,11 @@ import { formatTable, printable } from "../terminal/table.ts";
 const COLUMNS = ["Machine", "Address", "Role", "Status", "Mode", "Services"].map((title) => ({ title }));
 /** The maximum number of machine names in one line of `dister status`. */
 const NAMES_MAX = 10;
+/** The machines that `dister status` names, with the option of `dister node ls` that lists them. */
+const NOTABLE = [
+  { word: "draining", filter: { mode: "draining" }, option: "--mode draining" },
+  { word: "away", filter: { state: "away", role: "client" }, option: "--state away" },
+] as const;
 
 export interface DrainRequest extends WriteOptions {
   readonly waitMs: number;
@@ -19,8 +24,8 @@ export interface DrainRequest extends WriteOptions {
   readonly reason?: string | undefined;
 }
 
-export async function listMachines(client: Client): Promise<Reply> {
-  const machines = await client.nodes.machines();
+export async function listMachines(client: Client, filter: MachineFilter = {}): Promise<Reply> {
+  const machines = await client.nodes.machines(filter);
   const rows = machines.map(({ name, address, role, state, mode, reason, services }) => {
     return [name, address, role, state, reason ? `${mode} (${reason})` : mode, machineServices(services).join(", ")];
   });
@@ -28,16 +33,14 @@ export async function listMachines(client: Client): Promise<Reply> {
 }
 
 /** The lines of `status` about machines that are drained or away. */
-export function machineLines(machines: readonly MachineView[]): string[] {
-  const groups = {
-    draining: machines.filter(({ mode }) => mode === "draining"),
-    away: machines.filter(({ state, role }) => state === "away" && role === "client"),
-  };
-  return Object.entries(groups).flatMap(([word, group]) => {
-    const names = group.slice(0, NAMES_MAX).map(({ name }) => printable(name));
-    if (group.length > NAMES_MAX) names.push("and more in dister node ls");
-    return group.length === 0 ? [] : [`${countText(group.length, "machine")} ${word}: ${names.join(", ")}`];
+export async function machineLines(client: Client): Promise<string[]> {
+  const lines = NOTABLE.map(async ({ word, filter, option }) => {
+    const { items, total } = await client.nodes.machinePage({ ...filter, limit: NAMES_MAX });
+    const names = items.map(({ name }) => printable(name));
+    if (total > items.length) names.push(`and more in dister node ls ${option}`);
+    return total === 0 ? [] : [`${countText(total, "machine")} ${word}: ${names.join(", ")}`];
   });
+  return (await Promise.all(lines)).flat();
 }
 
 /** Warns if a drain would leave a service without instances, and asks on a terminal unless `yes` is set. */

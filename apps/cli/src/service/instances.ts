@@ -70,6 +70,9 @@ export function propagatedReply(fact: string, result: ModeResult, waitMs: number
   };
 }
 
+/** How many pending callers the text output names; `--json` shows more. */
+const PENDING_SHOWN = 10;
+
 const MODE_WORDS: Readonly<Record<InstanceMode, string>> = {
   active: "back in service, subject to health checks",
   draining: "draining",
@@ -80,6 +83,8 @@ function modeText(fact: string, { propagation }: ModeResult, waitMs: number): st
   if (propagation === undefined) return fact;
   const { acknowledged, pending, omitted = 0 } = propagation;
   const count = `acknowledged by ${acknowledged} of ${acknowledged + pending.length + omitted} nodes and callers`;
-  const names = [...pending, ...(omitted > 0 ? [`${omitted} more`] : [])].join(", ");
+  const shown = pending.slice(0, PENDING_SHOWN);
+  const others = pending.length + omitted - shown.length;
+  const names = [...shown, ...(others > 0 ? [`${others} more`] : [])].join(", ");
   return `${fact} (${count}${names === "" ? "" : `; pending after ${formatDuration(waitMs)}: ${names}`})`;
 }

@@ -14,6 +14,9 @@ import { processOfService } from "@dister/model/deploys";
 import { isDisterError, type NodeProblem } from "@dister/types/internal";
 import { refused } from "../../terminal/failure.ts";
 
+/** The number of applications that are read concurrently, with four calls each. */
+const READ_AT_ONCE = 8;
+
 /** Reads one application, and the metadata that says whether a leader has confirmed that data lately. */
 export async function readLocally(
   client: Client,
@@ -35,15 +38,15 @@ export async function readAllLocally(client: Client) {
   const services = await client.services.listReadable();
   const supervised = services.filter(({ instances }) => instances.some(isSupervised));
   const names = new Set(supervised.map(({ name }) => processOfService(name).application));
-  const all: (Awaited<ReturnType<typeof readLocally>> & { readonly isDenied?: true })[] = [];
-  for (const name of [...names].filter((one) => applicationProblem(one) === undefined)) {
-    try {
-      all.push(await readLocally(client, name));
-    } catch (error) {
+  const readOne = (name: string): Promise<Awaited<ReturnType<typeof readLocally>> & { readonly isDenied?: true }> =>
+    readLocally(client, name).catch((error: unknown) => {
       if (!isDisterError(error, "DISTER_ERR_DENIED")) throw error;
-      all.push({ application: applicationOf(name, () => undefined, services), metadata: {}, isDenied: true });
-    }
-  }
+      return { application: applicationOf(name, () => undefined, services), metadata: {}, isDenied: true };
+    });
+  const valid = [...names].filter((one) => applicationProblem(one) === undefined);
+  const all: Awaited<ReturnType<typeof readOne>>[] = [];
+  for (let at = 0; at < valid.length; at += READ_AT_ONCE)
+    all.push(...(await Promise.all(valid.slice(at, at + READ_AT_ONCE).map(readOne))));
   return all;
 }
 

@@ -1,6 +1,5 @@
 import { useEffect, useMemo } from "preact/hooks";
 import { withStarts } from "../model/applications.ts";
-import { hostsOf } from "../model/hosts.ts";
 import { findProblems, watchedProblems } from "../model/problems.ts";
 import { latestRollout } from "../model/rollouts.ts";
 import type { Status } from "../model/status.ts";
@@ -18,7 +17,7 @@ const MEASURING_PAGES = ["members", "usage"];
 
 /**
  * Returns the data that all pages of the console share (services, applications with their latest rollouts, the node's status,
- * machines, and problems), and keeps it up to date.
+ * and problems), and keeps it up to date.
  */
 export function useCluster() {
   const canObserve = !denied("observe");
@@ -29,13 +28,11 @@ export function useCluster() {
   const rollouts = applications.flatMap((application) => latestRollout(application) ?? []);
   const everyMs = MEASURING_PAGES.includes(route.value.page) || !health.value?.ready ? REFRESH_MS : RARE_REFRESH_MS;
   const status = useRead<Status>(() => (canObserve ? client.status() : undefined), [], everyMs);
-  const machines = useRead(() => (canObserve ? client.nodes.machines() : undefined), [], everyMs);
   useChanges(canObserve ? [{ members: true }] : [], status.refresh);
-  const hosts = hostsOf(data ?? [], machines.data, status.data?.members);
-  const watched = watchedProblems(data ?? []);
+  const watched = useMemo(() => watchedProblems(data ?? []), [data]);
   // Read the list again when a watch shows that it has changed, so that the problem of a service appears at once.
   useEffect(status.refresh, [watched.map(({ title }) => title).join()]);
   const lacksServices = !canObserve || health.value?.ready === false;
   const problems = findProblems(health.value, status.data, lacksServices ? watched : [], applications);
-  return { services, applications, rollouts, status, machines, hosts, problems };
+  return { services, applications, rollouts, status, problems };
 }

@@ -48,7 +48,7 @@ function mirrorSet() {
     try {
       for await (const { entries } of client.watchState(target, { signal })) {
         mirrors.set(name, entries);
-        publish();
+        publish(entries.size);
       }
     } finally {
       mirrors.delete(name);

@@ -3,6 +3,8 @@ import { useEffect, useMemo } from "preact/hooks";
 import { client, watchErrorCount } from "./session.ts";
 
 const BATCH_MS = 100;
+/** With 20,000 instances, the page is updated twice per second. */
+const ITEMS_PER_MS = 40;
 const PAUSE_MS = 500;
 const RETRY_MS = 5_000;
 
@@ -60,15 +62,18 @@ export function useChanges(targets: readonly Watched[], onChange: () => void): v
   );
 }
 
-/** Returns a function that schedules a call of `publish` after `BATCH_MS`. Further calls before then share that one call. */
-export function batched(publish: () => void): () => void {
+/**
+ * Returns a function that schedules a call of `publish`. Further calls before then share that one call. The delay grows with the
+ * number of items that the page must then process, so that changes in a large cluster leave time for the user's input.
+ */
+export function batched(publish: () => void): (itemCount?: number) => void {
   let isScheduled = false;
   const run = (): void => {
     isScheduled = false;
     publish();
   };
-  return () => {
-    if (!isScheduled) setTimeout(run, BATCH_MS);
+  return (itemCount = 0) => {
+    if (!isScheduled) setTimeout(run, Math.max(BATCH_MS, itemCount / ITEMS_PER_MS));
     isScheduled = true;
   };
 }

@@ -47,7 +47,9 @@ export function watchedProblems(services: readonly ShownService[]): NodeProblem[
 }
 
 /** Returns the address of the page with the details of a problem. */
-export function problemHref({ type, service, address, effects }: NodeProblem): string {
+export function problemHref({ type, service, address, count, effects }: NodeProblem): string {
+  if (count !== undefined && ["machineAway", "machineStopped"].includes(type))
+    return hrefOf("members", { state: "away" });
   const hasServices = effects?.some((effect) => effect.service !== undefined);
   if (hasServices && type !== "memberDown") return hrefOf("services", address === undefined ? {} : { address });
   if (service !== undefined) return hrefOf(`services/${service}`);

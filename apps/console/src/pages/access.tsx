@@ -5,7 +5,7 @@ import { caller, client, denied } from "../live/session.ts";
 import { useRead } from "../live/use-read.ts";
 import { visible } from "../model/format.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
-import { Search } from "../parts/filters.tsx";
+import { Search, UNFILTERED_ROWS_MAX } from "../parts/filters.tsx";
 import { Ago, Badge, Tags } from "../parts/labels.tsx";
 import { Card, Facts, Loaded, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
@@ -15,6 +15,8 @@ export function AccessPage() {
   // This page does not refresh on a timer, because each of these reads adds a record to the audit trail.
   const access = useRead(() => (denial ? undefined : Promise.all([client.tokens.list(), client.roles.list()])), []);
   const [tokens, roles = []] = access.data ?? [];
+  const { token: search = "" } = route.value.query;
+  const hasSearch = (tokens?.length ?? 0) > UNFILTERED_ROWS_MAX || search !== "";
   return (
     <Page
       title="Tokens and audit"
@@ -25,28 +27,9 @@ export function AccessPage() {
       }
       tools={<ActionButton action={createToken()} />}
     >
-      <Card title="Tokens" note={tokens?.length}>
+      <Card title="Tokens" note={tokens?.length} tools={hasSearch && <Search label="Search tokens" name="token" />}>
         <Loaded from={access} denial={denial}>
-          {([rows]) => (
-            <Table
-              label="Tokens"
-              isWide
-              rows={rows}
-              idOf={({ id }) => id}
-              empty="Access control is off. To turn it on, run: dister token bootstrap"
-              columns={[
-                ["Name", ({ name }) => <strong>{visible(name)}</strong>],
-                ["Id", ({ id }) => <code class="muted">{id}</code>],
-                [
-                  "Rules",
-                  (token) => <Tags tags={[...token.roles.map((role) => `role ${role}`), ...token.rules.toSorted()]} />,
-                  "broad",
-                ],
-                ["Expires", ({ expires }) => expires?.slice(0, 10) ?? "never"],
-                ["Action", (token) => <ActionButton action={revokeToken(token)} />, "actions"],
-              ]}
-            />
-          )}
+          {([all]) => <Tokens all={all} search={search} />}
         </Loaded>
       </Card>
       {roles.length > 0 && (
@@ -61,10 +44,36 @@ export function AccessPage() {
   );
 }
 
+function Tokens({ all, search }: { all: readonly TokenView[]; search: string }) {
+  const matches = ({ name, id, roles, rules }: TokenView) =>
+    [name, id, ...roles, ...rules].join(" ").toLowerCase().includes(search.toLowerCase());
+  return (
+    <Table
+      label="Tokens"
+      isWide
+      rows={all.filter(matches)}
+      idOf={({ id }) => id}
+      empty={all.length > 0 ? "No token matches." : "Access control is off. To turn it on, run: dister token bootstrap"}
+      columns={[
+        ["Name", ({ name }) => <strong>{visible(name)}</strong>],
+        ["Id", ({ id }) => <code class="muted">{id}</code>],
+        [
+          "Rules",
+          (token) => <Tags tags={[...token.roles.map((role) => `role ${role}`), ...token.rules.toSorted()]} />,
+          "broad",
+        ],
+        ["Expires", ({ expires }) => expires?.slice(0, 10) ?? "never"],
+        ["Action", (token) => <ActionButton action={revokeToken(token)} />, "actions"],
+      ]}
+    />
+  );
+}
+
 function Audit({ tokens }: { tokens: readonly TokenView[] }) {
   const audit = useRead(() => client.audit(), []);
   const { search = "" } = route.value.query;
-  const nameOf = ({ token }: AuditView) => tokens.find(({ id }) => id === token)?.name ?? token ?? "none";
+  const namesById = new Map(tokens.map(({ id, name }) => [id, name]));
+  const nameOf = ({ token }: AuditView) => namesById.get(token ?? "") ?? token ?? "none";
   const matches = (one: AuditView) =>
     [nameOf(one), one.token, one.call, one.address, one.outcome, ...one.names]
       .join(" ")

@@ -5,15 +5,20 @@ import type { Cluster } from "../live/use-cluster.ts";
 import { RARE_REFRESH_MS, useRead } from "../live/use-read.ts";
 import { hrefOf } from "../model/address.ts";
 import { visible } from "../model/format.ts";
-import { hostTitle, type Placed } from "../model/hosts.ts";
+import { hostsOf, hostTitle, type Placed } from "../model/hosts.ts";
 import { isInUse, rankOf, reasonOf, stateOf } from "../model/services.ts";
 import { Ago, Badge } from "../parts/labels.tsx";
 import { Loaded, Notice, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
 
+/** The page needs the names and addresses of all machines, which rarely change. */
+const MACHINES_REFRESH_MS = 60_000;
+
 /** All instances at one address with the reasons of their states, and the problems of the machine that has the address. */
-export function HostPage({ hosts, services, status }: Cluster) {
+export function HostPage({ services, status }: Cluster) {
   const { address = "" } = route.value.query;
+  const machines = useRead(() => (denied("observe") ? undefined : client.nodes.machines()), [], MACHINES_REFRESH_MS);
+  const hosts = hostsOf(services.data ?? [], machines.data, status.data?.members);
   const host = hosts.find((one) => one.address === address) ?? { address, instances: [] };
   const { machine } = host;
   const rows = host.instances.toSorted((a, b) => rankOf(a.instance) - rankOf(b.instance));

@@ -16,6 +16,7 @@ import { Detail } from "../parts/detail.tsx";
 import { Search } from "../parts/filters.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Loaded, Notice, Page } from "../parts/layout.tsx";
+import { PageLinks } from "../parts/page-links.tsx";
 import { Table } from "../parts/table.tsx";
 import { KeyCards } from "./key-cards.tsx";
 import { Drafts } from "./key-editor.tsx";
@@ -87,7 +88,7 @@ function usePage({ prefix, after, search }: Place, roots: readonly string[]) {
 }
 
 function Folder(place: Place) {
-  const { prefix, after, search } = place;
+  const { prefix, search } = place;
   const roots = prefixes("kv:read").filter((one) => one.startsWith(prefix));
   const page = usePage(place, roots);
   const path = prefix.match(/[^/]*\//gy) ?? [];
@@ -140,12 +141,7 @@ function Folder(place: Place) {
                 ],
               ]}
             />
-            {(after || next) && (
-              <div class="part row between">
-                <span>{after && <a href={hrefWith({ after: "" })}>First page</a>}</span>
-                {next && <a href={hrefWith({ after: next })}>Next page</a>}
-              </div>
-            )}
+            <PageLinks next={next} />
           </>
         )}
       </Loaded>

@@ -1,25 +1,22 @@
-import type { MachineView, NodeView } from "@dister/client";
-import { durationText, machineServices, numberText, quorumText } from "@dister/model";
+import type { NodeView } from "@dister/client";
+import { durationText, numberText, quorumText } from "@dister/model";
 import { writtenAddress } from "@dister/types/internal";
-import { removeMember, saveBackup, toggleMachine, transferLeadership } from "../actions/members.ts";
+import { removeMember, saveBackup, transferLeadership } from "../actions/members.ts";
 import { denied, health } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
-import { hrefOf } from "../model/address.ts";
 import { visible } from "../model/format.ts";
 import { type Leadership, roleOf } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Ago, Badge, MemberState, Tags } from "../parts/labels.tsx";
 import { Card, Facts, Loaded, Page } from "../parts/layout.tsx";
-import { Table } from "../parts/table.tsx";
+import { ClientNodes, Machines } from "./machines.tsx";
 
-const MACHINE_BADGES = { alive: "passing", away: "critical", unknown: "unknown" };
-
-export function MembersPage({ status, machines }: Cluster) {
+export function MembersPage({ status }: Cluster) {
   const note = status.data?.quorum ? quorumText(status.data.quorum) : "";
   return (
     <Page title="Members" note={note} tools={<ActionButton action={saveBackup(status.data)} />}>
       <Loaded from={status} denial={denied("observe")}>
-        {({ members, leaders, clients = [], node }) => (
+        {({ members, leaders, clients = 0, node }) => (
           <>
             <div class="members">
               {members
@@ -28,7 +25,7 @@ export function MembersPage({ status, machines }: Cluster) {
                   <Member key={member.id} member={member} />
                 ))}
             </div>
-            <Machines machines={machines} />
+            <Machines />
             <Card title="Elections" note={leaders && `since the start of ${node.name}`}>
               {leaders?.length ? (
                 <Elections leaders={leaders} />
@@ -36,59 +33,11 @@ export function MembersPage({ status, machines }: Cluster) {
                 <p class="empty">{leaders ? "No elections yet." : "Only servers record elections."}</p>
               )}
             </Card>
-            {clients.length > 0 && (
-              <Card title="Client nodes" note={`that follow ${node.name}`}>
-                <Table
-                  label="Client nodes"
-                  rows={clients}
-                  empty=""
-                  columns={[
-                    ["Name", ({ name }) => visible(name)],
-                    ["Address", ({ ip }) => ip],
-                    ["Version", ({ version }) => version],
-                  ]}
-                />
-              </Card>
-            )}
+            {clients > 0 && <ClientNodes server={node.name} count={clients} />}
           </>
         )}
       </Loaded>
     </Page>
-  );
-}
-
-function Machines({ machines }: Pick<Cluster, "machines">) {
-  return (
-    <Card title="Machines" note="with the instances in use of each service">
-      <Table
-        label="Machines"
-        isWide
-        idOf={({ name, address }) => name + address}
-        rows={machines.data ?? []}
-        empty={machines.error?.message ?? "Loading…"}
-        columns={[
-          ["Name", ({ name }) => visible(name)],
-          [
-            "Address",
-            ({ address }) => address && <a href={hrefOf("services", { address })}>{visible(address)}</a>,
-            "narrow",
-          ],
-          ["Role", ({ role }) => role, "narrow"],
-          ["Status", (machine) => <MachineState {...machine} />, "narrow"],
-          ["Services", ({ services }) => <Tags tags={machineServices(services)} />],
-          ["Actions", (machine) => <ActionButton action={toggleMachine(machine)} />, "actions"],
-        ]}
-      />
-    </Card>
-  );
-}
-
-function MachineState({ state, mode, reason = "" }: MachineView) {
-  const isDraining = mode === "draining" && state !== "away";
-  return (
-    <span title={visible(reason)}>
-      {isDraining ? <Badge state={mode} /> : <Badge state={MACHINE_BADGES[state]} text={state} />}
-    </span>
   );
 }
 

@@ -32,18 +32,22 @@ const TITLES: Readonly<Record<Resource | NodeResource, string>> = {
   replyBytes: "Replies",
 };
 
+/** Each machine is an owner, and the page reads the list every few seconds. */
+const OWNERS_MAX = 100;
+
 type Use = Omit<AccountUse, "resource"> & { readonly resource: Resource | NodeResource };
 
 export function UsagePage({ status }: Cluster) {
   // Without the right `observe`, show only the caller's own usage, which every caller can read.
   const owners = useRead(
-    async () => (denied("observe") ? [(await client.tokens.self()).usage] : client.owners.list()),
+    async () => (denied("observe") ? [(await client.tokens.self()).usage] : client.owners.list({ limit: OWNERS_MAX })),
     [],
     REFRESH_MS,
   );
+  const count = owners.data?.length;
   return (
     <Page title="Usage" note="A program that reaches its limit is refused; other programs are not affected.">
-      <Card title="Quotas" note={owners.data?.length}>
+      <Card title="Quotas" note={count === OWNERS_MAX ? `the ${count} fullest; dister owner ls lists all` : count}>
         <Loaded from={owners}>{(rows) => <UseTable subject="Owner" uses={rows.flatMap(usesOf)} />}</Loaded>
       </Card>
       <Card title="Callers of this node">

@@ -6,8 +6,22 @@ import { STATES, tagsOf } from "../model/services.ts";
 /** The maximum number of options in a drop-down list. The user can find the others with the search field. */
 const OPTIONS_MAX = 200;
 
-/** A search field whose text is stored in a query parameter of the page's address. Typing returns to the first page of results. */
-export function Search({ label, name = "search" }: { label: string; name?: string }) {
+/** A table with more rows than this does not fit on the screen, and gets a search field. */
+export const UNFILTERED_ROWS_MAX = 14;
+
+/**
+ * A search field whose text is stored in a query parameter of the page's address. Typing returns to the first page of results.
+ * @param cursor - the query parameter that stores where the page of results starts.
+ */
+export function Search({
+  label,
+  name = "search",
+  cursor = "after",
+}: {
+  label: string;
+  name?: string;
+  cursor?: string;
+}) {
   return (
     <input
       type="search"
@@ -16,7 +30,7 @@ export function Search({ label, name = "search" }: { label: string; name?: strin
       placeholder={label}
       spellcheck={false}
       value={route.value.query[name] ?? ""}
-      onInput={({ currentTarget }) => setQuery({ [name]: currentTarget.value, after: "" })}
+      onInput={({ currentTarget }) => setQuery({ [name]: currentTarget.value, [cursor]: "" })}
     />
   );
 }
@@ -27,7 +41,7 @@ export function Choice({ name, unset, options }: { name: string; unset: string; 
     <select
       aria-label={name}
       value={route.value.query[name] ?? ""}
-      onChange={({ currentTarget }) => setQuery({ [name]: currentTarget.value })}
+      onChange={({ currentTarget }) => setQuery({ [name]: currentTarget.value, after: "" })}
     >
       <option value="">{unset}</option>
       {options.slice(0, OPTIONS_MAX).map((one) => (

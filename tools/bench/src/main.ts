@@ -28,7 +28,7 @@ const BENCHMARKS = [
   { name: "stalls", file: "tools/bench/src/stalls.ts", measures: "how long large requests delay others" },
   { name: "liveness", file: "tools/bench/src/liveness.ts", measures: "the liveness probe of a busy node" },
   { name: "fleet", file: "tools/bench/src/fleet.ts", measures: "10,000 instances and their subscribers" },
-  { name: "agents", file: "tools/bench/src/agents.ts", measures: "an idle agent, and servers with 200 agents" },
+  { name: "machines", file: "tools/bench/src/machines/main.ts", measures: "thousands of machines, and their bad days" },
   { name: "disk-use", file: "apps/daemon/bench/disk-use.ts", measures: "the disk of a node under endless writes" },
   { name: "test-node", file: "apps/daemon/bench/test-node.ts", measures: "the start of nodes for tests" },
   { name: "state", file: "packages/store/bench/fleet.ts", measures: "a write in a small and in a large fleet" },

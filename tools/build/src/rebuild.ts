@@ -5,9 +5,9 @@ import { dirname, join, relative } from "node:path";
 import { build, type Options } from "tsup";
 import { programs, ROOT, type Sources } from "./programs.ts";
 
-/** Bundles the programs of the package `dister` into its directory `dist`. */
-export function rebuildCli(): Promise<void> {
-  return replaceFiles(join(ROOT, "apps/cli/dist"), programs(["dister", "disterd"]));
+/** Bundles the programs of the package `dister` into its directory `dist`. @param root - a checkout with installed packages. */
+export function rebuildCli(root = ROOT): Promise<void> {
+  return replaceFiles(join(root, "apps/cli/dist"), programs(["dister", "disterd"], { root }));
 }
 
 /**

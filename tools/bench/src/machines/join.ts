@@ -1,0 +1,54 @@
+// Joins a machine with the same three calls as `dister join`, and writes the same files, without a process for each machine.
+
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { ConfigInput } from "@dister/types/internal/schemas";
+import { type MachinePlan, PORTS } from "./plan.ts";
+import type { Sources } from "./sources.ts";
+
+export async function joinMachine({ certificates }: Sources, plan: MachinePlan, joinToken: string): Promise<void> {
+  const { name, address, directory } = plan;
+  const { servers: invited, authority, secret: invitation } = certificates.parseJoinToken(joinToken);
+  const issuers = { servers: invited, ca: await certificates.fetchAuthority({ servers: invited }, authority) };
+  const token = certificates.newNodeToken();
+  const key = certificates.createKey();
+  await certificates.useInvitation(issuers, invitation, { name, role: "client", secret: token });
+  const { group, servers, cert, ca, secrets } = await certificates.requestCertificate(issuers, { token, key });
+
+  mkdirSync(directory);
+  const write = (file: string, text: string): string => {
+    writeFileSync(join(directory, file), text, { mode: 0o600 });
+    return join(directory, file);
+  };
+  const config: ConfigInput = {
+    Group: group,
+    Name: name,
+    Role: "client",
+    Ip: address,
+    ClientSecretFile: write("client-secret", secrets!.ClientSecret.join("\n")),
+    Peers: servers.map(({ host, raft }) => `${host}:${raft}`),
+    SavePath: join(directory, "data"),
+    Agent: { tokenFile: write("node.token", token) },
+    Tls: {
+      cert: write("node.pem", cert),
+      key: write("node-key.pem", key),
+      ca: write("ca.pem", ca),
+      issuers: servers.map(({ host, api }) => `${host}:${api}`),
+    },
+    // Unlike real machines, these share their ports unless each listens only on its own address.
+    Listen: address,
+    Ports: { raft: PORTS.raft, repl: PORTS.repl, api: PORTS.api },
+    Api: { host: address },
+    ...(plan.usesDns && { Dns: { host: address, port: PORTS.dns } }),
+    ...((plan.hasSession || plan.asked.length === 0) && { Consul: { host: address, port: PORTS.consul } }),
+  };
+  write("dister.json", JSON.stringify(config));
+}
+
+export function configOf({ directory }: MachinePlan): ConfigInput {
+  return JSON.parse(readFileSync(join(directory, "dister.json"), "utf8"));
+}
+
+export function tokenOf({ directory }: MachinePlan): string {
+  return readFileSync(join(directory, "node.token"), "utf8");
+}

@@ -1,0 +1,79 @@
+// The texts and tables that the benchmark prints.
+
+import type { DayResult } from "./bad-days.ts";
+import type { Rest, Spread } from "./costs.ts";
+
+/** What was measured at one size. */
+export interface SizeResult {
+  readonly size: number;
+  readonly rest: Rest;
+  /** A change of the service for which all machines ask. */
+  readonly change: Spread;
+}
+
+export function restLines({ servers, totalPercent, hostsPercent, idle }: Rest): string[] {
+  const each = servers.map(({ percent, mib }) => `${percent.toFixed(1)} % and ${mib.toFixed(0)} MiB`);
+  const lines = [`servers at rest: ${totalPercent.toFixed(1)} % of a core (leader first: ${each.join(", ")})`];
+  if (idle === undefined) return lines;
+  return [
+    ...lines,
+    `machines at rest: ${hostsPercent.toFixed(0)} % of a core`,
+    `an idle agent: ${idle.percent.toFixed(2)} % of a core, ${idle.mib.toFixed(0)} MiB`,
+  ];
+}
+
+export function spreadText({ medianMs, worstMs }: Spread): string {
+  return `${medianMs.toFixed(0)} ms, at most ${worstMs.toFixed(0)} ms`;
+}
+
+export function largestMib({ servers }: Rest): number {
+  return Math.max(...servers.map(({ mib }) => mib));
+}
+
+export function sizeTable(results: readonly SizeResult[]): string {
+  const rows = results.map(({ size, rest, change }) => [
+    size,
+    ...[rest.totalPercent, rest.servers[0]!.percent].map((percent) => percent.toFixed(1)),
+    ...[largestMib(rest), rest.hostsPercent, change.medianMs, change.worstMs].map(Math.round),
+  ]);
+  return table([["machines", "servers %", "leader %", "server MiB", "machines %", "change ms", "worst ms"], ...rows]);
+}
+
+export function dayTable(results: readonly DayResult[]): string {
+  const losses = ["instances lost", "sessions ended", "extra elections", "failed answers"];
+  const rows = results.map((day) => [
+    ...[day.name, day.instancesLost, day.sessionsEnded, day.elections, day.failedAnswers],
+    day.servedMs === undefined ? "never" : (day.servedMs / 1_000).toFixed(1),
+    ...[day.serverMib, day.hostsPercent].map(Math.round),
+    day.isKept ? "kept" : "BROKEN",
+  ]);
+  const notes = results.flatMap(({ name, notes: texts }) => texts.map((text) => `${name}: ${text}`));
+  const titles = ["bad day", ...losses, "served in s", "server MiB", "machines %", "promises"];
+  return [table([titles, ...rows]), ...notes].join("\n");
+}
+
+/** The servers of a checkout at rest, with and without machines. */
+export interface Comparable {
+  readonly empty: Rest;
+  readonly results: readonly Pick<SizeResult, "size" | "rest">[];
+}
+
+/** Compares the CPU time of the servers at rest. A ratio below 1 means that this checkout needs less. */
+export function ratioLines(own: Comparable, other: Comparable, otherName: string): string[] {
+  return own.results.map(({ size }, at) => {
+    const total = ({ results }: Comparable): number => results[at]!.rest.totalPercent;
+    // One percent of a core is 10,000 µs in each second.
+    const eachUs = (side: Comparable): number => ((total(side) - side.empty.totalPercent) * 10_000) / size;
+    const ratio = (of: typeof total, unit: string): string =>
+      `${(of(own) / of(other)).toFixed(2)} (${of(own).toFixed(1)} to ${of(other).toFixed(1)} ${unit})`;
+    const ratios = `${ratio(total, "% of a core")} in total, ${ratio(eachUs, "µs a second")} for each machine`;
+    return `${size} machines, CPU time of the servers against ${otherName}: ${ratios}`;
+  });
+}
+
+function table(rows: readonly (readonly (string | number)[])[]): string {
+  const widths = rows[0]!.map((_, at) => Math.max(...rows.map((row) => String(row[at]).length)));
+  const aligned = (cell: string | number, at: number): string =>
+    at === 0 ? String(cell).padEnd(widths[at]!) : String(cell).padStart(widths[at]!);
+  return rows.map((row) => row.map(aligned).join("  ")).join("\n");
+}

@@ -1,0 +1,67 @@
+// Whole client nodes, with their files, ports, and probes. Their machines reach them over HTTP and DNS.
+
+import { spawn } from "node:child_process";
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
+import { Agent, request } from "node:http";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { configOf, tokenOf } from "./join.ts";
+import type { LocalNode } from "./local-node.ts";
+import { type MachinePlan, PORTS } from "./plan.ts";
+import type { Sources } from "./sources.ts";
+
+const ANSWER_MS = 10_000;
+const agent = new Agent({ keepAlive: true });
+
+/** Runs the node in this process. */
+export async function startWholeNode(sources: Sources, plan: MachinePlan): Promise<LocalNode> {
+  await startProgram(plan);
+  await sources.daemon.createNode(configOf(plan));
+  return overSockets(sources, plan);
+}
+
+/** Runs the node as `disterd`, which ends with this process because of the channel between them. */
+export async function startDaemon(sources: Sources, plan: MachinePlan, root: string): Promise<LocalNode> {
+  await startProgram(plan);
+  const args = [join(root, "apps/cli/bin/disterd.js"), "--cfg", join(plan.directory, "dister.json")];
+  const { pid } = spawn(process.execPath, args, { stdio: ["ignore", "ignore", "ignore", "ipc"], env: {} });
+  return { ...overSockets(sources, plan), pid };
+}
+
+/** Opens the port that the checks of the machine's instances connect to. */
+async function startProgram({ address }: MachinePlan): Promise<void> {
+  const server = createServer((socket) => socket.on("error", () => {}).resume());
+  await once(server.listen(PORTS.program, address), "listening");
+}
+
+function overSockets({ types }: Sources, plan: MachinePlan): LocalNode {
+  const headers = { authorization: `Bearer ${tokenOf(plan)}`, "content-type": "application/json" };
+  const send = async (port: number, route: string, body?: unknown) => {
+    const [method, path] = route.split(" ");
+    const signal = AbortSignal.timeout(ANSWER_MS);
+    const sent = request({ host: plan.address, port, method, path, headers, agent, signal }).on("error", () => {});
+    const [response] = await once(sent.end(JSON.stringify(body)), "response");
+    const isStale = response.headers["x-dister-stale"] !== undefined;
+    return { status: response.statusCode as number, data: JSON.parse(await text(response)), isStale };
+  };
+  return {
+    isReady: async () => (await send(PORTS.api, "GET /health/ready").catch(() => undefined))?.status === 200,
+    call: (operation, { name = "", ...query }, body) =>
+      send(PORTS.api, `${types.ROUTES[operation].route.replace("{name}", name)}?${new URLSearchParams(query)}`, body),
+    resolve: (query) => exchange(query, plan.address),
+    createSession: async () => (await send(PORTS.consul, "PUT /v1/session/create", {})).status,
+  };
+}
+
+async function exchange(query: Buffer, address: string): Promise<Buffer> {
+  const socket = createSocket("udp4");
+  try {
+    socket.bind(0, address).send(query, PORTS.dns, address);
+    const [reply] = await once(socket, "message", { signal: AbortSignal.timeout(ANSWER_MS) });
+    return reply;
+  } finally {
+    socket.close();
+  }
+}

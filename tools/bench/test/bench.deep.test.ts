@@ -37,11 +37,16 @@ test("a small fleet prints its costs and times, and loses no instance", async ()
   expect(stdout).toMatch(/^live instances lost: 0; watches that started again: 0$/m);
 });
 
-test("a few agents print the costs of an idle one and of the servers", async () => {
-  const options = ["--agents=2", "--checks=2", "--seconds=0.1"];
-  const stdout = await bench("agents", options);
-  expect(stdout).toMatch(/^an idle agent: [\d.]+ % of a core, \d+ MiB\n2 agents: \d passing checks/);
-  expect(stdout.match(/^\w+ in term \d+: [\d.]+ % of a core, \d+ MiB$/gm)).toHaveLength(3);
+test("a few machines print what they cost their servers, and a row for a bad day", async () => {
+  const options = ["--machines=10", "--seconds=0.5", "--days=vanish"];
+  // Other tests can starve the stand-ins, so the promises of the day may be broken, which sets the exit code.
+  const stdout = await bench("machines/main", options).catch((failed: { stdout: string; stderr: string }) => {
+    return failed.stdout + failed.stderr;
+  });
+  expect(stdout).toMatch(/^ {2}an idle agent: [\d.]+ % of a core, \d+ MiB$/m);
+  expect(stdout).toMatch(/^ {2}a change for all machines: \d+ ms, at most \d+ ms; /m);
+  expect(stdout).toMatch(/^10( +[\d.]+){6}$/m);
+  expect(stdout).toMatch(/^vanish( +[\d.]+){7} +\w+\nvanish: the machines are away after /m);
 });
 
 test.skipIf(spawnSync("nginx", ["-v"]).status !== 0)(

@@ -88,17 +88,17 @@ export async function runDay(cluster: Cluster, name: DayName, outageMs: number):
   const { servedMs, killed = [], note } = outcome;
   await delay(SETTLE_MS);
 
-  const dead = new Set(killed.flatMap(({ plans }) => plans.map((plan) => plan.name)));
+  const dead = namesOf(killed);
   const losses = lossesOf(before, await takeCensus(servers), (machine) => !dead.has(machine));
   const failures = await takeFailures(killed);
   const faults = {
     instancesLost: losses.instances,
     sessionsEnded: losses.sessions,
     elections: Math.max(0, (await servers.leader()).term - term - day.elections),
-    failedAnswers: failures.reduce((sum, { count }) => sum + count, 0),
+    failedAnswers: failures.length,
   };
   const isKept = servedMs !== undefined && servedMs <= day.promisedMs && !Object.values(faults).some(Boolean);
-  const notes = [note, failures[0]?.reason].filter((text) => text !== undefined);
+  const notes = [note, failures[0]].filter((text) => text !== undefined);
   return { name, ...faults, servedMs, serverMib: peaks.serverMib, hostsPercent: peaks.hostsPercent, notes, isKept };
 }
 
@@ -156,12 +156,13 @@ async function rollingRestart({ servers, fleet, leader }: Scene, limitMs: number
   return { servedMs: (await fleet.served(limitMs)) - startMs };
 }
 
-/** Waits until the agents of these hosts have no leases. */
+/** Waits until the agents of these hosts have no leases, and callers no longer get their instances. */
 async function untilAway({ servers, fleet }: Scene, hosts: readonly Host[], limitMs: number): Promise<void> {
-  const names = hosts.flatMap(({ plans }) => plans.map(({ name }) => name));
+  const names = namesOf(hosts);
   const areAway = async (): Promise<boolean> => {
-    const { agents } = await takeCensus(servers);
-    return !names.some((name) => agents.has(name));
+    const { agents, instances } = await takeCensus(servers);
+    const present = [...agents.keys(), ...Array.from(instances.values(), ({ machine }) => machine)];
+    return !present.some((name) => names.has(name));
   };
   // No lease ends much sooner, and an earlier census would only add load.
   await delay(CONFIG_DEFAULTS.Agent.leaseMs - 2_000);
@@ -177,6 +178,10 @@ async function reboot({ servers, fleet }: Scene, hosts: readonly Host[], limitMs
   await fleet.served(leftMs());
   await untilInUse(servers, fleet.size, leftMs());
   return Date.now() - startMs;
+}
+
+function namesOf(hosts: readonly Host[]): Set<string> {
+  return new Set(hosts.flatMap(({ plans }) => plans.map(({ name }) => name)));
 }
 
 /** Records the most memory of any server, and the most CPU time that all hosts use in a second. */

@@ -1,4 +1,4 @@
-// Judges the cluster by linearizable reads before and after an event. Nothing is read in between, so the judge adds no load.
+// Judges the cluster by linearizable reads before and after an event. A comparison of the two also finds short dips.
 
 import { MARKER } from "./plan.ts";
 import type { Servers } from "./servers.ts";
@@ -10,6 +10,11 @@ interface Instance {
   readonly state: string;
   readonly lastResort?: true;
   readonly since?: string;
+}
+
+interface Service {
+  readonly name: string;
+  readonly instances: readonly Instance[];
 }
 
 interface Lease {
@@ -28,11 +33,10 @@ export interface Census {
 }
 
 export function takeCensus(servers: Servers): Promise<Census> {
-  const read = async <T>(path: string) => (await servers.call<{ items: T[] }>(`GET /api/v1/${path}`)).items;
   const take = async (): Promise<Census> => {
-    const services = await read<{ name: string; instances: Instance[] }>("services?limit=0&consistency=linearizable");
+    const services = await readPages<Service>(servers, "services", { consistency: "linearizable" });
     // The same server answers, so this list is at least as new.
-    const leases = await read<Lease>("leases?limit=0");
+    const leases = await readPages<Lease>(servers, "leases");
     const machineOf = ({ owner = "" }: Lease): string => owner.replace("node:", "");
     const instances = services.flatMap(({ name, instances: all }) =>
       all.filter(isServing).map(({ id, since }) => [`${name}/${id}`, { machine: id, since }] as const),
@@ -58,6 +62,12 @@ export function lossesOf(before: Census, after: Census, isAlive: (machine: strin
   });
   const sessions = [...before.sessions].filter(([id, machine]) => isAlive(machine) && !after.sessions.has(id));
   return { instances: instances.length, sessions: sessions.length };
+}
+
+async function readPages<T>(servers: Servers, path: string, query: Record<string, string> = {}): Promise<T[]> {
+  type Page = { items: T[]; next: string | null };
+  const { items, next } = await servers.call<Page>(`GET /api/v1/${path}?${new URLSearchParams(query).toString()}`);
+  return next === null ? items : [...items, ...(await readPages<T>(servers, path, { ...query, after: next }))];
 }
 
 function isServing({ id, inUse, state, lastResort }: Instance): boolean {

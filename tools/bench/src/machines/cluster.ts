@@ -51,6 +51,7 @@ export function untilInUse(servers: Servers, machineCount: number, limitMs = 120
   const complete = async (): Promise<Census> => {
     const census = await takeCensus(servers);
     if (census.instances.size !== wanted) throw new Error(`${census.instances.size} instances are in use`);
+    if (census.agents.size < machineCount) throw new Error(`${census.agents.size} agents have a lease`);
     return census;
   };
   // A large census costs a server much time, so it is repeated less often.

@@ -1,6 +1,8 @@
 // The process that runs some hundred machines. Its parent calls the functions of `commands` through messages.
 
-import { Socket } from "node:net";
+import { AsyncLocalStorage } from "node:async_hooks";
+import { readdirSync } from "node:fs";
+import { Server, Socket } from "node:net";
 import { setPriority } from "node:os";
 import { joinMachine } from "./join.ts";
 import { type Change, currentMachine, Machine } from "./machine.ts";
@@ -11,6 +13,13 @@ import { startDaemon, startWholeNode } from "./whole-node.ts";
 
 export type NodeKind = keyof typeof STARTS;
 export type HostCommands = typeof commands;
+
+interface Message {
+  /** Absent in the messages for `profile-probe.ts`. */
+  readonly id?: number;
+  readonly command: keyof HostCommands;
+  readonly args: unknown[];
+}
 
 const LOWEST_PRIORITY = 19;
 const STARTS = { "stand-in": startStandIn, whole: startWholeNode, daemon: startDaemon };
@@ -44,31 +53,29 @@ const commands = {
   arrivals: (): Promise<number[]> => arrivals,
   answersWith: (change: Change): Promise<boolean[]> =>
     onEach(askersOf(change), (machine) => machine.answersWith(change)),
-  /** Returns the questions that have failed since the last call, with a reason for each machine. */
-  takeFailures(): { count: number; reason: string }[] {
-    const failed = machines.filter(({ failedCount }) => failedCount > 0);
-    const failures = failed.map(({ failedCount: count, lastFailure: reason }) => ({ count, reason }));
-    for (const machine of failed) machine.failedCount = 0;
-    return failures;
-  },
+  /** Returns the reason of each question that has failed since the last call. */
+  takeFailures: (): string[] => machines.flatMap(({ failedQuestions }) => failedQuestions.splice(0)),
   waiting: (): string[] => Array.from(waiting, ({ plan, lastFailure }) => `${plan.name} (${lastFailure})`),
 };
 
-// Real machines take no CPU time from their servers.
-setPriority(LOWEST_PRIORITY);
+// Real machines take no CPU time from their servers. On Linux, each thread has its own priority.
+for (const thread of readdirSync("/proc/self/task")) setPriority(Number(thread), LOWEST_PRIORITY);
 connectFromOwnAddresses();
+keepMachinesOfListeners();
 observeCaches();
 // This timer watches only the event loop, which the stand-ins share.
 if (kind === "stand-in") sources.slowness.SlownessMonitor.prototype.start = () => {};
-process.on("message", async ({ id, command, args }: { id?: number; command: keyof HostCommands; args: unknown[] }) => {
+process.on("message", (message: Message) => void answer(message));
+process.send!({ id: 0 });
+
+async function answer({ id, command, args }: Message): Promise<void> {
   if (id === undefined) return;
   try {
     process.send!({ id, result: await Reflect.apply(commands[command], undefined, args) });
   } catch (error) {
     process.send!({ id, failure: (error as Error).stack });
   }
-});
-process.send!({ id: 0 });
+}
 
 function askersOf({ service }: Change): Machine[] {
   return machines.filter(({ plan }) => plan.asked.includes(service));
@@ -84,7 +91,7 @@ function onEach<T>(chosen: readonly Machine[], run: (machine: Machine) => Promis
 
 /** Servers limit the connections from one address, and record the address from which a machine connects. */
 function connectFromOwnAddresses(): void {
-  Socket.prototype.connect = new Proxy(Socket.prototype.connect, {
+  Socket.prototype.connect = new Proxy(Reflect.get(Socket.prototype, "connect"), {
     apply(connect, socket, args) {
       // `net.connect` passes its arguments as one array.
       const [options] = args.flat();
@@ -94,16 +101,29 @@ function connectFromOwnAddresses(): void {
   });
 }
 
+/** Runs the events of a listener as the machine that has opened it. A request to a whole node would otherwise have no machine. */
+function keepMachinesOfListeners(): void {
+  Server.prototype.listen = new Proxy(Reflect.get(Server.prototype, "listen"), {
+    apply(listen, server: Server, args) {
+      server.emit = AsyncLocalStorage.bind(server.emit.bind(server));
+      return Reflect.apply(listen, server, args);
+    },
+  });
+}
+
 /** Tells a machine when its cache has changed. Polling would take the CPU time that the change needs. */
 function observeCaches(): void {
   const { prototype } = sources.copies.ServicesCopy;
-  prototype.apply = new Proxy(prototype.apply, {
-    apply(apply, copy, [events]: Parameters<typeof prototype.apply>) {
-      apply.call(copy, events);
-      for (const event of events) {
-        if (event.type !== "record" || event.id !== MARKER) continue;
-        currentMachine.getStore()!.received({ service: event.name, address: event.record!.host! });
-      }
-    },
-  });
+  // A watch that starts again loads its copy.
+  for (const method of ["apply", "load"] as const) {
+    prototype[method] = new Proxy(prototype[method], {
+      apply(change, copy, [events]: Parameters<typeof prototype.apply>) {
+        change.call(copy, events);
+        for (const event of events) {
+          if (event.type !== "record" || event.id !== MARKER) continue;
+          currentMachine.getStore()!.received({ service: event.name, address: event.record!.host! });
+        }
+      },
+    });
+  }
 }

@@ -24,9 +24,9 @@ export interface Change {
  */
 export class Machine {
   readonly plan: MachinePlan;
-  /** The number of regular questions that got no address. */
-  failedCount = 0;
-  /** Why a question or a step of the boot last failed. */
+  /** For each regular question that got no address, the reason. */
+  readonly failedQuestions: string[] = [];
+  /** Why the step that the machine is repeating last failed. */
   lastFailure = "";
   #node!: LocalNode;
   #awaited: (Change & { readonly arrived: (atMs: number) => void }) | undefined;
@@ -91,10 +91,7 @@ export class Machine {
     await delay(Math.random() * pauseMs);
     let turn = this.plan.number;
     setInterval(() => {
-      this.#ask(asked[turn++ % asked.length]!).catch(({ message }: Error) => {
-        this.failedCount++;
-        this.lastFailure = message;
-      });
+      this.#ask(asked[turn++ % asked.length]!).catch(({ message }: Error) => this.failedQuestions.push(message));
     }, pauseMs);
   }
 
@@ -106,8 +103,9 @@ export class Machine {
   async #repeat(step: () => Promise<boolean>, failure = ""): Promise<void> {
     for (; ; await delay(RETRY_MS)) {
       try {
-        if (await step()) return;
-        this.lastFailure = failure;
+        const isDone = await step();
+        this.lastFailure = isDone ? "" : failure;
+        if (isDone) return;
       } catch (error) {
         this.lastFailure = (error as Error).message;
       }

@@ -2,8 +2,10 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, mkdirSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { cpuUsOf, memoryMibOf } from "../systems.ts";
+import { within } from "./waits.ts";
 
 const PROBE = `--import=${new URL("profile-probe.ts", import.meta.url).href}`;
+const PROBE_MS = 60_000;
 
 /** A process of Node.js that the benchmark has started. It has a channel to its parent, and ends when that channel closes. */
 export class Process {
@@ -39,6 +41,17 @@ export class Process {
     }
   }
 
+  /** Resolves when `profile-probe.ts` in the process has done a step, or the process has ended. */
+  async askProbe(step: "start" | "stop", path?: string): Promise<void> {
+    const done = Promise.withResolvers<void>();
+    const onMessage = ({ profile }: { profile?: string }): void => {
+      if (profile === step) done.resolve();
+    };
+    this.child.on("message", onMessage).send({ profile: step, path });
+    await within(PROBE_MS, Promise.race([done.promise, this.ended]));
+    this.child.off("message", onMessage);
+  }
+
   end(signal: "SIGTERM" | "SIGKILL"): Promise<void> {
     this.child.kill(signal);
     return this.ended;
@@ -59,6 +72,8 @@ export class Processes implements AsyncDisposable {
     this.#logs = logs;
     this.#profiles = profiles;
     for (const directory of [logs, profiles ?? logs]) mkdirSync(directory, { recursive: true });
+    // A paused process does not notice that its channel has closed.
+    process.prependOnceListener("exit", () => void this[Symbol.asyncDispose]());
   }
 
   start(name: string, args: readonly string[], isProfiled: boolean): Process {
@@ -66,25 +81,19 @@ export class Processes implements AsyncDisposable {
     const started = new Process(hasProbe ? [PROBE, ...args] : args, join(this.#logs, `${name}.log`));
     this.#all.push(started);
     if (hasProbe) this.#profiled.set(name, started);
-    if (hasProbe && this.#isProfiling) started.child.send({ profile: "start" });
+    if (hasProbe && this.#isProfiling) void started.askProbe("start");
     return started;
   }
 
   /** Writes the profiles of a phase. A process that ends leaves none, and the profile of its successor begins at its start. */
   async profile<T>(phase: string, run: () => Promise<T>): Promise<T> {
-    for (const { child } of this.#profiled.values()) child.send({ profile: "start" });
+    // One process starts or writes its profile at a time, because both pause a server.
+    for (const one of this.#profiled.values()) await one.askProbe("start");
     this.#isProfiling = true;
     const result = await run();
     this.#isProfiling = false;
-    // One process writes at a time, because writing pauses a server.
-    for (const [name, { child, ended }] of this.#profiled) {
-      const written = Promise.withResolvers<void>();
-      const onMessage = ({ profile }: { profile?: string }) => profile === "written" && written.resolve();
-      child.on("message", onMessage);
-      child.send({ profile: "stop", path: join(this.#profiles!, `${phase}-${name}.cpuprofile`) });
-      await Promise.race([written.promise, ended]);
-      child.off("message", onMessage);
-    }
+    for (const [name, one] of this.#profiled)
+      await one.askProbe("stop", join(this.#profiles!, `${phase}-${name}.cpuprofile`));
     return result;
   }
 

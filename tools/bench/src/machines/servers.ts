@@ -45,12 +45,19 @@ export class Servers {
       await running.then(noteProcess, noteProcess);
       return (await running).stdout;
     };
+    // These processes do not end with their parent.
+    const kill = (): void => {
+      for (const pid of pids.filter(isRunning)) process.kill(pid, "SIGKILL");
+    };
+    process.prependOnceListener("exit", kill);
     try {
       const reply = JSON.parse(await setUp(0, "init"));
+      // Earlier commits wrap the result.
       const { invitations } = reply.data ?? reply;
       for (const server of SERVERS.slice(1)) await setUp(server, "join", invitations[server - 1].token);
     } finally {
-      for (const pid of pids.filter(isRunning)) process.kill(pid, "SIGKILL");
+      process.off("exit", kill);
+      kill();
     }
     await poll("the end of the first processes", async () => !pids.some(isRunning));
     for (const server of SERVERS) this.start(server);

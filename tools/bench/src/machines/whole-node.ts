@@ -48,8 +48,10 @@ function overSockets({ types }: Sources, plan: MachinePlan): LocalNode {
   };
   return {
     isReady: async () => (await send(PORTS.api, "GET /health/ready").catch(() => undefined))?.status === 200,
-    call: (operation, { name = "", ...query }, body) =>
-      send(PORTS.api, `${types.ROUTES[operation].route.replace("{name}", name)}?${new URLSearchParams(query)}`, body),
+    call(operation, { name = "", ...query }, body) {
+      const route = types.ROUTES[operation].route.replace("{name}", name);
+      return send(PORTS.api, `${route}?${new URLSearchParams(query).toString()}`, body);
+    },
     resolve: (query) => exchange(query, plan.address),
     createSession: async () => (await send(PORTS.consul, "PUT /v1/session/create", {})).status,
   };

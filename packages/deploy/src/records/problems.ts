@@ -1,6 +1,6 @@
 // What an operator must know about an application, for `dister status`, `dister ps`, and the console.
 
-import { commandLine, countText, shellQuoted } from "@dister/model";
+import { commandLine, countText, groupsOf, shellQuoted } from "@dister/model";
 import { type ReportedProblem, serviceOfProcess } from "@dister/model/deploys";
 import { DisterError, type NodeProblem } from "@dister/types/internal";
 import type { Application, DeployState, RunningInstance } from "./application.ts";
@@ -55,7 +55,7 @@ export function addedProblems(
 
 /** @param problems - the problems of one application. */
 function withInstancesJoined(problems: readonly Problem[]): Problem[] {
-  const groups = Map.groupBy(problems, (problem) => (problem.id === undefined ? problem : problem.type));
+  const groups = groupsOf<Problem, unknown>(problems, (problem) => [problem.id === undefined ? problem : problem.type]);
   return problems.flatMap((problem) => {
     const group = groups.get(problem.id === undefined ? problem : problem.type)!;
     if (group.length <= SEPARATE_MAX) return [problem];

@@ -5,9 +5,13 @@ export function countText(count: number, noun: string, plural = `${noun}s`): str
   return `${numberText(count)} ${count === 1 ? noun : plural}`;
 }
 
+/** Created at its first use, because that takes milliseconds. */
+let numberFormat: Intl.NumberFormat | undefined;
+
 /** A number with commas, and at most one decimal: `12,345.6`. */
 export function numberText(value: number): string {
-  return value.toLocaleString("en-US", { maximumFractionDigits: 1 });
+  numberFormat ??= new Intl.NumberFormat("en-US", { maximumFractionDigits: 1 });
+  return numberFormat.format(value);
 }
 
 /** A duration in a suitable unit: `850 ms`, `5 s`, `12.3 s`, `2 min 59 s`, `15 min`, `3 h 20 min`, `2 d 4 h`. */

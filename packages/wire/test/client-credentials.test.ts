@@ -69,7 +69,7 @@ describe.each(kinds)("X5: a client node with its own kind of %s", (_name, { serv
   test("cannot send Raft messages or snapshots", async () => {
     const { one, other } = await connected(asClient);
     await until(() => one.peers.isUp(B), "connected");
-    one.peers.send(B, [{ type: "vote", term: 2 ** 52, pre: true, last: { index: 1, term: 1 }, transfer: false }]);
+    one.peers.send(B, [{ type: "append", term: 2 ** 52, prev: { index: 0, term: 0 }, entries: [], commit: 0 }]);
     await until(() => other.lines.join().includes("a client node cannot send Raft messages"), "the reason is logged");
     const offer = {
       term: 9,

@@ -73,7 +73,7 @@ test("a client node with the id of a member causes no event, and leaves the memb
   await expect(connectAs({ id: A }, target, "snapshot").then(pinged)).rejects.toThrow();
   for (const purpose of ["hello", "raft", "repl"] as const) {
     const connection = await connectAs({ id: A }, target, purpose);
-    if (purpose !== "hello") await pinged(connection);
+    if (purpose === "repl") await pinged(connection);
     connection.close("done");
   }
   await until(() => target.connections() === 4, "the connections of the client node are closed");
@@ -92,11 +92,9 @@ test("a client node replaces no connection of another one, and cannot choose its
 });
 
 test("client nodes fill only their own room on a port", async () => {
-  const target = await server(B, { connectionsMax: 2 });
-  for (const purpose of ["raft", "repl"] as const) {
-    for (const id of [A, C]) await pinged(await connectAs({ id }, target, purpose));
-    await expect(connectAs({}, target, purpose).then(pinged)).rejects.toThrow();
-  }
+  const target = await server(B, { connectionsMax: 2, clientsMax: 3 });
+  for (const id of [A, C, C]) await pinged(await connectAs({ id }, target, "repl"));
+  await expect(connectAs({}, target, "repl")).rejects.toThrow("limit of 3 client nodes");
   const member = await server(A);
   target.serve("echo", async (_from, body) => body);
   member.setPeer(B, addressOf(target));

@@ -124,7 +124,14 @@ const TABLE: Record<string, (() => EdgeCall) | undefined> = {
   }),
   "new TcpPeers": PRIVATE,
   "TcpPeers.listen": () => {
-    const guards = { secret: "one", clientSecret: "two", tls: tlsOf(PEM), insecure: false, connectionsMax: 9 };
+    const guards = {
+      secret: "one",
+      clientSecret: "two",
+      tls: tlsOf(PEM),
+      insecure: false,
+      connectionsMax: 9,
+      clientsMax: 9,
+    };
     const options = {
       host,
       ports: { raft: 0, repl: 0 },
@@ -170,6 +177,7 @@ const TABLE: Record<string, (() => EdgeCall) | undefined> = {
   "TcpPeers#ports": NO_ARGUMENTS,
   "TcpPeers#connections": NO_ARGUMENTS,
   "TcpPeers#blockedPorts": NO_ARGUMENTS,
+  "TcpPeers#clientNodes": NO_ARGUMENTS,
   "TcpPeers#close": NO_ARGUMENTS,
 };
 

@@ -438,7 +438,7 @@ export const LIMITS = Object.freeze({
   cacheWatchesMax: 1_000,
   /**
    * Time without a read after which a client node closes a watch of its cache, while it has a server. For a key or service that
-   * does not exist, the time is one minute.
+   * does not exist, the time is one minute. For one service, it is `cacheStaleMsMax`.
    */
   cacheIdleMs: 600_000,
   /**
@@ -450,25 +450,41 @@ export const LIMITS = Object.freeze({
   // Table: Between nodes
 
   /**
-   * Number of incoming connections to one peer port. Connections of client nodes are counted separately, for this limit and the
-   * next. Beyond the limit, a new connection is closed. Metric: `dister_peer_connections`.
+   * Number of client nodes that one server accepts. A server accepts fewer if it has less than
+   * 256 KiB of heap and one file descriptor for each. Beyond the limit, a further client node is refused, and is told why. Metric:
+   * `dister_client_nodes_max`.
+   */
+  clientNodesMax: 10_000,
+  /**
+   * Number of machines up to which a cluster is *small*. Beyond the limit, the DNS server of a client node follows only the names that
+   * it was asked for, and a client node connects to one server, and makes its routine calls less often.
+   */
+  smallClusterMachinesMax: 50,
+  /**
+   * Number of incoming connections to one peer port, without the established ones of client nodes. Beyond the limit, a new connection
+   * is closed. Metric: `dister_peer_connections`.
    */
   peerConnectionsMax: 512,
   /**
-   * Number of incoming connections from one address (for IPv6, one /64 network). It is half of the total, and leaves room for all
-   * members behind one address. Beyond the limit, a new connection is closed.
+   * Number of incoming connections from one address (for IPv6, one /64 network), and again of client nodes at one address. It leaves
+   * room for all members behind one address. Beyond the limit, a new connection is closed.
    */
   peerConnectionsPerAddressMax: 256,
   /**
-   * Number of incoming connections whose handshake is pending. Beyond the limit, the address with the most loses its oldest
+   * Number of incoming connections whose handshake has begun. Beyond the limit, the address with the most loses its oldest
    * connection, so that idle connections displace each other and not the connections of nodes.
    */
   peerHandshakesMax: 128,
   /** Time from connecting to a peer until the handshake must be complete. Beyond the limit, the connection is closed. */
   handshakeTimeoutMs: 3_000,
   /**
-   * Memory that all client nodes together can hold at one server, in incomplete frames, running calls, and unsent replies. Beyond
-   * the limit, the connection that holds the most is closed.
+   * Further time for the handshake of a client node, which may have to wait for a busy server. Beyond the limit, the connection is closed,
+   * and the client node tries again.
+   */
+  handshakeWaitMsMax: 30_000,
+  /**
+   * Memory that all client nodes together can hold at one server, in incomplete frames, running calls, and unsent replies. Each
+   * connected client node adds 64 KiB to it. Beyond the limit, the connection that holds the most is closed.
    */
   clientNodesBytesMax: 128 * MIB,
   /** Unanswered calls to one peer. Beyond the limit, the error is `DISTER_ERR_BUSY`. Metric: `dister_peer_calls_total`. */

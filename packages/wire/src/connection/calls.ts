@@ -22,6 +22,11 @@ export class Calls {
     this.#clock = clock;
   }
 
+  /** The number of calls that wait for their replies. */
+  get openCount(): number {
+    return this.#open.size;
+  }
+
   /** Sends a call over an open connection; rejects like `PeerRpc.call`. */
   start(
     connection: Connection,

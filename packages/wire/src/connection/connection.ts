@@ -62,6 +62,8 @@ export class Connection {
   #closed: string | undefined;
   #closeCode: CloseCode = "other";
   #finishing = false;
+  #hasSent = false;
+  #certificateNames: string | undefined;
 
   /** Takes ownership of a connected or connecting socket, plain or TLS. */
   constructor(socket: Socket) {
@@ -97,6 +99,16 @@ export class Connection {
     return this.#finishing;
   }
 
+  /** True until TCP has connected. */
+  get isConnecting(): boolean {
+    return this.#socket.connecting;
+  }
+
+  /** True once this side has sent a frame. */
+  get hasSent(): boolean {
+    return this.#hasSent;
+  }
+
   /** Bytes in the send queue. */
   get queuedBytes(): number {
     return this.#queueBytes + this.#socket.writableLength;
@@ -122,7 +134,8 @@ export class Connection {
 
   /** Names in the certificate of the peer; undefined without TLS. Needs an open connection. */
   get certificateNames(): string | undefined {
-    return certificateNamesOf(this.#socket);
+    this.#certificateNames ??= certificateNamesOf(this.#socket);
+    return this.#certificateNames;
   }
 
   /** Allows frames up to `LIMITS.frameBytesMax`, after the handshake. */
@@ -194,6 +207,7 @@ export class Connection {
 
   #enqueue(frame: Uint8Array, bytesMax: number): boolean {
     if (this.#closed !== undefined || this.queuedBytes + frame.length > bytesMax) return false;
+    this.#hasSent = true;
     this.#queue.push(frame);
     this.#queueBytes += frame.length;
     this.#grown();

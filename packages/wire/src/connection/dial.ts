@@ -1,6 +1,6 @@
 import { connect, type Socket } from "node:net";
 import { TLSSocket } from "node:tls";
-import { DisterError, LIMITS, type NodeId } from "@dister/types/internal";
+import { DisterError, LIMITS, type NodeId, ROLE } from "@dister/types/internal";
 import type { Purpose } from "../codec/preface.ts";
 import { connectTls } from "../tls/peer-tls.ts";
 import { Connection } from "./connection.ts";
@@ -15,7 +15,10 @@ export interface DialTarget {
   readonly purpose: Purpose;
   /** Required id of the peer. */
   readonly expected?: NodeId;
-  /** Timeout for connecting and the handshake, in milliseconds; default: `LIMITS.handshakeTimeoutMs`. */
+  /**
+   * Timeout for connecting and the handshake, in milliseconds. The default is `LIMITS.handshakeTimeoutMs`, to which a client node adds
+   * `LIMITS.handshakeWaitMsMax` once it is connected.
+   */
   readonly withinMs?: number | undefined;
 }
 
@@ -46,8 +49,17 @@ async function finishDial(
 ): Promise<HandshakeResult> {
   const peer = target.expected ?? `${target.host}:${target.port}`;
   const start = side.clock.nowMs();
-  const { withinMs = LIMITS.handshakeTimeoutMs } = target;
-  const timer = side.clock.setTimer(withinMs, () => connection.close("no reply"));
+  let { withinMs = LIMITS.handshakeTimeoutMs } = target;
+  const leftMs = (): number => Math.max(0, withinMs - (side.clock.nowMs() - start));
+  const startTimer = () => side.clock.setTimer(leftMs(), () => connection.close("no reply"));
+  let timer = startTimer();
+  // Runs before the listener of `connected`, so a plain connection leaves no timer behind.
+  socket.once("connect", () => {
+    if (target.withinMs !== undefined || side.self().role !== ROLE.client) return;
+    withinMs += LIMITS.handshakeWaitMsMax;
+    timer.cancel();
+    timer = startTimer();
+  });
   try {
     await connected(socket, connection, { peer, encrypted: socket instanceof TLSSocket });
   } finally {
@@ -56,7 +68,7 @@ async function finishDial(
   return dialHandshake(connection, side, peer, {
     purpose: target.purpose,
     expected: target.expected,
-    withinMs: Math.max(0, withinMs - (side.clock.nowMs() - start)),
+    withinMs: leftMs(),
   });
 }
 

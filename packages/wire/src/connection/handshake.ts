@@ -75,9 +75,11 @@ const REFUSALS = {
   closed: "it closed the connection: different group or secret, TLS or certificate not accepted, or not a node",
 } as const;
 type RefusalCode = keyof typeof REFUSALS;
+/** The reason that a listener gives to a client node for which it has no room. */
+const FULL_REASON = /^[ -~]{1,300}$/;
 
-/** True if `error` is a refused handshake with this code. */
-export function isRefusal(error: unknown, code: RefusalCode): boolean {
+/** True if `error` is a refused handshake with this code. With `full`, the listener has no room for another client node. */
+export function isRefusal(error: unknown, code: RefusalCode | "full"): boolean {
   return isDisterError(error, "DISTER_ERR_HANDSHAKE") && error.details["refusal"] === code;
 }
 
@@ -121,13 +123,15 @@ export function dialHandshake(
     const parties = { connection, side, peer, transcript, secret };
     sendHello(parties, "dialer", Buffer.from(options.expected ?? "", "ascii"));
     const { info, observedAddress, body } = await readHello(parties, "listener");
-    if (body.length > 0) throw badHello("a body");
     const own = side.self();
+    const fullReason = Buffer.from(body).toString("latin1");
+    if (body.length > 0 && (own.role !== ROLE.client || !FULL_REASON.test(fullReason))) throw badHello("a body");
     const code = info.group === side.group ? refusalOf(own, info, options.purpose) : "otherGroup";
     if (code !== undefined) throw refusedAs(peer, code);
     if (options.expected !== undefined && info.id !== options.expected) {
       throw refused(peer, `another node answers there: ${info.id}`);
     }
+    if (body.length > 0) throw refusedAsFull(peer, fullReason);
     return { purpose: options.purpose, info, observedAddress };
   });
 }
@@ -135,12 +139,17 @@ export function dialHandshake(
 /**
  * Performs the handshake of the listening side. It sends nothing before it receives a preface, and closes the
  * connection without a reply if the group or the secret is wrong.
+ * @param options - `clientRefusal` returns why there is no room for a client node; undefined if there is room.
  * @throws DisterError `DISTER_ERR_HANDSHAKE`; the connection is closed then.
  */
 export function acceptHandshake(
   connection: Connection,
   side: HandshakeSide,
-  options: { readonly purposes: readonly Purpose[]; readonly withinMs?: number },
+  options: {
+    readonly purposes: readonly Purpose[];
+    readonly withinMs?: number;
+    readonly clientRefusal: () => string | undefined;
+  },
 ): Promise<HandshakeResult> {
   const peer = connection.remoteAddress;
   return bounded({ connection, side, peer, withinMs: options.withinMs }, async () => {
@@ -160,12 +169,16 @@ export function acceptHandshake(
     }
     const expectedId = readExpectedId(body, purpose);
     // The peer belongs to the group, so it gets a reply that lets it report the reason for a refusal.
-    sendHello(parties, "listener", new Uint8Array(0));
+    const fullReason = info.role === ROLE.client ? options.clientRefusal() : undefined;
+    sendHello(parties, "listener", Buffer.from(fullReason ?? "", "ascii"));
     const own = side.self();
     const code = refusalOf(own, info, purpose);
-    const isExpected = expectedId === undefined || expectedId === own.id;
-    if (code === undefined && isExpected) return { purpose, info, observedAddress };
-    const error = code === undefined ? refused(peer, `it expects another node: ${expectedId}`) : refusedAs(peer, code);
+    let error: DisterError;
+    if (code !== undefined) error = refusedAs(peer, code);
+    else if ((expectedId ?? own.id) !== own.id) error = refused(peer, `it expects another node: ${expectedId}`);
+    else if (fullReason !== undefined)
+      error = refusedAsFull(peer, `this server refuses client nodes, because ${fullReason}`);
+    else return { purpose, info, observedAddress };
     connection.finish(String(error.details["reason"]));
     throw error;
   });
@@ -336,6 +349,10 @@ function asHandshakeError(error: unknown, peer: string, { closed, isClosedByPeer
 
 function refused(peer: string, reason: string): DisterError {
   return new DisterError("DISTER_ERR_HANDSHAKE", { peer, reason });
+}
+
+function refusedAsFull(peer: string, reason: string): DisterError {
+  return new DisterError("DISTER_ERR_HANDSHAKE", { peer, reason, refusal: "full" });
 }
 
 function refusedAs(peer: string, refusal: RefusalCode): DisterError {

@@ -1,19 +1,26 @@
 import { LIMITS, type Logger } from "@dister/types/internal";
 import type { Frame } from "../codec/frame.ts";
 import type { Connection } from "../connection/connection.ts";
+import { sourceOf } from "./admission.ts";
 
 /**
  * How many frames all client connections together can have handled in one turn of the event loop. Each connection gets at least
  * one.
  */
 const TURN_FRAMES = 128;
+/** What each connection adds to the shared budget for memory: enough for the open calls of a dozen watches. */
+const CONNECTION_BYTES = 64 * 1024;
 
 /**
  * Limits the resources that connections from client nodes use. Client nodes are the least trusted peers, so they all share one
  * budget for memory and one for processing time, which leaves the rest to the members.
  */
 export class ClientConnections {
+  /** How many client nodes can be connected. */
+  readonly max: number;
   readonly #logger: Logger;
+  /** The number of connections from each IPv4 address or IPv6 network. */
+  readonly #countBySource = new Map<string, number>();
   /**
    * The memory that each connection held when it was last measured. Any growth triggers a new measurement, so this is an upper
    * bound.
@@ -25,7 +32,8 @@ export class ClientConnections {
   /** The number of connections that had frames handled in the previous turn of the event loop. */
   #activeBefore = 0;
 
-  constructor(logger: Logger) {
+  constructor(logger: Logger, max: number) {
+    this.max = max;
     this.#logger = logger;
   }
 
@@ -33,13 +41,25 @@ export class ClientConnections {
     return this.#bytes.size;
   }
 
+  /** Returns why there is no room for another client node from this address, as text for its operator; undefined if there is room. */
+  refusalOf(address: string): string | undefined {
+    const perAddressMax = LIMITS.peerConnectionsPerAddressMax;
+    if (this.count >= this.max)
+      return `it has reached its limit of ${this.max} client nodes. Give the servers more memory or open files, or remove machines`;
+    if ((this.#countBySource.get(sourceOf(address)) ?? 0) < perAddressMax) return undefined;
+    return `it has reached its limit of ${perAddressMax} client nodes at one address. Let the machines connect from their own addresses`;
+  }
+
   /**
    * Passes the frames from a client node's connection to `handler`, within the limits on memory and processing time that all
    * client nodes share.
    */
   listen(connection: Connection, handler: (frame: Frame) => void): void {
+    const source = sourceOf(connection.remoteAddress);
     this.#bytes.set(connection, 0);
+    this.#countAt(source, 1);
     connection.onClose(() => {
+      this.#countAt(source, -1);
       this.#bytesTotal -= this.#bytes.get(connection)!;
       this.#bytes.delete(connection);
     });
@@ -48,6 +68,12 @@ export class ClientConnections {
       handler(frame);
       this.#limitFrames(connection);
     });
+  }
+
+  #countAt(source: string, step: 1 | -1): void {
+    const count = (this.#countBySource.get(source) ?? 0) + step;
+    if (count > 0) this.#countBySource.set(source, count);
+    else this.#countBySource.delete(source);
   }
 
   #limitFrames(connection: Connection): void {
@@ -65,7 +91,7 @@ export class ClientConnections {
   }
 
   #limitBytes(grown: Connection): void {
-    const limit = LIMITS.clientNodesBytesMax;
+    const limit = LIMITS.clientNodesBytesMax + this.count * CONNECTION_BYTES;
     this.#measure(grown);
     if (this.#bytesTotal <= limit) return;
     for (const connection of this.#bytes.keys()) this.#measure(connection);

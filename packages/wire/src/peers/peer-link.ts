@@ -1,18 +1,23 @@
 import { type DisterError, type NodeId, type Timer, untilTick } from "@dister/types/internal";
 import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import type { Connection } from "../connection/connection.ts";
-import { type DialTarget, dial } from "../connection/dial.ts";
+import { type Dialing, type DialTarget, dial } from "../connection/dial.ts";
 import { type HandshakeResult, type HandshakeSide, isRefusal } from "../connection/handshake.ts";
+import type { DialTurns } from "./dial-turns.ts";
 
 /** Range of the reconnect back-off, in milliseconds. It starts short, because a restarted process is back quickly. */
 const BACK_OFF_MS_MIN = 20;
 const BACK_OFF_MS_MAX = 1_000;
+/** The back-off of a client node for which a server has no room. Each attempt costs that server a handshake. */
+const FULL_BACK_OFF_MS = 30_000;
 /** If a connection stays open for this many milliseconds, the reconnect back-off is reset. */
 const STABLE_MS = 1_000;
 /** Ping interval, in milliseconds. The kernel can take minutes to detect a lost connection, pings take seconds. */
 const PING_MS = 1_000;
 /** Unanswered pings after which {@link PeerLink.reconnectIfSilent} replaces the connection. */
 const SILENT_PINGS = 2;
+/** The pings that a link with `awaitsReply` leaves out, because the answer to a heartbeat takes about as long as one interval. */
+const PATIENT_PINGS = 2;
 /** Maximum bytes of frames that are queued while the link is still connecting. */
 const EARLY_BYTES_MAX = 4 * 1024 * 1024;
 
@@ -34,6 +39,13 @@ export interface PeerLinkOptions {
   readonly unansweredMax: number;
   /** Size of the body of a ping, which its reply repeats. */
   readonly pingBytes?: number;
+  /**
+   * Tells whether a reply is awaited. With it, the link pings only if such a reply is late, and leaves an idle connection to the
+   * keep-alive of TCP. A server thus does no work for its idle connections.
+   */
+  readonly awaitsReply?: () => boolean;
+  /** With it, each attempt to connect waits for its turn. */
+  readonly turns?: DialTurns;
 }
 
 /**
@@ -57,7 +69,7 @@ export class PeerLink {
   #upSince = 0;
   /** True if a frame was dropped because the queue of the current connection was full. */
   #hasDropped = false;
-  /** Number of pings sent since the last received frame. */
+  /** Number of times that a ping was due since the last received frame. */
   #unanswered = 0;
   /** The timer of the next ping while up, or of the next attempt while waiting. */
   #timer: Timer | undefined;
@@ -142,15 +154,23 @@ export class PeerLink {
   }
 
   #dial(): void {
-    const { target, side } = this.#options;
+    const { turns } = this.#options;
     this.#timer?.cancel();
     this.#state = "dialing";
-    const { connection, done } = dial(target, side);
-    this.#connection = connection;
-    done.then(
-      (handshake) => this.#opened(connection, handshake),
+    if (turns === undefined) this.#begin();
+    else turns.add(() => this.#begin(), Math.min(this.#backOffMs, BACK_OFF_MS_MAX) / 2);
+  }
+
+  #begin(): Dialing | undefined {
+    const { target, side } = this.#options;
+    if (this.#state === "closed") return undefined;
+    const dialing = dial(target, side);
+    this.#connection = dialing.connection;
+    dialing.done.then(
+      (handshake) => this.#opened(dialing.connection, handshake),
       (error: DisterError) => this.#failed(error),
     );
+    return dialing;
   }
 
   #opened(connection: Connection, handshake: HandshakeResult): void {
@@ -173,18 +193,20 @@ export class PeerLink {
       this.#unanswered = 0;
       this.#options.events.frame(frame);
     });
+    connection.onPartialFrame(() => {
+      this.#unanswered = 0;
+    });
     connection.onClose((reason) => this.#lost(reason));
   }
 
   #watch(): void {
     this.#timer?.cancel();
-    const { clock } = this.#options.side;
-    this.#timer = clock.setTimer(untilTick(clock, PING_MS), () => {
-      if (this.#unanswered++ >= this.#options.unansweredMax) {
-        this.#connection?.close("no reply to pings");
-        return;
-      }
-      this.ping();
+    const { side, awaitsReply, unansweredMax } = this.#options;
+    this.#timer = side.clock.setTimer(untilTick(side.clock, PING_MS), () => {
+      const isIdle = this.#unanswered === 0 && awaitsReply?.() === false;
+      if (isIdle) return this.#watch();
+      if (this.#unanswered++ >= unansweredMax) return this.#connection?.close("no reply to pings");
+      if (awaitsReply === undefined || this.#unanswered > PATIENT_PINGS) this.ping();
       this.#watch();
     });
   }
@@ -210,6 +232,7 @@ export class PeerLink {
       side.logger.debug("connecting to a peer failed", fields);
     } else side.logger.warn("peer handshake refused", fields);
     if (isRefused) this.#lastRefusal = error.message;
+    if (isRefusal(error, "full")) this.#backOffMs = FULL_BACK_OFF_MS;
     this.#wait();
     this.#options.events.down(error.message, false);
   }

@@ -2,10 +2,22 @@ import { type AddressInfo, createServer, isIP, type Server, type Socket } from "
 import { DisterError, isDisterError, isLoopback, LIMITS, ROLE } from "@dister/types/internal";
 import type { Purpose } from "../codec/preface.ts";
 import { Connection } from "../connection/connection.ts";
-import { acceptHandshake, type HandshakeResult, type HandshakeSide, isOrdinary } from "../connection/handshake.ts";
+import {
+  acceptHandshake,
+  type HandshakeResult,
+  type HandshakeSide,
+  isOrdinary,
+  isRefusal,
+} from "../connection/handshake.ts";
+import { isClientCertificate } from "../tls/peer-certificate.ts";
 import { TlsAcceptor } from "../tls/tls-acceptor.ts";
 import { Admission, sourceOf } from "./admission.ts";
+import type { ClientConnections } from "./client-connections.ts";
+import type { HandshakeQueue } from "./handshake-queue.ts";
 import { Refusals } from "./refusals.ts";
+
+/** The connections that the kernel keeps until this process accepts them. Linux allows no more by default. */
+const BACKLOG = 4_096;
 
 /** Configuration of a port for other nodes. */
 export interface PeerServerOptions {
@@ -16,6 +28,11 @@ export interface PeerServerOptions {
   readonly purposes: readonly Purpose[];
   /** Limit of simultaneous connections; `LIMITS.peerConnectionsPerAddressMax` limits those from one address. */
   readonly connectionsMax: number;
+  /** The queue and the client nodes are shared with the node's other port. */
+  readonly queue: Pick<HandshakeQueue, "add">;
+  readonly clients: Pick<ClientConnections, "refusalOf">;
+  /** True for the address of a member, whose handshake begins at once. */
+  isPeer(address: string): boolean;
   accepted(connection: Connection, handshake: HandshakeResult): void;
 }
 
@@ -44,11 +61,6 @@ export class PeerServer {
   #port = 0;
   readonly #incoming = new Set<IncomingConnection>();
   readonly #admission: Admission<IncomingConnection>;
-  /**
-   * Client nodes are counted here once their handshake is complete. With this separate limit of the same size, they take no room
-   * from members.
-   */
-  readonly #clientAdmission: Admission<IncomingConnection>;
   readonly #acceptor: TlsAcceptor | undefined;
   readonly #refusals = new Refusals();
 
@@ -56,13 +68,11 @@ export class PeerServer {
     const { connectionsMax } = options;
     this.#side = side;
     this.#options = options;
-    const limits = {
+    this.#admission = new Admission({
       connectionsMax,
       perAddressMax: Math.min(connectionsMax, LIMITS.peerConnectionsPerAddressMax),
       pendingMax: Math.min(connectionsMax, LIMITS.peerHandshakesMax),
-    };
-    this.#admission = new Admission(limits);
-    this.#clientAdmission = new Admission(limits);
+    });
     this.#acceptor = side.tls === undefined ? undefined : new TlsAcceptor({ tls: side.tls, group: side.group });
     this.#server = createServer((socket) => this.#take(socket));
   }
@@ -103,7 +113,7 @@ export class PeerServer {
         const message = `cannot listen on ${details.got}. Check that this machine has that address and that the port is free, or change ${details.key}`;
         reject(new DisterError("DISTER_ERR_CONFIG", details, { cause, message }));
       });
-      this.#server.listen({ host, port }, () => {
+      this.#server.listen({ host, port, backlog: BACKLOG }, () => {
         this.#port = (this.#server.address() as AddressInfo).port;
         // The process may be out of file descriptors: the port stays open, and the next connection can succeed.
         this.#server.on("error", (error) => {
@@ -117,25 +127,30 @@ export class PeerServer {
   #take(socket: Socket): void {
     const arrival = new IncomingConnection(socket);
     socket.on("error", () => {});
-    if (!this.#admit(arrival, this.#admission)) return;
     this.#incoming.add(arrival);
     socket.once("close", () => {
       this.#incoming.delete(arrival);
       this.#admission.remove(arrival);
-      this.#clientAdmission.remove(arrival);
     });
-    this.#handshake(arrival).then(
+    const { queue, isPeer } = this.#options;
+    if (isPeer(arrival.address)) void this.#begin(arrival);
+    else queue.add(socket, arrival.address, () => this.#begin(arrival));
+  }
+
+  async #begin(arrival: IncomingConnection): Promise<void> {
+    if (!this.#admit(arrival)) return;
+    await this.#handshake(arrival).then(
       (handshake) => {
-        if (handshake.info.role === ROLE.client) {
-          this.#admission.remove(arrival);
-          if (socket.destroyed || !this.#admit(arrival, this.#clientAdmission)) return;
-          this.#clientAdmission.complete(arrival);
-        } else this.#admission.complete(arrival);
+        // Client nodes have a limit of their own, so they take no room from members.
+        if (handshake.info.role === ROLE.client) this.#admission.remove(arrival);
+        else this.#admission.complete(arrival);
         this.#options.accepted(arrival.connection!, handshake);
       },
       (error: Error) => {
         const reason = isDisterError(error) ? String(error.details["reason"]) : error.message;
-        this.#note(arrival, "incoming connection refused", reason, isOrdinary(error));
+        // A client node that has found another server gives up its handshakes. A wrong secret would be noticed here first.
+        const hasGivenUp = isRefusal(error, "closed") && arrival.connection!.hasSent;
+        this.#note(arrival, "incoming connection refused", reason, isOrdinary(error) || hasGivenUp);
       },
     );
   }
@@ -144,8 +159,8 @@ export class PeerServer {
    * Returns true if the port has room for a new connection. To make room, it may close a connection whose handshake is not
    * complete. If there is no room, it closes the new connection and returns false.
    */
-  #admit(arrival: IncomingConnection, admission: Admission<IncomingConnection>): boolean {
-    const result = admission.admit(arrival, arrival.address);
+  #admit(arrival: IncomingConnection): boolean {
+    const result = this.#admission.admit(arrival, arrival.address);
     if (result.admitted) result.evicted?.close("its handshake was not complete, and the port is full");
     else {
       arrival.close(result.reason);
@@ -155,12 +170,17 @@ export class PeerServer {
   }
 
   async #handshake(arrival: IncomingConnection): Promise<HandshakeResult> {
-    const { clock } = this.#side;
+    const { clock, group } = this.#side;
     const start = clock.nowMs();
     const encrypted = await this.#encrypted(arrival);
     arrival.connection = new Connection(encrypted);
-    const withinMs = Math.max(0, LIMITS.handshakeTimeoutMs - (clock.nowMs() - start));
-    return acceptHandshake(arrival.connection, this.#side, { purposes: this.#options.purposes, withinMs });
+    // A client node that has shown its certificate is given time. Closing its connection would waste the costly part, and repeat it.
+    const isClient = this.#acceptor !== undefined && isClientCertificate(arrival.connection.certificateNames, group);
+    const limitMs = LIMITS.handshakeTimeoutMs + (isClient ? LIMITS.handshakeWaitMsMax : 0);
+    const withinMs = Math.max(0, limitMs - (clock.nowMs() - start));
+    const { purposes, clients } = this.#options;
+    const clientRefusal = () => clients.refusalOf(arrival.address);
+    return acceptHandshake(arrival.connection, this.#side, { purposes, withinMs, clientRefusal });
   }
 
   async #encrypted({ socket }: IncomingConnection): Promise<Socket> {

@@ -2,7 +2,8 @@ import { type NodeId, ROLE } from "@dister/types/internal";
 import { FRAME_KIND, type Frame } from "../codec/frame.ts";
 import { badMessage } from "../codec/message-writer.ts";
 import { Calls } from "../connection/calls.ts";
-import type { HandshakeResult, HandshakeSide } from "../connection/handshake.ts";
+import { type HandshakeResult, type HandshakeSide, isRefusal } from "../connection/handshake.ts";
+import type { DialTurns } from "./dial-turns.ts";
 import { PeerLink } from "./peer-link.ts";
 import type { WireAddress } from "./peers-config.ts";
 
@@ -11,13 +12,12 @@ const RAFT_UNANSWERED_MAX = 5;
 const REPL_UNANSWERED_MAX = 15;
 /**
  * The size of pings on the repl connection, which exceeds the usual packet size. A network path that drops large packets is then
- * detected at once, by all peers of the faulty node, and not only by the first node that sends a large write. Client nodes send
- * empty pings, because there can be thousands of them.
+ * detected at once, by all peers of the faulty node, and not only by the first node that sends a large write.
  */
 const REPL_PING_BYTES = 2_048;
 
 /** Replies on the raft port without a repl connection, after which the repl port counts as blocked. A restart takes fewer. */
-const BLOCKED_PONGS = 3;
+const BLOCKED_REPLIES = 3;
 
 /** Events of a peer. */
 export interface PeerEvents {
@@ -33,28 +33,59 @@ export interface PeerEvents {
 /**
  * One peer, with the two connections that this node dials to it: `raft` for small and urgent messages, and `repl` for log entries
  * and calls. The peer is up while the raft connection is open, except between a call of {@link verify} and the reply to its ping.
+ * A client node sends no Raft messages, so it dials only `repl`, and the peer is up while that connection is open.
  * The events `up` and `down` always alternate, starting with `up`.
  */
 export class Peer {
   readonly id: NodeId;
-  readonly raft: PeerLink;
+  readonly raft: PeerLink | undefined;
   readonly repl: PeerLink;
   readonly calls: Calls;
   readonly #address: WireAddress;
   readonly #events: PeerEvents;
   #up = false;
   #announced = false;
-  #pongsWithoutRepl = 0;
+  #repliesWithoutRepl = 0;
 
-  constructor(id: NodeId, address: WireAddress, side: HandshakeSide, events: PeerEvents) {
+  constructor(
+    id: NodeId,
+    address: WireAddress,
+    side: HandshakeSide & { readonly turns: DialTurns },
+    events: PeerEvents,
+  ) {
     this.id = id;
     this.calls = new Calls(id, side.clock);
     this.#address = address;
     this.#events = events;
-    const target = { host: address.host, expected: id };
-    this.raft = new PeerLink({
+    const isClient = side.self().role === ROLE.client;
+    this.raft = isClient ? undefined : this.#raftLink(side);
+    this.repl = new PeerLink({
       peer: id,
-      target: { ...target, port: address.ports.raft, purpose: "raft" },
+      target: { host: address.host, expected: id, port: address.ports.repl, purpose: "repl" },
+      side,
+      ...(isClient
+        ? { unansweredMax: RAFT_UNANSWERED_MAX, awaitsReply: () => this.calls.openCount > 0, turns: side.turns }
+        : { unansweredMax: REPL_UNANSWERED_MAX, pingBytes: REPL_PING_BYTES }),
+      events: {
+        up: (handshake) => {
+          this.#repliesWithoutRepl = 0;
+          if (isClient) this.#markUp();
+          this.#events.observed(handshake);
+        },
+        down: (reason, wasUp) => {
+          if (isClient && wasUp) this.#markDown();
+          this.calls.fail(reason);
+        },
+        frame: (frame) => this.#replFrame(frame),
+      },
+    });
+  }
+
+  #raftLink(side: HandshakeSide): PeerLink {
+    const { host, ports } = this.#address;
+    return new PeerLink({
+      peer: this.id,
+      target: { host, expected: this.id, port: ports.raft, purpose: "raft" },
       side,
       unansweredMax: RAFT_UNANSWERED_MAX,
       events: {
@@ -67,18 +98,10 @@ export class Peer {
         frame: (frame) => this.#raftFrame(frame),
       },
     });
-    this.repl = new PeerLink({
-      peer: id,
-      target: { ...target, port: address.ports.repl, purpose: "repl" },
-      side,
-      unansweredMax: REPL_UNANSWERED_MAX,
-      pingBytes: side.self().role === ROLE.client ? 0 : REPL_PING_BYTES,
-      events: {
-        up: (handshake) => this.#events.observed(handshake),
-        down: (reason) => this.calls.fail(reason),
-        frame: (frame) => this.#replFrame(frame),
-      },
-    });
+  }
+
+  get host(): string {
+    return this.#address.host;
   }
 
   get up(): boolean {
@@ -93,7 +116,18 @@ export class Peer {
   /** The peer's repl port, if it cannot be reached although the peer keeps answering on its raft port. */
   get blockedPort(): { host: string; port: number } | undefined {
     const { host, ports } = this.#address;
-    return this.#pongsWithoutRepl >= BLOCKED_PONGS ? { host, port: ports.repl } : undefined;
+    return this.#repliesWithoutRepl >= BLOCKED_REPLIES ? { host, port: ports.repl } : undefined;
+  }
+
+  /** Takes the outcome of a hello. A client node has no other way to see that the peer's raft port answers. */
+  helloEnded(isAnswered: boolean): void {
+    if (this.raft !== undefined) return;
+    const isUnreachable = this.repl.failure !== undefined && !isRefusal(this.repl.failure, "full");
+    this.#repliesWithoutRepl = isAnswered && isUnreachable ? this.#repliesWithoutRepl + 1 : 0;
+  }
+
+  hasRaftPort(host: string, port: number): boolean {
+    return host === this.host && port === this.#address.ports.raft;
   }
 
   isAt(address: WireAddress): boolean {
@@ -110,7 +144,7 @@ export class Peer {
 
   /** Ends the back-off, because the peer has connected to this node. */
   reconnectNow(): void {
-    this.raft.reconnectNow();
+    this.raft?.reconnectNow();
     this.repl.reconnectNow();
   }
 
@@ -118,12 +152,12 @@ export class Peer {
   verify(): void {
     if (!this.#up) return;
     this.#markDown();
-    this.raft.ping();
+    this.raft?.ping();
   }
 
   /** Closes both connections without an event and rejects the open calls. */
   close(reason: string): void {
-    this.raft.close(reason);
+    this.raft?.close(reason);
     this.repl.close(reason);
     this.calls.fail(reason);
   }
@@ -135,7 +169,7 @@ export class Peer {
 
   #markDown(): void {
     this.#up = false;
-    this.#pongsWithoutRepl = 0;
+    this.#repliesWithoutRepl = 0;
     if (!this.#announced) return;
     this.#announced = false;
     this.#events.down();
@@ -143,7 +177,7 @@ export class Peer {
 
   #raftFrame(frame: Frame): void {
     if (frame.kind !== FRAME_KIND.pong) throw badMessage(`unexpected kind ${frame.kind} on the raft port`);
-    this.#pongsWithoutRepl = this.repl.connection === undefined ? this.#pongsWithoutRepl + 1 : 0;
+    this.#repliesWithoutRepl = this.repl.connection === undefined ? this.#repliesWithoutRepl + 1 : 0;
     if (!this.#up) this.#markUp();
   }
 

@@ -86,6 +86,8 @@ export interface TcpPeersOptions {
   readonly onInfo?: ((info: NodeInfo, observedAddress: ObservedAddress) => void) | undefined;
   /** Limit of incoming connections per port; default: `LIMITS.peerConnectionsMax`. */
   readonly connectionsMax?: number;
+  /** How many client nodes can be connected, in addition to `connectionsMax`; default: `LIMITS.clientNodesMax`. */
+  readonly clientsMax?: number;
 }
 
 const { optional } = accepts;
@@ -112,6 +114,7 @@ const checkOptions = accepts.fields<TcpPeersOptions>({
   self: (field, value) => checkObject(field, infoOf(value as TcpPeersOptions["self"])),
   onInfo: optional(checkFunction),
   connectionsMax: optional(accepts.integer(1)),
+  clientsMax: optional(accepts.integer(0)),
 });
 
 /** Accepts any text as host, because an address can come from a peer, and a wrong one only fails to connect. */
@@ -127,6 +130,7 @@ const OPTION_DEFAULTS = {
   ports: { raft: 0, repl: 0 },
   onInfo: (_info: NodeInfo, _observedAddress: ObservedAddress): void => {},
   connectionsMax: LIMITS.peerConnectionsMax as number,
+  clientsMax: LIMITS.clientNodesMax as number,
 };
 
 /** The checked configuration of {@link TcpPeers}, with all defaults. */

@@ -282,6 +282,9 @@ describe("connections of a peer", () => {
       port: 0,
       purposes: ["raft", "repl"],
       connectionsMax: 10,
+      queue: { add: (_socket, _address, begin) => void begin() },
+      clients: { refusalOf: () => undefined },
+      isPeer: () => false,
       accepted: (connection) => {
         state.connections.push(connection);
         connection.listen((frame) => {

@@ -34,10 +34,13 @@ import { decodeRaftMessage, encodeRaftFrame } from "../codec/raft-codec.ts";
 import { checkOffer } from "../codec/snapshot-codec.ts";
 import { type CallHandler, CallServer } from "../connection/call-server.ts";
 import type { Connection } from "../connection/connection.ts";
-import { dial } from "../connection/dial.ts";
+import { type Dialing, type DialTarget, dial } from "../connection/dial.ts";
 import { type HandshakeResult, type HandshakeSide, isOrdinary, isRefusal } from "../connection/handshake.ts";
 import { receiveSnapshotFrom, sendSnapshotOver } from "../connection/snapshot-stream.ts";
+import { sourceOf } from "./admission.ts";
 import { ClientConnections } from "./client-connections.ts";
+import { DialTurns } from "./dial-turns.ts";
+import { HandshakeQueue } from "./handshake-queue.ts";
 import { Peer } from "./peer.ts";
 import { PeerServer } from "./peer-server.ts";
 import { checkAddress, type PeersSettings, settingsOf, type TcpPeersConfig, type WireAddress } from "./peers-config.ts";
@@ -59,25 +62,35 @@ const CALL_MS = 10_000;
  * `close`, no peers can be added. Every method throws `DISTER_ERR_INVALID` for a wrong argument, before it has any effect.
  */
 export class TcpPeers implements Transport, PeerRpc {
-  readonly #side: HandshakeSide;
+  readonly #side: HandshakeSide & { readonly turns: DialTurns };
   readonly #onInfo: (info: NodeInfo, observedAddress: ObservedAddress) => void;
   readonly #peers = new Map<NodeId, Peer>();
   readonly #calls: CallServer;
   readonly #refusals = new Refusals();
   readonly #clients: ClientConnections;
+  readonly #queue: HandshakeQueue;
+  /** The address of the last connection with each server or monitor. The host of a peer can be a name. */
+  readonly #addresses = new Map<NodeId, string>();
   /** Accepted connections of servers and monitors, by purpose and peer; a newer one replaces the older one. */
   readonly #accepted = new Map<string, Connection>();
   /** The connections of outgoing snapshot transfers, each with its receiver. */
   readonly #snapshots = new Map<Connection, NodeId>();
+  /** The connections of outgoing hellos. That of a client node can wait long for a busy server. */
+  readonly #hellos = new Set<Connection>();
   #servers: { raft: PeerServer; repl: PeerServer } | undefined;
   #receiver: TransportReceiver | undefined;
   #closed = false;
 
-  private constructor({ side, onInfo }: PeersSettings) {
-    this.#side = { ...side, self: () => this.#selfWithPorts(side.self()) };
-    this.#onInfo = onInfo;
+  private constructor({ side, onInfo, clientsMax, connectionsMax }: PeersSettings) {
+    this.#side = { ...side, self: () => this.#selfWithPorts(side.self()), turns: new DialTurns(side.clock) };
+    this.#onInfo = (info, observedAddress) => {
+      if (this.#peers.has(info.id)) this.#addresses.set(info.id, observedAddress.host);
+      onInfo(info, observedAddress);
+    };
     this.#calls = new CallServer(side.logger);
-    this.#clients = new ClientConnections(side.logger);
+    this.#clients = new ClientConnections(side.logger, clientsMax);
+    // A waiting connection uses the file descriptor that is reserved for a client node.
+    this.#queue = new HandshakeQueue(side.clock, () => Math.max(connectionsMax, clientsMax - this.#clients.count));
   }
 
   /**
@@ -104,6 +117,9 @@ export class TcpPeers implements Transport, PeerRpc {
         port: ports[name],
         purposes,
         connectionsMax,
+        queue: this.#queue,
+        clients: this.#clients,
+        isPeer: (address) => this.#isPeerAt(address),
         accepted: (connection, handshake) => this.#take(connection, handshake),
       });
     if (ports.raft !== 0 && ports.raft === ports.repl) {
@@ -151,6 +167,7 @@ export class TcpPeers implements Transport, PeerRpc {
     checkString("id", id);
     this.#peers.get(id)?.close("the peer was removed");
     this.#peers.delete(id);
+    this.#addresses.delete(id);
     for (const [connection, peer] of this.#snapshots) if (peer === id) connection.close("the peer was removed");
   }
 
@@ -174,9 +191,9 @@ export class TcpPeers implements Transport, PeerRpc {
     const frames = Array.from(messages, encodeRaftFrame);
     const peer = this.#peers.get(to);
     if (peer === undefined) return;
-    for (let at = 0; at < frames.length; at++) peer[messagePort(messages[at]!)].queue(frames[at]!);
+    for (let at = 0; at < frames.length; at++) peer[messagePort(messages[at]!)]?.queue(frames[at]!);
     // Flush now. Raft has already batched the messages, and the peers should get them before this node writes its own log.
-    peer.raft.connection?.flush();
+    peer.raft?.connection?.flush();
     peer.repl.connection?.flush();
   }
 
@@ -247,17 +264,36 @@ export class TcpPeers implements Transport, PeerRpc {
     const { host, raftPort: port } = address;
     checkString("address.host", host);
     checkPort("address.raftPort", port);
-    const { connection, done } = dial({ host, port, purpose: "hello", withinMs: timeoutOf(options) }, this.#side);
+    const { connection, done } = await this.#dialHello({ host, port, purpose: "hello", withinMs: timeoutOf(options) });
+    let answering: NodeId | undefined;
+    this.#hellos.add(connection);
     try {
       const { info, observedAddress } = await done;
+      answering = info.id;
       this.#onInfo(info, observedAddress);
       return info;
     } catch (error) {
       if (isDisterError(error, "DISTER_ERR_HANDSHAKE")) this.#noteRefusal(error);
       throw error;
     } finally {
+      this.#hellos.delete(connection);
       connection.close("the hello is complete");
+      for (const peer of this.#peers.values()) if (peer.hasRaftPort(host, port)) peer.helloEnded(peer.id === answering);
     }
+  }
+
+  /** The hello of a client node waits for its turn, unless its caller has set a time limit, as a scan does. */
+  async #dialHello(target: DialTarget): Promise<Dialing> {
+    const side = this.#side;
+    if (target.withinMs !== undefined || side.self().role !== ROLE.client) return dial(target, side);
+    return new Promise((resolve, reject) => {
+      side.turns.add(() => {
+        const dialing = this.#closed ? undefined : dial(target, side);
+        if (dialing === undefined) reject(unreachable(`${target.host}:${target.port}`, "this node is stopping", false));
+        else resolve(dialing);
+        return dialing;
+      });
+    });
   }
 
   ports(): Pick<Ports, "raft" | "repl"> {
@@ -271,14 +307,24 @@ export class TcpPeers implements Transport, PeerRpc {
   connections(): number {
     let dialed = 0;
     for (const { raft, repl } of this.#peers.values()) {
-      dialed += (raft.connection === undefined ? 0 : 1) + (repl.connection === undefined ? 0 : 1);
+      dialed += (raft?.connection === undefined ? 0 : 1) + (repl.connection === undefined ? 0 : 1);
     }
     return dialed + this.#accepted.size + this.#clients.count + this.#snapshots.size;
+  }
+
+  /**
+   * How many client nodes are connected to this node, and how many can be.
+   * @internal
+   */
+  clientNodes(): { count: number; max: number } {
+    return { count: this.#clients.count, max: this.#clients.max };
   }
 
   async close(): Promise<void> {
     this.#closed = true;
     for (const id of [...this.#peers.keys()]) this.removePeer(id);
+    for (const connection of this.#hellos) connection.close("this node is stopping");
+    this.#side.turns.close();
     await Promise.all([this.#servers?.raft.close(), this.#servers?.repl.close()]);
   }
 
@@ -300,6 +346,12 @@ export class TcpPeers implements Transport, PeerRpc {
     logger[level]("hello refused", { peer, reason });
   }
 
+  #isPeerAt(address: string): boolean {
+    const source = sourceOf(address);
+    const hosts = [...this.#peers.values()].flatMap(({ id, host }) => [host, this.#addresses.get(id) ?? host]);
+    return hosts.some((host) => sourceOf(host) === source);
+  }
+
   #selfWithPorts(info: NodeInfo): NodeInfo {
     const bound = this.ports();
     const { raft, repl, api } = info.ports;
@@ -309,6 +361,7 @@ export class TcpPeers implements Transport, PeerRpc {
   #take(connection: Connection, { purpose, info, observedAddress }: HandshakeResult): void {
     const isClient = info.role === ROLE.client;
     if (!isClient) this.#onInfo(info, observedAddress);
+    if (isClient && purpose !== "repl") return connection.finish("a client node keeps only a connection for calls");
     if (purpose === "hello") {
       connection.listen(() => connection.close("unexpected frame after a hello"));
       const timer = this.#side.clock.setTimer(LIMITS.handshakeTimeoutMs, () =>
@@ -323,9 +376,8 @@ export class TcpPeers implements Transport, PeerRpc {
     });
     // A client node can claim any id, so its connection must not affect anything that is tracked by node id.
     if (isClient) {
-      if (purpose === "repl") this.#reportProgress(connection);
-      if (purpose === "snapshot") connection.close("a client node cannot send snapshots");
-      else this.#clients.listen(connection, (frame) => this.#frame(connection, purpose, info, frame));
+      this.#reportProgress(connection);
+      this.#clients.listen(connection, (frame) => this.#frame(connection, "repl", info, frame));
       return;
     }
     this.#peers.get(info.id)?.reconnectNow();

@@ -1,0 +1,63 @@
+import { type Clock, sleep } from "@dister/types/internal";
+import type { Dialing } from "../connection/dial.ts";
+
+/** The next dial begins after this many milliseconds if the host has not answered, or if its server has not ended the handshake. */
+const CONNECTING_MS = 1_000;
+const WAITING_MS = 8_000;
+
+/** A dial that waits for its turn. */
+interface Turn {
+  /** Begins the dial. It returns undefined if the dial is no longer wanted. */
+  readonly begin: () => Dialing | undefined;
+  /** The pause after a failure, in milliseconds. */
+  readonly restMs: number;
+}
+
+/**
+ * Makes a client node dial one server at a time. It needs only one, and when all servers return after an outage, each further attempt
+ * would lengthen the queue in which the whole fleet waits.
+ */
+export class DialTurns {
+  readonly #clock: Clock;
+  readonly #turns: Turn[] = [];
+  readonly #closed = new AbortController();
+  #isRunning = false;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  add(begin: Turn["begin"], restMs = 0): void {
+    this.#turns.push({ begin, restMs });
+    if (!this.#isRunning) void this.#run();
+  }
+
+  /** Ends the pauses. The owner closes the connections. */
+  close(): void {
+    this.#closed.abort();
+  }
+
+  async #run(): Promise<void> {
+    this.#isRunning = true;
+    for (let turn = this.#turns.shift(); turn !== undefined; turn = this.#turns.shift()) {
+      const dialing = turn.begin();
+      const hasFailed = dialing !== undefined && (await this.#fails(dialing));
+      if (hasFailed && turn.restMs > 0) await sleep(this.#clock, turn.restMs, this.#closed.signal);
+    }
+    this.#isRunning = false;
+  }
+
+  /** Resolves when the turn of a dial is over, with true if the dial has failed. */
+  async #fails({ connection, done }: Dialing): Promise<boolean> {
+    const over = Promise.withResolvers<boolean>();
+    const end = (): void => over.resolve(false);
+    let timer = this.#clock.setTimer(CONNECTING_MS, () => {
+      if (connection.isConnecting) end();
+      else timer = this.#clock.setTimer(WAITING_MS - CONNECTING_MS, end);
+    });
+    done.then(end, () => over.resolve(true));
+    const hasFailed = await over.promise;
+    timer.cancel();
+    return hasFailed;
+  }
+}

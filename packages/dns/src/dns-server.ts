@@ -123,15 +123,13 @@ export class DnsServer {
     };
     if (query.rcode !== undefined) return replyWith({ rcode: query.rcode });
     try {
-      const { backend } = this.#components;
-      await backend.sync("local");
-      const resolution = await this.#zone.resolve(query.question!, isLocal);
+      const { resolution, freshness } = await this.#zone.resolve(query.question!, isLocal);
       // Check the rate only now, so that no other reply is counted between this check and the encoding.
       if (limited !== undefined && this.#rates.isExceeded(limited)) {
         this.#components.onLimit?.("dnsBytesPerSecondMax");
         return replyWith({ rcode: RCODE.ok }, 0);
       }
-      const { isStale, isBehind } = backend.freshness();
+      const { isStale, isBehind } = freshness;
       // Answer SERVFAIL if the state is unreliable. Few resolvers heed the mark of a stale answer, but all ask their next server
       // after a failure.
       const isUnreliable = isBehind || (isStale && resolution.rcode === RCODE.nxDomain);

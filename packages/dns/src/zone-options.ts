@@ -1,14 +1,22 @@
 // The public types of a zone. They are apart from zone.ts, so that users of the package need no types of dns-packet.
 import type { Backend, BackendState } from "@dister/types/internal";
 
-/**
- * What the DNS server reads from the node that it runs in. `self` is absent on a client node, which is not a member of the
- * cluster.
- */
-export interface DnsBackend extends Pick<Backend, "members" | "sync" | "freshness" | "isPublic"> {
-  readonly self?: Backend["self"];
+/** The services and machines from which a question is answered. */
+export interface DnsCatalog extends Pick<Backend, "freshness" | "isPublic"> {
   readonly state: Pick<BackendState, "appliedLogId" | "service" | "services" | "machines" | "onChange" | "onReset">;
 }
+
+/** What a question is about: the service or the node with a name in lower case, any address, or nothing that a catalog has. */
+export type DnsSubject = { readonly name: string } | "address" | undefined;
+
+/**
+ * What the DNS server reads from the node that it runs in. A member is one complete catalog. A client node has no `self`, and may hold
+ * only parts of the catalog, so it returns one for each subject.
+ */
+export type DnsBackend = Pick<Backend, "members"> & { readonly self?: Backend["self"] } & (
+    | (DnsCatalog & Pick<Backend, "sync">)
+    | { catalogOf(subject: DnsSubject): Promise<DnsCatalog> }
+  );
 
 /** Resolves a host name to its addresses, as `lookup(name, { all: true })` of `node:dns/promises` does. */
 export type NameLookup = (name: string) => Promise<readonly { readonly address: string }[]>;

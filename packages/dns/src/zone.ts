@@ -1,15 +1,8 @@
-import {
-  CatalogNodes,
-  NODE_CHECKS_SERVICE,
-  NODES_SCOPE,
-  SERVERS_SERVICE,
-  ServiceCache,
-  ServiceIndex,
-} from "@dister/model";
-import { logIdIndex, type Rng, type Service } from "@dister/types/internal";
+import { NODES_SCOPE, SERVERS_SERVICE } from "@dister/model";
+import { type Freshness, logIdIndex, type Rng } from "@dister/types/internal";
 import type { Answer } from "dns-packet";
-import { canBeAnswer, Endpoints } from "./endpoints.ts";
-import { type Host, HostSet, hostOf, hostOfHex, isDnsName, reverseHex } from "./host.ts";
+import { CatalogIndex } from "./catalog-index.ts";
+import { type Host, HostSet, hostOf, hostOfHex, isDnsName } from "./host.ts";
 import { type Item, RCODE, type Resolution } from "./message.ts";
 import { NAME_BOUNDS, type NameCache } from "./name-cache.ts";
 import {
@@ -22,7 +15,8 @@ import {
   textItems,
   withAddressesMax,
 } from "./records.ts";
-import type { DnsBackend, ZoneOptions } from "./zone-options.ts";
+import { domainOf, parseName, subjectOf, type ZoneName } from "./zone-name.ts";
+import type { DnsBackend, DnsCatalog, ZoneOptions } from "./zone-options.ts";
 
 export interface ZoneComponents {
   readonly backend: DnsBackend;
@@ -43,6 +37,11 @@ interface Search {
   readonly isLocal: boolean;
 }
 
+/** A search, with the catalog for the name that it has reached. */
+interface Step extends Search {
+  readonly catalog: DnsCatalog;
+}
+
 interface NamedHosts {
   readonly hosts: HostSet;
   readonly asked: Asked;
@@ -58,11 +57,6 @@ const REFUSED: Resolution = { rcode: RCODE.refused };
 /** The most aliases that are followed for one question, across all of its answers. */
 const ALIASES_MAX = 8;
 const LOOPBACK_HEX = /^(?:7f.{6}|0{31}1)$/;
-/**
- * Matches names that have no records, but have names below them. They get an empty answer, because NXDOMAIN would also deny the
- * names below (RFC 8020).
- */
-const BRANCH = /^(?:|service|node|addr|_[^.]+(?:\.service)?)$/;
 
 /** Answers questions from the local state (docs/reference/dns.md). */
 export class Zone {
@@ -70,10 +64,7 @@ export class Zone {
   readonly #rng: Pick<Rng, "next">;
   readonly #names: NameCache | undefined;
   readonly #options: Required<ZoneOptions>;
-  readonly #index: ServiceIndex;
-  #nodes: CatalogNodes | undefined;
-  readonly #endpoints = new ServiceCache<Endpoints>(({ size }) => size);
-  readonly #stopListening: readonly (() => void)[];
+  readonly #indexes = new WeakMap<DnsCatalog["state"], CatalogIndex>();
 
   constructor({ backend, rng, names }: ZoneComponents, options: ZoneOptions) {
     const { domains = ["consul", "dister"], datacenter = "dc1", ttls = [], plainWeights = false } = options;
@@ -87,39 +78,50 @@ export class Zone {
       plainWeights,
       addressesMax: options.addressesMax ?? 0,
     };
-    this.#index = new ServiceIndex(backend.state, (name, instance) =>
-      name === NODE_CHECKS_SERVICE || !canBeAnswer(instance)
-        ? []
-        : [`name ${name.toLowerCase()}`, `address ${hostOf(instance.host ?? "")?.hex}`],
-    );
-    this.#stopListening = [
-      backend.state.onReset(() => this.#endpoints.clear()),
-      backend.state.onChange((event) => {
-        if (event.type !== "service") return;
-        if (event.service === null) this.#endpoints.delete(event.name);
-        else this.#endpoints.changed(event);
-      }),
-    ];
+    // The index of a complete catalog takes long to build, and the first question should not wait for that.
+    if ("state" in backend) this.#indexOf(backend);
   }
 
-  /** @param isLocal - true if the question comes from this machine. */
-  async resolve({ name, type }: Question, isLocal: boolean): Promise<Resolution> {
+  /**
+   * @param isLocal - true if the question comes from this machine.
+   * @throws DisterError if the backend has no state to answer from.
+   */
+  async resolve(question: Question, isLocal: boolean): Promise<{ resolution: Resolution; freshness: Freshness }> {
     const { addressesMax } = this.#options;
-    const resolution = await this.#resolve({ name, type }, { seen: new Set([name.toLowerCase()]), isLocal });
-    if (addressesMax === 0 || resolution.items === undefined) return resolution;
-    return { ...resolution, items: withAddressesMax(resolution.items, addressesMax) };
+    const parsed = parseName(question.name, this.#options);
+    const catalog = await this.#catalogOf(parsed);
+    const step = { seen: new Set([question.name.toLowerCase()]), isLocal, catalog };
+    const resolution = await this.#resolve(question, parsed, step);
+    const freshness = catalog.freshness();
+    if (addressesMax === 0 || resolution.items === undefined) return { resolution, freshness };
+    return { resolution: { ...resolution, items: withAddressesMax(resolution.items, addressesMax) }, freshness };
   }
 
   stop(): void {
-    this.#index.stop();
+    if ("state" in this.#backend) this.#indexOf(this.#backend).stop();
     this.#names?.stop();
-    for (const stop of this.#stopListening) stop();
   }
 
-  async #resolve({ name, type }: Question, search: Search): Promise<Resolution> {
-    const { named, ...resolution } = this.#lookUp(name, type);
+  async #catalogOf(name: ZoneName): Promise<DnsCatalog> {
+    const backend = this.#backend;
+    if ("catalogOf" in backend) return backend.catalogOf(subjectOf(name));
+    await backend.sync("local");
+    return backend;
+  }
+
+  #indexOf({ state }: DnsCatalog): CatalogIndex {
+    const known = this.#indexes.get(state);
+    if (known !== undefined) return known;
+    const index = new CatalogIndex(state, () => this.#backend.members());
+    this.#indexes.set(state, index);
+    return index;
+  }
+
+  async #resolve(question: Question, parsed: ZoneName, step: Step): Promise<Resolution> {
+    const { type } = question;
+    const { named, ...resolution } = this.#lookUp(question, parsed, step.catalog);
     if (resolution.items === undefined || type === "CNAME") return resolution;
-    const items = named ? await this.#withNames(named, search) : this.#withTargets(resolution.items, type, search.seen);
+    const items = named ? await this.#withNames(named, step) : this.#withTargets(resolution.items, type, step);
     return { ...resolution, items };
   }
 
@@ -131,7 +133,7 @@ export class Zone {
     const { hosts, asked } = named;
     const types = addressTypes(asked);
     const first = hosts.draw([...types, "CNAME"], this.#rng)!;
-    if (!hosts.hasAddresses && this.#domainOf(first.data) !== undefined) {
+    if (!hosts.hasAddresses && domainOf(first.data, this.#options.domains) !== undefined) {
       return joined(hostItems(asked, [first]), await this.#itemsOf(first.data, asked.type, search));
     }
     const drawn = new Set([first, ...firstOf(hosts.shuffled(["CNAME"], this.#rng), ALIASES_MAX - 1)]);
@@ -145,7 +147,7 @@ export class Zone {
 
   async #addressesOf(host: Host, { asked, service }: NamedHosts, search: Search): Promise<readonly Host[]> {
     if (host.type !== "CNAME") return [host];
-    if (this.#domainOf(host.data) !== undefined) {
+    if (domainOf(host.data, this.#options.domains) !== undefined) {
       const items = firstOf(await this.#itemsOf(host.data, asked.type, search), NAME_BOUNDS.addressesMax);
       return items.flatMap(([one]) => (one.type === "A" || one.type === "AAAA" ? hostOf(one.data)! : []));
     }
@@ -157,83 +159,77 @@ export class Zone {
   /** Returns the answers for an alias within the zone. */
   async #itemsOf(name: string, type: string, search: Search): Promise<Iterable<Item>> {
     if (!isNewAlias(name, search.seen)) return [];
-    return (await this.#resolve({ name, type }, search)).items ?? [];
+    const parsed = parseName(name, this.#options);
+    const catalog = await this.#catalogOf(parsed);
+    return (await this.#resolve({ name, type }, parsed, { ...search, catalog })).items ?? [];
   }
 
-  /** Follows aliases within the zone and adds their records, because a resolver that only forwards does not ask for them. */
-  *#withTargets(items: Iterable<Item>, type: string, seen: Set<string>): Generator<Item> {
+  /**
+   * Follows aliases within the zone and adds their records, because a resolver that only forwards does not ask for them. It adds only
+   * what the catalog of the step has.
+   */
+  *#withTargets(items: Iterable<Item>, type: string, step: Step): Generator<Item> {
     for (const item of items) {
       const [answer, address] = item;
       if (answer.type === "SRV" && address === undefined) {
         const additionals: Answer[] = [];
-        for (const [one] of this.#follow(answer.data.target, "ANY", seen)) {
+        for (const [one] of this.#follow(answer.data.target, "ANY", step)) {
           if (one.type === "CNAME" || one.type === "A" || one.type === "AAAA") additionals.push(one);
           if (one.type !== "CNAME") break;
         }
         yield [answer, ...additionals];
       } else yield item;
-      if (answer.type === "CNAME") yield* this.#follow(answer.data, type, seen);
+      if (answer.type === "CNAME") yield* this.#follow(answer.data, type, step);
     }
   }
 
-  #follow(name: string, type: string, seen: Set<string>): Iterable<Item> {
-    return isNewAlias(name, seen) ? this.#withTargets(this.#lookUp(name, type).items ?? [], type, seen) : [];
+  #follow(name: string, type: string, step: Step): Iterable<Item> {
+    if (!isNewAlias(name, step.seen)) return [];
+    const { items = [] } = this.#lookUp({ name, type }, parseName(name, this.#options), step.catalog);
+    return this.#withTargets(items, type, step);
   }
 
-  /** Returns the longest of the zone's domains that contains a name. */
-  #domainOf(name: string): string | undefined {
-    const dotted = `.${name.toLowerCase()}`;
-    return this.#options.domains.filter((one) => dotted.endsWith(`.${one}`)).sort((a, b) => b.length - a.length)[0];
-  }
-
-  #lookUp(name: string, type: string): Found {
-    const { datacenter } = this.#options;
-    const lower = name.toLowerCase();
-    const domain = this.#domainOf(name);
-    if (domain === undefined) return this.#reverse(name, type);
-    const soa = soaOf(domain, logIdIndex(this.#backend.state.appliedLogId()) >>> 0);
-    if (lower === domain) {
+  #lookUp({ name, type }: Question, parsed: ZoneName, catalog: DnsCatalog): Found {
+    if (parsed.type === "outside") return this.#reverse({ name, type }, parsed.hex, catalog);
+    const { domain } = parsed;
+    const soa = soaOf(domain, logIdIndex(catalog.state.appliedLogId()) >>> 0);
+    if (parsed.type === "apex") {
       const items: Item[] = [[soa], [{ name, type: "NS", data: `ns.${domain}` }]];
       return { ...found(items.filter(([one]) => type === "ANY" || one.type === type)), soa };
     }
-    const labels = lower.slice(0, -domain.length - 1).split(".");
-    if (labels.at(-1) === datacenter) labels.pop();
-    const resolution = this.#below(labels, { name, type, domain, datacenter, ttl: 0 });
+    const resolution = this.#below(
+      parsed,
+      { name, type, domain, datacenter: this.#options.datacenter, ttl: 0 },
+      catalog,
+    );
     return resolution === REFUSED ? resolution : { ...resolution, soa };
   }
 
-  #below(labels: readonly string[], asked: Asked): Found {
-    const path = labels.join(".");
-    const subject = labels.slice(0, -1).join(".");
-    if (BRANCH.test(path)) return found([]);
-    if (path === "ns") {
-      const own = this.#backend.members().find(({ id }) => id === this.#backend.self);
-      return this.#host(hostOf(own?.address.host ?? ""), asked);
-    }
-    // The form `_service._protocol` of RFC 2782.
-    const [, service, protocol] = /^_(.+)\._([^.]+)(?:\.service)?$/.exec(path) ?? [];
-    if (service !== undefined) return this.#service(service, protocol === "tcp" ? undefined : protocol, asked);
-    switch (labels.at(-1)) {
+  #below(parsed: ZoneName, asked: Asked, catalog: DnsCatalog): Found {
+    switch (parsed.type) {
+      case "branch":
+        return found([]);
+      case "ns": {
+        const own = this.#backend.members().find(({ id }) => id === this.#backend.self);
+        return this.#host(hostOf(own?.address.host ?? ""), asked);
+      }
       case "service":
-        // Always read the leading labels as a tag, even if a service has the whole name. Otherwise its team could take over the
-        // tagged name of another service.
-        return this.#service(labels.at(-2)!, labels.slice(0, -2).join(".") || undefined, asked);
+        return this.#service(parsed, asked, catalog);
       case "node":
-        return this.#node(subject, asked);
+        return this.#node(parsed.name, asked, catalog);
       case "addr":
-        return this.#host(hostOfHex(subject.replace(/-\d+$/, "")), asked);
+        return this.#host(hostOfHex(parsed.hex), asked);
       default:
         return MISSING;
     }
   }
 
-  #service(name: string, tag: string | undefined, question: Asked): Found {
-    // Prefer the exact name: names that differ only in case are different services, possibly of different teams.
-    const all = this.#index.get(`name ${name}`);
-    const service = all.find((one) => one.name === name) ?? all[0];
-    if (!this.#isPublic(service?.name ?? name)) return REFUSED;
+  #service({ name, tag }: ZoneName & { type: "service" }, question: Asked, catalog: DnsCatalog): Found {
+    const index = this.#indexOf(catalog);
+    const service = index.service(name);
+    if (!isPublic(catalog, service?.name ?? name)) return REFUSED;
     if (service === undefined && name !== SERVERS_SERVICE) return MISSING;
-    const ofService = service === undefined ? this.#servers() : this.#endpointsOf(service);
+    const ofService = service === undefined ? index.servers() : index.endpointsOf(service);
     const { endpoints, hosts } = ofService.select(tag);
     if (endpoints.first === undefined) return MISSING;
     const asked = { ...question, ttl: this.#ttlOf(name) };
@@ -241,9 +237,9 @@ export class Zone {
     return found(serviceItems(endpoints, asked, (one) => ofService.recordWeight(one, this.#options.plainWeights)));
   }
 
-  #node(name: string, asked: Asked): Found {
-    if (!this.#isPublic(NODES_SCOPE)) return REFUSED;
-    const node = this.#currentNodes().get(name);
+  #node(name: string, asked: Asked, catalog: DnsCatalog): Found {
+    if (!isPublic(catalog, NODES_SCOPE)) return REFUSED;
+    const node = this.#indexOf(catalog).nodes().get(name);
     if (node === undefined) return MISSING;
     const { items = [], named } = this.#host(hostOf(node.address), asked);
     const resolution = found([...items, ...textItems(node.machine?.meta ?? {}, asked)]);
@@ -267,41 +263,18 @@ export class Zone {
    * Answers a reverse lookup for the address of a node or an instance. Everything else is refused, because it belongs to other
    * servers.
    */
-  #reverse(name: string, type: string): Resolution {
-    const hex = reverseHex(name.toLowerCase());
+  #reverse({ name, type }: Question, hex: string | undefined, catalog: DnsCatalog): Resolution {
     if (hex === undefined) return REFUSED;
     const { domains, datacenter } = this.#options;
-    const nodes = this.#isPublic(NODES_SCOPE) ? this.#currentNodes().all() : [];
+    const index = this.#indexOf(catalog);
+    const nodes = isPublic(catalog, NODES_SCOPE) ? index.nodes().all() : [];
     const names = [
       ...nodes.filter(({ address }) => hostOf(address)?.hex === hex).map((node) => `${node.name}.node`),
-      ...this.#index.get(`address ${hex}`).flatMap((one) => (this.#isPublic(one.name) ? [`${one.name}.service`] : [])),
+      ...index.servicesAt(hex).flatMap((one) => (isPublic(catalog, one.name) ? [`${one.name}.service`] : [])),
     ];
     const data = names.map((one) => `${one}.${datacenter}.${domains[0]}`).find(isDnsName);
     if (data === undefined) return REFUSED;
     return found(type === "PTR" || type === "ANY" ? [[{ name, type: "PTR", data }]] : []);
-  }
-
-  #endpointsOf(service: Service): Endpoints {
-    const nodes = this.#currentNodes();
-    return this.#endpoints.use(service, "", (last, changes) => {
-      const endpoints = last ?? new Endpoints(nodes);
-      endpoints.update(service, changes);
-      return endpoints;
-    });
-  }
-
-  #servers(): Endpoints {
-    const nodes = this.#currentNodes();
-    const endpoints = new Endpoints(nodes);
-    endpoints.update(nodes.servers(), undefined);
-    return endpoints;
-  }
-
-  #currentNodes(): CatalogNodes {
-    const nodes = CatalogNodes.of(this.#backend, this.#nodes);
-    if (nodes !== this.#nodes) this.#endpoints.clear();
-    this.#nodes = nodes;
-    return nodes;
   }
 
   #ttlOf(service: string): number {
@@ -312,10 +285,10 @@ export class Zone {
     }
     return 0;
   }
+}
 
-  #isPublic(name: string): boolean {
-    return this.#backend.isPublic({ right: "service:read", name });
-  }
+function isPublic(catalog: DnsCatalog, name: string): boolean {
+  return catalog.isPublic({ right: "service:read", name });
 }
 
 function found(items: Iterable<Item>): Resolution {

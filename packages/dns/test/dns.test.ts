@@ -19,7 +19,7 @@ import {
 import packet, { type Answer, type Packet } from "dns-packet";
 import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
-import { type DnsBackend, type DnsComponents, type DnsOptions, DnsServer } from "../src/index.ts";
+import { type DnsBackend, type DnsCatalog, type DnsComponents, type DnsOptions, DnsServer } from "../src/index.ts";
 
 function service(name: string, instances: Partial<ServiceInstance>[]): Service {
   const node = instances.map(
@@ -86,9 +86,9 @@ const CURRENT = { ageMs: 0, isStale: false, isBehind: false };
 
 function open(
   { clock, onLimit, ...options }: Partial<DnsOptions & Pick<DnsComponents, "clock" | "onLimit">> = {},
-  sync: DnsBackend["sync"] = async () => undefined,
+  sync: () => Promise<void> = async () => undefined,
   freshness = CURRENT,
-  state: Partial<DnsBackend["state"]> = {},
+  state: Partial<DnsCatalog["state"]> = {},
 ): DnsServer {
   const never = () => () => undefined;
   const backend: DnsBackend = {

@@ -123,5 +123,5 @@ export { formatDuration, parseDuration, UNITS_MS } from "./text/duration.ts";
 export { MEMBER_EVENT_TEXTS, problemText, quorumText } from "./text/status-texts.ts";
 export { bytesText, countText, durationText, numberText } from "./text/units.ts";
 export { changesAfter, contentChars, type QueueRoom, queueRoom, valueBytes } from "./watches/change-queue.ts";
-export { WaitingWatches, type WaitTarget } from "./watches/waiting-watches.ts";
+export { lowerNameOf, WaitingWatches, type WaitTarget } from "./watches/waiting-watches.ts";
 export { follow, PROGRESS_MS, type Watches } from "./watches/watches.ts";

@@ -111,10 +111,10 @@ describe("a large fleet", { tags: "slow" }, () => {
     await expect.poll(subjects).toEqual([LOST_COUNT, "node2", 30]);
   });
 
-  it("only members have a series for each service that the lost machines affect", async () => {
+  it("only members have series for the lost machines, and for each service that they affect", async () => {
     const seriesAt = async (node: { url: string }) =>
-      (await textAt(node, "/metrics")).match(/^dister_problems\{/gm)?.length;
-    await expect.poll(() => Promise.all([seriesAt(servers[0]!), seriesAt(client)])).toEqual([402, 1]);
+      (await textAt(node, "/metrics")).match(/^dister_problems\{/gm)?.length ?? 0;
+    await expect.poll(() => Promise.all([seriesAt(servers[0]!), seriesAt(client)])).toEqual([402, 0]);
   });
 
   it.each([

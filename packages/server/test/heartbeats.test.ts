@@ -73,3 +73,22 @@ it("a running agent joins again if the stop of its earlier process arrives late"
   expect((await node.write({ type: "machineStop", agent: state.machine("client9")!.agent! })).changed).toBe(1);
   await until(() => state.machine("client9")!.stopped === undefined, "a machine that runs");
 });
+
+it("in a large cluster, a machine at rest sends only heartbeats, and its results reach a new leader", {
+  tags: "slow",
+}, async () => {
+  cluster = new MemoryCluster();
+  await cluster.bootstrap(3);
+  const client = await cluster.startClient(9, { peers: [1, 2, 3], isLarge: true });
+  await ready(client);
+  const afterHeartbeats = async (count: number): Promise<number[]> => {
+    const wanted = (await callCount(client, "client.heartbeat")) + count;
+    await until(async () => (await callCount(client, "client.heartbeat")) >= wanted, "further heartbeats");
+    return Promise.all(["peers", "agent.votes", "agent.sync", "hello"].map((method) => callCount(client, method)));
+  };
+  await until(async () => (await callCount(client, "agent.votes")) > 0, "the leader has asked for the results");
+  expect(await afterHeartbeats(5)).toEqual(await afterHeartbeats(5));
+  const before = await callCount(client, "agent.votes");
+  await cluster.leader!.stop();
+  await until(async () => (await callCount(client, "agent.votes")) > before, "the new leader has asked too");
+});

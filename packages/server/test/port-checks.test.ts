@@ -39,14 +39,15 @@ async function machine({ port = "open", leaseMs = 15_000, address = ADDRESS, ins
   const beat = async (ms = 0): Promise<void> => {
     for (let passedMs = 0; passedMs <= ms; passedMs += 1_000) {
       if (passedMs > 0) await bench.pass(1_000);
-      bench.health.heard([AGENT]);
+      bench.health.heard({ agents: [AGENT], reports: [] });
       bench.leases.renewAgents([AGENT]);
     }
   };
   const instance = () => bench.state.instance(NAME)!;
   const vote = async (status: 0 | 1, definedIndex = instance().definedIndex): Promise<void> => {
     const report = { key: "web/1 1", definedIndex, status, output: "", latencyMs: null, checks: 1 };
-    bench.health.receiveVotes("", { agent: AGENT, votes: [{ ...report, cause: status ? undefined : "answered" }] });
+    const votes = [{ ...report, cause: status ? undefined : ("answered" as const) }];
+    bench.health.heard({ agents: [], reports: [{ agent: AGENT, votes }] });
     await bench.pass(300);
   };
   await join();

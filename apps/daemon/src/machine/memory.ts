@@ -17,6 +17,8 @@ const STATE_BYTES_MIN = 4 * MIB;
 export interface MemoryBudget {
   /** The approximate size of the old generation of the V8 heap. Node.js does not report the exact size. */
   readonly heapBytes: number;
+  /** What the heap and the machine can give beyond the needs of a busy member without state. */
+  readonly spareBytes: number;
   /** The default of `State.bytesMax`. */
   readonly stateBytes: number;
 }
@@ -32,5 +34,6 @@ export function memoryBudget(
   const heapBytes = Math.max(heapLimitBytes - YOUNG_BYTES_MAX, heapLimitBytes / 2);
   // The heap alone is no safe guide, because Node.js allows itself 256 MiB of heap even on a machine of that size.
   const fittingBytes = Math.max(STATE_BYTES_MIN, (machineBytes - BASE_BYTES) / BYTES_PER_STATE_BYTE);
-  return { heapBytes, stateBytes: Math.floor(Math.min(heapBytes / 2, fittingBytes)) };
+  const spareBytes = Math.min(heapBytes, fittingBytes * BYTES_PER_STATE_BYTE);
+  return { heapBytes, spareBytes, stateBytes: Math.floor(Math.min(heapBytes / 2, fittingBytes)) };
 }

@@ -13,7 +13,7 @@ import {
   saveCredentials,
   withFirstSecret,
 } from "@dister/certificates";
-import { type Backoff, backoffMs } from "@dister/model";
+import { type Backoff, backoffMs, withJitter } from "@dister/model";
 import type { HostNetwork } from "@dister/server";
 import {
   type Authority,
@@ -33,7 +33,7 @@ import { type KnownServer, KnownServers } from "./known-servers.ts";
 
 const TICK_MS = 1_000;
 const BACKOFF: Backoff = { firstMs: TICK_MS, maxMs: 60_000 };
-/** Milliseconds between two routine reviews. A healthy node notices a new CA, or a new address of its own, within this time. */
+/** The most milliseconds between two routine reviews. A healthy node notices a new CA, or a new address of its own, within this time. */
 const REVIEW_MS = 300_000;
 
 const DNS_NAME = /^[a-z\d][a-z\d.-]*$/i;
@@ -43,6 +43,11 @@ const UNREACHABLE = /^(?:0\.0\.0\.0$|::$|fe80:)/;
 /** What the renewal uses of a running node. */
 export interface RenewedNode {
   isReady(): boolean;
+  /**
+   * On a client node, whether a handshake with a server fails. Without that, a node that is not ready has no reason to ask for the CA,
+   * and the servers of a fleet have enough to do after an outage.
+   */
+  readonly isRefused?: () => boolean;
   /** Returns the other servers of the node's cluster. */
   servers(): readonly KnownServer[];
   /** Makes the node load the new certificate files. */
@@ -139,11 +144,12 @@ export class CertificateRenewal {
         attempts = 0;
       }
       reasonsBefore = reasons;
-      if (clock.nowMs() >= nextMs) {
+      const isStarting = nextMs === 0 && reasons === "" && !node.isReady();
+      if (clock.nowMs() >= nextMs && !isStarting) {
         await this.#review(node).catch((error: Error) => {
           if (!signal.aborted) logger.error("certificate renewal failed", { reason: error.message });
         });
-        nextMs = clock.nowMs() + (reasons === "" ? REVIEW_MS : backoffMs(attempts++, rng, BACKOFF));
+        nextMs = clock.nowMs() + (reasons === "" ? withJitter(REVIEW_MS, rng) : backoffMs(attempts++, rng, BACKOFF));
       }
       if (node.isReady()) await fallback.update(node.servers(), { ca: this.#ca, key: this.#key });
       await sleep(clock, untilTick(clock, TICK_MS), signal);
@@ -156,7 +162,7 @@ export class CertificateRenewal {
    */
   #reasons(node: RenewedNode): string[] {
     const reasons = {
-      unready: !node.isReady(),
+      unready: !node.isReady() && (node.isRefused?.() ?? true),
       due: this.#isDue(),
       moved: this.servers.lacks(node.servers()),
       replaced: this.#newestAuthority(node)?.key !== this.#authority?.key,

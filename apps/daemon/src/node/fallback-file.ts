@@ -13,8 +13,9 @@ const KEPT_UPDATES = 10;
 export class FallbackFile {
   readonly #path: string;
   readonly #logger: Logger;
-  /** The servers of each recent update. */
-  #recent: string[][] = [];
+  /** The URL of each recent server, with the number of the last update that had it. */
+  readonly #recent = new Map<string, number>();
+  #updateCount = 0;
   #written = "";
   #hasWarned = false;
 
@@ -26,9 +27,10 @@ export class FallbackFile {
 
   /** Rewrites the file if the servers or the CA have changed. Call this every second while the node is ready. Never rejects. */
   async update(servers: readonly KnownServer[], { ca, key }: { ca: string; key: string }): Promise<void> {
-    const present = servers.map(({ host, api }) => `https://${writtenAddress(host, api)}`);
-    this.#recent = [...this.#recent.slice(-KEPT_UPDATES), present];
-    const line = JSON.stringify({ urls: [...new Set(this.#recent.flat())].sort(), ca });
+    const count = ++this.#updateCount;
+    for (const { host, api } of servers) this.#recent.set(`https://${writtenAddress(host, api)}`, count);
+    for (const [url, last] of this.#recent) if (count - last > KEPT_UPDATES) this.#recent.delete(url);
+    const line = JSON.stringify({ urls: [...this.#recent.keys()].sort(), ca });
     if (this.#path === "" || line === this.#written) return;
     try {
       await replaceFile(this.#path, `${line}\n${sign("sha256", Buffer.from(line), key).toString("base64")}\n`, 0o644);

@@ -39,6 +39,7 @@ import { TlsFiles } from "../config/tls-files.ts";
 import { partLogger } from "../logging/part-logger.ts";
 import { rateLimitedLogger } from "../logging/rate-limited-logger.ts";
 import { agentPlace } from "../machine/agent-place.ts";
+import { clientNodesMax } from "../machine/client-limit.ts";
 import { hostStats, openFilesMax } from "../machine/host-stats.ts";
 import { memoryBudget } from "../machine/memory.ts";
 import { DamagedStart } from "../offline/damaged-start.ts";
@@ -178,6 +179,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   const self = new Self({ identity, name, ip, role, version: VERSION, ports, stateVersion: STATE_VERSION, rng });
   const damagedStart = new DamagedStart(clusterId);
   const handshakes = new Handshakes(damagedStart);
+  const filesMax = openFilesMax();
   const peers = await TcpPeers.listen({
     components: { clock, rng, logger: partLogger(logger, "peers") },
     options: {
@@ -185,6 +187,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
       ports: config.Ports,
       ...peerCredentials(config, tls),
       insecure: config.Insecure,
+      clientsMax: clientNodesMax(MEMORY, filesMax),
       self: () => self.info(),
       onInfo: (info, address) => handshakes.observe(info, address),
     },
@@ -193,6 +196,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   self.setPorts(peers.ports());
   const host = {
     ...hostStats(directory, () => peers.connections()),
+    ...(role !== ROLE.client && { clientNodes: () => peers.clientNodes() }),
     blockedPorts: () => peers.blockedPorts(),
     addresses: () => reachableAddresses(config, machineNetwork),
     certificateEndMs: () => tls?.current.validToMs,
@@ -201,7 +205,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   const scheduler = new TurnScheduler(clock);
   const network = machineNetwork;
   const parts = { identity, self, transport: peers, rpc: peers, network, clock, scheduler, rng, logger, host };
-  const api = { ...apiOptions(config), audit, tls: tls && (() => tls.current.context) };
+  const api = { ...apiOptions(config), openFilesMax: filesMax, audit, tls: tls && (() => tls.current.context) };
   const reloadCertificates = (): void => void tls?.reload();
   const adapters = { scheduler, clock, rng, logger, config, api, closers, reloadCertificates, onLeft };
   const started = (node: RunningNode["node"], url: string, failed: Promise<never>): RunningNode => {
@@ -249,7 +253,8 @@ async function openCertificates(config: Config, name: string, outputs: Outputs, 
 function renewedNode(node: RunningNode["node"], reload: () => Promise<void>): RenewedNode {
   const common = { isReady: () => node.notReady === undefined, reload };
   if (node instanceof ClientNode) {
-    return { ...common, servers: () => node.servers.map(({ ip, ports }) => knownServer({ host: ip, ports })) };
+    const servers = () => node.usableServers.map(({ ip, ports }) => knownServer({ host: ip, ports }));
+    return { ...common, servers, isRefused: () => node.discovery.isRefused };
   }
   const { self, state } = node.components;
   const others = () =>
@@ -319,7 +324,6 @@ function apiOptions({ Api, Ports, Insecure, Tls }: Config): ApiOptions {
     port: Ports.api,
     consoleDirectory: consoleDirectory(),
     heapBytes: MEMORY.heapBytes,
-    openFilesMax: openFilesMax(),
   };
 }
 

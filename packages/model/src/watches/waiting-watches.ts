@@ -36,6 +36,7 @@ export class WaitingWatches {
     prefix: new Map(),
     service: new Map(),
     services: new Map(),
+    named: new Map(),
     lock: new Map(),
     locks: new Map(),
     members: new Map(),
@@ -91,6 +92,8 @@ export class WaitingWatches {
     const { logId } = event;
     if (event.type === "lease") return this.#wake("leases", "", logId);
     if (event.type === "members") return this.#wake("members", "", logId);
+    const named = this.#byTarget.named.size === 0 ? undefined : lowerNameOf(event);
+    if (named !== undefined) this.#wake("named", named, logId);
     if (event.type === "machine") return this.#wake("machines", "", logId);
     if (event.type === "kv") {
       this.#wake("key", event.key, logId);
@@ -161,6 +164,12 @@ export class WaitingWatches {
     if (left === 0) this.#prefixLengths.delete(name.length);
     else this.#prefixLengths.set(name.length, left);
   }
+}
+
+/** Returns the name, in lower case, of the service or the machine that a change concerns; undefined for any other change. */
+export function lowerNameOf(event: ChangeEvent): string | undefined {
+  if (event.type === "machine") return (event.machine ?? event.previous)!.name.toLowerCase();
+  return event.type === "service" ? event.name.toLowerCase() : undefined;
 }
 
 function isPrefix(type: WaitTarget["type"]): boolean {

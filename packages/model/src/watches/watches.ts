@@ -29,6 +29,8 @@ export interface FollowOptions {
   /** Only changes after this log id; default: first the current state. */
   readonly from?: LogId | undefined;
   readonly room: QueueRoom;
+  /** Returns how long the next request waits for a change, in milliseconds; default: `PROGRESS_MS`. */
+  readonly waitMs?: () => number;
   /** Passed on to the source. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -57,14 +59,14 @@ const STATE_WAIT_MS = 1_000;
 export async function* follow(
   open: (signal: AbortSignal) => Watches,
   query: WatchQuery,
-  { from, room, signal }: FollowOptions,
+  { from, room, waitMs = () => PROGRESS_MS, signal }: FollowOptions,
 ): AsyncGenerator<WatchBatch, never> {
   for (let start = from; ; start = undefined) {
     const ended = new AbortController();
     const end = (): void => ended.abort(signal?.reason);
     if (signal?.aborted) end();
     signal?.addEventListener("abort", end);
-    const run = new WatchRun(open(ended.signal), query, room);
+    const run = new WatchRun(open(ended.signal), query, room, waitMs);
     let logId: LogId;
     try {
       logId = yield* run.batches(start);
@@ -85,14 +87,16 @@ class WatchRun {
   readonly #watches: Watches;
   readonly #query: WatchQuery;
   readonly #room: QueueRoom;
+  readonly #waitMs: () => number;
   #queue: ChangeQueue | undefined;
   /** True while pages of the watch's initial state remain to be read. */
   #isPaging = false;
 
-  constructor(watches: Watches, query: WatchQuery, room: QueueRoom) {
+  constructor(watches: Watches, query: WatchQuery, room: QueueRoom, waitMs: () => number) {
     this.#watches = watches;
     this.#query = query;
     this.#room = room;
+    this.#waitMs = waitMs;
   }
 
   /** Yields the batches of this run. Returns the log id at which changes were found to be missing. */
@@ -139,7 +143,7 @@ class WatchRun {
   #start(start: Cursor): ChangeQueue {
     const poll = ({ logId, cluster }: Cursor, isImmediate: boolean): Promise<WatchChanges> => {
       const query = { ...this.#query, cluster, previous: this.#query.previous || this.#isPaging };
-      return this.#watches.changes(query, logId, isImmediate ? 0 : this.#isPaging ? STATE_WAIT_MS : PROGRESS_MS);
+      return this.#watches.changes(query, logId, isImmediate ? 0 : this.#isPaging ? STATE_WAIT_MS : this.#waitMs());
     };
     this.#queue = new ChangeQueue(poll, start, this.#room);
     return this.#queue;

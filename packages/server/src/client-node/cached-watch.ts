@@ -1,6 +1,7 @@
-import { follow, queueRoom, type Watches, withJitter } from "@dister/model";
+import { follow, PROGRESS_MS, queueRoom, type Watches, withJitter } from "@dister/model";
 import {
   type Clock,
+  DisterError,
   isDisterError,
   type LogId,
   type NodeId,
@@ -26,7 +27,10 @@ export interface Copy {
 
 export interface CachedWatchParts {
   readonly forwarder: Pick<Forwarder, "read">;
-  readonly heartbeat: Pick<Heartbeat, "following" | "isFresh" | "isFailingOver" | "minLogId" | "confirmedMs">;
+  readonly heartbeat: Pick<
+    Heartbeat,
+    "following" | "isFresh" | "isFailingOver" | "minLogId" | "confirmedMs" | "isLarge" | "routineMs"
+  >;
   readonly clock: Clock;
   readonly rng: Rng;
 }
@@ -58,7 +62,7 @@ interface Run {
   isCatchingUp: boolean;
 }
 
-/** How long the server may hold an acknowledgment request open, in milliseconds. */
+/** How long the server may hold an acknowledgment request open in a small cluster, in milliseconds. */
 const ACKNOWLEDGE_MS = 50_000;
 /**
  * Time limit for a reply, in milliseconds. It is long because a reply can contain a whole large service; the heartbeat detects a
@@ -68,11 +72,13 @@ const REPLY_MS = 20_000;
 /** Longest pause after a failure. The pause after a denial is longer, because each denial adds a line to the audit trail. */
 const RETRY_MS = 250;
 const DENIED_RETRY_MS = 10_000;
+/** One reason serves all runs, because the default reason of an abort records a stack. */
+const RUN_ENDED = new DisterError("DISTER_ERR_CANCELED");
 /** Size limit of the queue for changes that arrive while the initial state is read in pages. */
 const QUEUE_BYTES = 16 * 1024 * 1024;
 
 /**
- * An entry in the cache of a client node: a copy of one *target* (a key, a service, or all services). A watch at a server keeps
+ * An entry in the cache of a client node: a copy of one *target* (a key, a service, a name, or all services). A watch at a server keeps
  * the copy current, using the token of the callers that read it. A *run* is one attempt to keep that watch open at one server.
  *
  * The copy and the connection are independent. The copy is either empty (`logId` is undefined), or exactly the state of the
@@ -219,12 +225,14 @@ export class CachedWatch<T extends Copy = Copy> {
    * the watch of a key.
    */
   get #service(): string | undefined {
-    return watchParameters(this.#options.query)["service"];
+    const { service, named } = watchParameters(this.#options.query);
+    return service ?? named;
   }
 
   async #follow(run: Run): Promise<void> {
     const from = this.#canResume ? this.#logId : undefined;
-    const options = { from, room: queueRoom(QUEUE_BYTES), signal: run.ended.signal };
+    const waitMs = (): number => this.#parts.heartbeat.routineMs(PROGRESS_MS);
+    const options = { from, room: queueRoom(QUEUE_BYTES), waitMs, signal: run.ended.signal };
     for await (const batch of follow((signal) => this.#watches(run, signal), this.#options.query, options)) {
       if (run.ended.signal.aborted) return;
       this.#receive(run, batch);
@@ -283,8 +291,9 @@ export class CachedWatch<T extends Copy = Copy> {
 
   async #acknowledge(run: Run): Promise<void> {
     const { signal } = run.ended;
-    const more = { secret: this.secret, server: run.server };
-    for (let needed = 0, ms = 0; !signal.aborted; ms = ACKNOWLEDGE_MS) {
+    const more = { secret: this.secret, server: run.server, holdMs: REPLY_MS };
+    const waitMs = (): number => Math.max(ACKNOWLEDGE_MS, this.#parts.heartbeat.routineMs(PROGRESS_MS));
+    for (let needed = 0, ms = 0; !signal.aborted; ms = waitMs()) {
       const hasNeeded = (): boolean => run.state === undefined && this.#logId! >= needed;
       while (!signal.aborted && !hasNeeded()) await this.#until(ACKNOWLEDGE_MS, () => signal.aborted || hasNeeded());
       run.isListed = ms > 0;
@@ -299,8 +308,9 @@ export class CachedWatch<T extends Copy = Copy> {
   }
 
   #position() {
-    const { name, subscriber } = this.#options.query;
-    return { service: this.#service!, name, subscriber, logId: String(this.#logId ?? 0) };
+    const { target, name, subscriber } = this.#options.query;
+    const named = target.type === "named" && { named: "true" };
+    return { service: this.#service!, ...named, name, subscriber, logId: String(this.#logId ?? 0) };
   }
 
   #watches({ server }: Run, signal: AbortSignal): Watches {
@@ -340,7 +350,7 @@ export class CachedWatch<T extends Copy = Copy> {
 
   #end(): void {
     this.#confirm();
-    this.#run?.ended.abort();
+    this.#run?.ended.abort(RUN_ENDED);
     this.#run = undefined;
   }
 

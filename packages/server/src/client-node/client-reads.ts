@@ -83,7 +83,7 @@ export class ClientReads implements ServiceReads {
     return this.#readServices(watch, (copy) => copy.service(name));
   }
 
-  /** Resolves when the copy of a permanent watch (see `WatchCache.keep`) can be read. */
+  /** Resolves when the copy of a watch of DNS can be read. */
   ready(watch: CachedWatch<ServicesCopy>): Promise<Answer<null>> {
     return this.#read(watch, "services", () => null, watch.logId === undefined ? undefined : DNS_HOLD_MS);
   }

@@ -56,6 +56,10 @@ export class ServicesCopy implements Copy {
     return this.#services.get(name)?.whole;
   }
 
+  machine(name: string): PublicMachine | undefined {
+    return this.#machines.get(name.toLowerCase());
+  }
+
   /** Returns all machines. The array is the same object until a machine changes. */
   machines(): readonly PublicMachine[] {
     this.#machineList ??= [...this.#machines.values()];

@@ -1,4 +1,10 @@
-import { type Consistency, type OperationInput, type OperationName, ROUTES } from "@dister/types/internal";
+import {
+  type Consistency,
+  type NodeProblem,
+  type OperationInput,
+  type OperationName,
+  ROUTES,
+} from "@dister/types/internal";
 import { operationNamed, SMALL_BODY, type WaitingRead } from "@dister/types/internal/api";
 import type { Self } from "../cluster/identity/self.ts";
 import type { Call, Handler, Handlers } from "../dispatch/call.ts";
@@ -29,7 +35,7 @@ type CachedQuery = WaitingRead & { consistency?: Consistency; maxStaleMs?: numbe
 interface ClientParts extends BalanceParts {
   readonly reads: ClientReads;
   readonly forwarder: Forwarder;
-  readonly heartbeat: Pick<Heartbeat, "hasTokens" | "following" | "ageMs">;
+  readonly heartbeat: Pick<Heartbeat, "hasTokens" | "following" | "ageMs" | "isLarge">;
   readonly operations: ClientOperations;
   readonly metrics: Pick<Metrics, "text">;
   readonly self: Pick<Self, "info">;
@@ -69,7 +75,7 @@ export function clientHandlers(parts: ClientParts) {
   const handlers: Partial<Handlers> = {
     ...node,
     "node.metrics": async (_input, call) => {
-      operations.collected = (await clusterStatus(parts, call)).nodeProblems;
+      operations.collected = await scrapedProblems(parts, call);
       return parts.metrics.text();
     },
     "cluster.status": async (_input, call) => {
@@ -87,6 +93,19 @@ export function clientHandlers(parts: ClientParts) {
     ...watchHandlers((call, signal) => watches.of({ secret: call.auth.caller.secret, signal })),
   };
   return { handlers, forward };
+}
+
+/**
+ * Returns the problems of the cluster for the metrics. In a large cluster there are none, because the servers export them, and each
+ * scrape of each machine would make the leader search for them. @throws DisterError as {@link clusterStatus}.
+ */
+async function scrapedProblems(parts: ClientParts, call: Call): Promise<readonly NodeProblem[]> {
+  const { forwarder, heartbeat } = parts;
+  const { secret } = call.auth.caller;
+  if (!heartbeat.isLarge) return (await clusterStatus(parts, call)).nodeProblems;
+  // This read needs the same right as the metrics.
+  if (secret !== undefined || heartbeat.hasTokens) replyData(await forwarder.read("member.list", {}, { secret }));
+  return [];
 }
 
 /**

@@ -1,11 +1,24 @@
-import type { Clock, Finding, Logger, LogId, NodeId, Timer } from "@dister/types/internal";
-import { sleep } from "@dister/types/internal";
+import { withJitter } from "@dister/model";
+import type { Clock, Finding, Logger, LogId, NodeId, Rng, Timer } from "@dister/types/internal";
+import { LIMITS, sleep } from "@dister/types/internal";
 import type { Agent } from "../features/agents/agent.ts";
 import { boundedReport } from "../features/problems/problem-list.ts";
 import { HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply } from "../peers/client-messages.ts";
+import { PEER_CALLS } from "../peers/peer-calls.ts";
 import type { Servers } from "./servers.ts";
 
-const RETRY_MS = 50;
+/** The range of the pause between two attempts to find a server, in milliseconds. It is a tenth of the time without one. */
+const RETRY_MS_MIN = 50;
+const RETRY_MS_MAX = 1_000;
+/**
+ * After a gap of this many milliseconds between two answers, the watches start again. After a shorter one, they only catch up, because
+ * their server still lists them for drains. Starting them costs four times as much, just when a machine or its server is slow.
+ */
+const GAP_MS_MAX = LIMITS.propagationWaitMsMax / 2;
+/** In a large cluster, a node waits this long for an answer, or a third of its lease. Moving a fleet would not help a slow server. */
+const LARGE_TIMEOUT_MS = 5_000;
+/** In a large cluster, routine work is done this many times less often. */
+const LARGE_FACTOR = 30;
 /** How long after the loss of its server a node expects another server to answer, in milliseconds. */
 const FAILOVER_MS = 1_000;
 
@@ -14,17 +27,22 @@ export interface HeartbeatParts {
   /** The id of this node. It determines which server is preferred, which spreads the client nodes over the servers. */
   readonly self: NodeId;
   readonly clock: Clock;
+  readonly rng: Rng;
   readonly logger: Logger;
-  /** Called when the node starts or stops following a server, when a failover times out, and after a late heartbeat. */
+  /** Called when the node starts or stops following a server, when a failover times out, and after a very late heartbeat. */
   readonly onFollowing: () => void;
-  /** Called when tokens or roles have changed. */
-  readonly onRules: () => void;
+  /** Called when `minLogId` has grown: a caller may have lost rights, or a heartbeat was late. */
+  readonly onDoubt: () => void;
   /** The problems of this node, which each heartbeat reports. */
   readonly problems: () => readonly Finding[];
   /** The agent of this node, whose lease each heartbeat renews. */
   readonly agent: Pick<Agent, "heartbeat" | "answered">;
   /** If true, the cluster is assumed to have tokens, even before a server has answered. */
   readonly requiresTokens?: boolean | undefined;
+  /** Default: `LIMITS.smallClusterMachinesMax`. */
+  readonly smallMachinesMax?: number | undefined;
+  /** Called when the cluster has turned out to be small or large, or has changed between the two. */
+  readonly onSize: () => void;
 }
 
 /**
@@ -51,9 +69,14 @@ export class Heartbeat {
   #sentMs = Number.NEGATIVE_INFINITY;
   /** Runs from the loss of a server until another server answers, for at most `FAILOVER_MS`. */
   #failover: Timer | undefined;
+  /** When this node lost its server, or started. */
+  #lostMs: number;
+  /** Ends the pause between two attempts to find a server. */
+  #pause: AbortController | undefined;
 
   constructor(parts: HeartbeatParts) {
     this.#parts = parts;
+    this.#lostMs = parts.clock.nowMs();
   }
 
   /** Starts sending heartbeats, which continue until this client node stops. */
@@ -65,6 +88,37 @@ export class Heartbeat {
   reset(): void {
     this.#lose("the cluster was replaced");
     this.#last = undefined;
+  }
+
+  /** Ends the pause between two attempts to find a server. Call it when a connection has opened. */
+  tryNow(): void {
+    this.#pause?.abort();
+  }
+
+  /** The pause between two attempts to find a server, in milliseconds. It grows, because a whole fleet may be waiting. */
+  get retryMs(): number {
+    const lostForMs = this.#following === null ? this.#parts.clock.nowMs() - this.#lostMs : 0;
+    return Math.min(RETRY_MS_MAX, Math.max(RETRY_MS_MIN, lostForMs / 10));
+  }
+
+  /** The number of machines in the cluster; undefined until a heartbeat has been answered. */
+  get machineCount(): number | undefined {
+    return this.#last?.machineCount;
+  }
+
+  /** True if the cluster is known to have more machines than a small one. */
+  get isLarge(): boolean {
+    return (this.machineCount ?? 0) > (this.#parts.smallMachinesMax ?? LIMITS.smallClusterMachinesMax);
+  }
+
+  /** Returns the time until the next turn of some routine work, which a small cluster does every `smallMs`. */
+  routineMs(smallMs: number): number {
+    return this.isLarge ? Math.round(withJitter(LARGE_FACTOR * smallMs, this.#parts.rng)) : smallMs;
+  }
+
+  /** The ids of the members, according to the last heartbeat. */
+  get memberIds(): readonly NodeId[] {
+    return this.#last?.memberIds ?? [];
   }
 
   /** The id of the server to which this client node sends its heartbeats; null if there is none. */
@@ -132,39 +186,57 @@ export class Heartbeat {
   }
 
   async #run(): Promise<void> {
-    const { servers, clock } = this.#parts;
+    const { servers, clock, rng } = this.#parts;
+    let failureCount = 0;
     while (!servers.stopped) {
       const server = this.#following ?? servers.ranked(this.#parts.self)[0];
       try {
         if (server !== undefined) await this.#beat(server);
+        failureCount = 0;
       } catch (error) {
+        failureCount++;
         servers.avoid(server!);
         if (!servers.stopped) this.#lose((error as Error).message);
       }
-      if (this.#following === null) await sleep(clock, RETRY_MS);
+      if (this.#following !== null || servers.stopped) continue;
+      // If a second server fails too, there is probably an election, which thousands of calls would disturb.
+      const pauseMs = this.isLarge && failureCount > 1 ? withJitter(RETRY_MS_MAX, rng) : this.retryMs;
+      this.#pause = new AbortController();
+      await sleep(clock, pauseMs, this.#pause.signal);
     }
     this.#endFailover();
   }
 
   async #beat(server: NodeId): Promise<void> {
-    const { servers, clock, logger, onFollowing, onRules } = this.#parts;
+    const { servers, clock, logger, onFollowing, onDoubt } = this.#parts;
     const sentMs = clock.nowMs();
     const problems = boundedReport(this.#parts.problems());
     const agent = this.#parts.agent.heartbeat();
-    const reply = await servers.call(server, "client.heartbeat", { waits: this.isFresh, agent, problems });
+    const reply = await servers.call(
+      server,
+      "client.heartbeat",
+      { waits: this.isFresh, agent, problems },
+      this.#timeoutMs(agent?.leaseMs),
+    );
     const wasFresh = this.isFresh;
+    const isListed = this.#following !== null && clock.nowMs() - this.#sentMs <= GAP_MS_MAX;
+    const wasLarge = this.#last && this.isLarge;
     const rulesLogId = this.#last?.rulesLogId;
     if (this.#following === null) logger.info("following a server", { server, logId: reply.logId });
     this.#endFailover();
     this.#following = server;
     this.#last = reply;
     this.#sentMs = sentMs;
-    if (!wasFresh) {
-      this.#firstLogId = reply.logId;
-      onFollowing();
-    }
-    if (reply.rulesLogId !== rulesLogId) onRules();
-    if (agent !== undefined) this.#parts.agent.answered(reply.checksVersion);
+    if (!wasFresh) this.#firstLogId = reply.logId;
+    if (!isListed) onFollowing();
+    if (reply.rulesLogId !== rulesLogId || (isListed && !wasFresh)) onDoubt();
+    if (this.isLarge !== wasLarge) this.#parts.onSize();
+    if (reply.agent !== null) this.#parts.agent.answered(reply.agent);
+  }
+
+  #timeoutMs(leaseMs = Number.POSITIVE_INFINITY): number {
+    const { timeoutMs } = PEER_CALLS["client.heartbeat"];
+    return this.isLarge ? Math.max(timeoutMs, Math.min(LARGE_TIMEOUT_MS, leaseMs / 3)) : timeoutMs;
   }
 
   #lose(reason: string): void {
@@ -172,6 +244,7 @@ export class Heartbeat {
     const { clock, logger, onFollowing } = this.#parts;
     logger.warn("following no server", { reason });
     this.#following = null;
+    this.#lostMs = clock.nowMs();
     this.#failover = clock.setTimer(FAILOVER_MS, () => {
       this.#endFailover();
       onFollowing();

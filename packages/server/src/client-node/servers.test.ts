@@ -20,7 +20,7 @@ function server(cluster: string, role: "leader" | "follower" = "leader"): KnownP
 /** Returns the cluster that a client node of `OWN` follows when it is connected to some servers, and how often it has changed. */
 function followed(connected: KnownPeer[], { isBusy = false, leaderlessMs = 9_999 } = {}): [string, number] {
   let replaced = 0;
-  const directory = { formed: () => connected };
+  const directory = { formed: () => connected, all: () => connected };
   const discovery = { refusal: null, isBusy };
   const parts = { directory, discovery, peers: peersOver({}), clock: new ManualClock(), logger: NO_LOGGER };
   const servers = new Servers(parts, { cluster: OWN, holdMs: 1_000, replaced: () => replaced++ });
@@ -58,4 +58,20 @@ it("a client node stays with a leader that does not answer its heartbeats", () =
   for (const others of [[], [server(RESTORED)]]) {
     expect(followed([server(OWN), ...others], { leaderlessMs: 10_000 })).toEqual([OWN, 0]);
   }
+});
+
+it("a new node that knows of a second cluster waits a while for its server, and then chooses the one that is connected", () => {
+  const clock = new ManualClock();
+  const directory = { formed: () => [server(OWN)], all: () => [server(OWN), server(FOREIGN)] };
+  const parts = {
+    directory,
+    discovery: { refusal: null, isBusy: false },
+    peers: peersOver({}),
+    clock,
+    logger: NO_LOGGER,
+  };
+  const servers = new Servers(parts, { cluster: "", holdMs: 1_000, replaced: () => undefined });
+  expect(servers.cluster).toBe("");
+  clock.advance(3_000);
+  expect(servers.cluster).toBe(OWN);
 });

@@ -22,6 +22,8 @@ import type { Peers } from "../peers/peers.ts";
 const AVOID_MS = 2_000;
 /** Time without a leader after which a cluster counts as lost, in milliseconds. It is far longer than an election. */
 const LEADERLESS_MS = 10_000;
+/** How long a node without a cluster waits for the connection to a known server of a second cluster, in milliseconds. */
+const DOUBT_MS = 3_000;
 
 /**
  * Tracks the servers to which a client node is connected, ranks them, and calls them.
@@ -30,7 +32,7 @@ const LEADERLESS_MS = 10_000;
  * a cluster of the same lineage, in {@link refresh}. Servers of other clusters are never used. They only hear why the node cannot follow them.
  */
 export class Servers {
-  readonly #directory: Pick<PeerDirectory, "formed">;
+  readonly #directory: Pick<PeerDirectory, "formed" | "all">;
   readonly #discovery: Pick<Discovery, "isBusy" | "refusal">;
   readonly #peers: Peers;
   readonly #clock: Clock;
@@ -42,6 +44,8 @@ export class Servers {
   #cluster: ClusterId;
   /** Since when the followed cluster has had no leader; null while it has one. */
   #leaderlessSinceMs: number | null = null;
+  /** When a server of any cluster was first connected. */
+  #doubtSinceMs: number | undefined;
   #isReporting = false;
   #stopped = false;
 
@@ -51,7 +55,7 @@ export class Servers {
    */
   constructor(
     parts: {
-      directory: Pick<PeerDirectory, "formed">;
+      directory: Pick<PeerDirectory, "formed" | "all">;
       discovery: Pick<Discovery, "isBusy" | "refusal">;
       peers: Peers;
       clock: Clock;
@@ -214,6 +218,10 @@ export class Servers {
     if (this.#cluster !== "") return;
     const clusters = [...this.#clusters];
     if (clusters.length !== 1) return;
+    // The servers are dialed one after the other, so one of another cluster may have answered a hello, and not be connected yet.
+    const hasDoubt = this.#directory.all().some(({ info }) => info.cluster !== "" && info.cluster !== clusters[0]);
+    this.#doubtSinceMs ??= this.#clock.nowMs();
+    if (hasDoubt && this.#clock.nowMs() - this.#doubtSinceMs < DOUBT_MS) return;
     this.#cluster = clusters[0]!;
     this.#logger.info("found the cluster", { cluster: this.#cluster });
   }

@@ -3,6 +3,7 @@ import {
   DisterError,
   LIMITS,
   type LogId,
+  NO_LOGGER,
   type OperationName,
   type OperationReply,
   serviceTarget,
@@ -13,6 +14,7 @@ import { serviceOf } from "../../test/service-of.ts";
 import type { Reply } from "../dispatch/request.ts";
 import { serviceEvents } from "../features/watches/watch-events.ts";
 import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX } from "../peers/client-messages.ts";
+import { ClientCatalog } from "./client-catalog.ts";
 import { ClientReads, NOT_CACHED } from "./client-reads.ts";
 import { ForwardedWatches } from "./forwarded-watches.ts";
 import type { Forwarder } from "./forwarder.ts";
@@ -34,6 +36,10 @@ class Bench {
   /** The calls that did not wait. */
   readonly calls: string[] = [];
   readonly waiting = new Set<{ readonly operation: string; readonly query: Query; answer(): void }>();
+  readonly heartbeat: Heartbeat;
+  catalog: ClientCatalog | undefined;
+  machineCount = 3;
+  heartbeatCount = 0;
   logId: LogId = 1;
   rulesLogId: LogId = 0;
   isCutOff = false;
@@ -50,18 +56,21 @@ class Bench {
     const heartbeat: Heartbeat = new Heartbeat({
       self: "C",
       clock,
+      rng: new SeededRng(2),
       logger,
+      onSize: () => this.catalog?.followSize(),
       servers: { stopped: false, ranked: () => (this.isCutOff ? [] : ["S"]), avoid: ignore, call: this.#heartbeat },
       problems: () => [],
       agent: { heartbeat: () => undefined, answered: ignore },
       onFollowing: () => this.cache.connect(),
-      onRules: () => this.cache.verify(),
+      onDoubt: () => this.cache.verify(),
     });
     this.cache = new WatchCache(
       { forwarder: { read: this.#read }, heartbeat, clock, rng: new SeededRng(1) },
       { bytesMax, name: "c", id: "1" },
     );
     this.reads = new ClientReads({ cache: this.cache, tally: { hit: ignore, miss: ignore } });
+    this.heartbeat = heartbeat;
     heartbeat.start();
     this.cache.start();
   }
@@ -74,6 +83,30 @@ class Bench {
 
   get forwarder() {
     return { read: this.#read };
+  }
+
+  /** Returns the function with which DNS asks for a service. */
+  openDns() {
+    const { cache, reads, heartbeat } = this;
+    const catalog = new ClientCatalog({ cache, reads, heartbeat, servers: () => [], logger: NO_LOGGER }, "dns");
+    this.catalog = catalog;
+    return async (name: string): Promise<string> => {
+      const found = await catalog.catalogOf({ name });
+      const mode = found.isPublic() ? (found.state.service(name)?.instances[0]?.mode ?? "none") : "refused";
+      return found.isPublic() && found.freshness().isStale ? `${mode}, stale` : mode;
+    };
+  }
+
+  /** The services and names for which a long poll is open. */
+  get watched(): string[] {
+    const polls = [...this.waiting].filter(({ operation }) => operation === "watch.changes");
+    return polls.map(({ query }) => query["service"] ?? query["named"]!);
+  }
+
+  /** Lets the next heartbeat say that the cluster has this many machines. */
+  resize(machineCount: number): Promise<void> {
+    this.machineCount = machineCount;
+    return this.pass(HEARTBEAT_MS);
   }
 
   put(key: string, value: string): LogId {
@@ -119,8 +152,10 @@ class Bench {
 
   readonly #heartbeat = async <T>(_to: string, _name: string, request: unknown): Promise<T> => {
     if ((request as { waits: boolean }).waits) await new Promise<void>((end) => this.clock.setTimer(1_000, end));
+    this.heartbeatCount++;
     if (this.isCutOff || this.isFailing) throw NO_SERVER;
-    return { leader: "S", logId: this.logId, rulesLogId: this.rulesLogId, hasTokens: true, confirmedMs: 0 } as T;
+    const { logId, rulesLogId, machineCount } = this;
+    return { leader: "S", logId, rulesLogId, hasTokens: true, confirmedMs: 0, agent: null, machineCount } as T;
   };
 
   readonly #read = async <Name extends OperationName>(operation: Name, sent: object, { secret, wait }: More) => {
@@ -130,7 +165,7 @@ class Bench {
     if (this.stall !== undefined) await this.stall.promise;
     if (this.isCutOff || this.isFailing) throw NO_SERVER;
     if (this.revoked.has(secret)) throw new DisterError("DISTER_ERR_TOKEN", { got: "a revoked token" });
-    const name = query["key"] ?? query["service"];
+    const name = query["key"] ?? query["service"] ?? query["named"];
     const own = this.#history.filter(
       (event) => name === "*" || ("key" in event ? event.key : "name" in event && event.name) === name,
     );
@@ -354,16 +389,19 @@ describe("the cache of a client node", () => {
     expect([...bench.waiting].map(({ query }) => query["key"])).toEqual(["empty"]);
   });
 
-  it("an idle watch is closed, and drains no longer wait for it", async () => {
+  it("an idle watch is closed, that of one service much later, and drains no longer wait for it", async () => {
     const bench = await Bench.start();
     bench.put("a", "1");
     bench.register("web", "active");
-    await Promise.all([bench.value("a"), bench.service("web")]);
+    await Promise.all([bench.value("a"), bench.service("web"), bench.reads.services("local", callOf("one"))]);
     await bench.pass(LIMITS.cacheIdleMs / 2);
     await bench.value("a");
     await bench.pass(LIMITS.cacheIdleMs / 2 + 60_000);
-    expect([bench.cache.watchCount, bench.waiting.size]).toEqual([1, 1]);
+    expect(bench.watched).toEqual(expect.arrayContaining(["web"]));
+    expect([bench.cache.watchCount, bench.waiting.size]).toEqual([2, 3]);
     expect(bench.calls.at(-1)).toBe("subscriber.acknowledge leave");
+    await bench.clock.pass(LIMITS.cacheStaleMsMax, 60_000);
+    expect([bench.cache.watchCount, bench.waiting.size]).toEqual([0, 0]);
   });
 
   it("without a server, a watch answers until it is too old, and only to its token", async () => {
@@ -469,5 +507,89 @@ describe("a client node whose server has delivered a change to only one of two c
     await bench.cutOff();
     expect(await READS[newer](bench, "one")).toMatchObject({ logId: 2, metadata: { stale: true } });
     expect(await READS[older](bench, "two")).toMatchObject({ logId: 1, metadata: { stale: true } });
+  });
+});
+
+describe("the size of the cluster", () => {
+  const LARGE = LIMITS.smallClusterMachinesMax + 1;
+
+  async function withDns(machineCount: number, bytesMax?: number) {
+    const bench = await Bench.start(bytesMax);
+    // The bench builds a state from the last change, so that must be of the service that is asked.
+    for (const name of ["db", "web"]) bench.register(name, "active");
+    await bench.resize(machineCount);
+    return { bench, ask: bench.openDns() };
+  }
+
+  it("DNS follows everything in a small cluster, and so answers a new name during an outage", async () => {
+    const { bench, ask } = await withDns(LARGE - 1);
+    await bench.pass(1);
+    expect(bench.watched).toEqual(["*"]);
+    await bench.cutOff();
+    expect(await ask("web")).toBe("active, stale");
+  });
+
+  it("DNS follows only the names that it was asked for in a large cluster, and answers those an hour later in an outage", async () => {
+    const { bench, ask } = await withDns(LARGE);
+    expect(await ask("web")).toBe("active");
+    bench.register("web", "draining");
+    await bench.deliver();
+    expect([await ask("web"), bench.watched]).toEqual(["draining", ["web"]]);
+    await bench.pass(3_600_000);
+    await bench.cutOff();
+    expect([await ask("web"), await ask("db")]).toEqual(["draining, stale", "none, stale"]);
+  });
+
+  it("DNS keeps what it has answered when the cluster grows, and follows everything again when it shrinks", async () => {
+    const { bench, ask } = await withDns(LARGE - 1);
+    expect([await ask("web"), await ask("unknown")]).toEqual(["active", "none"]);
+    await bench.resize(LARGE);
+    expect(bench.watched).toEqual(["web"]);
+    await bench.resize(LARGE - 1);
+    expect(bench.watched).toContain("*");
+  });
+
+  it("DNS without a cache follows everything in a large cluster too", async () => {
+    const { bench, ask } = await withDns(LARGE, 0);
+    expect([await ask("web"), bench.watched]).toEqual(["active", ["*"]]);
+  });
+
+  it("DNS refuses in a large cluster once its token is revoked", async () => {
+    const { bench, ask } = await withDns(LARGE);
+    expect(await ask("web")).toBe("active");
+    bench.revoked.add("dns");
+    bench.rulesLogId = ++bench.logId;
+    await bench.pass(HEARTBEAT_MS);
+    expect(await ask("web")).toBe("refused");
+  });
+
+  it.each([
+    [LARGE - 1, 10_000, 10_000],
+    [LARGE, 150_000, 300_000],
+  ])("with %i machines, a long poll waits between %i and %i ms", async (machineCount, least, most) => {
+    const { bench, ask } = await withDns(machineCount);
+    await ask("web");
+    const { query } = [...bench.waiting].find(({ operation }) => operation === "watch.changes")!;
+    expect(Number(query["waitMs"])).toBeGreaterThanOrEqual(least);
+    expect(Number(query["waitMs"])).toBeLessThanOrEqual(most);
+  });
+
+  it("in a large cluster, a watch without a reader learns within half a minute that its token was revoked", async () => {
+    const { bench, ask } = await withDns(LARGE);
+    await ask("web");
+    bench.revoked.add("dns");
+    bench.rulesLogId = ++bench.logId;
+    await bench.pass(10_000);
+    expect(bench.cache.watchCount).toBe(1);
+    await bench.pass(22_000);
+    expect(bench.cache.watchCount).toBe(0);
+  });
+
+  it("the machines of a large cluster ask servers without a leader at most twice a second", async () => {
+    const { bench } = await withDns(LARGE);
+    await bench.fail();
+    const before = bench.heartbeatCount;
+    await bench.clock.pass(10_000, 10);
+    expect(bench.heartbeatCount - before).toBeLessThanOrEqual(21);
   });
 });

@@ -1,6 +1,6 @@
 import { LIMITS, type ServiceChange, type Timer, type WatchTarget } from "@dister/types/internal";
 import type { ServiceListener } from "../features/services/service-reads.ts";
-import { HEARTBEAT_SILENT_MS_MAX } from "../peers/client-messages.ts";
+import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX } from "../peers/client-messages.ts";
 import { CachedWatch, type CachedWatchParts, type Copy } from "./cached-watch.ts";
 import { KeyCopy, ServicesCopy } from "./copies.ts";
 
@@ -30,6 +30,7 @@ interface WatchCacheOptions {
 interface Entry<T extends Copy = Copy> {
   readonly name: string;
   readonly watch: CachedWatch<T>;
+  readonly target: WatchTarget;
   usedMs: number;
   bytes: number;
   /** Set for a permanent watch, which is never evicted. It is called with the failures of the watch. */
@@ -55,6 +56,7 @@ export class WatchCache {
   #bytes = 0;
   #lastId = 0;
   #timer: Timer | undefined;
+  #verifyTimer: Timer | undefined;
 
   constructor(parts: CachedWatchParts, options: WatchCacheOptions) {
     this.#parts = parts;
@@ -102,6 +104,21 @@ export class WatchCache {
     return this.#open(this.#services, { secret, target, copy: this.#servicesCopy() });
   }
 
+  /** Returns the watch of the services and the machine with a name in lower case, and opens it if needed, as {@link key} does. */
+  named(secret: string | undefined, name: string): CachedWatch<ServicesCopy> | undefined {
+    const target = { type: "named", name } as const;
+    const known = this.#use(this.#services, secret, target);
+    return (
+      known ?? (this.#canOpen ? this.#open(this.#services, { secret, target, copy: new ServicesCopy() }) : undefined)
+    );
+  }
+
+  /** Closes the watch that {@link keep} has opened. */
+  release(): void {
+    for (const entry of this.#entries()) if (entry.keeper !== undefined) void this.#remove(entry);
+    this.#kept = undefined;
+  }
+
   /** Opens a permanent watch of all services, which is never evicted. `keeper` receives its failures. */
   keep(secret: string | undefined, keeper: (error: unknown) => void): CachedWatch<ServicesCopy> {
     const known = this.#services.get(entryName(secret, ALL));
@@ -121,8 +138,19 @@ export class WatchCache {
     this.verify();
   }
 
-  /** Brings every watch up to date, which also checks its rights, because no server may be reachable at the next read. */
+  /**
+   * Brings every watch up to date, which also checks its rights, because no server may be reachable at the next read. In a
+   * large cluster, this begins some seconds later, because the whole fleet gets here at once. A watch that is read never waits for it.
+   */
   verify(): void {
+    const { heartbeat, clock } = this.#parts;
+    if (!heartbeat.isLarge || this.watchCount === 0) return this.#verifyAll();
+    this.#verifyTimer ??= clock.setTimer(heartbeat.routineMs(HEARTBEAT_MS), () => this.#verifyAll());
+  }
+
+  #verifyAll(): void {
+    this.#verifyTimer?.cancel();
+    this.#verifyTimer = undefined;
     if (this.#kept !== undefined) this.#unverified.add(this.#kept);
     for (const { watch } of this.#entries()) this.#unverified.add(watch);
     this.#verifyNext();
@@ -146,6 +174,7 @@ export class WatchCache {
 
   async stop(): Promise<void> {
     this.#timer?.cancel();
+    this.#verifyTimer?.cancel();
     await Promise.all(this.#entries().map((entry) => this.#remove(entry)));
   }
 
@@ -195,7 +224,14 @@ export class WatchCache {
       onChanged: () => this.#resize(entry),
       onFailed: keeper ?? (() => void this.#remove(entry)),
     });
-    const entry = { name: entryName(secret, target), watch, usedMs: this.#parts.clock.nowMs(), bytes: 0, keeper };
+    const entry = {
+      name: entryName(secret, target),
+      watch,
+      target,
+      usedMs: this.#parts.clock.nowMs(),
+      bytes: 0,
+      keeper,
+    };
     entries.set(entry.name, entry);
     watch.connect();
     return watch;
@@ -238,11 +274,13 @@ export class WatchCache {
   /**
    * Closes idle watches. They are kept longer while no server is available, because they then cost nothing and cannot be
    * reopened. The watch of a name that does not exist is closed sooner, because it has nothing to answer with in an outage.
+   * That of one service is always kept long, so that an outage finds every service that this machine uses.
    */
   #removeIdle(): void {
     const { heartbeat, clock } = this.#parts;
-    const idleMs = heartbeat.following === null ? LIMITS.cacheStaleMsMax : LIMITS.cacheIdleMs;
     for (const entry of this.#entries()) {
+      const isOfService = entry.target.type === "service" || entry.target.type === "named";
+      const idleMs = isOfService || heartbeat.following === null ? LIMITS.cacheStaleMsMax : LIMITS.cacheIdleMs;
       const keptMs = entry.watch.copy.bytes === 0 ? SWEEP_MS : idleMs;
       if (entry.keeper === undefined && clock.nowMs() - entry.usedMs > keptMs) void this.#remove(entry);
     }
@@ -255,8 +293,8 @@ export class WatchCache {
     return entry.watch.close();
   }
 
-  #forgetServices({ watch: { copy } }: Entry): void {
-    if (!(copy instanceof ServicesCopy)) return;
+  #forgetServices({ watch: { copy }, target }: Entry): void {
+    if (!(copy instanceof ServicesCopy) || target.type === "named") return;
     for (const name of copy.names) for (const listener of this.#listeners) listener(name, null);
   }
 }

@@ -20,6 +20,8 @@ const ALL_CALLERS = "(all)";
 
 /** Memory of a connection with its headers and buffers. */
 const CONNECTION_BYTES = 64 * 1024;
+/** What each client node adds to the total of `waitBytes` at its server: enough for the watches of six services. */
+const CLIENT_NODE_WAIT_BYTES = 96 * 1024;
 /** The maximum number of callers that a report lists for each resource. */
 const REPORTED_MAX = 10;
 
@@ -48,12 +50,19 @@ function totalsOf(capacity: Capacity): Record<NodeResource, number> {
 export class Accounts {
   readonly clock: Pick<Clock, "nowMs">;
   readonly budgets: Readonly<Record<NodeResource, Budget>>;
+  readonly #ownWaitBytes: number;
 
   constructor(clock: Pick<Clock, "nowMs">, capacity: Capacity = {}) {
     const totals = Object.entries(totalsOf(capacity)) as [NodeResource, number][];
     const budgets = totals.map(([resource, total]) => [resource, new Budget(resource, Math.ceil(total), clock)]);
     this.clock = clock;
     this.budgets = Object.fromEntries(budgets);
+    this.#ownWaitBytes = this.budgets.waitBytes.total;
+  }
+
+  /** Makes room for the watches of the client nodes that follow this server. The limit of client nodes has reserved that memory. */
+  setClientNodeCount(count: number): void {
+    this.budgets.waitBytes.total = this.#ownWaitBytes + count * CLIENT_NODE_WAIT_BYTES;
   }
 
   /** Returns the total use of each resource, and the callers that use the most of it. */
@@ -158,7 +167,7 @@ interface Account {
  */
 class Budget {
   readonly resource: NodeResource;
-  readonly total: number;
+  total: number;
   used = 0;
   /** How many reservations were refused, and how many were evicted to make room for others, since this node started. */
   readonly counts = { refused: 0, displaced: 0 };

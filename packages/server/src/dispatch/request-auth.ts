@@ -108,6 +108,12 @@ export class RequestAuth {
     }
   }
 
+  /** Milliseconds until the caller's token expires; infinite if it never does. @throws DisterError as {@link confirm}. */
+  validMs(): number {
+    const expiresMs = this.confirm().token?.expiresMs || Number.POSITIVE_INFINITY;
+    return Math.max(1, expiresMs - this.#control.clock.wallMs());
+  }
+
   /**
    * Checks the required permissions against the current state. Call it again after a read, because the state may have changed
    * since the first check.

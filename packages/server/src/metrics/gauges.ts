@@ -235,9 +235,20 @@ export function hostGauges(registry: Registry, source: MetricsSource): void {
   gauge(
     registry,
     "dister_peer_connections",
-    "Open connections to and from other nodes; normally four per member.",
+    "Open connections to and from other nodes; normally four per member, and one per client node.",
     () => host.connections(),
   );
+  const { clientNodes } = host;
+  if (clientNodes !== undefined) {
+    gauge(
+      registry,
+      "dister_client_nodes",
+      "Client nodes that are connected to this server.",
+      () => clientNodes().count,
+    );
+    const help = "Client nodes that this server accepts, which follows from its memory and its open files.";
+    gauge(registry, "dister_client_nodes_max", help, () => clientNodes().max);
+  }
   // The three gauges share one measurement, because a scrape reads them one after the other.
   let use: Promise<DiskUsage> | null = null;
   const ofDisk = (name: string, help: string, read: (use: DiskUsage) => number): void =>

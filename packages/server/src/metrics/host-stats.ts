@@ -16,6 +16,8 @@ export interface HostStats {
   disk(): Promise<DiskUsage>;
   /** Number of open connections to and from other nodes. */
   connections(): number;
+  /** How many client nodes are connected to this node, and how many can be. */
+  readonly clientNodes?: () => { readonly count: number; readonly max: number };
   /** Returns the age of the newest scheduled backup, the interval between backups, and why the last attempt failed; undefined without a schedule. */
   readonly backups?: () =>
     | { readonly ageMs: number; readonly everyMs: number; readonly failure?: string | undefined }

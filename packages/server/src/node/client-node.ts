@@ -1,3 +1,4 @@
+import { rankByKey } from "@dister/balance";
 import {
   type AdapterRelay,
   ANONYMOUS,
@@ -7,6 +8,7 @@ import {
   LIMITS,
   type NodeInfo,
   type ObservedAddress,
+  ROLE,
   type Timer,
 } from "@dister/types/internal";
 import { ClientCatalog } from "../client-node/client-catalog.ts";
@@ -19,9 +21,11 @@ import { clientHandlers } from "../client-node/handlers.ts";
 import { Heartbeat } from "../client-node/heartbeat.ts";
 import { withOwnAgent } from "../client-node/own-instances.ts";
 import { Relay } from "../client-node/relay.ts";
+import { ServerConnections } from "../client-node/server-connections.ts";
 import { Servers } from "../client-node/servers.ts";
 import { WatchCache } from "../client-node/watch-cache.ts";
 import { Discovery } from "../cluster/discovery/discovery.ts";
+import { addressKey } from "../cluster/discovery/peer-address.ts";
 import { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
 import { Accounts } from "../dispatch/accounts.ts";
 import { clientAuthorizer } from "../dispatch/authorizer.ts";
@@ -47,6 +51,8 @@ import type { ClientNodeOptions } from "./node-options.ts";
  */
 const REFRESH_MS = 2_000;
 const SEARCH_MS = 100;
+/** In a large cluster, the connections are looked after at this interval, in milliseconds. */
+const LARGE_SEARCH_MS = 1_000;
 
 /**
  * A node that stores no data and is not a member. It finds the servers of the cluster, and serves the same API on its own machine
@@ -71,7 +77,7 @@ export class ClientNode {
    */
   readonly relay: AdapterRelay;
   /**
-   * Opens a watch of all services for DNS. The token is dropped if the connections to the servers are not encrypted.
+   * Provides the services for DNS. The token is dropped if the connections to the servers are not encrypted.
    * @internal
    */
   readonly catalog: (secret: string | undefined) => ClientCatalog;
@@ -82,7 +88,10 @@ export class ClientNode {
   readonly #dispatcher: Dispatcher;
   readonly #api: Pick<HttpApi, "listen" | "close">;
   readonly #slowness: SlownessMonitor;
+  #catalog: ClientCatalog | undefined;
   #timer: Timer | null = null;
+  /** When the servers are next asked for their peers, and the members at the last such call. */
+  #asked = { dueMs: 0, memberIds: "" };
   /** The write of the followed cluster that is under way. */
   #saving: Promise<void> | undefined;
   #stopping = false;
@@ -107,14 +116,21 @@ export class ClientNode {
       onEnded: (method, outcome) => this.metrics.call(method, outcome),
     });
     peers.serve<ClientNodeCall>({ peers: (_request, from) => this.discovery.peersFor(from) });
+    const connections = new ServerConnections({ transport, heartbeat: () => this.#heartbeat, clock });
     // Accept nodes of any cluster. A client node belongs to none, and `Servers` selects the cluster to follow.
-    this.directory = new PeerDirectory({ self: self.id, transport, others: { take: () => false }, clock });
+    this.directory = new PeerDirectory({ self: self.id, transport: connections, others: { take: () => false }, clock });
     const { directory } = this;
     const hasCluster = (): boolean => this.servers.length > 0 && !this.#servers.isLost;
     const watched = () => (this.#heartbeat.following === null && identity.current.followed?.addresses) || [];
+    const pace = {
+      searchMs: () => (this.#heartbeat.isLarge ? LARGE_SEARCH_MS : this.#heartbeat.retryMs),
+      isSearching: () => !this.#heartbeat.isLarge || this.#heartbeat.following === null,
+      routineMs: (smallMs: number) => this.#heartbeat.routineMs(smallMs),
+    };
     this.discovery = new Discovery(
-      { self, directory, peers, network, clock, logger, watched },
-      { peers: options.peers, scan: options.scan ?? false, hasCluster },
+      { self, directory, peers, network, clock, logger, watched, pace },
+      // A node follows the server that it reaches first, so each tries them in an order of its own.
+      { peers: rankByKey(self.id, options.peers, addressKey), scan: options.scan ?? false, hasCluster },
     );
     this.#servers = new Servers(
       { directory, discovery: this.discovery, peers, clock, logger },
@@ -130,7 +146,7 @@ export class ClientNode {
     const servers = this.#servers;
     const { heartbeat, forwarder, cache, reads } = clientCache(
       components,
-      { servers, metrics: this.metrics, problems, agent: () => this.agent },
+      { servers, metrics: this.metrics, problems, directory, agent: () => this.agent, catalog: () => this.#catalog },
       options,
     );
     this.#heartbeat = heartbeat;
@@ -159,8 +175,11 @@ export class ClientNode {
     this.relay = relay;
     const parts = { reads, forwarder, heartbeat, operations, metrics, self, network, rng, clock };
     const { handlers, forward } = clientHandlers(parts);
-    this.catalog = (secret) =>
-      new ClientCatalog({ cache, reads, servers, logger }, options.isUnencrypted ? undefined : secret);
+    this.catalog = (secret) => {
+      const sent = options.isUnencrypted ? undefined : secret;
+      this.#catalog = new ClientCatalog({ cache, reads, servers: () => this.usableServers, heartbeat, logger }, sent);
+      return this.#catalog;
+    };
     const own = { agent, self, network, loopbackNames: options.checks?.loopbackNames ?? [] };
     this.#dispatcher = new Dispatcher({
       control,
@@ -246,10 +265,24 @@ export class ClientNode {
     return this.#servers.connected.filter(({ id }) => this.#heartbeat.isMember(id));
   }
 
+  /**
+   * The servers that the programs of this machine can use. In a large cluster, those include servers to which this node is not
+   * connected.
+   * @internal
+   */
+  get usableServers(): readonly NodeInfo[] {
+    const { isLarge, memberIds } = this.#heartbeat;
+    if (!isLarge) return this.servers;
+    const known = this.directory.all().map(({ info }) => info);
+    return known.filter(({ id, role }) => role === ROLE.server && memberIds.includes(id));
+  }
+
   /** Records a node of the group. The owner of the transport must call this for every handshake. */
   observe(info: NodeInfo, address?: ObservedAddress): void {
     checkObserved(info, address);
     this.directory.observe(info, address);
+    if (this.#heartbeat.isLarge) this.directory.refresh();
+    this.#heartbeat.tryNow();
   }
 
   /** Stops gracefully after answering the pending requests. */
@@ -259,6 +292,7 @@ export class ClientNode {
     await this.#api.close();
     this.agent.stop();
     this.#servers.stop();
+    this.#heartbeat.tryNow();
     await this.#cache.stop();
     this.#timer?.cancel();
     this.discovery.stop();
@@ -277,15 +311,25 @@ export class ClientNode {
   /** Refreshes the known servers, which may have joined a cluster or gained new members. */
   #refresh(): void {
     const known = this.directory.all().length;
-    void this.discovery.refresh().finally(() => {
+    void this.#askForPeers().finally(() => {
       if (this.#stopping) return;
       this.#servers.refresh(this.#heartbeat.leader !== null);
       void this.#servers.reportObstacle();
       this.#saving ??= this.#saveCluster();
       const isSettled = this.#servers.connected.length > 0 && this.directory.all().length === known;
-      const restMs = isSettled ? REFRESH_MS : SEARCH_MS;
+      const restMs = isSettled ? REFRESH_MS : Math.max(SEARCH_MS, this.#heartbeat.retryMs);
       this.#timer = this.#components.clock.setTimer(restMs, () => this.#refresh());
     });
+  }
+
+  /** In a large cluster, the servers are asked only rarely, and when the members have changed. */
+  async #askForPeers(): Promise<void> {
+    const heartbeat = this.#heartbeat;
+    const nowMs = this.#components.clock.nowMs();
+    const memberIds = heartbeat.memberIds.join();
+    if (heartbeat.isLarge && nowMs < this.#asked.dueMs && memberIds === this.#asked.memberIds) return;
+    this.#asked = { dueMs: nowMs + heartbeat.routineMs(REFRESH_MS), memberIds };
+    await this.discovery.refresh(heartbeat.isLarge);
   }
 }
 
@@ -293,26 +337,35 @@ interface ClientCacheParts {
   readonly servers: Servers;
   readonly metrics: Metrics;
   readonly problems: () => Finding[];
-  /** A function, because the agent is created later. */
+  readonly directory: PeerDirectory;
+  /** Functions, because these parts are created later. */
   readonly agent: () => Agent;
+  readonly catalog: () => ClientCatalog | undefined;
 }
 
 /** Creates the heartbeat, the forwarder that sends requests to the servers, and the cache in front of it. */
 function clientCache(
   { self, clock, rng, logger }: ClientComponents,
-  { servers, metrics, problems, agent }: ClientCacheParts,
-  { cacheBytes: bytesMax, api }: ClientNodeOptions,
+  { servers, metrics, problems, directory, agent, catalog }: ClientCacheParts,
+  { cacheBytes: bytesMax, api, smallMachinesMax }: ClientNodeOptions,
 ) {
   const heartbeat: Heartbeat = new Heartbeat({
     servers,
     self: self.id,
     clock,
+    rng,
     logger,
     problems,
-    agent: { heartbeat: () => agent().heartbeat(), answered: (version) => agent().answered(version) },
+    agent: { heartbeat: () => agent().heartbeat(), answered: (answer) => agent().answered(answer) },
+    smallMachinesMax,
+    onSize: () => catalog()?.followSize(),
     requiresTokens: api.requiresTokens,
-    onFollowing: () => cache.connect(),
-    onRules: () => cache.verify(),
+    onFollowing: () => {
+      cache.connect();
+      // This starts or ends the attempts to connect to the other servers.
+      if (heartbeat.isLarge) directory.refresh();
+    },
+    onDoubt: () => cache.verify(),
   });
   const session = drawHexId(rng);
   const forwarder = new Forwarder({
@@ -354,7 +407,7 @@ function clientAgent(
   // Without TLS, others could read the token on its way. A cluster that needs a token then refuses the agent.
   const token = isUnencrypted ? undefined : options.agent?.token;
   const agent: Agent = new Agent(
-    { link, write, self, identity, network, clock, rng, logger },
+    { link, write, self, identity, network, clock, rng, logger, routineMs: (ms) => heartbeat.routineMs(ms) },
     { ...options.agent, token, checks: { ...CHECKER_DEFAULTS, ...options.checks } },
   );
   const identify: AdapterRelay["identify"] = (caller) => {

@@ -120,7 +120,7 @@ export class MemberAgents {
     while (!signal.aborted) {
       const credentials = this.#address() === undefined ? undefined : this.own.heartbeat();
       const beat = credentials && this.server.heartbeat(credentials, this.#asCaller(), true);
-      await Promise.all([beat?.then((version) => this.own.answered(version)), sleep(clock, HEARTBEAT_GAP_MS, signal)]);
+      await Promise.all([beat?.then((answer) => this.own.answered(answer)), sleep(clock, HEARTBEAT_GAP_MS, signal)]);
     }
   }
 

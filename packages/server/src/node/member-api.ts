@@ -89,7 +89,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const watches = new MemberWatches({ state, reads, self, member, clock, scheduler });
   const write = agentWrite(() => dispatcher, accounts, options.agent?.token);
   const agents = new MemberAgents(components, { member, peers, reads, writes, write, control }, options);
-  const clients = new ClientNodes({ state, member, agents: agents.server, clock });
+  const clients = new ClientNodes({ state, member, agents: agents.server, accounts, clock });
   const subscribers = new Subscribers({ state, accounts, clock });
   const propagation = new PropagationTracker({
     self: self.id,

@@ -253,9 +253,10 @@ export class MemberNode {
       "lease.left": (id) => member.services.leases.leftAsLeader(id),
 
       "health.votes": (request, from) => member.services.health.receiveVotes(from.id, request),
-      "health.heartbeats": (agents) => {
-        member.services.health.heard(agents);
-        member.services.leases.renewAgents(agents);
+      "health.heartbeats": (request) => {
+        const wanted = member.services.health.heard(request);
+        member.services.leases.renewAgents(request.agents);
+        return wanted;
       },
       "health.report": async (reports) => {
         await member.services.health.report(reports);

@@ -1,7 +1,8 @@
 import { fullestOwners } from "@dister/model";
-import type { Finding, Member } from "@dister/types/internal";
+import { type Finding, type Member, ROLE } from "@dister/types/internal";
 import type { ClusterFacts } from "../features/problems/cluster-problems.ts";
 import {
+  clientLimitProblems,
   hostProblems,
   loopbackProblems,
   memberProblems,
@@ -36,6 +37,7 @@ export function memberProblemCollector(
       ),
       ...nameProblems(self.info().name, member.current?.membership.keptName),
       ...scanProblems(discovery.partlyScanned),
+      ...(self.role === ROLE.server ? clientLimitProblems(host, state.machines()) : []),
       ...hostProblems(host, clock.wallMs()),
       ...(member.current?.health.problems ?? []),
       ...api().agents.own.problems,

@@ -132,6 +132,7 @@ const SHARED_OPTIONS = {
 const checkClientOptions = accepts.fields<ClientNodeOptions>({
   ...SHARED_OPTIONS,
   cacheBytes: amount,
+  smallMachinesMax: amount,
   holdMs: duration,
   isUnencrypted: flag,
 });

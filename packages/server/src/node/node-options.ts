@@ -61,6 +61,11 @@ export interface ClientNodeOptions {
   readonly cacheBytes: number;
   /** Time for which a request waits for an available server; default: 4,000 ms. */
   readonly holdMs?: number;
+  /**
+   * Replaces `LIMITS.smallClusterMachinesMax`, so that a test with a few machines can run as a large cluster does.
+   * @internal
+   */
+  readonly smallMachinesMax?: number;
   /** True if the connections to servers cross a network without TLS: requests with a token are then refused. */
   readonly isUnencrypted?: boolean;
 }

@@ -56,11 +56,16 @@ export interface AssignedCheck {
   readonly published: { readonly status: CheckStatus };
 }
 
-/**
- * What a heartbeat tells an agent: the version of its checks, or null if the server has not accepted the agent. Either is only a
- * hint to call `agent.sync`, because the state of the server can be a moment behind.
- */
-export type ChecksVersion = string | null;
+/** What a heartbeat tells an agent. */
+export interface AgentAnswer {
+  /**
+   * The version of its checks, or null if the server has not accepted the agent. Either is only a hint to call `agent.sync`, because
+   * the state of the server can be a moment behind.
+   */
+  readonly checksVersion: string | null;
+  /** The leader has no results from the agent, which must send all of them, or an empty list. */
+  readonly wantsVotes: boolean;
+}
 
 /** One page of the checks of an agent: the reply to `agent.sync`. */
 export interface AgentChecks {

@@ -1,7 +1,7 @@
 /** Requests, replies, and time limits of the calls from client nodes to servers. */
 
 import type { LogId, NodeId } from "@dister/types/internal";
-import type { ChecksVersion } from "./agent-messages.ts";
+import type { AgentAnswer } from "./agent-messages.ts";
 
 /**
  * How long a server may take for a call of a client node, in milliseconds. It is short so that the client node can retry at
@@ -19,10 +19,31 @@ export const CLIENT_ATTEMPT_MS = 1_500;
  */
 export const HEARTBEAT_MS = 1_000;
 /**
+ * How long a server holds a heartbeat at most, if it has no leader when the answer is due. An election then goes unnoticed by the
+ * client nodes, which would otherwise all open their watches again. With the heartbeat before, it stays below
+ * `HEARTBEAT_SILENT_MS_MAX`.
+ */
+export const HEARTBEAT_HOLD_MS_MAX = 1_800;
+/**
  * After this time without a heartbeat, a server no longer lists a client node, and the node no longer trusts its cache. It is
  * less than `LIMITS.subscriberAbsenceMsMax`, so the node stops trusting its cache before a drain stops waiting for the node.
  */
 export const HEARTBEAT_SILENT_MS_MAX = 3 * HEARTBEAT_MS;
+
+/** The times within a period at which a server answers heartbeats. A call that arrives just before its time waits for the next. */
+const HEARTBEAT_SLOTS = 10;
+const HEARTBEAT_EARLY_MS = 10;
+
+/**
+ * Returns how long a server holds a heartbeat, in milliseconds. Each node has one of ten times within the period. The heartbeats of a
+ * fleet thus stay spread out after an outage, and yet come in groups, which cost far less than waking the server for each.
+ * @param id - of the node or its agent, in hexadecimal.
+ */
+export function untilHeartbeat(nowMs: number, id: string, periodMs: number): number {
+  const slot = Number.parseInt(id.slice(-4), 16) % HEARTBEAT_SLOTS;
+  const sinceSlotMs = (nowMs + HEARTBEAT_EARLY_MS + (slot * periodMs) / HEARTBEAT_SLOTS) % periodMs;
+  return periodMs - sinceSlotMs + HEARTBEAT_EARLY_MS;
+}
 
 /** The number of problems in a heartbeat, and the length of their texts. Both are small, because a heartbeat needs no token. */
 export const REPORTED_PROBLEMS_MAX = 10;
@@ -33,7 +54,7 @@ export interface HeartbeatReply {
   readonly leader: NodeId;
   /** The log id that the server has applied. */
   readonly logId: LogId;
-  /** Tokens and roles are unchanged since this log id. */
+  /** No caller has lost rights since this log id. */
   readonly rulesLogId: LogId;
   readonly hasTokens: boolean;
   /** When the state of the server was last confirmed, in milliseconds after the arrival of the call; can be negative. */
@@ -41,5 +62,7 @@ export interface HeartbeatReply {
   /** The ids of all members. */
   readonly memberIds: readonly NodeId[];
   /** The answer for the node's agent; null if the heartbeat had none. */
-  readonly checksVersion: ChecksVersion;
+  readonly agent: AgentAnswer | null;
+  /** The number of machines in the cluster, by which a client node paces its routine calls. */
+  readonly machineCount: number;
 }

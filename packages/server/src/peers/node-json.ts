@@ -11,12 +11,14 @@ export const NODE_JSON: Required<BodyLimits> = {
   valuesMax: 2 * KEYS_BODY.valuesMax!,
 };
 
+const UTF8 = new TextDecoder("utf-8", { fatal: true });
+
 /** Parses JSON from another node. @throws DisterError `DISTER_ERR_MESSAGE`. */
 export function parseNodeJson(bytes: Uint8Array, limits?: Required<BodyLimits>): unknown {
   if (limits !== undefined && bytes.length > limits.bytesMax)
     throw new DisterError("DISTER_ERR_MESSAGE", { reason: `a call has more than ${limits.bytesMax} bytes` });
   try {
-    const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+    const text = UTF8.decode(bytes);
     if (limits !== undefined) assertJsonShape(text, limits.valuesMax);
     return JSON.parse(text);
   } catch (cause) {

@@ -59,6 +59,8 @@ export interface PeerCallKind {
   readonly at?: "leader";
   /** If set, the leader first confirms with a majority that it still leads, within the time limit of the call. */
   readonly readBarrier?: true;
+  /** A caller usually repeats its last request. The handler then gets the same object again, which is not parsed anew. */
+  readonly repeats?: true;
 }
 
 /** Carries the type of a reply; there is no value. */
@@ -88,13 +90,8 @@ export const PEER_CALLS = Object.freeze({
   "agent.stop": { from: "node", request: AgentSchema, reply: reply<void>(), timeoutMs: 1_000 },
   /** Returns what an agent compares with its service files: the checks of its machine, and its instances from files. */
   "agent.instances": { from: "node", request: AgentSchema, reply: reply<AgentInstances>(), timeoutMs: 3_000 },
-  /** Sends the check results of an agent to any member, which passes them to the leader as `health.votes`. */
-  "agent.votes": {
-    from: "node",
-    request: AgentVotesSchema,
-    reply: reply<{ readonly wantsAll: boolean }>(),
-    timeoutMs: 2_000,
-  },
+  /** Sends the check results of an agent to any member, which passes them to the leader in `health.heartbeats`. */
+  "agent.votes": { from: "node", request: AgentVotesSchema, reply: reply<void>(), timeoutMs: 2_500 },
   /** Cancels a forwarded request, because its caller has left the client node. */
   "client.cancel": {
     from: "node",
@@ -103,12 +100,13 @@ export const PEER_CALLS = Object.freeze({
     timeoutMs: CLIENT_ATTEMPT_MS,
   },
   /**
-   * The heartbeat of a client node. With `waits`, the server holds the call for `HEARTBEAT_MS`. A call is then always open, so
+   * The heartbeat of a client node. With `waits`, the server holds the call for about `HEARTBEAT_MS`. A call is then always open, so
    * the client node notices a closed connection at once. With `agent`, it renews that agent's lease, and ends early when the
    * agent's checks change.
    */
   "client.heartbeat": {
     from: "node",
+    repeats: true,
     request: z.object({
       waits: z.boolean(),
       agent: AgentSchema.optional(),
@@ -221,22 +219,28 @@ export const PEER_CALLS = Object.freeze({
     timeoutMs: 3_000,
   },
   /**
-   * Sends the check results of the caller, or of an agent. `wantsAll` is true if the leader has no earlier results from this
+   * Sends the check results of the caller. `wantsAll` is true if the leader has no earlier results from this
    * observer, and needs all of them.
    */
   "health.votes": {
     from: "member",
     at: "leader",
-    request: z.object({ votes: z.array(ObserverReportSchema), agent: z.string().optional() }),
+    request: z.object({ votes: z.array(ObserverReportSchema) }),
     reply: reply<{ readonly wantsAll: boolean }>(),
     timeoutMs: 1_500,
   },
-  /** Names the agents that have sent a heartbeat to the caller since its last call. The leader renews their leases. */
+  /**
+   * Names the agents that have sent a heartbeat to the caller since its last call, and carries the check results of agents. The leader
+   * renews the leases, and replies with those of the agents from which it has no results.
+   */
   "health.heartbeats": {
     from: "member",
     at: "leader",
-    request: z.array(z.string()),
-    reply: reply<void>(),
+    request: z.object({
+      agents: z.array(z.string()),
+      reports: z.array(z.object({ agent: z.string(), votes: z.array(ObserverReportSchema) })),
+    }),
+    reply: reply<readonly string[]>(),
     timeoutMs: 1_000,
   },
   /** Sends reports for `ttl` checks. Replies with the log id of a state that includes the reports. */

@@ -24,6 +24,9 @@ import {
   type PeerRequest,
 } from "./peer-calls.ts";
 
+/** The size of the largest request that is kept for a repetition. */
+const REPEATED_BYTES_MAX = 4 * 1024;
+
 /** The components of a member that are needed to send and answer calls between nodes. */
 export interface PeerMember {
   readonly raft: Pick<CoreStatus, "leader" | "membership"> & { status(): Pick<CoreStatus, "term"> };
@@ -49,6 +52,8 @@ type Handler = (request: unknown, from: Pick<NodeInfo, "id">, closed?: AbortSign
 export class Peers {
   readonly #parts: PeersParts;
   readonly #handlers = new Map<PeerCall, Handler>();
+  /** For each connection, its last request of a call that `repeats`. */
+  readonly #repeated = new WeakMap<AbortSignal, { name: PeerCall; body: Buffer; request: unknown }>();
 
   constructor(parts: PeersParts) {
     this.#parts = parts;
@@ -106,10 +111,16 @@ export class Peers {
       const caller = kind.from === "member" ? `${roleName(from.role)} that is not a member` : roleName(from.role);
       throw new DisterError("DISTER_ERR_PEER_FORBIDDEN", { method: name, caller, allowed: kind.from });
     }
-    // Only the calls of members grow with the data of the cluster.
-    const limits = kind.from === "member" ? undefined : NODE_JSON;
-    const request = kind.request === "bytes" ? body : parseOrThrow(kind.request, parseNodeJson(body, limits), name);
+    const request = kind.repeats ? this.#decodeRepeated(name, body, closed) : decode(name, body);
     return encode(kind, await this.#run(name, request, from, closed));
+  }
+
+  #decodeRepeated(name: PeerCall, body: Uint8Array, closed: AbortSignal): unknown {
+    const last = this.#repeated.get(closed);
+    if (last?.name === name && last.body.equals(body)) return last.request;
+    const request = decode(name, body);
+    if (body.length <= REPEATED_BYTES_MAX) this.#repeated.set(closed, { name, body: Buffer.from(body), request });
+    return request;
   }
 
   /**
@@ -172,8 +183,15 @@ export async function replies<Reply>(calls: readonly Promise<Reply>[]): Promise<
   return results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
 }
 
+function decode(name: PeerCall, body: Uint8Array): unknown {
+  const kind: PeerCallKind = PEER_CALLS[name];
+  // Only the calls of members grow with the data of the cluster.
+  const limits = kind.from === "member" ? undefined : NODE_JSON;
+  return kind.request === "bytes" ? body : parseOrThrow(kind.request, parseNodeJson(body, limits), name);
+}
+
 function encode(kind: PeerCallKind, message: unknown): Uint8Array {
-  return kind.request === "bytes" ? (message as Uint8Array) : new TextEncoder().encode(JSON.stringify(message ?? null));
+  return kind.request === "bytes" ? (message as Uint8Array) : Buffer.from(JSON.stringify(message ?? null));
 }
 
 function classifyFailure(error: unknown): CallOutcome {

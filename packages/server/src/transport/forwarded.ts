@@ -136,10 +136,11 @@ export class ForwardedRequests {
    * @throws DisterError if it was not executed: `DISTER_ERR_MESSAGE`, `DISTER_ERR_INVALID`, `DISTER_ERR_ROUTE`, and as `applied` and `adapter`.
    */
   async answer(bytes: Uint8Array, from: NodeInfo, closed: AbortSignal): Promise<Uint8Array> {
+    const { scheduler } = this.#parts;
     const { head, body } = decodeForwarded(bytes);
     const client = this.#clients.get(closed) ?? { name: `client node at ${from.ip}`, open: new Map() };
     const gone = new AbortController();
-    const abort = (): void => gone.abort();
+    const abort = (): void => gone.abort(CALLER_GONE);
     const close = (): void =>
       gone.abort(new DisterError("DISTER_ERR_BUSY", { what: "the server", limit: "its accounts" }));
     const account = new CallAccount(this.#parts.accounts, { key: client, close }, bytes.length - body.length);
@@ -149,6 +150,8 @@ export class ForwardedRequests {
     client.open.set(head.id, gone);
     closed.addEventListener("abort", abort);
     try {
+      // After the loss of a server, its client nodes open all their watches here. Raft and the heartbeats must not wait for those.
+      if (scheduler.isBusy) await scheduler.next(client);
       return await ("operation" in head ? this.#dispatch(head, received) : this.#passToAdapter(head, received));
     } finally {
       closed.removeEventListener("abort", abort);
@@ -256,7 +259,7 @@ export class ForwardedRequests {
 
   /** Ends a request whose caller has left its client node. */
   cancel(id: number, closed: AbortSignal): void {
-    this.#clients.get(closed)?.open.get(id)?.abort();
+    this.#clients.get(closed)?.open.get(id)?.abort(CALLER_GONE);
   }
 
   async #encode(reply: Reply, account: CallAccount): Promise<Uint8Array> {

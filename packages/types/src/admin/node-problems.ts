@@ -50,6 +50,8 @@ export const NODE_PROBLEMS = Object.freeze({
   scan: "warning",
   /** A node reaches the raft port (4166) of another node, but not its repl port (4167). */
   blockedPort: "warning",
+  /** The cluster has at least 80 % of the client nodes that the memory and the open files of a server allow. */
+  clientLimit: "warning",
   /** A member's log is under repair. Its alert fires at once. */
   damagedLog: "warning",
   /** A member's disk has less than 1 GiB and less than 10 % free. */

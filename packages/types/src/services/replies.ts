@@ -84,7 +84,7 @@ const observers = listOf(
       silentMs: count
         .optional()
         .describe(
-          "Time since its last report, which it sends every two seconds and at a change; absent for the leader.",
+          "Time since its last report or heartbeat, which is normally at most two seconds; absent for the leader.",
         ),
     })
     .meta({ id: "CheckObserver" }),

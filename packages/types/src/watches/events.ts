@@ -19,6 +19,8 @@ export type WatchTarget =
   | { readonly type: "prefix"; readonly name: string }
   | { readonly type: "service"; readonly name: string }
   | { readonly type: "services" }
+  /** For the DNS server of a client node: the services and the machine whose name, in lower case, is this one. */
+  | { readonly type: "named"; readonly name: string }
   | { readonly type: "lock"; readonly name: string }
   /** All locks with this prefix. */
   | { readonly type: "locks"; readonly name: string }
@@ -122,7 +124,7 @@ export type WatchEvent =
       readonly output?: string;
     }
   | RecordEvent
-  /** In a watch of all services with `records`, for the DNS server of a client node. `machine` is its name in lower case. */
+  /** In a watch of a name, or of all services with `records`, for the DNS server of a client node. `machine` is its name in lower case. */
   | { readonly type: "machine"; readonly logId: LogId; readonly machine: string; readonly record: PublicMachine | null }
   | { readonly type: "lock"; readonly logId: LogId; readonly name: string; readonly lock: LockView | null }
   | { readonly type: "members"; readonly logId: LogId; readonly members: readonly MemberView[] }

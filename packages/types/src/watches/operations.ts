@@ -73,7 +73,7 @@ const EventSchema: z.ZodType<WatchEvent> = z
     ).meta({ id: "RecordEvent" }),
     internal(
       z.object({ type: z.literal("machine"), logId, machine: name, record }),
-      "With `records`, in a watch of all services: a machine has changed.",
+      "With `records`, in a watch of all services or of a name: a machine has changed.",
     ).meta({ id: "MachineEvent" }),
     z.object({ type: z.literal("lock"), logId, name, lock: LockViewSchema.nullable() }).meta({
       id: "LockEvent",
@@ -96,7 +96,7 @@ const watches = {
   rights: "`kv:read` for keys and locks, `service:read` for services, `observe` for the members",
   needs: ({ query: { target } }: { query: WatchQuery }): Permission[] => {
     if (target.type === "members") return [{ right: "observe" }];
-    if (target.type === "services") return [{ right: "service:read" }];
+    if (target.type === "services" || target.type === "named") return [{ right: "service:read" }];
     if (target.type === "prefix" || target.type === "locks") return allBelow("kv:read", target.name);
     return [{ right: target.type === "service" ? "service:read" : "kv:read", name: target.name }];
   },

@@ -13,6 +13,7 @@ const WatchedSchema = z.strictObject({
   key: z.string().min(1).optional().describe("Follows a key."),
   prefix: z.string().optional().describe("Follows all keys with this prefix."),
   service: z.string().min(1).optional().describe("Follows a service; `*`: all services."),
+  named: internal(z.string().min(1).optional(), "Follows the services and the machine with a name, for client nodes."),
   lock: z.string().min(1).optional().describe("Follows a lock."),
   locks: z.string().optional().describe("Follows all locks with this prefix."),
   members: booleanText.describe("Follows the members of the cluster."),
@@ -40,11 +41,13 @@ export const ChangesQuerySchema = WatchedSchema.extend({
 }).transform(withTarget);
 
 function withTarget<Query extends z.output<typeof WatchedSchema>>(query: Query, context: z.RefinementCtx) {
-  const { key, prefix, service, lock, locks, members, previous = false, records, recent = false, ...rest } = query;
+  const { key, prefix, service, named, lock, locks, members, ...options } = query;
+  const { previous = false, records, recent = false, ...rest } = options;
   const targets: WatchTarget[] = [
     ...(key === undefined ? [] : [{ type: "key", name: key } as const]),
     ...(prefix === undefined ? [] : [{ type: "prefix", name: prefix } as const]),
     ...(service === undefined ? [] : [serviceTarget(service)]),
+    ...(named === undefined ? [] : [{ type: "named", name: named } as const]),
     ...(lock === undefined ? [] : [{ type: "lock", name: lock } as const]),
     ...(locks === undefined ? [] : [{ type: "locks", name: locks } as const]),
     ...(members ? [{ type: "members" } as const] : []),

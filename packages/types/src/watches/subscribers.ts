@@ -3,7 +3,7 @@ import { LIMITS } from "../base/limits.ts";
 import { each } from "../base/permission.ts";
 import { operation } from "../schema/operation.ts";
 import { booleanText, integerText, waitText } from "../schema/query.ts";
-import { count, listOf, logId } from "../schema/reply.ts";
+import { count, internal, listOf, logId } from "../schema/reply.ts";
 import type { SubscriberList } from "./events.ts";
 import { subscriberId, subscriberName } from "./schemas.ts";
 
@@ -60,11 +60,12 @@ export const SUBSCRIBER_OPERATIONS = {
         .default("")
         .describe("Ids of the instances out of use to which it still has requests, separated by commas; `*`: any."),
       waitMs: waitText.default(0).describe("Milliseconds to wait."),
+      named: internal(booleanText, "The caller follows `service` with the parameter `named`, as client nodes do."),
       leave: booleanText.describe("Drains no longer wait for this caller."),
     }),
     reply: z.object({ logId: logId.describe("The caller has every change of the service from this log id on.") }),
     rights: "`service:read` for the service",
-    needs: ({ query }) => each("service:read", [query.service === "*" ? "" : query.service]),
+    needs: ({ query }) => each("service:read", [query.service === "*" || query.named ? "" : query.service]),
     waitMs: ({ waitMs }) => waitMs,
   }),
 };

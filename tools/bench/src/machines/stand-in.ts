@@ -75,6 +75,7 @@ async function startNode(sources: Sources, plan: MachinePlan, config: Config) {
   // A node that is not ready asks the servers for their CA, which is a part of their load on a bad day.
   renewal.start({
     isReady: () => node.notReady === undefined,
+    isRefused: () => node.discovery.isRefused,
     servers: () => node.servers.map(({ ip: host, ports }) => ({ host, raft: ports.raft, api: ports.api })),
     reload: async () => {},
   });

@@ -105,6 +105,8 @@ export class AgentMachine {
         },
         checks: { probe: async (check) => this.probe(check) },
         cacheBytes: 1_000_000,
+        // Half of the nodes work as they do in a large cluster.
+        ...(rng.next() < 0.5 && { smallMachinesMax: 0 }),
       },
     );
     const dns = new DnsServer({ ...parts, backend: node.catalog(undefined) }, { port: 0 });

@@ -39,6 +39,13 @@ export interface DiscoveryParts {
     members(): readonly Member[];
     isLeader(): boolean;
   };
+  /** Present on a client node, which searches less often in a large cluster, and the longer it has had no server. */
+  readonly pace?: {
+    readonly searchMs: () => number;
+    /** False while the node needs no hellos, because it has a server in a large cluster. */
+    readonly isSearching: () => boolean;
+    readonly routineMs: (smallMs: number) => number;
+  };
   /** Further addresses that need a hello, such as the nodes of another cluster. */
   readonly watched?: () => readonly HelloAddress[];
 }
@@ -80,7 +87,7 @@ export class Discovery {
     const { directory, clock } = parts;
     this.#names = new PeerNames(parts, options.peers);
     const hello = (address: HelloAddress): Promise<NodeInfo> => this.hello(address);
-    this.#hellos = new HelloRound({ clock, hello, isUp: (id) => directory.isUp(id) });
+    this.#hellos = new HelloRound({ clock, hello, isUp: (id) => directory.isUp(id), routineMs: parts.pace?.routineMs });
     this.#scan = options.scan ? this.#makeScan() : null;
   }
 
@@ -111,11 +118,17 @@ export class Discovery {
   /** Describes the first address in `Peers` at which something answers, but does not accept this node. Null if there is none. */
   get refusal(): string | null {
     for (const address of this.#names.addresses()) {
-      const reason = this.#hellos.refusalAt(address);
-      if (reason === null) continue;
+      const { reason, isFull } = this.#hellos.refusalAt(address) ?? {};
+      if (reason === undefined) continue;
+      if (isFull) return `the server at ${addressKey(address)} refuses this node, because ${reason}`;
       return `the handshake with ${addressKey(address)} fails (${reason}): give both nodes the same release of dister and the same Group, Secret, and Tls. Check that the port is Ports.raft of the other node. Or remove that address from Peers`;
     }
     return null;
+  }
+
+  /** True if the last handshake with any address that this node tries has failed, for another reason than a full server. */
+  get isRefused(): boolean {
+    return this.#wanted().some((address) => this.#hellos.refusalAt(address)?.isFull === false);
   }
 
   /** The networks of which this node scans only a part, unless `Peers` leads to the rest. See {@link partlyScanned}. */
@@ -145,8 +158,8 @@ export class Discovery {
     return info;
   }
 
-  /** Refreshes the information about all known nodes and gets their peers. */
-  async refresh(): Promise<void> {
+  /** Refreshes the information about the known nodes and gets their peers. @param onlyUp - leaves out those without a connection. */
+  async refresh(onlyUp = false): Promise<void> {
     const { directory } = this.#parts;
     const refresh = async ({ info, address }: KnownPeer): Promise<void> => {
       for (const other of await this.#peersOf(info.id)) {
@@ -154,7 +167,8 @@ export class Discovery {
         else directory.observeIndirectly(other);
       }
     };
-    await Promise.allSettled(directory.all().map(refresh));
+    const asked = directory.all().filter(({ info }) => !onlyUp || directory.isUp(info.id));
+    await Promise.allSettled(asked.map(refresh));
   }
 
   /** Answers a peer's request for nodes: records the caller, and returns this node and all known nodes. */
@@ -174,8 +188,9 @@ export class Discovery {
     this.#sendHellos();
     void this.#askForUnreachable();
     this.#parts.directory.refresh();
-    const { clock } = this.#parts;
-    this.#timer = clock.setTimer(isFormed ? untilTick(clock, SEARCH_MS_FORMED) : SEARCH_MS, () => this.#search());
+    const { clock, pace } = this.#parts;
+    const periodMs = Math.max(isFormed ? SEARCH_MS_FORMED : SEARCH_MS, pace?.searchMs() ?? 0);
+    this.#timer = clock.setTimer(isFormed ? untilTick(clock, periodMs) : periodMs, () => this.#search());
   }
 
   /** A member that has moved may have reached only some of the others, and not the leader, which records its address. */
@@ -198,7 +213,8 @@ export class Discovery {
   #sendHellos(): void {
     this.#names.refresh((address) => this.#hasCluster() && this.#hellos.isSettled(address));
     this.#hellos.setAddresses(this.#wanted());
-    this.#hellos.run();
+    if (this.#parts.pace?.isSearching() ?? true) this.#hellos.run();
+    else this.#hellos.postpone();
   }
 
   #wanted(): HelloAddress[] {

@@ -4,6 +4,14 @@ import { addressKey, type HelloAddress } from "./peer-address.ts";
 /** Shortest and longest time between two hellos to one address, in milliseconds. */
 const HELLO_MS_MIN = 100;
 const HELLO_MS_MAX = 2_000;
+/** The time until the next hello to a server that has no room for this client node. */
+const FULL_MS = 30_000;
+
+interface Refusal {
+  readonly reason: string;
+  /** The node is a server that has reached a limit of client nodes. The reason then says what to do. */
+  readonly isFull: boolean;
+}
 
 interface HelloTarget extends HelloAddress {
   nextMs: number;
@@ -11,7 +19,7 @@ interface HelloTarget extends HelloAddress {
   underWay: boolean;
   isTried: boolean;
   /** Why the node at this address refused the last hello; null if it did not refuse. */
-  refusal: string | null;
+  refusal: Refusal | null;
   /** The address belongs to this node. */
   isItself: boolean;
   /** The node that last answered at this address. */
@@ -26,13 +34,17 @@ export class HelloRound {
   readonly #clock: Clock;
   readonly #hello: (address: HelloAddress) => Promise<NodeInfo>;
   readonly #isUp: (id: NodeId) => boolean;
+  readonly #routineMs: (smallMs: number) => number;
   readonly #targets = new Map<string, HelloTarget>();
 
   constructor(parts: {
     clock: Clock;
     hello: (address: HelloAddress) => Promise<NodeInfo>;
     isUp: (id: NodeId) => boolean;
+    /** Stretches the time between hellos to an address whose node is known, and is being dialed anyway. */
+    routineMs?: ((smallMs: number) => number) | undefined;
   }) {
+    this.#routineMs = parts.routineMs ?? ((smallMs) => smallMs);
     this.#clock = parts.clock;
     this.#hello = parts.hello;
     this.#isUp = parts.isUp;
@@ -54,7 +66,7 @@ export class HelloRound {
   }
 
   /** Returns the reason if something answers at the address, but the handshake with it has failed. */
-  refusalAt(address: HelloAddress): string | null {
+  refusalAt(address: HelloAddress): Refusal | null {
     return this.#targets.get(addressKey(address))?.refusal ?? null;
   }
 
@@ -73,6 +85,12 @@ export class HelloRound {
   /** True if it is known what runs at an address: the address is settled, or has a client node, to which no node connects. */
   hasAnswered(address: HelloAddress): boolean {
     return this.isSettled(address) || this.#targets.get(addressKey(address))?.node?.role === ROLE.client;
+  }
+
+  /** Puts off the hellos to known nodes. When such a node is needed, it is dialed anyway, and a hello would be a second handshake. */
+  postpone(): void {
+    const nextMs = this.#clock.nowMs() + this.#routineMs(HELLO_MS_MAX);
+    for (const target of this.#targets.values()) if (target.node !== null) target.nextMs = nextMs;
   }
 
   /** Sends the hellos that are due. */
@@ -95,12 +113,14 @@ export class HelloRound {
       // `Peers` can contain the node's own address. That address gets no more hellos.
       target.isItself = isDisterError(error, "DISTER_ERR_HANDSHAKE") && error.details["itself"] === true;
       const isRefused = isDisterError(error, "DISTER_ERR_HANDSHAKE") && !target.isItself;
-      target.refusal = isRefused ? String(error.details["reason"]) : null;
-      target.waitMs = Math.min(HELLO_MS_MAX, target.waitMs * 2);
+      const isFull = isRefused && error.details["refusal"] === "full";
+      target.refusal = isRefused ? { reason: String(error.details["reason"]), isFull } : null;
+      target.waitMs = isFull ? FULL_MS : Math.min(HELLO_MS_MAX, target.waitMs * 2);
     } finally {
       target.underWay = false;
       target.isTried = true;
-      target.nextMs = this.#clock.nowMs() + target.waitMs;
+      const isRoutine = target.node !== null && target.waitMs === HELLO_MS_MAX;
+      target.nextMs = this.#clock.nowMs() + (isRoutine ? this.#routineMs(HELLO_MS_MAX) : target.waitMs);
     }
   }
 }

@@ -16,6 +16,8 @@ import { PeerRoute } from "./peer-route.ts";
 /** Time after which a disconnected non-member is forgotten, in milliseconds: wiped nodes return with other ids. */
 const FORGET_MS = 600_000;
 
+type Connections = Pick<Transport, "isUp" | "setPeer" | "removePeer">;
+
 /** A node whose `NodeInfo` this node has received. */
 export interface KnownPeer {
   /** The latest information about the node. `ip` is its configured address or, without one, the address in use. */
@@ -48,11 +50,11 @@ interface Entry {
 export class PeerDirectory {
   readonly #self: NodeId;
   readonly #others: Pick<OtherClusters, "take">;
-  readonly #transport: Transport;
+  readonly #transport: Connections;
   readonly #clock: Clock;
   readonly #entries = new Map<NodeId, Entry>();
 
-  constructor(parts: { self: NodeId; transport: Transport; others: Pick<OtherClusters, "take">; clock: Clock }) {
+  constructor(parts: { self: NodeId; transport: Connections; others: Pick<OtherClusters, "take">; clock: Clock }) {
     this.#self = parts.self;
     this.#others = parts.others;
     this.#transport = parts.transport;
@@ -183,7 +185,8 @@ export class PeerDirectory {
 
 function known({ info, address, named }: Entry): KnownPeer | undefined {
   if (info === null) return undefined;
-  return { info: { ...info, ip: named === "" ? address.host : named }, address, named };
+  const ip = named === "" ? address.host : named;
+  return { info: ip === info.ip ? info : { ...info, ip }, address, named };
 }
 
 /** True for a client node. Client nodes only make calls, so other nodes neither connect to them nor report them. */

@@ -34,8 +34,8 @@ import { type AccessControl, RequestAuth } from "../../dispatch/request-auth.ts"
 import { tokenOf } from "../../dispatch/token-secret.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import type { LeaderCaller } from "../../gateway/retry.ts";
-import type { AgentChecks, AgentCredentials, AgentInstances, ChecksVersion } from "../../peers/agent-messages.ts";
-import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX } from "../../peers/client-messages.ts";
+import type { AgentAnswer, AgentChecks, AgentCredentials, AgentInstances } from "../../peers/agent-messages.ts";
+import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX, untilHeartbeat } from "../../peers/client-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
 import { type AgentRegistry, type AgentState, agentIdOf, agentsIn } from "./agent-registry.ts";
 import { HeardAgents } from "./heard-agents.ts";
@@ -73,6 +73,11 @@ export class AgentServer {
   readonly #heard: HeardAgents;
   /** For each agent whose heartbeat is being held, the function that ends its wait. An agent has at most one such wait. */
   readonly #waiting = new Map<string, () => void>();
+  /**
+   * The machine record that each repeated heartbeat has last matched, and the addresses of both nodes at that time. The same heartbeat
+   * on the same connection is the same object, so a machine at rest costs no hash and no comparison of addresses.
+   */
+  readonly #matched = new WeakMap<AgentCredentials, { readonly machine: Machine; readonly addresses: string }>();
   readonly #stopListening: readonly (() => void)[];
   #isStopped = false;
 
@@ -129,12 +134,14 @@ export class AgentServer {
    * ignores an agent that it does not accept.
    * @param waits - holds the heartbeat until the next one is due, or until the checks of the agent change.
    */
-  async heartbeat(request: AgentCredentials, from: From, waits: boolean): Promise<ChecksVersion> {
-    const id = agentIdOf(request);
+  async heartbeat(request: AgentCredentials, from: From, waits: boolean): Promise<AgentAnswer> {
+    const { agents, clock } = this.#parts;
+    const id = this.#matched.get(request)?.machine.agent ?? agentIdOf(request);
     const isAccepted = this.#isAccepted(request, from);
     if (isAccepted) this.#heard.add(id);
-    if (waits) await this.#nextChange(id, Math.min(HEARTBEAT_MS, request.leaseMs / HEARTBEATS_PER_LEASE));
-    return isAccepted ? this.#parts.agents.checksOf(id).version : null;
+    const periodMs = Math.min(HEARTBEAT_MS, request.leaseMs / HEARTBEATS_PER_LEASE);
+    if (waits) await this.#nextChange(id, untilHeartbeat(clock.nowMs(), id, periodMs));
+    return { checksVersion: isAccepted ? agents.checksOf(id).version : null, wantsVotes: this.#heard.takeWanted(id) };
   }
 
   /** False if this member has been unable to pass heartbeats to the leader for so long that an agent must find another server. */
@@ -180,11 +187,11 @@ export class AgentServer {
   }
 
   /** Handles `agent.votes`. */
-  async votes(request: PeerRequest<"agent.votes">, from: From): Promise<{ readonly wantsAll: boolean }> {
+  async votes(request: PeerRequest<"agent.votes">, from: From): Promise<void> {
     await this.#authorize(request, from);
-    this.#ownMachine(request, from);
+    const { agent } = this.#ownMachine(request, from);
     const votes = request.votes.map((vote) => ({ ...vote, output: vote.output.slice(0, LIMITS.checkOutputCharsMax) }));
-    return this.#parts.peers.atLeader("health.votes", { votes, agent: agentIdOf(request) });
+    await this.#heard.report(agent!, votes);
   }
 
   /** Ends all waits, and passes no more heartbeats to the leader. */
@@ -273,10 +280,13 @@ export class AgentServer {
 
   /** Whether a heartbeat counts. A refusal is neither audited nor explained, because the agent then calls `agent.sync`. */
   #isAccepted(request: AgentCredentials, from: From): boolean {
-    const { authorizer } = this.#parts.control;
+    const { control, state } = this.#parts;
     try {
-      if (from.role === ROLE.client) authorizer.authorize(this.#secretOf(request), needsOf(request));
-      this.#ownMachine(request, from);
+      if (from.role === ROLE.client) control.authorizer.authorize(this.#secretOf(request), needsOf(request));
+      const matched = this.#matched.get(request);
+      const addresses = `${from.ip} ${this.#parts.address()}`;
+      const isSame = matched?.addresses === addresses && matched.machine === state.machine(request.name);
+      if (!isSame) this.#matched.set(request, { machine: this.#ownMachine(request, from), addresses });
       return true;
     } catch (error) {
       if (isDisterError(error)) return false;

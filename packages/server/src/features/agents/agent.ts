@@ -17,13 +17,13 @@ import type { KeptName } from "../../cluster/membership/renaming.ts";
 import { classifyError, retryUntilKnown } from "../../gateway/retry.ts";
 import {
   AGENT_ADDRESSES_MAX,
+  type AgentAnswer,
   type AgentCredentials,
   type AssignedCheck,
-  type ChecksVersion,
 } from "../../peers/agent-messages.ts";
 import type { AgentCall, PeerReply, PeerRequest } from "../../peers/peer-calls.ts";
 import { Checker, type CheckerOptions } from "../health/checker.ts";
-import { ReportSender } from "../health/report-sender.ts";
+import { ALL_EVERY_MS, ReportSender } from "../health/report-sender.ts";
 import type { AgentWrite } from "./agent-write.ts";
 import { ServiceDirectory, type ServiceFiles } from "./service-directory.ts";
 
@@ -86,6 +86,8 @@ export interface AgentParts {
   readonly logger: Logger;
   /** Called when the agent is no longer idle. Its node must then send heartbeats for it. */
   readonly onStart?: () => void;
+  /** Returns the interval for routine work that a small cluster does every `smallMs`. Default: that same interval. */
+  readonly routineMs?: (smallMs: number) => number;
 }
 
 /**
@@ -177,8 +179,9 @@ export class Agent {
   }
 
   /** Takes the answer to a heartbeat that has carried this agent. */
-  answered(version: ChecksVersion): void {
-    if (version !== this.#received.version) this.#isOutdated.resolve();
+  answered({ checksVersion, wantsVotes }: AgentAnswer): void {
+    if (checksVersion !== this.#received.version) this.#isOutdated.resolve();
+    if (wantsVotes) this.#sender?.sendAll();
   }
 
   /**
@@ -339,7 +342,8 @@ export class Agent {
     this.#sender = new ReportSender({
       clock,
       logger,
-      send: async (votes) => link.call("agent.votes", { ...(await this.credentials()), votes }),
+      send: async (votes) => void (await link.call("agent.votes", { ...(await this.credentials()), votes })),
+      agentEveryMs: () => this.#parts.routineMs?.(ALL_EVERY_MS) ?? ALL_EVERY_MS,
       keys: () => this.#checker.keys(),
       vote: (key) => this.#checker.vote(key),
     });

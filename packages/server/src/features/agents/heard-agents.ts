@@ -1,8 +1,11 @@
-import type { Clock, Logger, Timer } from "@dister/types/internal";
+import { type Clock, DisterError, type Logger, type Timer, untilTick } from "@dister/types/internal";
+import type { ObserverReport } from "../../peers/member-messages.ts";
 import type { Peers } from "../../peers/peers.ts";
 
-/** The time in which a server collects heartbeats for one call to the leader, in milliseconds. */
+/** The interval at which a server passes heartbeats to the leader, in milliseconds. */
 const COLLECT_MS = 100;
+/** One call takes no further reports once it has this many results. */
+const VOTES_MAX = 2_000;
 
 interface HeardAgentsParts {
   readonly peers: Pick<Peers, "atLeader">;
@@ -10,9 +13,15 @@ interface HeardAgentsParts {
   readonly logger: Logger;
 }
 
+/** The check results of an agent, and the wait of its call. */
+interface Report extends PromiseWithResolvers<void> {
+  readonly agent: string;
+  readonly votes: ObserverReport[];
+}
+
 /**
- * Tells the leader which agents have sent a heartbeat to this member. The leader thus gets at most ten calls a second from each
- * member, however many machines there are.
+ * Tells the leader which agents have sent a heartbeat to this member, and passes their check results on. The leader thus gets about
+ * ten calls a second from each member, however many machines there are.
  *
  * `#timer` is set while heartbeats are collected, and until their call has ended. The agents of a failed call are dropped, because
  * each sends a new heartbeat within a second. Calls then continue, even without agents, until one succeeds.
@@ -20,6 +29,10 @@ interface HeardAgentsParts {
 export class HeardAgents {
   readonly #parts: HeardAgentsParts;
   readonly #agents = new Set<string>();
+  /** The reports that wait for the next call, oldest first. Each agent has at most one. */
+  readonly #reports = new Map<string, Report>();
+  /** The agents whose results the leader lacks, and which have not been told that. */
+  readonly #wanted = new Set<string>();
   #timer: Timer | undefined;
   /** The start of the first call that has not succeeded; undefined if the last call has. */
   #unreportedSinceMs: number | undefined;
@@ -39,28 +52,71 @@ export class HeardAgents {
     this.#plan();
   }
 
+  /**
+   * Resolves when the leader has the results.
+   * @throws DisterError `DISTER_ERR_BUSY` if an earlier report of the agent still waits, and the errors of a call to the leader.
+   */
+  async report(agent: string, votes: ObserverReport[]): Promise<void> {
+    if (this.#isStopped) throw stopped();
+    if (this.#reports.has(agent)) throw new DisterError("DISTER_ERR_BUSY", { what: "reports of the agent", limit: 1 });
+    const report = { agent, votes, ...Promise.withResolvers<void>() };
+    this.#reports.set(agent, report);
+    this.#plan();
+    return report.promise;
+  }
+
+  /** True once for each time that the leader has asked for the results of an agent. */
+  takeWanted(agent: string): boolean {
+    return this.#wanted.delete(agent);
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
+    for (const { reject } of this.#reports.values()) reject(stopped());
   }
 
   #plan(): void {
-    if (!this.#isStopped) this.#timer ??= this.#parts.clock.setTimer(COLLECT_MS, () => void this.#report());
+    const { clock } = this.#parts;
+    if (!this.#isStopped) this.#timer ??= clock.setTimer(untilTick(clock, COLLECT_MS), () => void this.#call());
   }
 
-  async #report(): Promise<void> {
+  async #call(): Promise<void> {
     const { peers, clock, logger } = this.#parts;
     const agents = [...this.#agents];
+    const taken = this.#takeReports();
     const startMs = clock.nowMs();
     this.#agents.clear();
     try {
-      await peers.atLeader("health.heartbeats", agents);
+      const reports = taken.map(({ agent, votes }) => ({ agent, votes }));
+      for (const agent of await peers.atLeader("health.heartbeats", { agents, reports })) this.#wanted.add(agent);
+      for (const { agent, resolve } of taken) {
+        this.#wanted.delete(agent);
+        resolve();
+      }
       this.#unreportedSinceMs = undefined;
     } catch (error) {
+      for (const { reject } of taken) reject(error);
       this.#unreportedSinceMs ??= startMs;
       logger.debug("cannot pass heartbeats to the leader, retrying", { error });
     }
     this.#timer = undefined;
-    if (this.#agents.size > 0 || this.#unreportedSinceMs !== undefined) this.#plan();
+    if (this.#agents.size + this.#reports.size > 0 || this.#unreportedSinceMs !== undefined) this.#plan();
   }
+
+  #takeReports(): Report[] {
+    const taken: Report[] = [];
+    let voteCount = 0;
+    for (const report of this.#reports.values()) {
+      if (voteCount >= VOTES_MAX) break;
+      this.#reports.delete(report.agent);
+      taken.push(report);
+      voteCount += report.votes.length;
+    }
+    return taken;
+  }
+}
+
+function stopped(): DisterError {
+  return new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
 }

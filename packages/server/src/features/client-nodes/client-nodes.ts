@@ -8,10 +8,20 @@ import {
   type StateReader,
   sleep,
 } from "@dister/types/internal";
-import type { AgentCredentials, ChecksVersion } from "../../peers/agent-messages.ts";
-import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply } from "../../peers/client-messages.ts";
+import type { Accounts } from "../../dispatch/accounts.ts";
+import type { AgentAnswer, AgentCredentials } from "../../peers/agent-messages.ts";
+import {
+  HEARTBEAT_HOLD_MS_MAX,
+  HEARTBEAT_MS,
+  HEARTBEAT_SILENT_MS_MAX,
+  type HeartbeatReply,
+  untilHeartbeat,
+} from "../../peers/client-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
 import { boundedReport, clientProblemsOf } from "../problems/problem-list.ts";
+
+/** How often held heartbeats look whether an election has ended, in milliseconds. */
+const ELECTION_POLL_MS = 25;
 
 type ConnectedClient = Pick<NodeInfo, "id" | "name" | "ip" | "version">;
 type Caller = ConnectedClient & Pick<NodeInfo, "role">;
@@ -23,22 +33,25 @@ interface LastHeartbeat {
 }
 
 interface ClientNodesParts {
-  readonly state: Pick<StateReader, "appliedLogId" | "access">;
+  readonly state: Pick<StateReader, "appliedLogId" | "access" | "machines">;
   readonly member: { readonly services: { readonly raft: { readonly leader: NodeId | null; freshness(): Freshness } } };
   /** Takes the part of a heartbeat that concerns the node's agent; see `AgentServer`. */
   readonly agents: {
-    heartbeat(agent: AgentCredentials, from: Caller, waits: boolean): Promise<ChecksVersion>;
+    heartbeat(agent: AgentCredentials, from: Caller, waits: boolean): Promise<AgentAnswer>;
     canRenew(agent: AgentCredentials): boolean;
   };
+  readonly accounts: Pick<Accounts, "setClientNodeCount">;
   readonly clock: Clock;
 }
 
 /** The client nodes that send their heartbeats to this server. */
 export class ClientNodes {
   readonly #parts: ClientNodesParts;
-  /** The client nodes by their connection. The id is no safe key, because a client node can claim the id of another one. */
+  /** The client nodes by their connection, until it closes. The id is no safe key, because a client node can claim the id of another one. */
   readonly #clients = new Map<AbortSignal, LastHeartbeat>();
   readonly #stopped = new AbortController();
+  /** The pause that all heartbeats share while they wait for a leader. */
+  #electionPause: Promise<void> | undefined;
 
   constructor(parts: ClientNodesParts) {
     this.#parts = parts;
@@ -46,14 +59,14 @@ export class ClientNodes {
 
   /** The client nodes that have sent a heartbeat recently, sorted by id. */
   get connected(): ConnectedClient[] {
-    this.#removeGone();
-    return [...this.#clients.values()].map(({ client }) => client).sort((a, b) => (a.id < b.id ? -1 : 1));
+    return this.#recent()
+      .map(({ client }) => client)
+      .sort((a, b) => (a.id < b.id ? -1 : 1));
   }
 
   /** The problems that the connected client nodes have reported about themselves. */
   get problems(): NodeProblem[] {
-    this.#removeGone();
-    return [...this.#clients.values()].flatMap(({ problems }) => problems);
+    return this.#recent().flatMap(({ problems }) => problems);
   }
 
   /**
@@ -68,21 +81,24 @@ export class ClientNodes {
     const { state, member, agents, clock } = this.#parts;
     const { id, name, ip, version } = from;
     const seenMs = clock.nowMs();
-    this.#leader();
+    const isElection = waits && member.services.raft.leader === null && !this.#stopped.signal.aborted;
+    if (!isElection) this.#leader();
     if (agent !== undefined && !agents.canRenew(agent))
       throw new DisterError("DISTER_ERR_BEHIND", { reason: "its calls to the leader fail" });
-    if (!this.#clients.has(closed)) this.#removeGone();
-    this.#clients.set(closed, {
+    this.#record(closed, {
       client: { id, name, ip, version },
       seenMs,
       problems: clientProblemsOf(boundedReport(problems), name),
     });
-    const checksVersion = agent === undefined ? null : await agents.heartbeat(agent, from, waits);
-    if (waits && agent === undefined) await sleep(clock, HEARTBEAT_MS, this.#stopped.signal);
+    const answer = agent === undefined ? null : await agents.heartbeat(agent, from, waits);
+    if (waits && agent === undefined)
+      await sleep(clock, untilHeartbeat(seenMs, id, HEARTBEAT_MS), this.#stopped.signal);
+    if (waits && member.services.raft.leader === null) await this.#awaitLeader(seenMs + HEARTBEAT_HOLD_MS_MAX);
     const { rulesLogId, tokens } = state.access();
     return {
       leader: this.#leader(),
-      checksVersion,
+      agent: answer,
+      machineCount: state.machines().length,
       logId: state.appliedLogId(),
       rulesLogId,
       hasTokens: tokens.size > 0,
@@ -95,10 +111,34 @@ export class ClientNodes {
     this.#stopped.abort();
   }
 
-  #removeGone(): void {
+  #record(closed: AbortSignal, heartbeat: LastHeartbeat): void {
+    const { accounts } = this.#parts;
+    if (closed.aborted) return;
+    const isNew = !this.#clients.has(closed);
+    this.#clients.set(closed, heartbeat);
+    if (!isNew) return;
+    accounts.setClientNodeCount(this.#clients.size);
+    closed.addEventListener("abort", () => {
+      this.#clients.delete(closed);
+      accounts.setClientNodeCount(this.#clients.size);
+    });
+  }
+
+  #recent(): LastHeartbeat[] {
     const nowMs = this.#parts.clock.nowMs();
-    for (const [closed, { seenMs }] of this.#clients) {
-      if (closed.aborted || nowMs - seenMs > HEARTBEAT_SILENT_MS_MAX) this.#clients.delete(closed);
+    return [...this.#clients.values()].filter(({ seenMs }) => nowMs - seenMs <= HEARTBEAT_SILENT_MS_MAX);
+  }
+
+  async #awaitLeader(endMs: number): Promise<void> {
+    const { member, clock } = this.#parts;
+    const { signal } = this.#stopped;
+    const { raft } = member.services;
+    const isWaiting = (): boolean => raft.leader === null || raft.freshness().isStale;
+    while (isWaiting() && clock.nowMs() < endMs && !signal.aborted) {
+      this.#electionPause ??= sleep(clock, ELECTION_POLL_MS, signal).then(() => {
+        this.#electionPause = undefined;
+      });
+      await this.#electionPause;
     }
   }
 

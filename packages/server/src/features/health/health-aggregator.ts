@@ -7,7 +7,7 @@ import { majorityDecision, type NamedReport, type ObserverReport, ObserverReport
 import { type Decision, StatusPublisher } from "./status-publisher.ts";
 import { TimeLimits } from "./time-limits.ts";
 
-/** Maximum time between two reports of an observer, in milliseconds. */
+/** Maximum time between two reports of a member, in milliseconds. */
 export const VOTES_EVERY_MS = 2_000;
 /** Time after which the reports of a silent observer are dropped, in milliseconds. */
 const SILENT_MS = 3 * VOTES_EVERY_MS;
@@ -41,6 +41,7 @@ export class HealthAggregator {
   readonly #reports = new ObserverReports();
   readonly #publisher: StatusPublisher;
   readonly #timeLimits: TimeLimits;
+  /** When each observer has last reported. For an agent that has reported once, a heartbeat counts too. */
   readonly #reportedMs = new Map<NodeId, number>();
   /** The members that the leader has not heard from for `SILENT_MS`. They do not vote. */
   #down: ReadonlySet<NodeId> = new Set();
@@ -92,6 +93,16 @@ export class HealthAggregator {
     return isNew;
   }
 
+  /**
+   * Takes the heartbeats of agents, which say that their results still hold.
+   * @returns those of the agents whose results are not known here.
+   */
+  heard(agents: readonly string[]): string[] {
+    const nowMs = this.#parts.clock.nowMs();
+    for (const agent of agents) if (this.#reportedMs.has(agent)) this.#reportedMs.set(agent, nowMs);
+    return agents.filter((agent) => !this.#reportedMs.has(agent));
+  }
+
   /** Returns the latest result of a check from each node that runs it and has reported one. */
   votesOf(known: KnownCheck): NamedReport[] {
     return this.#votesOf(known, this.#parts.observersOf(known));
@@ -130,11 +141,11 @@ export class HealthAggregator {
   #decideDue(): void {
     const { clock } = this.#parts;
     this.#timer = clock.setTimer(VOTES_EVERY_MS, () => this.#decideDue());
-    for (const [observer, reportedMs] of this.#reportedMs) {
-      if (clock.nowMs() - reportedMs <= SILENT_MS) continue;
-      this.#reportedMs.delete(observer);
-      this.#reports.forget(observer);
-    }
+    const dueMs = clock.nowMs() - SILENT_MS;
+    const silent = new Set<NodeId>();
+    for (const [observer, reportedMs] of this.#reportedMs) if (reportedMs < dueMs) silent.add(observer);
+    for (const observer of silent) this.#reportedMs.delete(observer);
+    this.#reports.forget(silent);
     this.#updateDown();
   }
 

@@ -154,13 +154,16 @@ export class HealthMonitor {
   }
 
   /** Handles `health.votes`. */
-  receiveVotes(from: NodeId, { votes, agent }: PeerRequest<"health.votes">): { wantsAll: boolean } {
-    return { wantsAll: this.#leader().record(agent ?? from, votes, agent !== undefined) };
+  receiveVotes(from: NodeId, { votes }: PeerRequest<"health.votes">): { wantsAll: boolean } {
+    return { wantsAll: this.#leader().record(from, votes) };
   }
 
-  /** Takes the agents of the call `health.heartbeats`. */
-  heard(agents: readonly string[]): void {
+  /** Takes the call `health.heartbeats`. @returns the agents whose results the leader lacks. */
+  heard({ agents, reports }: PeerRequest<"health.heartbeats">): string[] {
+    const aggregator = this.#leader();
     this.#portChecks?.heard(agents);
+    for (const { agent, votes } of reports) aggregator.record(agent, votes, true);
+    return aggregator.heard(agents);
   }
 
   /** Call this when programs renew their leases at this leader, which shows that they run. */

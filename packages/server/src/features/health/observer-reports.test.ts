@@ -64,7 +64,7 @@ describe("ObserverReports", () => {
 
   it("only the reports of a silent observer are removed", () => {
     const reports = reportsOf(0, 0, 1);
-    reports.forget("A");
+    reports.forget(new Set(["A"]));
     expect(reports.of(known(), of(3)).map(([id]) => id)).toEqual(["B", "C"]);
   });
 

@@ -14,9 +14,12 @@ export class ObserverReports {
     this.#votes.set(vote.key, votes.set(observer, vote));
   }
 
-  /** Removes the reports of a silent observer, because they may be outdated. */
-  forget(observer: NodeId): void {
-    for (const votes of this.#votes.values()) votes.delete(observer);
+  /** Removes the reports of silent observers, because they may be outdated. */
+  forget(observers: ReadonlySet<NodeId>): void {
+    if (observers.size === 0) return;
+    for (const votes of this.#votes.values()) {
+      for (const observer of votes.keys()) if (observers.has(observer)) votes.delete(observer);
+    }
   }
 
   /**

@@ -10,13 +10,18 @@ const RETRY_MS = 500;
 /** Maximum number of reports in one call. */
 const VOTES_MAX = 1_000;
 /** How often all reports are sent again, so that the leader has current latencies and outputs, in milliseconds. */
-const ALL_EVERY_MS = 5 * VOTES_EVERY_MS;
+export const ALL_EVERY_MS = 5 * VOTES_EVERY_MS;
 
 interface SenderParts {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Sends reports to the leader; resolves with undefined without a leader, or on the leader itself. */
+  /** Sends reports to the leader; resolves with undefined without a leader, on the leader itself, and for an agent. */
   readonly send: (votes: ObserverReport[]) => Promise<{ readonly wantsAll: boolean } | undefined>;
+  /**
+   * Set for an agent, whose heartbeats say that its results still hold. It sends no empty reports, unless it is asked. The function
+   * returns the milliseconds between two times at which it sends all results.
+   */
+  readonly agentEveryMs?: () => number;
   readonly keys: () => Iterable<string>;
   readonly vote: (key: string) => ObserverReport | undefined;
 }
@@ -35,12 +40,14 @@ export class ReportSender {
   #dueMs = 0;
   #sending = false;
   #stopped = false;
-  /** Last time all reports were sent. */
-  #allMs: number;
+  /** When all reports are sent next. */
+  #allDueMs: number;
+  /** True from `sendAll` until the next call has succeeded. */
+  #isAsked = false;
 
   constructor(parts: SenderParts) {
     this.#parts = parts;
-    this.#allMs = parts.clock.nowMs();
+    this.#allDueMs = parts.clock.nowMs() + ALL_EVERY_MS;
     this.#plan(VOTES_EVERY_MS);
   }
 
@@ -53,6 +60,7 @@ export class ReportSender {
    * Sends the results of all of this node's checks again. This is needed after an election, because a new leader has no results.
    */
   sendAll(): void {
+    this.#isAsked = true;
     this.#addAll();
     this.#plan(COALESCE_MS);
   }
@@ -74,20 +82,18 @@ export class ReportSender {
 
   async #send(): Promise<void> {
     const { send, clock, vote, logger } = this.#parts;
-    if (clock.nowMs() - this.#allMs >= ALL_EVERY_MS) this.#addAll();
+    if (clock.nowMs() >= this.#allDueMs) this.#addAll();
     const sent = this.#takeKeys();
     this.#sending = true;
     this.#timer = null;
     let nextMs = VOTES_EVERY_MS;
-    // A node without checks sends nothing, not even empty reports.
-    const [anyKey] = this.#parts.keys();
     try {
       const votes = sent.map(vote).filter((one) => one !== undefined);
-      const reply = anyKey === undefined ? undefined : await send(votes);
-      if (reply !== undefined) {
-        if (reply.wantsAll) this.#addAll();
-        if (this.#changed.size > 0 || this.#rest !== undefined) nextMs = MORE_MS;
-      }
+      const reply = this.#isNeeded(votes) ? await send(votes) : undefined;
+      this.#isAsked = false;
+      if (reply?.wantsAll) this.#addAll();
+      const hasLeader = reply !== undefined || this.#parts.agentEveryMs !== undefined;
+      if (hasLeader && (this.#changed.size > 0 || this.#rest !== undefined)) nextMs = MORE_MS;
     } catch (error) {
       for (const key of sent) this.#changed.add(key);
       nextMs = RETRY_MS;
@@ -97,8 +103,16 @@ export class ReportSender {
     this.#plan(nextMs);
   }
 
+  /** A member with checks also sends empty reports, which tell the leader that its results still hold. */
+  #isNeeded(votes: readonly ObserverReport[]): boolean {
+    if (this.#parts.agentEveryMs !== undefined) return votes.length > 0 || this.#isAsked;
+    const [anyKey] = this.#parts.keys();
+    return anyKey !== undefined;
+  }
+
   #addAll(): void {
-    this.#allMs = this.#parts.clock.nowMs();
+    const { clock, agentEveryMs } = this.#parts;
+    this.#allDueMs = clock.nowMs() + (agentEveryMs?.() ?? ALL_EVERY_MS);
     this.#rest = this.#parts.keys()[Symbol.iterator]();
   }
 

@@ -1,4 +1,4 @@
-import { follow, type Watches } from "@dister/model";
+import { follow, PROGRESS_MS, type Watches } from "@dister/model";
 import { serviceTarget, type WatchEvent, type WatchQuery } from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { share } from "../../dispatch/json-chunks.ts";
@@ -33,7 +33,9 @@ export function watchHandlers(
       const subscriber = open(query, call);
       try {
         subscriber?.sent(query.from);
-        const changes = await watchesOf(call, call.signal).changes(query, query.from, call.waitMs);
+        // The cache of a client node trusts a token for as long as this call is open, and no change tells it of an expiry.
+        const waitMs = call.waitMs > PROGRESS_MS ? Math.min(call.waitMs, call.auth.validMs()) : call.waitMs;
+        const changes = await watchesOf(call, call.signal).changes(query, query.from, waitMs);
         return { ...changes, events: changes.compacted ? [] : shared(changes.events) };
       } finally {
         subscriber?.end();
@@ -64,9 +66,10 @@ export function subscriberHandlers(parts: {
 }): Handlers<"subscriber"> {
   return {
     "subscriber.list": ({ query }) => parts.propagation.list(query),
-    "subscriber.acknowledge": async ({ query: { service, name, subscriber, logId, busy, leave } }, call) => {
+    "subscriber.acknowledge": async ({ query: { service, name, subscriber, logId, busy, leave, named } }, call) => {
       await parts.reads.ready("local");
-      const query = { target: serviceTarget(service), name, subscriber };
+      const target = named ? ({ type: "named", name: service } as const) : serviceTarget(service);
+      const query = { target, name, subscriber };
       return { logId: await parts.subscribers.acknowledge(query, leave ? undefined : { logId, busy }, call) };
     },
   };

@@ -299,3 +299,40 @@ test("a deletion for which the history has no room restarts only the watches of 
     events: [{ record: null, erased: "record" }],
   });
 });
+
+function registration(name: string): Command {
+  const instances = [{ host: "127.0.0.2", port: 1, checks: [] }];
+  return { type: "instanceSet", services: [ServiceSpecSchema.parse({ name, instances })] };
+}
+
+const servicesIn = (events: readonly WatchEvent[]) => [...new Set(events.map((one) => "name" in one && one.name))];
+
+test("the watch of a name gets the services with that name in any case, and no other service wakes it", async () => {
+  const { apply, source, watches } = await open();
+  const query = { target: { type: "named", name: "web" }, previous: false, records: true } as const;
+  for (const name of ["Web", "db"]) await apply(registration(name));
+  const { events, logId } = await source(new AbortController().signal).state(query);
+  expect(servicesIn(events)).toEqual(["Web"]);
+  const waiting = watches.changes(query, logId, 60_000);
+  await setImmediate();
+  await apply(registration("cache"));
+  expect(await Promise.race([waiting, setImmediate("waits")])).toBe("waits");
+  await apply(registration("web"));
+  const changes = await waiting;
+  expect(changes.compacted || servicesIn(changes.events)).toEqual(["web"]);
+});
+
+test.each(["service", "named"] as const)(
+  "a client node resumes its watch of a quiet %s from beyond the history, and never skips a change",
+  async (type) => {
+    const { apply, write, state, watches } = await open();
+    const query = { target: { type, name: "web" }, previous: false, records: true };
+    await apply(registration("db"));
+    const before = state.appliedLogId();
+    await apply(registration("web"));
+    const after = state.appliedLogId();
+    for (let round = 0; round < 3; round++) await write(busyKeys(LIMITS.changesRetainedMax));
+    expect(await watches.changes(query, after, 0)).toMatchObject({ events: [], logId: state.appliedLogId() });
+    expect(await watches.changes(query, before, 0)).toMatchObject({ compacted: true });
+  },
+);

@@ -26,6 +26,7 @@ import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call } from "../../dispatch/call.ts";
 import { WeakValues } from "../../dispatch/shared.ts";
 import type { Reads } from "../../gateway/reads.ts";
+import { LastChanges } from "./last-changes.ts";
 import {
   isInGap,
   isWatched,
@@ -72,6 +73,7 @@ const OLDEST_SHARE = 0.01;
 export class MemberWatches {
   readonly #parts: MemberWatchesParts;
   readonly #waiting: WaitingWatches;
+  readonly #lastChanges: LastChanges;
   readonly #built = new WeakValues<readonly WatchEvent[]>();
   #wokenCount = 0;
   #group: Promise<void> | undefined;
@@ -79,6 +81,7 @@ export class MemberWatches {
   constructor(parts: MemberWatchesParts) {
     this.#parts = parts;
     this.#waiting = new WaitingWatches(parts.clock, () => parts.state.appliedLogId());
+    this.#lastChanges = new LastChanges(parts.state);
     parts.state.onChange((event) => this.#waiting.changed(event));
     parts.state.onReset((logId) => this.#waiting.wakeAll(logId));
   }
@@ -220,6 +223,14 @@ export class MemberWatches {
         const service = state.service(target.name);
         return service === undefined ? [] : serviceEvents(service, logId, query);
       }
+      case "named": {
+        const machine = state.machine(target.name);
+        const services = state.services().filter(({ name }) => name.toLowerCase() === target.name);
+        const events = services.flatMap((service) => serviceEvents(service, logId, query));
+        return machine === undefined
+          ? events
+          : [watchEventOf({ type: "machine", logId, machine, previous: null }), ...events];
+      }
       case "lock": {
         const lock = state.lock(target.name) ?? null;
         return lock === null ? [] : [watchEventOf({ type: "lock", logId, name: target.name, lock })];
@@ -245,6 +256,8 @@ export class MemberWatches {
   #since(query: WatchQuery, from: LogId): Found | undefined {
     const { state } = this.#parts;
     const changes: WatchedEvent[] = [];
+    if (query.records && this.#lastChanges.isUnchanged(query.target, from))
+      return { changes, logId: state.appliedLogId() };
     let logId = query.recent ? this.#recentStart(query, from) : from;
     let chars = 0;
     for (;;) {

@@ -144,9 +144,10 @@ export class Subscribers {
     const overdue = new Map<Subscriber["token"], string>();
     let acknowledged = 0;
     let omitted = 0;
-    const ofEach = services.map((service) => {
+    const ofEach = services.flatMap((service) => {
       const target: WatchTarget = { type: "service", name: service };
-      return { service, target, needed: Math.min(logId, this.#changedAt(target) ?? logId) };
+      const needed = Math.min(logId, this.#changedAt(target) ?? logId);
+      return [target, namedTarget(service)].map((one) => ({ service, target: one, needed }));
     });
     const last = ofEach.reduce((newest, { needed }) => Math.max(newest, needed), 0);
     const ofAll = { service: "*", target: serviceTarget("*"), needed: last };
@@ -293,9 +294,13 @@ function targetText(target: WatchTarget): string {
   return "name" in target ? `${target.type} ${target.name}` : target.type;
 }
 
+function namedTarget(service: string): WatchTarget {
+  return { type: "named", name: service.toLowerCase() };
+}
+
 function* targetsWith(target: ListedTarget): Generator<WatchTarget> {
   yield target;
-  if (target.type === "service") return yield { type: "services" };
+  if (target.type === "service") return yield* [namedTarget(target.name), { type: "services" } as const];
   for (let length = 0; length <= target.name.length; length++) {
     const prefix = target.name.slice(0, length);
     if (prefixIncludes(prefix, target.name)) yield { type: "prefix", name: prefix };

@@ -3,6 +3,7 @@ import {
   isAbsent,
   isReservedKey,
   listed,
+  lowerNameOf,
   prefixIncludes,
   redactInstance,
   skipsReservedKeys,
@@ -39,6 +40,8 @@ export function isWatched({ target, records }: WatchQuery, event: ChangeEvent): 
       return event.type === "kv" && isWatchedKey(target, event.key);
     case "services":
       return event.type === "service" || (event.type === "machine" && records === true);
+    case "named":
+      return lowerNameOf(event) === target.name;
     case "service":
     case "lock":
       return event.type === target.type && event.name === target.name;
@@ -53,7 +56,15 @@ export function isWatchedKey(target: WatchTarget, key: string): boolean {
   return target.type === "key" ? key === target.name : target.type === "prefix" && prefixIncludes(target.name, key);
 }
 
-const CHANGE_TYPES = { key: "kv", prefix: "kv", service: "service", services: "service", lock: "lock", locks: "lock" };
+const CHANGE_TYPES = {
+  key: "kv",
+  prefix: "kv",
+  service: "service",
+  services: "service",
+  named: "service",
+  lock: "lock",
+  locks: "lock",
+};
 
 /**
  * True if the watched data may have been affected by a bulk deletion. The change history stores such a deletion only as ranges of
@@ -61,7 +72,7 @@ const CHANGE_TYPES = { key: "kv", prefix: "kv", service: "service", services: "s
  */
 export function isInGap(target: WatchTarget, { of, ranges }: ChangeGap): boolean {
   if (target.type === "members" || CHANGE_TYPES[target.type] !== of) return false;
-  if (target.type === "services") return true;
+  if (target.type === "services" || target.type === "named") return true;
   const { type, name } = target;
   const isPrefix = type === "prefix" || type === "locks";
   const skipsReserved = type === "prefix" && skipsReservedKeys(name);

@@ -1,0 +1,71 @@
+import { CatalogNodes, NODE_CHECKS_SERVICE, ServiceCache, ServiceIndex } from "@dister/model";
+import type { Backend, Service } from "@dister/types/internal";
+import { canBeAnswer, Endpoints } from "./endpoints.ts";
+import { hostOf } from "./host.ts";
+import type { DnsCatalog } from "./zone-options.ts";
+
+/** Finds services, endpoints, and nodes in the state of one catalog, and follows its changes. */
+export class CatalogIndex {
+  readonly #source: Pick<Backend, "members"> & Pick<DnsCatalog, "state">;
+  readonly #services: ServiceIndex;
+  readonly #endpoints = new ServiceCache<Endpoints>(({ size }) => size);
+  readonly #stopListening: readonly (() => void)[];
+  #nodes: CatalogNodes | undefined;
+
+  constructor(state: DnsCatalog["state"], members: Backend["members"]) {
+    this.#source = { state, members };
+    this.#services = new ServiceIndex(state, (name, instance) =>
+      name === NODE_CHECKS_SERVICE || !canBeAnswer(instance)
+        ? []
+        : [`name ${name.toLowerCase()}`, `address ${hostOf(instance.host ?? "")?.hex}`],
+    );
+    this.#stopListening = [
+      state.onReset(() => this.#endpoints.clear()),
+      state.onChange((event) => {
+        if (event.type !== "service") return;
+        if (event.service === null) this.#endpoints.delete(event.name);
+        else this.#endpoints.changed(event);
+      }),
+    ];
+  }
+
+  /** @param name - in lower case. */
+  service(name: string): Service | undefined {
+    // Prefer the exact name: names that differ only in case are different services, possibly of different teams.
+    const all = this.#services.get(`name ${name}`);
+    return all.find((one) => one.name === name) ?? all[0];
+  }
+
+  /** Returns the services that have an instance at an address. @param hex - its bytes. */
+  servicesAt(hex: string): Service[] {
+    return this.#services.get(`address ${hex}`);
+  }
+
+  endpointsOf(service: Service): Endpoints {
+    const nodes = this.nodes();
+    return this.#endpoints.use(service, "", (last, changes) => {
+      const endpoints = last ?? new Endpoints(nodes);
+      endpoints.update(service, changes);
+      return endpoints;
+    });
+  }
+
+  servers(): Endpoints {
+    const nodes = this.nodes();
+    const endpoints = new Endpoints(nodes);
+    endpoints.update(nodes.servers(), undefined);
+    return endpoints;
+  }
+
+  nodes(): CatalogNodes {
+    const nodes = CatalogNodes.of(this.#source, this.#nodes);
+    if (nodes !== this.#nodes) this.#endpoints.clear();
+    this.#nodes = nodes;
+    return nodes;
+  }
+
+  stop(): void {
+    this.#services.stop();
+    for (const stop of this.#stopListening) stop();
+  }
+}

@@ -80,7 +80,17 @@ const STORE_DIRECTORIES = {
   txn: ["codec", "core", "keys", "leases"],
   machines: ["codec", "core", "access", "services", "leases"],
   owners: ["codec", "core", "keys", "services", "leases", "machines", "requests"],
-  backup: ["codec", "core", "snapshot", "keys", "services", "tables\\.ts", "state\\.ts", "state-version\\.ts"],
+  backup: [
+    "codec",
+    "core",
+    "snapshot",
+    "access",
+    "keys",
+    "services",
+    "tables\\.ts",
+    "state\\.ts",
+    "state-version\\.ts",
+  ],
 };
 // The directories of the other packages, lowest first: each imports only those before it, and never the files in the root of `src`.
 const LAYERS = {

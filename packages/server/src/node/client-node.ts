@@ -120,18 +120,7 @@ export class ClientNode {
     // Accept nodes of any cluster. A client node belongs to none, and `Servers` selects the cluster to follow.
     this.directory = new PeerDirectory({ self: self.id, transport: connections, others: { take: () => false }, clock });
     const { directory } = this;
-    const hasCluster = (): boolean => this.servers.length > 0 && !this.#servers.isLost;
-    const watched = () => (this.#heartbeat.following === null && identity.current.followed?.addresses) || [];
-    const pace = {
-      searchMs: () => (this.#heartbeat.isLarge ? LARGE_SEARCH_MS : this.#heartbeat.retryMs),
-      isSearching: () => !this.#heartbeat.isLarge || this.#heartbeat.following === null,
-      routineMs: (smallMs: number) => this.#heartbeat.routineMs(smallMs),
-    };
-    this.discovery = new Discovery(
-      { self, directory, peers, network, clock, logger, watched, pace },
-      // A node follows the server that it reaches first, so each tries them in an order of its own.
-      { peers: rankByKey(self.id, options.peers, addressKey), scan: options.scan ?? false, hasCluster },
-    );
+    this.discovery = this.#makeDiscovery(peers, options);
     this.#servers = new Servers(
       { directory, discovery: this.discovery, peers, clock, logger },
       {
@@ -193,6 +182,22 @@ export class ClientNode {
     });
     const httpParts = { dispatcher: this.#dispatcher, accounts, scheduler, clock, logger };
     this.#api = components.createApi?.(httpParts) ?? new HttpApi(httpParts, options.api);
+  }
+
+  #makeDiscovery(peers: Peers, options: ClientNodeOptions): Discovery {
+    const { self, identity, network, clock, logger } = this.#components;
+    const hasCluster = (): boolean => this.servers.length > 0 && !this.#servers.isLost;
+    const watched = () => (this.#heartbeat.following === null && identity.current.followed?.addresses) || [];
+    const pace = {
+      searchMs: () => (this.#heartbeat.isLarge ? LARGE_SEARCH_MS : this.#heartbeat.retryMs),
+      isSearching: () => !this.#heartbeat.isLarge || this.#heartbeat.following === null,
+      routineMs: (smallMs: number) => this.#heartbeat.routineMs(smallMs),
+    };
+    return new Discovery(
+      { self, directory: this.directory, peers, network, clock, logger, watched, pace },
+      // A node follows the server that it reaches first, so each tries them in an order of its own.
+      { peers: rankByKey(self.id, options.peers, addressKey), scan: options.scan ?? false, hasCluster },
+    );
   }
 
   #ownProblems(): Finding[] {

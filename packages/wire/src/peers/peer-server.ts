@@ -32,7 +32,7 @@ export interface PeerServerOptions {
   readonly queue: Pick<HandshakeQueue, "add">;
   readonly clients: Pick<ClientConnections, "refusalOf">;
   /** True for the address of a member, whose handshake begins at once. */
-  isPeer(address: string): boolean;
+  readonly isPeer: (address: string) => boolean;
   accepted(connection: Connection, handshake: HandshakeResult): void;
 }
 

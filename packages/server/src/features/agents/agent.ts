@@ -342,7 +342,10 @@ export class Agent {
     this.#sender = new ReportSender({
       clock,
       logger,
-      send: async (votes) => void (await link.call("agent.votes", { ...(await this.credentials()), votes })),
+      send: async (votes) => {
+        await link.call("agent.votes", { ...(await this.credentials()), votes });
+        return undefined;
+      },
       agentEveryMs: () => this.#parts.routineMs?.(ALL_EVERY_MS) ?? ALL_EVERY_MS,
       keys: () => this.#checker.keys(),
       vote: (key) => this.#checker.vote(key),

@@ -3,13 +3,13 @@ import { Resolver } from "node:dns/promises";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { MemberNode } from "@dister/server";
 import { reservePorts, until } from "@dister/testing/internal";
 import { LIMITS } from "@dister/types/internal";
-import { TcpPeers } from "@dister/wire";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { plantFleet } from "../../../packages/server/test/planted-fleet.ts";
-import { createNode, type RunningNode } from "../src/node/node.ts";
+import { createNode, type RunningNode } from "../../../../apps/daemon/src/index.ts";
+import type { MemberNode } from "../../../../packages/server/src/index.ts";
+import { plantFleet } from "../../../../packages/server/test/planted-fleet.ts";
+import { TcpPeers } from "../../../../packages/wire/src/index.ts";
 
 const Ports = { raft: 0, repl: 0, api: 0 };
 const nodes: RunningNode[] = [];

@@ -90,7 +90,7 @@ test("a node that has loaded its state ends the same last resorts", async () => 
   const entry = make.command({ type: "serviceStatus", changes: [change] });
   for (const one of [store, copy]) await one.apply([entry]);
   expect(copy.instance({ ...NAME, id: "old" })!.health).toBe("critical");
-  expect(stateHash(copy)).toEqual(stateHash(store));
+  expect(await stateHash(copy)).toEqual(await stateHash(store));
 });
 
 const OTHER = { name: "mail1", agent: "B", isAddressVerified: true } as const;

@@ -17,7 +17,7 @@ interface Metric {
 const GROUPS = {
   Raft: /^dister_raft_/,
   Disk: /^dister_(log|disk|backup)_/,
-  "Other nodes": /^dister_(peer|snapshot)/,
+  "Other nodes": /^dister_(peer|snapshot|client_nodes)/,
   "Services and checks": /^dister_(service|check)/,
   "Client nodes": /^dister_client_/,
 };
@@ -43,7 +43,7 @@ function groupOf({ name }: Metric): string {
 
 function declaredMetrics(): Metric[] {
   // Only a scrape reads the sources of the values. The metrics of the disk are registered only if there is a `host`.
-  const unread = { host: {} } as never;
+  const unread = { host: { clientNodes: () => undefined } } as never;
   const { registry } = new Metrics(unread, unread);
   new ClientMetrics(registry, unread);
   const histograms = Object.values(histogramsOf()).map(({ definition }) => ({ ...definition, type: "histogram" }));

@@ -85,6 +85,17 @@ it("of several nodes that ask for one name at the same time, one gets it, and no
   expect((await use(nodes[0]!, await invite("server"), "node1", "server")).status).toBe(409);
 });
 
+it("a full cluster refuses a client node, whose invitation still works when there is room", async () => {
+  const [node] = nodes as [TestNode];
+  let max = 0;
+  Object.assign(node.node.components.host!, { clientNodes: () => ({ count: 0, max }) });
+  const invitation = await invite("client");
+  expect((await use(node, invitation, "surplus", "client")).status).toBe(409);
+  expect((await join("reinforcement", "server")).status).toBe(204);
+  max = 10_000;
+  expect((await use(node, invitation, "surplus", "client")).status).toBe(204);
+});
+
 it("the repeated requests of a node for its certificate are counted, and displace no audit line of others", {
   tags: "slow",
 }, async () => {

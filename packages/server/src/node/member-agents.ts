@@ -56,7 +56,7 @@ export class MemberAgents {
   readonly #stopped = new AbortController();
 
   constructor(components: NodeComponents, parts: MemberParts, options: NodeOptions) {
-    const { self, state, identity, network, clock, rng, logger } = components;
+    const { self, state, host, identity, network, clock, rng, logger } = components;
     this.#member = parts.member;
     this.#self = self;
     this.registry = new AgentRegistry(state);
@@ -67,6 +67,7 @@ export class MemberAgents {
       address: () => this.#address(),
       membership: () => parts.member.services.raft.membership,
       state,
+      host,
       clock,
       logger,
     });

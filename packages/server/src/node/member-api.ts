@@ -115,7 +115,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...healthHandlers({ peers, reads, clock }),
     ...machineHandlers({ self: self.id, state, members, reads, transport, network, propagation }),
     ...tokenHandlers({ members, state, reads, writes, recentAudit, rng, clock, requiresTokens }),
-    ...nodeTokenHandlers({ group, secrets, members, state, reads, writes, rng, clock }),
+    ...nodeTokenHandlers({ group, secrets, members, state, host, reads, writes, rng, clock }),
     "machine.leave": leaveHandler({ self: self.id, members, state, writes, peers, transport }),
     ...ownerHandlers({ state, reads }),
     ...adminHandlers({ ...cluster, self, identity, state, transport, host, clock, clients, watches, reads, backups }),

@@ -1,8 +1,8 @@
 import { fullestOwners } from "@dister/model";
 import { type Finding, type Member, ROLE } from "@dister/types/internal";
+import { clientLimitProblems } from "../features/client-nodes/client-limit.ts";
 import type { ClusterFacts } from "../features/problems/cluster-problems.ts";
 import {
-  clientLimitProblems,
   hostProblems,
   loopbackProblems,
   memberProblems,

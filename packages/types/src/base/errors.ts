@@ -186,6 +186,7 @@ export const CONFLICT_CONDITIONS = [
   "adminRemains",
   "nameFree",
   "renameAllowed",
+  "belowLimit",
   "stopped",
   "hasCa",
   "currentCa",

@@ -433,7 +433,8 @@ export const LIMITS = Object.freeze({
 
   /**
    * Number of watches in the cache of a client node. Each keeps one call open at a server; a watch of services keeps two. Beyond
-   * the limit, the least recently used one of the token with the most is closed. Metric: `dister_client_cache_watches`.
+   * the limit, the least recently used one of the token with the most is closed. A token's watches of names that do not exist count
+   * as those of another token. Metric: `dister_client_cache_watches`.
    */
   cacheWatchesMax: 1_000,
   /**
@@ -451,7 +452,7 @@ export const LIMITS = Object.freeze({
 
   /**
    * Number of client nodes that one server accepts. A server accepts fewer if it has less than
-   * 256 KiB of heap and one file descriptor for each. Beyond the limit, a further client node is refused, and is told why. Metric:
+   * 256 KiB of heap and one file descriptor for each. When the whole cluster has so many machines, a new one is refused, and is told why. Metric:
    * `dister_client_nodes_max`.
    */
   clientNodesMax: 10_000,

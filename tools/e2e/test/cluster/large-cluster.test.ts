@@ -39,6 +39,14 @@ async function call<T>({ url }: RunningNode, route: string, body?: unknown, secr
   return (await response.json()) as T;
 }
 
+function limitClientNodes(clientsMax: number): void {
+  const listen = TcpPeers.listen.bind(TcpPeers);
+  const limit = vi
+    .spyOn(TcpPeers, "listen")
+    .mockImplementation((config) => listen({ ...config, options: { ...config.options, clientsMax } }));
+  onTestFinished(() => limit.mockRestore());
+}
+
 async function largeCluster(): Promise<RunningNode> {
   const server = await start("server");
   await plantFleet(server.node as MemberNode, LIMITS.smallClusterMachinesMax + 1);
@@ -91,12 +99,28 @@ it("the cache of a client node ends with its token, although its long polls woul
   expect(performance.now() - startMs).toBeLessThan(120_000);
 });
 
+it("a new machine is refused when the fleet fills a server, and a known machine can return", async () => {
+  limitClientNodes(3);
+  const server = await start("server");
+  const register = (node: RunningNode) => call(node, "PUT /services/web/instances/a", { port: 80, checks: [] });
+  const known = await start("known", clientOf(server));
+  await expect.poll(() => register(known)).not.toHaveProperty("code");
+  await nodes.pop()!.stop();
+  await plantFleet(server.node as MemberNode, 3);
+
+  const added = await start("added", clientOf(server));
+  const detail = expect.stringContaining("the cluster has reached its limit of 3 machines");
+  await expect.poll(() => register(added)).toMatchObject({ code: "DISTER_ERR_CONFLICT", detail });
+  const refused = expect.objectContaining({ type: "agent", title: detail });
+  await expect
+    .poll(() => call(added, "GET /cluster/status"))
+    .toHaveProperty("nodeProblems", expect.arrayContaining([refused]));
+  const returned = await start("known", clientOf(server));
+  await expect.poll(() => register(returned)).not.toHaveProperty("code");
+});
+
 it("a machine beyond the limit of its server is told so, and the server warns", async () => {
-  const listen = TcpPeers.listen.bind(TcpPeers);
-  const limit = vi
-    .spyOn(TcpPeers, "listen")
-    .mockImplementation((config) => listen({ ...config, options: { ...config.options, clientsMax: 1 } }));
-  onTestFinished(() => limit.mockRestore());
+  limitClientNodes(1);
   const server = await start("server");
   const first = await start("first", clientOf(server));
   await until(() => first.node.notReady === undefined, "the first machine is served");

@@ -34,9 +34,11 @@ import { type AccessControl, RequestAuth } from "../../dispatch/request-auth.ts"
 import { tokenOf } from "../../dispatch/token-secret.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import type { LeaderCaller } from "../../gateway/retry.ts";
+import type { HostStats } from "../../metrics/host-stats.ts";
 import type { AgentAnswer, AgentChecks, AgentCredentials, AgentInstances } from "../../peers/agent-messages.ts";
 import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX, untilHeartbeat } from "../../peers/client-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
+import { assertRoomForMachine } from "../client-nodes/client-limit.ts";
 import { type AgentRegistry, type AgentState, agentIdOf, agentsIn } from "./agent-registry.ts";
 import { HeardAgents } from "./heard-agents.ts";
 
@@ -55,6 +57,7 @@ interface AgentServerParts extends LeaderCaller {
   /** Returns the address of this member. */
   readonly address: () => string | undefined;
   readonly membership: () => Membership;
+  readonly host: HostStats | undefined;
   readonly reads: Pick<Reads, "ready">;
   readonly writes: Writes;
   readonly cluster: () => ClusterId;
@@ -104,7 +107,7 @@ export class AgentServer {
    * node must keep another name, with which the agent must join again.
    */
   async join(request: AgentCredentials, from: From): Promise<string> {
-    const { state, reads, writes, logger } = this.#parts;
+    const { state, host, reads, writes, logger } = this.#parts;
     await reads.ready("linearizable");
     const claim = this.#claim(request, from);
     const { agent, name, address } = claim;
@@ -114,6 +117,7 @@ export class AgentServer {
     const reason = this.#conflict(claim);
     if (reason !== undefined) throw conflict("nameFree", reason);
     const old = state.machine(name);
+    if (old === undefined && !claim.isMember) assertRoomForMachine(host, state.machines());
     const writer = { address: from.ip, auth };
     if (!this.#hasJoined(request, claim, old) || this.#leaseOf(old)!.ttlMs !== request.leaseMs) {
       // Called only to validate: the name and the address become part of instances, so they must be valid there.

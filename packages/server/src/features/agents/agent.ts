@@ -371,7 +371,8 @@ export class Agent {
         if (isRefused) this.#joined = undefined;
         if (isRefused && !signal.aborted) this.#report(error);
         const delayMs = isRefused && !hasLostLease ? withJitter(periodMs, rng) : backoffMs(failures++, rng, BACKOFF);
-        if (isDisterError(error, "DISTER_ERR_CONFLICT")) this.#refusedMs += delayMs;
+        if (isDisterError(error, "DISTER_ERR_CONFLICT") && error.details["condition"] !== "belowLimit")
+          this.#refusedMs += delayMs;
         await sleep(clock, delayMs, signal);
       }
     }

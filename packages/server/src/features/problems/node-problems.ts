@@ -1,21 +1,12 @@
 // The problems that only a node itself can find. Each problem says what the operator should do.
 import { bytesText, UNITS_MS } from "@dister/model";
-import {
-  type Finding,
-  isOwnMachine,
-  LIMITS,
-  type Machine,
-  type Member,
-  type NodeInfo,
-  ROLE,
-} from "@dister/types/internal";
+import { type Finding, isOwnMachine, type Member, type NodeInfo, ROLE } from "@dister/types/internal";
 import type { KeptName } from "../../cluster/membership/renaming.ts";
 import type { DiskUsage, HostStats } from "../../metrics/host-stats.ts";
 
 /** A disk is almost full when its free space is below both limits. */
 const DISK_FREE_BYTES_MIN = 2 ** 30;
 const DISK_FREE_PART_MIN = 0.1;
-const CLIENT_NODES_PART_MAX = 0.8;
 const CERTIFICATE_LEFT_MS_MIN = 14 * UNITS_MS.d;
 /** The age of the newest backup, in intervals, from which the next backup is overdue. */
 const BACKUP_INTERVALS_MAX = 1.5;
@@ -57,22 +48,6 @@ export function loopbackProblems(own: Member | undefined, host: HostStats | unde
   if (addresses.length === 0) return [];
   const title = `Other machines get ${own.address.host} as the address of this member and of its instances`;
   return [{ type: "address", title, advice: `Set Ip to ${addresses.join(" or ")}, and restart the node.` }];
-}
-
-/**
- * Compares the limit of a server with the whole fleet, because all machines can come to one server after an outage.
- * @param machines - all machines of the cluster.
- */
-export function clientLimitProblems(
-  host: HostStats | undefined,
-  machines: readonly Pick<Machine, "lease">[],
-): Finding[] {
-  const { count: connectedCount = 0, max = Number.POSITIVE_INFINITY } = host?.clientNodes?.() ?? {};
-  const count = Math.max(connectedCount, machines.filter(({ lease }) => lease !== undefined).length);
-  if (count < CLIENT_NODES_PART_MAX * max) return [];
-  const title = `The cluster has ${count} machines, and the server accepts at most ${max}`;
-  const advice = `A full server refuses further client nodes. Give every server more memory or open files, and restart it. No cluster holds more than ${LIMITS.clientNodesMax}.`;
-  return [{ type: "clientLimit", title, advice }];
 }
 
 /** Finds the problems that a node of any role can have with its machine. */

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import type { HostStats } from "../../metrics/host-stats.ts";
 import { type ClusterFacts, clusterProblems } from "./cluster-problems.ts";
-import { clientLimitProblems, diskProblems, hostProblems, memberProblems } from "./node-problems.ts";
+import { diskProblems, hostProblems, memberProblems } from "./node-problems.ts";
 import { boundedReport, problemList, problemsOf } from "./problem-list.ts";
 
 const address = { host: "10.0.0.2", ports: { raft: 4166, repl: 4167, api: 4168 } };
@@ -148,15 +148,4 @@ test.each([
   expect(Array.from(hostProblems(host, 0), ({ title, advice }) => `${title}. ${advice}`)).toEqual([
     expect.stringMatching(text),
   ]);
-});
-
-test.each([
-  [1_000, 3_999, []],
-  [1_000, 4_000, ["The cluster has 4000 machines, and the server accepts at most 5000"]],
-  [4_000, 0, ["The cluster has 4000 machines, and the server accepts at most 5000"]],
-])("a server for 5,000 client nodes warns from 80 %%: %i connected, %i with a lease", (count, leased, titles) => {
-  const host = { disk: () => Promise.reject(new Error("unused")), connections: () => 0 };
-  const machines = [{}, ...Array.from({ length: leased }, (_, lease) => ({ lease }))];
-  const problems = clientLimitProblems({ ...host, clientNodes: () => ({ count, max: 5_000 }) }, machines);
-  expect(problems.map(({ title }) => title)).toEqual(titles);
 });

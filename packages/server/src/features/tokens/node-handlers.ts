@@ -22,6 +22,8 @@ import type { Handler, Handlers, Writes } from "../../dispatch/call.ts";
 import { describeCaller } from "../../dispatch/policy.ts";
 import { newToken, tokenWith } from "../../dispatch/token-secret.ts";
 import type { Reads } from "../../gateway/reads.ts";
+import type { HostStats } from "../../metrics/host-stats.ts";
+import { assertRoomForMachine } from "../client-nodes/client-limit.ts";
 import { forbidden, viewToken } from "./handlers.ts";
 
 /**
@@ -44,7 +46,8 @@ interface NodeTokenParts {
   readonly group: string;
   readonly secrets: GroupSecrets;
   readonly members: () => readonly Member[];
-  readonly state: Pick<StateReader, "access">;
+  readonly state: Pick<StateReader, "access" | "machine" | "machines">;
+  readonly host: HostStats | undefined;
   readonly reads: Pick<Reads, "ready">;
   readonly writes: Writes;
   readonly rng: Rng;
@@ -56,7 +59,7 @@ interface NodeTokenParts {
  * token of its own, with which it requests certificates.
  */
 export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" | "certificate"> {
-  const { members, state, writes, rng, clock } = parts;
+  const { members, state, host, writes, rng, clock } = parts;
   /** Deletes the unused invitations for which `isGone` is true. */
   const removeInvitations = async (isGone: (token: Token) => boolean): Promise<void> => {
     const invitations = Object.keys(ROLE).flatMap((role) => state.access().tokens.named(invitationName(role)));
@@ -83,7 +86,7 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
       });
       call.auth.changed = [token.name, token.id];
       await call.write({ type: "tokenAdd", token, isFirst: false });
-      const servers = serversOf(members()).map(({ host, api }) => writtenAddress(host, api));
+      const servers = serversOf(members()).map((server) => writtenAddress(server.host, server.api));
       const naming = reusable ? { prefix: name } : { name };
       const joinToken = formatJoinToken({ role, ...naming, authority, secret, servers: servers.slice(0, SERVERS_MAX) });
       return { id: token.id, role, expires: viewToken(token).expires, token: joinToken };
@@ -102,6 +105,7 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
       }
       if (!isNodeToken(secret))
         throw forbidden("a node cannot choose the id of its token. Join with the dister of this release");
+      if (role === "client" && state.machine(name) === undefined) assertRoomForMachine(host, state.machines());
       const token = tokenWith(secret, {
         name: nodeTokenName(name),
         rules: nodeRules(name, services),

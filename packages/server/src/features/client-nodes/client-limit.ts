@@ -1,0 +1,36 @@
+// What follows from the number of client nodes that a server accepts. That number is compared with the whole fleet, and not only with
+// the connections of one server, because all machines can come to that server after an outage.
+
+import { conflict, type Finding, LIMITS, type Machine } from "@dister/types/internal";
+import type { HostStats } from "../../metrics/host-stats.ts";
+
+const WARNING_PART = 0.8;
+
+type Host = Pick<HostStats, "clientNodes"> | undefined;
+type Machines = readonly Pick<Machine, "lease">[];
+
+/** @param machines - all machines of the cluster. */
+export function clientLimitProblems(host: Host, machines: Machines): Finding[] {
+  const limit = host?.clientNodes?.();
+  if (limit === undefined) return [];
+  const count = Math.max(limit.count, presentCount(machines));
+  if (count < WARNING_PART * limit.max) return [];
+  const title = `The cluster has ${count} machines, and the server accepts at most ${limit.max}`;
+  const advice = `At that limit, new machines are refused. Give every server more memory or open files, and restart it. No cluster holds more than ${LIMITS.clientNodesMax}.`;
+  return [{ type: "clientLimit", title, advice }];
+}
+
+/**
+ * Call it for a machine of which the cluster has no record. A known machine can always return.
+ * @throws DisterError `DISTER_ERR_CONFLICT` if the cluster is full.
+ */
+export function assertRoomForMachine(host: Host, machines: Machines): void {
+  const max = host?.clientNodes?.().max;
+  if (max === undefined || presentCount(machines) < max) return;
+  const advice = "Give the servers more memory or open files, or remove machines";
+  throw conflict("belowLimit", `the cluster has reached its limit of ${max} machines. ${advice}`);
+}
+
+function presentCount(machines: Machines): number {
+  return machines.filter(({ lease }) => lease !== undefined).length;
+}

@@ -356,6 +356,15 @@ describe("the size of the cluster", () => {
     expect([await ask("web"), await ask("db")]).toEqual(["draining, stale", "none, stale"]);
   });
 
+  it("DNS keeps a real name for an outage when a program asks for more made-up names than the cache holds", async () => {
+    const { bench, ask } = await withDns(LARGE);
+    expect(await ask("web")).toBe("active");
+    await bench.pass(1);
+    await Promise.all(Array.from({ length: LIMITS.cacheWatchesMax + 10 }, (_, at) => ask(`made-up-${at}`)));
+    await bench.cutOff();
+    expect(await ask("web")).toBe("active, stale");
+  });
+
   it("DNS keeps what it has answered when the cluster grows, and follows everything again when it shrinks", async () => {
     const { bench, ask } = await withDns(LARGE - 1);
     expect([await ask("web"), await ask("unknown")]).toEqual(["active", "none"]);

@@ -88,9 +88,7 @@ export class WatchCache {
 
   /** Returns the watch of a key, and opens it if needed. Returns undefined if there is no such watch and none can be opened now. */
   key(secret: string | undefined, name: string): CachedWatch<KeyCopy> | undefined {
-    const target = { type: "key", name } as const;
-    const known = this.#use(this.#keys, secret, target);
-    return known ?? (this.#canOpen ? this.#open(this.#keys, { secret, target, copy: new KeyCopy() }) : undefined);
+    return this.#useOrOpen(this.#keys, secret, { type: "key", name }, () => new KeyCopy());
   }
 
   /**
@@ -99,18 +97,13 @@ export class WatchCache {
    */
   services(secret: string | undefined, name?: string): CachedWatch<ServicesCopy> | undefined {
     const target: WatchTarget = name === undefined ? ALL : { type: "service", name };
-    const known = this.#use(this.#services, secret, target);
-    if (known !== undefined || !this.#canOpen) return known ?? this.#use(this.#services, secret, ALL);
-    return this.#open(this.#services, { secret, target, copy: this.#servicesCopy() });
+    const watch = this.#useOrOpen(this.#services, secret, target, () => this.#servicesCopy());
+    return watch ?? this.#use(this.#services, secret, ALL);
   }
 
   /** Returns the watch of the services and the machine with a name in lower case, and opens it if needed, as {@link key} does. */
   named(secret: string | undefined, name: string): CachedWatch<ServicesCopy> | undefined {
-    const target = { type: "named", name } as const;
-    const known = this.#use(this.#services, secret, target);
-    return (
-      known ?? (this.#canOpen ? this.#open(this.#services, { secret, target, copy: new ServicesCopy() }) : undefined)
-    );
+    return this.#useOrOpen(this.#services, secret, { type: "named", name }, () => new ServicesCopy());
   }
 
   /** Closes the watch that {@link keep} has opened. */
@@ -206,6 +199,17 @@ export class WatchCache {
     return entry?.watch;
   }
 
+  #useOrOpen<T extends Copy>(
+    entries: Map<string, Entry<T>>,
+    secret: string | undefined,
+    target: WatchTarget,
+    createCopy: () => T,
+  ): CachedWatch<T> | undefined {
+    const known = this.#use(entries, secret, target);
+    if (known !== undefined || !this.#canOpen) return known;
+    return this.#open(entries, { secret, target, copy: createCopy() });
+  }
+
   #open<T extends Copy>(
     entries: Map<string, Entry<T>>,
     {
@@ -263,11 +267,12 @@ export class WatchCache {
     while (this.watchCount > LIMITS.cacheWatchesMax) this.#displace(() => 1);
   }
 
+  /** A token's empty watches are a group of their own, so that questions for made-up names displace only each other. */
   #displace(weight: (entry: Entry) => number): void {
     const removable = this.#entries().filter(({ keeper }) => keeper === undefined);
-    const tokens = [...Map.groupBy(removable, ({ watch }) => watch.secret).values()];
-    const totals = tokens.map((entries) => entries.reduce((sum, entry) => sum + weight(entry), 0));
-    const largest = tokens[totals.indexOf(Math.max(...totals))]!;
+    const groups = [...Map.groupBy(removable, ({ watch }) => `${watch.copy.bytes === 0} ${watch.secret}`).values()];
+    const totals = groups.map((entries) => entries.reduce((sum, entry) => sum + weight(entry), 0));
+    const largest = groups[totals.indexOf(Math.max(...totals))]!;
     void this.#remove(largest.reduce((oldest, entry) => (entry.usedMs < oldest.usedMs ? entry : oldest)));
   }
 

@@ -57,6 +57,7 @@ await withCluster({ root: ROOT, kind, ...directories }, async (cluster) => {
   }
   console.log(`\n${sizeTable(results)}`);
   if (other && empty) console.log(`\n${ratioLines({ empty, results }, other, values.against!).join("\n")}`);
+  if (values.profile !== undefined) await profileLast(cluster, results.at(-1)!);
   await runDays(cluster);
 });
 
@@ -79,11 +80,11 @@ async function measureOther(against: string): Promise<Comparable> {
 
 /** Grows the fleet, lets the code be compiled, and measures the servers at rest. */
 async function rest(cluster: Cluster, size: number): Promise<Rest> {
-  const { servers, fleet, processes } = cluster;
+  const { servers, fleet } = cluster;
   console.log(`${size} machines`);
   if (size > 0) {
     const added = size - fleet.size;
-    const { joinMs, bootMs } = await processes.profile(`${size}-growth`, () => fleet.grow(size));
+    const { joinMs, bootMs } = await fleet.grow(size);
     print(
       `${added} machines have joined in ${(joinMs / 1_000).toFixed(1)} s, and booted in ${(bootMs / 1_000).toFixed(1)} s`,
     );
@@ -91,7 +92,7 @@ async function rest(cluster: Cluster, size: number): Promise<Rest> {
     await fleet.served(SERVED_MS);
   }
   await delay(seconds * 500);
-  const measured = await processes.profile(`${size}-rest`, () => measureRest(cluster, seconds));
+  const measured = await measureRest(cluster, seconds);
   print(...restLines(measured));
   return measured;
 }
@@ -100,7 +101,7 @@ async function measureSize(cluster: Cluster, size: number): Promise<SizeResult> 
   const atRest = await rest(cluster, size);
   const changes = async (phase: keyof typeof CHANGES, service: string, receivers: string) => {
     const options = { service, count: CHANGES[phase], seconds, rest: atRest };
-    const measured = await cluster.processes.profile(`${size}-change-${phase}`, () => measureChanges(cluster, options));
+    const measured = await measureChanges(cluster, options);
     print(
       `a change for ${receivers}: ${spreadText(measured)}; ${measured.cpuMs.toFixed(1)} ms of the servers' CPU time`,
     );
@@ -108,10 +109,19 @@ async function measureSize(cluster: Cluster, size: number): Promise<SizeResult> 
   };
   await changes("group", GROUP_SERVICE, "one group");
   const change = await changes("common", COMMON_SERVICE, "all machines");
-  const drains = await cluster.processes.profile(`${size}-drain`, () => measureDrains(cluster));
+  const drains = await measureDrains(cluster);
   print(`a drain: ${spreadText(drains)}; not acknowledged by ${drains.pendingCount}`);
   print(...(await measureViews(cluster)));
   return { size, rest: atRest, change };
+}
+
+/** Repeats the phases of the last size. The profiler costs time and memory, so it must not run while they are measured. */
+async function profileLast(cluster: Cluster, { size, rest: atRest }: SizeResult): Promise<void> {
+  const { processes } = cluster;
+  const changes = { service: COMMON_SERVICE, count: CHANGES.common, seconds, rest: atRest };
+  await processes.profile(`${size}-rest`, () => measureRest(cluster, seconds));
+  await processes.profile(`${size}-change`, () => measureChanges(cluster, changes));
+  await processes.profile(`${size}-drain`, () => measureDrains(cluster));
 }
 
 async function runDays(cluster: Cluster): Promise<void> {

@@ -1,7 +1,7 @@
 // What a server and its client nodes do so that thousands of them fit.
 
 import { once } from "node:events";
-import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { type AddressInfo, connect, createServer, Socket } from "node:net";
 import { setImmediate as turn } from "node:timers/promises";
 import { ManualClock } from "@dister/testing";
 import { until } from "@dister/testing/internal";
@@ -133,5 +133,20 @@ test("a client node dials the next server only when the last has answered, or ha
   await (await started(A)).hello(at(server.ports().raft));
   expect(server.clientNodes().count).toBe(0);
   await clock.pass(1_000, 1_000);
+  await until(() => peers.isUp(B), "the second server is connected");
+});
+
+test("a client node that has connected leaves its owner time to do without the next server", async () => {
+  const clock = new ManualClock();
+  const [first, second] = [await started(A), await started(B)];
+  const peers = await client(C, { clock });
+  first.serve("echo", (_from, body) => body);
+  const dials = vi.spyOn(Socket.prototype, "connect");
+  onTestFinished(() => dials.mockRestore());
+  peers.setPeer(A, addressOf(first));
+  peers.setPeer(B, addressOf(second));
+  await peers.call(A, "echo", NONE);
+  expect(dials).toHaveBeenCalledOnce();
+  clock.advance(500);
   await until(() => peers.isUp(B), "the second server is connected");
 });

@@ -9,9 +9,11 @@ const WAITING_MS = 8_000;
 interface Turn {
   /** Begins the dial. It returns undefined if the dial is no longer wanted. */
   readonly begin: () => Dialing | undefined;
-  /** The pause after a failure, in milliseconds. */
-  readonly restMs: number;
+  /** The pause after each outcome, in milliseconds. */
+  readonly restMs: { readonly [outcome in Outcome]?: number };
 }
+
+type Outcome = "connected" | "failed" | "late";
 
 /**
  * Makes a client node dial one server at a time. It needs only one, and when all servers return after an outage, each further attempt
@@ -27,7 +29,7 @@ export class DialTurns {
     this.#clock = clock;
   }
 
-  add(begin: Turn["begin"], restMs = 0): void {
+  add(begin: Turn["begin"], restMs: Turn["restMs"] = {}): void {
     this.#turns.push({ begin, restMs });
     if (!this.#isRunning) void this.#run();
   }
@@ -41,23 +43,26 @@ export class DialTurns {
     this.#isRunning = true;
     for (let turn = this.#turns.shift(); turn !== undefined; turn = this.#turns.shift()) {
       const dialing = turn.begin();
-      const hasFailed = dialing !== undefined && (await this.#fails(dialing));
-      if (hasFailed && turn.restMs > 0) await sleep(this.#clock, turn.restMs, this.#closed.signal);
+      const restMs = dialing && turn.restMs[await this.#outcomeOf(dialing)];
+      if (restMs !== undefined) await sleep(this.#clock, restMs, this.#closed.signal);
     }
     this.#isRunning = false;
   }
 
-  /** Resolves when the turn of a dial is over, with true if the dial has failed. */
-  async #fails({ connection, done }: Dialing): Promise<boolean> {
-    const over = Promise.withResolvers<boolean>();
-    const end = (): void => over.resolve(false);
+  /** Resolves when the turn of a dial is over. */
+  async #outcomeOf({ connection, done }: Dialing): Promise<Outcome> {
+    const over = Promise.withResolvers<Outcome>();
+    const end = (): void => over.resolve("late");
     let timer = this.#clock.setTimer(CONNECTING_MS, () => {
       if (connection.isConnecting) end();
       else timer = this.#clock.setTimer(WAITING_MS - CONNECTING_MS, end);
     });
-    done.then(end, () => over.resolve(true));
-    const hasFailed = await over.promise;
+    done.then(
+      () => over.resolve("connected"),
+      () => over.resolve("failed"),
+    );
+    const outcome = await over.promise;
     timer.cancel();
-    return hasFailed;
+    return outcome;
   }
 }

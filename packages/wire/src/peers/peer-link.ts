@@ -8,6 +8,11 @@ import type { DialTurns } from "./dial-turns.ts";
 /** Range of the reconnect back-off, in milliseconds. It starts short, because a restarted process is back quickly. */
 const BACK_OFF_MS_MIN = 20;
 const BACK_OFF_MS_MAX = 1_000;
+/**
+ * After a client node has connected, its next dial waits this many milliseconds. In that time, its first call can show that it needs no
+ * other server, which spares that server a handshake.
+ */
+const FIRST_CALL_MS = 500;
 /** The back-off of a client node for which a server has no room. Each attempt costs that server a handshake. */
 const FULL_BACK_OFF_MS = 30_000;
 /** If a connection stays open for this many milliseconds, the reconnect back-off is reset. */
@@ -157,8 +162,9 @@ export class PeerLink {
     const { turns } = this.#options;
     this.#timer?.cancel();
     this.#state = "dialing";
+    const restMs = { connected: FIRST_CALL_MS, failed: Math.min(this.#backOffMs, BACK_OFF_MS_MAX) / 2 };
     if (turns === undefined) this.#begin();
-    else turns.add(() => this.#begin(), Math.min(this.#backOffMs, BACK_OFF_MS_MAX) / 2);
+    else turns.add(() => this.#begin(), restMs);
   }
 
   #begin(): Dialing | undefined {

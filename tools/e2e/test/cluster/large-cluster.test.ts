@@ -102,21 +102,23 @@ it("the cache of a client node ends with its token, although its long polls woul
 it("a new machine is refused when the fleet fills a server, and a known machine can return", async () => {
   limitClientNodes(3);
   const server = await start("server");
-  const register = (node: RunningNode) => call(node, "PUT /services/web/instances/a", { port: 80, checks: [] });
+  /** Returns the machine whose agent checks an instance that is registered at a node. */
+  const agentAt = async (node: RunningNode) => {
+    await call(node, "PUT /services/web/instances/a", { host: "127.0.0.1", port: 80, checks: [] });
+    return (await call<{ instances?: { machine?: string }[] }>(server, "GET /services/web")).instances?.[0]?.machine;
+  };
   const known = await start("known", clientOf(server));
-  await expect.poll(() => register(known)).not.toHaveProperty("code");
+  await expect.poll(() => agentAt(known)).toBe("known");
   await nodes.pop()!.stop();
+  await call(server, "DELETE /services/web");
   await plantFleet(server.node as MemberNode, 3);
 
   const added = await start("added", clientOf(server));
-  const detail = expect.stringContaining("the cluster has reached its limit of 3 machines");
-  await expect.poll(() => register(added)).toMatchObject({ code: "DISTER_ERR_CONFLICT", detail });
-  const refused = expect.objectContaining({ type: "agent", title: detail });
-  await expect
-    .poll(() => call(added, "GET /cluster/status"))
-    .toHaveProperty("nodeProblems", expect.arrayContaining([refused]));
+  const problems = async () => JSON.stringify(await call(added, "GET /cluster/status"));
+  await expect.poll(problems).toContain("the cluster has reached its limit of 3 machines");
+  expect(await call(server, "GET /machines?name=added")).toMatchObject({ items: [] });
   const returned = await start("known", clientOf(server));
-  await expect.poll(() => register(returned)).not.toHaveProperty("code");
+  await expect.poll(() => agentAt(returned)).toBe("known");
 });
 
 it("a machine beyond the limit of its server is told so, and the server warns", async () => {

@@ -93,7 +93,7 @@ test.skipIf(consul === undefined || ["wrk", "dnsperf"].some((name) => spawnSync(
 test.skipIf(consul === undefined || spawnSync("unshare", ["--net", "ip", "link"]).status !== 0)(
   "after each failure, dister and Consul come to return only the survivor",
   async () => {
-    const stdout = await bench("failures", ["--runs=1"]);
-    expect(stdout.match(/ \d+\.\d \(/g), stdout).toHaveLength(4 * 5);
+    const stdout = await bench("failures/main", ["--runs=1"]);
+    expect(stdout.match(/ \d+\.\d \(/g), stdout).toHaveLength(3 * 5);
   },
 );

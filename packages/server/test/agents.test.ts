@@ -186,7 +186,7 @@ it("a client node can neither read the checks of another agent, nor report on th
     latencyMs: null,
     checks: 1,
   };
-  await send("agent.votes", { name: "evil", votes: [vote] });
+  await send("agent.votes", { name: "evil", votes: [vote], isAll: true });
   expect(JSON.stringify((await request(server!, "GET", "/api/v1/services/web/checks")).body)).not.toContain("forged");
 
   // Nor can a registration move a stored password to it.

@@ -47,7 +47,7 @@ async function machine({ port = "open", leaseMs = 15_000, address = ADDRESS, ins
   const vote = async (status: 0 | 1, definedIndex = instance().definedIndex): Promise<void> => {
     const report = { key: "web/1 1", definedIndex, status, output: "", latencyMs: null, checks: 1 };
     const votes = [{ ...report, cause: status ? undefined : ("answered" as const) }];
-    bench.health.heard({ agents: [], reports: [{ agent: AGENT, votes }] });
+    bench.health.heard({ agents: [], reports: [{ agent: AGENT, votes, isAll: true }] });
     await bench.pass(300);
   };
   await join();

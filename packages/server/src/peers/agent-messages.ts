@@ -45,7 +45,11 @@ export const AgentSyncSchema = AgentSchema.extend({
   offset: z.int().min(0),
 });
 
-export const AgentVotesSchema = AgentSchema.extend({ votes: z.array(ObserverReportSchema).max(1_000) });
+export const AgentVotesSchema = AgentSchema.extend({
+  votes: z.array(ObserverReportSchema).max(1_000),
+  /** True if the agent is sending all its results, as the leader has asked. Further calls bring those that do not fit. */
+  isAll: z.boolean(),
+});
 
 /** The information that a node needs to run a health check, including secrets such as passwords. */
 export interface AssignedCheck {

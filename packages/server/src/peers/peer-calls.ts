@@ -238,7 +238,7 @@ export const PEER_CALLS = Object.freeze({
     at: "leader",
     request: z.object({
       agents: z.array(z.string()),
-      reports: z.array(z.object({ agent: z.string(), votes: z.array(ObserverReportSchema) })),
+      reports: z.array(z.object({ agent: z.string(), votes: z.array(ObserverReportSchema), isAll: z.boolean() })),
     }),
     reply: reply<readonly string[]>(),
     timeoutMs: 1_000,

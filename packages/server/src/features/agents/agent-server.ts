@@ -195,7 +195,7 @@ export class AgentServer {
     await this.#authorize(request, from);
     const { agent } = this.#ownMachine(request, from);
     const votes = request.votes.map((vote) => ({ ...vote, output: vote.output.slice(0, LIMITS.checkOutputCharsMax) }));
-    await this.#heard.report(agent!, votes);
+    await this.#heard.report(agent!, votes, request.isAll);
   }
 
   /** Ends all waits, and passes no more heartbeats to the leader. */

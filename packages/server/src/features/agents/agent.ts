@@ -342,8 +342,8 @@ export class Agent {
     this.#sender = new ReportSender({
       clock,
       logger,
-      send: async (votes) => {
-        await link.call("agent.votes", { ...(await this.credentials()), votes });
+      send: async (votes, isAll) => {
+        await link.call("agent.votes", { ...(await this.credentials()), votes, isAll });
         return undefined;
       },
       agentEveryMs: () => this.#parts.routineMs?.(ALL_EVERY_MS) ?? ALL_EVERY_MS,

@@ -24,16 +24,16 @@ it("the heartbeats and the results of a thousand agents reach the leader in one 
   const { heard, leader, tick } = server();
   const agents = Array.from({ length: 1_000 }, (_, at) => String(at));
   for (const agent of agents) heard.add(agent);
-  const reported = Promise.all(agents.map((agent) => heard.report(agent, [VOTE])));
+  const reported = Promise.all(agents.map((agent) => heard.report(agent, [VOTE], true)));
   await tick();
   await reported;
-  expect(leader.calls).toEqual([{ agents, reports: agents.map((agent) => ({ agent, votes: [VOTE] })) }]);
+  expect(leader.calls).toEqual([{ agents, reports: agents.map((agent) => ({ agent, votes: [VOTE], isAll: true })) }]);
 });
 
 it("large reports are spread over several calls, and an agent cannot queue a second one", async () => {
   const { heard, leader, tick } = server();
-  const reported = Promise.all(["a", "b", "c"].map((agent) => heard.report(agent, Array(1_000).fill(VOTE))));
-  await expect(heard.report("a", [])).rejects.toMatchObject({ code: "DISTER_ERR_BUSY" });
+  const reported = Promise.all(["a", "b", "c"].map((agent) => heard.report(agent, Array(1_000).fill(VOTE), true)));
+  await expect(heard.report("a", [], true)).rejects.toMatchObject({ code: "DISTER_ERR_BUSY" });
   await tick();
   await tick();
   await reported;
@@ -43,17 +43,17 @@ it("large reports are spread over several calls, and an agent cannot queue a sec
 it("an agent learns that its results have not reached the leader", async () => {
   const { heard, leader, tick } = server();
   leader.isDown = true;
-  const failure = heard.report("a", [VOTE]).catch((error: unknown) => error);
+  const failure = heard.report("a", [VOTE], true).catch((error: unknown) => error);
   await tick();
   expect(await failure).toMatchObject({ code: "DISTER_ERR_NO_LEADER" });
 });
 
-it("an agent is asked once for the results that the leader lacks, unless it has sent them meanwhile", async () => {
+it("an agent is asked once for the results that the leader lacks, unless it has sent them all meanwhile", async () => {
   const { heard, leader, tick } = server();
   leader.lacks = ["a", "b"];
   for (const agent of ["a", "b", "c"]) heard.add(agent);
   await tick();
   leader.lacks = [];
-  await Promise.all([heard.report("b", []), tick()]);
+  await Promise.all([heard.report("a", [VOTE], false), heard.report("b", [], true), tick()]);
   expect(["a", "a", "b", "c"].map((agent) => heard.takeWanted(agent))).toEqual([true, false, false, false]);
 });

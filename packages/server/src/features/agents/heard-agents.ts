@@ -17,6 +17,7 @@ interface HeardAgentsParts {
 interface Report extends PromiseWithResolvers<void> {
   readonly agent: string;
   readonly votes: ObserverReport[];
+  readonly isAll: boolean;
 }
 
 /**
@@ -56,10 +57,10 @@ export class HeardAgents {
    * Resolves when the leader has the results.
    * @throws DisterError `DISTER_ERR_BUSY` if an earlier report of the agent still waits, and the errors of a call to the leader.
    */
-  async report(agent: string, votes: ObserverReport[]): Promise<void> {
+  async report(agent: string, votes: ObserverReport[], isAll: boolean): Promise<void> {
     if (this.#isStopped) throw stopped();
     if (this.#reports.has(agent)) throw new DisterError("DISTER_ERR_BUSY", { what: "reports of the agent", limit: 1 });
-    const report = { agent, votes, ...Promise.withResolvers<void>() };
+    const report = { agent, votes, isAll, ...Promise.withResolvers<void>() };
     this.#reports.set(agent, report);
     this.#plan();
     return report.promise;
@@ -88,10 +89,10 @@ export class HeardAgents {
     const startMs = clock.nowMs();
     this.#agents.clear();
     try {
-      const reports = taken.map(({ agent, votes }) => ({ agent, votes }));
+      const reports = taken.map(({ agent, votes, isAll }) => ({ agent, votes, isAll }));
       for (const agent of await peers.atLeader("health.heartbeats", { agents, reports })) this.#wanted.add(agent);
-      for (const { agent, resolve } of taken) {
-        this.#wanted.delete(agent);
+      for (const { agent, isAll, resolve } of taken) {
+        if (isAll) this.#wanted.delete(agent);
         resolve();
       }
       this.#unreportedSinceMs = undefined;

@@ -310,3 +310,15 @@ it("a warning needs a majority of observers with a warning or a failure", async 
   await bench.pass(100);
   expect(bench.writes[0]).toEqual([{ ...dead("1")[0], status: "warning" }]);
 });
+
+it("an agent is asked for all its results until it has sent them, also if a change came first, and again after a silence", async () => {
+  const bench = new Bench();
+  const { aggregator } = bench;
+  const isAsked = (): boolean => aggregator.heard(["B"]).length > 0;
+  aggregator.recordOfAgent({ agent: "B", votes: [bench.vote("1", 1)], isAll: false });
+  expect(isAsked()).toBe(true);
+  aggregator.recordOfAgent({ agent: "B", votes: [bench.vote("1", 1), bench.vote("2", 1)], isAll: true });
+  expect(isAsked()).toBe(false);
+  await bench.pass(10_000);
+  expect(isAsked()).toBe(true);
+});

@@ -1,6 +1,7 @@
 import type { PeerProgress } from "@dister/raft/internal";
 import type { Clock, Logger, NodeId, Scheduler, ServiceChange, StateReader, Timer } from "@dister/types/internal";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
+import type { PeerRequest } from "../../peers/peer-calls.ts";
 import type { Checker } from "./checker.ts";
 import { type Instances, instanceKeyOf, type KnownCheck } from "./instances.ts";
 import { majorityDecision, type NamedReport, type ObserverReport, ObserverReports } from "./observer-reports.ts";
@@ -43,6 +44,8 @@ export class HealthAggregator {
   readonly #timeLimits: TimeLimits;
   /** When each observer has last reported. For an agent that has reported once, a heartbeat counts too. */
   readonly #reportedMs = new Map<NodeId, number>();
+  /** The agents that have sent all their results since they were last silent. The others have sent at most some changes. */
+  readonly #completeAgents = new Set<string>();
   /** The members that the leader has not heard from for `SILENT_MS`. They do not vote. */
   #down: ReadonlySet<NodeId> = new Set();
   #timer: Timer;
@@ -93,14 +96,19 @@ export class HealthAggregator {
     return isNew;
   }
 
+  recordOfAgent({ agent, votes, isAll }: PeerRequest<"health.heartbeats">["reports"][number]): void {
+    this.record(agent, votes, true);
+    if (isAll) this.#completeAgents.add(agent);
+  }
+
   /**
    * Takes the heartbeats of agents, which say that their results still hold.
-   * @returns those of the agents whose results are not known here.
+   * @returns those of the agents whose results are not all known here.
    */
   heard(agents: readonly string[]): string[] {
     const nowMs = this.#parts.clock.nowMs();
     for (const agent of agents) if (this.#reportedMs.has(agent)) this.#reportedMs.set(agent, nowMs);
-    return agents.filter((agent) => !this.#reportedMs.has(agent));
+    return agents.filter((agent) => !this.#completeAgents.has(agent));
   }
 
   /** Returns the latest result of a check from each node that runs it and has reported one. */
@@ -144,7 +152,10 @@ export class HealthAggregator {
     const dueMs = clock.nowMs() - SILENT_MS;
     const silent = new Set<NodeId>();
     for (const [observer, reportedMs] of this.#reportedMs) if (reportedMs < dueMs) silent.add(observer);
-    for (const observer of silent) this.#reportedMs.delete(observer);
+    for (const observer of silent) {
+      this.#reportedMs.delete(observer);
+      this.#completeAgents.delete(observer);
+    }
     this.#reports.forget(silent);
     this.#updateDown();
   }

@@ -162,7 +162,7 @@ export class HealthMonitor {
   heard({ agents, reports }: PeerRequest<"health.heartbeats">): string[] {
     const aggregator = this.#leader();
     this.#portChecks?.heard(agents);
-    for (const { agent, votes } of reports) aggregator.record(agent, votes, true);
+    for (const report of reports) aggregator.recordOfAgent(report);
     return aggregator.heard(agents);
   }
 

@@ -15,8 +15,11 @@ export const ALL_EVERY_MS = 5 * VOTES_EVERY_MS;
 interface SenderParts {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Sends reports to the leader; resolves with undefined without a leader, on the leader itself, and for an agent. */
-  readonly send: (votes: ObserverReport[]) => Promise<{ readonly wantsAll: boolean } | undefined>;
+  /**
+   * Sends reports to the leader; resolves with undefined without a leader, on the leader itself, and for an agent.
+   * @param isAll - true in the first call after `sendAll`.
+   */
+  readonly send: (votes: ObserverReport[], isAll: boolean) => Promise<{ readonly wantsAll: boolean } | undefined>;
   /**
    * Set for an agent, whose heartbeats say that its results still hold. It sends no empty reports, unless it is asked. The function
    * returns the milliseconds between two times at which it sends all results.
@@ -42,7 +45,7 @@ export class ReportSender {
   #stopped = false;
   /** When all reports are sent next. */
   #allDueMs: number;
-  /** True from `sendAll` until the next call has succeeded. */
+  /** True from `sendAll` until the next call begins, and again if that call fails. */
   #isAsked = false;
 
   constructor(parts: SenderParts) {
@@ -84,18 +87,20 @@ export class ReportSender {
     const { send, clock, vote, logger } = this.#parts;
     if (clock.nowMs() >= this.#allDueMs) this.#addAll();
     const sent = this.#takeKeys();
+    const isAll = this.#isAsked;
+    this.#isAsked = false;
     this.#sending = true;
     this.#timer = null;
     let nextMs = VOTES_EVERY_MS;
     try {
       const votes = sent.map(vote).filter((one) => one !== undefined);
-      const reply = this.#isNeeded(votes) ? await send(votes) : undefined;
-      this.#isAsked = false;
+      const reply = this.#isNeeded(votes, isAll) ? await send(votes, isAll) : undefined;
       if (reply?.wantsAll) this.#addAll();
       const hasLeader = reply !== undefined || this.#parts.agentEveryMs !== undefined;
       if (hasLeader && (this.#changed.size > 0 || this.#rest !== undefined)) nextMs = MORE_MS;
     } catch (error) {
       for (const key of sent) this.#changed.add(key);
+      this.#isAsked ||= isAll;
       nextMs = RETRY_MS;
       logger.debug("cannot send reports to the leader, retrying", { error });
     }
@@ -104,8 +109,8 @@ export class ReportSender {
   }
 
   /** A member with checks also sends empty reports, which tell the leader that its results still hold. */
-  #isNeeded(votes: readonly ObserverReport[]): boolean {
-    if (this.#parts.agentEveryMs !== undefined) return votes.length > 0 || this.#isAsked;
+  #isNeeded(votes: readonly ObserverReport[], isAll: boolean): boolean {
+    if (this.#parts.agentEveryMs !== undefined) return votes.length > 0 || isAll;
     const [anyKey] = this.#parts.keys();
     return anyKey !== undefined;
   }

@@ -1,5 +1,6 @@
 import { getEventListeners } from "node:events";
 import { ManualClock } from "@dister/testing";
+import { until } from "@dister/testing/internal";
 import { type DisterError, ERRORS, type ErrorCode, isDisterError } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
 import { type Client, connect, ReplyError } from "../src/index.ts";
@@ -255,6 +256,22 @@ describe("time limits", () => {
       "GET /api/v1/values/{key} took longer than 700 ms",
     ]);
     expect(clock.pending).toBe(0);
+  });
+
+  test.each([
+    ["get", "DISTER_ERR_NO_SERVER"],
+    ["delete", "DISTER_ERR_UNKNOWN_OUTCOME"],
+  ] as const)("after a node has said why it fails, a %s that runs out of time ends with %s", async (method, code) => {
+    const node = await fakeNode({ code: "DISTER_ERR_NO_SERVER" }, "never");
+    const clock = new ManualClock();
+    const { kv } = connect({ transport: "http", urls: node.url }, { clock });
+    const asking = errorOf(kv[method]("a"));
+    await until(() => {
+      if (node.requests.length === 1) clock.advance(5);
+      return node.requests.length === 2;
+    });
+    clock.advance(10_000);
+    expect((await asking).code).toBe(code);
   });
 
   test("the time limit includes the body, and a call can override it", async () => {

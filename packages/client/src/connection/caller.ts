@@ -16,7 +16,7 @@ import { Listeners } from "./listeners.ts";
 import type { Platform } from "./platform.ts";
 import { assertOptions, checkedTimeout, invalid, type OptionNames, type Settings } from "./settings.ts";
 import { closedError, type Tasks } from "./tasks.ts";
-import { type EncodedCall, NUMBERED_ID_PREFIX, type Outcome, type Transport } from "./transport.ts";
+import { type EncodedCall, NUMBERED_ID_PREFIX, type Outcome, ReplyError, type Transport } from "./transport.ts";
 import { invalidValue } from "./values.ts";
 
 /** Options of every call. */
@@ -279,6 +279,7 @@ export class Caller {
     const failures: Failures = { count: 0, rounds: 0 };
     const release = schedule.isBackground ? undefined : tasks.hold();
     let maybeApplied = false;
+    let earlier: DisterError | undefined;
     try {
       for (let elapsedMs = 0; ; ) {
         const wait = Math.max(0, Math.ceil((waitMs ?? 0) - elapsedMs));
@@ -299,9 +300,11 @@ export class Caller {
         if (!isLast) await this.#pause(pauseMs, signal);
         elapsedMs = platform.clock.nowMs() - startMs;
         // Check the time again, because the process may have been paused during the delay.
-        if (!isLast && elapsedMs < lastStartMs) continue;
-        if (maybeApplied && !schedule.onlyReads) throw unknownOutcome(call, outcome);
-        throw outcome;
+        if (isLast || elapsedMs >= lastStartMs) {
+          const error = limitMs < wait + shareMs ? moreTelling(outcome, earlier) : outcome;
+          throw maybeApplied && !schedule.onlyReads ? unknownOutcome(call, error) : error;
+        }
+        earlier = outcome;
       }
     } finally {
       release?.();
@@ -407,6 +410,14 @@ export class Caller {
 /** Whether another node may succeed where this error occurred. */
 export function isNodeFailure({ retryable, code }: DisterError): boolean {
   return retryable && !TEMPORARY.has(code) && !LASTING.has(code);
+}
+
+/**
+ * Chooses the error of a call whose last attempt had only the rest of the time. A node without a leader holds each attempt for
+ * seconds, and the timeout of the last one would hide the reason that the node has given before.
+ */
+function moreTelling(last: DisterError, earlier: DisterError | undefined): DisterError {
+  return last.code === "DISTER_ERR_TIMEOUT" && earlier instanceof ReplyError ? earlier : last;
 }
 
 /** Returns the error of a call after an attempt that may have been applied. */

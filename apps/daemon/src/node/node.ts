@@ -39,7 +39,7 @@ import { TlsFiles } from "../config/tls-files.ts";
 import { partLogger } from "../logging/part-logger.ts";
 import { rateLimitedLogger } from "../logging/rate-limited-logger.ts";
 import { agentPlace } from "../machine/agent-place.ts";
-import { clientNodesMax } from "../machine/client-limit.ts";
+import { clientNodesMax, peerConnectionsMax } from "../machine/client-limit.ts";
 import { hostStats, openFilesMax } from "../machine/host-stats.ts";
 import { memoryBudget } from "../machine/memory.ts";
 import { DamagedStart } from "../offline/damaged-start.ts";
@@ -187,6 +187,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
       ports: config.Ports,
       ...peerCredentials(config, tls),
       insecure: config.Insecure,
+      connectionsMax: peerConnectionsMax(filesMax),
       clientsMax: clientNodesMax(MEMORY, filesMax),
       self: () => self.info(),
       onInfo: (info, address) => handshakes.observe(info, address),

@@ -462,8 +462,8 @@ export const LIMITS = Object.freeze({
    */
   smallClusterMachinesMax: 50,
   /**
-   * Number of incoming connections to one peer port, without the established ones of client nodes. Beyond the limit, a new connection
-   * is closed. Metric: `dister_peer_connections`.
+   * Number of incoming connections to one peer port, without the established ones of client nodes. It is at most a sixteenth of the
+   * open files. Beyond the limit, a new connection is closed. Metric: `dister_peer_connections`.
    */
   peerConnectionsMax: 512,
   /**

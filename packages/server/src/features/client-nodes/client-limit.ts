@@ -21,7 +21,7 @@ export function clientLimitProblems(host: Host, machines: Machines): Finding[] {
 }
 
 /**
- * Call it for a machine of which the cluster has no record. A known machine can always return.
+ * Call it only for a machine of which the cluster has no record, so that a known machine can return.
  * @throws DisterError `DISTER_ERR_CONFLICT` if the cluster is full.
  */
 export function assertRoomForMachine(host: Host, machines: Machines): void {

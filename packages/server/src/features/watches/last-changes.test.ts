@@ -39,7 +39,7 @@ it.each<[string, (from: ReturnType<typeof record>) => void]>([
   [
     "too many names",
     ({ change }) => {
-      for (let at = 0; at <= 50_000; at++) change(changeOf(`s${at}`, 30));
+      for (let at = 0; at <= 15_000; at++) change(changeOf(`s${at}`, 30));
     },
   ],
 ])("after %s, any service may have changed", (_, forget) => {

@@ -1,8 +1,11 @@
 import { lowerNameOf } from "@dister/model";
 import type { LogId, StateReader, WatchTarget } from "@dister/types/internal";
 
-/** Beyond this many names, the record starts again, so that the names of deleted services do not gather. */
-const NAMES_MAX = 50_000;
+/**
+ * Beyond this many names, the record starts again, so that the names of deleted services do not gather. It has room for the machines
+ * of the largest cluster, and for half as many services.
+ */
+const NAMES_MAX = 15_000;
 
 /**
  * Knows when a service or a machine with a given name has last changed. The watch of a quiet service can then continue from an old

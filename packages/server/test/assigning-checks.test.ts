@@ -50,6 +50,7 @@ class Bench extends OneService {
     this.monitor = new HealthMonitor(
       {
         self: "A",
+        leases: { graceMs: () => 0 },
         raft: {
           status: () => ({
             role: this.leader === "A" ? "leader" : "follower",

@@ -120,7 +120,7 @@ export class LeaderBench {
     this.gateway = gateway;
     this.leases = new LeaseKeeper({ ...parts, gateway });
     this.health = new HealthMonitor(
-      { ...parts, gateway, scheduler: new TurnScheduler(clock), rng: new SeededRng(1) },
+      { ...parts, gateway, leases: this.leases, scheduler: new TurnScheduler(clock), rng: new SeededRng(1) },
       { probe: (check) => this.probe(check) },
     );
     this.leases.start();

@@ -155,6 +155,12 @@ export class StoreReader implements StateReader {
   }
 
   /** @internal */
+  machineOfLease(id: LeaseId): Machine | undefined {
+    checkInteger("id", id);
+    return this.state.machines.ofLease(id);
+  }
+
+  /** @internal */
   instancesOfAgent(agent: string): InstanceName[] {
     checkString("agent", agent, 0);
     return this.state.services.ofAgent(agent);

@@ -418,15 +418,15 @@ export class MemberNode {
       },
       { cleanup: this.#options.cleanup ?? NO_CLEANUP },
     );
+    const leases = new LeaseKeeper({ raft, state, gateway, peers, clock, logger });
     const health = new HealthMonitor(
-      { self: self.id, raft, state, gateway, peers, clock, scheduler, rng, logger },
+      { self: self.id, raft, state, gateway, leases, peers, clock, scheduler, rng, logger },
       this.#options.checks,
     );
     const comparison = new StateComparison(
       { self: self.id, raft, state, gateway, peers, isUp, clock, logger },
       (error) => this.#options.onFatal(error),
     );
-    const leases = new LeaseKeeper({ raft, state, gateway, peers, clock, logger });
     self.setRaftRole(() => this.#member.status?.raftRole ?? RAFT_ROLE.follower);
     const tasks = [membership, health, comparison, leases];
     const settled = gateway.readBarrier(raft.staleMs).catch(() => undefined);

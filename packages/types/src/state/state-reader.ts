@@ -173,6 +173,8 @@ export interface StateReader {
   machine(name: string): Machine | undefined;
   /** @internal */
   machineOfAgent(agent: string): Machine | undefined;
+  /** @internal */
+  machineOfLease(id: LeaseId): Machine | undefined;
   /**
    * Returns the instances of an agent, sorted by service and id.
    * @internal

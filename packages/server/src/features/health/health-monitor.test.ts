@@ -50,6 +50,7 @@ class Bench extends OneService {
     const monitor = new HealthMonitor(
       {
         self: "a",
+        leases: { graceMs: () => 0 },
         raft: { status: () => ({ role, term: 1, leader: role === "leader" ? "a" : "b", membership, progress: [] }) },
         peers: peersOver({ serve: () => undefined, call: () => Promise.reject(new Error("unreachable")) }),
         state: this.reader,

@@ -23,6 +23,7 @@ import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 import { UnpausedClock } from "../../gateway/unpaused-clock.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
 import type { Peers } from "../../peers/peers.ts";
+import type { LeaseKeeper } from "../leases/lease-keeper.ts";
 import { CHECKER_DEFAULTS, Checker, type CheckerOptions } from "./checker.ts";
 import { HealthAggregator } from "./health-aggregator.ts";
 import { Instances, type KnownCheck } from "./instances.ts";
@@ -55,6 +56,7 @@ export interface HealthParts {
     "services" | "service" | "instance" | "machines" | "machineOfAgent" | "instancesOfAgent" | "onChange" | "onReset"
   >;
   readonly gateway: LeaderGateway;
+  readonly leases: Pick<LeaseKeeper, "graceMs">;
   readonly peers: Peers;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
@@ -274,9 +276,9 @@ export class HealthMonitor {
     this.#aggregator = null;
     this.#ttlChecks = null;
     if (term === 0) return;
-    const { self, raft, state, gateway, clock, scheduler, logger } = this.#parts;
+    const { self, raft, state, gateway, leases, clock, scheduler, logger } = this.#parts;
     const shared = { state, gateway, clock, logger, instances: this.#instances };
-    const ttlChecks = new TtlChecks({ ...shared, isOver: () => this.#ledTerm() !== term });
+    const ttlChecks = new TtlChecks({ ...shared, leases, isOver: () => this.#ledTerm() !== term });
     this.#ttlChecks = ttlChecks;
     this.#aggregator = new HealthAggregator(
       {

@@ -9,6 +9,7 @@ import {
 } from "@dister/types/internal";
 import { BatchedWrites, type LeaderTerm, startTimers, timeLeftMs } from "../../gateway/leader-timers.ts";
 import { UnpausedClock } from "../../gateway/unpaused-clock.ts";
+import type { LeaseKeeper } from "../leases/lease-keeper.ts";
 import type { Instances, KnownCheck } from "./instances.ts";
 import { type Decision, logChange, statusChange, WRITE_INSTANCES } from "./status-publisher.ts";
 
@@ -18,6 +19,7 @@ const AGAIN_MS = 100;
 interface TtlChecksParts extends LeaderTerm {
   readonly state: Pick<StateReader, "instance">;
   readonly instances: Pick<Instances, "check" | "checks">;
+  readonly leases: Pick<LeaseKeeper, "graceMs">;
   readonly logger: Logger;
 }
 
@@ -139,21 +141,27 @@ export class TtlChecks {
     return this.#parts.state.instance({ service, id })?.checkStates.find((one) => one.id === published.id) ?? published;
   }
 
-  #expireIn(key: string, ms: number): Timer {
-    return this.#clock.setTimer(Math.max(0, ms), () => void this.#expire(key));
+  /** @param dueMs - when the TTL runs out, if that is not when the timer fires. */
+  #expireIn(key: string, ms: number, dueMs = this.#clock.nowMs() + ms): Timer {
+    return this.#clock.setTimer(Math.max(0, ms), () => void this.#expire(key, dueMs));
   }
 
-  async #expire(key: string): Promise<void> {
+  async #expire(key: string, dueMs: number): Promise<void> {
     const known = this.#parts.instances.check(key);
     const countdown = this.#countdowns.get(key);
     if (known === undefined || countdown?.definedIndex !== known.instance.definedIndex) return;
     const { status } = known.published;
     if (status === "critical" && !countdown.pending) return;
+    const graceMs = this.#parts.leases.graceMs(known.definition.ttlMs!, this.#clock.nowMs() - dueMs);
+    if (graceMs > 0) {
+      countdown.timer = this.#expireIn(key, graceMs, dueMs);
+      return;
+    }
     const output = status === "unknown" ? "no report yet" : `no report within ${known.definition.ttlMs} ms`;
     const { reportCount } = countdown;
     await this.#write(known, countdown, statusChange(known, { status: "critical", output })).catch(() => {
       const isCurrent = this.#countdowns.get(key) === countdown && countdown.reportCount === reportCount;
-      if (isCurrent && !this.#parts.isOver()) countdown.timer = this.#expireIn(key, AGAIN_MS);
+      if (isCurrent && !this.#parts.isOver()) countdown.timer = this.#expireIn(key, AGAIN_MS, dueMs);
     });
   }
 

@@ -14,6 +14,7 @@ import {
 import { BatchedWrites, type LeaderGateway, startTimers, timeLeftMs } from "../../gateway/leader-timers.ts";
 import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
 import { UnpausedClock } from "../../gateway/unpaused-clock.ts";
+import { ReturningAgents } from "./returning-agents.ts";
 
 /** Shortest time between two searches for expired leases, which limits their cost. */
 const SEARCH_MS = 100;
@@ -32,7 +33,15 @@ export interface LeaseKeeperParts extends LeaderCaller {
   readonly raft: { status(): Pick<CoreStatus, "role" | "term" | "membership"> };
   readonly state: Pick<
     StateReader,
-    "lease" | "leases" | "leaseKeyCount" | "leaseInstanceCount" | "locks" | "instance" | "machineOfAgent" | "onChange"
+    | "lease"
+    | "leases"
+    | "leaseKeyCount"
+    | "leaseInstanceCount"
+    | "locks"
+    | "instance"
+    | "machineOfAgent"
+    | "machineOfLease"
+    | "onChange"
   >;
   readonly gateway: LeaderGateway;
   readonly logger: Logger;
@@ -44,7 +53,8 @@ export interface LeaseKeeperParts extends LeaderCaller {
  *
  * Each leader writes only the first renewal of a lease to the log, and tracks later renewals in memory; see
  * `gateway/leader-timers.ts`. A lease therefore ends at the earliest one TTL after its last renewal, and at the latest after
- * about two TTLs, however often the leader changes. Time in which the leader's process is paused does not count.
+ * about two TTLs, however often the leader changes. Time in which the leader's process is paused does not count. The leases of
+ * agents, instances, and sessions last up to a minute longer while a fleet reconnects; see {@link ReturningAgents}.
  *
  * The keeper is *inactive* (`#term` is 0), *starting* (it leads, but `#expiresMs` is null until the deadlines are in the log), or
  * *active*. Only an active keeper accepts renewals. A lease whose expiry is `OVER` is never renewed again in that term.
@@ -52,6 +62,7 @@ export interface LeaseKeeperParts extends LeaderCaller {
 export class LeaseKeeper {
   readonly #parts: LeaseKeeperParts;
   readonly #clock: UnpausedClock;
+  readonly #returning: ReturningAgents;
   /** The term in which this node is the leader; 0 while it is not. */
   #term = 0;
   /** The time at which each lease expires. Null until this node, as a new leader, has written the leases' deadlines to the log. */
@@ -75,6 +86,7 @@ export class LeaseKeeper {
   constructor(parts: LeaseKeeperParts) {
     this.#parts = parts;
     this.#clock = new UnpausedClock(parts.clock);
+    this.#returning = new ReturningAgents(this.#clock);
   }
 
   start(): void {
@@ -107,6 +119,7 @@ export class LeaseKeeper {
     this.#delays.clear();
     this.#dependent.clear();
     this.#ofInstance.clear();
+    this.#returning.clear();
     if (term > 0) void this.#load(term);
   }
 
@@ -143,12 +156,15 @@ export class LeaseKeeper {
    * relies on the remaining time of these leases, so this neither needs a confirmed leader nor waits for the log.
    */
   renewAgents(agents: readonly string[]): void {
-    const { state, logger } = this.#parts;
     const expiresMs = this.#started();
-    const ids = agents.flatMap((agent) => state.machineOfAgent(agent)?.lease ?? []);
-    const renewable = ids.filter((id) => !state.lease(id)!.isInherited && expiresMs.get(id) !== OVER);
-    // The next heartbeat repeats a write that has failed.
-    this.renewAsLeader(renewable).catch((error: unknown) => logger.debug("renewals of agents not written", { error }));
+    const leases = this.#renewableLeasesOf(agents);
+    for (const { id, ttlMs } of leases) this.#returning.heard(expiresMs.get(id)! - ttlMs);
+    this.#renewUnawaited(leases);
+  }
+
+  /** Returns for how many milliseconds a TTL that ran out `overdueMs` ago must wait for agents that are still returning. */
+  graceMs(ttlMs: number, overdueMs: number): number {
+    return this.#returning.graceMs(ttlMs, overdueMs);
   }
 
   /** Handles `lease.left`: returns the time that each lease has left. @param only - the id of one lease, or null for all leases. */
@@ -159,6 +175,21 @@ export class LeaseKeeper {
     return ids.map((id) => {
       const leftMs = Math.max(0, Math.floor(expiresMs.get(id)! - nowMs));
       return [id, Number.isFinite(leftMs) ? leftMs : null];
+    });
+  }
+
+  #renewableLeasesOf(agents: readonly string[]): Lease[] {
+    const { state } = this.#parts;
+    return agents
+      .flatMap((agent) => state.machineOfAgent(agent)?.lease ?? [])
+      .map((id) => state.lease(id)!)
+      .filter(({ id, isInherited }) => !isInherited && this.#expiresMs!.get(id) !== OVER);
+  }
+
+  /** The next heartbeat repeats a write that has failed. */
+  #renewUnawaited(leases: readonly Lease[]): void {
+    this.renewAsLeader(leases.map(({ id }) => id)).catch((error: unknown) => {
+      this.#parts.logger.debug("renewals of agents not written", { error });
     });
   }
 
@@ -218,8 +249,10 @@ export class LeaseKeeper {
     for (const id of leases) this.#endIfOrphaned(this.#dependent.get(id)!);
   }
 
-  #machineChanged({ previous }: MachineChange): void {
+  #machineChanged({ machine, previous }: MachineChange): void {
     if (previous?.agent === undefined) return;
+    // A machine that has rebooted was down, so its first heartbeat must not count as the return of a machine that was only late.
+    if (machine?.place?.boot !== previous.place?.boot) this.#renewUnawaited(this.#renewableLeasesOf([previous.agent]));
     for (const lease of this.#dependent.values()) if (lease.agent === previous.agent) this.#endIfOrphaned(lease);
   }
 
@@ -299,14 +332,25 @@ export class LeaseKeeper {
     for (const [id, expiresMs] of this.#expiresMs!) {
       if (this.#ending.has(id)) continue;
       const hasRoom = leases.length < LIMITS.leasesPerWriteMax && keys < KEYS_MAX && instances < INSTANCES_MAX;
-      if (expiresMs <= nowMs && hasRoom) {
+      const dueMs = expiresMs > nowMs || expiresMs === OVER ? expiresMs : nowMs + this.#graceOf(id, nowMs - expiresMs);
+      if (dueMs <= nowMs && hasRoom) {
         leases.push(id);
         keys += state.leaseKeyCount(id);
         instances += state.leaseInstanceCount(id);
-      } else nextMs = Math.min(nextMs, expiresMs);
+      } else nextMs = Math.min(nextMs, dueMs);
     }
     this.#schedule(nextMs);
     return leases;
+  }
+
+  /** The leases of agents, sessions, and instances wait for returning agents. That of a lock does not, because others wait for it. */
+  #graceOf(id: LeaseId, overdueMs: number): number {
+    const { state } = this.#parts;
+    const lease = state.lease(id);
+    if (lease === undefined || lease.isInherited) return 0;
+    const isOfMachine =
+      lease.agent !== undefined || state.machineOfLease(id) !== undefined || state.leaseInstanceCount(id) > 0;
+    return isOfMachine ? this.graceMs(lease.ttlMs, overdueMs) : 0;
   }
 
   /**

@@ -1,38 +1,42 @@
 // A fleet that needs longer than a lease to reach its servers again.
 
 import { isHealthy } from "@dister/model";
+import { LIMITS } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { LeaderBench } from "./leader-bench.ts";
 
 const LEASE_MS = 15_000;
+const LARGE = LIMITS.smallClusterMachinesMax + 1;
 const FLAGS = { isMember: false, isCopy: false, keepsAddress: false };
 
 const agentOf = (number: number): string => (number + 1).toString(16).toUpperCase().padStart(16, "0");
+const below = (count: number): number[] => Array.from({ length: count }, (_, number) => number);
+/** One further machine is heard every three seconds, up to `count`. */
+const slowly = (count: number) => (second: number) => below(Math.min(count, Math.floor(second / 3)));
 
-/** Machines that have all sent a heartbeat just now. */
-async function fleetOf(count: number) {
+/** Machines that have all sent a heartbeat just now. The first `silentCount` then fall silent, and the others never do. */
+async function fleetOf(silentCount: number, size = LARGE) {
   const bench = await LeaderBench.open();
-  const numbers = Array.from({ length: count }, (_, number) => number);
-  const boot = (number: number, id: string) => {
+  const join = (number: number, boot = "first") => {
     const address = `127.0.1.${number + 1}`;
     const claim = { name: `m${number}`, agent: agentOf(number), address, aliases: [address] };
-    const place = { directory: "data", boot: id };
+    const place = { directory: "data", boot };
     return bench.write({ type: "machineJoin", ...claim, ...FLAGS, place, leaseMs: LEASE_MS });
   };
-  /** Lets time pass. Before each second, the machines that `areHeard` returns for it send a heartbeat. */
-  const run = async (seconds: number, areHeard: (second: number) => readonly number[]): Promise<void> => {
-    for (let second = 0; second < seconds; second++) {
-      bench.leases.renewAgents(areHeard(second).map(agentOf));
+  const beat = (numbers: readonly number[]): void => bench.leases.renewAgents(numbers.map(agentOf));
+  let second = 0;
+  /** Lets time pass until a second of the silence. Before each second, those that `areHeard` returns send a heartbeat. */
+  const runUntil = async (last: number, areHeard: (second: number) => readonly number[]): Promise<void> => {
+    for (; second < last; second++) {
+      beat([...areHeard(second), ...below(size).slice(silentCount)]);
       await bench.pass(1_000);
     }
   };
-  /** One further machine returns every three seconds. */
-  const slowly = (second: number) => numbers.slice(0, Math.min(count - 1, Math.floor(second / 3)));
-  const away = () => numbers.filter((number) => bench.state.machine(`m${number}`)!.lease === undefined);
-  for (const number of numbers) await boot(number, "first");
-  await run(2, () => numbers);
-  bench.leases.renewAgents(numbers.map(agentOf));
-  return { bench, boot, run, slowly, away };
+  const away = () => below(size).filter((number) => bench.state.machine(`m${number}`)!.lease === undefined);
+  for (const number of below(size)) await join(number);
+  beat(below(size));
+  await bench.pass(10);
+  return { bench, join, runUntil, away };
 }
 
 const EVENTS = {
@@ -43,58 +47,86 @@ const EVENTS = {
 test.each(Object.entries(EVENTS))(
   "after %s, no lease ends while machines return, and that of a dead one ends soon after the last",
   async (_, event) => {
-    const { bench, run, slowly, away } = await fleetOf(13);
+    const { bench, runUntil, away } = await fleetOf(13);
     await event(bench);
-    await run(43, slowly);
+    await runUntil(43, slowly(12));
     expect(away()).toEqual([]);
-    await run(1, () => slowly(43));
+    await runUntil(44, slowly(12));
     expect(away()).toEqual([12]);
   },
 );
 
-test("a dead machine is kept for at most a minute longer than its lease", async () => {
-  const { run, slowly, away } = await fleetOf(40);
-  await run(74, slowly);
+test.each([14, 20])("a second election after %i seconds costs no machine its lease", async (second) => {
+  const { bench, runUntil, away } = await fleetOf(12);
+  await bench.restart();
+  await runUntil(second, slowly(12));
+  await bench.restart();
+  await runUntil(50, slowly(12));
   expect(away()).toEqual([]);
-  await run(2, () => slowly(74));
+});
+
+test("in a small cluster, a lease ends on time", async () => {
+  const { runUntil, away } = await fleetOf(6, LARGE - 1);
+  await runUntil(16, slowly(5));
+  expect(away()).toContain(5);
+});
+
+test("a dead machine is kept for at most a minute longer than its lease", async () => {
+  const { runUntil, away } = await fleetOf(40);
+  await runUntil(74, slowly(39));
+  expect(away()).toEqual([]);
+  await runUntil(76, slowly(39));
   expect(away()).toContain(39);
 });
 
 test("machines that keep coming and going do not keep a dead one alive", async () => {
-  const { run, away } = await fleetOf(4);
-  await run(20, (second) => (second % 2 === 0 ? [(second / 2) % 3] : []));
+  const { runUntil, away } = await fleetOf(4);
+  await runUntil(16, (second) => (second % 2 === 0 ? [(second / 2) % 3] : []));
   expect(away()).toEqual([3]);
 });
 
-test("machines that reboot one after the other do not keep those alive that are still down", async () => {
-  const { bench, boot, away } = await fleetOf(5);
-  await bench.restart();
-  for (const number of [0, 1, 2]) {
-    await bench.pass(4_500);
-    await boot(number, "second");
-    bench.leases.renewAgents([agentOf(number)]);
-  }
-  await bench.pass(2_000);
-  expect(away()).toEqual([3, 4]);
+test.each(["reboots", "restarts"])("a machine that %s does not keep a dead one alive", async (way) => {
+  const { bench, join, runUntil, away } = await fleetOf(2);
+  if (way === "restarts") await bench.write({ type: "machineStop", agent: agentOf(0) });
+  await runUntil(13, () => []);
+  await join(0, way === "reboots" ? "second" : "first");
+  await runUntil(16, () => [0]);
+  expect(away()).toEqual([1]);
 });
 
-test("sessions, instances with a lease, and ttl checks wait for the fleet, and the lease of a lock does not", async () => {
-  const { bench, run, slowly } = await fleetOf(11);
-  const grant = (options = {}) => bench.write({ type: "leaseAdd", lease: { ttlMs: 10_000, ...options } });
-  const [plain, session, lease] = [await grant(), await grant({ agent: agentOf(9) }), await grant()];
+/** Gives a machine a session, an instance with a lease, and one with a `ttl` check. @returns whether each is still alive. */
+async function programsOn(bench: LeaderBench, number: number): Promise<() => boolean[]> {
+  const [agent, name, ttlMs] = [agentOf(number), `web${number}`, 10_000];
+  const session = await bench.write({ type: "leaseAdd", lease: { ttlMs, agent } });
+  const lease = await bench.write({ type: "leaseAdd", lease: { ttlMs } });
   const instances = [
-    { id: "leased", host: "127.0.0.1", port: 1, checks: [], lease },
-    { id: "reporting", host: "127.0.0.1", port: 2, checks: [{ type: "ttl", ttlMs: 10_000 }] },
+    { id: "leased", host: "127.0.0.1", port: 1, agent, checks: [], lease },
+    { id: "reporting", host: "127.0.0.1", port: 2, agent, checks: [{ type: "ttl", ttlMs }] },
   ];
-  await bench.register({ name: "web", instances });
-  await bench.report({ name: "web", id: "reporting" });
-  const alive = () => [
-    ...[plain, session, lease].map((id) => bench.state.lease(id) !== undefined),
-    isHealthy(bench.state.instance({ service: "web", id: "reporting" })!),
+  await bench.register({ name, instances });
+  await bench.report({ name, id: "reporting" });
+  return () => [
+    bench.state.lease(session) !== undefined,
+    bench.state.lease(lease) !== undefined,
+    isHealthy(bench.state.instance({ service: name, id: "reporting" })!),
   ];
+}
+
+test("the programs of a late machine have their TTL from its return", async () => {
+  const { bench, runUntil } = await fleetOf(10);
+  const areAlive = await programsOn(bench, 9);
   await bench.restart();
-  await run(34, slowly);
-  expect(alive()).toEqual([false, true, true, true]);
-  await run(2, () => slowly(34));
-  expect(alive()).toEqual([false, false, false, false]);
+  await runUntil(39, slowly(10));
+  expect(areAlive()).toEqual([true, true, true]);
+  await runUntil(41, slowly(10));
+  expect(areAlive()).toEqual([false, false, false]);
+});
+
+test("the programs of a machine that is heard, and a lease of no machine, end on time while others return", async () => {
+  const { bench, runUntil } = await fleetOf(10);
+  const areAlive = await programsOn(bench, 20);
+  const plain = await bench.write({ type: "leaseAdd", lease: { ttlMs: 10_000 } });
+  await bench.restart();
+  await runUntil(11, slowly(10));
+  expect([...areAlive(), bench.state.lease(plain) !== undefined]).toEqual([false, false, false, false]);
 });

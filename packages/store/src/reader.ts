@@ -155,9 +155,11 @@ export class StoreReader implements StateReader {
   }
 
   /** @internal */
-  machineOfLease(id: LeaseId): Machine | undefined {
+  agentOfLease(id: LeaseId): string | undefined {
     checkInteger("id", id);
-    return this.state.machines.ofLease(id);
+    const { leases, machines, services } = this.state;
+    const [first] = services.ofLease(id);
+    return leases.get(id)?.agent ?? machines.ofLease(id)?.agent ?? (first && this.instance(first)?.agent);
   }
 
   /** @internal */

@@ -60,7 +60,7 @@ const methodsAt = (next: number): Record<string & keyof Store, unknown[]> => ({
   instancesOfAgent: ["vm"],
   lease: [1],
   leaseKeyCount: [1],
-  machineOfLease: [1],
+  agentOfLease: [1],
   leaseInstanceCount: [1],
   leaseKeys: [1],
   leaseHoldings: [1],

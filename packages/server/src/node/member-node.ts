@@ -418,7 +418,8 @@ export class MemberNode {
       },
       { cleanup: this.#options.cleanup ?? NO_CLEANUP },
     );
-    const leases = new LeaseKeeper({ raft, state, gateway, peers, clock, logger });
+    const { smallMachinesMax } = this.#options;
+    const leases = new LeaseKeeper({ raft, state, gateway, peers, clock, logger, smallMachinesMax });
     const health = new HealthMonitor(
       { self: self.id, raft, state, gateway, leases, peers, clock, scheduler, rng, logger },
       this.#options.checks,

@@ -127,12 +127,12 @@ const SHARED_OPTIONS = {
       dampingMs: duration,
     }),
   ),
+  smallMachinesMax: amount,
 };
 
 const checkClientOptions = accepts.fields<ClientNodeOptions>({
   ...SHARED_OPTIONS,
   cacheBytes: amount,
-  smallMachinesMax: amount,
   holdMs: duration,
   isUnencrypted: flag,
 });

@@ -41,6 +41,11 @@ export interface NodeOptions {
    * backups omit them.
    */
   readonly secrets?: GroupSecrets | undefined;
+  /**
+   * As in {@link ClientNodeOptions}.
+   * @internal
+   */
+  readonly smallMachinesMax?: number;
   /** Called after a failure of the disk, the database, or an assertion. The node has stopped, and the process should end. */
   readonly onFatal: (error: unknown) => void;
 }

@@ -33,7 +33,7 @@ export function endAgentLeases(context: Context, leases: readonly Lease[]): void
     const old = machines.ofLease(id);
     if (old === undefined) continue;
     const { lease: _lease, ...machine } = old;
-    // A new leader gives a lease its full time again, so the last heartbeat can be two TTLs old. It is older only while a fleet reconnects.
+    // A new leader gives a lease its full time again, so the last heartbeat can be two TTLs old. It is older only while a large fleet reconnects.
     const isTaken = takenSinceMs(context, machine) >= logTimeMs - 2 * ttlMs;
     putMachine(context, machine.name, { ...machine, awaySinceMs: logTimeMs, ...(isTaken && { addressTaken: true }) });
     agents.push(machine.agent!);

@@ -173,8 +173,11 @@ export interface StateReader {
   machine(name: string): Machine | undefined;
   /** @internal */
   machineOfAgent(agent: string): Machine | undefined;
-  /** @internal */
-  machineOfLease(id: LeaseId): Machine | undefined;
+  /**
+   * Returns the agent on whose machine a lease is renewed: for the lease of an agent, a session, or the lease of an agent's instances.
+   * @internal
+   */
+  agentOfLease(id: LeaseId): string | undefined;
   /**
    * Returns the instances of an agent, sorted by service and id.
    * @internal

@@ -152,7 +152,12 @@ export class TtlChecks {
     if (known === undefined || countdown?.definedIndex !== known.instance.definedIndex) return;
     const { status } = known.published;
     if (status === "critical" && !countdown.pending) return;
-    const graceMs = this.#parts.leases.graceMs(known.definition.ttlMs!, this.#clock.nowMs() - dueMs);
+    const overdueMs = this.#clock.nowMs() - dueMs;
+    const graceMs = this.#parts.leases.graceMs({
+      agent: known.instance.agent,
+      ttlMs: known.definition.ttlMs!,
+      overdueMs,
+    });
     if (graceMs > 0) {
       countdown.timer = this.#expireIn(key, graceMs, dueMs);
       return;

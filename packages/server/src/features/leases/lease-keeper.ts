@@ -14,7 +14,7 @@ import {
 import { BatchedWrites, type LeaderGateway, startTimers, timeLeftMs } from "../../gateway/leader-timers.ts";
 import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
 import { UnpausedClock } from "../../gateway/unpaused-clock.ts";
-import { ReturningAgents } from "./returning-agents.ts";
+import { type HeardAgent, OVERDUE_MS_MAX, ReturningAgents } from "./returning-agents.ts";
 
 /** Shortest time between two searches for expired leases, which limits their cost. */
 const SEARCH_MS = 100;
@@ -40,11 +40,23 @@ export interface LeaseKeeperParts extends LeaderCaller {
     | "locks"
     | "instance"
     | "machineOfAgent"
-    | "machineOfLease"
+    | "machines"
+    | "agentOfLease"
     | "onChange"
   >;
   readonly gateway: LeaderGateway;
   readonly logger: Logger;
+  /** Default: `LIMITS.smallClusterMachinesMax`. */
+  readonly smallMachinesMax?: number | undefined;
+}
+
+/** A lease or a `ttl` check that was not renewed in time. */
+interface OverdueTtl {
+  /** The agent on whose machine the program runs that should have renewed it. */
+  readonly agent: string | undefined;
+  readonly ttlMs: number;
+  /** The time since the TTL ran out. */
+  readonly overdueMs: number;
 }
 
 /**
@@ -53,8 +65,8 @@ export interface LeaseKeeperParts extends LeaderCaller {
  *
  * Each leader writes only the first renewal of a lease to the log, and tracks later renewals in memory; see
  * `gateway/leader-timers.ts`. A lease therefore ends at the earliest one TTL after its last renewal, and at the latest after
- * about two TTLs, however often the leader changes. Time in which the leader's process is paused does not count. The leases of
- * agents, instances, and sessions last up to a minute longer while a fleet reconnects; see {@link ReturningAgents}.
+ * about two TTLs, however often the leader changes. Time in which the leader's process is paused does not count. In a large
+ * cluster, the leases of a machine last up to a minute longer while the fleet reconnects; see {@link ReturningAgents}.
  *
  * The keeper is *inactive* (`#term` is 0), *starting* (it leads, but `#expiresMs` is null until the deadlines are in the log), or
  * *active*. Only an active keeper accepts renewals. A lease whose expiry is `OVER` is never renewed again in that term.
@@ -62,12 +74,12 @@ export interface LeaseKeeperParts extends LeaderCaller {
 export class LeaseKeeper {
   readonly #parts: LeaseKeeperParts;
   readonly #clock: UnpausedClock;
-  readonly #returning: ReturningAgents;
   /** The term in which this node is the leader; 0 while it is not. */
   #term = 0;
   /** The time at which each lease expires. Null until this node, as a new leader, has written the leases' deadlines to the log. */
   #expiresMs: Map<LeaseId, number> | null = null;
   #renewals: BatchedWrites<LeaseId> | null = null;
+  #returning: ReturningAgents | null = null;
   /**
    * For each lock that is blocked for a while after losing its holder, when it becomes available again. The times are log times:
    * milliseconds since the cluster was created.
@@ -86,7 +98,6 @@ export class LeaseKeeper {
   constructor(parts: LeaseKeeperParts) {
     this.#parts = parts;
     this.#clock = new UnpausedClock(parts.clock);
-    this.#returning = new ReturningAgents(this.#clock);
   }
 
   start(): void {
@@ -119,7 +130,6 @@ export class LeaseKeeper {
     this.#delays.clear();
     this.#dependent.clear();
     this.#ofInstance.clear();
-    this.#returning.clear();
     if (term > 0) void this.#load(term);
   }
 
@@ -156,15 +166,24 @@ export class LeaseKeeper {
    * relies on the remaining time of these leases, so this neither needs a confirmed leader nor waits for the log.
    */
   renewAgents(agents: readonly string[]): void {
-    const expiresMs = this.#started();
-    const leases = this.#renewableLeasesOf(agents);
-    for (const { id, ttlMs } of leases) this.#returning.heard(expiresMs.get(id)! - ttlMs);
-    this.#renewUnawaited(leases);
+    this.#started();
+    const known = agents.flatMap((id) => this.#agent(id) ?? []);
+    for (const agent of known) this.#returning!.heard(agent);
+    this.#renewUnawaited(known.map(({ lease }) => lease));
   }
 
-  /** Returns for how many milliseconds a TTL that ran out `overdueMs` ago must wait for agents that are still returning. */
-  graceMs(ttlMs: number, overdueMs: number): number {
-    return this.#returning.graceMs(ttlMs, overdueMs);
+  /**
+   * Decides whether a TTL that has run out must wait, because it belongs to a machine of a large fleet that is still reconnecting.
+   * @returns the milliseconds after which to ask again, or 0 if the TTL ends now.
+   */
+  graceMs({ agent: id, ttlMs, overdueMs }: OverdueTtl): number {
+    const { state, smallMachinesMax = LIMITS.smallClusterMachinesMax } = this.#parts;
+    const leftMs = OVERDUE_MS_MAX - overdueMs;
+    if (id === undefined || leftMs <= 0 || state.machines().length <= smallMachinesMax) return 0;
+    if (this.#expiresMs === null) return SEARCH_MS;
+    const agent = this.#agent(id);
+    if (agent === undefined) return 0;
+    return Math.max(0, Math.min(leftMs, this.#returning!.awaitedUntilMs(agent, ttlMs) - this.#clock.nowMs()));
   }
 
   /** Handles `lease.left`: returns the time that each lease has left. @param only - the id of one lease, or null for all leases. */
@@ -178,17 +197,20 @@ export class LeaseKeeper {
     });
   }
 
-  #renewableLeasesOf(agents: readonly string[]): Lease[] {
+  /** Returns an agent if it has a lease that can be renewed. */
+  #agent(id: string): (HeardAgent & { readonly lease: LeaseId }) | undefined {
     const { state } = this.#parts;
-    return agents
-      .flatMap((agent) => state.machineOfAgent(agent)?.lease ?? [])
-      .map((id) => state.lease(id)!)
-      .filter(({ id, isInherited }) => !isInherited && this.#expiresMs!.get(id) !== OVER);
+    const leaseId = state.machineOfAgent(id)?.lease;
+    if (leaseId === undefined) return undefined;
+    const { ttlMs, isInherited } = state.lease(leaseId)!;
+    const expiresMs = this.#expiresMs!.get(leaseId) ?? OVER;
+    if (isInherited || expiresMs === OVER) return undefined;
+    return { id, lease: leaseId, leaseMs: ttlMs, heardMs: expiresMs - ttlMs };
   }
 
   /** The next heartbeat repeats a write that has failed. */
-  #renewUnawaited(leases: readonly Lease[]): void {
-    this.renewAsLeader(leases.map(({ id }) => id)).catch((error: unknown) => {
+  #renewUnawaited(leases: readonly LeaseId[]): void {
+    this.renewAsLeader(leases).catch((error: unknown) => {
       this.#parts.logger.debug("renewals of agents not written", { error });
     });
   }
@@ -211,6 +233,7 @@ export class LeaseKeeper {
     if (term.isOver()) return;
     this.#expiresMs = new Map();
     this.#renewals = new BatchedWrites(term, LIMITS.leasesPerWriteMax, (leases) => ({ type: "leaseRenew", leases }));
+    this.#returning = new ReturningAgents(this.#clock);
     const logTimeMs = gateway.logClock.nowMs();
     for (const lease of state.leases())
       this.#add(lease, lease.endsAtMs ? timeLeftMs(lease.endsAtMs, logTimeMs) : lease.ttlMs);
@@ -251,8 +274,10 @@ export class LeaseKeeper {
 
   #machineChanged({ machine, previous }: MachineChange): void {
     if (previous?.agent === undefined) return;
-    // A machine that has rebooted was down, so its first heartbeat must not count as the return of a machine that was only late.
-    if (machine?.place?.boot !== previous.place?.boot) this.#renewUnawaited(this.#renewableLeasesOf([previous.agent]));
+    // A node that has restarted was down, so its first heartbeat must not count as the return of an agent that was only late.
+    const hasRestarted = previous.stopped ? !machine?.stopped : machine?.place?.boot !== previous.place?.boot;
+    const restarted = hasRestarted ? this.#agent(previous.agent) : undefined;
+    if (restarted !== undefined) this.#renewUnawaited([restarted.lease]);
     for (const lease of this.#dependent.values()) if (lease.agent === previous.agent) this.#endIfOrphaned(lease);
   }
 
@@ -343,14 +368,11 @@ export class LeaseKeeper {
     return leases;
   }
 
-  /** The leases of agents, sessions, and instances wait for returning agents. That of a lock does not, because others wait for it. */
   #graceOf(id: LeaseId, overdueMs: number): number {
     const { state } = this.#parts;
     const lease = state.lease(id);
     if (lease === undefined || lease.isInherited) return 0;
-    const isOfMachine =
-      lease.agent !== undefined || state.machineOfLease(id) !== undefined || state.leaseInstanceCount(id) > 0;
-    return isOfMachine ? this.graceMs(lease.ttlMs, overdueMs) : 0;
+    return this.graceMs({ agent: state.agentOfLease(id), ttlMs: lease.ttlMs, overdueMs });
   }
 
   /**

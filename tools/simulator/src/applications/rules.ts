@@ -67,6 +67,7 @@ export const DEPLOYMENT_RULES = [
 export const MACHINE_RULES = [
   "healthy-instances",
   "true-catalog",
+  "late-returns",
   "copies",
   "drained-machines",
   "operator-modes",

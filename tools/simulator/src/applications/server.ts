@@ -51,6 +51,8 @@ export class Server {
   hasPower = true;
   /** How it runs health checks from its next start. */
   checks: NonNullable<NodeOptions["checks"]> = WITHOUT_PROGRAMS;
+  /** Makes the node work as it does in a large cluster, from its next start. */
+  isLarge = false;
   readonly #parts: ServerParts;
   readonly #log: MemoryLogStore;
   readonly #fileSystem = new MemoryFileSystem();
@@ -106,6 +108,7 @@ export class Server {
         peers: [],
         raft: RAFT,
         checks: this.checks,
+        ...(this.isLarge && { smallMachinesMax: 0 }),
         api: { host: address.host, port: 0, hosts: [], origins: [] },
         onFatal: fail,
       },

@@ -30,14 +30,18 @@ export class MachineRun {
   readonly #excused: Set<string>;
   /** The addresses that no caller may get, each with the rule that it would violate. */
   readonly #forbidden = new Map<string, Rule>();
+  /** Whether the servers work as they do in a large cluster. */
+  readonly #isLarge: boolean;
   #addressCount = 0;
 
   constructor(world: World) {
     const random = world.simulation.random("machines");
     this.#world = world;
     this.#random = random;
+    this.#isLarge = random.chance(0.7);
+    const leaseMs = random.pick([6_000, 15_000]);
     this.#machines = ["vm1", "vm2", "vm3"].map(
-      (name) => new AgentMachine(world, { name, address: this.#newAddress(), leaseMs: random.pick([6_000, 15_000]) }),
+      (name) => new AgentMachine(world, { name, address: this.#newAddress(), leaseMs }),
     );
     this.#planned = this.#machines.slice(0, 2).flatMap((machine) =>
       ["pair", machine.name].map((service, at) => {
@@ -58,6 +62,7 @@ export class MachineRun {
   async run(): Promise<void> {
     const stories = {
       storms: () => this.#storm(),
+      "late returns": (machine: AgentMachine) => this.#returnLate(machine),
       "new addresses": (machine: AgentMachine) => this.#move(machine),
       clones: (machine: AgentMachine) => this.#clone(machine),
       "drained reboots": (machine: AgentMachine) => this.#drainAndReboot(machine),
@@ -69,6 +74,7 @@ export class MachineRun {
       this.#machines.find(({ address }) => address === host)?.resultAt(port!) ?? RESULTS.unreachable;
     for (const server of this.#world.cluster.servers) {
       server.checks = { probe };
+      server.isLarge = this.#isLarge;
       await server.start();
     }
     for (const machine of this.#machines) await this.#boot(machine);
@@ -123,6 +129,17 @@ export class MachineRun {
       await trouble(machine, ms);
     });
     await Promise.all(running);
+  }
+
+  /** Two machines lose the servers together. One usually returns within its lease, and the other soon after that, but too late. */
+  async #returnLate(late: AgentMachine): Promise<void> {
+    const early = this.#machines.at(-1)!;
+    const leaseOf = ({ name }: AgentMachine) => this.#world.cluster.history.state.machine(name)?.lease;
+    const [earlyLease, lateLease] = [leaseOf(early), leaseOf(late)];
+    await Promise.all([early.cut(0.7 * early.leaseMs), late.cut(late.leaseMs)]);
+    await this.#settle();
+    if (this.#isLarge && leaseOf(early) === earlyLease && leaseOf(late) !== lateLease)
+      this.#world.fail("late-returns", `${late.name} has lost its lease`);
   }
 
   async #move(machine: AgentMachine): Promise<void> {

@@ -4,6 +4,14 @@ import { type Mutation, type PlantedBug, workloadMutations } from "./mutation.ts
 
 const BUGS: readonly PlantedBug[] = [
   {
+    name: "lease-ignores-returns",
+    bug: "the lease of a late machine ends although other machines are still returning",
+    rule: "late-returns",
+    file: "server/src/features/leases/returning-agents.ts",
+    find: "last.returnedMs + leaseMs / 2",
+    replace: "0",
+  },
+  {
     name: "last-resort-ends-early",
     bug: "an expired instance that registers again is out of use until its checks pass",
     rule: "healthy-instances",

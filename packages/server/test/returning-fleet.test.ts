@@ -65,6 +65,15 @@ test.each([14, 20])("a second election after %i seconds costs no machine its lea
   expect(away()).toEqual([]);
 });
 
+test("after a second election, the machines that the first leader has heard count for those that it has not", async () => {
+  const { bench, runUntil, away } = await fleetOf(12);
+  await bench.restart();
+  await runUntil(5, () => below(11));
+  await bench.restart();
+  await runUntil(50, (second) => slowly(12)(second - 5));
+  expect(away()).toEqual([]);
+});
+
 test("in a small cluster, a lease ends on time", async () => {
   const { runUntil, away } = await fleetOf(6, LARGE - 1);
   await runUntil(16, slowly(5));
@@ -95,8 +104,8 @@ test.each(["reboots", "restarts"])("a machine that %s does not keep a dead one a
 });
 
 /** Gives a machine a session, an instance with a lease, and one with a `ttl` check. @returns whether each is still alive. */
-async function programsOn(bench: LeaderBench, number: number): Promise<() => boolean[]> {
-  const [agent, name, ttlMs] = [agentOf(number), `web${number}`, 10_000];
+async function programsOn(bench: LeaderBench, number: number, ttlMs = 10_000): Promise<() => boolean[]> {
+  const [agent, name] = [agentOf(number), `web${number}`];
   const session = await bench.write({ type: "leaseAdd", lease: { ttlMs, agent } });
   const lease = await bench.write({ type: "leaseAdd", lease: { ttlMs } });
   const instances = [
@@ -119,6 +128,25 @@ test("the programs of a late machine have their TTL from its return", async () =
   await runUntil(39, slowly(10));
   expect(areAlive()).toEqual([true, true, true]);
   await runUntil(41, slowly(10));
+  expect(areAlive()).toEqual([false, false, false]);
+});
+
+test("the programs of a machine that has just returned survive a second election", async () => {
+  const { bench, runUntil } = await fleetOf(6);
+  const areAlive = await programsOn(bench, 5);
+  await bench.restart();
+  await runUntil(19, slowly(6));
+  await bench.restart();
+  await runUntil(28, slowly(6));
+  expect(areAlive()).toEqual([true, true, true]);
+});
+
+test("a return from before its death does not keep the programs of a machine alive", async () => {
+  const { bench, runUntil } = await fleetOf(2);
+  await runUntil(10, (second) => (second < 9 ? [1] : [0, 1]));
+  const areAlive = await programsOn(bench, 1, 4_000);
+  await runUntil(11, () => [0, 1]);
+  await runUntil(15, () => [0]);
   expect(areAlive()).toEqual([false, false, false]);
 });
 

@@ -177,13 +177,13 @@ export class LeaseKeeper {
    * @returns the milliseconds after which to ask again, or 0 if the TTL ends now.
    */
   graceMs({ agent: id, ttlMs, overdueMs }: OverdueTtl): number {
-    const { state, smallMachinesMax = LIMITS.smallClusterMachinesMax } = this.#parts;
     const leftMs = OVERDUE_MS_MAX - overdueMs;
-    if (id === undefined || leftMs <= 0 || state.machines().length <= smallMachinesMax) return 0;
+    if (id === undefined || leftMs <= 0 || !this.#isLarge) return 0;
     if (this.#expiresMs === null) return SEARCH_MS;
     const agent = this.#agent(id);
     if (agent === undefined) return 0;
-    return Math.max(0, Math.min(leftMs, this.#returning!.awaitedUntilMs(agent, ttlMs) - this.#clock.nowMs()));
+    const awaitedMs = this.#returning!.awaitedUntilMs(agent, ttlMs) - this.#clock.nowMs();
+    return Math.max(0, Math.ceil(Math.min(leftMs, awaitedMs)));
   }
 
   /** Handles `lease.left`: returns the time that each lease has left. @param only - the id of one lease, or null for all leases. */
@@ -197,6 +197,11 @@ export class LeaseKeeper {
     });
   }
 
+  get #isLarge(): boolean {
+    const { state, smallMachinesMax = LIMITS.smallClusterMachinesMax } = this.#parts;
+    return state.machines().length > smallMachinesMax;
+  }
+
   /** Returns an agent if it has a lease that can be renewed. */
   #agent(id: string): (HeardAgent & { readonly lease: LeaseId }) | undefined {
     const { state } = this.#parts;
@@ -205,7 +210,7 @@ export class LeaseKeeper {
     const { ttlMs, isInherited } = state.lease(leaseId)!;
     const expiresMs = this.#expiresMs!.get(leaseId) ?? OVER;
     if (isInherited || expiresMs === OVER) return undefined;
-    return { id, lease: leaseId, leaseMs: ttlMs, heardMs: expiresMs - ttlMs };
+    return { id, lease: leaseId, heardMs: expiresMs - ttlMs };
   }
 
   /** The next heartbeat repeats a write that has failed. */
@@ -276,7 +281,7 @@ export class LeaseKeeper {
     if (previous?.agent === undefined) return;
     // A node that has restarted was down, so its first heartbeat must not count as the return of an agent that was only late.
     const hasRestarted = previous.stopped ? !machine?.stopped : machine?.place?.boot !== previous.place?.boot;
-    const restarted = hasRestarted ? this.#agent(previous.agent) : undefined;
+    const restarted = hasRestarted && this.#isLarge ? this.#agent(previous.agent) : undefined;
     if (restarted !== undefined) this.#renewUnawaited([restarted.lease]);
     for (const lease of this.#dependent.values()) if (lease.agent === previous.agent) this.#endIfOrphaned(lease);
   }

@@ -3,13 +3,13 @@ import { SILENT_MS } from "../health/ports/agent-silence.ts";
 
 /** The longest time by which the end of a TTL is postponed, in milliseconds. */
 export const OVERDUE_MS_MAX = 60_000;
+/** When no agent has returned for this many milliseconds, the fleet is complete. */
+const RETURN_GAP_MS = 7_500;
 
-/** An agent as the leader knows it. */
+/** An agent, and the time from which its lease runs. */
 export interface HeardAgent {
   readonly id: string;
-  /** Its last heartbeat, or the start of the leader's term. */
   readonly heardMs: number;
-  readonly leaseMs: number;
 }
 
 /** The first heartbeat of an agent after a silence that began at `heardMs`. */
@@ -25,38 +25,52 @@ interface Return {
  * their leases allow. Silence then says nothing about a machine. So a silent agent is awaited while other agents return that fell
  * silent together with it, or earlier. Each of those counts only once, because its next silence begins later, and only an accepted
  * heartbeat counts. Neither a machine that comes and goes nor a flood of connections can therefore keep a dead machine alive.
+ *
+ * A new leader cannot know which agents have returned to the last one, so its election counts as a return of each.
  */
 export class ReturningAgents {
   readonly #clock: Pick<Clock, "nowMs">;
-  /** Both times rise from each return to the next, because a return replaces those whose silence began later. */
+  readonly #electedMs: number;
+  /** Both times rise from each return to the next, because a return replaces those whose silence did not begin earlier. */
   readonly #returns: Return[];
   /** The time of each agent's last return, oldest first. */
   readonly #returnedMs = new Map<string, number>();
 
   constructor(clock: Pick<Clock, "nowMs">) {
     this.#clock = clock;
-    // A new leader cannot know whether agents were returning to the last one, so it assumes that one has just returned.
-    this.#returns = [{ heardMs: Number.NEGATIVE_INFINITY, returnedMs: clock.nowMs() }];
+    this.#electedMs = clock.nowMs();
+    this.#returns = [{ heardMs: this.#electedMs, returnedMs: this.#electedMs }];
   }
 
   /** Takes a heartbeat. @param agent - as it was known before that heartbeat. */
-  heard({ id, heardMs }: HeardAgent): void {
+  heard(agent: HeardAgent): void {
+    const silentSinceMs = this.#silentSinceMs(agent);
+    if (silentSinceMs === undefined) return;
+    // Whole seconds keep the list short, however many agents return.
+    const heardMs = silentSinceMs - (silentSinceMs % 1_000);
     const returnedMs = this.#clock.nowMs();
-    if (returnedMs - heardMs < SILENT_MS) return;
     while (this.#returns.length > 0 && this.#returns.at(-1)!.heardMs >= heardMs) this.#returns.pop();
     this.#returns.push({ heardMs, returnedMs });
-    this.#returnedMs.delete(id);
-    this.#returnedMs.set(id, returnedMs);
+    this.#returnedMs.delete(agent.id);
+    this.#returnedMs.set(agent.id, returnedMs);
     this.#forget(returnedMs - OVERDUE_MS_MAX);
   }
 
   /** Returns the time before which a TTL of this length must not end, if it is that of the agent or of a program on its machine. */
-  awaitedUntilMs({ id, heardMs, leaseMs }: HeardAgent, ttlMs: number): number {
+  awaitedUntilMs(agent: HeardAgent, ttlMs: number): number {
     // A program cannot reach the servers before its agent does, so its TTL counts from the agent's return.
-    const ownMs = (this.#returnedMs.get(id) ?? Number.NEGATIVE_INFINITY) + ttlMs;
-    if (this.#clock.nowMs() - heardMs < SILENT_MS) return ownMs;
-    const last = this.#returns.findLast((other) => other.heardMs <= heardMs + SILENT_MS);
-    return last === undefined ? ownMs : Math.max(ownMs, last.returnedMs + leaseMs / 2);
+    const ownMs = (this.#returnedMs.get(agent.id) ?? this.#electedMs) + ttlMs;
+    const silentSinceMs = this.#silentSinceMs(agent);
+    if (silentSinceMs === undefined) return ownMs;
+    const last = this.#returns.findLast(({ heardMs }) => heardMs <= silentSinceMs + SILENT_MS);
+    if (last === undefined || last.returnedMs < silentSinceMs) return ownMs;
+    return Math.max(ownMs, last.returnedMs + RETURN_GAP_MS);
+  }
+
+  /** Returns undefined if the agent is not silent. */
+  #silentSinceMs({ heardMs }: HeardAgent): number | undefined {
+    const sinceMs = Math.max(heardMs, this.#electedMs);
+    return this.#clock.nowMs() - sinceMs < SILENT_MS ? undefined : sinceMs;
   }
 
   #forget(beforeMs: number): void {

@@ -1,4 +1,4 @@
-import { isHealthy } from "@dister/model";
+import { isAbsent, isHealthy } from "@dister/model";
 import type { Check, InstanceMode } from "@dister/types/internal";
 import type { Rule } from "../applications/rules.ts";
 import type { World } from "../applications/world.ts";
@@ -208,6 +208,13 @@ export class MachineRun {
     await this.#until(
       () => own.some((one) => this.#passingAt(one)) && `${machine.name} is off, but has a passing instance`,
     );
+    // The leader's connections to the ports find that out first. Half of the machines stay off until their lease has ended too.
+    const isPresent = ({ service }: Planned): boolean => {
+      const instance = this.#world.cluster.history.state.instance({ service, id: machine.name });
+      return instance !== undefined && !instance.away && !isAbsent(instance);
+    };
+    if (this.#random.chance(0.5))
+      await this.#until(() => own.some(isPresent) && `${machine.name} is off, but not away`);
     await this.#boot(machine);
   }
 

@@ -316,6 +316,16 @@ describe("E15 the comparison before an election", () => {
     expect(node.sentOf("vote")).toEqual([]);
   });
 
+  it("E15: a node that has just voted neither finishes its comparison nor follows the result of an earlier one", () => {
+    const node = new LoneCore({ options: UNMEASURED });
+    node.pass(2_000, () => node.sentOf("compare").length > 0);
+    node.receive(2, vote(1, at(0, 0)));
+    node.pass(node.options.compareMs);
+    expect(node.sentOf("vote")).toEqual([]);
+    node.receive(3, { type: "stand", term: 0 });
+    expect(node.status).toMatchObject({ role: "follower", term: 1 });
+  });
+
   it("E15: a longer log takes precedence over any score", () => {
     const node = new LoneCore({ entries: logOf(1, 1), options: UNMEASURED });
     compared(node, [

@@ -159,7 +159,8 @@ export class RaftCore {
       case "compareReply":
         return onCompareReply(s, from, message);
       case "stand":
-        if (s.role === "follower") campaign(s, "campaign requested by a peer");
+        // A request from an earlier term was sent without knowing of an election that may still be running.
+        if (s.role === "follower" && message.term >= s.term) campaign(s, "campaign requested by a peer");
         return;
     }
   }

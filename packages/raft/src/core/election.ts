@@ -66,7 +66,11 @@ export function onVoteRequest(s: CoreState, from: NodeId, request: VoteRequest):
     s.vote = from;
     s.hardStateChanged = true;
   }
-  if (granted) resetElectionDeadline(s);
+  if (granted) {
+    resetElectionDeadline(s);
+    // The comparison would end in a campaign against the candidate that has this node's vote.
+    if (s.comparison?.decides) s.comparison = null;
+  }
   const reply: VoteReply = { type: "voteReply", pre: false, term: s.term, granted, asked: request.term };
   if (granted) s.sendAfterWrite(from, reply);
   else s.sendAfterVote(from, reply);

@@ -28,7 +28,9 @@ const COMMANDS: Record<string, Command> = {
   /** `a: stand`: a peer requests a campaign after a comparison. */
   stand: (cluster, node) => {
     const from = node.lone.status.membership.members.find(({ id }) => id !== node.id)?.id ?? node.id;
-    cluster.give(node, () => node.lone.core.step(from, { type: "stand", term: 0 }, node.lone.nowMs));
+    cluster.give(node, () =>
+      node.lone.core.step(from, { type: "stand", term: node.lone.status.term }, node.lone.nowMs),
+    );
   },
   /** `a: from b append term 1 ...` delivers a custom message. */
   from: (cluster, node, words) => {

@@ -142,7 +142,7 @@ export interface CompareReply extends WithTerm {
 
 /**
  * Asks the receiver to campaign first, because it is the best connected of the most up-to-date members. The receiver runs a
- * normal pre-vote. `term` has no effect on the receiver.
+ * normal pre-vote, unless its own term is higher. It does not adopt `term`.
  */
 export interface CampaignRequest extends WithTerm {
   readonly type: "stand";

@@ -82,16 +82,19 @@ test("a client node beyond the limit is told so, and gets in when another has le
   expect(await hello()).toBe("none");
 });
 
-test.runIf(process.platform === "linux")(
-  "a flood delays neither a member nor a client node that is connected",
-  async () => {
+// Connections to any address of loopback come from 127.0.0.1.
+test.runIf(process.platform === "linux").each(["127.0.0.1", "127.0.0.2"])(
+  "a flood delays neither a member that listens on %s nor a client node that is connected",
+  async (host) => {
     const clock = new ManualClock();
     const server = await started(B, {}, { clock });
     server.serve("echo", (_from, body) => body);
     const present = await connectedClient(C, server);
-    const member = await started(A);
-    server.setPeer(A, addressOf(member));
+    const member = await started(A, { host });
+    server.setPeer(A, addressOf(member, host));
     await until(() => server.isUp(A) && server.connections() === 3, "the server is connected to the member");
+    await member.hello(at(server.ports().raft));
+    await server.hello({ host, raftPort: member.ports().raft });
     await flood(server, clock, (number) => `127.0.1.${number + 1}`);
     expect((await member.hello(at(server.ports().raft))).id).toBe(B);
     expect(await present.call(B, "echo", NONE)).toEqual(NONE);

@@ -71,6 +71,8 @@ export class TcpPeers implements Transport, PeerRpc {
   readonly #queue: HandshakeQueue;
   /** The address of the last connection with each server or monitor. The host of a peer can be a name. */
   readonly #addresses = new Map<NodeId, string>();
+  /** The address from which each server or monitor has last connected. A machine with several can listen on another one. */
+  readonly #sources = new Map<NodeId, string>();
   /** Accepted connections of servers and monitors, by purpose and peer; a newer one replaces the older one. */
   readonly #accepted = new Map<string, Connection>();
   /** The connections of outgoing snapshot transfers, each with its receiver. */
@@ -168,6 +170,7 @@ export class TcpPeers implements Transport, PeerRpc {
     this.#peers.get(id)?.close("the peer was removed");
     this.#peers.delete(id);
     this.#addresses.delete(id);
+    this.#sources.delete(id);
     for (const [connection, peer] of this.#snapshots) if (peer === id) connection.close("the peer was removed");
   }
 
@@ -348,8 +351,12 @@ export class TcpPeers implements Transport, PeerRpc {
 
   #isPeerAt(address: string): boolean {
     const source = sourceOf(address);
-    const hosts = [...this.#peers.values()].flatMap(({ id, host }) => [host, this.#addresses.get(id) ?? host]);
-    return hosts.some((host) => sourceOf(host) === source);
+    const hosts = [...this.#peers.values()].flatMap(({ id, host }) => [
+      host,
+      this.#addresses.get(id),
+      this.#sources.get(id),
+    ]);
+    return hosts.some((host) => host !== undefined && sourceOf(host) === source);
   }
 
   #selfWithPorts(info: NodeInfo): NodeInfo {
@@ -361,6 +368,7 @@ export class TcpPeers implements Transport, PeerRpc {
   #take(connection: Connection, { purpose, info, observedAddress }: HandshakeResult): void {
     const isClient = info.role === ROLE.client;
     if (!isClient) this.#onInfo(info, observedAddress);
+    if (!isClient && this.#peers.has(info.id)) this.#sources.set(info.id, observedAddress.host);
     if (isClient && purpose !== "repl") return connection.finish("a client node keeps only a connection for calls");
     if (purpose === "hello") {
       connection.listen(() => connection.close("unexpected frame after a hello"));

@@ -11,6 +11,7 @@ import type { Process, Processes } from "./processes.ts";
 import { poll } from "./waits.ts";
 
 export const SERVERS = [0, 1, 2] as const;
+const OWN_ADDRESS = new URL("own-address.mjs", import.meta.url).href;
 const ANSWER_MS = 60_000;
 const COMMAND_MS = 240_000;
 
@@ -66,7 +67,8 @@ export class Servers {
 
   start(server: number): void {
     const args = [join(this.#site.root, "apps/cli/bin/disterd.js"), "--cfg", this.#pathOf(server, "dister.json")];
-    this.processes[server] = this.#starter.start(`server${server}`, args, true);
+    const preload = `--import=${OWN_ADDRESS}?${this.#addressOf(server)}`;
+    this.processes[server] = this.#starter.start(`server${server}`, [preload, ...args], true);
   }
 
   async ready(server: number): Promise<void> {

@@ -12,6 +12,9 @@ import {
 import * as z from "zod";
 import { ObserverReportSchema } from "./member-messages.ts";
 
+/** The time without a heartbeat after which an agent is silent, in milliseconds. One heartbeat can be lost or late. */
+export const AGENT_SILENT_MS = 2_500;
+
 export const AGENT_ADDRESSES_MAX = 64;
 
 const PlaceSchema = z.string().regex(/^[ -~]{0,64}$/);

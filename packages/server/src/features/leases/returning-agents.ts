@@ -1,5 +1,5 @@
 import type { Clock } from "@dister/types/internal";
-import { SILENT_MS } from "../health/ports/agent-silence.ts";
+import { AGENT_SILENT_MS } from "../../peers/agent-messages.ts";
 
 /** The longest time by which the end of a TTL is postponed, in milliseconds. */
 export const OVERDUE_MS_MAX = 60_000;
@@ -62,7 +62,7 @@ export class ReturningAgents {
     const ownMs = (this.#returnedMs.get(agent.id) ?? this.#electedMs) + ttlMs;
     const silentSinceMs = this.#silentSinceMs(agent);
     if (silentSinceMs === undefined) return ownMs;
-    const last = this.#returns.findLast(({ heardMs }) => heardMs <= silentSinceMs + SILENT_MS);
+    const last = this.#returns.findLast(({ heardMs }) => heardMs <= silentSinceMs + AGENT_SILENT_MS);
     if (last === undefined || last.returnedMs < silentSinceMs) return ownMs;
     return Math.max(ownMs, last.returnedMs + RETURN_GAP_MS);
   }
@@ -70,7 +70,7 @@ export class ReturningAgents {
   /** Returns undefined if the agent is not silent. */
   #silentSinceMs({ heardMs }: HeardAgent): number | undefined {
     const sinceMs = Math.max(heardMs, this.#electedMs);
-    return this.#clock.nowMs() - sinceMs < SILENT_MS ? undefined : sinceMs;
+    return this.#clock.nowMs() - sinceMs < AGENT_SILENT_MS ? undefined : sinceMs;
   }
 
   #forget(beforeMs: number): void {

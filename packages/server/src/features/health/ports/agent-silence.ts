@@ -1,7 +1,5 @@
 import type { Clock, Machine, MachineChange, Scheduler, Timer } from "@dister/types/internal";
-
-/** The time without a heartbeat after which an agent is silent, in milliseconds. One heartbeat can be lost or late. */
-export const SILENT_MS = 2_500;
+import { AGENT_SILENT_MS } from "../../../peers/agent-messages.ts";
 
 interface AgentSilenceParts {
   /** Stands still while this process is paused, because it receives no heartbeats then. */
@@ -12,7 +10,7 @@ interface AgentSilenceParts {
 }
 
 /**
- * Runs on the leader, and knows which agents are silent: those that have sent no heartbeat for `SILENT_MS`, have said that they stop,
+ * Runs on the leader, and knows which agents are silent: those that have sent no heartbeat for `AGENT_SILENT_MS`, have said that they stop,
  * or have lost their lease. Each agent is either in `#heardMs` or in `#silent`.
  */
 export class AgentSilence {
@@ -67,12 +65,12 @@ export class AgentSilence {
     if (this.#timer !== undefined) return;
     const [oldestMs] = this.#heardMs.values();
     if (oldestMs === undefined) return;
-    this.#timer = clock.setTimer(Math.max(1, oldestMs + SILENT_MS - clock.nowMs()), () => void this.#judge());
+    this.#timer = clock.setTimer(Math.max(1, oldestMs + AGENT_SILENT_MS - clock.nowMs()), () => void this.#judge());
   }
 
   async #judge(): Promise<void> {
     const { clock, scheduler } = this.#parts;
-    const dueMs = clock.nowMs() - SILENT_MS;
+    const dueMs = clock.nowMs() - AGENT_SILENT_MS;
     // A timer can run before the heartbeats that have already arrived are read.
     await scheduler.next();
     for (const [agent, heardMs] of this.#heardMs) {
